@@ -17,6 +17,11 @@ const DRAWING_CSS: &str = include_str!("../../../www/drawing.css");
 const FONTS: &str =
     r#"Arial, "Liberation Sans", Helvetica, Roboto, "DejaVu Sans Condensed", sans-serif"#;
 
+// The openings of the blocks in `tokens.css`. The light theme's block also holds the defaults.
+const LIGHT_BLOCK: &str = ":root {";
+const DARK_BLOCK: &str = ":root[data-theme=\"dark\"] {";
+const PRINT_BLOCK: &str = ":root[data-theme=\"print\"] {";
+
 keyword_enums! {
     /// The color scheme of a picture.
     pub enum Theme {
@@ -52,6 +57,8 @@ pub fn svg(picture: &Picture<'_>) -> String {
     let props = TimelineProps { playhead: picture.playhead, ..drawing };
     // Yew escapes text for HTML, which allows some characters that XML forbids.
     let body: String = render_to_string(props, timeline).chars().map(xml_char).collect();
+
+    // Insert the metadata, the style sheet and a background after the opening tag.
     let (open, content) = body.split_once('>').unwrap_or((&body, ""));
     let mut text = String::with_capacity(body.len() + 16_384);
     text.push_str(&open.replacen("<svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"", 1));
@@ -106,39 +113,32 @@ pub fn style(theme: Theme) -> String {
 }
 
 /// Replaces the CSS variables in `rules` with a theme's values.
-fn apply_theme(rules: &str, theme: Theme) -> String {
-    let rules = &rules.replace("var(--sans)", FONTS);
-    let light = ":root {";
-    let dark = ":root[data-theme=\"dark\"] {";
+fn apply_theme(css: &str, theme: Theme) -> String {
+    let mut rules = split_rules(&css.replace("var(--sans)", FONTS));
+    // A file has no handles.
+    rules.retain(|rule| ![".grip", ".ring", ".hit {"].iter().any(|name| rule.contains(name)));
+
     match theme {
-        Theme::Light => resolve_variables(rules, light, false),
-        Theme::Dark => resolve_variables(rules, dark, false),
-        Theme::Print => resolve_variables(rules, ":root[data-theme=\"print\"] {", false),
+        Theme::Light => resolve_variables(&rules, LIGHT_BLOCK),
+        Theme::Dark => resolve_variables(&rules, DARK_BLOCK),
+        Theme::Print => resolve_variables(&rules, PRINT_BLOCK),
         Theme::Auto => {
-            let dark = resolve_variables(rules, dark, true);
-            let light = resolve_variables(rules, light, false);
+            let light = resolve_variables(&rules, LIGHT_BLOCK);
+            // Only the rules that use a variable can differ in the dark.
+            rules.retain(|rule| rule.contains("var("));
+            let dark = resolve_variables(&rules, DARK_BLOCK);
             format!("{light}@media (prefers-color-scheme:dark){{{dark}}}")
         }
     }
 }
 
-/// Replaces each CSS variable with its value from the block of `tokens.css` that starts with
-/// `block`. With `colors_only`, rules that use no variable are omitted.
-fn resolve_variables(rules: &str, block: &str, colors_only: bool) -> String {
-    // Fall back to `:root` for values that the theme does not override.
-    let variables: Vec<(&str, &str)> = [block, ":root {"]
-        .into_iter()
-        .filter_map(|block| THEME_CSS.split_once(block)?.1.split_once('}'))
-        .flat_map(|(variables, _)| variables.split(';'))
-        .filter_map(|variable| variable.trim().split_once(':'))
-        .map(|(name, value)| (name, value.trim()))
-        .collect();
+/// Joins `rules`, and replaces each CSS variable with its value from the block of `tokens.css` that
+/// starts with `block`.
+fn resolve_variables(rules: &[String], block: &str) -> String {
+    // The first match wins, so the defaults apply only where the theme has no value.
+    let variables: Vec<_> = declarations(block).chain(declarations(LIGHT_BLOCK)).collect();
     let mut css = String::new();
-    for rule in split_rules(rules) {
-        let is_interactive = [".grip", ".ring", ".hit {"].iter().any(|name| rule.contains(name));
-        if is_interactive || (colors_only && !rule.contains("var(")) {
-            continue;
-        }
+    for rule in rules {
         let mut rest = rule.as_str();
         while let Some((before, after)) = rest.split_once("var(") {
             let (name, after) = after.split_once(')').unwrap_or((after, ""));
@@ -149,8 +149,18 @@ fn resolve_variables(rules: &str, block: &str, colors_only: bool) -> String {
         }
         css.push_str(rest);
     }
+    // A pause keeps the target of its tooltip, which must stay invisible.
     css.push_str(".ll .hit{fill:none}");
     css
+}
+
+/// Iterates over the names and values in the block of `tokens.css` that starts with `block`.
+fn declarations(block: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
+    let rest = THEME_CSS.split_once(block).map_or("", |(_, rest)| rest);
+    let body = rest.split_once('}').map_or("", |(body, _)| body);
+    body.split(';')
+        .filter_map(|declaration| declaration.trim().split_once(':'))
+        .map(|(name, value)| (name, value.trim()))
 }
 
 /// Returns the rules of a style sheet that has no nested blocks, each on one line and without
@@ -171,10 +181,9 @@ mod tests {
     use leaseline::Run;
 
     fn picture(run: &Run, layout: Layout, theme: Theme) -> String {
-        let scene = Scene::new(run, &layout);
+        let scene = Rc::new(Scene::new(run, &layout));
         let report = &run.report;
         let playhead = report.chain.last().map(|link| link.at);
-        let scene = Rc::new(scene);
         let title = "34 > 33 & more";
         let description = &*report.headline.outcome;
         svg(&Picture { scene, playhead, title, description, theme })
@@ -207,7 +216,7 @@ mod tests {
         };
         for (width, layout) in layouts {
             for (theme_name, theme) in themes {
-                let svg = picture(&paused_holder(true), layout, theme);
+                let svg = picture(&paused_holder(), layout, theme);
                 check(format!("{theme_name} {width}"), svg);
             }
         }
@@ -230,14 +239,16 @@ mod tests {
     fn no_label_depends_on_paint_order() {
         let rules = split_rules(DRAWING_CSS);
         let rules = rules.iter().filter(|rule| rule.contains("paint-order"));
-        let halos: Vec<_> = rules.map(|rule| &rule.split(' ').nth(1).unwrap()[1..]).collect();
-        for run in [paused_holder(true), gallery_run("leader-paused")] {
+        // The rules have the form ".ll .halo { … }".
+        let halos: Vec<_> =
+            rules.map(|rule| rule.split(' ').nth(1).unwrap().trim_start_matches('.')).collect();
+        let has_halo = |class: &&str| class.split(' ').any(|name| halos.contains(&name));
+
+        for run in [paused_holder(), gallery_run("leader-paused")] {
             let svg = picture(&run, Layout::full(1034), Theme::Light);
             let document = roxmltree::Document::parse(&svg).unwrap();
-            let classes: Vec<_> =
-                (document.descendants().filter_map(|node| node.attribute("class")))
-                    .filter(|class| class.split(' ').any(|name| halos.contains(&name)))
-                    .collect();
+            let all_classes = document.descendants().filter_map(|node| node.attribute("class"));
+            let classes: Vec<_> = all_classes.filter(has_halo).collect();
             assert!(!classes.is_empty());
             for pair in classes.chunks(2) {
                 assert!(
@@ -251,7 +262,7 @@ mod tests {
     #[test]
     fn arbitrary_text_yields_well_formed_xml() {
         let text = "<a b='\"'>&c;]]><!--\0\u{b}\u{1f}\u{fffe}\u{ffff}🔒";
-        let mut run = paused_holder(true);
+        let mut run = paused_holder();
         run.plan.run_info.names.fill(text.to_owned());
         run.report.history.writes.iter_mut().for_each(|write| write.value = text.to_owned());
         let scene = Rc::new(Scene::new(&run, &Layout::full(1034)));

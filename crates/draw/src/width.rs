@@ -24,7 +24,7 @@ const PIXEL_RANGE: RangeInclusive<u32> = 240..=8000;
 const MIN_LABEL_POINTS: f64 = 8.0;
 /// The corresponding size on a slide.
 const MIN_SLIDE_LABEL_POINTS: f64 = 10.0;
-/// The minimum width at which time runs to the right in the Detailed view on paper, in pixels (14 cm).
+/// The least width on paper at which the Detailed view is horizontal, in pixels (14 cm).
 const MIN_HORIZONTAL_WIDTH: u32 = 529;
 /// The length of a vertical time axis on paper, in pixels. The figure and a caption fit on a page.
 const PAPER_AXIS_LENGTH: u32 = 520;
@@ -79,16 +79,13 @@ impl Width {
     /// All have the same size, axis and lanes.
     pub fn slides(self, run: &Run, view: ViewMode) -> Vec<Slide> {
         let options = SceneOptions::default();
+        let mentions_tokens = run.plan.run_info.uses_tokens();
         if self.medium != Medium::Slide {
-            return slides(run, run.plan.run_info.uses_tokens(), |now| {
-                self.fit(run, now, view, options)
-            });
+            return slides(run, mentions_tokens, |now| self.fit(run, now, view, options));
         }
-        let draw = |area| {
-            slides(run, run.plan.run_info.uses_tokens(), |now| {
-                lay_out_in(area, run, now, view, options)
-            })
-        };
+
+        let draw =
+            |area| slides(run, mentions_tokens, |now| lay_out_in(area, run, now, view, options));
         // A story has at least the slide with the outcome.
         let area = Widescreen::around(|area| draw(area)[0].scene.frame.size);
         let mut story = draw(area);
@@ -98,6 +95,8 @@ impl Width {
         story
     }
 
+    /// Lays out a run for a screen or for paper. Tries the other orientation if the lanes make the
+    /// drawing so wide that its labels would be too small.
     fn fit(self, run: &Run, now: Instant, view: ViewMode, options: SceneOptions<'_>) -> Scene {
         let mut layout = Layout::full(self.pixels).with_view(view);
         layout.layers.tokens = run.plan.run_info.uses_tokens();
@@ -165,6 +164,7 @@ impl FromStr for Width {
         if text == "slide" {
             return Ok(Self::SLIDE);
         }
+
         let length =
             UNITS.iter().find_map(|(unit, count)| Some((text.strip_suffix(unit)?, *count)));
         let (number, per_inch) =
@@ -185,7 +185,9 @@ impl FromStr for Width {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::view::tests::{gallery_run, gallery_runs, paused_holder, stress_runs};
+    use crate::view::tests::{
+        gallery_run, gallery_runs, paused_holder, stress_runs, unfenced_paused_holder,
+    };
     use crate::view::{Point, px};
 
     #[test]
@@ -201,14 +203,17 @@ mod tests {
     #[test]
     fn the_gallery_is_readable_at_text_width() {
         for (name, run) in gallery_runs() {
-            for (text, points) in [("12cm", 340.0), ("16cm", 453.0)] {
+            for (text, width_points) in [("12cm", 340.0), ("16cm", 453.0)] {
                 for view in [ViewMode::Simple, ViewMode::Detailed] {
                     let scene = text.parse::<Width>().unwrap().lay_out(&run, &[], view);
                     let size = scene.frame.size;
                     let font = scene.labels().map(|label| label.tone.font().size).min().unwrap();
                     let case = format!("{name}, {view:?}, {text}: {size:?}");
-                    assert!(font.get() * points / size.x.get() >= 8.0, "{case}");
-                    assert!(size.y <= px((points * 2.1) as i32), "too tall for a page: {case}");
+                    assert!(font.get() * width_points / size.x.get() >= MIN_LABEL_POINTS, "{case}");
+                    assert!(
+                        size.y <= px((width_points * 2.1) as i32),
+                        "too tall for a page: {case}"
+                    );
                 }
             }
         }
@@ -242,7 +247,7 @@ mod tests {
     #[test]
     fn only_a_fenced_figure_shows_tokens() {
         for is_fenced in [true, false] {
-            let run = paused_holder(is_fenced);
+            let run = if is_fenced { paused_holder() } else { unfenced_paused_holder() };
             for width in [Width::SCREEN, Width::SLIDE] {
                 for view in [ViewMode::Simple, ViewMode::Detailed] {
                     let scene = width.lay_out(&run, &[], view);

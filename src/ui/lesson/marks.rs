@@ -4,7 +4,7 @@ use crate::ui::lesson::drawing::find_process;
 use leaseline::scenario::Mark;
 use leaseline::trace::RunInfo;
 use leaseline_draw::view::gesture::TimelineItem;
-use leaseline_draw::view::{Area, Point, Scene, Subject, px};
+use leaseline_draw::view::{Span, Area, Point, Scene, Subject, px};
 use yew::prelude::*;
 
 /// Renders a glow on the visible shapes of a mark.
@@ -50,8 +50,8 @@ pub(super) fn lane_band(scene: &Scene, name: &str, run_info: &RunInfo) -> Option
         None => (scene.lane(find_process(run_info, name)?)?.line, px(22)),
     };
     let inset = px(5);
-    let along = (inset, orientation.along(scene.frame.size) - inset);
-    let across = (line - half_width, line + half_width);
+    let along = Span::new(inset, orientation.along(scene.frame.size) - inset);
+    let across = Span::around(line, half_width);
     Some(orientation.area(along, across))
 }
 

@@ -10,7 +10,7 @@ use leaseline::scenario::TaskAnswer;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::Instant;
 use leaseline::trace::RunInfo;
-use leaseline_draw::view::{Point, Px, Scene, px};
+use leaseline_draw::view::{Point, Px, Scene, Span, px};
 use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
@@ -88,9 +88,9 @@ impl AnswerTarget {
         let rank = pins.iter().position(|(_, index)| *index == self.index)?;
 
         // The needle crosses the lanes, and its neck bends toward the head.
-        let (lanes_start, lanes_end) = frame.lanes;
-        let (tip, bend) = frame.line_at(at, (lanes_start, lanes_end - NECK_LENGTH));
-        let head = frame.orientation.point(head_position(&positions, rank), lanes_end);
+        let lanes = frame.lanes;
+        let (tip, bend) = frame.line_at(at, Span::new(lanes.start, lanes.end - NECK_LENGTH));
+        let head = frame.orientation.point(head_position(&positions, rank), lanes.end);
         Some(html! {
             <g class={classes!("pin", self.correctness())} aria-hidden="true">
                 <line x1={tip.x} y1={tip.y} x2={bend.x} y2={bend.y} />
@@ -113,7 +113,7 @@ impl AnswerTarget {
     ) -> Option<Html> {
         let orientation = scene.frame.orientation;
         let area = lane_band(scene, self.answer.lane.as_ref()?, run_info)?;
-        let ((_, lane_end), _) = orientation.spans(area);
+        let lane_end = orientation.span_along(area).end;
         let slot = orientation.point(lane_end - SLOT_INSET, orientation.across(area.middle()));
         let shield =
             self.is_chosen.then(|| html! { <Shield {slot} dispatch={dispatch.clone()} /> });

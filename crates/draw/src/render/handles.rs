@@ -9,11 +9,13 @@ use yew::{Html, classes, html};
 
 use super::shape::{plain, rect};
 use crate::Shared;
-use crate::view::control::{Emphasis, Knob, Target};
+use crate::view::control::{Emphasis, Knob, SliderValues, Target};
 use crate::view::gesture::{Part, TimelineItem, default_tick};
-use crate::view::{Area, Frame, Handle, Px, Shape, center, px};
+use crate::view::{Area, Frame, Handle, Px, Shape, Span, px};
 
 const MIN_TARGET: Px = Handle::MIN_TARGET;
+/// The corner radius that makes the handle of a step or a message round.
+const POINT_HANDLE_RADIUS: Px = px(13);
 
 #[derive(PartialEq)]
 pub(super) struct LaneProps {
@@ -33,8 +35,8 @@ pub(super) fn lane(props: &LaneProps) -> Html {
     let LaneProps { name, frame, .. } = props;
     let process = props.process.0.to_string();
     let track = props.line.map(|line| {
-        let along = (frame.scale.start(), frame.scale.end());
-        frame.orientation.area(along, (line - MIN_TARGET.half(), line + MIN_TARGET.half()))
+        let along = frame.axis_span();
+        frame.orientation.area(along, Span::around(line, MIN_TARGET.half()))
     });
     let others = props.handles.iter().filter(|handle| !handle.is_pause());
     html! {
@@ -57,7 +59,8 @@ pub(super) fn lane(props: &LaneProps) -> Html {
     }
 }
 
-/// Returns the shapes that show where a handle can be grabbed. Unlike the handle, they follow a drag.
+/// Returns the shapes that show where a handle can be grabbed. Unlike the handle, they follow a
+/// drag.
 pub(super) fn markers(handle: &Handle) -> Vec<Shape> {
     let ring = handle.ring.map(|appearance| Shape::Circle {
         at: handle.area.middle(),
@@ -74,46 +77,59 @@ fn non_pause_handle(handle: &Handle, frame: &Frame) -> Html {
         group.add_attribute("data-record", record.to_string());
     }
     let name = handle.name.as_deref().unwrap_or(&handle.title);
-    make_time_slider(&mut group, frame, name, [Instant::ZERO, handle.range.from, frame.until]);
+    make_time_slider(&mut group, frame, name, within_run(frame, handle.range.from));
     if let TimelineItem::Message(message) = handle.item
         && (message.reply || !matches!(message.kind, RequestKind::Read | RequestKind::Write))
     {
         // Lock traffic would add hundreds of tab stops. The M key reaches it.
         group.add_attribute("tabindex", "-1");
     }
+
+    // Only faults and leader transfers have a name.
     if handle.name.is_some() {
         group.add_child(fault_grips(handle, frame));
     } else {
         group.add_attribute("data-grip", "end");
-        group.add_child(rect(handle.area, px(13), ""));
+        group.add_child(rect(handle.area, POINT_HANDLE_RADIUS, ""));
         group.add_children(handle.stem.map(|stem| rect(stem, Px::ZERO, "stem")));
     }
     group.into()
 }
 
+/// Renders the targets that move a fault and, if it is long enough, those that resize it.
 fn fault_grips(handle: &Handle, frame: &Frame) -> Html {
-    let ((from, to), (near, far)) = frame.orientation.spans(handle.area.grown(px(4)));
-    // A finger needs more than the few pixels of a thin bar.
-    let half = (far - near).max(px(18)).half();
-    let across = (center((near, far)) - half, center((near, far)) + half);
+    /// A finger needs more than the few pixels of a thin bar.
+    const MIN_THICKNESS: Px = px(18);
+    const EDGE_LENGTH: Px = px(8);
+
+    let orientation = frame.orientation;
+    let area = handle.area.grown(px(4));
+    let along = orientation.span_along(area);
+    let bar = orientation.span_across(area);
+    let across = Span::around(bar.center(), bar.length().max(MIN_THICKNESS).half());
     let grip = |part: &'static str, class: Option<&'static str>, along, across| {
-        let Area { x, y, w, h } = frame.orientation.area(along, across);
+        let Area { x, y, w, h } = orientation.area(along, across);
         html! { <rect {class} data-grip={part} {x} {y} width={w} height={h} rx="3" /> }
     };
+
     // A fault that is drawn as a line needs visible grips.
     let is_line = handle.area.w.min(handle.area.h) == Px::ZERO;
-    let pill = (center(across) - px(9), center(across) + px(9));
-    let edge = |part, at: Px| {
-        grip(part, is_line.then_some("pill"), (at, at + px(8)), if is_line { pill } else { across })
+    let edge = |part, start: Px| {
+        let along = Span::with_length(start, EDGE_LENGTH);
+        if is_line {
+            grip(part, Some("pill"), along, Span::around(across.center(), MIN_THICKNESS.half()))
+        } else {
+            grip(part, None, along, across)
+        }
     };
     html! {
         <>
-            { grip("body", None, (from, to), across) }
-            if handle.duration.is_some() && to - from > MIN_TARGET {
-                { edge("start", from) }
-                { edge("end", to - px(8)) }
+            { grip("body", None, along, across) }
+            if handle.duration.is_some() && along.length() > MIN_TARGET {
+                { edge("start", along.start) }
+                { edge("end", along.end - EDGE_LENGTH) }
             } else if is_line {
-                { edge("body", from) }
+                { edge("body", along.start) }
             }
         </>
     }
@@ -124,7 +140,7 @@ pub(super) fn selection(handle: &Handle) -> Html {
     match handle.item {
         TimelineItem::Pause { .. } => Html::default(),
         TimelineItem::Message(_) | TimelineItem::Step { .. } => {
-            rect(handle.area, px(13), "selected")
+            rect(handle.area, POINT_HANDLE_RADIUS, "selected")
         }
         TimelineItem::Fault(_) | TimelineItem::Transfer(_) => {
             rect(handle.area.grown(px(3)), px(3), "selected")
@@ -145,15 +161,16 @@ pub(super) fn pause(props: &PauseProps) -> Html {
     let PauseProps { pause, frame, .. } = props;
     let name = pause.name.as_deref().unwrap_or_default();
     // A thin pause lies close to other shapes, so its selection ring gets no margin.
-    let (_, (near, far)) = frame.orientation.spans(pause.area);
-    let ring = pause.area.grown(px(if far - near < px(28) { 0 } else { 5 }));
+    let is_thin = frame.orientation.span_across(pause.area).length() < px(28);
+    let ring_area = if is_thin { pause.area } else { pause.area.grown(px(5)) };
+    let ring = rect(ring_area, px(6), "ring ring-body");
     let hit = rect(pause.area, Px::ZERO, "hit");
-    let ring = rect(ring, px(6), "ring ring-body");
+
     let body = if props.editable {
         let mut group = item_group(pause.item, "grip", format!("{}-body", pause.test_id));
         let start = pause.range.from;
         let duration = describe::duration(pause.duration.unwrap_or_default());
-        make_time_slider(&mut group, frame, name, [Instant::ZERO, start, frame.until]);
+        make_time_slider(&mut group, frame, name, within_run(frame, start));
         group.add_attribute(
             "aria-valuetext",
             format!("starts {}, lasts {duration}", frame.time(start)),
@@ -177,24 +194,38 @@ pub(super) fn pause(props: &PauseProps) -> Html {
     }
 }
 
+/// Renders the slider at the start or the end of a pause.
 fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
+    const PILL_REACH: Px = px(4);
+    const MAX_PILL_THICKNESS: Px = px(22);
+    const GROOVE_OFFSET: Px = Px(12);
+    const GROOVE_LENGTH: Px = px(8);
+
     let orientation = frame.orientation;
     let range = pause.range;
+    let is_start = part == Part::Start;
+    let edge = if is_start { "start" } else { "end" };
+    // A pause lasts at least one tick.
     let tick = default_tick(frame.until);
-    let ((start, end), across) = orientation.spans(pause.area);
-    // On a short pause the target extends outward, so that the body can still be grabbed.
-    let inward = MIN_TARGET.half().min(Px((end - start).0 / 4));
-    let (edge, values, before) = match part {
-        Part::Start => ("start", [Instant::ZERO, range.from, range.to - tick], MIN_TARGET - inward),
-        _ => ("end", [range.from + tick, range.to, frame.until], inward),
+    let values = if is_start {
+        SliderValues { min: Instant::ZERO, now: range.from, max: range.to - tick }
+    } else {
+        SliderValues { min: range.from + tick, now: range.to, max: frame.until }
     };
-    let at = frame.scale.x_from_instant(values[1]);
-    let thickness = across.1 - across.0;
-    let centered = |size: Px| (center(across) - size.half(), center(across) + size.half());
-    let hit = orientation
-        .area((at - before, at - before + MIN_TARGET), centered(thickness.max(MIN_TARGET)));
-    let pill = orientation.area((at - px(4), at + px(4)), centered(thickness.min(px(22))));
-    let grooves = [at - Px(12), at + Px(12)].map(|at| orientation.line_across(at, centered(px(8))));
+    let at = frame.scale.x_from_instant(values.now);
+
+    // On a short pause the target extends outward, so that the body can still be grabbed.
+    let inward = MIN_TARGET.half().min(orientation.span_along(pause.area).length() / 4);
+    let outward = MIN_TARGET - inward;
+    let target = Span::with_length(at - if is_start { outward } else { inward }, MIN_TARGET);
+
+    let block = orientation.span_across(pause.area);
+    let centered = |thickness: Px| Span::around(block.center(), thickness.half());
+    let hit = orientation.area(target, centered(block.length().max(MIN_TARGET)));
+    let pill = orientation
+        .area(Span::around(at, PILL_REACH), centered(block.length().min(MAX_PILL_THICKNESS)));
+    let grooves = [at - GROOVE_OFFSET, at + GROOVE_OFFSET]
+        .map(|at| orientation.line_across(at, centered(GROOVE_LENGTH)));
 
     let mut group = item_group(pause.item, "grip grip-edge", format!("{}-{edge}", pause.test_id));
     make_time_slider(&mut group, frame, &format!("{name} {edge}"), values);
@@ -255,6 +286,7 @@ pub(super) fn knob(KnobProps { knob, index, is_repeat, lane, frame }: &KnobProps
         Target::ClockRate(_) | Target::Allowance => format!("scale-end-{lane}"),
         _ => format!("control{}", slider.pointer.replace('/', "-")),
     };
+
     let is_quiet = knob.emphasis == Emphasis::Quiet;
     group.add_attribute("class", if is_quiet { "grip knob is-quiet" } else { "grip knob" });
     if !is_repeat {
@@ -275,14 +307,21 @@ pub(super) fn knob(KnobProps { knob, index, is_repeat, lane, frame }: &KnobProps
     }
 }
 
+/// Returns the values of a slider that can move over the whole run.
+pub(super) const fn within_run(frame: &Frame, now: Instant) -> SliderValues<Instant> {
+    SliderValues { min: Instant::ZERO, now, max: frame.until }
+}
+
 /// Adds the ARIA attributes of a slider whose value is an instant.
 pub(super) fn make_time_slider(
     group: &mut VTag,
     frame: &Frame,
     name: &str,
-    [min, now, max]: [Instant; 3],
+    SliderValues { min, now, max }: SliderValues<Instant>,
 ) {
-    let values = [min.min(now), now, max.max(now)].map(|at| at.micros() as i64);
+    let micros = |at: Instant| at.micros() as i64;
+    let values =
+        SliderValues { min: micros(min.min(now)), now: micros(now), max: micros(max.max(now)) };
     add_slider_attributes(group, frame, name, values, frame.time(now));
 }
 
@@ -291,7 +330,7 @@ fn add_slider_attributes(
     group: &mut VTag,
     frame: &Frame,
     name: &str,
-    [min, now, max]: [i64; 3],
+    SliderValues { min, now, max }: SliderValues<i64>,
     text: String,
 ) {
     group.add_attribute("role", "slider");

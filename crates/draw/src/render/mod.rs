@@ -25,6 +25,7 @@ use crate::part::{keyed, part};
 use crate::view::gesture::TimelineItem;
 use crate::view::{Area, Depth, Figure, Lane, OriginalOverlay, Scene, Shape, Subject, px};
 use handles::{KnobProps, LaneProps, PauseProps};
+use playhead::{AxisProps, ChipProps, TickLabelProps};
 use shape::Renderer;
 
 pub use glyphs::{badge_icon, sign_icon};
@@ -96,20 +97,19 @@ pub fn timeline(props: &TimelineProps) -> Html {
     };
     let TimelineProps { scene, playhead, original, editable, id, .. } = props;
     let frame = &scene.frame;
-    let w = scene.frame.size.x;
-    let h = scene.frame.size.y;
+    let view_box = format!("0 0 {} {}", frame.size.x, frame.size.y);
     let size = frame.pixel_size();
     let renderer = Renderer { id: id.clone(), editable: *editable, portable: props.portable };
-    let draw = |depths| -> Html {
-        sections(scene, depths)
-            .map(|(key, shapes)| keyed(key, (shapes, renderer.clone()), section))
-            .collect()
+    let draw = |depths| sections(scene, depths, &renderer);
+    let tick_labels = TickLabelProps {
+        labels: Rc::clone(&scene.tick_labels),
+        chip: playhead.map(|at| frame.playhead_chip(at)).map(|(area, _)| area),
     };
-    let chip = playhead.map(|at| frame.playhead_chip(at).0);
+    let chip = playhead.map(|at| ChipProps { frame: *frame, at, editable: *editable });
     let limit = props.limit.and_then(|(item, duration)| scene.harmful_extension(item, duration));
     html! {
         <svg class={frame.svg_class()} data-testid="timeline" width={size.x} height={size.y}
-            viewBox={format!("0 0 {w} {h}")} role={if *editable { "group" } else { "img" }}
+            viewBox={view_box} role={if *editable { "group" } else { "img" }}
             aria-label={scene.summary.clone()}>
             { part(renderer.clone(), defs::hatches) }
             <g>{ draw(&[Grid, Backdrop, Heading, Shading]) }</g>
@@ -119,7 +119,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
             <g>{ draw(&[Marks]) }</g>
             <g class="quiet">{ draw(&[Guides, Text]) }</g>
             <g>{ draw(&[Folds]) }</g>
-            { part((Rc::clone(&scene.tick_labels), chip), playhead::tick_labels) }
+            { part(tick_labels, playhead::tick_labels) }
             { plain(limit.as_slice()) }
             if **original != OriginalOverlay::default() {
                 <g class="as-written quiet" data-testid="as-written">
@@ -129,7 +129,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
             }
             { for scene.figures().filter_map(|figure| difference_marker(figure, &props.differing)) }
             { all_handles(props) }
-            if let Some(at) = *playhead { { part((*frame, at, *editable), playhead::chip) } }
+            if let Some(chip) = chip { { part(chip, playhead::chip) } }
         </svg>
     }
 }
@@ -140,18 +140,26 @@ pub fn hatches(id: &'static str) -> Html {
     defs::hatches(&Renderer { id: id.into(), ..Renderer::default() })
 }
 
-/// Returns the sections at `depths`, with keys that are stable during a drag. A section holds the
-/// shapes of one lane, or of the background, at one depth.
-fn sections(
-    scene: &Scene,
-    depths: &'static [Depth],
-) -> impl Iterator<Item = (usize, Shared<Vec<Shape>>)> {
+/// The shapes of one lane, or of the background, at one depth.
+#[derive(PartialEq)]
+struct SectionProps {
+    shapes: Shared<Vec<Shape>>,
+    renderer: Renderer,
+}
+
+/// Renders the sections at `depths`.
+fn sections(scene: &Scene, depths: &'static [Depth], renderer: &Renderer) -> Html {
     let slots = depths.iter().flat_map(|depth| scene.stacks().map(|stack| stack.get(*depth)));
-    slots.enumerate().filter_map(|(key, shapes)| Some((key, Rc::clone(shapes?).into())))
+    // Empty slots are numbered too, so that the keys are stable during a drag.
+    let rendered = slots.enumerate().filter_map(|(key, shapes)| {
+        let props = SectionProps { shapes: Rc::clone(shapes?).into(), renderer: renderer.clone() };
+        Some(keyed(key, props, section))
+    });
+    rendered.collect()
 }
 
 /// Renders one section. Yew locates a component by its first element, which the `<g>` keeps stable.
-fn section((shapes, renderer): &(Shared<Vec<Shape>>, Renderer)) -> Html {
+fn section(SectionProps { shapes, renderer }: &SectionProps) -> Html {
     html! { <g>{ renderer.shapes(shapes) }</g> }
 }
 
@@ -180,28 +188,17 @@ fn all_handles(props: &TimelineProps) -> Html {
         };
         keyed(lane.process.0, props, handles::lane)
     });
-    let axis = editable.then(|| part((scene.frame, props.playhead), playhead::axis));
+    let axis = editable
+        .then(|| part(AxisProps { frame: scene.frame, playhead: props.playhead }, playhead::axis));
     let pauses = scene.lanes.iter().flat_map(Lane::pauses).map(|pause| {
         let frame = scene.frame;
         let selected = *selected == Some(pause.item);
         let props = PauseProps { pause: pause.clone(), frame, selected, editable };
         keyed(pause.test_id.as_str(), props, handles::pause)
     });
-    let knobs =
-        scene.knobs.iter().enumerate().filter(|_| props.editable).filter_map(|(index, knob)| {
-            let is_repeat = scene.knobs[..index]
-                .iter()
-                .any(|other| other.slider.pointer == knob.slider.pointer);
-            let lane = scene.lane(knob.process)?.name.clone();
-            let key = if is_repeat {
-                format!("{}#{index}", knob.slider.pointer)
-            } else {
-                knob.slider.pointer.clone()
-            };
-            let props =
-                KnobProps { knob: knob.clone(), index, is_repeat, lane, frame: scene.frame };
-            Some(keyed(key, props, handles::knob))
-        });
+    let knob_count = if props.editable { scene.knobs.len() } else { 0 };
+    let knobs = (0..knob_count).filter_map(|index| knob(scene, index));
+
     html! {
         <>
             <g>{ for others }</g>
@@ -213,9 +210,21 @@ fn all_handles(props: &TimelineProps) -> Html {
     }
 }
 
+/// Renders one of the scene's knobs, keyed by the value that it edits.
+fn knob(scene: &Scene, index: usize) -> Option<Html> {
+    let knob = &scene.knobs[index];
+    let pointer = &knob.slider.pointer;
+    let is_repeat = scene.knobs[..index].iter().any(|other| other.slider.pointer == *pointer);
+    let key = if is_repeat { format!("{pointer}#{index}") } else { pointer.clone() };
+    let lane = scene.lane(knob.process)?.name.clone();
+    let props = KnobProps { knob: knob.clone(), index, is_repeat, lane, frame: scene.frame };
+    Some(keyed(key, props, handles::knob))
+}
+
 /// Draws a square around an operation if it is one of `differing`.
 fn difference_marker(figure: &Figure, differing: &[RecordId]) -> Option<Html> {
     let Subject::Operation { at, .. } = figure.subject else { return None };
+    // The marker of "write-A-1" is "differs-A-1".
     let (_, id) = figure.test_id.as_ref()?.split_once('-')?;
     let Area { x, y, w, h } = Area::around(at, px(12));
     differing.contains(&figure.record?).then(|| html! {

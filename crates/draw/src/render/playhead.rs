@@ -6,16 +6,39 @@ use leaseline::sim::time::Instant;
 use yew::virtual_dom::VTag;
 use yew::{Html, html};
 
-use super::handles::make_time_slider;
+use super::handles::{make_time_slider, within_run};
 use super::shape::{plain, rect, text};
-use crate::view::{Area, Frame, Label, Px, Shape, ViewMode, px};
+use crate::view::control::SliderValues;
+use crate::view::{Area, Frame, Label, Px, Shape, Span, ViewMode, px};
 
+#[derive(PartialEq)]
+pub(super) struct TickLabelProps {
+    pub labels: Rc<Vec<Label>>,
+    /// The area of the playhead's chip, if there is a playhead.
+    pub chip: Option<Area>,
+}
+
+#[derive(PartialEq)]
+pub(super) struct AxisProps {
+    pub frame: Frame,
+    pub playhead: Option<Instant>,
+}
+
+#[derive(PartialEq)]
+pub(super) struct ChipProps {
+    pub frame: Frame,
+    pub at: Instant,
+    pub editable: bool,
+}
+
+/// Renders the playhead's line, which extends slightly past the lanes.
 pub(super) fn line(frame: &Frame, at: Instant) -> Html {
-    plain(&[Shape::lines([frame.line_at(at, (frame.lanes.0, frame.lanes.1 + px(6)))], "ph")])
+    let across = Span::new(frame.lanes.start, frame.lanes.end + px(6));
+    plain(&[Shape::lines([frame.line_at(at, across)], "ph")])
 }
 
 /// Renders the tick labels that the playhead's chip does not cover.
-pub(super) fn tick_labels((labels, chip): &(Rc<Vec<Label>>, Option<Area>)) -> Html {
+pub(super) fn tick_labels(TickLabelProps { labels, chip }: &TickLabelProps) -> Html {
     let is_clear =
         |label: &&Label| chip.is_none_or(|chip| !chip.grown(px(3)).overlaps(label.area()));
     let visible = labels.iter().filter(is_clear);
@@ -23,25 +46,28 @@ pub(super) fn tick_labels((labels, chip): &(Rc<Vec<Label>>, Option<Area>)) -> Ht
 }
 
 /// Renders the time axis as a slider that moves the playhead. At rest, its value is the end.
-pub(super) fn axis((frame, playhead): &(Frame, Option<Instant>)) -> Html {
+pub(super) fn axis(AxisProps { frame, playhead }: &AxisProps) -> Html {
     let end = frame.scale.range().to;
     let mut group = VTag::new("g");
     group.add_attribute("class", "playhead");
     group.add_attribute("data-testid", "time-axis");
     group.add_attribute("data-grip", "playhead");
-    make_time_slider(&mut group, frame, "Time", [Instant::ZERO, playhead.unwrap_or(end), end]);
+    let values = SliderValues { min: Instant::ZERO, now: playhead.unwrap_or(end), max: end };
+    make_time_slider(&mut group, frame, "Time", values);
     group.add_child(rect(frame.axis_area(), Px::ZERO, "hit"));
     group.add_child(rect(frame.axis_area().grown(px(-2)), px(5), "ring"));
     group.into()
 }
 
-pub(super) fn chip((frame, at, editable): &(Frame, Instant, bool)) -> Html {
+/// Renders the chip on the axis that shows the playhead's time.
+pub(super) fn chip(ChipProps { frame, at, editable }: &ChipProps) -> Html {
     let (area, shapes) = frame.playhead_chip(*at);
     let mut group = VTag::new("g");
     for key in ["class", "data-testid", "data-grip"] {
         group.add_attribute(key, "playhead");
     }
     group.add_child(plain(&shapes));
+
     if *editable && frame.view == ViewMode::Simple {
         // Arrows on both sides show that the chip can be dragged.
         let left = area.x - px(3);
@@ -51,7 +77,7 @@ pub(super) fn chip((frame, at, editable): &(Frame, Instant, bool)) -> Html {
         group.add_child(html! { <path class="chip" {d} /> });
     }
     if *editable {
-        make_time_slider(&mut group, frame, "Playhead", [Instant::ZERO, *at, frame.until]);
+        make_time_slider(&mut group, frame, "Playhead", within_run(frame, *at));
         group.add_child(rect(area.grown(px(2)), Px::ZERO, "hit"));
         group.add_child(rect(area.grown(px(3)), px(5), "ring"));
     }

@@ -1,27 +1,37 @@
 //! Tests of the rendered SVG.
 
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
+use leaseline::sim::id::ProcessId;
+
 use super::*;
+use crate::part::render_to_string;
 use crate::view::tests::{gallery_run, paused_holder, tenths};
 use crate::view::{Appearance, Layout, Point, Sign};
 
-fn render(layout: Layout, editable: bool) -> String {
-    let run = paused_holder(true);
-    let scene = Rc::new(Scene::new(&run, &layout));
-    let props = TimelineProps {
+/// Returns the properties of the textbook scenario, with a playhead and A's pause selected.
+fn textbook_props(layout: Layout) -> TimelineProps {
+    let scene = Rc::new(Scene::new(&paused_holder(), &layout));
+    TimelineProps {
         playhead: Some(tenths(153)),
-        selected: Some(TimelineItem::Pause { process: leaseline::sim::id::ProcessId(0), index: 0 }),
-        editable,
+        selected: Some(TimelineItem::Pause { process: ProcessId(0), index: 0 }),
         ..TimelineProps::picture(scene, "ll")
-    };
-    crate::part::render_to_string(props, timeline)
+    }
+}
+
+fn render_editable(layout: Layout) -> String {
+    render_to_string(TimelineProps { editable: true, ..textbook_props(layout) }, timeline)
+}
+
+fn render_picture(layout: Layout) -> String {
+    render_to_string(textbook_props(layout), timeline)
 }
 
 #[test]
 fn test_ids_are_present_and_unique() {
     for layout in [Layout::full(1034), Layout::full(390), Layout::minimal(760)] {
-        let svg = render(layout, true);
+        let svg = render_editable(layout);
         for id in [
             "timeline",
             "lane-A",
@@ -52,7 +62,7 @@ fn test_ids_are_present_and_unique() {
 
 #[test]
 fn handles_are_sliders_with_names_and_values() {
-    let svg = render(Layout::full(1034), true);
+    let svg = render_editable(Layout::full(1034));
     let (_, end) = svg.split_once("data-testid=\"pause-A-1-end\"").unwrap();
     let (end, _) = end.split_once('>').unwrap();
     for attribute in [
@@ -76,10 +86,7 @@ fn dragging_a_pause_keeps_the_other_handles() {
     let scene = |name| Rc::new(Scene::new(&gallery_run(name), &Layout::full(1034)));
     let draw = |before_drag: Option<Rc<Scene>>| {
         let picture = TimelineProps::picture(scene("paused-holder"), "ll");
-        crate::part::render_to_string(
-            TimelineProps { before_drag, editable: true, ..picture },
-            timeline,
-        )
+        render_to_string(TimelineProps { before_drag, editable: true, ..picture }, timeline)
     };
     let title = |svg: &str| {
         let (_, handle) = svg.split_once("data-testid=\"head-A.write#1.reply\"").unwrap();
@@ -94,9 +101,9 @@ fn dragging_a_pause_keeps_the_other_handles() {
 
 #[test]
 fn no_inline_styles_and_no_handles_in_pictures() {
-    let svg = render(Layout::full(1034), true);
+    let svg = render_editable(Layout::full(1034));
     assert!(!svg.contains("style="));
-    let picture = render(Layout::full(1034), false);
+    let picture = render_picture(Layout::full(1034));
     assert!(!picture.contains("tabindex") && !picture.contains("slider"));
     assert!(picture.contains("data-testid=\"pause-A-1\""));
 }
@@ -119,14 +126,14 @@ fn marks_differ_without_their_colors() {
     let signs = [Accepted, Concurrent, Deduplicated, Read, Rejected, Harmful];
     let signs = signs.map(|sign| Shape::Sign { at, radius: px(8), sign });
     let badges = (0..6).map(|badge| glyphs::badge(Appearance { hue: 0, badge }, at, "h0".into()));
-    let mut seen = std::collections::BTreeSet::new();
+    let mut seen = BTreeSet::new();
     for mark in badges.chain(signs) {
-        let svg = crate::part::render_to_string(Renderer::default().shape(&mark), Html::clone);
+        let svg = render_to_string(Renderer::default().shape(&mark), Html::clone);
         assert!(seen.insert(strip_classes(&svg)), "{mark:?}");
     }
+
     // Clients that share a hue do not share a badge.
-    let clients: Vec<_> =
-        (0..36).map(|n| Appearance::for_client(leaseline::sim::id::ProcessId(n))).collect();
+    let clients: Vec<_> = (0..36).map(|n| Appearance::for_client(ProcessId(n))).collect();
     for (n, appearance) in clients.iter().enumerate() {
         assert!(!clients[..n].contains(appearance), "client {n}");
     }
@@ -134,9 +141,9 @@ fn marks_differ_without_their_colors() {
 
 #[test]
 fn fill_references_resolve() {
-    let svg = render(Layout::full(1034), true);
+    let svg = render_editable(Layout::full(1034));
     let names = svg.split("url(#").skip(1).filter_map(|rest| rest.split(')').next());
-    let names: std::collections::BTreeSet<_> = names.collect();
+    let names: BTreeSet<_> = names.collect();
     assert!(names.contains("ll-pause") && names.contains("ll-fence"), "{names:?}");
     for name in names {
         assert!(svg.contains(&format!(" id=\"{name}\"")), "no element has the id {name}");
@@ -145,7 +152,7 @@ fn fill_references_resolve() {
 
 #[test]
 fn belief_after_expiry_is_hatched_and_not_only_colored() {
-    let svg = render(Layout::full(1034), false);
+    let svg = render_picture(Layout::full(1034));
     let late =
         svg.split("<rect").find(|rect| rect.contains("class=\"late\"")).expect("it is drawn");
     assert!(late.contains("fill=\"url(#ll-late)\""), "{late}");

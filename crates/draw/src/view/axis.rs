@@ -3,36 +3,41 @@
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
 
+use super::frame::AXIS_TO_BASELINE;
 use super::ticks::{ticks, without_unit};
-use super::{Anchor, Area, Canvas, Depth, Frame, Label, Point, Px, Shape, Tone, center, px};
+use super::{Anchor, Area, Canvas, Depth, Frame, Label, Point, Px, Shape, Span, Tone, px};
 
 /// Draws the axis and the grid, and returns the tick labels.
 pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
     let Canvas { frame, metrics, strategy, .. } = *canvas;
+    let grid_span = Span::new(frame.lanes.start, frame.lanes.end.max(frame.axis));
     let mut axis = vec![frame.full_line(frame.axis)];
     let mut grid = Vec::new();
     let mut labels = Vec::new();
     for tick in ticks(&frame.scale, frame.time_format, metrics.tick_spacing) {
-        let length = px(metrics.tick_lengths[usize::from(tick.text.is_some())]);
-        axis.push(frame.line_at(tick.at, (frame.axis, frame.axis + length)));
+        let length = if tick.text.is_some() { metrics.major_tick } else { metrics.minor_tick };
+        axis.push(frame.line_at(tick.at, Span::with_length(frame.axis, length)));
         if let Some(text) = &tick.text {
             let text = if metrics.terse { without_unit(text) } else { text };
-            grid.push(frame.line_at(tick.at, (frame.lanes.0, frame.lanes.1.max(frame.axis))));
+            grid.push(frame.line_at(tick.at, grid_span));
             labels.push(strategy.tick_label(frame, frame.along(tick.at), text));
         }
     }
+
     if !canvas.is_simple() {
         canvas.add(Depth::Grid, Shape::lines(grid, "grid"));
     } else if frame.time_format.start.is_none() {
-        let at = Point::new(frame.margin(), frame.axis + px(20));
+        let at = Point::new(frame.margin(), frame.axis + AXIS_TO_BASELINE);
         labels.push(Label::new("time →", at, Anchor::Start, Tone::Number).with_class("axis-name"));
     }
     canvas.add(Depth::Guides, Shape::lines(axis, "axis"));
+
+    // Each collapsed interval is labeled with its true duration.
     for gap in frame.scale.gaps().iter() {
         let Some(area) = frame.area(gap, frame.lanes) else { continue };
         canvas.add(Depth::Grid, Shape::rect(area, "break"));
         let duration = describe::duration(gap.duration());
-        labels.push(strategy.tick_label(frame, center(frame.span(gap)), &duration));
+        labels.push(strategy.tick_label(frame, frame.span(gap).center(), &duration));
     }
     labels
 }
@@ -40,18 +45,23 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
 impl Frame {
     /// Returns the area and the shapes of the chip that shows the playhead's time.
     pub(crate) fn playhead_chip(&self, at: Instant) -> (Area, [Shape; 3]) {
+        const NOTCH_SIZE: Px = px(5);
+        /// The distance by which the notch reaches into the chip.
+        const NOTCH_OVERLAP: Px = Px(5);
+
         let orientation = self.orientation;
         let along = self.along(at);
         let time = self.time(at);
         let (area, text) = orientation.strategy().playhead_chip(self, along, &time);
+
         // The notch points at the lanes.
-        let (_, (near, far)) = orientation.spans(area);
-        let (base, tip) = if near > self.axis {
-            (near + Px(5), near - px(5))
+        let across = orientation.span_across(area);
+        let (base, tip) = if across.start > self.axis {
+            (across.start + NOTCH_OVERLAP, across.start - NOTCH_SIZE)
         } else {
-            (far - Px(5), far + px(5))
+            (across.end - NOTCH_OVERLAP, across.end + NOTCH_SIZE)
         };
-        let (left, right) = orientation.line_along((along - px(5), along + px(5)), base);
+        let (left, right) = orientation.line_along(Span::around(along, NOTCH_SIZE), base);
         let notch = Shape::polyline(vec![left, orientation.point(along, tip), right], "chip");
         let label =
             Label::centered(text, area.middle(), Tone::Number).with_class("chip-text quiet");

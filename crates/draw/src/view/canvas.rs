@@ -10,18 +10,24 @@ use leaseline::sim::time::TimeRange;
 use leaseline::trace::history::{History, Message, Operation, StepStart};
 use leaseline::trace::{Role, RunInfo, describe};
 
-use super::control::{Rail, Target};
+use super::control::{Rail, RateBar, Target};
 use super::gesture::TimelineItem;
 use super::orientation::Strategy;
 use super::scene::Stack;
 use super::{
     Anchor, Appearance, Area, Class, Density, Depth, Figure, Folds, Frame, Handle, Heading,
     LabelRequest, Lane, Layout, Metrics, Orientation, Placer, Point, Px, SceneOptions, Shape, Site,
-    Span, Subject, Tone, center, px,
+    Span, Subject, Tone, px,
 };
 
 /// The maximum number of labels placed in one pass. This bounds the work, and more would not fit.
 const MAX_LABELS: usize = 400;
+/// The maximum number of labels that wait to be placed.
+const MAX_QUEUED_LABELS: usize = MAX_LABELS * 4;
+/// The space between the start of a bar and its text.
+pub(super) const BAR_TEXT_INDENT: Px = px(9);
+/// The least space between a bar's text and the end of the bar.
+const BAR_TEXT_MARGIN: Px = px(4);
 /// The length at which the label of a step is truncated in a tooltip.
 const MAX_STEP_LABEL_BYTES: usize = 200;
 
@@ -30,13 +36,37 @@ const MAX_STEP_LABEL_BYTES: usize = 200;
 pub(super) enum Priority {
     /// A resource's decision.
     Outcome,
-    /// A fault or its direct consequence.
+    /// A fault, its direct consequence, or another label without which the drawing makes no sense.
     Fault,
     /// A lasting state, such as a belief.
     State,
+    /// Something that a process does or learns, such as a restart.
     Event,
+    /// An event that tends to recur, such as another denial.
     Repetition,
+    /// A detail that the drawing can do without.
     Remark,
+}
+
+impl Priority {
+    /// Returns the number of lines that may cross a label in a drawing that avoids crossings. Only
+    /// outcomes and faults are worth one.
+    pub(super) fn strict_crossing_limit(self) -> usize {
+        usize::from(self <= Self::Fault)
+    }
+}
+
+struct ShadedArea {
+    area: Area,
+    /// The CSS class that outlines text in the area's color.
+    text_class: &'static str,
+}
+
+struct QueuedLabel {
+    priority: Priority,
+    /// The index of the lane that gets the label, or `None` for the background.
+    lane: Option<usize>,
+    request: LabelRequest,
 }
 
 /// The inputs of a scene and everything drawn so far.
@@ -57,9 +87,8 @@ pub(super) struct Canvas<'a> {
     pub lease_bar: Option<Span>,
     /// Reads and writes, sorted by the record of their request.
     operations: Vec<&'a Operation>,
-    /// Shaded areas, each with the CSS class that outlines text in the area's color.
-    shaded_areas: Vec<(Area, &'static str)>,
-    label_requests: Vec<(Priority, Option<usize>, LabelRequest)>,
+    shaded_areas: Vec<ShadedArea>,
+    queued_labels: Vec<QueuedLabel>,
     rails: Vec<Rail>,
     /// The centers of the marks drawn so far, by the record of their operation.
     marks: BTreeMap<RecordId, Point>,
@@ -94,7 +123,7 @@ impl<'a> Canvas<'a> {
             lease_bar: None,
             operations,
             shaded_areas: Vec::new(),
-            label_requests: Vec::new(),
+            queued_labels: Vec::new(),
             rails: Vec::new(),
             marks: BTreeMap::new(),
             background: Stack::default(),
@@ -159,7 +188,7 @@ impl<'a> Canvas<'a> {
         Heading { lane, baseline, names, notes, ..Heading::default() }
     }
 
-    /// Adds a lane and makes it current.
+    /// Adds a lane and makes it current. `summary` describes the lane for screen readers.
     pub(super) fn begin_lane(
         &mut self,
         process: ProcessId,
@@ -168,21 +197,12 @@ impl<'a> Canvas<'a> {
         mut heading: Heading,
         summary: String,
     ) {
-        if let Some((_, title)) = self.options.headings.iter().find(|(lane, _)| lane == name) {
-            let title = describe::capitalized(title);
-            let spare_width =
-                heading.lane.1 - heading.lane.0 - px(6) - Tone::Name.font().width(&title);
-            (heading.names, heading.indent) = (vec![title], heading.indent.min(spare_width));
-            // A title such as "Program A" can be shortened to the name that it ends with.
-            if self.is_simple() && heading.names[0].ends_with(name) && heading.appearance.is_some()
-            {
-                heading.names.push(name.to_owned());
-            }
-        }
+        self.apply_custom_title(name, &mut heading);
         let area = self.frame.orientation.area(self.frame.edge_to_edge(), heading.lane);
         let name_shapes = self.strategy.heading(self.frame, &heading);
         let name_area = self.name_area(&heading, &name_shapes);
         let is_replica = self.info.group.is_some() && self.info.role(process) == Role::Service;
+
         self.current_lane = Some(self.lanes.len());
         self.lanes.push(Lane {
             process,
@@ -194,28 +214,51 @@ impl<'a> Canvas<'a> {
             stack: Stack::default(),
             handles: Rc::default(),
         });
+
         let mut shapes = vec![Shape::rect(area, "ground")];
         shapes.extend(name_shapes);
         let figure = Figure::new(shapes).subject(Subject::Heading(summary));
         self.add(Depth::Heading, figure.test_id(format!("lane-{name}")));
     }
 
+    /// Replaces the names of a heading if the options have a title for the lane called `name`.
+    fn apply_custom_title(&self, name: &str, heading: &mut Heading) {
+        const MARGINS: Px = px(6);
+
+        let custom = self.options.headings.iter().find(|(lane, _)| lane == name);
+        let Some((_, title)) = custom else { return };
+        let title = describe::capitalized(title);
+        let spare_width = heading.lane.length() - MARGINS - Tone::Name.font().width(&title);
+        heading.indent = heading.indent.min(spare_width);
+
+        // A title such as "Program A" can be shortened to the name that it ends with.
+        let can_shorten = self.is_simple() && title.ends_with(name) && heading.appearance.is_some();
+        heading.names = if can_shorten { vec![title, name.to_owned()] } else { vec![title] };
+    }
+
     /// Returns the target of the button that a heading's name and badge form.
     fn name_area(&self, heading: &Heading, shapes: &[Shape]) -> Option<Area> {
+        const BADGE_RADIUS: Px = px(6);
+        const PADDING_X: Px = px(4);
+        const PADDING_Y: Px = px(3);
+        /// The distance by which the button reaches into the drawing's left margin.
+        const OVERHANG: Px = px(6);
+
         let parts = shapes.iter().filter_map(|shape| match shape {
             Shape::Text(label) if label.tone == Tone::Name => Some(label.area()),
-            Shape::Badge { at, .. } => Some(Area::around(*at, px(6))),
+            Shape::Badge { at, .. } => Some(Area::around(*at, BADGE_RADIUS)),
             _ => None,
         });
         let content = parts.reduce(Area::union)?;
-        let height = (content.h + px(6)).max(Handle::MIN_TARGET);
-        let width = (content.w + px(8)).max(Handle::MIN_TARGET);
+        let width = (content.w + PADDING_X * 2).max(Handle::MIN_TARGET);
+        let height = (content.h + PADDING_Y * 2).max(Handle::MIN_TARGET);
         let mut area = Area::centered(content.middle(), width, height);
+
         if self.frame.orientation == Orientation::Horizontal {
             // Text widths are estimates, so only a button that fills the gutter looks aligned.
-            let right = self.frame.scale.start() - heading.reserved_width.max(Px::ZERO) - px(4);
-            area.x = self.frame.margin() - px(6);
-            area.w = right.max(content.right()) - area.x;
+            let gutter_end = self.frame.scale.start() - heading.reserved_width.max(Px::ZERO);
+            area.x = self.frame.margin() - OVERHANG;
+            area.w = (gutter_end - PADDING_X).max(content.right()) - area.x;
         }
         Some(Area { x: area.x.max(Px::ZERO), y: area.y.max(Px::ZERO), ..area })
     }
@@ -227,15 +270,17 @@ impl<'a> Canvas<'a> {
 
     /// Returns the extent of the current lane across the time axis.
     pub(super) fn lane_span(&self) -> Span {
-        let across = |index: usize| self.frame.orientation.spans(self.lanes[index].area).1;
-        self.current_lane.map_or(self.frame.lanes, across)
+        match self.current_lane {
+            Some(index) => self.frame.orientation.span_across(self.lanes[index].area),
+            None => self.frame.lanes,
+        }
     }
 
     /// Draws a line between the current lane and the previous one, unless labels may span lanes.
     pub(super) fn draw_separator(&mut self) {
         let frame = self.frame;
-        let edge = self.lane_span().0;
-        if self.metrics.confines_labels && !self.is_simple() && edge > frame.lanes.0 {
+        let edge = self.lane_span().start;
+        if self.metrics.confines_labels && !self.is_simple() && edge > frame.lanes.start {
             let line = frame.orientation.line_along(frame.edge_to_edge(), edge);
             self.add(Depth::Grid, Shape::lines([line], "sep"));
         }
@@ -248,8 +293,10 @@ impl<'a> Canvas<'a> {
     }
 
     pub(super) fn add(&mut self, depth: Depth, shape: impl Into<Shape>) {
-        let stack =
-            self.current_lane.map_or(&mut self.background, |index| &mut self.lanes[index].stack);
+        let stack = match self.current_lane {
+            Some(index) => &mut self.lanes[index].stack,
+            None => &mut self.background,
+        };
         stack.push(depth, shape.into());
     }
 
@@ -288,7 +335,8 @@ impl<'a> Canvas<'a> {
         range: TimeRange,
         bar: Span,
     ) {
-        self.rails.push(Rail { target, across: center(bar), bar: Some((process, range)) });
+        let across = bar.center();
+        self.rails.push(Rail { target, across, bar: Some(RateBar { process, range }) });
     }
 
     pub(super) fn find_rail(&self, target: Target) -> Option<Rail> {
@@ -314,10 +362,20 @@ impl<'a> Canvas<'a> {
         tone: Tone,
         class: impl Into<Class>,
     ) {
-        let (from, to) = self.frame.span(range);
-        let label =
-            self.frame.fit(texts, (from + px(9), to - px(4)), center(across), Anchor::Start, tone);
+        let along = self.frame.span(range).inset(BAR_TEXT_INDENT, BAR_TEXT_MARGIN);
+        let label = self.frame.fit(texts, along, across.center(), Anchor::Start, tone);
         self.extend(Depth::BarText, label.map(|label| label.with_class(class)));
+    }
+
+    /// Returns whether [`Self::draw_bar_text`] has room for `text` on the bar of `range`.
+    pub(super) fn fits_on_bar(&self, text: &str, range: TimeRange, tone: Tone) -> bool {
+        let along = self.frame.span(range).inset(BAR_TEXT_INDENT, BAR_TEXT_MARGIN);
+        tone.font().width(text) <= along.length()
+    }
+
+    /// Returns the keyword of a client's step, such as "write".
+    pub(super) fn step_kind(&self, client: ProcessId, step: &StepStart) -> Option<&'a str> {
+        self.info.steps[client.index()].get(step.step.index()).map(|info| info.kind)
     }
 
     /// Draws the start of a client's step. The first step gets the handle that moves the client.
@@ -328,39 +386,51 @@ impl<'a> Canvas<'a> {
         range: TimeRange,
         line: Px,
     ) {
+        const HOVER_REACH: Px = px(12);
+        const REQUEST_DOT_RADIUS: Px = Px(25);
+        const LOCAL_DOT_RADIUS: Px = px(2);
+
         let frame = self.frame;
+        let Some(info) = self.info.steps[client.index()].get(step.step.index()) else { return };
+        if !frame.shows(step.at) {
+            return;
+        }
         let name = self.info.name(client);
         let number = step.step.0 + 1;
-        let info = self.info.steps[client.index()].get(step.step.index());
-        let Some(info) = info.filter(|_| frame.shows(step.at)) else { return };
+        let at = frame.point(step.at, line);
+        let around_start = Area::around(at, HOVER_REACH);
+
+        if self.history.clients[client.index()].steps.first() == Some(step) {
+            let title = format!("{name} starts at {}. Drag to move its start", frame.time(step.at));
+            let mut handle = self.step_handle(client, step, title, around_start);
+            handle.ring = Some(Appearance::for_client(client));
+            self.add_handle(handle);
+        }
+
+        let hover_area = frame.area(range, Span::around(line, HOVER_REACH)).unwrap_or(around_start);
+        let mut shapes = vec![Shape::rect(hover_area, "reach")];
+        if !self.is_simple() {
+            let sends_request = matches!(
+                info.kind,
+                "acquire" | "try_acquire" | "check" | "read" | "write" | "release" | "fence_out"
+            );
+            shapes.push(if sends_request {
+                Shape::circle(at, REQUEST_DOT_RADIUS, "dot")
+            } else {
+                Shape::circle(at, LOCAL_DOT_RADIUS, "turn")
+            });
+        }
+
         let mut title = format!("{name}, step {number}: {}", info.kind.replace('_', " "));
         if let Some(label) = &info.label {
             let end = label.floor_char_boundary(MAX_STEP_LABEL_BYTES);
-            title += &format!(" ({}{})", &label[..end], if end < label.len() { "…" } else { "" });
+            let ellipsis = if end < label.len() { "…" } else { "" };
+            title += &format!(" ({}{ellipsis})", &label[..end]);
         }
         title += &format!(", started at {}", frame.time(step.at));
         if step.due_at < step.at {
             title += &format!("; it was due at {}", frame.time(step.due_at));
         }
-        let at = frame.point(step.at, line);
-        if self.history.clients[client.index()].steps.first() == Some(step) {
-            let title = format!("{name} starts at {}. Drag to move its start", frame.time(step.at));
-            let mut handle = self.step_handle(client, step, title, Area::around(at, px(12)));
-            handle.ring = Some(Appearance::for_client(client));
-            self.add_handle(handle);
-        }
-        let hover = frame.area(range, (line - px(12), line + px(12)));
-        let hover = Shape::rect(hover.unwrap_or(Area::around(at, px(12))), "reach");
-        let sends_request = matches!(
-            info.kind,
-            "acquire" | "try_acquire" | "check" | "read" | "write" | "release" | "fence_out"
-        );
-        let dot = if sends_request {
-            Shape::circle(at, Px(25), "dot")
-        } else {
-            Shape::circle(at, px(2), "turn")
-        };
-        let shapes = if self.is_simple() { vec![hover] } else { vec![hover, dot] };
         let figure = Figure::new(shapes).test_id(format!("step-{name}-{number}"));
         self.add(Depth::Marks, figure.title(title).record(step.record));
     }
@@ -380,30 +450,33 @@ impl<'a> Canvas<'a> {
     /// Adds the handle that changes when a client sends a read or write. It lies on the arrow
     /// from `tail` to the mark at `head`, or around `tail` if both are the same.
     pub(super) fn add_tail_handle(&mut self, request: &Message, tail: Point, head: Point) {
+        const STEM_HALF_WIDTH: Px = px(3);
+        /// The height of a target that lies on the client's line.
+        const FALLBACK_HEIGHT: Px = px(16);
+
         let client = request.name.client;
         let steps = &self.history.clients[client.index()].steps;
-        let Some(step) = steps[..steps.partition_point(|step| step.record < request.record)].last()
-        else {
-            return;
-        };
+        let started_count = steps.partition_point(|step| step.record < request.record);
+        let Some(step) = steps[..started_count].last() else { return };
         // The first step already has a handle, and a restarted program only repeats its steps.
         let is_first_run = steps.iter().find(|first| first.step == step.step) == Some(step);
         if request.name.attempt > 1 || !is_first_run || steps.first() == Some(step) {
             return;
         }
+
         let name = self.info.name(client);
         let kind = describe::request(request.name.kind);
         let sent = self.frame.time(step.at);
         let title = format!("{name} sends its {kind} at {sent}. Drag to change when");
+
         let orientation = self.frame.orientation;
-        let (area, stem) = match tail_target(orientation, tail, head) {
-            Some(area) => {
-                let neck =
-                    orientation.point(orientation.along(tail), orientation.across(area.middle()));
-                (area, Some(Area::between(tail, neck).grown(px(3))))
-            }
-            None => (Area::centered(tail, Handle::MIN_TARGET, px(16)), None),
-        };
+        let target = tail_target(orientation, tail, head);
+        let stem = target.map(|target| {
+            let across = orientation.across(target.middle());
+            let stem_end = orientation.point(orientation.along(tail), across);
+            Area::between(tail, stem_end).grown(STEM_HALF_WIDTH)
+        });
+        let area = target.unwrap_or(Area::centered(tail, Handle::MIN_TARGET, FALLBACK_HEIGHT));
         let handle = self.step_handle(client, step, title, area);
         self.add_handle(Handle { stem, ..handle });
     }
@@ -430,7 +503,7 @@ impl<'a> Canvas<'a> {
 
     /// Registers a shaded area, so that labels on it are outlined with `class`.
     pub(super) fn mark_shaded(&mut self, area: Area, class: &'static str) {
-        self.shaded_areas.push((area, class));
+        self.shaded_areas.push(ShadedArea { area, text_class: class });
     }
 
     /// Queues a label for [`Self::place_labels`].
@@ -442,47 +515,52 @@ impl<'a> Canvas<'a> {
         texts: Vec<String>,
     ) {
         let placements = self.strategy.placements(self.frame, site);
-        if !texts.is_empty() && !placements.is_empty() {
-            let within = self.strategy.label_bounds(self.frame, self.lane_span());
-            let max_crossings = if self.is_simple() {
-                usize::from(priority <= Priority::Fault)
-            } else {
-                self.strategy.max_crossings(priority)
-            };
-            let request = LabelRequest { texts, tone, placements, within, max_crossings };
-            self.queue_label_request(priority, request);
+        if texts.is_empty() || placements.is_empty() {
+            return;
         }
+        let within = self.strategy.label_bounds(self.frame, self.lane_span());
+        let max_crossings = if self.is_simple() {
+            priority.strict_crossing_limit()
+        } else {
+            self.strategy.max_crossings(priority)
+        };
+        let request = LabelRequest { texts, tone, placements, within, max_crossings };
+        self.queue_label_request(priority, request);
     }
 
     /// Queues a label that has its own positions and bounds.
     pub(super) fn queue_label_request(&mut self, priority: Priority, request: LabelRequest) {
-        if self.label_requests.len() < MAX_LABELS * 4 {
-            self.label_requests.push((priority, self.current_lane, request));
+        if self.queued_labels.len() < MAX_QUEUED_LABELS {
+            self.queued_labels.push(QueuedLabel { priority, lane: self.current_lane, request });
         }
     }
 
     /// Places the queued labels whose priority is `lowest` or more important.
     pub(super) fn place_labels(&mut self, lowest: Priority) {
-        let mut label_requests = std::mem::take(&mut self.label_requests);
-        let current_lane = self.current_lane;
-        label_requests.sort_compact_by_key(|(priority, ..)| *priority);
-        label_requests.truncate(MAX_LABELS);
-        self.label_requests =
-            label_requests.split_off(label_requests.partition_point(|request| request.0 <= lowest));
-        for (_, lane, request) in label_requests {
-            self.current_lane = lane;
-            self.place(request);
+        let mut labels = std::mem::take(&mut self.queued_labels);
+        labels.sort_compact_by_key(|label| label.priority);
+        labels.truncate(MAX_LABELS);
+        // The less important labels stay in the queue.
+        let due_count = labels.partition_point(|label| label.priority <= lowest);
+        self.queued_labels = labels.split_off(due_count);
+
+        let selected_lane = self.current_lane;
+        for label in labels {
+            self.current_lane = label.lane;
+            self.place(label.request);
         }
-        self.current_lane = current_lane;
+        self.current_lane = selected_lane;
     }
 
     /// Places a label immediately and returns its area, or `None` if there is no room.
     pub(super) fn place(&mut self, request: LabelRequest) -> Option<Area> {
         let (label, placement) = self.placer.place(request)?;
         let area = label.area();
-        let straddles = self.shaded_areas.iter().any(|(shaded, _)| shaded.overlaps(area));
-        let class = match self.shaded_areas.iter().find(|(shaded, _)| shaded.covers(area)) {
-            Some((_, class)) => *class,
+
+        // The outline of the text matches its background. No color matches a mixed background.
+        let straddles = self.shaded_areas.iter().any(|shaded| shaded.area.overlaps(area));
+        let class = match self.shaded_areas.iter().find(|shaded| shaded.area.covers(area)) {
+            Some(shaded) => shaded.text_class,
             None if straddles && self.metrics.confines_labels => "",
             None => "halo",
         };
@@ -504,14 +582,15 @@ fn tail_target(orientation: Orientation, tail: Point, head: Point) -> Option<Are
     if reach <= LINE_CLEARANCE {
         return None;
     }
+
     let on_arrow = |offset: Px| tail.lerp(head, offset.get() / distance.get());
-    let across =
-        (orientation.across(on_arrow(LINE_CLEARANCE)), orientation.across(on_arrow(reach)));
-    // On a slanted arrow, the target runs from below the tail to the token.
-    let start = orientation.along(tail);
-    let token = orientation.along(on_arrow(center((LINE_CLEARANCE, reach))));
-    let half = Handle::MIN_TARGET.half();
-    Some(orientation.area((start.min(token) - half, start.max(token) + half), across))
+    let near_end = on_arrow(LINE_CLEARANCE);
+    let middle = on_arrow((LINE_CLEARANCE + reach).half());
+    let far_end = on_arrow(reach);
+    let across = Span::new(orientation.across(near_end), orientation.across(far_end));
+    // On a slanted arrow, the target runs from below the tail to the token in its middle.
+    let along = Span::at(orientation.along(tail)).union(Span::at(orientation.along(middle)));
+    Some(orientation.area(along.grown(Handle::MIN_TARGET.half()), across))
 }
 
 /// Returns a name without the leading words that it shares with another name, such as "oslo" for

@@ -53,10 +53,12 @@ pub(super) fn first_excess(run: &Run, layout: &Layout, from: Instant) -> Option<
     let is_folded = |sent: &Record| {
         let message = run.report.history.message(sent.number);
         let request = message.and_then(|message| message.in_reply_to).unwrap_or(sent.number);
-        folds.find(run.trace.get(request)).is_some_and(|(_, fold)| {
-            !(layout.is_simple() && fold.bracket.result == FoldKind::Written)
-        })
+        let Some((_, fold)) = folds.find(run.trace.get(request)) else { return false };
+        // The Simple view draws every write.
+        !(layout.is_simple() && fold.bracket.result == FoldKind::Written)
     };
+
+    // The unit of cost is one event before the visible range.
     let mut cost = 0;
     for record in run.trace.records.iter().filter(|record| !is_routine(record, is_folded)) {
         cost += if record.at < from { 1 } else { SKIPPED_PER_EVENT };
@@ -86,21 +88,28 @@ fn is_routine(record: &Record, is_folded: impl Fn(&Record) -> bool) -> bool {
     }
 }
 
-/// Returns the sentences that tell the reader where the drawing of a longer run ends.
-pub(super) fn notice(beginning: &Run) -> [String; 2] {
-    let shown = match beginning.report.history.end.since(Instant::ZERO) {
+/// The sentences that tell the reader where the drawing of a longer run ends.
+pub(super) struct Notice {
+    pub problem: &'static str,
+    /// The sentence that says how much of the run is shown.
+    pub extent: String,
+}
+
+/// Returns the notice for a drawing that shows only the `beginning` of a run.
+pub(super) fn notice(beginning: &Run) -> Notice {
+    let extent = match beginning.report.history.end.since(Instant::ZERO) {
         length if length.micros() == 0 => "Only its first events are shown.".to_owned(),
         length => format!("The drawing stops after {}.", describe::short_duration(length)),
     };
-    ["This run is too long to draw.".to_owned(), shown]
+    Notice { problem: "This run is too long to draw.", extent }
 }
 
 /// Writes the notice at the bottom of the drawing, so that it is part of every export.
-pub(super) fn draw_notice(canvas: &mut Canvas<'_>, notice: &[String; 2]) {
+pub(super) fn draw_notice(canvas: &mut Canvas<'_>, notice: &Notice) {
     let frame = canvas.frame;
     let mut at = Point::new(frame.margin(), frame.size.y - NOTICE_HEIGHT);
     let mut shapes = Vec::new();
-    for (text, tone) in notice.iter().zip([Tone::Strong, Tone::Plain]) {
+    for (text, tone) in [(notice.problem, Tone::Strong), (notice.extent.as_str(), Tone::Plain)] {
         at = at.shifted(Px::ZERO, LINE_HEIGHT);
         let label = Label::truncated(text, at, tone, frame.size.x - at.x);
         canvas.placer.block(label.area());

@@ -6,7 +6,9 @@ use leaseline::trace::history::FaultSpan;
 use leaseline::trace::{FaultInfo, Role, describe};
 
 use super::gesture::TimelineItem;
-use super::{Area, Canvas, Depth, Figure, Handle, Point, Priority, Px, Shape, Site, Tone, px};
+use super::{
+    Area, Canvas, Depth, Figure, Handle, Point, Priority, Px, Shape, Site, Span, Tone, px,
+};
 
 /// A fault that occurred in the run.
 pub(super) struct Fault<'a> {
@@ -43,32 +45,32 @@ pub(super) fn find<'a>(
 
 /// Draws the faults of a process as thin bars at the edge of the current lane.
 pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
+    const EDGE_GAP: Px = px(3);
+    const THICKNESS: Px = px(4);
+    /// Half the length of the bar of a fault that takes no time.
+    const INSTANT_RADIUS: Px = px(3);
+
     let frame = canvas.frame;
-    let edge = canvas.lane_span().0;
-    let across = (edge + px(3), edge + px(7));
+    let across = Span::with_length(canvas.lane_span().start + EDGE_GAP, THICKNESS);
     for fault in find(canvas, |span, _| span.process == process) {
         let info = fault.info;
-        let along = frame.along(fault.info.at);
         let area = if info.is_instantaneous {
-            frame
-                .shows(info.at)
-                .then(|| frame.orientation.area((along - px(3), along + px(3)), across))
+            let along = Span::around(frame.along(info.at), INSTANT_RADIUS);
+            frame.shows(info.at).then(|| frame.orientation.area(along, across))
         } else {
             frame.area(fault.range, across)
         };
         let Some(area) = area else { continue };
+
         // A client's crash or shutdown is labeled on the client's line, so its bar needs no label.
-        if info.crashed.is_none_or(|process| canvas.info.role(process) != Role::Client) {
-            canvas.queue_label(
-                Priority::Fault,
-                Site::Fault(area),
-                Tone::Bad,
-                vec![info.description.clone()],
-            );
-        } else if !canvas.layout.layers.remarks {
-            continue;
+        let stops_client = info.crashed.is_some_and(|id| canvas.info.role(id) == Role::Client);
+        if !stops_client {
+            let texts = vec![info.description.clone()];
+            canvas.queue_label(Priority::Fault, Site::Fault(area), Tone::Bad, texts);
         }
-        fault.draw(canvas, Shape::rect(area, "fault"), area);
+        if !stops_client || canvas.layout.layers.remarks {
+            fault.draw(canvas, Shape::rect(area, "fault"), area);
+        }
     }
 }
 

@@ -14,8 +14,8 @@ use leaseline::trace::history::{History, Message, Operation};
 use leaseline::trace::{Record, Trace};
 
 use super::{
-    Appearance, Area, Canvas, Depth, Figure, Folding, Font, Frame, Label, Px, Shape, Sign, Subject,
-    Tone, px,
+    Appearance, Area, Canvas, Depth, Figure, Folding, Font, Frame, Label, Px, Shape, Sign, Span,
+    Subject, Tone, px,
 };
 
 /// The shortest series that is folded.
@@ -61,15 +61,34 @@ pub struct Fold {
 /// All folds of a run.
 #[derive(Debug, Default)]
 pub struct Folds {
-    /// The send record and fold index of each hidden request, sorted by record.
-    hidden: Vec<(RecordId, usize)>,
+    /// The hidden requests, sorted by record.
+    hidden: Vec<HiddenRequest>,
     folds: Vec<Fold>,
     /// The bracket that the user has expanded.
     expanded: Option<Bracket>,
 }
 
-/// A request with its result and completion time.
-type Exchange<'a> = (&'a Message, FoldKind, Instant);
+#[derive(Debug)]
+struct HiddenRequest {
+    sent_record: RecordId,
+    fold_index: usize,
+}
+
+/// A request that can be folded.
+#[derive(Clone, Copy)]
+struct Exchange<'a> {
+    request: &'a Message,
+    result: FoldKind,
+    /// The time at which the response arrived or the request was lost.
+    completed_at: Instant,
+}
+
+/// A client's latest requests of one kind to one recipient, which all had the same result.
+struct Series<'a> {
+    kind: RequestKind,
+    to: ProcessId,
+    exchanges: Vec<Exchange<'a>>,
+}
 
 /// Decides which requests can be folded.
 struct Classifier<'a> {
@@ -95,10 +114,12 @@ impl<'a> Classifier<'a> {
             .filter_map(|message| Some((message.in_reply_to?, message)))
             .collect();
         responses.sort_compact_by_key(|(request, _)| *request);
+
         let request_id =
             |record| trace.originating_request(trace.get(record)).map(|request| request.number);
         let cited_requests =
             report.chain.iter().filter_map(|link| request_id(link.record)).collect();
+
         let mut min_latency = BTreeMap::new();
         for message in &history.messages {
             if let Some(latency) = latency(message) {
@@ -106,6 +127,7 @@ impl<'a> Classifier<'a> {
                 *min = latency.min(*min);
             }
         }
+
         let mut writes = BTreeMap::new();
         for write in &history.writes {
             if let Some(request) = write.sent_record {
@@ -120,18 +142,29 @@ impl<'a> Classifier<'a> {
         latency(message).as_ref() == self.min_latency.get(&(message.from, message.to))
     }
 
-    /// Returns whether a bracket that ends with `request` and covers `range` would span a pause or
-    /// a crash of the sender, or a write that failed at the recipient.
-    fn is_interrupted(&self, request: &Message, range: TimeRange) -> bool {
-        let pauses = self.history.pauses_of(request.from).map(|pause| pause.range);
-        let outages = self.history.outages_of(request.from).map(|outage| outage.range);
+    /// Returns whether `next` belongs in the same bracket as `last`. It does not if the bracket
+    /// would span a pause or a crash of the sender, or a write that failed at the recipient.
+    fn continues(&self, last: Exchange<'_>, next: Exchange<'_>) -> bool {
+        let range = TimeRange::new(last.request.sent_at, next.completed_at);
+        last.result == next.result
+            && !self.is_interrupted(next.request.from, range)
+            && !self.has_failed_write(next.request.to, range)
+    }
+
+    fn is_interrupted(&self, client: ProcessId, range: TimeRange) -> bool {
+        let pauses = self.history.pauses_of(client).map(|pause| pause.range);
+        let outages = self.history.outages_of(client).map(|outage| outage.range);
+        pauses.chain(outages).any(|gap| gap.from < range.to && range.from < gap.to)
+    }
+
+    fn has_failed_write(&self, resource: ProcessId, range: TimeRange) -> bool {
         let writes = &self.history.writes;
-        let mut writes = writes[writes.partition_point(|write| write.decided_at < range.from)..]
+        let first = writes.partition_point(|write| write.decided_at < range.from);
+        writes[first..]
             .iter()
             .take_while(|write| write.decided_at < range.to)
-            .filter(|write| write.resource == request.to);
-        pauses.chain(outages).any(|gap| gap.from < range.to && range.from < gap.to)
-            || writes.any(|write| Sign::from_operation(self.report, write) != Sign::Accepted)
+            .filter(|write| write.resource == resource)
+            .any(|write| Sign::from_operation(self.report, write) != Sign::Accepted)
     }
 
     /// Returns a request's result, or `None` if the request must be drawn individually.
@@ -145,11 +178,14 @@ impl<'a> Classifier<'a> {
             // Only renewals lost in a partition are folded. Any other lost request stays visible.
             let is_cut = cause == LossCause::Partition && folds_all_kinds;
             let is_renewal = request.name.kind == RequestKind::Renew;
-            return (is_cut && is_renewal).then_some((request, FoldKind::RenewalLost, arrival.at));
+            let lost =
+                Exchange { request, result: FoldKind::RenewalLost, completed_at: arrival.at };
+            return (is_cut && is_renewal).then_some(lost);
         }
+
         let index = self.responses.partition_point(|(id, _)| *id < request.record);
         let (_, response) = self.responses.get(index).filter(|(id, _)| *id == request.record)?;
-        let received_at = response.arrival.filter(|arrival| arrival.loss.is_none())?.at;
+        let completed_at = response.arrival.filter(|arrival| arrival.loss.is_none())?.at;
         let result = match (&response.payload, request.name.kind) {
             (Payload::Denied { .. }, RequestKind::Acquire) => FoldKind::Denied,
             (Payload::Denied { .. } | Payload::Vote { grant: None }, _) => return None,
@@ -161,11 +197,8 @@ impl<'a> Classifier<'a> {
             }
             _ => return None,
         };
-        (self.is_on_time(request) && self.is_on_time(response)).then_some((
-            request,
-            result,
-            received_at,
-        ))
+        let is_on_time = self.is_on_time(request) && self.is_on_time(response);
+        is_on_time.then_some(Exchange { request, result, completed_at })
     }
 }
 
@@ -205,71 +238,87 @@ impl Folds {
         if folding == Folding::Nothing {
             return folds;
         }
+
         let classifier = Classifier::new(trace, report, folding);
-        for client in 0..classifier.history.clients.len() {
-            let client = ProcessId(client as u8);
-            // Renewals interleave with writes, so track one series per kind and recipient.
-            let mut open_series: Vec<((RequestKind, ProcessId), Vec<Exchange<'_>>)> = Vec::new();
-            let messages = classifier.history.messages.iter();
-            for request in messages.filter(|message| message.from == client && !message.name.reply)
-            {
-                let key = (request.name.kind, request.to);
-                let index =
-                    open_series.iter().position(|(other, _)| *other == key).unwrap_or_else(|| {
-                        open_series.push((key, Vec::new()));
-                        open_series.len() - 1
-                    });
-                let series = &mut open_series[index].1;
-                let exchange = classifier.classify(request);
-                let continues =
-                    series.last().zip(exchange).is_some_and(|(last, (_, result, end))| {
-                        let range = TimeRange::new(last.0.sent_at, end);
-                        last.1 == result && !classifier.is_interrupted(request, range)
-                    });
-                if !continues {
-                    folds.finish_series(series);
-                }
-                series.extend(exchange);
-            }
-            open_series.iter_mut().for_each(|(_, series)| folds.finish_series(series));
+        for client in 0..report.history.clients.len() {
+            folds.add_client(&classifier, ProcessId(client as u8));
         }
-        folds.hidden.sort_compact_by_key(|(record, _)| *record);
+        folds.hidden.sort_compact_by_key(|hidden| hidden.sent_record);
         folds
     }
 
-    fn finish_series(&mut self, series: &mut Vec<Exchange<'_>>) {
-        let exchanges = std::mem::take(series);
-        let Some(&(request, result, _)) = exchanges.first() else { return };
-        let bracket = Bracket { client: request.from, to: request.to, result };
-        if self.expanded == Some(bracket) {
-            return;
-        }
-        let kept_at_end = usize::from(result == FoldKind::Written);
-        let hidden = &exchanges[1..exchanges.len().saturating_sub(kept_at_end).max(1)];
-        if let (Some((first, ..)), Some((.., end))) = (hidden.first(), hidden.last())
-            && hidden.len() + 1 >= MIN_SERIES_LEN
-        {
-            let index = self.folds.len();
-            self.hidden.extend(hidden.iter().map(|(request, ..)| (request.record, index)));
-            self.folds.push(Fold {
-                bracket,
-                range: TimeRange::new(first.sent_at, *end),
-                hidden_count: hidden.len(),
-                first_request: first.record,
+    fn add_client(&mut self, classifier: &Classifier<'_>, client: ProcessId) {
+        // Renewals interleave with writes, so track one series per kind and recipient.
+        let mut open_series: Vec<Series<'_>> = Vec::new();
+        let messages = classifier.history.messages.iter();
+        for request in messages.filter(|message| message.from == client && !message.name.reply) {
+            let kind = request.name.kind;
+            let to = request.to;
+            let known =
+                open_series.iter().position(|series| series.kind == kind && series.to == to);
+            let index = known.unwrap_or_else(|| {
+                open_series.push(Series { kind, to, exchanges: Vec::new() });
+                open_series.len() - 1
             });
+            let exchanges = &mut open_series[index].exchanges;
+
+            let exchange = classifier.classify(request);
+            let continues = match (exchanges.last(), exchange) {
+                (Some(&last), Some(next)) => classifier.continues(last, next),
+                _ => false,
+            };
+            if !continues {
+                self.add_series(exchanges);
+                exchanges.clear();
+            }
+            exchanges.extend(exchange);
+        }
+        for series in &open_series {
+            self.add_series(&series.exchanges);
         }
     }
 
-    /// Returns the fold that hides a request, and the fold's index. `request` is the send record.
+    /// Folds a finished series, unless it is too short or the user has expanded it.
+    fn add_series(&mut self, exchanges: &[Exchange<'_>]) {
+        let [Exchange { request, result, .. }, rest @ ..] = exchanges else { return };
+        let bracket = Bracket { client: request.from, to: request.to, result: *result };
+        let hidden = match rest {
+            [earlier @ .., _last_write] if *result == FoldKind::Written => earlier,
+            _ => rest,
+        };
+        // The first request stays visible, but counts toward the length.
+        if self.expanded == Some(bracket) || hidden.len() + 1 < MIN_SERIES_LEN {
+            return;
+        }
+        let [first, .., last] = hidden else { return };
+
+        let fold_index = self.folds.len();
+        for exchange in hidden {
+            self.hidden.push(HiddenRequest { sent_record: exchange.request.record, fold_index });
+        }
+        self.folds.push(Fold {
+            bracket,
+            range: TimeRange::new(first.request.sent_at, last.completed_at),
+            hidden_count: hidden.len(),
+            first_request: first.request.record,
+        });
+    }
+
+    /// Returns the index of the fold that hides a request, and the fold. `request` is the send
+    /// record.
     pub fn find(&self, request: &Record) -> Option<(usize, Fold)> {
-        let position = self.hidden.binary_search_by_key(&request.number, |(record, _)| *record);
-        let (_, index) = self.hidden[position.ok()?];
+        let index = self.fold_index(request.number)?;
         Some((index, self.folds[index]))
     }
 
     /// Returns whether a request is folded, given its send record.
     pub(super) fn hides(&self, request: RecordId) -> bool {
-        self.hidden.binary_search_by_key(&request, |(record, _)| *record).is_ok()
+        self.fold_index(request).is_some()
+    }
+
+    fn fold_index(&self, request: RecordId) -> Option<usize> {
+        let position = self.hidden.binary_search_by_key(&request, |hidden| hidden.sent_record);
+        position.ok().map(|position| self.hidden[position].fold_index)
     }
 
     /// Returns whether a client has a bracket of denied requests.
@@ -286,46 +335,75 @@ pub(super) fn draw(
     name: &str,
     across: impl Fn(&Canvas<'_>, &Fold) -> Option<Px>,
 ) {
-    let brackets = |terse| -> Vec<_> {
-        let folds = canvas.folds.folds.iter();
-        folds.filter_map(|fold| bracket(canvas.frame, fold, across(canvas, fold)?, terse)).collect()
+    let lay_out = |wording| -> Vec<BracketLayout> {
+        let bracket = |fold| BracketLayout::new(canvas.frame, fold, across(canvas, fold)?, wording);
+        canvas.folds.folds.iter().filter_map(bracket).collect()
     };
-    let preferred = brackets(canvas.metrics.terse);
-    let has_collision = preferred.windows(2).any(|pair| pair[0].0.overlaps(pair[1].0));
-    let mut pills = Vec::new();
-    for (pill, mut figure) in if has_collision { brackets(true) } else { preferred } {
-        // Requests to several nodes yield coinciding brackets, which need only one button.
-        if pills.iter().any(|other| pill.overlaps(*other)) {
+    let mut brackets = lay_out(if canvas.metrics.terse { Wording::Terse } else { Wording::Full });
+    if brackets.windows(2).any(|pair| pair[0].button.overlaps(pair[1].button)) {
+        brackets = lay_out(Wording::Terse);
+    }
+
+    let mut buttons = Vec::new();
+    for BracketLayout { button, mut figure } in brackets {
+        // Requests to several nodes yield coinciding brackets, which need only one button. The
+        // others keep just their line.
+        if buttons.iter().any(|other| button.overlaps(*other)) {
             figure.shapes.truncate(1);
         }
-        pills.push(pill);
-        canvas.placer.block(pill);
+        buttons.push(button);
+        canvas.placer.block(button);
         canvas.add(Depth::Folds, figure.test_id(format!("fold-{name}")));
     }
 }
 
-/// Returns the area of a bracket's button, and the bracket.
-fn bracket(frame: &Frame, fold: &Fold, across: Px, terse: bool) -> Option<(Area, Figure)> {
-    let middle = frame.area(fold.range, (across, across))?.middle();
-    let noun = match fold.bracket.result {
-        FoldKind::Denied => "requests denied",
-        FoldKind::Renewed => "renewals",
-        FoldKind::RenewalLost => "renewals lost",
-        FoldKind::Written => "writes accepted",
-    };
-    let long = format!("{} more {noun}", fold.hidden_count);
-    let appearance = Appearance::for_client(fold.bracket.client);
-    let half = Font::LABEL.width(&long).half();
-    let fits = frame.plot().x + half <= middle.x && middle.x + half + px(9) <= frame.size.x;
-    let text = if terse || !fits { &format!("+{}", fold.hidden_count) } else { &long };
-    let pill = Area::centered(middle, Font::LABEL.width(text) + px(18), px(20));
-    let figure = Figure::new(vec![
-        Shape::lines([frame.line(fold.range, across)], appearance.stroke().with("m")),
-        Shape::rounded(pill, px(10), appearance.stroke()),
-        Label::centered(text, middle, Tone::Holder(appearance.hue)).into(),
-    ]);
-    let title = format!("{long} in a row. Click to expand.");
-    Some((pill, figure.class("fold").subject(Subject::Fold(fold.bracket)).title(title)))
+/// The text on a bracket's button.
+#[derive(Clone, Copy, PartialEq)]
+enum Wording {
+    /// "4 more renewals", if that fits into the drawing.
+    Full,
+    /// "+4".
+    Terse,
+}
+
+struct BracketLayout {
+    button: Area,
+    /// The line, followed by the button and its text.
+    figure: Figure,
+}
+
+impl BracketLayout {
+    /// Lays out the bracket of a fold, or returns `None` if the fold is out of view.
+    fn new(frame: &Frame, fold: &Fold, across: Px, wording: Wording) -> Option<Self> {
+        const BUTTON_HEIGHT: Px = px(20);
+        const PADDING: Px = px(9);
+
+        let middle = frame.area(fold.range, Span::at(across))?.middle();
+        let noun = match fold.bracket.result {
+            FoldKind::Denied => "requests denied",
+            FoldKind::Renewed => "renewals",
+            FoldKind::RenewalLost => "renewals lost",
+            FoldKind::Written => "writes accepted",
+        };
+        let long = format!("{} more {noun}", fold.hidden_count);
+        let short = format!("+{}", fold.hidden_count);
+        let extent = Span::around(middle.x, Font::LABEL.width(&long).half());
+        let fits = frame.plot().x <= extent.start && extent.end + PADDING <= frame.size.x;
+        let text = if wording == Wording::Full && fits { &long } else { &short };
+
+        let appearance = Appearance::for_client(fold.bracket.client);
+        let button = Area::centered(middle, Font::LABEL.width(text) + PADDING * 2, BUTTON_HEIGHT);
+        let shapes = vec![
+            Shape::lines([frame.line(fold.range, across)], appearance.stroke().with("m")),
+            Shape::rounded(button, BUTTON_HEIGHT.half(), appearance.stroke()),
+            Label::centered(text, middle, Tone::Holder(appearance.hue)).into(),
+        ];
+        let figure = Figure::new(shapes)
+            .class("fold")
+            .subject(Subject::Fold(fold.bracket))
+            .title(format!("{long} in a row. Click to expand."));
+        Some(Self { button, figure })
+    }
 }
 
 #[cfg(test)]

@@ -3,12 +3,15 @@
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::TimeFormat;
 
-use super::{
-    Anchor, Area, Label, Orientation, Point, Px, Span, TimeScale, Tone, ViewMode, center, px,
-};
+use super::{Anchor, Area, Label, Orientation, Point, Px, Span, TimeScale, Tone, ViewMode, px};
 
 /// The width below which a horizontal drawing has small margins and short headings.
 pub(super) const NARROW_WIDTH: Px = px(520);
+
+/// The thickness of a horizontal time axis with its labels.
+pub(super) const AXIS_HEIGHT: Px = px(30);
+/// The distance from a horizontal axis line down to the baseline of its labels.
+pub(super) const AXIS_TO_BASELINE: Px = px(20);
 
 /// Maps an instant, together with a position across the time axis, to screen coordinates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -88,13 +91,14 @@ impl Frame {
         anchor: Anchor,
         tone: Tone,
     ) -> Option<Label> {
-        let index = texts.iter().position(|text| tone.font().width(text) <= along.1 - along.0)?;
-        let along = match anchor {
-            Anchor::Start => along.0,
-            Anchor::Middle => center(along),
-            Anchor::End => along.1,
+        let index = texts.iter().position(|text| tone.font().width(text) <= along.length())?;
+        let position = match anchor {
+            Anchor::Start => along.start,
+            Anchor::Middle => along.center(),
+            Anchor::End => along.end,
         };
-        let label = Label::new(&texts[index], self.orientation.point(along, across), anchor, tone);
+        let at = self.orientation.point(position, across);
+        let label = Label::new(&texts[index], at, anchor, tone);
         let full = (index > 0).then(|| texts[0].clone());
         Some(self.orientation.strategy().align_with_axis(Label { full, ..label }))
     }
@@ -120,6 +124,7 @@ impl Frame {
         TimeRange::new(axis.from, self.now().map_or(axis.to, |now| now.clamp(axis.from, axis.to)))
     }
 
+    /// Returns whether an event at this instant is drawn.
     pub(crate) fn shows(&self, at: Instant) -> bool {
         self.is_on_axis(at) && self.now().is_none_or(|now| at <= now)
     }
@@ -133,13 +138,29 @@ impl Frame {
     /// Returns the extent of the visible part of `range` along the time axis.
     pub(crate) fn span(&self, range: TimeRange) -> Span {
         let end = self.visible_range().to;
-        (self.along(range.from.min(end)), self.along(range.to.min(end)))
+        Span::new(self.along(range.from.min(end)), self.along(range.to.min(end)))
+    }
+
+    /// Returns the extent of the whole time axis.
+    pub(crate) fn axis_span(&self) -> Span {
+        Span::new(self.scale.start(), self.scale.end())
+    }
+
+    /// Returns the space for headings, to the left of a horizontal time axis.
+    pub(crate) fn gutter(&self) -> Span {
+        Span::new(self.margin(), self.scale.start())
+    }
+
+    /// Returns the distance from one instant to another on the axis, even if the run has not
+    /// reached them. The distance is negative if `to` is earlier.
+    pub(crate) fn distance(&self, from: Instant, to: Instant) -> Px {
+        self.along(to) - self.along(from)
     }
 
     /// Returns a line along the whole time axis.
     pub(crate) fn full_line(&self, across: Px) -> (Point, Point) {
         let axis = self.scale.range();
-        self.orientation.line_along((self.along(axis.from), self.along(axis.to)), across)
+        self.orientation.line_along(Span::new(self.along(axis.from), self.along(axis.to)), across)
     }
 
     /// Returns the point of an instant, which may lie outside the plot.
@@ -161,19 +182,22 @@ impl Frame {
 
     /// Returns the area of all lanes without their headings.
     pub(crate) fn plot(&self) -> Area {
-        self.orientation.area((self.scale.start(), self.scale.end()), self.lanes)
+        self.orientation.area(self.axis_span(), self.lanes)
     }
 
     /// Returns the area of the time axis and its labels.
     pub(crate) fn axis_area(&self) -> Area {
-        let is_before_lanes = self.axis <= self.lanes.0;
-        let across =
-            if is_before_lanes { (Px::ZERO, self.axis) } else { (self.axis, self.axis + px(30)) };
-        self.orientation.area((self.scale.start(), self.scale.end()), across)
+        let is_before_lanes = self.axis <= self.lanes.start;
+        let across = if is_before_lanes {
+            Span::new(Px::ZERO, self.axis)
+        } else {
+            Span::with_length(self.axis, AXIS_HEIGHT)
+        };
+        self.orientation.area(self.axis_span(), across)
     }
 
     /// Returns the extent of the whole drawing along the time axis.
     pub(crate) const fn edge_to_edge(&self) -> Span {
-        (Px::ZERO, self.orientation.along(self.size))
+        Span::new(Px::ZERO, self.orientation.along(self.size))
     }
 }

@@ -4,6 +4,10 @@ use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 
 const MAX_GAPS: usize = 4;
+/// The margin at each end of a gap, as a divisor of the time that is not collapsed.
+const MARGIN_DIVISOR: u64 = 16;
+/// The room that a gap takes on the axis, as a divisor of the time that is not collapsed.
+const COLLAPSED_DIVISOR: u64 = 10;
 
 /// The collapsed intervals of a run, in chronological order.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -22,13 +26,16 @@ impl Gaps {
         event_times.retain(|at| *at < until);
         event_times.extend([Instant::ZERO, until]);
         event_times.sort_compact_by_key(|at| *at);
+
+        let one_percent = until.micros() / 100;
         let mut idle: Vec<TimeRange> = event_times
             .windows(2)
             .map(|pair| TimeRange::new(pair[0], pair[1]))
-            .filter(|range| range.duration().micros() > until.micros() / 100)
+            .filter(|range| range.duration().micros() > one_percent)
             .collect();
         // Longest first. The stable sort breaks ties by time.
         idle.sort_compact_by_key(|range| std::cmp::Reverse(range.duration()));
+
         let mut remaining = until.micros();
         let mut long = Vec::new();
         for range in idle.into_iter().take(MAX_GAPS) {
@@ -38,11 +45,13 @@ impl Gaps {
             remaining -= range.duration().micros();
             long.push(range);
         }
+
         // Leave a margin, so that neighboring events do not touch the axis break.
-        let margin = Duration::from_micros(remaining / 16);
-        let collapsed_duration = Duration::from_micros(remaining / 10);
+        let margin = Duration::from_micros(remaining / MARGIN_DIVISOR);
+        let collapsed_duration = Duration::from_micros(remaining / COLLAPSED_DIVISOR);
         long.retain(|range| range.duration() > margin + margin + collapsed_duration);
         long.sort_compact_by_key(|range| range.from);
+
         let mut gaps = Self { collapsed_duration, ..Self::default() };
         for (slot, range) in gaps.ranges.iter_mut().zip(long) {
             *slot = Some(TimeRange::new(range.from + margin, range.to - margin));

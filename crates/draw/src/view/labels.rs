@@ -6,7 +6,10 @@
 
 use super::{Area, Class, Font, Point, Px, px};
 
-const LINE_HEIGHT: Px = px(14);
+/// The distance between the baselines of a label.
+pub(super) const LINE_HEIGHT: Px = px(14);
+/// The distance from the visual center of a line of text down to its baseline.
+pub(super) const CENTER_TO_BASELINE: Px = px(4);
 
 /// The role of a label, which determines its color and font.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -85,6 +88,7 @@ pub(super) struct LabelRequest {
     pub texts: Vec<String>,
     pub tone: Tone,
     pub placements: Vec<Placement>,
+    /// The area that the label must not leave.
     pub within: Area,
     /// The number of lines that may cross the label.
     pub max_crossings: usize,
@@ -112,7 +116,7 @@ impl Label {
     }
 
     pub(super) fn centered(text: &str, middle: Point, tone: Tone) -> Self {
-        Self::new(text, middle.shifted(Px::ZERO, px(4)), Anchor::Middle, tone)
+        Self::new(text, middle.shifted(Px::ZERO, CENTER_TO_BASELINE), Anchor::Middle, tone)
     }
 
     /// Creates a label that is truncated to `width`.
@@ -129,7 +133,7 @@ impl Label {
     /// Splits the label at its line breaks, which SVG ignores.
     pub(super) fn lines(&self) -> impl Iterator<Item = Self> {
         self.text.lines().zip(0..).map(|(line, n)| {
-            let at = self.at.shifted(Px::ZERO, Px(LINE_HEIGHT.0 * n));
+            let at = self.at.shifted(Px::ZERO, LINE_HEIGHT * n);
             Self { text: line.to_owned(), at, full: self.full.clone(), ..*self }
         })
     }
@@ -141,19 +145,27 @@ impl Label {
         if !self.rotated {
             return area;
         }
+        // Rotate the box clockwise around the anchor.
         Area { x: x + y - area.bottom(), y: y + area.x - x, w: area.h, h: area.w }
     }
 }
 
 impl LabelRequest {
-    /// Creates a request that allows up to two lines to cross the label.
+    pub(super) const DEFAULT_MAX_CROSSINGS: usize = 2;
+
+    /// Creates a request that allows [`Self::DEFAULT_MAX_CROSSINGS`] lines to cross the label.
     pub(super) const fn new(
         texts: Vec<String>,
         tone: Tone,
         placements: Vec<Placement>,
         within: Area,
     ) -> Self {
-        Self { texts, tone, placements, within, max_crossings: 2 }
+        Self { texts, tone, placements, within, max_crossings: Self::DEFAULT_MAX_CROSSINGS }
+    }
+
+    /// Rules out the positions at which a line would cross the label.
+    pub(super) fn uncrossed(self) -> Self {
+        Self { max_crossings: 0, ..self }
     }
 }
 
@@ -166,14 +178,24 @@ impl Placement {
     pub(super) const fn with_connector(self, from: Point, to: Point) -> Self {
         Self { connector: Some((from, to)), ..self }
     }
+
+    /// Returns the positions `dx` pixels to the right and left of `at`, and `dy` pixels below it.
+    pub(super) fn either_side(at: Point, dx: i32, dy: i32) -> [Self; 2] {
+        [Self::near(at, dx, dy, Anchor::Start), Self::near(at, -dx, dy, Anchor::End)]
+    }
+
+    /// Returns the space that the connector takes up.
+    fn connector_area(&self) -> Option<Area> {
+        self.connector.map(|(from, to)| Area::between(from, to).grown(px(1)))
+    }
 }
 
 /// Returns the bounding box of `text` when its first baseline starts at the origin.
 fn measure(text: &str, font: Font) -> Area {
     let w = text.lines().map(|line| font.width(line)).max().unwrap_or_default();
-    let ascent = Px(font.size.0 * 8 / 10);
-    let descent = Px(font.size.0 / 4);
-    let extra_lines = Px(LINE_HEIGHT.0 * text.matches('\n').count() as i32);
+    let ascent = font.size * 8 / 10;
+    let descent = font.size / 4;
+    let extra_lines = LINE_HEIGHT * text.matches('\n').count() as i32;
     Area { x: Px::ZERO, y: -ascent, w, h: ascent + descent + extra_lines }
 }
 
@@ -190,11 +212,31 @@ fn anchored(text: Area, at: Point, anchor: Anchor) -> Area {
 /// A spatial index of obstacles, used to find free space for labels.
 pub(super) struct Placer {
     bounds: Area,
+    /// The number of cells in each row of the index.
     columns: i32,
+    /// The blocked areas that touch each cell, row by row.
     occupied: Vec<Vec<Area>>,
+    /// The lines that pass through each cell, row by row.
     lines: Vec<Vec<(Point, Point)>>,
 }
 
+/// A text and a position that fit.
+#[derive(Clone, Copy)]
+struct Candidate {
+    /// The distance from the request's first choice. Each later position adds 1.
+    cost: usize,
+    text_index: usize,
+    placement: Placement,
+    area: Area,
+}
+
+/// The cost of falling back to the next text.
+const TEXT_COST: usize = 8;
+/// The cost of each line that crosses a label.
+const CROSSING_COST: usize = 10;
+
+/// The margin on every side of a label.
+const MARGIN: Px = px(2);
 /// The extra margin to the left and right of a label.
 const SIDE_MARGIN: Px = px(5);
 
@@ -205,7 +247,8 @@ impl Placer {
     /// Creates a placer for an empty drawing.
     pub(super) fn new(bounds: Area) -> Self {
         let columns = (bounds.w.0 / CELL.0 + 1).max(1);
-        let cells = (columns * (bounds.h.0 / CELL.0 + 1).max(1)) as usize;
+        let rows = (bounds.h.0 / CELL.0 + 1).max(1);
+        let cells = (columns * rows) as usize;
         Self { bounds, columns, occupied: vec![Vec::new(); cells], lines: vec![Vec::new(); cells] }
     }
 
@@ -219,12 +262,11 @@ impl Placer {
     /// Makes labels avoid this line where they can.
     pub(super) fn avoid_line(&mut self, a: Point, b: Point) {
         for cell in self.cells(Area::between(a, b)) {
-            let cell_area = Area {
-                x: self.bounds.x + Px(cell as i32 % self.columns * CELL.0),
-                y: self.bounds.y + Px(cell as i32 / self.columns * CELL.0),
-                w: CELL,
-                h: CELL,
-            };
+            let column = cell as i32 % self.columns;
+            let row = cell as i32 / self.columns;
+            let x = self.bounds.x + CELL * column;
+            let y = self.bounds.y + CELL * row;
+            let cell_area = Area { x, y, w: CELL, h: CELL };
             if cell_area.intersects_line(a, b) {
                 self.lines[cell].push((a, b));
             }
@@ -233,51 +275,55 @@ impl Placer {
 
     /// Returns whether `area` is unoccupied and inside the drawing.
     pub(super) fn is_free(&self, area: Area) -> bool {
-        self.bounds.covers(area)
-            && self
-                .cells(area)
-                .all(|cell| !self.occupied[cell].iter().any(|other| other.overlaps(area)))
+        let is_blocked = |cell: usize| self.occupied[cell].iter().any(|other| other.overlaps(area));
+        self.bounds.covers(area) && !self.cells(area).any(is_blocked)
     }
 
     /// Picks the best text and position that fit, and reserves the space.
     pub(super) fn place(&mut self, request: LabelRequest) -> Option<(Label, Placement)> {
-        let font = request.tone.font();
-        let mut best: Option<(usize, usize, Placement, Area)> = None;
-        for (n, text) in request.texts.iter().enumerate() {
-            let size = measure(text, font);
-            for (m, placement) in request.placements.iter().enumerate() {
-                let cost = n * 8 + m;
-                if best.is_some_and(|(min, ..)| min <= cost) {
+        let Candidate { text_index, placement, area, .. } = self.best_candidate(&request)?;
+
+        // Without a margin, adjacent labels would read as one.
+        let padded = area.grown(MARGIN);
+        self.block(Area { x: padded.x - SIDE_MARGIN, w: padded.w + SIDE_MARGIN * 2, ..padded });
+        if let Some(connector) = placement.connector_area() {
+            self.block(connector);
+        }
+
+        let text = &request.texts[text_index];
+        let full = (text_index > 0).then(|| request.texts[0].clone());
+        let label = Label::new(text, placement.at, placement.anchor, request.tone);
+        Some((Label { full, ..label }, placement))
+    }
+
+    /// Returns the cheapest text and position that fit. The earlier one wins a tie.
+    fn best_candidate(&self, request: &LabelRequest) -> Option<Candidate> {
+        let mut best: Option<Candidate> = None;
+        for (text_index, text) in request.texts.iter().enumerate() {
+            let size = measure(text, request.tone.font());
+            for (placement_index, &placement) in request.placements.iter().enumerate() {
+                let base_cost = text_index * TEXT_COST + placement_index;
+                if best.is_some_and(|best| best.cost <= base_cost) {
+                    // The remaining positions cost even more.
                     break;
                 }
+
                 let area = anchored(size, placement.at, placement.anchor);
-                let connector =
-                    placement.connector.map(|(from, to)| Area::between(from, to).grown(px(1)));
-                let blocked = |area| !request.within.covers(area) || !self.is_free(area);
-                if blocked(area) || connector.is_some_and(|connector| !self.is_free(connector)) {
+                let fits = request.within.covers(area)
+                    && self.is_free(area)
+                    && placement.connector_area().is_none_or(|connector| self.is_free(connector));
+                if !fits {
                     continue;
                 }
+
                 let crossings = self.crossings(area);
-                let cost = cost + crossings * 10;
-                if crossings <= request.max_crossings && best.is_none_or(|(min, ..)| cost < min) {
-                    best = Some((cost, n, *placement, area));
+                let cost = base_cost + crossings * CROSSING_COST;
+                if crossings <= request.max_crossings && best.is_none_or(|best| cost < best.cost) {
+                    best = Some(Candidate { cost, text_index, placement, area });
                 }
             }
         }
-        let (_, n, placement, area) = best?;
-        // Without a margin, adjacent labels would read as one.
-        let padded = area.grown(px(2));
-        self.block(Area {
-            x: padded.x - SIDE_MARGIN,
-            w: padded.w + SIDE_MARGIN + SIDE_MARGIN,
-            ..padded
-        });
-        if let Some((from, to)) = placement.connector {
-            self.block(Area::between(from, to).grown(px(1)));
-        }
-        let full = (n > 0).then(|| request.texts[0].clone());
-        let label = Label::new(&request.texts[n], placement.at, placement.anchor, request.tone);
-        Some((Label { full, ..label }, placement))
+        best
     }
 
     /// Reserves and returns the first of `choices` that is free.
@@ -300,18 +346,18 @@ impl Placer {
         seen.len()
     }
 
+    /// Returns the indexes of the cells that an area touches.
     fn cells(&self, area: Area) -> impl Iterator<Item = usize> + use<> {
-        let rows = self.occupied.len() as i32 / self.columns;
-        let span = |low: Px, length: Px, count: i32| {
-            let first = (low.0.div_euclid(CELL.0)).clamp(0, count - 1);
-            let last = ((low + length).0.div_euclid(CELL.0)).clamp(0, count - 1);
-            first..=last
+        let column_count = self.columns;
+        let row_count = self.occupied.len() as i32 / column_count;
+        let touched = |offset: Px, length: Px, count: i32| {
+            let index_at = |position: Px| position.0.div_euclid(CELL.0).clamp(0, count - 1);
+            index_at(offset)..=index_at(offset + length)
         };
-        let across = span(area.x - self.bounds.x, area.w, self.columns);
-        let down = span(area.y - self.bounds.y, area.h, rows);
-        let columns = self.columns;
-        down.flat_map(move |row| {
-            across.clone().map(move |column| (row * columns + column) as usize)
+        let columns = touched(area.x - self.bounds.x, area.w, column_count);
+        let rows = touched(area.y - self.bounds.y, area.h, row_count);
+        rows.flat_map(move |row| {
+            columns.clone().map(move |column| (row * column_count + column) as usize)
         })
     }
 }
@@ -346,8 +392,8 @@ mod tests {
     #[test]
     fn labels_avoid_earlier_labels() {
         let mut placer = placer();
-        let first = placer.place(request(&["denied"], &[(10, 50)])).unwrap().0;
-        let second = placer.place(request(&["granted"], &[(20, 50), (20, 80)])).unwrap().0;
+        let (first, _) = placer.place(request(&["denied"], &[(10, 50)])).unwrap();
+        let (second, _) = placer.place(request(&["granted"], &[(20, 50), (20, 80)])).unwrap();
         assert_eq!(second.at, at(20, 80));
         assert!(!first.area().overlaps(second.area()));
         assert!(placer.place(request(&["late"], &[(15, 48)])).is_none(), "no room, no label");
@@ -356,9 +402,9 @@ mod tests {
     #[test]
     fn adjacent_labels_keep_a_margin() {
         let mut placer = placer();
-        let first = placer.place(request(&["first"], &[(10, 20)])).unwrap().0.area();
+        let (first, _) = placer.place(request(&["first"], &[(10, 20)])).unwrap();
         let second = |x| request(&["second"], &[(x, 20)]);
-        let end = (first.x + first.w).0 / 10;
+        let end = first.area().right().whole_pixels();
         assert!(placer.place(second(end + 5)).is_none());
         assert!(placer.place(second(end + 9)).is_some());
     }
@@ -367,8 +413,8 @@ mod tests {
     fn shorter_text_is_used_when_space_is_tight() {
         let mut placer = placer();
         placer.block(Area::between(at(60, 0), at(400, 200)));
-        let label =
-            placer.place(request(&["denied: A holds it", "denied"], &[(10, 50)])).unwrap().0;
+        let (label, _) =
+            placer.place(request(&["denied: A holds it", "denied"], &[(10, 50)])).unwrap();
         assert_eq!(label.text, "denied");
         assert_eq!(label.full.as_deref(), Some("denied: A holds it"));
     }
@@ -377,7 +423,7 @@ mod tests {
     fn labels_cross_lines_only_as_a_last_resort() {
         let mut placer = placer();
         placer.avoid_line(at(30, 0), at(30, 200));
-        let beside = placer.place(request(&["granted"], &[(10, 50), (40, 50)])).unwrap().0;
+        let (beside, _) = placer.place(request(&["granted"], &[(10, 50), (40, 50)])).unwrap();
         assert_eq!(beside.at, at(40, 50));
         assert!(placer.place(request(&["granted"], &[(10, 90)])).is_some());
     }

@@ -67,11 +67,10 @@ pub use story_range::story_range;
 pub use stroke::{Stroke, StrokeDrag};
 pub use summary::Summary;
 
-pub(crate) use px::center;
 pub(crate) use shape::Depth;
 pub(crate) use text::Font;
 pub(crate) use widescreen::Widescreen;
 
 use canvas::{Canvas, Priority};
-use labels::{LabelRequest, Placement, Placer};
+use labels::{CENTER_TO_BASELINE, LabelRequest, Placement, Placer};
 use orientation::{Heading, Metrics, Room, Site};

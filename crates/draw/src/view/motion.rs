@@ -8,7 +8,7 @@ use leaseline::trace::history::Message;
 
 use super::{
     Anchor, Appearance, Area, Canvas, Depth, Figure, Font, Frame, Label, Point, Px, Shape, Span,
-    Subject, Tone, center, px,
+    Subject, Tone, px,
 };
 
 /// The share of the way back to its client that a rejected write bounces.
@@ -39,16 +39,16 @@ pub(super) fn draw_countdown(
 ) {
     let frame = canvas.frame;
     let Some(now) = frame.now().filter(|now| *now < expiry) else { return };
-    let from = frame.along(now);
-    let to = frame.along(expiry);
-    if from >= to {
+    let along = Span::new(frame.along(now), frame.along(expiry));
+    if along.is_empty() {
         return;
     }
-    let area = frame.orientation.area((from, to), bar);
+    let area = frame.orientation.area(along, bar);
     canvas.placer.block(area);
+
     let texts = [format!("{} left", describe::duration(expiry.since(now)))];
-    let along = (from + px(4), to - px(8));
-    let label = frame.fit(&texts, along, center(bar), Anchor::End, Tone::Holder(appearance.hue));
+    let room = along.inset(px(4), px(8));
+    let label = frame.fit(&texts, room, bar.center(), Anchor::End, Tone::Holder(appearance.hue));
     let mut shapes = vec![Shape::rounded(area, px(3), appearance.tint().with("time-left"))];
     shapes.extend(label.map(Shape::Text));
     canvas.add(Depth::Bars, Figure::new(shapes).subject(Subject::Countdown).test_id("countdown"));
@@ -62,8 +62,8 @@ fn draw_bounces(canvas: &mut Canvas<'_>) {
         let Some(request) = response.in_reply_to.and_then(|record| history.message(record)) else {
             continue;
         };
-        let mark = canvas.mark_of(request.record);
-        let Some((mark, line)) = mark.zip(line_of(canvas, request.from)) else { continue };
+        let Some(mark) = canvas.mark_of(request.record) else { continue };
+        let Some(line) = line_of(canvas, request.from) else { continue };
         let client = frame.point(frame.until, line);
         canvas.select_lane(Some(request.from));
         draw_packet(canvas, request, mark.lerp(client, progress * BOUNCE));
@@ -108,14 +108,23 @@ pub(super) fn advance(
 
 /// Draws a write as a pill that holds its token, if it has one.
 fn draw_packet(canvas: &mut Canvas<'_>, write: &Message, at: Point) {
+    const PILL_HEIGHT: Px = px(22);
+    const PADDING: Px = px(5);
+    const DOT_RADIUS: Px = px(7);
+
     let appearance = Appearance::for_client(write.name.client);
     let token = describe::token_of(&write.payload).filter(|_| canvas.shows_tokens(write.to));
     let text = token.map(|token| token.to_string());
-    let height = px(if text.is_some() { 22 } else { 14 });
-    let text_width = text.as_ref().map(|text| Font::LABEL.width(text) + px(10));
-    let area = Area::centered(at, text_width.unwrap_or(height).max(height), height);
+    let area = match &text {
+        Some(text) => {
+            let width = Font::LABEL.width(text) + PADDING * 2;
+            Area::centered(at, width.max(PILL_HEIGHT), PILL_HEIGHT)
+        }
+        None => Area::around(at, DOT_RADIUS),
+    };
     canvas.placer.block(area);
-    let mut shapes = vec![Shape::rounded(area, height.half(), appearance.solid())];
+
+    let mut shapes = vec![Shape::rounded(area, area.h.half(), appearance.solid())];
     let label = text.map(|text| Label::centered(&text, at, Tone::Strong));
     shapes.extend(label.map(|label| Shape::Text(label.with_class(appearance.on_solid()))));
     canvas.add(Depth::Text, Figure::new(shapes).subject(Subject::Token(area)).test_id("packet"));

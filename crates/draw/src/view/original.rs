@@ -2,7 +2,7 @@
 
 use leaseline::sim::id::RecordId;
 
-use super::{Px, Scene, Shape, Subject, px};
+use super::{Px, Scene, Shape, Span, Subject, px};
 
 /// The parts of the original run that an edit changed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -18,21 +18,31 @@ impl OriginalOverlay {
     /// operations whose outcome changed.
     pub fn new(edited: &Scene, original: &Scene, differing: &[RecordId]) -> Self {
         let frame = &edited.frame;
-        let orientation = edited.frame.orientation;
+        let orientation = frame.orientation;
         let mut overlay = Self::default();
         for lane in &edited.lanes {
             let Some(old) = original.lanes.iter().find(|old| old.name == lane.name) else {
                 continue;
             };
+
             // The lane may have moved or changed size.
-            let [from, to] = [old, lane].map(|lane| orientation.spans(lane.area).1);
-            let project = |at: Px| to.0.lerp(to.1, (at - from.0).get() / (from.1 - from.0).get());
-            for pause in old.pauses().filter(|old| lane.pauses().all(|new| new.range != old.range))
-            {
-                let (_, across) = orientation.spans(pause.area);
-                let area = frame.area(pause.range, (project(across.0), project(across.1)));
+            let old_span = orientation.span_across(old.area);
+            let new_span = orientation.span_across(lane.area);
+            let project = |across: Px| {
+                let fraction = (across - old_span.start).get() / old_span.length().get();
+                new_span.start.lerp(new_span.end, fraction)
+            };
+
+            for pause in old.pauses() {
+                if lane.pauses().any(|new| new.range == pause.range) {
+                    continue;
+                }
+                let across = orientation.span_across(pause.area);
+                let area =
+                    frame.area(pause.range, Span::new(project(across.start), project(across.end)));
                 overlay.pauses.extend(area.map(|area| Shape::rounded(area, px(2), "")));
             }
+
             for figure in old.figures() {
                 if let Subject::Operation { at, decided_at, sign, .. } = figure.subject
                     && figure.record.is_some_and(|record| differing.contains(&record))

@@ -7,39 +7,54 @@ use leaseline::trace::history::PauseSpan;
 use leaseline::trace::{PauseInfo, describe};
 
 use super::gesture::TimelineItem;
-
 use super::{
     Anchor, Area, Canvas, Depth, Figure, Handle, Hatch, Label, Point, Priority, Px, Room, Scene,
-    Shape, Site, Span, Tone, center, px,
+    Shape, Site, Span, Tone, px,
 };
+
+/// The thickness of the thinnest block that can hold text.
+pub(super) const MIN_LABELED_THICKNESS: Px = px(13);
+
+/// A step that fell due during a pause.
+struct DelayedStep {
+    due_at: Instant,
+    /// The alternative labels, from longest to shortest.
+    texts: Vec<String>,
+}
 
 /// Draws the pauses of a process as blocks that cover `across`.
 pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId, across: Span) {
-    let info = |pause: &PauseSpan| &canvas.info.pauses[usize::from(pause.pause)];
-    let pauses: Vec<_> =
-        canvas.history.pauses_of(process).map(|pause| (pause, info(pause))).collect();
-    for (index, &(pause, info)) in pauses.iter().enumerate() {
+    let Canvas { info: run_info, history, .. } = *canvas;
+    let info_of = |pause: &PauseSpan| &run_info.pauses[usize::from(pause.pause)];
+    let pauses: Vec<_> = history.pauses_of(process).collect();
+    for (index, &pause) in pauses.iter().enumerate() {
+        let info = info_of(pause);
         // A pause of a single thread covers only that thread's half of the block.
-        let (from, to, thread) = match info.scope {
-            Thread::Worker => (across.0, center(across) - px(1), "worker: "),
-            Thread::Renewer => (center(across) + px(1), across.1, "renewal thread: "),
-            _ => (across.0, across.1, ""),
+        let mut block = match info.scope {
+            Thread::Worker => Span::new(across.start, across.center() - px(1)),
+            Thread::Renewer => Span::new(across.center() + px(1), across.end),
+            _ => across,
         };
-        let mut earlier = pauses[..index].iter().filter(|(_, other)| other.scope == info.scope);
-        let is_nested = earlier.any(|(outer, _)| outer.range.to > pause.range.from);
-        let inset = if is_nested { Px((to - from).0 / 6) } else { Px::ZERO };
+        // A pause that starts during another is thinner, so that both stay visible.
+        let is_nested = pauses[..index].iter().any(|&earlier| {
+            info_of(earlier).scope == info.scope && earlier.range.to > pause.range.from
+        });
+        if is_nested {
+            block = block.shrunk(block.length() / 6);
+        }
+
         let number = if pauses.len() > 1 { format!(" {}", info.index + 1) } else { String::new() };
-        let name = format!("{} pause{number}", canvas.info.name(process));
-        draw_block(canvas, pause, info, (from + inset, to - inset), thread, name);
+        let name = format!("{} pause{number}", run_info.name(process));
+        draw_block(canvas, pause, info, block, name);
     }
 }
 
+/// Draws one pause with its labels and its handle, whose accessible name is `name`.
 fn draw_block(
     canvas: &mut Canvas<'_>,
     pause: &PauseSpan,
     info: &PauseInfo,
     across: Span,
-    thread: &str,
     name: String,
 ) {
     let frame = canvas.frame;
@@ -49,12 +64,13 @@ fn draw_block(
     let end = crashes.filter(|at| *at > pause.range.from).fold(pause.range.to, Instant::min);
     let range = TimeRange::new(pause.range.from, end);
     let Some(area) = frame.area(range, across) else { return };
-    canvas.placer.block(area.grown(px(if canvas.metrics.room == Room::Ample { 5 } else { 2 })));
+    let label_clearance = if canvas.metrics.room == Room::Ample { px(5) } else { px(2) };
+    canvas.placer.block(area.grown(label_clearance));
 
     let is_simple = canvas.is_simple();
     let delayed = if is_simple { Vec::new() } else { delayed_steps(canvas, process, range) };
-    let inner = (across.0 + px(1), across.1 - px(1));
-    let due: Vec<_> = delayed.iter().map(|(at, _)| frame.line_at(*at, inner)).collect();
+    let inner = across.shrunk(px(1));
+    let due: Vec<_> = delayed.iter().map(|step| frame.line_at(step.due_at, inner)).collect();
     let hatch = Some(if info.slices.is_some() { Hatch::Throttle } else { Hatch::Pause });
     let rect = Shape::Rect { area, radius: px(2), class: "pause".into(), hatch };
     canvas.add(
@@ -65,22 +81,11 @@ fn draw_block(
     // While the pause is going on, its label counts up instead of revealing its length.
     let ends_at = frame.now().map_or(pause.ends_at, |now| pause.ends_at.min(now));
     let duration = ends_at.since(range.from);
-    let cause = describe::pause_cause(info.cause);
-    let time = describe::duration(duration);
-    let texts = texts!["{thread}{cause}, {time}", "{cause}, {time}", "{time}"];
     if is_simple {
         let texts = simple_texts(info, duration, canvas.layout.layers.remarks);
         label_simple_block(canvas, area, texts, info.scope);
     } else {
-        let inner_text = label_detailed_block(canvas, area, &texts, &delayed);
-        let short = if info.cause == "gc" { "GC" } else { cause };
-        let outer_texts = match inner_text {
-            _ if canvas.metrics.room == Room::Tight => Vec::new(),
-            None => texts!["{cause}\n{time}", "{short}\n{time}", "{time}"],
-            Some(text) if text == time => texts!["{cause}", "{short}"],
-            Some(_) => Vec::new(),
-        };
-        canvas.queue_label(Priority::State, Site::Pause(area), Tone::Strong, outer_texts);
+        label_detailed_block(canvas, area, info, duration, &delayed);
     }
 
     let subject = describe::capitalized(&describe::pause_subject(info, canvas.info.name(process)));
@@ -88,7 +93,7 @@ fn draw_block(
     let to = frame.time(ends_at);
     let mut title =
         format!("{subject} is {}, from {from} to {to}", describe::pause_effect(info, duration));
-    title.extend(delayed.iter().map(|(_, texts)| format!("; {}", texts[0])));
+    title.extend(delayed.iter().map(|step| format!("; {}", step.texts[0])));
     canvas.add_handle(Handle {
         item: TimelineItem::Pause { process, index: info.index },
         area,
@@ -103,27 +108,24 @@ fn draw_block(
     });
 }
 
-/// Returns the due time and the label of each step that a pause delayed.
-fn delayed_steps(
-    canvas: &Canvas<'_>,
-    process: ProcessId,
-    pause: TimeRange,
-) -> Vec<(Instant, Vec<String>)> {
+/// Returns the steps that a pause delayed, if they fell due in the visible range.
+fn delayed_steps(canvas: &Canvas<'_>, process: ProcessId, pause: TimeRange) -> Vec<DelayedStep> {
     let Some(client) = canvas.history.clients.get(process.index()) else { return Vec::new() };
-    let steps =
-        client.steps.iter().filter(|step| step.due_at < step.at && canvas.frame.shows(step.due_at));
-    steps
-        .filter(|step| pause.from < step.due_at && pause.contains(step.due_at))
-        .filter_map(|step| {
-            let info = canvas.info.steps[process.index()].get(step.step.index())?;
-            let kind = info.kind.replace('_', " ");
-            let due = canvas.frame.time(step.due_at);
-            Some((
-                step.due_at,
-                texts!["its {kind} was due at {due}", "{kind} due {due}", "{kind} due"],
-            ))
-        })
-        .collect()
+    let mut delayed = Vec::new();
+    for step in &client.steps {
+        let due_at = step.due_at;
+        let is_delayed = due_at < step.at && pause.from < due_at && pause.contains(due_at);
+        if is_delayed
+            && canvas.frame.shows(due_at)
+            && let Some(kind) = canvas.step_kind(process, step)
+        {
+            let kind = kind.replace('_', " ");
+            let due = canvas.frame.time(due_at);
+            let texts = texts!["its {kind} was due at {due}", "{kind} due {due}", "{kind} due"];
+            delayed.push(DelayedStep { due_at, texts });
+        }
+    }
+    delayed
 }
 
 /// Returns the alternative labels of a pause in the Simple view.
@@ -153,10 +155,14 @@ fn simple_texts(info: &PauseInfo, duration: Duration, shows_cause: bool) -> Vec<
 
 /// Writes one of `texts` on a block, or next to a block that is too small.
 fn label_simple_block(canvas: &mut Canvas<'_>, block: Area, mut texts: Vec<String>, scope: Thread) {
-    let ((start, end), across) = canvas.frame.orientation.spans(block);
-    let along = (start + px(9), end - px(9));
-    let label = canvas.frame.fit(&texts, along, center(across), Anchor::Start, Tone::Pause);
-    if let Some(label) = label.filter(|_| across.1 - across.0 >= px(13)) {
+    const PADDING: Px = px(9);
+
+    let frame = canvas.frame;
+    let along = frame.orientation.span_along(block).shrunk(PADDING);
+    let across = frame.orientation.span_across(block);
+    if across.length() >= MIN_LABELED_THICKNESS
+        && let Some(label) = frame.fit(&texts, along, across.center(), Anchor::Start, Tone::Pause)
+    {
         canvas.add(Depth::Text, label.with_class("on-pause"));
     } else if scope == Thread::Any {
         let shortest = Vec::from_iter(texts.pop());
@@ -167,43 +173,93 @@ fn label_simple_block(canvas: &mut Canvas<'_>, block: Area, mut texts: Vec<Strin
     }
 }
 
-/// Writes the pause symbol, one of `texts`, and the delayed steps on a block. Returns the text that
-/// fit, if any.
+/// Writes the cause and the duration of a pause on its block. Whatever does not fit goes beside it.
 fn label_detailed_block(
     canvas: &mut Canvas<'_>,
     block: Area,
+    info: &PauseInfo,
+    duration: Duration,
+    delayed: &[DelayedStep],
+) {
+    let thread = match info.scope {
+        Thread::Worker => "worker: ",
+        Thread::Renewer => "renewal thread: ",
+        _ => "",
+    };
+    let cause = describe::pause_cause(info.cause);
+    let time = describe::duration(duration);
+    let texts = texts!["{thread}{cause}, {time}", "{cause}, {time}", "{time}"];
+    let inner_text = write_on_block(canvas, block, &texts, delayed);
+
+    let short_cause = if info.cause == "gc" { "GC" } else { cause };
+    let outer_texts = match inner_text {
+        _ if canvas.metrics.room == Room::Tight => return,
+        None => texts!["{cause}\n{time}", "{short_cause}\n{time}", "{time}"],
+        Some(text) if text == time => texts!["{cause}", "{short_cause}"],
+        Some(_) => return,
+    };
+    canvas.queue_label(Priority::State, Site::Pause(block), Tone::Strong, outer_texts);
+}
+
+/// Writes the pause symbol, one of `texts`, and the delayed steps on a block. Returns the text that
+/// fit, if any.
+fn write_on_block(
+    canvas: &mut Canvas<'_>,
+    block: Area,
     texts: &[String],
-    delayed: &[(Instant, Vec<String>)],
+    delayed: &[DelayedStep],
 ) -> Option<String> {
+    /// The distance from the start of the block to the center of the symbol.
+    const SYMBOL_OFFSET: Px = px(17);
+    const TEXT_INDENT: Px = px(28);
+    const END_MARGIN: Px = px(12);
+    /// The space between text and the line that marks a due time.
+    const DUE_GAP: Px = px(6);
+
     let frame = canvas.frame;
-    let orientation = canvas.frame.orientation;
-    let ((start, end), across) = orientation.spans(block);
-    if across.1 - across.0 < px(13) || end - start < px(34) {
+    let orientation = frame.orientation;
+    let along = orientation.span_along(block);
+    let across = orientation.span_across(block);
+    if across.length() < MIN_LABELED_THICKNESS || along.length() < SYMBOL_OFFSET * 2 {
         return None;
     }
-    let symbol = orientation.point(start + px(17), center(across));
-    let bar = |dx| Area { x: symbol.x + dx, y: symbol.y - Px(55), w: Px(35), h: px(11) };
-    canvas.extend(Depth::Text, [Px(-50), Px(15)].map(|dx| Shape::rect(bar(dx), "sign")));
+    let symbol = orientation.point(along.start + SYMBOL_OFFSET, across.center());
+    canvas.extend(Depth::Text, pause_symbol(symbol));
 
-    let fit = |texts: &[String], along, tone| {
-        Some(frame.fit(texts, along, center(across), Anchor::Start, tone)?.with_class("on-pause"))
+    let fit = |texts: &[String], room: Span, tone| {
+        let label = frame.fit(texts, room, across.center(), Anchor::Start, tone)?;
+        Some(label.with_class("on-pause"))
     };
-    let start = start + px(28);
-    let end = end - px(12);
-    let first_due = delayed.first().map_or(end, |(at, _)| frame.along(*at) - px(6));
-    let mut last_label =
-        [first_due, end].into_iter().find_map(|end| fit(texts, (start, end), Tone::Pause))?;
+    // The pause's own text ends before the first due time if it can.
+    let room = along.inset(TEXT_INDENT, END_MARGIN);
+    let first_due = delayed.first().map_or(room.end, |step| frame.along(step.due_at) - DUE_GAP);
+    let mut last_label = fit(texts, Span::new(room.start, first_due), Tone::Pause)
+        .or_else(|| fit(texts, room, Tone::Pause))?;
     let text = last_label.text.clone();
-    for (at, texts) in delayed {
-        let due = frame.along(*at);
-        let ((_, label_end), _) = orientation.spans(last_label.area());
-        if let Some(next) = fit(texts, (due + px(6), end), Tone::Plain).filter(|_| label_end <= due)
+
+    for step in delayed {
+        let due = frame.along(step.due_at);
+        let is_clear = orientation.span_along(last_label.area()).end <= due;
+        if is_clear
+            && let Some(label) = fit(&step.texts, Span::new(due + DUE_GAP, room.end), Tone::Plain)
         {
-            canvas.add(Depth::Text, std::mem::replace(&mut last_label, next));
+            canvas.add(Depth::Text, last_label);
+            last_label = label;
         }
     }
     canvas.add(Depth::Text, last_label);
     Some(text)
+}
+
+/// Returns two upright bars, as on a pause button.
+fn pause_symbol(center: Point) -> [Shape; 2] {
+    const BAR_WIDTH: Px = Px(35);
+    const BAR_HEIGHT: Px = px(11);
+    const HALF_GAP: Px = Px(15);
+
+    let y = center.y - BAR_HEIGHT.half();
+    let bar = |x| Shape::rect(Area { x, y, w: BAR_WIDTH, h: BAR_HEIGHT }, "sign");
+    [bar(center.x - HALF_GAP - BAR_WIDTH), bar(center.x + HALF_GAP)]
 }
 
 impl Scene {
@@ -221,12 +277,13 @@ impl Scene {
         if end <= pause.range.to || !frame.shows(end) {
             return None;
         }
-        let (_, across) = frame.orientation.spans(pause.area);
+
+        let across = frame.orientation.span_across(pause.area);
         let area = frame.area(TimeRange::new(pause.range.to, end), across)?;
-        let text = format!(
-            "{} longer does harm",
-            describe::duration(harmful_duration.saturating_sub(pause.duration?))
-        );
+        let extension = harmful_duration.saturating_sub(pause.duration?);
+        let text = format!("{} longer does harm", describe::duration(extension));
+
+        // The scene is finished and has no placer, so check the callout against its labels.
         let background = self.background.iter().filter_map(Shape::as_label);
         let occupied: Vec<_> = lane.labels().chain(background).map(Label::area).collect();
         let placements = frame.orientation.strategy().placements(frame, Site::Limit(area));
@@ -240,6 +297,7 @@ impl Scene {
                 && !occupied.iter().any(|other| other.overlaps(area));
             is_free.then(|| [connector, label.into()])
         });
+
         let mut shapes = vec![Shape::rect(area, "more")];
         shapes.extend(callout.into_iter().flatten());
         Some(Figure::new(shapes).class("limit").test_id("limit").title(text).into())

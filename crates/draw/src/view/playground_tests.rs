@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 use super::gesture::TimelineItem;
 use super::tests::{gallery_run, gallery_runs, has_text, label_defects, paused_holder, run_json};
 use super::{
-    Area, Handle, Lane, Layout, Px, Scene, SceneOptions, Subject, Tone, ViewMode, px, story_range,
+    Area, Folding, Handle, Lane, Layout, Px, Scene, SceneOptions, Shape, Subject, Tone, ViewMode,
+    px, story_range,
 };
 
 const VIEWS: [ViewMode; 2] = [ViewMode::Simple, ViewMode::Detailed];
@@ -40,7 +41,7 @@ fn every_write_has_a_mark_and_a_handle_in_both_views() {
         let history = &run.report.history;
         for view in VIEWS {
             let mut layout = layout(1284, view);
-            layout.layers.folds = super::Folding::Nothing;
+            layout.layers.folds = Folding::Nothing;
             let scene = Scene::new(&run, &layout);
             for write in &history.writes {
                 let mut marks =
@@ -59,43 +60,48 @@ fn every_write_has_a_mark_and_a_handle_in_both_views() {
     }
 }
 
+/// Returns runs of a gallery scenario with other pauses, and one with its fence switched.
+fn edits_of(name: &str, original: &Run) -> Vec<Run> {
+    let with_pauses = |process: usize, pauses: Value| {
+        edited_run(name, |file| {
+            let list = if file["group"].is_null() { "/clients" } else { "/group/replicas" };
+            file.pointer_mut(list).unwrap()[process]["pauses"] = pauses;
+        })
+    };
+    let share_of_run =
+        |percent: u64| format!("{}us", original.plan.until().micros() * percent / 100);
+    let pause_at = |percent| json!([{ "at": share_of_run(percent), "for": share_of_run(60) }]);
+
+    let has_tokens = original.report.history.grants.iter().any(|grant| grant.token.is_some());
+    let switch_fence = |file: &mut Value| {
+        let Some(check) = file.pointer_mut("/resources/0/check") else { return };
+        match check.as_str() {
+            Some("token") => *check = json!("none"),
+            Some("none") if has_tokens => *check = json!("token"),
+            _ => {}
+        }
+    };
+
+    vec![
+        with_pauses(0, json!([])),
+        with_pauses(0, pause_at(5)),
+        with_pauses(0, pause_at(30)),
+        with_pauses(1, pause_at(20)),
+        edited_run(name, switch_fence),
+    ]
+}
+
 #[test]
 fn lanes_stay_in_place_when_pauses_or_fencing_change() {
     let geometry = |run: &Run, layout: &Layout| {
         let scene = Scene::new(run, layout);
-        let across = |lane: &Lane| scene.frame.orientation.spans(lane.area).1;
+        let across = |lane: &Lane| scene.frame.orientation.span_across(lane.area);
         (scene.frame.lanes, scene.lanes.iter().map(across).collect::<Vec<_>>())
     };
     let mut moved = Vec::new();
     for entry in gallery() {
         let original = gallery_run(entry.name);
-        let until = original.plan.until().micros();
-        let pause = |tenths: u64| json!([{ "at": format!("{}us", until * tenths / 100), "for": format!("{}us", until * 6 / 10) }]);
-        let mut edits = Vec::new();
-        for (index, pauses) in [(0, json!([])), (0, pause(5)), (0, pause(30)), (1, pause(20))] {
-            edits.push(edited_run(entry.name, |file| {
-                let list = if file["group"].is_null() { "/clients" } else { "/group/replicas" };
-                file.pointer_mut(list).unwrap()[index]["pauses"] = pauses;
-            }));
-        }
-        edits.push(edited_run(entry.name, |file| {
-            if let Some(check) = file.pointer_mut("/resources/0/check") {
-                match check.as_str() {
-                    Some("token") => *check = json!("none"),
-                    Some("none")
-                        if original
-                            .report
-                            .history
-                            .grants
-                            .iter()
-                            .any(|grant| grant.token.is_some()) =>
-                    {
-                        *check = json!("token");
-                    }
-                    _ => {}
-                }
-            }
-        }));
+        let edits = edits_of(entry.name, &original);
         for layout in [LAPTOP, PHONE, layout(1284, ViewMode::Detailed)] {
             let expected = geometry(&original, &layout);
             for (index, run) in edits.iter().enumerate() {
@@ -105,7 +111,7 @@ fn lanes_stay_in_place_when_pauses_or_fencing_change() {
             }
         }
     }
-    assert_eq!(moved, [""; 0]);
+    assert_eq!(moved, Vec::<String>::new());
 }
 
 #[test]
@@ -127,18 +133,16 @@ fn labels_are_neither_clipped_nor_overlapping() {
             defects.extend(label_defects(&name, &run, &layout));
         }
     }
-    assert_eq!(defects, [""; 0]);
+    assert_eq!(defects, Vec::<String>::new());
 }
 
 #[test]
 fn the_opening_scenario_is_short_and_shows_both_tokens() {
-    let scene = Scene::new(&paused_holder(true), &LAPTOP);
+    let scene = Scene::new(&paused_holder(), &LAPTOP);
     assert!(scene.frame.pixel_size().y <= px(400));
     assert!(!has_text(&scene, "…"));
-    assert_eq!(
-        scene.figures().filter(|figure| matches!(figure.subject, Subject::Token(_))).count(),
-        2
-    );
+    let tokens = scene.figures().filter(|figure| matches!(figure.subject, Subject::Token(_)));
+    assert_eq!(tokens.count(), 2);
 }
 
 #[test]
@@ -167,7 +171,7 @@ fn the_cause_of_each_story_is_labeled() {
 #[test]
 fn the_tail_of_a_write_leaves_the_line_and_the_mark_free() {
     for layout in [LAPTOP, PHONE] {
-        let scene = Scene::new(&paused_holder(true), &layout);
+        let scene = Scene::new(&paused_holder(), &layout);
         let handle = |id: &str| handles(&scene).find(|handle| handle.test_id == id).unwrap();
         for (lane, tail, head) in
             [(0, "hold-A-5", "head-A.write#1"), (1, "hold-B-3", "head-B.write#1")]
@@ -185,13 +189,13 @@ fn the_tail_of_a_write_leaves_the_line_and_the_mark_free() {
 #[test]
 fn a_name_button_covers_the_badge_and_fits_a_finger() {
     for layout in [LAPTOP, PHONE, layout(390, ViewMode::Detailed)] {
-        for lane in Scene::new(&paused_holder(true), &layout).lanes {
+        for lane in Scene::new(&paused_holder(), &layout).lanes {
             let area = lane.name_area.unwrap();
             assert!(area.w.min(area.h) >= Handle::MIN_TARGET, "{}", lane.name);
             let heading =
                 lane.figures().find(|figure| matches!(figure.subject, Subject::Heading(_)));
             for shape in &heading.unwrap().shapes {
-                if let super::Shape::Badge { at, .. } = shape {
+                if let Shape::Badge { at, .. } = shape {
                     assert!(area.covers(Area::around(*at, px(5))), "{}", lane.name);
                 }
             }
@@ -202,7 +206,7 @@ fn a_name_button_covers_the_badge_and_fits_a_finger() {
 #[test]
 fn narrow_names_break_between_words() {
     let lines = |name: &str| {
-        let mut run = paused_holder(true);
+        let mut run = paused_holder();
         run.plan.run_info.names[0] = name.to_owned();
         name_lines(&Scene::new(&run, &PHONE).lanes[0]).join("/")
     };
@@ -216,7 +220,7 @@ fn narrow_names_break_between_words() {
 fn a_custom_heading_of_the_lock_wraps() {
     let headings = &[("service".to_owned(), "ロックサービス".to_owned())];
     let options = SceneOptions { headings, ..SceneOptions::default() };
-    let scene = Scene::with_options(&paused_holder(true), &PHONE, options);
+    let scene = Scene::with_options(&paused_holder(), &PHONE, options);
     assert_eq!(name_lines(&scene.lanes[2]).concat(), "ロックサービス");
 }
 

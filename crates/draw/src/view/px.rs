@@ -1,7 +1,7 @@
 //! Fixed-point coordinates, points and rectangles.
 
 use std::fmt;
-use std::ops::{Add, AddAssign, Neg, Sub};
+use std::ops::{Add, AddAssign, Div, Mul, Neg, Sub};
 
 /// A coordinate or a length in tenths of a pixel.
 ///
@@ -32,15 +32,17 @@ pub struct Area {
 }
 
 /// An interval along or across the time axis.
-pub type Span = (Px, Px);
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub struct Span {
+    /// The left or top edge, unless the span gives the direction of a line.
+    pub start: Px,
+    /// The opposite edge.
+    pub end: Px,
+}
 
 /// Converts whole pixels to [`Px`].
 pub const fn px(pixels: i32) -> Px {
     Px(pixels * 10)
-}
-
-pub(crate) fn center((from, to): Span) -> Px {
-    (from + to).half()
 }
 
 impl Px {
@@ -57,6 +59,11 @@ impl Px {
         f64::from(self.0) / 10.0
     }
 
+    /// Returns the value in whole pixels, rounding toward zero.
+    pub(crate) const fn whole_pixels(self) -> i32 {
+        self.0 / 10
+    }
+
     /// Divides by two, rounding toward zero.
     pub(crate) const fn half(self) -> Self {
         Self(self.0 / 2)
@@ -65,6 +72,63 @@ impl Px {
     /// Interpolates linearly between `self` (at 0) and `other` (at 1).
     pub(crate) fn lerp(self, other: Self, fraction: f64) -> Self {
         Self::nearest(self.get() + (other.get() - self.get()) * fraction)
+    }
+}
+
+impl Span {
+    /// Creates a span from its edges.
+    pub const fn new(start: Px, end: Px) -> Self {
+        Self { start, end }
+    }
+
+    /// Creates a span that extends `radius` to each side of `middle`.
+    pub fn around(middle: Px, radius: Px) -> Self {
+        Self::new(middle - radius, middle + radius)
+    }
+
+    pub(crate) fn with_length(start: Px, length: Px) -> Self {
+        Self::new(start, start + length)
+    }
+
+    /// Creates a span of zero length.
+    pub(crate) const fn at(position: Px) -> Self {
+        Self::new(position, position)
+    }
+
+    pub(crate) fn length(self) -> Px {
+        self.end - self.start
+    }
+
+    pub(crate) fn is_empty(self) -> bool {
+        self.end <= self.start
+    }
+
+    pub(crate) fn center(self) -> Px {
+        (self.start + self.end).half()
+    }
+
+    /// Returns the span with a margin added at both edges.
+    pub(crate) fn grown(self, margin: Px) -> Self {
+        Self::new(self.start - margin, self.end + margin)
+    }
+
+    /// Returns the span with a margin removed at both edges.
+    pub(crate) fn shrunk(self, margin: Px) -> Self {
+        self.inset(margin, margin)
+    }
+
+    /// Returns the span with a different margin removed at each edge.
+    pub(crate) fn inset(self, at_start: Px, at_end: Px) -> Self {
+        Self::new(self.start + at_start, self.end - at_end)
+    }
+
+    /// Returns the smallest span that covers both spans.
+    pub(crate) fn union(self, other: Self) -> Self {
+        Self::new(self.start.min(other.start), self.end.max(other.end))
+    }
+
+    pub(crate) const fn reversed(self) -> Self {
+        Self::new(self.end, self.start)
     }
 }
 
@@ -206,6 +270,20 @@ impl Sub for Px {
     type Output = Self;
     fn sub(self, rhs: Self) -> Self {
         Self(self.0 - rhs.0)
+    }
+}
+
+impl Mul<i32> for Px {
+    type Output = Self;
+    fn mul(self, rhs: i32) -> Self {
+        Self(self.0 * rhs)
+    }
+}
+
+impl Div<i32> for Px {
+    type Output = Self;
+    fn div(self, rhs: i32) -> Self {
+        Self(self.0 / rhs)
     }
 }
 

@@ -33,10 +33,14 @@ impl TimeScale {
         &self.gaps
     }
 
-    /// Returns the visible duration and its start after collapsing gaps, in microseconds.
-    fn compressed_range(&self) -> (f64, f64) {
-        let from = self.gaps.compress(self.range.from.micros() as f64);
-        (self.gaps.compress(self.range.to.micros() as f64) - from, from)
+    /// Converts an instant to microseconds on the axis, where gaps are collapsed.
+    fn compressed(&self, at: Instant) -> f64 {
+        self.gaps.compress(at.micros() as f64)
+    }
+
+    /// Returns the visible duration after collapsing gaps, in microseconds.
+    fn compressed_duration(&self) -> f64 {
+        self.compressed(self.range.to) - self.compressed(self.range.from)
     }
 
     /// Returns the visible time range.
@@ -56,8 +60,8 @@ impl TimeScale {
 
     /// Returns the coordinate of an instant, which may lie beyond either end of the axis.
     pub(crate) fn x_from_instant(&self, at: Instant) -> Px {
-        let (span, from) = self.compressed_range();
-        let fraction = (self.gaps.compress(at.micros() as f64) - from) / span;
+        let elapsed = self.compressed(at) - self.compressed(self.range.from);
+        let fraction = elapsed / self.compressed_duration();
         // Clamp distant instants to prevent overflow.
         Px::nearest(self.start.get() + (fraction * self.length.get()).clamp(-1e6, 1e6))
     }
@@ -69,21 +73,23 @@ impl TimeScale {
 
     /// Returns the instant at `x` pixels, saturating at the start of the run.
     pub fn instant_from_x(&self, x: f64) -> Instant {
-        let (_, from) = self.compressed_range();
+        let from = self.compressed(self.range.from);
         let micros = self.gaps.expand(from + self.micros_in(x - self.start.get()));
         Instant::from_micros(micros.round().clamp(0.0, Instant::MAX.micros() as f64) as u64)
     }
 
     /// Converts a signed distance in pixels to microseconds, assuming it spans no gap.
     pub(crate) fn micros_in(&self, pixels: f64) -> f64 {
-        pixels / self.length.get() * self.compressed_range().0
+        pixels / self.length.get() * self.compressed_duration()
     }
 
     /// Returns the range after zooming around `x`, within `bounds`. A `factor` above 1 zooms in.
     pub fn zoomed(&self, x: f64, factor: f64, bounds: TimeRange) -> TimeRange {
-        let span = self.range.duration().micros() as f64 / factor.max(1e-6);
-        let span =
-            bounded(span, MIN_RANGE.micros() as f64, bounds.duration().micros().max(1) as f64);
+        let wanted_span = self.range.duration().micros() as f64 / factor.max(1e-6);
+        let max_span = bounds.duration().micros().max(1) as f64;
+        let span = bounded(wanted_span, MIN_RANGE.micros() as f64, max_span);
+
+        // The instant at `x` stays at the same fraction of the axis.
         let fraction = ((x - self.start.get()) / self.length.get()).clamp(0.0, 1.0);
         let anchor = self.instant_from_x(x).micros() as f64;
         clamp_range(bounds, anchor - fraction * span, span)

@@ -11,13 +11,14 @@ use leaseline::trace::{Trace, describe};
 
 use super::canvas::distinctive_ending;
 use super::control::{self, Emphasis, Knob, Slider};
+use super::excerpt::Notice;
 use super::gesture::TimelineItem;
 use super::orientation::Content;
 use super::resource::ResourceTrack;
 use super::{
-    Appearance, Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Label,
-    Layout, Metrics, Point, Px, Shape, Span, Subject, Summary, axis, excerpt, lock, motion, px,
-    raft, story_range, summary,
+    Appearance, Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Heading,
+    Label, Layout, Metrics, Orientation, Point, Px, Shape, Span, Subject, Summary, axis, excerpt,
+    lock, motion, px, raft, story_range, summary,
 };
 
 /// Everything that is drawn for one run.
@@ -168,17 +169,14 @@ impl Scene {
     pub fn with_options(run: &Run, layout: &Layout, options: SceneOptions<'_>) -> Self {
         let summaries = if options.shows_summary { Summary::all(run, None) } else { Vec::new() };
         let Some(beginning) = excerpt::beginning(run, layout) else {
+            // The run fits, but the complete run that sizes its lanes may not.
             let complete_beginning =
                 options.complete_run.and_then(|run| excerpt::beginning(run, layout));
             let complete_run = complete_beginning.as_ref().or(options.complete_run);
-            return Self::lay_out(
-                run,
-                layout,
-                SceneOptions { complete_run, ..options },
-                &summaries,
-                None,
-            );
+            let options = SceneOptions { complete_run, ..options };
+            return Self::lay_out(run, layout, options, &summaries, None);
         };
+
         let wanted = layout.range.unwrap_or_else(|| story_range(run));
         let layout = Layout { range: Some(excerpt::clamp(wanted, &beginning)), ..*layout };
         let notice = (wanted.to >= beginning.plan.until()).then(|| excerpt::notice(&beginning));
@@ -196,7 +194,8 @@ impl Scene {
         }
         let wanted = layout.range.unwrap_or_else(|| story_range(run));
         let range = beginning.as_ref().map_or(wanted, |part| excerpt::clamp(wanted, part));
-        let cut = beginning.as_ref().filter(|part| wanted.to >= part.plan.until());
+        let notice =
+            beginning.as_ref().filter(|part| wanted.to >= part.plan.until()).map(excerpt::notice);
         let summaries =
             if options.shows_summary { Summary::all(run, Some(now)) } else { Vec::new() };
         let read_modes: Vec<_> = options.read_modes.iter().map(|run| run.so_far(now)).collect();
@@ -209,7 +208,7 @@ impl Scene {
                 ..options
             },
             &summaries,
-            cut.map(excerpt::notice).as_ref(),
+            notice.as_ref(),
         )
     }
 
@@ -223,48 +222,33 @@ impl Scene {
         layout: &Layout,
         mut options: SceneOptions<'_>,
         summaries: &[Summary],
-        notice: Option<&[String; 2]>,
+        notice: Option<&Notice>,
     ) -> Self {
         let info = &run.plan.run_info;
         let complete = options.complete_run.unwrap_or(run);
-        let is_used = |resource: &ProcessId| {
-            info.group.as_ref().is_none_or(|group| group.writes_externally)
-                && !(layout.is_simple() && options.hidden_lanes.contains(resource))
-        };
-        let track = |resource| ResourceTrack::new(run, complete, resource, layout);
-        let mut resources: Vec<_> = info.resources().filter(is_used).map(track).collect();
+        let orientation = layout.orientation;
+        let mut resources = resource_tracks(run, complete, layout, &options);
         let mut metrics = metrics(run, complete, layout, &resources);
         // The summary goes at the top of a horizontal layout and at the bottom of a vertical one.
-        let (header, footer) = layout.orientation.transform(summary::height(summaries), Px::ZERO);
+        let (header, footer) = match orientation {
+            Orientation::Horizontal => (summary::height(summaries), Px::ZERO),
+            Orientation::Vertical => (Px::ZERO, summary::height(summaries)),
+        };
         metrics.origin += options.top_margin + header;
 
-        let (mut coordinator, folding): (Box<dyn CoordinatorLanes>, _) = match &info.group {
-            None if layout.is_simple() => {
-                (Box::new(lock::simple::Tracks::new(info, &metrics, &options)), Folding::Nothing)
+        // The tokens of a Raft group are its terms.
+        if info.group.is_some() {
+            options.token_name.get_or_insert("term");
+            if !metrics.terse {
+                resources.iter_mut().for_each(|track| track.levels.prefix = "term ");
             }
-            None => (Box::new(lock::Tracks::new(complete, &metrics)), layout.layers.folds),
-            Some(group) => {
-                options.token_name.get_or_insert("term");
-                if !metrics.terse {
-                    resources.iter_mut().for_each(|track| track.levels.prefix = "term ");
-                }
-                let tracks: Box<dyn CoordinatorLanes> = if layout.is_simple() {
-                    Box::new(raft::simple::Tracks::new(complete, group, &metrics, &options))
-                } else {
-                    Box::new(raft::Tracks::new(complete, group, &metrics, options.read_modes))
-                };
-                (tracks, Folding::Nothing)
-            }
-        };
-        let orientation = layout.orientation;
-        let scale = metrics.scale;
-        let mut lanes = (metrics.origin, coordinator.end());
-        for (index, track) in resources.iter_mut().enumerate() {
-            let gap = px(if layout.is_simple() && index > 0 { 6 } else { 0 });
-            track.arrange(lanes.1 + gap, &metrics, orientation);
-            lanes.1 = track.lane.1;
         }
-        lanes.1 = coordinator.arrange_after_resources(lanes.1);
+
+        let mut coordinator = coordinator_lanes(complete, layout, &metrics, &options);
+        let resources_end = arrange_resources(&mut resources, coordinator.end(), layout, &metrics);
+        let lanes = Span::new(metrics.origin, coordinator.arrange_after_resources(resources_end));
+
+        let scale = metrics.scale;
         let (size, axis) = orientation.strategy().size_and_axis(layout, &scale, lanes);
         let summary_top = if footer > Px::ZERO { size.y } else { options.top_margin };
         let notice_height = notice.map_or(Px::ZERO, |_| excerpt::NOTICE_HEIGHT);
@@ -283,11 +267,17 @@ impl Scene {
             time_format: info.time,
         };
 
+        // Only the Detailed view of a lock has brackets.
+        let has_brackets = info.group.is_none() && !layout.is_simple();
+        let folding = if has_brackets { layout.layers.folds } else { Folding::Nothing };
         let folds = Folds::new(&run.trace, &run.report, folding);
         let mut canvas = Canvas::new(run, layout, &options, &frame, &metrics, folds);
         let tick_labels = Rc::new(axis::draw(&mut canvas));
         summary::draw(&mut canvas, summaries, summary_top);
-        notice.inspect(|notice| excerpt::draw_notice(&mut canvas, notice));
+        if let Some(notice) = notice {
+            excerpt::draw_notice(&mut canvas, notice);
+        }
+        // Resources come first, because the handles of writes attach to their marks.
         for resource in &resources {
             resource.draw(&mut canvas, |client| coordinator.follows_resources(client));
         }
@@ -434,58 +424,121 @@ impl Stack {
 }
 
 /// Describes a drawing for screen readers.
-fn description(run: &Run, frame: &Frame, lanes: &[Lane], notice: Option<&[String; 2]>) -> String {
+fn description(run: &Run, frame: &Frame, lanes: &[Lane], notice: Option<&Notice>) -> String {
     let names: Vec<_> =
         lanes.iter().map(|lane| describe::process(&run.plan.run_info, lane.process)).collect();
     let from = frame.time(frame.scale.range().from);
     let to = frame.time(frame.scale.range().to);
     let text = format!("Timeline from {from} to {to}: {}", names.join(", "));
     match notice {
-        Some(notice) => format!("{text}. {}", notice.join(" ")),
+        Some(notice) => format!("{text}. {} {}", notice.problem, notice.extent),
         None => text,
     }
 }
 
+/// Replaces `new` with a clone of `old` if they are equal, so that their `Rc`s point to one value.
 fn share<T: Clone + PartialEq>(new: &mut T, old: &T) {
     if new == old {
         new.clone_from(old);
     }
 }
 
-fn metrics(run: &Run, complete: &Run, layout: &Layout, tracks: &[ResourceTrack]) -> Metrics {
+/// Returns the lanes of the resources that are shown, without their positions.
+fn resource_tracks(
+    run: &Run,
+    complete: &Run,
+    layout: &Layout,
+    options: &SceneOptions<'_>,
+) -> Vec<ResourceTrack> {
     let info = &run.plan.run_info;
-    let width = |process| Font::NAME.width(&describe::heading(info, process));
-    let clients = info.clients().map(|client| width(client) + px(48));
-    let resources = tracks.iter().map(|track| track.heading_width(complete));
+    let uses_resources = info.group.as_ref().is_none_or(|group| group.writes_externally);
+    let is_hidden = |id: &ProcessId| layout.is_simple() && options.hidden_lanes.contains(id);
+    info.resources()
+        .filter(|resource| uses_resources && !is_hidden(resource))
+        .map(|resource| ResourceTrack::new(run, complete, resource, layout))
+        .collect()
+}
+
+/// Positions the resources one after another from `start`, and returns the end of the last.
+fn arrange_resources(
+    tracks: &mut [ResourceTrack],
+    start: Px,
+    layout: &Layout,
+    metrics: &Metrics,
+) -> Px {
+    const SIMPLE_VIEW_GAP: Px = px(6);
+
+    let mut end = start;
+    for (index, track) in tracks.iter_mut().enumerate() {
+        if layout.is_simple() && index > 0 {
+            end += SIMPLE_VIEW_GAP;
+        }
+        track.arrange(end, metrics, layout.orientation);
+        end = track.lane.end;
+    }
+    end
+}
+
+fn coordinator_lanes<'a>(
+    run: &Run,
+    layout: &Layout,
+    metrics: &Metrics,
+    options: &SceneOptions<'a>,
+) -> Box<dyn CoordinatorLanes + 'a> {
+    let info = &run.plan.run_info;
+    match &info.group {
+        None if layout.is_simple() => Box::new(lock::simple::Tracks::new(info, metrics, options)),
+        None => Box::new(lock::Tracks::new(run, metrics)),
+        Some(group) if layout.is_simple() => {
+            Box::new(raft::simple::Tracks::new(run, group, metrics, options))
+        }
+        Some(group) => Box::new(raft::Tracks::new(run, group, metrics, options.read_modes)),
+    }
+}
+
+/// Measures the content of a drawing, and chooses the dimensions that suit it.
+fn metrics(run: &Run, complete: &Run, layout: &Layout, tracks: &[ResourceTrack]) -> Metrics {
+    /// The room in a client's heading for the badge and the margins.
+    const CLIENT_HEADING_PADDING: Px = px(48);
+
+    let info = &run.plan.run_info;
+    let name_width = |process| Font::NAME.width(&describe::heading(info, process));
+    let client_widths = info.clients().map(|client| name_width(client) + CLIENT_HEADING_PADDING);
+    let resource_widths = tracks.iter().map(|track| track.heading_width(complete));
+    let heading_width = client_widths.chain(resource_widths).max().unwrap_or_default();
+
     let min_width = |process| {
         let name = info.name(process);
         Font::NAME.two_line_width(distinctive_ending(name, &info.names).unwrap_or(name))
     };
-    let badge_width = px(if info.group.is_some() { 0 } else { 18 });
-    let min_clients = info.clients().map(|client| min_width(client) + badge_width);
-    let min_resources = tracks.iter().map(|track| min_width(track.process));
+    // The clients of a Raft group have no badges.
+    let indent = if info.group.is_some() { Px::ZERO } else { Heading::BADGE_INDENT };
+    let min_client_widths = info.clients().map(|client| min_width(client) + indent);
+    let min_resource_widths = tracks.iter().map(|track| min_width(track.process));
+    let min_heading_width = min_client_widths.chain(min_resource_widths).max().unwrap_or_default();
+
+    let gaps = if layout.collapse {
+        idle_gaps(&complete.trace, &complete.report, complete.plan.until())
+    } else {
+        Gaps::default()
+    };
+    let max_waiters = match complete.report.history.max_queue_len() {
+        // A steady queue has room for every client but the holder, however many really wait.
+        1.. if layout.steady => info.client_count.max(2) as i32 - 1,
+        count => count as i32,
+    };
+    let trailing_widths = tracks.iter().map(|track| track.trailing_width(layout));
     let content = Content {
-        min_heading_width: min_clients.chain(min_resources).max().unwrap_or_default(),
         range: layout.range.unwrap_or_else(|| story_range(run)),
-        gaps: if layout.collapse {
-            idle_gaps(&complete.trace, &complete.report, complete.plan.until())
-        } else {
-            Gaps::default()
-        },
+        gaps,
         time_format: info.time,
         client_count: info.client_count as i32,
-        replica_count: info.group.as_ref().map_or(0, |_| info.node_count as i32),
+        replica_count: if info.group.is_some() { info.node_count as i32 } else { 0 },
         resource_count: tracks.len() as i32,
-        max_waiters: match complete.report.history.max_queue_len() {
-            1.. if layout.steady => info.client_count.max(2) as i32 - 1,
-            count => count as i32,
-        },
-        heading_width: clients.chain(resources).max().unwrap_or_default(),
-        trailing_width: tracks
-            .iter()
-            .map(|track| track.trailing_width(layout))
-            .max()
-            .unwrap_or_default(),
+        max_waiters,
+        heading_width,
+        min_heading_width,
+        trailing_width: trailing_widths.max().unwrap_or_default(),
     };
     layout.orientation.strategy().metrics(layout, &content)
 }

@@ -236,7 +236,14 @@ pub struct Appearance {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Class {
     names: &'static str,
-    hue: Option<(u8, &'static str)>,
+    hue: Option<HueVariant>,
+}
+
+/// A class such as `h2-tint`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct HueVariant {
+    hue: u8,
+    suffix: &'static str,
 }
 
 impl Shape {
@@ -276,6 +283,7 @@ impl Shape {
     /// Returns the shaft and the head of an arrow.
     pub(crate) fn arrow(from: Point, to: Point, stroke: Class, head: Class) -> [Self; 2] {
         let base = to.toward(from, Self::HEAD_LENGTH);
+        // The head's base is perpendicular to the shaft, and as wide as the head is long.
         let dx = (base.y - to.y).half();
         let dy = (to.x - base.x).half();
         let corners = vec![to, base.shifted(dx, dy), base.shifted(-dx, -dy)];
@@ -340,7 +348,8 @@ impl Figure {
 impl Sign {
     /// Returns the sign of an operation in the run that `report` describes.
     pub fn from_operation(report: &Report, op: &Operation) -> Self {
-        let does_harm = report.harm(op.record).is_some() || op.stale && !op.is_write;
+        let is_stale_read = op.stale && !op.is_write;
+        let does_harm = report.harm(op.record).is_some() || is_stale_read;
         match op.outcome {
             Outcome::Accepted if does_harm => Self::Harmful,
             Outcome::Accepted => Self::Accepted,
@@ -359,6 +368,7 @@ impl Appearance {
     }
 
     pub(crate) const fn nth(n: u8) -> Self {
+        // Each time the hues repeat, the badges shift by one.
         Self { hue: n % Self::HUES, badge: (n + n / Self::HUES) % Self::HUES }
     }
 
@@ -388,7 +398,7 @@ impl Appearance {
     }
 
     const fn variant(self, suffix: &'static str) -> Class {
-        Class { names: "", hue: Some((self.hue, suffix)) }
+        Class { names: "", hue: Some(HueVariant { hue: self.hue, suffix }) }
     }
 }
 
@@ -408,7 +418,8 @@ impl From<&'static str> for Class {
 impl fmt::Display for Class {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.names)?;
+        let Some(HueVariant { hue, suffix }) = self.hue else { return Ok(()) };
         let space = if self.names.is_empty() { "" } else { " " };
-        self.hue.map_or(Ok(()), |(hue, suffix)| write!(f, "{space}h{hue}{suffix}"))
+        write!(f, "{space}h{hue}{suffix}")
     }
 }

@@ -8,9 +8,9 @@ use leaseline::sim::time::Instant;
 use super::{Depth, Label, Point, Px, Scene, Shape, Story, Summary, Tone, px, summary};
 
 /// The distance between the baselines of a caption.
-const LINE_HEIGHT: i32 = 22;
+const LINE_HEIGHT: Px = px(22);
 /// The space below the last baseline.
-const BOTTOM_MARGIN: i32 = 14;
+const BOTTOM_MARGIN: Px = px(14);
 
 /// One image of a story.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -43,18 +43,21 @@ pub(crate) fn slides(
     let range = complete.frame.scale.range();
     let story =
         if mentions_tokens { Story::new(run, range) } else { Story::without_tokens(run, range) };
+
     let beats = story.beats().iter();
     let mut drafts: Vec<_> = beats
         .map(|beat| Draft::new(run, lay_out(beat.at), Some(beat.at), beat.caption.clone()))
         .collect();
     let outcome = format!("{}: {}", run.report.verdict.title(), run.report.headline);
     drafts.push(Draft::new(run, complete, None, outcome));
+
+    // Every slide gets room for the longest text.
     let line_count = drafts
         .iter()
         .map(|draft| draft.lines.len() + draft.summaries.len())
         .max()
         .unwrap_or_default();
-    let text_height = px(line_count as i32 * LINE_HEIGHT + BOTTOM_MARGIN);
+    let text_height = LINE_HEIGHT * line_count as i32 + BOTTOM_MARGIN;
     drafts.into_iter().map(|draft| draft.finish(text_height)).collect()
 }
 
@@ -69,7 +72,7 @@ impl Draft {
     fn finish(self, text_height: Px) -> Slide {
         let Self { mut scene, playhead, caption, lines, summaries } = self;
         let frame = scene.frame;
-        let mut baselines = (1..).map(|line| frame.size.y + px(line * LINE_HEIGHT));
+        let mut baselines = (1..).map(|line| frame.size.y + LINE_HEIGHT * line);
         let mut labels = Vec::new();
         for (text, baseline) in lines.iter().zip(&mut baselines) {
             // A single word can be wider than the image.
@@ -79,7 +82,10 @@ impl Draft {
         for (summary, baseline) in summaries.iter().zip(baselines) {
             labels.extend(summary::labels(summary, &frame, baseline));
         }
-        labels.into_iter().for_each(|label| scene.background.push(Depth::Text, Shape::Text(label)));
+
+        for label in labels {
+            scene.background.push(Depth::Text, Shape::Text(label));
+        }
         scene.frame.size.y += text_height;
         Slide { scene: Rc::new(scene), playhead, caption }
     }
@@ -95,7 +101,7 @@ mod tests {
     use super::*;
     use crate::Width;
     use crate::view::ViewMode;
-    use crate::view::tests::{gallery_run, paused_holder};
+    use crate::view::tests::{gallery_run, paused_holder, unfenced_paused_holder};
 
     /// Returns the text that lies below the lanes, in the order that it was drawn.
     fn text_below_lanes(scene: &Scene) -> String {
@@ -114,7 +120,7 @@ mod tests {
     #[test]
     fn slides_line_up_and_contain_their_captions() {
         // The Raft run has no summary at first, and gains one later.
-        for run in [paused_holder(true), paused_holder(false), gallery_run("leader-paused")] {
+        for run in [paused_holder(), unfenced_paused_holder(), gallery_run("leader-paused")] {
             for (width, view) in [
                 ("720", ViewMode::Simple),
                 ("12cm", ViewMode::Detailed),

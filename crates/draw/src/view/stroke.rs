@@ -3,7 +3,10 @@
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 
 use super::gesture::{DRAG_THRESHOLD, Precision};
-use super::{Anchor, Label, Lane, Point, Px, Scene, Shape, TimeScale, Tone, px, snap};
+use super::{
+    Anchor, CENTER_TO_BASELINE, Label, Lane, Point, Px, Scene, Shape, Span, TimeScale, Tone, px,
+    snap,
+};
 
 /// The two ends of a drag along the time axis. A click has the same instant at both ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -62,7 +65,9 @@ impl StrokeDrag {
         if to == self.stroke.from {
             to += tick;
         }
-        (std::mem::replace(&mut self.stroke.to, to) != to).then_some(self.stroke)
+        let has_changed = to != self.stroke.to;
+        self.stroke.to = to;
+        has_changed.then_some(self.stroke)
     }
 }
 
@@ -70,21 +75,28 @@ impl Scene {
     /// Returns the preview of a stroke that starts at `along` on a lane, with a `hint` next to it.
     /// Without `has_length`, the preview marks an instant.
     pub fn ghost(&self, lane: &Lane, along: Px, has_length: bool, hint: &str) -> Vec<Shape> {
-        let frame = &self.frame;
-        let length = if has_length { px(44) } else { px(3) };
-        let across = (lane.line - px(12), lane.line + px(12));
-        let outline = frame.orientation.area((along, along + length), across);
+        const INTERVAL_LENGTH: Px = px(44);
+        const INSTANT_LENGTH: Px = px(3);
+        const HALF_THICKNESS: Px = px(12);
+        const CORNER_RADIUS: Px = px(4);
+        const HINT_GAP: Px = px(10);
+        const HINT_PADDING: Px = px(4);
 
-        let baseline = outline.middle().y + px(4);
-        let after = Point::new(outline.right() + px(10), baseline);
-        let before = Point::new(outline.x - px(10), baseline);
+        let frame = &self.frame;
+        let length = if has_length { INTERVAL_LENGTH } else { INSTANT_LENGTH };
+        let across = Span::around(lane.line, HALF_THICKNESS);
+        let outline = frame.orientation.area(Span::with_length(along, length), across);
+
+        let baseline = outline.middle().y + CENTER_TO_BASELINE;
+        let after = Point::new(outline.right() + HINT_GAP, baseline);
+        let before = Point::new(outline.x - HINT_GAP, baseline);
         let mut label = Label::new(hint, after, Anchor::Start, Tone::Strong);
-        if label.area().right() + px(4) > frame.size.x {
+        if label.area().right() + HINT_PADDING > frame.size.x {
             label = Label::new(hint, before, Anchor::End, Tone::Strong);
         }
         vec![
-            Shape::rounded(outline, px(4), "ghost-stroke"),
-            Shape::rounded(label.area().grown(px(4)), px(4), "ghost-hint"),
+            Shape::rounded(outline, CORNER_RADIUS, "ghost-stroke"),
+            Shape::rounded(label.area().grown(HINT_PADDING), CORNER_RADIUS, "ghost-hint"),
             Shape::Text(label),
         ]
     }

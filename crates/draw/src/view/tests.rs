@@ -47,20 +47,27 @@ pub(crate) fn gallery_runs() -> Vec<(String, Run)> {
     list
 }
 
-pub(crate) fn paused_holder(fencing: bool) -> Run {
-    gallery_run(if fencing { "paused-holder" } else { "paused-holder, fencing off" })
+/// Runs the textbook scenario: A pauses from 4.2 s to 15.2 s, its lease with token 33 expires at
+/// 10.5 s, and B writes with token 34. The fence rejects A's late write.
+pub(crate) fn paused_holder() -> Run {
+    gallery_run("paused-holder")
+}
+
+/// Runs [`paused_holder`] without the fence, so that A's late write is accepted.
+pub(crate) fn unfenced_paused_holder() -> Run {
+    gallery_run("paused-holder, fencing off")
 }
 
 /// Returns named runs that are hard to lay out.
 pub(crate) fn stress_runs() -> Vec<(String, Run)> {
-    let many = |n: usize| {
+    let many = |client_count: usize| {
         let client = |n| {
             format!(
                 r#"{{"name":"worker-{n}","starts":"{n}00ms","steps":[{{"acquire":{{}}}},{{"work":"1s"}},
                 {{"write":"value {n}"}},{{"release":{{}}}}],"pauses":[{{"at":"{n}s","for":"2s"}}]}}"#
             )
         };
-        let clients: Vec<_> = (1..=n).map(client).collect();
+        let clients: Vec<_> = (1..=client_count).map(client).collect();
         let clients = clients.join(",");
         format!(
             r#"{{"leaseline":1,"title":"many","until":"40s","service":{{"ttl":"3s"}},
@@ -125,7 +132,7 @@ pub(super) fn points(scene: &Scene, wanted: impl Into<Class>) -> Vec<Point> {
     let points = |shape: &Shape| match shape {
         Shape::Polyline { points, class, .. } if *class == wanted => points.clone(),
         Shape::Lines { lines, class } if *class == wanted => {
-            lines.iter().flat_map(|line| [line.0, line.1]).collect()
+            lines.iter().flat_map(|&(from, to)| [from, to]).collect()
         }
         _ => Vec::new(),
     };
@@ -176,11 +183,8 @@ fn lanes_contain_their_pauses() {
             let scene = Scene::new(&run, &layout);
             for lane in &scene.lanes {
                 for area in lane.pauses().map(|pause| pause.area).chain([lane.area]) {
-                    assert_eq!(
-                        scene.lane_at(area.middle()).map(|found| found.process),
-                        Some(lane.process),
-                        "{name}"
-                    );
+                    let found = scene.lane_at(area.middle()).map(|found| found.process);
+                    assert_eq!(found, Some(lane.process), "{name}");
                 }
             }
             assert_eq!(scene.lane_at(scene.frame.size.shifted(px(1), px(1))), None);
@@ -197,6 +201,8 @@ fn only_unchanged_sections_are_shared() {
         let shared = after.clone().sharing(&before);
         assert_eq!(shared, after);
         assert!(Rc::ptr_eq(&scene(name).sharing(&before).tick_labels, &before.tick_labels));
+
+        // A section is shared if and only if it is unchanged, and both cases occur.
         let mut reused = Vec::new();
         for (new, old) in shared.stacks().zip(before.stacks()) {
             for depth in [Depth::Heading, Depth::Bars, Depth::Text] {

@@ -13,8 +13,10 @@ const WIDTHS: [u8; 95] = [
     56, 56, 22, 22, 50, 22, 83, 56, 56, 56, 56, 33, 50, 28, 56, 50, 72, 50, 50, 50, 33, 26, 33, 58,
 ];
 
-/// The widest font's regular and bold widths, as percentages of [`WIDTHS`].
-const WIDTH_SCALE: [i32; 2] = [106, 119];
+/// The width of the widest regular font, as a percentage of [`WIDTHS`].
+const REGULAR_PERCENT: i32 = 106;
+/// The width of the widest bold font, as a percentage of [`WIDTHS`].
+const BOLD_PERCENT: i32 = 119;
 
 /// The characters after which a name may continue on the next line.
 const WORD_BREAKS: [char; 3] = [' ', '-', '_'];
@@ -47,7 +49,9 @@ impl Font {
     /// Returns a slight overestimate of the width of `text`.
     pub(crate) fn width(self, text: &str) -> Px {
         let hundredths: i32 = text.chars().map(char_width).sum();
-        Px(hundredths * self.size.0 / 100 * WIDTH_SCALE[usize::from(self.bold)] / 100)
+        let nominal_width = self.size * hundredths / 100;
+        let percent = if self.bold { BOLD_PERCENT } else { REGULAR_PERCENT };
+        nominal_width * percent / 100
     }
 
     /// Truncates `text` to `width` with an ellipsis. Trailing digits are kept, because they are
@@ -56,18 +60,21 @@ impl Font {
         if self.width(text) <= width {
             return text.to_owned();
         }
+        let digits_start = text.trim_end_matches(|c: char| c.is_ascii_digit()).len();
+        let (stem, digits) = text.split_at(digits_start);
+        self.abbreviate(stem, digits, width)
+            .or_else(|| self.abbreviate(text, "", width))
+            .unwrap_or_else(|| "…".to_owned())
+    }
+
+    /// Returns as much of `stem` as fits into `width` before an ellipsis and `suffix`.
+    fn abbreviate(self, stem: &str, suffix: &str, width: Px) -> Option<String> {
         // Spaces and combining marks add no width, so the width alone does not bound the search.
         const MAX_CHARS: usize = 200;
-        let digits_start = text.trim_end_matches(|c: char| c.is_ascii_digit()).len();
-        let cut = |(head, end): (&str, &str)| {
-            let offsets =
-                head.char_indices().take(MAX_CHARS).map(|(offset, c)| offset + c.len_utf8());
-            let short = offsets.map(|offset| format!("{}…{end}", head[..offset].trim_end()));
-            short.take_while(|candidate| self.width(candidate) <= width).last()
-        };
-        cut(text.split_at(digits_start))
-            .or_else(|| cut((text, "")))
-            .unwrap_or_else(|| "…".to_owned())
+
+        let ends = stem.char_indices().take(MAX_CHARS).map(|(offset, c)| offset + c.len_utf8());
+        let candidates = ends.map(|end| format!("{}…{suffix}", stem[..end].trim_end()));
+        candidates.take_while(|candidate| self.width(candidate) <= width).last()
     }
 
     /// Splits `text` so that the first part fits `width`: after a word if possible, and otherwise
@@ -119,14 +126,17 @@ impl Font {
     }
 }
 
+/// Returns the width of a character, in hundredths of an em.
 fn char_width(c: char) -> i32 {
     match c {
-        ' '..='~' => i32::from(WIDTHS[c as usize - 32]),
+        ' '..='~' => i32::from(WIDTHS[c as usize - ' ' as usize]),
         '\u{a0}' | '·' => 28,
         '‘' | '’' => 22,
         '“' | '”' => 33,
         '…' => 100,
+        // Accented Latin, Greek and Cyrillic letters, and mathematical signs.
         '\u{a1}'..='\u{52f}' | '≤' | '≥' | '≠' | '−' | '–' => 60,
+        // Assume a full-width character, as in Chinese or Japanese.
         _ => 105,
     }
 }

@@ -18,7 +18,11 @@ const STEPS: [u64; 22] = [
     172_800, 432_000, 864_000, 1_728_000,
 ];
 
-const SECOND: u64 = 1_000_000;
+// All plain integers in this module are microseconds unless stated otherwise.
+const MILLISECOND: u64 = 1000;
+const SECOND: u64 = 1000 * MILLISECOND;
+const MINUTE: u64 = 60 * SECOND;
+const DAY: u64 = 24 * 60 * MINUTE;
 
 /// Returns the ticks of an axis, with labels at least `min_spacing` pixels apart.
 pub(super) fn ticks(scale: &TimeScale, time: TimeFormat, min_spacing: f64) -> Vec<Tick> {
@@ -31,11 +35,13 @@ pub(super) fn ticks(scale: &TimeScale, time: TimeFormat, min_spacing: f64) -> Ve
     let from = scale.range().from.micros() + shift;
     let to = scale.range().to.micros() + shift;
     let span = Duration::from_micros(to - from);
+
     let mut ticks = Vec::new();
     let mut at = from.div_ceil(minor_step) * minor_step;
     while at <= to {
         let instant = Instant::from_micros(at - shift);
         if let Some(gap) = scale.gaps().iter().find(|gap| gap.from < instant && instant < gap.to) {
+            // A collapsed interval has no ticks.
             at = (gap.to.micros() + shift).div_ceil(minor_step) * minor_step;
             continue;
         }
@@ -46,6 +52,7 @@ pub(super) fn ticks(scale: &TimeScale, time: TimeFormat, min_spacing: f64) -> Ve
         ticks.push(Tick { at: instant, text });
         at += minor_step;
     }
+
     // Only the last label shows the unit.
     if start_time.is_none()
         && let Some(last) = ticks.iter_mut().rev().find_map(|tick| tick.text.as_mut())
@@ -79,6 +86,7 @@ fn round_step(micros: f64) -> u64 {
 
 /// Returns the unit for an axis that covers `span`.
 fn unit(span: Duration) -> &'static str {
+    // Each unit from seconds to hours serves up to three of the next larger unit.
     match span.micros() / SECOND {
         0 => "ms",
         1..=180 => "s",
@@ -90,11 +98,11 @@ fn unit(span: Duration) -> &'static str {
 
 fn format_tick(at: u64, step: u64, span: Duration) -> String {
     match unit(span) {
-        "ms" => format_decimal(at, 1000, step),
+        "ms" => format_decimal(at, MILLISECOND, step),
         "s" => format_decimal(at, SECOND, step),
         "min" => format_base_60(at / SECOND),
-        "h" => format_base_60(at / (60 * SECOND)),
-        _ => format_decimal(at, 86_400 * SECOND, step.max(8640 * SECOND)),
+        "h" => format_base_60(at / MINUTE),
+        _ => format_decimal(at, DAY, step.max(DAY / 10)),
     }
 }
 

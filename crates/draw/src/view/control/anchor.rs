@@ -18,8 +18,15 @@ pub(in crate::view) struct Rail {
     pub target: Target,
     /// The position across the time axis.
     pub across: Px,
-    /// For a clock rate, the process that owns the bar and the time that the bar covers.
-    pub bar: Option<(ProcessId, TimeRange)>,
+    /// For a clock rate, the bar at whose end the knob sits.
+    pub bar: Option<RateBar>,
+}
+
+/// A lease or promise whose length depends on a clock rate.
+#[derive(Clone, Copy)]
+pub(in crate::view) struct RateBar {
+    pub process: ProcessId,
+    pub range: TimeRange,
 }
 
 /// The event to which a knob is attached.
@@ -49,10 +56,12 @@ pub(super) fn find(canvas: &Canvas<'_>, slider: &Slider) -> Option<Event> {
     let history = canvas.history;
     let value = slider.value;
     let duration = Duration::from_micros(value.clamp(0, micros(Instant::MAX)) as u64);
+    // Attaches an event to its item's handle, if the item is visible.
     let on_item = |item, event: Event| match canvas.find_handle(item) {
         Some((process, handle)) => Event { process, area: Some(handle.area), ..event },
         None => event,
     };
+
     Some(match slider.target {
         Target::Start(item) => {
             on_item(item, Event::after(affected_process(canvas, item)?, Instant::ZERO, value))
@@ -63,7 +72,8 @@ pub(super) fn find(canvas: &Canvas<'_>, slider: &Slider) -> Option<Event> {
         }
         Target::Delay(name) => {
             let message = history.messages.iter().find(|message| message.name == name)?;
-            let event = Event::after(message.to, message.arrives_at? - duration, value);
+            let undelayed_arrival = message.arrives_at? - duration;
+            let event = Event::after(message.to, undelayed_arrival, value);
             on_item(TimelineItem::Message(name), event)
         }
         Target::WorkBefore(client, step) => step_start(canvas, client, step)?,
@@ -74,7 +84,8 @@ pub(super) fn find(canvas: &Canvas<'_>, slider: &Slider) -> Option<Event> {
             if canvas.is_simple() {
                 // The notch on the lock's bar marks the arrival of the renewal.
                 let grant = history.grants.iter().find(|grant| grant.id == belief.grant)?;
-                Event::after(canvas.info.service(), start + start.since(grant.at), value)
+                let latency = start.since(grant.at);
+                Event::after(canvas.info.service(), start + latency, value)
             } else {
                 Event::after(client, start, value)
             }
@@ -85,7 +96,7 @@ pub(super) fn find(canvas: &Canvas<'_>, slider: &Slider) -> Option<Event> {
         }
         Target::ClockStep(client, at) => Event::after(client, at, value),
         Target::ClockRate(_) | Target::Allowance => {
-            let (process, range) = canvas.find_rail(slider.target)?.bar?;
+            let RateBar { process, range } = canvas.find_rail(slider.target)?.bar?;
             Event::new(process, range.to, Motion::Rate(range))
         }
         Target::Retention(resource) => {
@@ -93,7 +104,10 @@ pub(super) fn find(canvas: &Canvas<'_>, slider: &Slider) -> Option<Event> {
             let first_write = writes.find(|write| write.outcome == Outcome::Accepted)?;
             Event::after(resource, first_write.decided_at, value)
         }
-        Target::Fence(resource) => fence_rise(canvas, resource, value == 1)?,
+        Target::Fence(resource) => {
+            let on_reads = value == 1;
+            fence_rise(canvas, resource, on_reads)?
+        }
     })
 }
 
@@ -107,13 +121,18 @@ fn affected_process(canvas: &Canvas<'_>, item: TimelineItem) -> Option<ProcessId
     Some(fault.crashed.or(cut_off).unwrap_or(canvas.info.service()))
 }
 
+/// Returns the start of a step, which moves with the work before it.
 fn step_start(canvas: &Canvas<'_>, client: ProcessId, step: StepId) -> Option<Event> {
     let Canvas { history, info, .. } = *canvas;
-    let at = history.clients.get(client.index())?.steps.iter().find(|start| start.step == step)?.at;
+    let steps = &history.clients.get(client.index())?.steps;
+    let at = steps.iter().find(|start| start.step == step)?.at;
+
+    // Collect the pauses that stop the work, and trim them so that none overlap.
     let mut pauses = Vec::<TimeRange>::new();
     for pause in history.pauses_of(client) {
+        let stops_work = info.pauses[usize::from(pause.pause)].scope != Thread::Renewer;
         let from = pauses.last().map_or(pause.range.from, |last| last.to.max(pause.range.from));
-        if from < pause.range.to && info.pauses[usize::from(pause.pause)].scope != Thread::Renewer {
+        if stops_work && from < pause.range.to {
             pauses.push(TimeRange::new(from, pause.range.to));
         }
     }
@@ -138,14 +157,16 @@ pub(in crate::view) fn longest_renewal_gap_start(grant: &Grant, until: Instant) 
     let mut times = vec![grant.at];
     times.extend(grant.renewals.iter().map(|(at, _)| *at));
     times.push(grant.ended.map_or(until, |(at, _)| at));
-    let longest = times.windows(2).rev().max_by_key(|pair| pair[1].since(pair[0]));
-    longest.map_or(grant.at, |pair| pair[0])
+    // `max_by_key` picks the last of equal gaps, so search backward to get the first.
+    let longest = times.array_windows().rev().max_by_key(|[from, to]| to.since(*from));
+    longest.map_or(grant.at, |[from, _]| *from)
 }
 
 /// Returns the instant at which the client's deadline passed. If the client never noticed a
 /// deadline, returns the deadline that follows from the last renewal of its first lease.
 fn deadline(canvas: &Canvas<'_>, client: ProcessId) -> Option<Instant> {
     let history = canvas.history;
+    // A deadline that is noticed at the end of a pause passed at some earlier time.
     let detection = history.clients.get(client.index())?.notes.iter().find(|note| {
         matches!(note.note, Note::LossDetected { signal: LossSignal::Deadline, .. })
             && history.pauses_of(client).all(|pause| pause.range.to != note.at)
@@ -153,11 +174,15 @@ fn deadline(canvas: &Canvas<'_>, client: ProcessId) -> Option<Instant> {
     if let Some(note) = detection {
         return Some(note.at);
     }
+
     let grant = history.grants.iter().find(|grant| grant.client == client)?;
     let settings = canvas.run.plan.clients.get(client.index())?.lease.deadline;
     let mut requests = history.messages.iter().filter(|message| message.from == client);
     let request = requests.find(|message| message.name.kind == RequestKind::Acquire)?;
     let latency = request.arrives_at?.since(request.sent_at);
+
+    // The lock service counts from the request's arrival, one latency after the request was sent
+    // and one before the reply arrives.
     let at = grant.expires_at? + settings.grace_period? - settings.safety_margin;
     Some(match settings.counted_from {
         CountedFrom::Request | CountedFrom::FirstRequest => at - latency,
@@ -189,13 +214,16 @@ fn fence_rise(canvas: &Canvas<'_>, resource: ProcessId, on_reads: bool) -> Optio
     let history = canvas.history;
     let writes = history.writes.iter().filter(|write| write.resource == resource);
     let lowest = writes.clone().filter_map(|write| write.token).min()?;
+
     let successors = writes.clone().filter(|write| write.token > Some(lowest));
     let write = successors
         .min_by_key(|write| write.token)
         .or_else(|| writes.clone().find(|write| write.token.is_some()))?;
     let read = history.reads.iter().find(|read| {
-        (read.resource, read.grant) == (resource, write.grant) && read.decided_at < write.decided_at
+        read.resource == resource && read.grant == write.grant && read.decided_at < write.decided_at
     })?;
+
+    // The knob jumps between the read and the write when it passes the midpoint.
     let read_at = read.decided_at;
     let write_at = write.decided_at;
     let motion = Motion::Threshold(read_at + write_at.since(read_at).divided_by(2));

@@ -3,12 +3,32 @@
 use leaseline::trace::Role;
 
 use super::anchor::{self, Event};
-use super::{ENDLESS, Emphasis, Knob, Slider, Target};
+use super::{ENDLESS, Emphasis, Knob, Slider, SliderValues, Target};
 use crate::view::gesture::TimelineItem;
 use crate::view::{
     Anchor, Area, Canvas, Frame, Label, LabelRequest, Lane, Orientation, Placement, Point,
-    Priority, Px, Shape, Tone, center, px,
+    Priority, Px, Shape, Tone, px,
 };
+
+/// A size in pixels.
+#[derive(Clone, Copy)]
+struct Size {
+    along: i32,
+    across: i32,
+}
+
+const SMALL_BODY: Size = Size { along: 8, across: 18 };
+const SMALL_TARGET: Size = Size { along: 16, across: 24 };
+const LARGE_BODY: Size = Size { along: 14, across: 27 };
+/// The space that labels leave free around a large solid knob.
+const LARGE_CLEARANCE: Size = Size { along: 16, across: 27 };
+/// The part of a ring and its arrows that must not cover text.
+const RING_BODY: Size = Size { along: 40, across: 22 };
+/// The space that labels leave free around a ring.
+const RING_CLEARANCE: Size = Size { along: 42, across: 27 };
+/// The outline of a ring that has the keyboard focus.
+const RING_FOCUS: Size = Size { along: 48, across: 32 };
+const RING_RADIUS: Px = px(12);
 
 /// Creates the knobs of the scene's sliders and labels them.
 pub(in crate::view) fn place_knobs(canvas: &mut Canvas<'_>) -> Vec<Knob> {
@@ -28,65 +48,48 @@ pub(in crate::view) fn place_knobs(canvas: &mut Canvas<'_>) -> Vec<Knob> {
 
 fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     let frame = canvas.frame;
-    let orientation = canvas.frame.orientation;
+    let orientation = frame.orientation;
     let Event { process, at, motion, area } = anchor::find(canvas, slider)?;
     let emphasis = match canvas.options.emphasis {
         Emphasis::Quiet if !frame.is_on_axis(at) && slider.value != ENDLESS => return None,
         Emphasis::Inviting if canvas.options.sliders.first() != Some(slider) => Emphasis::Strong,
         emphasis => emphasis,
     };
+
     let line = canvas.lanes().iter().find(|lane| lane.process == process)?.line;
     let rail = canvas.find_rail(slider.target).map(|rail| rail.across);
     let across = rail.or(area.map(|area| orientation.across(area.middle()))).unwrap_or(line);
     let mut along = frame.along(at);
     let mut shapes = Vec::new();
-    // A ring moves a whole symbol or block, whereas a solid knob moves the end of one.
-    let mut is_ring = false;
-    match (slider.target, area) {
-        (Target::Start(item), Some(area)) if has_duration(canvas, item) => {
-            // The caption is at the start of the block, so the knob sits near the block's end.
-            let (span, _) = orientation.spans(area);
-            along = (span.1 - px(16)).max(center(span));
-            shapes.push(Shape::rect(area, "knob-target"));
-            is_ring = true;
-        }
-        (
-            Target::Start(_)
-            | Target::Delay(_)
-            | Target::WorkBefore(..)
-            | Target::Margin(_)
-            | Target::Renewal(_),
-            _,
-        ) => {
-            is_ring = true;
-        }
-        _ => {}
+    if let Target::Start(item) = slider.target
+        && let Some(block) = area
+        && has_duration(canvas, item)
+    {
+        // The caption is at the start of the block, so the knob sits near the block's end.
+        let span = orientation.span_along(block);
+        along = (span.end - px(16)).max(span.center());
+        shapes.push(Shape::rect(block, "knob-target"));
     }
-    let mut center = orientation.point(along, across);
+
+    let symbol = orientation.point(along, across);
+    let mut center = symbol;
     let mut tooltip = Vec::new();
     if emphasis == Emphasis::Quiet {
-        center = move_off_text(canvas, center, 8, 18);
+        center = move_off_text(canvas, symbol, SMALL_BODY);
         shapes.extend(small_shapes(orientation, center));
         tooltip.extend(tooltip_shapes(frame, center, &slider.text()));
+    } else if is_ring(slider.target) {
+        center = move_off_text(canvas, symbol, RING_BODY);
+        canvas.placer.block(area_around(orientation, center, RING_CLEARANCE));
+        shapes.extend(tether(center, symbol));
+        shapes.extend(large_backdrop(center, emphasis));
+        shapes.extend(ring_shapes(orientation, center));
     } else {
-        if is_ring {
-            let symbol = center;
-            center = move_off_text(canvas, symbol, 40, 22);
-            // If the ring has moved off its symbol, connect the two with a line.
-            let distance = center.distance(symbol);
-            if distance > 12.0 {
-                shapes.push(Shape::lines(
-                    [(center.lerp(symbol, 12.0 / distance), symbol)],
-                    "knob-loop",
-                ));
-            }
-        }
-        canvas.placer.block(area_around(orientation, center, if is_ring { 42 } else { 16 }, 27));
-        if emphasis == Emphasis::Inviting {
-            shapes.push(Shape::circle(center, px(21), "knob-halo"));
-        }
-        shapes.extend(large_shapes(orientation, center, is_ring));
+        canvas.placer.block(area_around(orientation, center, LARGE_CLEARANCE));
+        shapes.extend(large_backdrop(center, emphasis));
+        shapes.extend(solid_shapes(orientation, center));
     }
+
     let visible = frame.scale.range();
     let at = at.clamp(visible.from, visible.to);
     Some(Knob {
@@ -102,20 +105,37 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     })
 }
 
+/// Returns whether a target's large knob is a ring. A ring moves a whole symbol or block, whereas a
+/// solid knob moves the end of one.
+const fn is_ring(target: Target) -> bool {
+    matches!(
+        target,
+        Target::Start(_)
+            | Target::Delay(_)
+            | Target::WorkBefore(..)
+            | Target::Margin(_)
+            | Target::Renewal(_)
+    )
+}
+
 /// Moves a knob across the time axis by the shortest distance that uncovers all text and keeps the
-/// knob inside the drawing. If there is no room, moves it along the axis. Its size is in pixels.
-fn move_off_text(canvas: &Canvas<'_>, center: Point, along: i32, across: i32) -> Point {
+/// knob inside the drawing. If there is no room, moves it along the axis.
+fn move_off_text(canvas: &Canvas<'_>, center: Point, size: Size) -> Point {
+    /// The longest move, in pixels.
+    const MAX_SHIFT: i32 = 24;
+
     let orientation = canvas.frame.orientation;
-    let reach = area_around(orientation, center, along, 72);
     // Measuring text is slow, so skip the lanes that are out of reach.
+    let reach = area_around(orientation, center, Size { across: 3 * MAX_SHIFT, ..size });
     let lanes = canvas.lanes().iter().filter(|lane| lane.area.overlaps(reach));
     let texts: Vec<_> = lanes.flat_map(Lane::labels).map(Label::area).collect();
     let is_clear = |at: &Point| {
-        let knob = area_around(orientation, *at, along, across);
-        let (_, (near_edge, _)) = orientation.spans(knob);
-        near_edge >= Px::ZERO && !texts.iter().any(|text| text.overlaps(knob))
+        let knob = area_around(orientation, *at, size);
+        let is_inside = orientation.span_across(knob).start >= Px::ZERO;
+        is_inside && !texts.iter().any(|text| text.overlaps(knob))
     };
-    let offsets = (0..=24).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
+
+    let offsets = (0..=MAX_SHIFT).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
     let moved_across = offsets.clone().map(|offset| orientation.shift(center, Px::ZERO, offset));
     let moved_along = offsets.map(|offset| orientation.shift(center, offset, Px::ZERO));
     moved_across.chain(moved_along).find(is_clear).unwrap_or(center)
@@ -125,63 +145,89 @@ fn has_duration(canvas: &Canvas<'_>, item: TimelineItem) -> bool {
     canvas.find_handle(item).is_some_and(|(_, handle)| handle.duration.is_some())
 }
 
-/// Returns an area around `center`, given its size in pixels along and across the time axis.
-fn area_around(orientation: Orientation, center: Point, along: i32, across: i32) -> Area {
-    let size = orientation.point(px(along), px(across));
-    Area::centered(center, size.x, size.y)
+fn area_around(orientation: Orientation, center: Point, size: Size) -> Area {
+    let (width, height) = orientation.transform(px(size.along), px(size.across));
+    Area::centered(center, width, height)
 }
 
-fn large_shapes(orientation: Orientation, center: Point, is_ring: bool) -> Vec<Shape> {
-    let near = |along: i32, across: i32| {
-        let offset = orientation.point(px(along), px(across));
-        center.shifted(offset.x, offset.y)
-    };
-    let mut shapes = vec![Shape::rect(Area::around(center, px(22)), "knob-target")];
-    if is_ring {
-        let arrow = |side: i32| vec![near(16 * side, -4), near(21 * side, 0), near(16 * side, 4)];
-        shapes.extend([-1, 1].map(|side| Shape::polyline(arrow(side), "knob-arrow")));
-        shapes.push(Shape::circle(center, px(12), "knob-loop"));
-        shapes.push(Shape::rounded(area_around(orientation, center, 48, 32), px(16), "ring"));
-    } else {
-        let body = area_around(orientation, center, 14, 27);
-        shapes.push(Shape::rounded(body, px(6), "knob-body"));
-        shapes.push(Shape::lines([-2, 2].map(|at| (near(at, -5), near(at, 5))), "knob-grooves"));
-        shapes.push(Shape::rounded(body.grown(px(3)), px(10), "ring"));
+/// Returns the line from a ring to its symbol, if the ring has moved off the symbol.
+fn tether(center: Point, symbol: Point) -> Option<Shape> {
+    let is_off_symbol = center.distance(symbol) > RING_RADIUS.get();
+    let rim = center.toward(symbol, RING_RADIUS.get());
+    is_off_symbol.then(|| Shape::lines([(rim, symbol)], "knob-loop"))
+}
+
+/// Returns the halo of an inviting knob, and the pointer target of any large knob.
+fn large_backdrop(center: Point, emphasis: Emphasis) -> Vec<Shape> {
+    let mut shapes = Vec::new();
+    if emphasis == Emphasis::Inviting {
+        shapes.push(Shape::circle(center, px(21), "knob-halo"));
     }
+    shapes.push(Shape::rect(Area::around(center, px(22)), "knob-target"));
     shapes
 }
 
-fn small_shapes(orientation: Orientation, center: Point) -> [Shape; 3] {
-    let body = area_around(orientation, center, 8, 18);
+/// Returns a circle with an arrowhead on each side, and its focus outline.
+fn ring_shapes(orientation: Orientation, center: Point) -> [Shape; 4] {
+    let arrowhead = |direction: i32| {
+        let corner = |along, across| orientation.shift(center, px(along) * direction, px(across));
+        Shape::polyline(vec![corner(16, -4), corner(21, 0), corner(16, 4)], "knob-arrow")
+    };
     [
-        Shape::rect(area_around(orientation, center, 16, 24), "knob-target"),
+        arrowhead(-1),
+        arrowhead(1),
+        Shape::circle(center, RING_RADIUS, "knob-loop"),
+        Shape::rounded(area_around(orientation, center, RING_FOCUS), px(16), "ring"),
+    ]
+}
+
+/// Returns a pill with two grooves, and its focus outline.
+fn solid_shapes(orientation: Orientation, center: Point) -> [Shape; 3] {
+    let body = area_around(orientation, center, LARGE_BODY);
+    let groove =
+        |along| (orientation.shift(center, along, px(-5)), orientation.shift(center, along, px(5)));
+    [
+        Shape::rounded(body, px(6), "knob-body"),
+        Shape::lines([groove(px(-2)), groove(px(2))], "knob-grooves"),
+        Shape::rounded(body.grown(px(3)), px(10), "ring"),
+    ]
+}
+
+/// Returns the pointer target, the body and the focus outline of a quiet knob.
+fn small_shapes(orientation: Orientation, center: Point) -> [Shape; 3] {
+    let body = area_around(orientation, center, SMALL_BODY);
+    [
+        Shape::rect(area_around(orientation, center, SMALL_TARGET), "knob-target"),
         Shape::rounded(body, px(4), "knob-body"),
         Shape::rounded(body.grown(px(2)), px(6), "ring"),
     ]
 }
 
+/// Returns a box of text above a knob, moved as needed to stay inside the drawing.
 fn tooltip_shapes(frame: &Frame, knob: Point, text: &str) -> [Shape; 2] {
-    let half = Tone::Strong.font().width(text).half() + px(6);
-    let x = knob.x.min(frame.size.x - half).max(half);
-    let label = Label::centered(text, Point::new(x, (knob.y - px(24)).max(px(11))), Tone::Strong);
+    let half_width = Tone::Strong.font().width(text).half() + px(6);
+    let x = knob.x.min(frame.size.x - half_width).max(half_width);
+    let y = (knob.y - px(24)).max(px(11));
+    let label = Label::centered(text, Point::new(x, y), Tone::Strong);
     [Shape::rounded(label.area().grown(px(4)), px(4), ""), label.into()]
 }
 
 /// Writes the value, or the invitation to drag, next to a knob.
 fn label_knob(canvas: &mut Canvas<'_>, knob: &Knob) {
     let text = knob.slider.text();
-    let [min, now, max] = knob.aria_values();
+    let SliderValues { min, now, max } = knob.aria_values();
     let mut can_move_back = now > min;
     let mut can_move_forward = now < max;
     if knob.direction() < 0 {
-        (can_move_back, can_move_forward) = (can_move_forward, can_move_back);
+        std::mem::swap(&mut can_move_back, &mut can_move_forward);
     }
-    let arrows = match canvas.frame.orientation {
-        Orientation::Horizontal => ["← ", " →"],
-        Orientation::Vertical => ["↑ ", " ↓"],
+    let (back, forward) = match canvas.frame.orientation {
+        Orientation::Horizontal => ("← ", " →"),
+        Orientation::Vertical => ("↑ ", " ↓"),
     };
-    let back_arrow = if can_move_back { arrows[0] } else { "" };
-    let forward_arrow = if can_move_forward { arrows[1] } else { "" };
+    let back_arrow = if can_move_back { back } else { "" };
+    let forward_arrow = if can_move_forward { forward } else { "" };
+
     let texts = match (knob.slider.target, knob.emphasis) {
         (Target::Ttl(_), _) if knob.slider.value == ENDLESS => texts!["{back_arrow}Drag me"],
         (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), Emphasis::Inviting) => {
@@ -192,39 +238,62 @@ fn label_knob(canvas: &mut Canvas<'_>, knob: &Knob) {
         (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), _) => return,
         _ => texts!["{back_arrow}{text}{forward_arrow}", "{text}"],
     };
-    let near = |(dx, dy, anchor)| Placement::near(knob.center, dx, dy, anchor);
-    let row = |dy| [(0, dy, Anchor::Middle), (-10, dy, Anchor::Start), (10, dy, Anchor::End)];
-    let beside =
-        [4, -3, -7].into_iter().flat_map(|dy| [(24, dy, Anchor::Start), (-24, dy, Anchor::End)]);
-    let spots = [-26, 28, -19, 24].into_iter().flat_map(row).chain(beside);
-    let placements: Vec<_> =
-        spots.chain([36, -36, 46].into_iter().flat_map(row)).map(near).collect();
+
     let frame = canvas.frame;
     let within = frame.orientation.area(frame.edge_to_edge(), frame.lanes);
-    let request = || LabelRequest::new(texts.clone(), Tone::Strong, placements.clone(), within);
+    let request =
+        || LabelRequest::new(texts.clone(), Tone::Strong, label_placements(knob.center), within);
     // The label lies across a line only if no spot is clear.
-    if canvas.place(LabelRequest { max_crossings: 0, ..request() }).is_none() {
+    if canvas.place(request().uncrossed()).is_none() {
         canvas.place(request());
     }
+}
+
+/// Returns the positions of a knob's label, best first.
+fn label_placements(knob: Point) -> Vec<Placement> {
+    // The distances in pixels from the knob down to the label's baseline.
+    const NEAR_ROWS: [i32; 4] = [-26, 28, -19, 24];
+    const SIDE_ROWS: [i32; 3] = [4, -3, -7];
+    const FAR_ROWS: [i32; 3] = [36, -36, 46];
+
+    let above_or_below = |dy| {
+        [
+            Placement::near(knob, 0, dy, Anchor::Middle),
+            Placement::near(knob, -10, dy, Anchor::Start),
+            Placement::near(knob, 10, dy, Anchor::End),
+        ]
+    };
+    let mut placements = NEAR_ROWS.map(above_or_below).concat();
+    placements.extend(SIDE_ROWS.map(|dy| Placement::either_side(knob, 24, dy)).concat());
+    placements.extend(FAR_ROWS.map(above_or_below).concat());
+    placements
 }
 
 /// Reserves space for the scene's switch next to the heading of its lane, if the switch fits there.
 pub(in crate::view) fn reserve_switch_area(canvas: &mut Canvas<'_>) -> Option<Area> {
     const HEIGHT: Px = px(24);
+    /// The distances from the lane's line at which the switch may stand, best first.
+    const GAPS: [Px; 5] = [px(18), px(20), px(22), px(26), px(32)];
+
     let frame = canvas.frame;
-    let (name, w) = canvas.options.switch?;
+    let (name, width) = canvas.options.switch?;
     let lane = canvas.lanes().iter().find(|lane| lane.name == name)?;
-    if frame.orientation == Orientation::Vertical || frame.is_narrow() || w > frame.size.x.half() {
+    if frame.orientation == Orientation::Vertical
+        || frame.is_narrow()
+        || width > frame.size.x.half()
+    {
         return None;
     }
+
+    let above = GAPS.map(|gap| lane.line - gap - HEIGHT);
+    let below = GAPS.map(|gap| lane.line + gap);
     let is_resource = matches!(canvas.info.role(lane.process), Role::Resource(_));
-    let gaps = [18, 20, 22, 26, 32].map(px);
-    let above = gaps.map(|gap| lane.line - gap - HEIGHT);
-    let below = gaps.map(|gap| lane.line + gap);
-    let rows = if is_resource { [below, above] } else { [above, below] }.into_iter().flatten();
-    let rows = rows.filter(|y| frame.lanes.0 <= *y && *y + HEIGHT <= frame.lanes.1);
-    let areas = rows.map(|y| Area { x: frame.margin(), y, w, h: HEIGHT });
-    let uncrossed_areas: Vec<_> =
-        areas.filter(|area| canvas.placer.crossings(*area) == 0).collect();
-    canvas.placer.place_area(uncrossed_areas.into_iter())
+    let tops = if is_resource { [below, above].concat() } else { [above, below].concat() };
+    let candidates: Vec<_> = tops
+        .into_iter()
+        .map(|y| Area { x: frame.margin(), y, w: width, h: HEIGHT })
+        .filter(|area| frame.lanes.start <= area.y && area.bottom() <= frame.lanes.end)
+        .filter(|area| canvas.placer.crossings(*area) == 0)
+        .collect();
+    canvas.placer.place_area(candidates.into_iter())
 }

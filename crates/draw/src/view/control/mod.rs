@@ -13,10 +13,9 @@ use leaseline::sim::time::{Duration, Instant, Offset, TimeRange};
 use leaseline::trace::describe::{self, short_duration};
 
 use super::gesture::{DRAG_THRESHOLD, Precision, TimelineItem};
-
 use super::{Point, Shape, TimeScale};
 
-pub(super) use anchor::{Rail, longest_renewal_gap_start};
+pub(super) use anchor::{Rail, RateBar, longest_renewal_gap_start};
 pub(super) use draw::{place_knobs, reserve_switch_area};
 
 /// The value of a lease that never expires, or of keys that are kept forever.
@@ -102,7 +101,16 @@ pub struct Knob {
     /// The tooltip that shows the value of a quiet knob.
     pub(crate) tooltip: Vec<Shape>,
     motion: Motion,
+    /// The range of the time axis.
     visible: TimeRange,
+}
+
+/// The limits and the current value of a slider.
+#[derive(Clone, Copy)]
+pub(crate) struct SliderValues<T> {
+    pub min: T,
+    pub now: T,
+    pub max: T,
 }
 
 /// The relation between a knob's position and its value.
@@ -244,16 +252,21 @@ impl Knob {
 
     /// Returns the minimum, the value and the maximum for assistive technology, in millionths of a
     /// second or of a percent.
-    pub(crate) fn aria_values(&self) -> [i64; 3] {
+    pub(crate) fn aria_values(&self) -> SliderValues<i64> {
         let slider = &self.slider;
         let now = self.finite_value();
         let max = self.max() + if slider.can_be_endless() { slider.step } else { 0 };
         let scale = match slider.target {
+            // One part per million is 100 millionths of a percent.
             Target::ClockRate(_) | Target::Allowance => 100,
             Target::Fence(_) => MILLION,
             _ => 1,
         };
-        [slider.min.min(now), now, max.max(now)].map(|value| value * scale)
+        SliderValues {
+            min: slider.min.min(now) * scale,
+            now: now * scale,
+            max: max.max(now) * scale,
+        }
     }
 
     /// Returns the value, counting [`ENDLESS`] as one step past the maximum.
@@ -264,15 +277,22 @@ impl Knob {
     /// Returns the highest finite value.
     fn max(&self) -> i64 {
         let Slider { value, min, max, step, .. } = self.slider;
+        if let Some(max) = max {
+            return max;
+        }
+        // Allow every step that the axis can show, and the current value even if it is out of view.
         let reach = self.value_at(self.visible.from).max(self.value_at(self.visible.to));
-        max.unwrap_or((reach / step * step).max(if value == ENDLESS { min } else { value }))
+        let current = if value == ENDLESS { min } else { value };
+        (reach / step * step).max(current)
     }
 
+    /// Returns the value that would put the knob at an instant.
     fn value_at(&self, at: Instant) -> i64 {
         match &self.motion {
             Motion::Since(origin) => micros(at) - origin,
             Motion::Until(end) => micros(*end) - micros(at),
             Motion::RunningTime(from, pauses) => {
+                // The microseconds from the start of the run in which the client was not paused.
                 let running = |until: Instant| {
                     let paused = pauses.iter().map(|pause| until.min(pause.to).since(pause.from));
                     micros(paused.fold(until, |rest, pause| rest - pause))
@@ -317,8 +337,10 @@ impl KnobDrag {
         if !self.has_moved() && distance.abs() < DRAG_THRESHOLD {
             return None;
         }
-        let to = scale.instant_from_x(scale.x_from_instant(self.knob.at).get() + distance);
-        let slider = self.knob.moved_to(to, precision);
-        (self.value.replace(slider.value) != Some(slider.value)).then_some(slider)
+        let knob_position = scale.x_from_instant(self.knob.at).get() + distance;
+        let slider = self.knob.moved_to(scale.instant_from_x(knob_position), precision);
+        let has_changed = self.value != Some(slider.value);
+        self.value = Some(slider.value);
+        has_changed.then_some(slider)
     }
 }

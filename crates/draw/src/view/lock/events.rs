@@ -7,17 +7,39 @@ use leaseline::trace::describe;
 use leaseline::trace::history::Message;
 
 use super::ClientTrack;
-use crate::view::{Canvas, Priority, Room, Site, Tone, px};
+use crate::view::{Canvas, Priority, Px, Room, Site, Tone, px};
+
+/// The longest series of denials in which each denial gets a label.
+const MAX_LABELED_DENIALS: usize = 4;
+/// The distance after a pause within which an event counts as happening on resuming.
+const RESUME_DISTANCE: Px = px(40);
+
+/// A denial as the client sees it.
+struct Denial {
+    received_at: Instant,
+    /// The client that held the lock when the denial was sent.
+    holder: Option<ProcessId>,
+}
 
 pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
-    let history = canvas.history;
     let client = track.process;
-    for step in history.clients[client.index()].steps.iter().filter(|step| step.due_at < step.at) {
-        let info = canvas.info.steps[client.index()].get(step.step.index());
-        if info.is_some_and(|info| info.kind == "write") && canvas.frame.shows(step.at) {
+    for step in &canvas.history.clients[client.index()].steps {
+        let is_delayed_write =
+            step.due_at < step.at && canvas.step_kind(client, step) == Some("write");
+        if is_delayed_write && canvas.frame.shows(step.at) {
             label_delayed_write(canvas, track, step.at);
         }
     }
+    label_queuing(canvas, track);
+    label_denials(canvas, track);
+    label_outages(canvas, track);
+    label_notes(canvas, track);
+}
+
+/// Labels the moments at which the client learns that it is in the wait queue.
+fn label_queuing(canvas: &mut Canvas<'_>, track: &ClientTrack) {
+    let history = canvas.history;
+    let client = track.process;
     for waiter in history.waiters.iter().filter(|waiter| waiter.in_queue && waiter.client == client)
     {
         let mut responses = history.messages.iter().filter(|response| {
@@ -29,8 +51,11 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
             label(canvas, track, Priority::Event, at, texts!["waits in line", "waits"]);
         }
     }
-    label_denials(canvas, track);
-    for outage in history.outages_of(client) {
+}
+
+fn label_outages(canvas: &mut Canvas<'_>, track: &ClientTrack) {
+    for outage in canvas.history.outages_of(track.process) {
+        // A shutdown has a note, which gets the label.
         if !outage.is_shutdown {
             label(canvas, track, Priority::Fault, outage.range.from, texts!["crashes"]);
         }
@@ -38,6 +63,12 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
             label(canvas, track, Priority::Event, outage.range.to, texts!["restarts"]);
         }
     }
+}
+
+/// Labels the client's notes, except for those that would repeat the previous label.
+fn label_notes(canvas: &mut Canvas<'_>, track: &ClientTrack) {
+    let history = canvas.history;
+    let client = track.process;
     let mut previous_texts = Vec::new();
     for entry in &history.clients[client.index()].notes {
         let priority = match entry.note {
@@ -60,6 +91,7 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     }
 }
 
+/// Queues the label of an event on the client's line, if the event is visible.
 fn label(
     canvas: &mut Canvas<'_>,
     track: &ClientTrack,
@@ -71,17 +103,21 @@ fn label(
     if !frame.shows(at) {
         return;
     }
-    let (gap, tone) =
-        if priority == Priority::Fault { (10, Tone::Strong) } else { (6, Tone::Plain) };
+    let is_fault = priority == Priority::Fault;
+    let gap = if is_fault { 10 } else { 6 };
+    let tone = if is_fault { Tone::Strong } else { Tone::Plain };
     let rows = if canvas.metrics.room == Room::Ample { 3 } else { 1 };
+
     // If the client has just resumed or is in the wait queue, put the label after the event.
     // A label before the event would seem to describe the pause, or the time before queuing.
     let mut wakeups = history.pauses_of(track.process).map(|pause| pause.range.to);
-    let after = wakeups
-        .any(|wakeup| wakeup <= at && frame.along(at) - frame.along(wakeup) < px(40))
-        || history.waiters.iter().any(|waiter| {
-            waiter.in_queue && waiter.client == track.process && waiter.range.contains(at)
-        });
+    let has_just_resumed =
+        wakeups.any(|wakeup| wakeup <= at && frame.distance(wakeup, at) < RESUME_DISTANCE);
+    let is_queued = history.waiters.iter().any(|waiter| {
+        waiter.in_queue && waiter.client == track.process && waiter.range.contains(at)
+    });
+    let after = has_just_resumed || is_queued;
+
     let at = frame.point(at, track.line);
     canvas.queue_label(priority, Site::Event { at, rows, gap, after }, tone, texts);
 }
@@ -94,34 +130,37 @@ fn received_at(message: &Message) -> Option<Instant> {
 /// lock's holder stays the same.
 fn label_denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let history = canvas.history;
-    let holder = |at| history.holder_at(at).map(|grant| grant.client);
-    let denials: Vec<_> = history
-        .messages
-        .iter()
-        .filter(|response| {
-            response.to == track.process && response.name.kind == RequestKind::Acquire
-        })
-        .filter(|response| matches!(response.payload, Payload::Denied { .. }))
-        .filter_map(|response| Some((holder(response.sent_at), received_at(response)?)))
-        .collect();
-    for series in denials.chunk_by(|a, b| a.0 == b.0) {
-        let (holder, first_denied_at) = series[0];
-        let is_long = series.len() > 4;
+    let mut denials = Vec::new();
+    for response in history.messages.iter().filter(|message| message.to == track.process) {
+        if response.name.kind == RequestKind::Acquire
+            && matches!(response.payload, Payload::Denied { .. })
+            && let Some(received_at) = received_at(response)
+        {
+            let holder = history.holder_at(response.sent_at).map(|grant| grant.client);
+            denials.push(Denial { received_at, holder });
+        }
+    }
+
+    for series in denials.chunk_by(|a, b| a.holder == b.holder) {
+        let [first, later @ ..] = series else { continue };
+        let is_long = series.len() > MAX_LABELED_DENIALS;
+        // A bracket already says how many requests were denied.
         if is_long && canvas.folds.has_denials(track.process) {
             continue;
         }
-        let short =
+
+        let denied =
             if is_long { format!("denied {} times", series.len()) } else { "denied".into() };
-        let long = holder.map(|holder| format!("{short}: {} holds it", canvas.info.name(holder)));
-        label(
-            canvas,
-            track,
-            Priority::Event,
-            first_denied_at,
-            long.into_iter().chain([short]).collect(),
-        );
-        for (_, at) in series.iter().skip(1).filter(|_| !is_long) {
-            label(canvas, track, Priority::Repetition, *at, texts!["denied again", "denied"]);
+        let texts = match first.holder.map(|holder| canvas.info.name(holder)) {
+            Some(holder) => texts!["{denied}: {holder} holds it", "{denied}"],
+            None => vec![denied],
+        };
+        label(canvas, track, Priority::Event, first.received_at, texts);
+        if !is_long {
+            for denial in later {
+                let texts = texts!["denied again", "denied"];
+                label(canvas, track, Priority::Repetition, denial.received_at, texts);
+            }
         }
     }
 }
@@ -134,17 +173,14 @@ fn label_delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant
             && message.sent_at >= at
             && message.name.kind == RequestKind::Write
     });
-    let token = write.filter(|write| canvas.shows_tokens(write.to));
-    let token = token.and_then(|write| describe::token_of(&write.payload));
+    let token = write
+        .filter(|write| canvas.shows_tokens(write.to))
+        .and_then(|write| describe::token_of(&write.payload));
     let token_suffix =
         token.map_or(String::new(), |token| format!(" with {} {token}", canvas.token_name()));
-    label(
-        canvas,
-        track,
-        Priority::Fault,
-        at,
-        texts!["wakes and writes{token_suffix}", "wakes, writes"],
-    );
+    let texts = texts!["wakes and writes{token_suffix}", "wakes, writes"];
+    label(canvas, track, Priority::Fault, at, texts);
+
     if let Some(&Message { sent_at: sent, arrives_at: Some(arrives), .. }) = write
         && canvas.layout.layers.remarks
         && frame.now().is_none_or(|now| arrives <= now)

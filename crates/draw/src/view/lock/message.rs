@@ -8,12 +8,42 @@ use leaseline::trace::describe::{self, EventFormatter};
 use leaseline::trace::history::Message;
 
 use super::Tracks;
-
 use crate::view::resource::ResourceTrack;
 use crate::view::{
     Appearance, Area, Arrow, Canvas, Class, Delivery, Depth, Figure, Font, Frame, Handle, Label,
-    Px, Room, Shape, Span, Subject, Tone, motion, px,
+    Point, Px, Room, Shape, Span, Subject, Tone, motion, px,
 };
+
+/// One delivery of a message. A duplicated message has several.
+#[derive(Clone, Copy)]
+pub(super) struct Flight {
+    /// The time at which the message arrives or is lost.
+    pub end: Instant,
+    pub delivery: Delivery,
+    /// Whether an earlier flight carried the same message.
+    pub is_duplicate: bool,
+}
+
+/// The CSS classes of an arrow.
+#[derive(Clone, Copy)]
+pub(super) struct ArrowClasses {
+    pub shaft: Class,
+    pub head: Class,
+}
+
+/// Arrows at one depth. Their halos form one shape, which lies behind all of them.
+#[derive(Default)]
+struct Batch {
+    halos: Vec<(Point, Point)>,
+    figures: Vec<Figure>,
+}
+
+impl Batch {
+    fn draw(self, canvas: &mut Canvas<'_>, depth: Depth) {
+        canvas.add(depth, Shape::lines(self.halos, "m-halo"));
+        canvas.extend(depth, self.figures);
+    }
+}
 
 /// Draws a client's requests and their responses. Returns the first arrow of each message.
 pub(super) fn draw<'a>(
@@ -23,79 +53,87 @@ pub(super) fn draw<'a>(
     resources: &[ResourceTrack],
 ) -> Vec<(&'a Message, Arrow)> {
     let Canvas { frame, info, history, .. } = *canvas;
-    let mut arrows = Vec::new();
-    let mut batches = [Depth::Lines, Depth::BackLines].map(|depth| (depth, Vec::new(), Vec::new()));
+    let visible = frame.scale.range();
+    let mut first_arrows = Vec::new();
+    let mut lock_traffic = Batch::default();
+    let mut resource_traffic = Batch::default();
+
     for message in history.messages.iter().filter(|message| message.name.client == client) {
         let request = message.in_reply_to.unwrap_or(message.record);
-        let visible = frame.scale.range();
         if canvas.folds.hides(request) || message.sent_at > visible.to {
             continue;
         }
         let endpoint = |process| match info.role(process) {
             Role::Client => tracks.clients[process.index()].line,
-            Role::Service => tracks.lease_bar.0,
-            Role::Resource(n) => {
-                let track = &resources[n.index()];
+            Role::Service => tracks.lease_bar.start,
+            Role::Resource(resource) => {
+                let track = &resources[resource.index()];
                 canvas.operation(request).map_or(track.levels.top(), |op| track.level(history, op))
             }
         };
-        let across = (endpoint(message.from), endpoint(message.to));
-        let ends = deliveries(frame, message);
-        for (index, (end, delivery)) in
-            ends.enumerate().filter(|(_, (end, _))| *end >= visible.from)
-        {
-            let Some(arrow) = delivery_arrow(canvas, message, across, end, delivery) else {
-                continue;
-            };
-            let (_, halos, figures) = &mut batches[usize::from(arrow.involves_resource)];
-            halos.push((arrow.from, arrow.to.toward(arrow.from, Shape::HEAD_LENGTH)));
-            figures.push(figure(canvas, message, arrow, end, index > 0, classes(message, arrow)));
-            arrows.extend((index == 0).then_some((message, arrow)));
+        let across = Span::new(endpoint(message.from), endpoint(message.to));
+
+        for flight in flights(frame, message).filter(|flight| flight.end >= visible.from) {
+            let Some(arrow) = flight_arrow(canvas, message, across, flight) else { continue };
+            let batch =
+                if arrow.involves_resource { &mut resource_traffic } else { &mut lock_traffic };
+            batch.halos.push((arrow.from, arrow.to.toward(arrow.from, Shape::HEAD_LENGTH)));
+            batch.figures.push(figure(canvas, message, arrow, flight, classes(message, arrow)));
+            if !flight.is_duplicate {
+                first_arrows.push((message, arrow));
+            }
             if canvas.metrics.room > Room::Tight {
                 canvas.placer.avoid_line(arrow.from, arrow.to);
             }
         }
     }
-    for (depth, halos, figures) in batches {
-        canvas.add(depth, Shape::lines(halos, "m-halo"));
-        canvas.extend(depth, figures);
-    }
-    arrows
+
+    lock_traffic.draw(canvas, Depth::Lines);
+    // Arrows to and from resources pass behind the lease bars.
+    resource_traffic.draw(canvas, Depth::BackLines);
+    first_arrows
 }
 
-/// Returns the time and the result of each delivery of a message.
-pub(super) fn deliveries(
-    frame: &Frame,
-    message: &Message,
-) -> impl Iterator<Item = (Instant, Delivery)> {
-    let arrivals = message.arrivals().map(|arrival| {
+/// Iterates over the deliveries of a message. A message that has not arrived yet has one.
+pub(super) fn flights(frame: &Frame, message: &Message) -> impl Iterator<Item = Flight> {
+    let ended = message.arrivals().map(|arrival| {
         (arrival.at, if arrival.loss.is_some() { Delivery::Lost } else { Delivery::Arrived })
     });
-    let in_flight = (message.arrives_at.unwrap_or(frame.scale.range().to), Delivery::InFlight);
-    arrivals.chain(message.arrival.is_none().then_some(in_flight))
+    let expected_at = message.arrives_at.unwrap_or(frame.scale.range().to);
+    let pending = message.arrival.is_none().then_some((expected_at, Delivery::InFlight));
+    let all = ended.chain(pending).enumerate();
+    all.map(|(index, (end, delivery))| Flight { end, delivery, is_duplicate: index > 0 })
 }
 
 /// Returns the visible part of one delivery of a message.
-fn delivery_arrow(
+fn flight_arrow(
     canvas: &mut Canvas<'_>,
     message: &Message,
     across: Span,
-    end: Instant,
-    delivery: Delivery,
+    flight: Flight,
 ) -> Option<Arrow> {
+    /// The share of its way that a lost message covers.
+    const LOSS_FRACTION: f64 = 0.85;
+    /// The share of its way that a message covers if it is lost as it is sent.
+    const STUB_FRACTION: f64 = 0.4;
+    const STUB_SLANT: Px = px(6);
+    /// The distance in pixels by which an arrow stops short of the center of an operation's sign.
+    const SIGN_CLEARANCE: f64 = 9.0;
+
     let Canvas { frame, info, .. } = *canvas;
+    let Flight { end, delivery, .. } = flight;
     let is_resource = |process| matches!(info.role(process), Role::Resource(_));
-    let from = frame.point(message.sent_at, across.0);
-    let to = frame.point(end, across.1);
+    let from = frame.point(message.sent_at, across.start);
+    let target = frame.point(end, across.end);
     let to = match delivery {
         // The message was lost as it was sent. Draw a short stub to keep it visible.
         Delivery::Lost if end == message.sent_at => {
-            frame.orientation.shift(from.lerp(to, 0.4), px(6), Px::ZERO)
+            frame.orientation.shift(from.lerp(target, STUB_FRACTION), STUB_SLANT, Px::ZERO)
         }
-        Delivery::Lost => from.lerp(to, 0.85),
-        Delivery::Arrived if is_resource(message.to) => to.toward(from, 9.0),
-        Delivery::Arrived => to,
-        Delivery::InFlight => motion::advance(canvas, message, from, to).unwrap_or(to),
+        Delivery::Lost => from.lerp(target, LOSS_FRACTION),
+        Delivery::Arrived if is_resource(message.to) => target.toward(from, SIGN_CLEARANCE),
+        Delivery::Arrived => target,
+        Delivery::InFlight => motion::advance(canvas, message, from, target).unwrap_or(target),
     };
     let involves_resource = is_resource(message.from) || is_resource(message.to);
     clip(frame, Arrow { name: message.name, from, to, delivery, involves_resource }, end)
@@ -117,21 +155,25 @@ pub(super) fn clip(frame: &Frame, arrow: Arrow, end: Instant) -> Option<Arrow> {
     })
 }
 
-/// Returns the classes of an arrow's shaft and head.
-fn classes(message: &Message, arrow: Arrow) -> (Class, Class) {
-    let name = arrow.name;
-    let appearance = Appearance::for_client(arrow.name.client);
+fn classes(message: &Message, arrow: Arrow) -> ArrowClasses {
     let is_rejection = matches!(
         message.payload,
         Payload::WriteResponse { outcome: Outcome::Rejected, .. }
             | Payload::ReadResponse { rejection: Some(_), .. }
     );
-    match (is_rejection, name.reply, arrow.involves_resource) {
-        (true, ..) => ("m reply barred".into(), "tip barred".into()),
-        (_, true, _) => (appearance.stroke().with("m reply"), appearance.arrowhead()),
-        (_, _, true) => (appearance.stroke().with("m op"), appearance.arrowhead()),
-        _ => (appearance.stroke().with("m"), appearance.arrowhead()),
+    if is_rejection {
+        return ArrowClasses { shaft: "m reply barred".into(), head: "tip barred".into() };
     }
+
+    let kind = if arrow.name.reply {
+        "m reply"
+    } else if arrow.involves_resource {
+        "m op"
+    } else {
+        "m"
+    };
+    let appearance = Appearance::for_client(arrow.name.client);
+    ArrowClasses { shaft: appearance.stroke().with(kind), head: appearance.arrowhead() }
 }
 
 /// Builds the figure of an arrow, and adds a handle if the message can be delayed.
@@ -139,29 +181,28 @@ pub(super) fn figure(
     canvas: &mut Canvas<'_>,
     message: &Message,
     arrow: Arrow,
-    end: Instant,
-    is_duplicate: bool,
-    (stroke, head): (Class, Class),
+    flight: Flight,
+    classes: ArrowClasses,
 ) -> Figure {
     let Arrow { from, to, delivery, .. } = arrow;
-    let name = message.name;
-    let shaft = |to| Shape::lines([(from, to)], stroke);
+    let shaft = || Shape::lines([(from, to)], classes.shaft);
     let shapes = match delivery {
-        Delivery::Arrived => Shape::arrow(from, to, stroke, head).into(),
-        Delivery::Lost => vec![shaft(to), Shape::cross(to, px(4), "lost")],
-        Delivery::InFlight => vec![shaft(to)],
+        Delivery::Arrived => Shape::arrow(from, to, classes.shaft, classes.head).into(),
+        Delivery::Lost => vec![shaft(), Shape::cross(to, px(4), "lost")],
+        Delivery::InFlight => vec![shaft()],
     };
-    let id = name.format(canvas.info.name(name.client));
-    let title = title(canvas, message, end, delivery);
-    if name.is_addressable() && !is_duplicate {
+    if message.name.is_addressable() && !flight.is_duplicate {
         add_handles(canvas, message, arrow);
     }
+
+    let id = message.name.format(canvas.info.name(message.name.client));
+    let suffix = if flight.is_duplicate { ".again" } else { "" };
     let is_faded = canvas.options.fade_before.is_some_and(|at| message.sent_at < at)
         && !canvas.options.highlighted.contains(&arrow.name);
     Figure { class: is_faded.then_some("pale"), ..Figure::new(shapes) }
         .subject(Subject::Message(arrow))
-        .test_id(format!("message-{id}{}", if is_duplicate { ".again" } else { "" }))
-        .title(title)
+        .test_id(format!("message-{id}{suffix}"))
+        .title(title(canvas, message, flight.end, delivery))
         .record(message.record)
 }
 
@@ -190,12 +231,15 @@ fn add_handles(canvas: &mut Canvas<'_>, message: &Message, arrow: Arrow) {
 fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, delivery: Delivery) -> String {
     let Canvas { frame, info, history, .. } = *canvas;
     let mut message = message.clone();
-    match &mut message.payload {
-        _ if canvas.layout.layers.tokens => {}
-        Payload::Granted { token, .. } | Payload::Read { token, .. } => *token = None,
-        Payload::Write(write) => write.token = None,
-        _ => {}
+    // A lesson that has not introduced tokens yet keeps them out of the tooltips too.
+    if !canvas.layout.layers.tokens {
+        match &mut message.payload {
+            Payload::Granted { token, .. } | Payload::Read { token, .. } => *token = None,
+            Payload::Write(write) => write.token = None,
+            _ => {}
+        }
     }
+
     let formatter = EventFormatter { run_info: info, history, time: describe::TimeFormat::instant };
     let event = formatter.describe_send(&message, describe::process(info, message.from));
     let end = match delivery {
@@ -219,21 +263,48 @@ pub(super) fn draw_token_tag(
         && canvas.shows_tokens(message.to)
         && !matches!(message.payload, Payload::LatestToken { .. });
     let Some(token) = describe::token_of(&message.payload).filter(|_| is_shown) else { return };
+
     let text = token.to_string();
-    let appearance = Appearance::for_client(arrow.name.client);
-    let width = Font::SMALL_BOLD.width(&text) + px(8);
-    // Tags are easiest to compare when they line up next to the lease bars.
-    let [from, to] = [arrow.from, arrow.to].map(|end| canvas.frame.orientation.across(end));
-    let (fraction, step) = match (to - from).get() {
-        0.0 => (0.5, 0.12),
-        length => (((lease_bar.0 - px(18) - from).get() / length).clamp(0.1, 0.9), 19.0 / length),
+    let positions = tag_positions(canvas.frame, arrow, lease_bar);
+    let Some(area) = canvas.placer.place_area(positions.map(|at| tag_area(&text, at))) else {
+        return;
     };
-    let fractions = (0..4).map(|n| (fraction - f64::from(n) * step).clamp(0.1, 0.9));
-    let boxes = fractions
-        .map(|fraction| Area::centered(arrow.from.lerp(arrow.to, fraction), width, px(16)));
-    let Some(area) = canvas.placer.place_area(boxes) else { return };
+
+    let appearance = Appearance::for_client(arrow.name.client);
     let label = Label::centered(&text, area.middle(), Tone::Holder(appearance.hue));
     let figure = Figure::new(vec![Shape::rounded(area, px(3), appearance.stroke()), label.into()]);
     canvas.select_lane(Some(arrow.name.client));
     canvas.add(Depth::Text, figure.class("tag").subject(Subject::Token(area)));
+}
+
+/// Returns the box of a tag that is centered on `at`.
+pub(super) fn tag_area(text: &str, at: Point) -> Area {
+    const PADDING: Px = px(4);
+    const HEIGHT: Px = px(16);
+
+    Area::centered(at, Font::SMALL_BOLD.width(text) + PADDING * 2, HEIGHT)
+}
+
+/// Returns the points of an arrow at which its tag may stand, best first. Tags are easiest to
+/// compare when they line up next to the lease bars, so the points start there and move away.
+fn tag_positions(
+    frame: &Frame,
+    arrow: Arrow,
+    lease_bar: Span,
+) -> impl Iterator<Item = Point> + use<> {
+    const COUNT: i32 = 4;
+    const DISTANCE_FROM_BAR: Px = px(18);
+    const SPACING: Px = px(19);
+
+    let start = frame.orientation.across(arrow.from);
+    let rise = (frame.orientation.across(arrow.to) - start).get();
+    let avoid_ends = |fraction: f64| fraction.clamp(0.1, 0.9);
+    // Both are fractions of the arrow. An arrow that runs along the axis starts from its middle.
+    let (first, step) = if rise == 0.0 {
+        (0.5, 0.12)
+    } else {
+        let preferred = lease_bar.start - DISTANCE_FROM_BAR;
+        (avoid_ends((preferred - start).get() / rise), SPACING.get() / rise)
+    };
+    (0..COUNT).map(move |n| arrow.from.lerp(arrow.to, avoid_ends(first - f64::from(n) * step)))
 }

@@ -13,6 +13,7 @@ mod tests;
 use leaseline::Run;
 use leaseline::sim::id::ProcessId;
 
+use super::orientation::QueueMetrics;
 use super::resource::ResourceTrack;
 use super::scene::CoordinatorLanes;
 use super::{Canvas, Metrics, Priority, Px, Span, px};
@@ -26,42 +27,53 @@ pub(super) struct Tracks {
     queue: Vec<Span>,
 }
 
+/// The positions in a client's lane across the time axis.
 struct ClientTrack {
     process: ProcessId,
     lane: Span,
     line: Px,
+    /// The band that shows when the client believes it holds the lease.
     belief: Span,
+    /// The extent of the client's pauses, which cover its line.
     pause: Span,
 }
 
 impl Tracks {
+    /// Stacks the clients, the lease bar and the wait queue.
     pub(super) fn new(run: &Run, metrics: &Metrics) -> Self {
+        const QUEUE_ROW_GAP: Px = px(2);
+
         let mut start = metrics.origin;
         let mut clients = Vec::new();
         for process in run.plan.run_info.clients() {
             let is_paused = run.report.history.pauses_of(process).next().is_some();
             let sizes = if is_paused { metrics.paused_client } else { metrics.client };
-            let [before, half, gap, band, after] = sizes.map(px);
-            let line = start + before;
-            let belief = (line + gap, line + gap + band);
-            let pause = (line - half, line + half);
-            let lane = (start, belief.1 + after);
+            let line = start + sizes.before_line;
+            let belief = Span::with_length(line + sizes.belief_gap, sizes.belief_thickness);
+            let pause = Span::around(line, sizes.pause_reach);
+            let lane = Span::new(start, belief.end + sizes.after_belief);
             clients.push(ClientTrack { process, lane, line, belief, pause });
-            start = lane.1;
+            start = lane.end;
         }
-        let [before, bar, after] = metrics.service.map(px);
-        let lease_bar = (start + before, start + before + bar);
-        let [rows, gap, size, margin] = metrics.queue;
-        let row = |n| lease_bar.1 + px(gap + size * n);
-        let queue = (0..rows).map(|n| (row(n), row(n + 1) - px(2))).collect();
-        let end = (row(rows) + px(margin - 2)).max(lease_bar.1 + after);
-        Self { clients, service: (start, end), lease_bar, queue }
+
+        let lease_bar =
+            Span::with_length(start + metrics.service.before, metrics.service.thickness);
+        let QueueMetrics { row_count, before, row_pitch, after } = metrics.queue;
+        let row_start = |row| lease_bar.end + before + row_pitch * row;
+        let queue = (0..row_count)
+            .map(|row| Span::with_length(row_start(row), row_pitch - QUEUE_ROW_GAP))
+            .collect();
+
+        // The queue uses the margin after the lease bar before it extends the lane.
+        let queue_end = row_start(row_count) - QUEUE_ROW_GAP + after;
+        let end = queue_end.max(lease_bar.end + metrics.service.after);
+        Self { clients, service: Span::new(start, end), lease_bar, queue }
     }
 }
 
 impl CoordinatorLanes for Tracks {
     fn end(&self) -> Px {
-        self.service.1
+        self.service.end
     }
 
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
@@ -72,6 +84,8 @@ impl CoordinatorLanes for Tracks {
             arrows.extend(message::draw(canvas, track.process, self, resources));
         }
         service::draw(canvas, self);
+
+        // Tags take whatever space the bars and marks have left.
         for (message, arrow) in arrows {
             message::draw_token_tag(canvas, message, arrow, self.lease_bar);
         }

@@ -4,8 +4,8 @@ use leaseline::trace::describe;
 
 use super::ClientTrack;
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Shape, Subject,
-    Tone, center, px,
+    Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Px, Shape, Span,
+    Subject, Tone, px,
 };
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &[ClientTrack]) {
@@ -13,14 +13,16 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &[ClientTrack]) {
     canvas.select_lane(None);
     for overlap in &run.report.overlaps {
         let bands = overlap.clients.iter().map(|client| tracks[client.index()].belief);
-        let Some(across) = bands.reduce(|a, b| (a.0.min(b.0), a.1.max(b.1))) else { continue };
+        let Some(across) = bands.reduce(Span::union) else { continue };
         let Some(area) = frame.area(overlap.range, across) else { continue };
+
         let ends = [overlap.range.from, overlap.range.to];
         let names: Vec<_> = overlap.clients.iter().map(|client| info.name(*client)).collect();
         let [from, to] = ends.map(|at| frame.time(at));
         let time = describe::duration(overlap.range.duration());
         let clients = names.join(" and ");
         let title = format!("{clients} believe they hold the lease, from {from} to {to}: {time}");
+
         let edges = Shape::lines(ends.map(|at| frame.line_at(at, across)), "wash-edge");
         let figure = Figure::new(vec![Shape::rect(area, "wash"), edges]).title(title);
         canvas.add(Depth::Shading, figure.subject(Subject::Overlap(area)));
@@ -38,14 +40,11 @@ fn label(canvas: &mut Canvas<'_>, area: Area, subject: &str, time: &str) {
         "{subject}: {time}",
         "{time}"
     ];
-    let top = |fraction| Point::new(area.x.lerp(area.right(), fraction), area.y);
-    // The best rows lie between the labels of the first two clients.
-    let rows = [3, 4, 2, 5, 1].into_iter().chain(6..(area.h.0 - 300) / 80).chain([0, -1]);
-    let row = |n| {
-        [0.5, 0.33, 0.67, 0.2, 0.8].map(|x| Placement::near(top(x), 0, 20 + 8 * n, Anchor::Middle))
-    };
-    let inside: Vec<_> = rows.flat_map(row).collect();
-    for max_crossings in canvas.strategy.max_crossings(Priority::State)..=2 {
+
+    // Any text on the inside is better than one that more lines cross.
+    let inside = placements_inside(area);
+    let fewest_crossings = canvas.strategy.max_crossings(Priority::State);
+    for max_crossings in fewest_crossings..=LabelRequest::DEFAULT_MAX_CROSSINGS {
         for text in &texts {
             let request = LabelRequest::new(vec![text.clone()], Tone::Strong, inside.clone(), area);
             if let Some(label) = canvas.place(LabelRequest { max_crossings, ..request }) {
@@ -53,30 +52,80 @@ fn label(canvas: &mut Canvas<'_>, area: Area, subject: &str, time: &str) {
             }
         }
     }
-    let row = |dy| {
-        [
-            Placement::near(top(1.0), 8, dy, Anchor::Start),
-            Placement::near(top(0.0), -8, dy, Anchor::End),
-        ]
-    };
-    let beside = (0..(area.h.0 / 100).max(1)).flat_map(|n| row(30 + 10 * n)).collect();
-    canvas.place(LabelRequest::new(texts, Tone::Strong, beside, canvas.frame.plot()));
+    canvas.place(LabelRequest::new(
+        texts,
+        Tone::Strong,
+        placements_beside(area),
+        canvas.frame.plot(),
+    ));
+}
+
+/// Returns a grid of positions inside an overlap, best first. Distances are in pixels.
+fn placements_inside(area: Area) -> Vec<Placement> {
+    const ROW_ZERO_BASELINE: i32 = 20;
+    const ROW_PITCH: i32 = 8;
+    const VERTICAL_MARGINS: i32 = 30;
+    /// Fractions of the overlap's width, from the middle outward.
+    const COLUMNS: [f64; 5] = [0.5, 0.33, 0.67, 0.2, 0.8];
+
+    // The best rows lie between the labels of the first two clients. The top rows are the worst.
+    let row_count = (area.h.whole_pixels() - VERTICAL_MARGINS) / ROW_PITCH;
+    let rows = [3, 4, 2, 5, 1].into_iter().chain(6..row_count).chain([0, -1]);
+    let mut placements = Vec::new();
+    for row in rows {
+        let dy = ROW_ZERO_BASELINE + ROW_PITCH * row;
+        for column in COLUMNS {
+            let top = Point::new(area.x.lerp(area.right(), column), area.y);
+            placements.push(Placement::near(top, 0, dy, Anchor::Middle));
+        }
+    }
+    placements
+}
+
+/// Returns positions to the right and left of an overlap, from the top down. Distances are in
+/// pixels.
+fn placements_beside(area: Area) -> Vec<Placement> {
+    const FIRST_BASELINE: i32 = 30;
+    const ROW_PITCH: i32 = 10;
+    const GAP: i32 = 8;
+
+    let row_count = (area.h.whole_pixels() / ROW_PITCH).max(1);
+    let mut placements = Vec::new();
+    for row in 0..row_count {
+        let dy = FIRST_BASELINE + ROW_PITCH * row;
+        placements.push(Placement::near(Point::new(area.right(), area.y), GAP, dy, Anchor::Start));
+        placements.push(Placement::near(Point::new(area.x, area.y), -GAP, dy, Anchor::End));
+    }
+    placements
 }
 
 /// Draws arrows from a label to both ends of its overlap, unless something is in their way.
 fn draw_dimension_arrows(canvas: &mut Canvas<'_>, overlap: Area, label: Area) {
+    const LABEL_GAP: Px = px(10);
+    const EDGE_GAP: Px = px(3);
+    const MIN_LENGTH: Px = px(10);
+    const BARB_LENGTH: Px = px(5);
+    const BARB_SPREAD: Px = px(3);
+
     let orientation = canvas.frame.orientation;
-    let (outer, _) = orientation.spans(overlap);
-    let (inner, across) = orientation.spans(label);
-    let arrows = [(inner.0 - px(10), outer.0 + px(3)), (inner.1 + px(10), outer.1 - px(3))]
-        .map(|along| orientation.line_along(along, center(across)));
-    let areas = arrows.map(|(from, to)| Area::between(from, to).grown(px(3)));
-    let has_room = (inner.0 - outer.0).min(outer.1 - inner.1) >= px(23);
-    if has_room && areas.iter().all(|area| canvas.placer.is_free(*area)) {
-        areas.into_iter().for_each(|area| canvas.placer.block(area));
-        for ((from, tip), back) in arrows.into_iter().zip([px(5), px(-5)]) {
-            let barb = |side| (orientation.shift(tip, back, px(side)), tip);
-            canvas.add(Depth::Guides, Shape::lines([(from, tip), barb(-3), barb(3)], "dim"));
-        }
+    let tips = orientation.span_along(overlap).shrunk(EDGE_GAP);
+    let tails = orientation.span_along(label).grown(LABEL_GAP);
+    let across = orientation.span_across(label).center();
+    let backward = orientation.line_along(Span::new(tails.start, tips.start), across);
+    let forward = orientation.line_along(Span::new(tails.end, tips.end), across);
+
+    let has_room = (tails.start - tips.start).min(tips.end - tails.end) >= MIN_LENGTH;
+    let areas = [backward, forward].map(|(tail, tip)| Area::between(tail, tip).grown(BARB_SPREAD));
+    if !has_room || !areas.iter().all(|area| canvas.placer.is_free(*area)) {
+        return;
     }
+
+    for area in areas {
+        canvas.placer.block(area);
+    }
+    let arrow = |(tail, tip): (Point, Point), toward_tail: Px| {
+        let barb = |side| (orientation.shift(tip, toward_tail, side), tip);
+        Shape::lines([(tail, tip), barb(-BARB_SPREAD), barb(BARB_SPREAD)], "dim")
+    };
+    canvas.extend(Depth::Guides, [arrow(backward, BARB_LENGTH), arrow(forward, -BARB_LENGTH)]);
 }

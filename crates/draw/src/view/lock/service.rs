@@ -9,7 +9,7 @@ use leaseline::trace::{RunInfo, describe};
 use super::Tracks;
 use crate::view::{
     Anchor, Appearance, Area, Canvas, Density, Depth, Figure, Font, Frame, Hatch, Heading, Label,
-    Priority, Px, Room, Shape, Site, Span, Subject, Tone, center, fault, px,
+    Priority, Px, Room, Shape, Site, Span, Subject, Tone, fault, px,
 };
 
 /// The description of the lane for screen readers.
@@ -24,27 +24,35 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let Canvas { history, layout, .. } = *canvas;
     let service = canvas.info.service();
     let bar = tracks.lease_bar;
+
+    // The lock service may grant another TTL than the one that the clients ask for.
     let requested = canvas.run.plan.ttl;
     let granted = history.granted_ttl();
     let ttl = |ttl| format!("TTL {}", describe::duration(ttl));
     let mut notes = vec![granted.or(requested).map_or("leases never expire".to_owned(), ttl)];
     notes.extend(granted.and(requested).map(|ttl| format!("asked: {}", describe::duration(ttl))));
-    let heading = canvas.heading(service, tracks.service, center(bar), notes);
+    let heading = canvas.heading(service, tracks.service, bar.center(), notes);
     // The lane represents the whole service, even if that has several nodes.
     let names = names(canvas.info);
     let heading = Heading { names, short_note: granted.map(ttl), ..heading };
-    canvas.begin_lane(service, "service", center(bar), heading, SUMMARY.to_owned());
+    canvas.begin_lane(service, "service", bar.center(), heading, SUMMARY.to_owned());
     canvas.draw_separator();
+
     fault::draw(canvas, service);
     super::simple::faults::draw_service_clock_steps(canvas, bar);
     draw_lock_delays(canvas, bar);
     for grant in &history.grants {
-        grant.held.iter().for_each(|held| draw_lease(canvas, grant, *held, bar));
+        for &held in &grant.held {
+            draw_lease(canvas, grant, held, bar);
+        }
     }
-    history.denials.iter().for_each(|denied| draw_denial(canvas, denied, bar.0));
+    for denied in &history.denials {
+        draw_denial(canvas, denied, bar.start);
+    }
     draw_queue(canvas, &tracks.queue);
-    if layout.density == Density::Full && layout.layers.remarks && canvas.metrics.room > Room::Tight
-    {
+
+    let has_room = layout.density == Density::Full && canvas.metrics.room > Room::Tight;
+    if has_room && layout.layers.remarks {
         label_vacancies(canvas, bar);
     }
 }
@@ -59,6 +67,7 @@ fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span
     let mut ending = describe_end(frame, grant, held.to);
     let mut title = title(canvas, grant, held);
 
+    // The part of the bar past the TTL is hatched and has its own caption.
     if let Some(overtime) =
         grant.overtime().filter(|overtime| overtime.to == held.to && overtime.from < frame.until)
     {
@@ -70,7 +79,10 @@ fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span
             shapes.push(Shape::rect(area, appearance.tint().with("overtime")));
             shapes.push(Shape::hatched(area, Hatch::Overtime, ""));
         }
-        if frame.along(overtime.to) - frame.along(overtime.from) > px(60) {
+
+        // The captions end where the overtime starts. If that is far from the end of the bar, they
+        // give the end of the TTL instead.
+        if frame.distance(overtime.from, overtime.to) > px(60) {
             ending = Some(format!("TTL ends {expiry}"));
         }
         let ended = grant.ended.filter(|(at, _)| *at <= frame.until);
@@ -78,8 +90,9 @@ fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span
         let texts = texts!["past TTL, still held{until}", "still held{until}", "still held"];
         write_centered(canvas, &texts, overtime, bar, Tone::Holder(appearance.hue));
     }
-    if let Some(area) = frame.area(range, bar) {
-        shapes.extend(lease_text(canvas, grant, area, ending));
+
+    if let Some(within_ttl) = frame.area(range, bar) {
+        shapes.extend(lease_text(canvas, grant, within_ttl, ending));
     }
     canvas.add(Depth::Bars, figure(grant, area, shapes).title(title));
 }
@@ -131,48 +144,59 @@ pub(super) const fn end_cause(cause: GrantEnd) -> &'static str {
 
 /// Returns the captions that fit on a bar. In order of importance: token, badge, holder, ending.
 fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<String>) -> Vec<Shape> {
+    /// The distance from the start of the bar to the center of the badge.
+    const BADGE_OFFSET: Px = px(14);
+    const TEXT_INDENT: Px = px(25);
+    const END_MARGIN: Px = px(8);
+    const GAP_AFTER_TOKEN: Px = px(6);
+    const GAP_BEFORE_ENDING: Px = px(10);
+    /// The width below which the holder's name is not truncated.
+    const MIN_HOLDER_WIDTH: Px = px(80);
+
     let frame = canvas.frame;
     let appearance = Appearance::for_client(grant.client);
-    let (along, across) = frame.orientation.spans(bar);
-    let mut start = along.0 + px(25);
-    let mut end = along.1 - px(8);
     let class = appearance.on_solid();
+    let along = frame.orientation.span_along(bar);
+    let line = frame.orientation.span_across(bar).center();
     let on_bar = |label: Label| Shape::Text(label.with_class(class));
-    let fit = |text, along, anchor, tone| {
-        frame.fit(&[text], along, center(across), anchor, tone).map(on_bar)
-    };
+    let fit = |text, room, anchor, tone| frame.fit(&[text], room, line, anchor, tone).map(on_bar);
+    // The space that no caption has taken yet.
+    let mut room = along.inset(TEXT_INDENT, END_MARGIN);
+
     let token = canvas.layout.layers.tokens.then(|| match grant.token {
         Some(token) => format!("#{token}"),
         None => format!("grant {}", grant.id),
     });
     let token_width = token.as_ref().map_or(Px::ZERO, |token| Font::NAME.width(token));
-    if start + token_width > end {
+    if token_width > room.length() {
+        // A short bar gets at most its token, without the badge.
         let label = token.map(|token| Label::centered(&token, bar.middle(), Tone::Name));
-        return Vec::from_iter(
-            label.filter(|label| bar.covers(label.area().grown(px(2)))).map(on_bar),
-        );
+        let fitting = label.filter(|label| bar.covers(label.area().grown(px(2))));
+        return Vec::from_iter(fitting.map(on_bar));
     }
-    let at = frame.orientation.point(along.0 + px(14), center(across));
+
+    let at = frame.orientation.point(along.start + BADGE_OFFSET, line);
     let mut shapes = vec![Shape::Badge { at, appearance, class }];
     if let Some(token) = token {
-        shapes.extend(fit(token, (start, end), Anchor::Start, Tone::Name));
-        start += token_width + px(6);
+        shapes.extend(fit(token, room, Anchor::Start, Tone::Name));
+        room.start += token_width + GAP_AFTER_TOKEN;
         if canvas.layout.density == Density::Min {
             return shapes;
         }
     }
+
     let holder = format!("held by {}", canvas.info.name(grant.client));
-    let holder_end = start + Font::LABEL.width(&holder).min(px(80));
+    let holder_width = Font::LABEL.width(&holder).min(MIN_HOLDER_WIDTH);
+    let after_holder = room.inset(holder_width + GAP_BEFORE_ENDING, Px::ZERO);
     if let Some(ending) = ending
-        && let Some(label) =
-            fit(ending.clone(), (holder_end + px(10), end), Anchor::End, Tone::Plain)
+        && let Some(label) = fit(ending.clone(), after_holder, Anchor::End, Tone::Plain)
     {
         shapes.push(label);
-        end = end - Font::LABEL.width(&ending) - px(10);
+        room.end = room.end - Font::LABEL.width(&ending) - GAP_BEFORE_ENDING;
     }
-    if holder_end <= end {
-        let holder = Font::LABEL.truncate(&holder, end - start);
-        shapes.extend(fit(holder, (start, end), Anchor::Start, Tone::Plain));
+    if holder_width <= room.length() {
+        let holder = Font::LABEL.truncate(&holder, room.length());
+        shapes.extend(fit(holder, room, Anchor::Start, Tone::Plain));
     }
     shapes
 }
@@ -184,26 +208,32 @@ fn write_centered(
     bar: Span,
     tone: Tone,
 ) {
-    let (from, to) = canvas.frame.span(range);
-    let along = (from + px(4), to - px(4));
-    canvas.extend(Depth::Text, canvas.frame.fit(texts, along, center(bar), Anchor::Middle, tone));
+    let along = canvas.frame.span(range).shrunk(px(4));
+    canvas.extend(Depth::Text, canvas.frame.fit(texts, along, bar.center(), Anchor::Middle, tone));
 }
 
+/// Marks a denied request with a slashed circle.
 fn draw_denial(canvas: &mut Canvas<'_>, denied: &DeniedRequest, across: Px) {
+    const RADIUS: Px = Px(45);
+    const SLASH_REACH: Px = px(3);
+
     let Canvas { frame, info, run, .. } = *canvas;
-    let request = run.trace.originating_request(run.trace.get(denied.record));
-    if !frame.shows(denied.at) || request.is_some_and(|request| canvas.folds.hides(request.number))
-    {
+    let sent = run.trace.originating_request(run.trace.get(denied.record));
+    let is_folded = sent.is_some_and(|sent| canvas.folds.hides(sent.number));
+    if is_folded || !frame.shows(denied.at) {
         return;
     }
+
     let holder = canvas.history.holder_at(denied.at).map(|grant| info.name(grant.client));
     let client = info.name(denied.client);
     let request = describe::request(denied.request);
     let reason = describe::denial(&info.errors, denied.reason, holder);
     let title = format!("{}: {client}'s {request} is denied: {reason}", frame.time(denied.at));
+
     let at = frame.point(denied.at, across);
-    let slash = Shape::lines([(at.shifted(px(-3), px(3)), at.shifted(px(3), px(-3)))], "");
-    let figure = Figure::new(vec![Shape::circle(at, Px(45), ""), slash]).class("refusal");
+    let slash = (at.shifted(-SLASH_REACH, SLASH_REACH), at.shifted(SLASH_REACH, -SLASH_REACH));
+    let figure = Figure::new(vec![Shape::circle(at, RADIUS, ""), Shape::lines([slash], "")])
+        .class("refusal");
     canvas.placer.block(Area::around(at, px(5)));
     canvas.add(Depth::Marks, figure.title(title).record(denied.record));
 }
@@ -230,39 +260,45 @@ pub(super) fn draw_lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
 
 /// Draws the waiting clients, one per row. If there are too few rows, the last row is shared.
 fn draw_queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
+    /// The distance from the start of a bar to the center of its badge.
+    const BADGE_OFFSET: Px = px(8);
+
     let Canvas { frame, info, history, .. } = *canvas;
-    for entry in history.queue_slots(rows.len()) {
-        let range = TimeRange::new(entry.range.from, entry.range.to.min(frame.until));
-        let row = rows[entry.position];
-        let (start, end) = frame.span(range);
+    for slot in history.queue_slots(rows.len()) {
+        let range = TimeRange::new(slot.range.from, slot.range.to.min(frame.until));
+        let row = rows[slot.position];
         let Some(area) = canvas.reserve(range, row) else { continue };
-        let names: Vec<_> = entry.waiters.iter().map(|waiter| info.name(waiter.client)).collect();
-        let appearance =
-            (names.len() == 1).then(|| Appearance::for_client(entry.waiters[0].client));
-        let (turn, position) = match entry.position {
-            0 => ("next", "next to get the lock".to_owned()),
-            1 => ("then", "behind 1 other".to_owned()),
-            n => ("then", format!("behind {n} others")),
-        };
-        let mut shapes =
-            vec![Shape::rounded(area, px(2), appearance.map_or("delay".into(), Appearance::tint))];
-        if row.1 - row.0 >= Font::LABEL.size {
+        let names: Vec<_> = slot.waiters.iter().map(|waiter| info.name(waiter.client)).collect();
+        // A shared row has no client's color.
+        let is_shared = names.len() != 1;
+        let appearance = (!is_shared).then(|| Appearance::for_client(slot.waiters[0].client));
+        let fill = appearance.map_or("delay".into(), Appearance::tint);
+        let mut shapes = vec![Shape::rounded(area, px(2), fill)];
+
+        // A row that is too thin for text gets a badge instead.
+        let along = frame.span(range);
+        if row.length() >= Font::LABEL.size {
+            let turn = if slot.position == 0 { "next" } else { "then" };
             let all = names.join(", then ");
             let mut texts = texts!["{turn}: {all}", "{all}"];
-            texts.extend(appearance.is_none().then(|| format!("{} waiting", names.len())));
+            texts.extend(is_shared.then(|| format!("{} waiting", names.len())));
             let tone = appearance.map_or(Tone::Plain, |appearance| Tone::Holder(appearance.hue));
-            let along = (start + px(6), end - px(4));
-            canvas.extend(Depth::Text, frame.fit(&texts, along, center(row), Anchor::Start, tone));
-        } else if end - start >= px(16) {
-            let at = frame.orientation.point(start + px(8), center(row));
-            shapes.extend(appearance.map(|appearance| Shape::Badge {
-                at,
-                appearance,
-                class: appearance.ink(),
-            }));
+            let room = along.inset(px(6), px(4));
+            canvas.extend(Depth::Text, frame.fit(&texts, room, row.center(), Anchor::Start, tone));
+        } else if along.length() >= BADGE_OFFSET * 2
+            && let Some(appearance) = appearance
+        {
+            let at = frame.orientation.point(along.start + BADGE_OFFSET, row.center());
+            shapes.push(Shape::Badge { at, appearance, class: appearance.ink() });
         }
+
         let clients = describe::list(&names);
-        let verb = if appearance.is_some() { "waits" } else { "wait" };
+        let verb = if is_shared { "wait" } else { "waits" };
+        let position = match slot.position {
+            0 => "next to get the lock".to_owned(),
+            1 => "behind 1 other".to_owned(),
+            n => format!("behind {n} others"),
+        };
         let from = frame.time(range.from);
         let to = frame.time(range.to);
         let title = format!("{clients} {verb} in line, {position}, from {from} to {to}");
@@ -278,16 +314,12 @@ fn label_vacancies(canvas: &mut Canvas<'_>, bar: Span) {
     unavailable.sort_compact_by_key(|range| range.from);
     let Some(mut free_from) = unavailable.first().map(|range| range.to) else { return };
     for next in unavailable {
-        let along = (frame.along(free_from), frame.along(next.from));
-        if frame.shows(free_from) && along.1 - along.0 > px(1) {
+        let along = Span::new(frame.along(free_from), frame.along(next.from));
+        if frame.shows(free_from) && along.length() > px(1) {
             let time = describe::duration(next.from.since(free_from));
             let site = Site::Vacancy(frame.orientation.area(along, bar));
-            canvas.queue_label(
-                Priority::Remark,
-                site,
-                Tone::Plain,
-                texts!["free for {time}", "free"],
-            );
+            let texts = texts!["free for {time}", "free"];
+            canvas.queue_label(Priority::Remark, site, Tone::Plain, texts);
         }
         free_from = free_from.max(next.to);
     }

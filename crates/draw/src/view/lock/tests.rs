@@ -1,12 +1,16 @@
 //! The geometry of lock scenarios.
 
 use leaseline::Run;
+use leaseline::course::gallery::gallery_entry;
+use leaseline::model::resource::{Check, ResourceKind};
 use leaseline::model::service::System;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::TimeRange;
+use leaseline::trace::describe::service_heading;
 
 use crate::view::tests::{
     gallery_run, has_text, label_defects, paused_holder, points, rects, run_json, tenths,
+    unfenced_paused_holder,
 };
 use crate::view::{
     Appearance, Area, Bracket, Figure, FoldKind, Folding, Lane, Layers, Layout, Point, Px, Scene,
@@ -17,6 +21,7 @@ fn wide_scene(run: &Run) -> Scene {
     Scene::new(run, &Layout::full(1034))
 }
 
+/// Returns the position and the symbol of each read and write.
 fn signs(scene: &Scene) -> Vec<(Point, Sign)> {
     let sign = |figure: &Figure| match figure.subject {
         Subject::Operation { at, sign, .. } => Some((at, sign)),
@@ -31,7 +36,7 @@ fn count_labels(lane: &Lane, text: &str) -> usize {
 
 #[test]
 fn pause_is_positioned_by_its_times() {
-    let scene = wide_scene(&paused_holder(true));
+    let scene = wide_scene(&paused_holder());
     let pause = scene.lanes[0].pauses().next().unwrap();
     assert_eq!(pause.range, TimeRange::new(tenths(42), tenths(152)));
     // The axis starts at 132 px and maps 22 s to 878 px.
@@ -42,11 +47,13 @@ fn pause_is_positioned_by_its_times() {
 
 #[test]
 fn belief_is_split_at_the_true_expiry() {
-    let scene = wide_scene(&paused_holder(true));
+    let scene = wide_scene(&paused_holder());
     let appearance = Appearance::nth(0);
-    let [start, expiry, end] = [6, 105, 154].map(|at| scene.frame.along(tenths(at)));
-    let [correct, late] =
-        [appearance.tint(), "late".into()].map(|class| rects(&scene.lanes[0], class)[0]);
+    let start = scene.frame.along(tenths(6));
+    let expiry = scene.frame.along(tenths(105));
+    let end = scene.frame.along(tenths(154));
+    let correct = rects(&scene.lanes[0], appearance.tint())[0];
+    let late = rects(&scene.lanes[0], "late")[0];
     assert_eq!([correct.x, correct.right(), late.x, late.right()], [start, expiry, expiry, end]);
     assert_eq!(points(&scene, "guide")[0].x, expiry);
     assert_eq!(rects(&scene.lanes[2], appearance.solid())[0].right(), expiry);
@@ -54,37 +61,43 @@ fn belief_is_split_at_the_true_expiry() {
 
 #[test]
 fn overlap_spans_both_beliefs() {
-    let scene = wide_scene(&paused_holder(true));
-    let a = rects(&scene.lanes[0], "late")[0];
-    let b = rects(&scene.lanes[1], Appearance::nth(1).tint())[0];
-    let area = Area::between(Point::new(b.x, a.y), Point::new(a.right(), b.bottom()));
+    let scene = wide_scene(&paused_holder());
+    let belief_a = rects(&scene.lanes[0], "late")[0];
+    let belief_b = rects(&scene.lanes[1], Appearance::nth(1).tint())[0];
+    let top_left = Point::new(belief_b.x, belief_a.y);
+    let area = Area::between(top_left, Point::new(belief_a.right(), belief_b.bottom()));
     assert!(scene.figures().any(|figure| figure.subject == Subject::Overlap(area)));
     assert!(!points(&scene, "dim").is_empty());
 }
 
 #[test]
 fn late_write_lands_below_the_raised_fence() {
-    let scene = wide_scene(&paused_holder(true));
+    let scene = wide_scene(&paused_holder());
     let [_, low, high, _] = points(&scene, "step")[..] else { panic!("expected one rise") };
-    let [(b, Sign::Accepted), (a, Sign::Rejected)] = signs(&scene)[..] else { panic!() };
-    assert_eq!([low.x, high.x, a.x], [120, 120, 153].map(|at| scene.frame.along(tenths(at))));
-    assert!(b == high && high.y < low.y && high.y < a.y);
+    let [(accepted, Sign::Accepted), (rejected, Sign::Rejected)] = signs(&scene)[..] else {
+        panic!("expected an accepted write and then a rejected one")
+    };
+    assert_eq!([low.x, high.x], [scene.frame.along(tenths(120)); 2]);
+    assert_eq!(rejected.x, scene.frame.along(tenths(153)));
+    assert_eq!(accepted, high);
+    assert!(high.y < low.y && high.y < rejected.y);
     assert_eq!(points(&scene, "tip barred").len(), 3, "the rejection has the fence's color");
     assert_eq!(count_labels(&scene.lanes[1], "34"), 2, "the grant and the write carry the token");
 }
 
 #[test]
 fn any_token_check_makes_a_fence() {
-    let mut run = paused_holder(true);
-    run.plan.run_info.checks[0].insert(0, leaseline::model::resource::Check::IdempotencyKey);
+    let mut run = paused_holder();
+    run.plan.run_info.checks[0].insert(0, Check::IdempotencyKey);
     assert!(!points(&wide_scene(&run), "step").is_empty());
 }
 
 #[test]
 fn unfenced_stale_write_is_marked() {
-    let scene = wide_scene(&paused_holder(false));
+    let scene = wide_scene(&unfenced_paused_holder());
     assert!(points(&scene, "step").is_empty() && has_text(&scene, "no fence"));
-    assert_eq!(signs(&scene)[1].1, Sign::Harmful);
+    let (_, late_write) = signs(&scene)[1];
+    assert_eq!(late_write, Sign::Harmful);
 }
 
 /// Returns a run in which A deposits $50 between B's read and B's deposit of $20.
@@ -127,7 +140,7 @@ fn every_double_charge_is_marked_and_none_is_folded() {
 
 #[test]
 fn vertical_layout_swaps_the_coordinates() {
-    let scene = Scene::new(&paused_holder(true), &Layout::full(390));
+    let scene = Scene::new(&paused_holder(), &Layout::full(390));
     let pause = scene.lanes[0].pauses().next().unwrap().area;
     assert_eq!((scene.frame.size.x, pause.y), (px(390), scene.frame.along(tenths(42))));
     assert!(has_text(&scene, "GC pause"));
@@ -137,7 +150,7 @@ fn vertical_layout_swaps_the_coordinates() {
 #[test]
 fn key_labels_appear_at_every_width() {
     for layout in [Layout::full(1034), Layout::full(980), Layout::minimal(760), Layout::full(390)] {
-        let scene = Scene::new(&paused_holder(true), &layout);
+        let scene = Scene::new(&paused_holder(), &layout);
         for text in ["33 < 34: rejected", "both", "4.1\u{a0}s", "#33", "#34"] {
             assert!(has_text(&scene, text), "{text} at {}", layout.width);
         }
@@ -148,7 +161,7 @@ fn key_labels_appear_at_every_width() {
 fn options_rename_lanes_and_tokens() {
     let headings = &[("service".to_owned(), "voters".to_owned())];
     let options = SceneOptions { headings, token_name: Some("term"), ..SceneOptions::default() };
-    let scene = Scene::with_options(&paused_holder(true), &Layout::full(1034), options);
+    let scene = Scene::with_options(&paused_holder(), &Layout::full(1034), options);
     assert!(
         has_text(&scene, "Voters") && has_text(&scene, "term 34") && !has_text(&scene, "token")
     );
@@ -157,7 +170,7 @@ fn options_rename_lanes_and_tokens() {
 #[test]
 fn zooming_clips_to_the_visible_range() {
     let range = Some(TimeRange::new(tenths(100), tenths(130)));
-    let scene = Scene::new(&paused_holder(true), &Layout { range, ..Layout::full(1034) });
+    let scene = Scene::new(&paused_holder(), &Layout { range, ..Layout::full(1034) });
     let plot = scene.frame.plot();
     assert_eq!(rects(&scene.lanes[2], Appearance::nth(1).solid())[0].right(), plot.right());
     assert_eq!(signs(&scene).len(), 1);
@@ -219,13 +232,9 @@ fn overtime_and_lock_delay_are_distinct() {
         let scene = wide_scene(&run);
         let history = &run.report.history;
         let drawn = rects(&scene.lanes[3], Appearance::nth(0).tint().with("overtime"));
+        let drawn_span = drawn.first().map(|area| scene.frame.orientation.span_along(*area));
         let expected = history.grants[0].overtime().map(|range| scene.frame.span(range));
-        assert_eq!(
-            drawn.first().map(|area| (area.x, area.right())),
-            expected,
-            "{}",
-            system.keyword
-        );
+        assert_eq!(drawn_span, expected, "{}", system.keyword);
         assert_eq!(rects(&scene.lanes[3], "delay").len(), history.lock_delays.len());
         overtimes += drawn.len();
         delays += history.lock_delays.len();
@@ -238,7 +247,7 @@ fn labels_do_not_overlap_with_any_lock_service() {
     for system in System::ALL {
         let run = three_clients(*system);
         for layout in [Layout::full(1034), Layout::full(390), Layout::minimal(760)] {
-            assert_eq!(label_defects(system.keyword, &run, &layout), [""; 0]);
+            assert_eq!(label_defects(system.keyword, &run, &layout), Vec::<String>::new());
         }
     }
 }
@@ -246,7 +255,7 @@ fn labels_do_not_overlap_with_any_lock_service() {
 #[test]
 fn adjacent_writes_share_a_label() {
     let mut run = gallery_run("billing-twice, never asks");
-    run.plan.run_info.kinds[0] = leaseline::model::resource::ResourceKind::Log;
+    run.plan.run_info.kinds[0] = ResourceKind::Log;
     let scene = wide_scene(&run);
     for text in ["“charge customer 1” to “charge customer 3”", "same values"] {
         assert_eq!(count_labels(scene.lanes.last().unwrap(), text), 1, "{text}");
@@ -255,7 +264,7 @@ fn adjacent_writes_share_a_label() {
 
 #[test]
 fn narrow_headings_drop_the_words_that_names_share() {
-    let mut run = paused_holder(true);
+    let mut run = paused_holder();
     run.plan.run_info.names.splice(..2, texts!["warehouse-worker-oslo", "warehouse-worker-rio"]);
     let lanes = Scene::new(&run, &Layout::full(390)).lanes;
     let heading = |lane: usize| lanes[lane].labels().next().unwrap().text.clone();
@@ -264,7 +273,7 @@ fn narrow_headings_drop_the_words_that_names_share() {
 
 #[test]
 fn truncated_names_stay_distinct() {
-    let mut run = paused_holder(true);
+    let mut run = paused_holder();
     run.plan.run_info.service = Some("Some service");
     run.plan.run_info.names.splice(..2, texts!["controller-1", "controller-2"]);
     let headings = |width| -> Vec<_> {
@@ -284,17 +293,13 @@ fn service_lane_is_not_named_after_its_first_node() {
              "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }] }"#,
     );
     let scene = Scene::new(&run, &Layout::full(1034));
-    assert_eq!(
-        scene.lanes[1].labels().next().unwrap().text,
-        leaseline::trace::describe::service_heading(&run.plan.run_info)
-    );
+    assert_eq!(scene.lanes[1].labels().next().unwrap().text, service_heading(&run.plan.run_info));
 }
 
 /// The first write stays visible because the verdict's explanation refers to it.
 #[test]
 fn only_uneventful_repeats_are_folded() {
-    let entry = leaseline::course::gallery::gallery_entry("stop-before-expiry")
-        .expect("the gallery has it");
+    let entry = gallery_entry("stop-before-expiry").expect("the gallery has it");
     let folded = |text: &str, folds: Folding| {
         let layout = Layout::full(1034);
         let layout = Layout { layers: Layers { folds, ..layout.layers }, ..layout };
@@ -302,14 +307,19 @@ fn only_uneventful_repeats_are_folded() {
         let folds = scene.labels().filter(|label| label.text.contains(" more "));
         folds.map(|label| label.text.clone()).collect::<Vec<_>>()
     };
-    let all = ["4 more renewals lost", "37 more requests denied", "8 more writes accepted"];
-    assert_eq!(folded(entry.json, Folding::Repeats), all);
-    assert_eq!(folded(entry.json, Folding::Denials), all[1..2]);
-    assert_eq!(folded(entry.json, Folding::Nothing), [""; 0]);
-    let lock = Bracket { client: ProcessId(1), to: ProcessId(2), result: FoldKind::Denied };
-    assert_eq!(Bracket::parse(&lock.encode()), Some(lock));
-    assert_eq!(folded(entry.json, Folding::Except(lock)), [all[0], all[2]]);
-    let late = r#""faults": [ { "delay": { "message": "A.write#6", "by": "1s" } },"#;
-    let late = folded(&entry.json.replacen("\"faults\": [", late, 1), Folding::Repeats);
-    assert!(!late.iter().any(|text| text == all[2]), "{late:?}");
+    let renewals = "4 more renewals lost";
+    let denials = "37 more requests denied";
+    let writes = "8 more writes accepted";
+    assert_eq!(folded(entry.json, Folding::Repeats), [renewals, denials, writes]);
+    assert_eq!(folded(entry.json, Folding::Denials), [denials]);
+    assert!(folded(entry.json, Folding::Nothing).is_empty());
+
+    let expanded = Bracket { client: ProcessId(1), to: ProcessId(2), result: FoldKind::Denied };
+    assert_eq!(Bracket::parse(&expanded.encode()), Some(expanded));
+    assert_eq!(folded(entry.json, Folding::Except(expanded)), [renewals, writes]);
+
+    // A delayed write breaks the series.
+    let delay = r#""faults": [ { "delay": { "message": "A.write#6", "by": "1s" } },"#;
+    let late = folded(&entry.json.replacen("\"faults\": [", delay, 1), Folding::Repeats);
+    assert!(!late.iter().any(|text| text == writes), "{late:?}");
 }

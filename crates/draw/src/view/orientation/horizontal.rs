@@ -1,112 +1,150 @@
 //! Time runs to the right, with headings on the left and the axis below.
 
-use super::{Content, Heading, Metrics, RaftMetrics, Room, Site, Strategy};
+use super::{
+    BarMetrics, ChartMetrics, ClientMetrics, Content, Heading, Metrics, QueueMetrics, RaftMetrics,
+    Room, Site, Strategy, ValueMetrics,
+};
 use crate::view::Anchor::{End, Middle, Start};
-use crate::view::frame::NARROW_WIDTH;
+use crate::view::frame::{AXIS_HEIGHT, AXIS_TO_BASELINE, NARROW_WIDTH};
 use crate::view::{
-    Area, Density, Font, Frame, Hatch, Label, Layout, Placement, Point, Priority, Px, Shape, Span,
-    TimeScale, Tone, ViewMode, px,
+    Area, CENTER_TO_BASELINE, Density, Font, Frame, Hatch, Label, LabelRequest, Layout, Placement,
+    Point, Priority, Px, Shape, Span, TimeScale, Tone, ViewMode, px,
 };
 
 /// Leaves room for the playhead's chip at the end of the axis.
 const RIGHT_MARGIN: Px = px(24);
 
+const MIN_AXIS_LENGTH: Px = px(120);
+/// The least width of the Detailed view of a Raft group.
+const MIN_RAFT_WIDTH: Px = px(700);
+
 const RAFT: RaftMetrics = RaftMetrics {
-    strip: [10, 22, 5],
-    client: [13, 26],
-    padding: [13, 30, 22],
-    pitch: 82,
-    role_bar: 26,
-    lease_bar: 20,
-    gaps: [9, 4],
+    strip: BarMetrics { before: px(10), thickness: px(22), after: px(5) },
+    client_line: px(13),
+    client_thickness: px(26),
+    after_clients: px(13),
+    before_replicas: px(30),
+    after_replicas: px(22),
+    replica_pitch: px(82),
+    role_thickness: px(26),
+    lease_thickness: px(20),
+    lease_gap: px(9),
+    promise_gap: px(4),
 };
 
 const RAFT_COMPACT: RaftMetrics = RaftMetrics {
-    strip: [5, 19, 3],
-    client: [11, 22],
-    padding: [6, 22, 14],
-    pitch: 59,
-    role_bar: 19,
-    lease_bar: 16,
-    gaps: [3, 2],
+    strip: BarMetrics { before: px(5), thickness: px(19), after: px(3) },
+    client_line: px(11),
+    client_thickness: px(22),
+    after_clients: px(6),
+    before_replicas: px(22),
+    after_replicas: px(14),
+    replica_pitch: px(59),
+    role_thickness: px(19),
+    lease_thickness: px(16),
+    lease_gap: px(3),
+    promise_gap: px(2),
 };
+
+/// The three sizes in which lanes come.
+#[derive(Clone, Copy, PartialEq)]
+enum LaneSize {
+    Full,
+    /// Short enough for a laptop screen. See [`Layout::steady`].
+    Steady,
+    /// Short enough for an embed.
+    Min,
+}
 
 pub(super) struct Horizontal;
 
 impl Strategy for Horizontal {
     fn metrics(&self, layout: &Layout, content: &Content) -> Metrics {
-        let full = layout.density == Density::Full;
+        let size = LaneSize::of(layout);
+        let is_full_density = layout.density == Density::Full;
+        let is_simple = layout.is_simple();
+        let has_replicas = content.replica_count > 0;
         let room = content.room();
-        let (client, paused_client) = match (room, full, layout.steady) {
-            (Room::Ample, true, false) => ([46, 17, 22, 9, 24], [56, 17, 28, 9, 28]),
-            (Room::Ample, true, true) => ([44, 15, 24, 8, 22], [44, 15, 24, 8, 22]),
-            (Room::Ample, false, _) => ([26, 12, 16, 8, 17], [32, 12, 21, 8, 21]),
-            (Room::Limited, ..) => ([24, 11, 13, 6, 16], [28, 11, 17, 6, 17]),
-            (Room::Tight, ..) => ([11, 7, 9, 4, 6], [11, 7, 9, 4, 6]),
-        };
-        let (service, chart, raft, raft_chart) = match (full, layout.steady) {
-            (true, false) => ([26, 32, 22], [40, 26, 130, 34], RAFT, [28, 36, 36, 32]),
-            (true, true) => ([22, 26, 21], [30, 22, 110, 24], RAFT_COMPACT, [14, 22, 22, 18]),
-            (false, _) => ([20, 24, 14], [28, 22, 110, 22], RAFT_COMPACT, [14, 22, 22, 18]),
-        };
-        let width = layout.width as i32 * 100 / layout.zoom();
-        let is_narrow = layout.is_simple() && px(width) < NARROW_WIDTH;
-        let (width, gutter, chart) = if layout.is_simple() {
-            // A narrow drawing has smaller margins, and long names get what the axis can spare.
-            let spare = (content.heading_width.0 / 10 - 18).min(width - 340);
-            let (min, max) = if is_narrow { (70, spare.max(78)) } else { (120, width / 4) };
-            let gutter = content.heading_width.max(px(min)).min(px(max));
-            // The axis gives up a little more to keep words whole.
-            let unbroken = (content.min_heading_width + px(8)).min(px(width * 3 / 10));
-            (width, gutter.max(unbroken), chart)
-        } else if content.replica_count > 0 {
-            (width.max(700), px(150), raft_chart)
+
+        let mut width = px(layout.width as i32 * 100 / layout.zoom());
+        let gutter;
+        let chart;
+        if is_simple {
+            gutter = simple_gutter(width, content);
+            chart = size.token_chart();
+        } else if has_replicas {
+            width = width.max(MIN_RAFT_WIDTH);
+            gutter = px(150);
+            chart = size.term_chart();
         } else {
-            let (min, max) = if full { (132, 210) } else { (108, 128) };
-            (width, content.heading_width.max(px(min)).min(px((width / 5).clamp(128, max))), chart)
-        };
-        let length = (px(width) - gutter - RIGHT_MARGIN.max(content.trailing_width)).max(px(120));
-        let (queue_rows, queue_row) = if full { (3, 16) } else { (1, 14) };
-        let is_sparse = content.time_format.start.is_some()
-            || layout.is_simple() && !is_narrow && content.replica_count == 0;
+            gutter = lock_gutter(width, layout.density, content);
+            chart = size.token_chart();
+        }
+        let length =
+            (width - gutter - RIGHT_MARGIN.max(content.trailing_width)).max(MIN_AXIS_LENGTH);
+
+        let shows_time_of_day = content.time_format.start.is_some();
+        let is_wide_simple_lock = is_simple && width >= NARROW_WIDTH && !has_replicas;
+        let max_queue_rows = if is_full_density { 3 } else { 1 };
+        let paused_client = size.paused_client(room);
         Metrics {
             scale: TimeScale::new(content.range, gutter, length).with_gaps(content.gaps),
             origin: Px::ZERO,
-            tick_spacing: if is_sparse { 80.0 } else { 56.0 },
-            tick_lengths: if layout.is_simple() { [0, 5] } else { [4, 7] },
+            tick_spacing: if shows_time_of_day || is_wide_simple_lock { 80.0 } else { 56.0 },
+            minor_tick: if is_simple { Px::ZERO } else { px(4) },
+            major_tick: if is_simple { px(5) } else { px(7) },
             room,
-            client: if layout.steady { paused_client } else { client },
+            // A steady lane keeps its size when it gets a pause.
+            client: if layout.steady { paused_client } else { size.client(room) },
             paused_client,
-            fold_offsets: [34, 65],
-            service,
-            queue: [content.max_waiters.min(queue_rows), 3, queue_row, 4],
+            denials_offset: px(34),
+            renewals_offset: px(65),
+            service: size.service(),
+            queue: QueueMetrics {
+                row_count: content.max_waiters.min(max_queue_rows),
+                before: px(3),
+                row_pitch: if is_full_density { px(16) } else { px(14) },
+                after: px(4),
+            },
             chart,
             chart_inverted: true,
             fence_hatch: Hatch::Fence,
-            values: [chart[0], 17, 19, 13],
-            raft,
+            values: ValueMetrics {
+                before_signs: chart.before,
+                band: BarMetrics { before: px(17), thickness: px(19), after: px(13) },
+            },
+            raft: if size == LaneSize::Full { RAFT } else { RAFT_COMPACT },
             confines_labels: true,
             terse: false,
-            shows_extras: full,
+            shows_extras: is_full_density,
             steady: layout.steady,
         }
     }
 
     fn size_and_axis(&self, layout: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px) {
-        let axis = lanes.1 + px(4);
-        let width = Px(px(layout.width as i32).0 * 100 / layout.zoom());
-        (Point::new(width.max(scale.end() + RIGHT_MARGIN), axis + px(30)), axis)
+        const AXIS_GAP: Px = px(4);
+
+        let axis = lanes.end + AXIS_GAP;
+        let width = px(layout.width as i32) * 100 / layout.zoom();
+        (Point::new(width.max(scale.end() + RIGHT_MARGIN), axis + AXIS_HEIGHT), axis)
     }
 
     fn heading(&self, frame: &Frame, heading: &Heading) -> Vec<Shape> {
-        let indent = px(if heading.appearance.is_some() { 18 } else { 0 });
+        const NOTE_LINE_HEIGHT: Px = px(15);
+        /// The room that a note needs below its baseline.
+        const NOTE_DESCENT: Px = px(2);
+
+        let indent = if heading.appearance.is_some() { Heading::BADGE_INDENT } else { Px::ZERO };
         let mut at = Point::new(frame.margin() + indent, heading.baseline);
-        let gap = px(if frame.view == ViewMode::Simple && frame.is_narrow() { 0 } else { 6 });
+        let is_cramped = frame.view == ViewMode::Simple && frame.is_narrow();
+        let gap = if is_cramped { Px::ZERO } else { px(6) };
         let width = frame.scale.start() - at.x - heading.reserved_width - gap;
         let mut shapes = heading.wrapped_name_and_badge(at, width);
+
+        let notes_end = heading.notes_end.unwrap_or(heading.lane.end);
         for line in heading.notes.iter().flat_map(|note| Font::LABEL.wrap(note, width)) {
-            at.y += px(15);
-            if at.y + px(2) < heading.notes_end.unwrap_or(heading.lane.1) {
+            at.y += NOTE_LINE_HEIGHT;
+            if at.y + NOTE_DESCENT < notes_end {
                 shapes.push(heading.note(&line, at, width));
             }
         }
@@ -114,28 +152,34 @@ impl Strategy for Horizontal {
     }
 
     fn tick_label(&self, frame: &Frame, along: Px, text: &str) -> Label {
-        let x = along.min(frame.size.x - px(2) - Font::SMALL.width(text).half());
-        Label::new(text, Point::new(x, frame.axis + px(20)), Middle, Tone::Number)
+        let max_x = frame.size.x - px(2) - Font::SMALL.width(text).half();
+        let at = Point::new(along.min(max_x), frame.axis + AXIS_TO_BASELINE);
+        Label::new(text, at, Middle, Tone::Number)
     }
 
     fn level_label(&self, frame: &Frame, across: Px, text: &str) -> Label {
-        Label::new(text, Point::new(frame.scale.start() - px(8), across + px(4)), End, Tone::Number)
+        let at = Point::new(frame.scale.start() - px(8), across + CENTER_TO_BASELINE);
+        Label::new(text, at, End, Tone::Number)
     }
 
     fn playhead_chip<'a>(&self, frame: &Frame, along: Px, time: &'a str) -> (Area, &'a str) {
-        let w = Font::SMALL_BOLD.width(time).max(px(34)) + px(14);
+        const MIN_TEXT_WIDTH: Px = px(34);
+        const PADDING: Px = px(7);
+
+        let w = Font::SMALL_BOLD.width(time).max(MIN_TEXT_WIDTH) + PADDING * 2;
         let x = (along - w.half()).min(frame.size.x - w);
         (Area { x, y: frame.axis + px(5), w, h: px(20) }, time)
     }
 
     fn align_with_axis(&self, label: Label) -> Label {
-        Label { at: label.at.shifted(Px::ZERO, px(4)), ..label }
+        Label { at: label.at.shifted(Px::ZERO, CENTER_TO_BASELINE), ..label }
     }
 
     fn wrap(&self, text: &str, _: Tone, _: Span) -> String {
         text.to_owned()
     }
 
+    // The numbers are offsets in pixels from the site to the label's baseline: right, then down.
     fn placements(&self, frame: &Frame, site: Site) -> Vec<Placement> {
         let near = Placement::near;
         let below =
@@ -146,34 +190,12 @@ impl Strategy for Horizontal {
                 placements.retain(|placement| !after || placement.anchor == Start);
                 placements
             }
-            Site::Detail(at) => vec![near(at, 8, 16, Start), near(at, -8, 16, End)],
-            Site::Belief(area) => {
-                let columns = 0..(area.w.0 / 200).clamp(1, 16);
-                let mut placements: Vec<_> =
-                    columns.map(|n| below(area, area.x, 5 + 20 * n, 14, Start)).collect();
-                placements.insert(1, below(area, area.right(), -5, 14, End));
-                placements
-            }
-            Site::Around(area) => {
-                let row = |y| {
-                    let at = |x| Point::new(x, y);
-                    let middle = at(area.middle().x);
-                    [
-                        near(middle, 0, 0, Middle),
-                        near(at(area.x), 0, 0, Start),
-                        near(at(area.right()), 0, 0, End),
-                        near(middle, 8, 0, Start),
-                        near(middle, -8, 0, End),
-                    ]
-                };
-                let mut placements = [area.y - px(9), area.bottom() + px(15)].map(row).concat();
-                // A knob and its caption may take up the space next to the shape.
-                let top = Point::new(area.middle().x, area.y - px(9));
-                placements.extend([near(top, 52, 0, Start), near(top, -52, 0, End)]);
-                placements
-            }
+            Site::Detail(at) => Placement::either_side(at, 8, 16).into(),
+            Site::Belief(area) => placements_below_band(area),
+            Site::Around(area) => placements_around(area),
             Site::Beside(area) => {
-                let [left, right] = [area.x, area.right()].map(|x| Point::new(x, area.middle().y));
+                let left = Point::new(area.x, area.middle().y);
+                let right = Point::new(area.right(), area.middle().y);
                 let row = |dy| [near(right, 6, dy, Start), near(left, -6, dy, End)];
                 let mut placements = [4, -3, 11, -11, 19].map(row).concat();
                 placements.extend([near(right, 16, 4, Start), near(left, -16, 4, End)]);
@@ -181,6 +203,7 @@ impl Strategy for Horizontal {
             }
             Site::Pause(_) => Vec::new(),
             Site::Limit(area) => {
+                // A callout rises from near the top right corner.
                 let at = Point::new(area.x.max(area.right() - px(12)), area.y);
                 let placement =
                     |dy| near(at, 12, dy + 4, Start).with_connector(at, at.shifted(px(8), px(dy)));
@@ -197,7 +220,7 @@ impl Strategy for Horizontal {
             }
             Site::FenceStart(at) => vec![near(at, 8, -8, Start), near(at, 8, 15, Start)],
             Site::FenceRise(at) => [4, -13, 20].map(|dy| near(at, -14, dy, End)).into(),
-            Site::Lane(lane) => vec![near(Point::new(frame.scale.start(), lane.1), 8, -8, Start)],
+            Site::Lane(lane) => vec![near(Point::new(frame.scale.start(), lane.end), 8, -8, Start)],
             Site::Request(at) => vec![near(at, -8, 4, End)],
             Site::Pending(at) => vec![near(at, -8, 4, End), near(at, 10, -5, Start)],
             Site::Response(at) => vec![near(at, 13, 4, Start)],
@@ -208,29 +231,222 @@ impl Strategy for Horizontal {
         // If the run ends before the axis does, keep labels out of the blank space after the run.
         let end = frame.along(frame.until);
         let end = if end < frame.scale.end() { end } else { end + px(20) };
-        frame.orientation.area((frame.scale.start(), end), (lane.0 + px(1), lane.1 - px(1)))
+        frame.orientation.area(Span::new(frame.scale.start(), end), lane.shrunk(px(1)))
     }
 
     fn max_crossings(&self, _: Priority) -> usize {
-        2
+        LabelRequest::DEFAULT_MAX_CROSSINGS
     }
+}
+
+impl LaneSize {
+    const fn of(layout: &Layout) -> Self {
+        match layout.density {
+            Density::Full if layout.steady => Self::Steady,
+            Density::Full => Self::Full,
+            Density::Min => Self::Min,
+        }
+    }
+
+    const fn client(self, room: Room) -> ClientMetrics {
+        match (room, self) {
+            (Room::Ample, Self::Full) => ClientMetrics {
+                before_line: px(46),
+                pause_reach: px(17),
+                belief_gap: px(22),
+                belief_thickness: px(9),
+                after_belief: px(24),
+            },
+            (Room::Ample, Self::Steady) => ClientMetrics {
+                before_line: px(44),
+                pause_reach: px(15),
+                belief_gap: px(24),
+                belief_thickness: px(8),
+                after_belief: px(22),
+            },
+            (Room::Ample, Self::Min) => ClientMetrics {
+                before_line: px(26),
+                pause_reach: px(12),
+                belief_gap: px(16),
+                belief_thickness: px(8),
+                after_belief: px(17),
+            },
+            (Room::Limited, _) => ClientMetrics {
+                before_line: px(24),
+                pause_reach: px(11),
+                belief_gap: px(13),
+                belief_thickness: px(6),
+                after_belief: px(16),
+            },
+            (Room::Tight, _) => ClientMetrics {
+                before_line: px(11),
+                pause_reach: px(7),
+                belief_gap: px(9),
+                belief_thickness: px(4),
+                after_belief: px(6),
+            },
+        }
+    }
+
+    /// Returns the lane of a client that has a pause, which needs more room around the line.
+    const fn paused_client(self, room: Room) -> ClientMetrics {
+        let base = self.client(room);
+        match (room, self) {
+            (Room::Ample, Self::Full) => ClientMetrics {
+                before_line: px(56),
+                belief_gap: px(28),
+                after_belief: px(28),
+                ..base
+            },
+            (Room::Ample, Self::Min) => ClientMetrics {
+                before_line: px(32),
+                belief_gap: px(21),
+                after_belief: px(21),
+                ..base
+            },
+            (Room::Limited, _) => ClientMetrics {
+                before_line: px(28),
+                belief_gap: px(17),
+                after_belief: px(17),
+                ..base
+            },
+            (Room::Ample, Self::Steady) | (Room::Tight, _) => base,
+        }
+    }
+
+    const fn service(self) -> BarMetrics {
+        match self {
+            Self::Full => BarMetrics { before: px(26), thickness: px(32), after: px(22) },
+            Self::Steady => BarMetrics { before: px(22), thickness: px(26), after: px(21) },
+            Self::Min => BarMetrics { before: px(20), thickness: px(24), after: px(14) },
+        }
+    }
+
+    const fn token_chart(self) -> ChartMetrics {
+        match self {
+            Self::Full => ChartMetrics {
+                before: px(40),
+                level_spacing: px(26),
+                max_extent: px(130),
+                after: px(34),
+            },
+            Self::Steady => ChartMetrics {
+                before: px(30),
+                level_spacing: px(22),
+                max_extent: px(110),
+                after: px(24),
+            },
+            Self::Min => ChartMetrics {
+                before: px(28),
+                level_spacing: px(22),
+                max_extent: px(110),
+                after: px(22),
+            },
+        }
+    }
+
+    /// Returns the chart of a resource that a Raft group writes to.
+    const fn term_chart(self) -> ChartMetrics {
+        match self {
+            Self::Full => ChartMetrics {
+                before: px(28),
+                level_spacing: px(36),
+                max_extent: px(36),
+                after: px(32),
+            },
+            Self::Steady | Self::Min => ChartMetrics {
+                before: px(14),
+                level_spacing: px(22),
+                max_extent: px(22),
+                after: px(18),
+            },
+        }
+    }
+}
+
+/// Returns the width of the headings in a Simple view that is `width` wide.
+fn simple_gutter(width: Px, content: &Content) -> Px {
+    /// The width that a narrow drawing prefers to keep for everything but the headings.
+    const NARROW_PLOT_WIDTH: Px = px(340);
+    /// The width that a narrow drawing saves on the margins of a heading.
+    const NARROW_SAVING: Px = px(18);
+
+    let gutter = if width < NARROW_WIDTH {
+        // A narrow drawing has smaller margins, and long names get what the axis can spare.
+        let needed = px(content.heading_width.whole_pixels()) - NARROW_SAVING;
+        let max = needed.min(width - NARROW_PLOT_WIDTH).max(px(78));
+        content.heading_width.max(px(70)).min(max)
+    } else {
+        let max = px(width.whole_pixels() / 4);
+        content.heading_width.max(px(120)).min(max)
+    };
+
+    // The axis gives up a little more, up to 30% of the drawing, to keep words whole.
+    let unbroken = content.min_heading_width + px(8);
+    gutter.max(unbroken.min(px(width.whole_pixels() * 3 / 10)))
+}
+
+/// Returns the width of the headings in the Detailed view of a lock that is `width` wide.
+fn lock_gutter(width: Px, density: Density, content: &Content) -> Px {
+    let fifth = px(width.whole_pixels() / 5);
+    let (min, max) = match density {
+        Density::Full => (px(132), fifth.clamp(px(128), px(210))),
+        Density::Min => (px(108), px(128)),
+    };
+    // In a narrow drawing, the maximum is below the minimum and wins.
+    content.heading_width.max(min).min(max)
 }
 
 /// Returns positions above a point. Higher rows are tried first with a line that connects the label
 /// to the point, and then without, in case the line is blocked.
 fn placements_above(at: Point, rows: i32, gap: i32) -> Vec<Placement> {
-    let sides =
-        |gap: i32, dy| [Placement::near(at, gap, dy, Start), Placement::near(at, -gap, dy, End)];
-    let mut placements = [sides(gap, -9), sides(gap + 7, -9)].concat();
-    placements.push(Placement::near(at, 0, -9, Middle));
-    let higher = (1..rows).flat_map(|row| sides(gap, -9 - 16 * row));
-    placements.extend(higher.clone().map(|placement| {
-        placement.with_connector(
-            Point::new(at.x, at.y - px(4)),
-            Point::new(at.x, placement.at.y - px(8)),
-        )
-    }));
+    const FIRST_ROW: i32 = -9;
+    const ROW_PITCH: i32 = 16;
+
+    let mut placements = Vec::new();
+    placements.extend(Placement::either_side(at, gap, FIRST_ROW));
+    placements.extend(Placement::either_side(at, gap + 7, FIRST_ROW));
+    placements.push(Placement::near(at, 0, FIRST_ROW, Middle));
+
+    let higher =
+        (1..rows).flat_map(|row| Placement::either_side(at, gap, FIRST_ROW - ROW_PITCH * row));
+    for placement in higher.clone() {
+        let foot = Point::new(at.x, at.y - px(4));
+        let top = Point::new(at.x, placement.at.y - px(8));
+        placements.push(placement.with_connector(foot, top));
+    }
     placements.extend(higher);
+    placements
+}
+
+/// Returns positions below a band: at its start, at its end, and then at intervals in between.
+fn placements_below_band(band: Area) -> Vec<Placement> {
+    const COLUMN_PITCH: i32 = 20;
+    const MAX_COLUMNS: i32 = 16;
+
+    let left = Point::new(band.x, band.bottom());
+    let right = Point::new(band.right(), band.bottom());
+    let column = |n| Placement::near(left, 5 + COLUMN_PITCH * n, 14, Start);
+    let column_count = (band.w.whole_pixels() / COLUMN_PITCH).clamp(1, MAX_COLUMNS);
+    let mut placements = vec![column(0), Placement::near(right, -5, 14, End)];
+    placements.extend((1..column_count).map(column));
+    placements
+}
+
+/// Returns positions in the row above an area, and then in the row below it.
+fn placements_around(area: Area) -> Vec<Placement> {
+    let above = area.y - px(9);
+    let below = area.bottom() + px(15);
+    let mut placements = Vec::new();
+    for baseline in [above, below] {
+        let at = |x| Point::new(x, baseline);
+        placements.push(Placement::near(at(area.middle().x), 0, 0, Middle));
+        placements.push(Placement::near(at(area.x), 0, 0, Start));
+        placements.push(Placement::near(at(area.right()), 0, 0, End));
+        placements.extend(Placement::either_side(at(area.middle().x), 8, 0));
+    }
+    // A knob and its caption may take up the space next to the shape.
+    placements.extend(Placement::either_side(Point::new(area.middle().x, above), 52, 0));
     placements
 }
 

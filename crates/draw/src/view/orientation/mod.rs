@@ -7,6 +7,7 @@ mod vertical;
 use leaseline::sim::time::TimeRange;
 use leaseline::trace::describe::TimeFormat;
 
+use super::labels::LINE_HEIGHT;
 use super::{
     Appearance, Area, Frame, Gaps, Hatch, Label, Layout, Placement, Point, Priority, Px, Shape,
     Span, TimeScale, Tone, px,
@@ -62,12 +63,14 @@ impl Orientation {
 
     /// Returns a point's position along the time axis.
     pub const fn along(self, point: Point) -> Px {
-        self.transform(point.x, point.y).0
+        let (along, _) = self.transform(point.x, point.y);
+        along
     }
 
     /// Returns a point's position across the time axis.
     pub const fn across(self, point: Point) -> Px {
-        self.transform(point.x, point.y).1
+        let (_, across) = self.transform(point.x, point.y);
+        across
     }
 
     /// Moves a point along and across the time axis.
@@ -78,20 +81,31 @@ impl Orientation {
 
     /// Converts extents along and across the time axis to a screen rectangle.
     pub fn area(self, along: Span, across: Span) -> Area {
-        Area::between(self.point(along.0, across.0), self.point(along.1, across.1))
+        Area::between(self.point(along.start, across.start), self.point(along.end, across.end))
     }
 
-    /// Returns the extents of an area along and across the time axis.
-    pub fn spans(self, area: Area) -> (Span, Span) {
-        self.transform((area.x, area.right()), (area.y, area.bottom()))
+    /// Returns the extent of an area along the time axis.
+    pub fn span_along(self, area: Area) -> Span {
+        match self {
+            Self::Horizontal => Span::new(area.x, area.right()),
+            Self::Vertical => Span::new(area.y, area.bottom()),
+        }
+    }
+
+    /// Returns the extent of an area across the time axis.
+    pub fn span_across(self, area: Area) -> Span {
+        match self {
+            Self::Horizontal => Span::new(area.y, area.bottom()),
+            Self::Vertical => Span::new(area.x, area.right()),
+        }
     }
 
     pub(crate) const fn line_along(self, along: Span, across: Px) -> (Point, Point) {
-        (self.point(along.0, across), self.point(along.1, across))
+        (self.point(along.start, across), self.point(along.end, across))
     }
 
     pub(crate) const fn line_across(self, along: Px, across: Span) -> (Point, Point) {
-        (self.point(along, across.0), self.point(along, across.1))
+        (self.point(along, across.start), self.point(along, across.end))
     }
 }
 
@@ -134,23 +148,20 @@ pub(super) trait Strategy {
 pub(super) enum Site {
     /// A point on a client's line. The label keeps a distance of `gap` pixels and may use one of
     /// `rows` rows. If `after` is true, the label must come after `at` on the time axis.
-    Event {
-        at: Point,
-        rows: i32,
-        gap: i32,
-        after: bool,
-    },
+    Event { at: Point, rows: i32, gap: i32, after: bool },
     /// A second label for an event.
     Detail(Point),
     /// A shape that may be labeled above or below.
     Around(Area),
     /// A shape that may be labeled to its right or left.
     Beside(Area),
+    /// The band in which a client believes it holds the lease.
     Belief(Area),
     /// A pause that is too short to contain its label.
     Pause(Area),
     /// The extension that would make a pause harmful.
     Limit(Area),
+    /// The thin bar of a fault at the edge of a lane.
     Fault(Area),
     /// The interval between two grants.
     Vacancy(Area),
@@ -158,7 +169,9 @@ pub(super) enum Site {
     Outcome(Point),
     /// The first and last sign in a series of writes.
     Values(Point, Point),
+    /// The first point of a fence's line.
     FenceStart(Point),
+    /// The point at which a fence reaches a new level.
     FenceRise(Point),
     /// A whole lane.
     Lane(Span),
@@ -182,7 +195,9 @@ pub(super) struct Heading {
     pub indent: Px,
     /// Alternative names, from longest to shortest.
     pub names: Vec<String>,
+    /// The appearance of the badge before the name, if there is one.
     pub appearance: Option<Appearance>,
+    /// The lines below the name in a horizontal layout.
     pub notes: Vec<String>,
     /// The position at which the notes must end, if they cannot use the whole lane.
     pub notes_end: Option<Px>,
@@ -195,17 +210,24 @@ pub(super) struct Heading {
 }
 
 impl Heading {
+    /// The room for a badge before the name in a horizontal layout.
+    pub(super) const BADGE_INDENT: Px = px(18);
+
+    /// Returns the badge, and the first name that fits `width` with its baseline starting at `at`.
     fn name_and_badge(&self, at: Point, width: Px) -> Vec<Shape> {
+        /// The center of the badge, relative to the start of the name's baseline.
+        const BADGE_OFFSET: Point = Point::new(Px(-115), Px(-45));
+
+        let mut shapes = Vec::new();
+        if let Some(appearance) = self.appearance {
+            let center = at.shifted(BADGE_OFFSET.x, BADGE_OFFSET.y);
+            shapes.push(Shape::Badge { at: center, appearance, class: appearance.solid() });
+        }
         let fitting = self.names.iter().find(|name| Tone::Name.font().width(name) <= width);
-        let name = fitting.or(self.names.last());
-        let name = name.map(|name| Label::truncated(name, at, Tone::Name, width).into());
-        let at = at.shifted(Px(-115), Px(-45));
-        let badge = self.appearance.map(|appearance| Shape::Badge {
-            at,
-            appearance,
-            class: appearance.solid(),
-        });
-        badge.into_iter().chain(name).collect()
+        if let Some(name) = fitting.or(self.names.last()) {
+            shapes.push(Label::truncated(name, at, Tone::Name, width).into());
+        }
+        shapes
     }
 
     /// Like [`Self::name_and_badge`], but a name that would be cut takes two lines instead.
@@ -215,23 +237,24 @@ impl Heading {
         let font = Tone::Name.font();
         let mut shapes = self.name_and_badge(at, width);
         let is_cut = self.names.iter().all(|name| font.width(name) > width);
-        let has_room = self.lane.1 - self.lane.0 >= TWO_LINES;
+        let has_room = self.lane.length() >= TWO_LINES;
         let Some(name) = self.names.last().filter(|_| is_cut && has_room) else { return shapes };
-        let [first, second] = font.split_in_two(name, width);
-        // The last line keeps the baseline if notes follow it.
-        let rise = px(if self.wraps_upward || !self.notes.is_empty() { 14 } else { 7 });
-        let top = at.shifted(Px::ZERO, -rise);
+
+        // The last line keeps the baseline if text follows it. Otherwise the lines are centered.
+        let is_followed = self.wraps_upward || !self.notes.is_empty();
+        let rise = if is_followed { LINE_HEIGHT } else { LINE_HEIGHT.half() };
+        let mut line_start = at.shifted(Px::ZERO, -rise);
         shapes.retain(|shape| shape.as_label().is_none());
-        shapes.push(Label::truncated(first, top, Tone::Name, width).into());
-        shapes.push(
-            Label::truncated(second, top.shifted(Px::ZERO, px(14)), Tone::Name, width).into(),
-        );
+        for line in font.split_in_two(name, width) {
+            shapes.push(Label::truncated(line, line_start, Tone::Name, width).into());
+            line_start.y += LINE_HEIGHT;
+        }
         shapes
     }
 
     fn note(&self, text: &str, at: Point, width: Px) -> Shape {
-        Label::truncated(text, at, if self.is_warning { Tone::Bad } else { Tone::Faint }, width)
-            .into()
+        let tone = if self.is_warning { Tone::Bad } else { Tone::Faint };
+        Label::truncated(text, at, tone, width).into()
     }
 }
 
@@ -274,35 +297,33 @@ pub(super) enum Room {
     Ample,
 }
 
-/// The dimensions of a drawing. Integers are whole pixels across the time axis.
+/// The dimensions of a drawing. Distances run across the time axis unless stated otherwise.
 pub(super) struct Metrics {
     pub scale: TimeScale,
     /// The start of the first lane.
     pub origin: Px,
-    /// The minimum distance between tick labels.
+    /// The minimum distance between tick labels, in pixels along the time axis.
     pub tick_spacing: f64,
-    /// The lengths of minor and major ticks.
-    pub tick_lengths: [i32; 2],
+    /// The length of a tick without a label.
+    pub minor_tick: Px,
+    /// The length of a tick with a label.
+    pub major_tick: Px,
     pub room: Room,
-    /// The sizes in a client's lane: from the lane's start to the client's line, half the thickness
-    /// of a pause, from the line to the belief band, the band's thickness, and the margin after it.
-    pub client: [i32; 5],
-    pub paused_client: [i32; 5],
-    /// The distances from a client's line to its brackets of denials and of renewals. Brackets are
-    /// clamped to the lane.
-    pub fold_offsets: [i32; 2],
-    /// The lock service's lane: margin before the lease bar, bar thickness, margin after the bar.
-    pub service: [i32; 3],
-    /// The wait queue: number of rows, gap after the lease bar, row thickness, trailing margin.
-    pub queue: [i32; 4],
-    /// A token chart: leading margin, level spacing, maximum extent of all levels, trailing margin.
-    pub chart: [i32; 4],
+    pub client: ClientMetrics,
+    /// The lane of a client that has a pause.
+    pub paused_client: ClientMetrics,
+    /// The distance from a client's line to its bracket of denials, if the lane is that thick.
+    pub denials_offset: Px,
+    /// The distance from a client's line to its bracket of renewals, if the lane is that thick.
+    pub renewals_offset: Px,
+    /// The lease bar in the lock service's lane.
+    pub service: BarMetrics,
+    pub queue: QueueMetrics,
+    pub chart: ChartMetrics,
     /// Whether higher tokens have lower coordinates.
     pub chart_inverted: bool,
     pub fence_hatch: Hatch,
-    /// The lane of a resource without tokens: margin before the signs, distance from the signs to
-    /// the band of stored values, band thickness, trailing margin.
-    pub values: [i32; 4],
+    pub values: ValueMetrics,
     pub raft: RaftMetrics,
     /// Whether labels stay inside their lane and off the fence. Such lanes get separators.
     pub confines_labels: bool,
@@ -314,19 +335,78 @@ pub(super) struct Metrics {
     pub steady: bool,
 }
 
+/// The dimensions of a lock client's lane.
+#[derive(Clone, Copy)]
+pub(super) struct ClientMetrics {
+    /// The distance from the start of the lane to the client's line.
+    pub before_line: Px,
+    /// The distance by which a pause extends to each side of the line.
+    pub pause_reach: Px,
+    /// The distance from the line to the band of the client's beliefs.
+    pub belief_gap: Px,
+    pub belief_thickness: Px,
+    /// The margin at the end of the lane.
+    pub after_belief: Px,
+}
+
+/// A bar and the margins around it.
+#[derive(Clone, Copy)]
+pub(super) struct BarMetrics {
+    pub before: Px,
+    pub thickness: Px,
+    pub after: Px,
+}
+
+/// The dimensions of the lock service's wait queue.
+#[derive(Clone, Copy)]
+pub(super) struct QueueMetrics {
+    pub row_count: i32,
+    /// The gap between the lease bar and the first row.
+    pub before: Px,
+    /// The distance from the start of one row to the start of the next.
+    pub row_pitch: Px,
+    pub after: Px,
+}
+
+/// The dimensions of a token chart.
+#[derive(Clone, Copy)]
+pub(super) struct ChartMetrics {
+    pub before: Px,
+    /// The distance between two levels, unless the levels would exceed `max_extent`.
+    pub level_spacing: Px,
+    pub max_extent: Px,
+    pub after: Px,
+}
+
+/// The dimensions of the lane of a resource without a token chart.
+#[derive(Clone, Copy)]
+pub(super) struct ValueMetrics {
+    /// The distance from the start of the lane to the signs of reads and writes.
+    pub before_signs: Px,
+    /// The band of stored values, which follows the signs.
+    pub band: BarMetrics,
+}
+
 /// The dimensions of a Raft group's lanes.
 #[derive(Clone, Copy)]
 pub(super) struct RaftMetrics {
-    /// The strip of confirmed values: leading margin, thickness, gap before the first client.
-    pub strip: [i32; 3],
-    /// A client's lane: distance from its start to the client's line, and total thickness.
-    pub client: [i32; 2],
-    /// The space after the clients, before the first role bar, and after the last.
-    pub padding: [i32; 3],
-    /// The distance between replicas.
-    pub pitch: i32,
-    pub role_bar: i32,
-    pub lease_bar: i32,
-    /// The gaps between a role bar and the leader's lease or a follower's promise.
-    pub gaps: [i32; 2],
+    /// The strip of confirmed values, which precedes the clients.
+    pub strip: BarMetrics,
+    /// The distance from the start of a client's lane to its line.
+    pub client_line: Px,
+    pub client_thickness: Px,
+    /// The gap between the clients and the replicas.
+    pub after_clients: Px,
+    /// The space before the first replica's bars, which holds the backdrop's captions.
+    pub before_replicas: Px,
+    pub after_replicas: Px,
+    /// The distance from the start of one replica to the start of the next.
+    pub replica_pitch: Px,
+    pub role_thickness: Px,
+    /// The thickness of a lease or a promise.
+    pub lease_thickness: Px,
+    /// The gap between the leader's role bar and its lease.
+    pub lease_gap: Px,
+    /// The gap between a follower's promise and its role bar.
+    pub promise_gap: Px,
 }

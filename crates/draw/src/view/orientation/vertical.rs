@@ -2,75 +2,86 @@
 
 use leaseline::sim::time::Instant;
 
-use super::{Content, Heading, Metrics, RaftMetrics, Room, Site, Strategy};
+use super::{
+    BarMetrics, ChartMetrics, ClientMetrics, Content, Heading, Metrics, QueueMetrics, RaftMetrics,
+    Room, Site, Strategy, ValueMetrics,
+};
 use crate::view::Anchor::{End, Middle, Start};
 use crate::view::ticks::{ticks, without_unit};
 use crate::view::{
-    Area, Font, Frame, Hatch, Label, Layout, Placement, Point, Priority, Px, Shape, Span,
-    TimeScale, Tone, px,
+    Area, CENTER_TO_BASELINE, Font, Frame, Hatch, Label, Layout, Placement, Point, Priority, Px,
+    Shape, Span, TimeScale, Tone, px,
 };
 
+/// The height of the headings above the lanes.
 const HEADER: Px = px(36);
+/// The minimum distance between tick labels, in pixels.
 const TICK_SPACING: f64 = 36.0;
+const REPLICA_PITCH: Px = px(50);
 
 pub(super) struct Vertical;
 
 impl Strategy for Vertical {
     fn metrics(&self, layout: &Layout, content: &Content) -> Metrics {
-        let queue_rows = content.max_waiters.min(2);
-        let service = if queue_rows > 1 { 66 } else { 54 };
-        // The widths of a resource and of the lock service or group, and the minimum axis length.
-        let (resource, coordinator, min_length) =
-            match (content.replica_count, content.resource_count) {
-                (0, 0 | 1) => (100, service + 8, 440.0),
-                (0, _) => (76, service + 8, 440.0),
-                (replicas, 0) => (0, 40 + 50 * replicas, 540.0),
-                (replicas, _) => (64, 22 + 50 * replicas, 540.0),
-            };
-        let seconds = |at: Instant| content.gaps.compress(at.micros() as f64) / 1e6;
-        let length = (seconds(content.range.to) - seconds(content.range.from)) * 25.0;
-        let length =
-            px(layout.axis_length.unwrap_or(length.clamp(min_length, 900.0) as u32) as i32);
-        let scale = TimeScale::new(content.range, HEADER, length).with_gaps(content.gaps);
-        let numbers = ticks(&scale, content.time_format, TICK_SPACING)
-            .into_iter()
-            .filter_map(|tick| tick.text);
-        let origin = numbers
-            .map(|text| Font::SMALL.width(without_unit(&text)) + px(12))
-            .fold(px(34), Px::max);
+        let scale = time_scale(layout, content);
+        let origin = axis_width(&scale, content);
 
-        // The clients share the remaining width.
-        let rest =
-            layout.width as i32 - origin.0 / 10 - coordinator - resource * content.resource_count;
-        let width = (rest / content.client_count.max(1)).clamp(44, 140);
-        let line = width * 38 / 100;
-        let (room, client) = match width {
-            80.. => (Room::Ample, [line, 13, 20, 8, width - line - 28]),
-            _ => (content.room().min(Room::Limited), [16, 9, 12, 5, width - 33]),
+        let queue_rows = content.max_waiters.min(2);
+        let service_width = if queue_rows > 1 { px(66) } else { px(54) };
+        let coordinator_width = match content.replica_count {
+            0 => service_width + px(8),
+            replicas if content.resource_count == 0 => px(40) + REPLICA_PITCH * replicas,
+            replicas => px(22) + REPLICA_PITCH * replicas,
         };
+        let resource_width = match content.replica_count {
+            0 if content.resource_count <= 1 => px(100),
+            0 => px(76),
+            _ if content.resource_count == 0 => Px::ZERO,
+            _ => px(64),
+        };
+
+        // The clients share the remaining width, in whole pixels.
+        let taken = origin + coordinator_width + resource_width * content.resource_count;
+        let remaining = layout.width as i32 - taken.whole_pixels();
+        let client_width = px((remaining / content.client_count.max(1)).clamp(44, 140));
+        let room =
+            if client_width >= px(80) { Room::Ample } else { content.room().min(Room::Limited) };
+        let client = client_metrics(client_width, room);
+
         Metrics {
             scale,
             origin,
             tick_spacing: TICK_SPACING,
-            tick_lengths: [0, 0],
+            minor_tick: Px::ZERO,
+            major_tick: Px::ZERO,
             room,
             client,
             paused_client: client,
-            fold_offsets: [22, 22],
-            service: [12, 30, service - 42],
-            queue: [queue_rows, 1, 12, 0],
-            chart: [18, resource - 32, resource - 32, 14],
+            denials_offset: px(22),
+            renewals_offset: px(22),
+            service: bar_in_column(service_width, px(12), px(30)),
+            queue: QueueMetrics {
+                row_count: queue_rows,
+                before: px(1),
+                row_pitch: px(12),
+                after: Px::ZERO,
+            },
+            chart: chart_metrics(resource_width),
             chart_inverted: false,
             fence_hatch: Hatch::FenceDown,
-            values: [26, 16, resource - 46, 4],
+            values: value_metrics(resource_width),
             raft: RaftMetrics {
-                strip: [2, 18, 2],
-                client: [10, width],
-                padding: [0, 18, 6],
-                pitch: 50,
-                role_bar: 22,
-                lease_bar: 18,
-                gaps: [2, 2],
+                strip: BarMetrics { before: px(2), thickness: px(18), after: px(2) },
+                client_line: px(10),
+                client_thickness: client_width,
+                after_clients: Px::ZERO,
+                before_replicas: px(18),
+                after_replicas: px(6),
+                replica_pitch: REPLICA_PITCH,
+                role_thickness: px(22),
+                lease_thickness: px(18),
+                lease_gap: px(2),
+                promise_gap: px(2),
             },
             confines_labels: false,
             terse: true,
@@ -80,30 +91,48 @@ impl Strategy for Vertical {
     }
 
     fn size_and_axis(&self, layout: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px) {
-        (Point::new(lanes.1.max(px(layout.width as i32)), scale.end() + px(12)), lanes.0)
+        const BOTTOM_MARGIN: Px = px(12);
+
+        let width = lanes.end.max(px(layout.width as i32));
+        (Point::new(width, scale.end() + BOTTOM_MARGIN), lanes.start)
     }
 
     fn heading(&self, frame: &Frame, heading: &Heading) -> Vec<Shape> {
-        let left = heading.lane.0 + heading.indent + px(2);
-        let right = (heading.lane.1 + heading.indent.max(Px::ZERO) - px(4)).min(frame.size.x);
-        let x = left + px(if heading.appearance.is_some() { 14 } else { 0 });
-        if right - x < px(16) {
+        const LEFT_MARGIN: Px = px(2);
+        /// The margin after the name. The note may use it.
+        const RIGHT_MARGIN: Px = px(4);
+        const BADGE_INDENT: Px = px(14);
+        const MIN_NAME_WIDTH: Px = px(16);
+        const NAME_BASELINE: Px = px(14);
+        const NOTE_BASELINE: Px = px(29);
+
+        let left = heading.lane.start + heading.indent + LEFT_MARGIN;
+        let right =
+            (heading.lane.end + heading.indent.max(Px::ZERO) - RIGHT_MARGIN).min(frame.size.x);
+        let name_left = if heading.appearance.is_some() { left + BADGE_INDENT } else { left };
+        let name_width = right - name_left;
+        if name_width < MIN_NAME_WIDTH {
             return Vec::new();
         }
-        let mut shapes = heading.name_and_badge(Point::new(x, px(14)), right - x);
-        let at = Point::new(left, px(29));
-        let width = (right + px(4)).min(frame.size.x) - left;
-        shapes.extend(heading.short_note.iter().map(|note| heading.note(note, at, width)));
+
+        let mut shapes = heading.name_and_badge(Point::new(name_left, NAME_BASELINE), name_width);
+        if let Some(note) = &heading.short_note {
+            let width = (right + RIGHT_MARGIN).min(frame.size.x) - left;
+            shapes.push(heading.note(note, Point::new(left, NOTE_BASELINE), width));
+        }
         shapes
     }
 
     fn tick_label(&self, frame: &Frame, along: Px, text: &str) -> Label {
-        Label::new(text, Point::new(frame.axis - px(8), along + px(4)), End, Tone::Number)
+        let at = Point::new(frame.axis - px(8), along + CENTER_TO_BASELINE);
+        Label::new(text, at, End, Tone::Number)
     }
 
     fn level_label(&self, frame: &Frame, across: Px, text: &str) -> Label {
-        let x = across.min(frame.size.x - px(2) - Font::SMALL.width(text).half());
-        Label::new(text, Point::new(x, px(30)), Middle, Tone::Number)
+        const BASELINE: Px = px(30);
+
+        let max_x = frame.size.x - px(2) - Font::SMALL.width(text).half();
+        Label::new(text, Point::new(across.min(max_x), BASELINE), Middle, Tone::Number)
     }
 
     fn playhead_chip<'a>(&self, frame: &Frame, along: Px, time: &'a str) -> (Area, &'a str) {
@@ -113,22 +142,30 @@ impl Strategy for Vertical {
     }
 
     fn align_with_axis(&self, label: Label) -> Label {
-        Label { at: label.at.shifted(px(-4), Px::ZERO), rotated: true, ..label }
+        Label { at: label.at.shifted(-CENTER_TO_BASELINE, Px::ZERO), rotated: true, ..label }
     }
 
     fn wrap(&self, text: &str, tone: Tone, lane: Span) -> String {
-        tone.font().wrap(text, (lane.1 - lane.0 - px(24)).max(px(54))).join("\n")
+        const MARGINS: Px = px(24);
+        const MIN_WIDTH: Px = px(54);
+
+        tone.font().wrap(text, (lane.length() - MARGINS).max(MIN_WIDTH)).join("\n")
     }
 
+    // The numbers are offsets in pixels from the site to the label's baseline: right, then down.
     fn placements(&self, frame: &Frame, site: Site) -> Vec<Placement> {
+        const ROW_PITCH: i32 = 14;
+        const MAX_ROWS: i32 = 12;
+
         let near = Placement::near;
         let right_of = |area: Area, dx| {
-            let rows = 0..(area.h.0 / 140).clamp(1, 12);
-            rows.map(|n| near(Point::new(area.right(), area.y), dx, 12 + 14 * n, Start)).collect()
+            let corner = Point::new(area.right(), area.y);
+            let row_count = (area.h.whole_pixels() / ROW_PITCH).clamp(1, MAX_ROWS);
+            (0..row_count).map(|row| near(corner, dx, 12 + ROW_PITCH * row, Start)).collect()
         };
         match site {
             Site::Event { at, .. } => {
-                [4, 16, -8, 28].map(|dy| [near(at, 8, dy, Start), near(at, -8, dy, End)]).concat()
+                [4, 16, -8, 28].map(|dy| Placement::either_side(at, 8, dy)).concat()
             }
             Site::Around(area) | Site::Beside(area) | Site::Belief(area) => right_of(area, 5),
             Site::Pause(area) => right_of(area, 20),
@@ -141,7 +178,7 @@ impl Strategy for Vertical {
                 [21, -11, 33, -23].map(row).concat()
             }
             Site::FenceRise(at) => [-13, -25, 22].map(|dy| near(at, 12, dy, End)).into(),
-            Site::Lane(lane) => vec![near(Point::new(lane.1, HEADER), -2, 14, End)],
+            Site::Lane(lane) => vec![near(Point::new(lane.end, HEADER), -2, 14, End)],
             Site::Request(at) => [-4, -18, -32].map(|dy| near(at, 12, dy, Start)).into(),
             Site::Pending(at) => vec![near(at, 6, 14, Start)],
             Site::Response(at) => [(12, 4), (-10, 21), (12, -10), (12, -24)]
@@ -157,13 +194,70 @@ impl Strategy for Vertical {
 
     /// Columns are narrow, so labels may extend into other lanes.
     fn label_bounds(&self, frame: &Frame, _: Span) -> Area {
-        let across = (frame.axis + px(2), frame.size.x - px(2));
-        frame.orientation.area((HEADER, frame.along(frame.until)), across)
+        let across = Span::new(frame.axis, frame.size.x).shrunk(px(2));
+        frame.orientation.area(Span::new(HEADER, frame.along(frame.until)), across)
     }
 
     /// Allows one crossing for outcomes and faults, and none for other labels. Message arrows run
     /// almost parallel to the text, so a crossing looks like a strikethrough.
     fn max_crossings(&self, priority: Priority) -> usize {
-        usize::from(priority <= Priority::Fault)
+        priority.strict_crossing_limit()
     }
+}
+
+/// Returns a scale that grows with the visible duration, unless the layout sets its length.
+fn time_scale(layout: &Layout, content: &Content) -> TimeScale {
+    const PIXELS_PER_SECOND: f64 = 25.0;
+    const MAX_PIXELS: f64 = 900.0;
+
+    let seconds = |at: Instant| content.gaps.compress(at.micros() as f64) / 1e6;
+    let pixels = (seconds(content.range.to) - seconds(content.range.from)) * PIXELS_PER_SECOND;
+    let min_pixels = if content.replica_count == 0 { 440.0 } else { 540.0 };
+    let length = layout.axis_length.unwrap_or(pixels.clamp(min_pixels, MAX_PIXELS) as u32);
+    TimeScale::new(content.range, HEADER, px(length as i32)).with_gaps(content.gaps)
+}
+
+/// Returns the width that the axis needs for its labels.
+fn axis_width(scale: &TimeScale, content: &Content) -> Px {
+    const MARGINS: Px = px(12);
+    const MIN_WIDTH: Px = px(34);
+
+    ticks(scale, content.time_format, TICK_SPACING)
+        .into_iter()
+        .filter_map(|tick| tick.text)
+        .map(|text| Font::SMALL.width(without_unit(&text)) + MARGINS)
+        .fold(MIN_WIDTH, Px::max)
+}
+
+/// Divides a client's column. The margin after the belief band gets whatever is left.
+fn client_metrics(width: Px, room: Room) -> ClientMetrics {
+    let is_ample = room == Room::Ample;
+    let before_line = if is_ample { px(width.whole_pixels() * 38 / 100) } else { px(16) };
+    let pause_reach = if is_ample { px(13) } else { px(9) };
+    let belief_gap = if is_ample { px(20) } else { px(12) };
+    let belief_thickness = if is_ample { px(8) } else { px(5) };
+    let after_belief = width - before_line - belief_gap - belief_thickness;
+    ClientMetrics { before_line, pause_reach, belief_gap, belief_thickness, after_belief }
+}
+
+/// Returns a bar whose trailing margin fills the rest of a column.
+fn bar_in_column(width: Px, before: Px, thickness: Px) -> BarMetrics {
+    BarMetrics { before, thickness, after: width - before - thickness }
+}
+
+/// Returns a chart whose levels fill a column.
+fn chart_metrics(width: Px) -> ChartMetrics {
+    let before = px(18);
+    let after = px(14);
+    let extent = width - before - after;
+    ChartMetrics { before, level_spacing: extent, max_extent: extent, after }
+}
+
+/// Returns a lane whose band of values fills the rest of a column.
+fn value_metrics(width: Px) -> ValueMetrics {
+    let before_signs = px(26);
+    let before = px(16);
+    let after = px(4);
+    let thickness = width - before_signs - before - after;
+    ValueMetrics { before_signs, band: BarMetrics { before, thickness, after } }
 }

@@ -4,64 +4,102 @@ use leaseline::sim::time::TimeRange;
 use leaseline::trace::describe;
 
 use super::Group;
-use crate::view::{Anchor, Canvas, Depth, Figure, Shape, Span, Tone, px};
+use crate::view::{Anchor, Canvas, Depth, Figure, Frame, Label, Px, Shape, Span, Tone, px};
 
+/// Draws the shading behind `lanes`. `group` is `None` if no leader was elected.
 pub(super) fn draw(canvas: &mut Canvas<'_>, group: Option<Group<'_>>, lanes: Span) {
     let frame = canvas.frame;
-    let edges =
-        [lanes.0, lanes.1].map(|edge| frame.orientation.line_along(frame.edge_to_edge(), edge));
-    canvas.add(Depth::Grid, Figure::new(vec![Shape::lines(edges, "sep")]).test_id("group"));
-    let across = (lanes.0 + px(2), lanes.1 - px(2));
-    let middle = lanes.0 + px(canvas.metrics.raft.padding[1]).half();
-    let caption = |texts: &[String], (from, to): Span, anchor, class: &'static str| {
-        let label = frame.fit(texts, (from + px(6), to - px(6)), middle, anchor, Tone::Strong)?;
-        Some(label.with_class(class))
-    };
-    let Some(Group { change, .. }) = group else {
-        let texts = if frame.is_in_progress {
-            Vec::new()
-        } else {
-            texts!["Nobody is elected in this run."]
-        };
-        let along = frame.span(frame.scale.range());
-        return canvas.extend(Depth::Text, caption(&texts, along, Anchor::Start, "halo"));
-    };
+    let edge = |across| frame.orientation.line_along(frame.edge_to_edge(), across);
+    let edges = Shape::lines([edge(lanes.start), edge(lanes.end)], "sep");
+    canvas.add(Depth::Grid, Figure::new(vec![edges]).test_id("group"));
 
-    let leader = canvas.info.name(change.old.replica);
-    for (index, range) in change.exclusive_ranges.iter().enumerate() {
-        let Some(area) = frame.area(*range, across) else { continue };
-        canvas.add(Depth::Backdrop, Shape::rect(area, "alone"));
-        let ends = range.to < canvas.history.end;
-        let end = frame.precise_time(range.to);
-        if ends && frame.shows(range.to) {
-            canvas.add(Depth::Shading, Shape::lines([frame.line_at(range.to, across)], "wall"));
+    let backdrop = Backdrop {
+        frame,
+        across: lanes.shrunk(px(2)),
+        caption_line: lanes.start + canvas.metrics.raft.before_replicas.half(),
+    };
+    if let Some(group) = group {
+        backdrop.draw_exclusive_ranges(canvas, group);
+        if let Some(overlap) = group.change.overlap {
+            backdrop.draw_overlap(canvas, overlap);
         }
-        let mut outages = canvas.history.outages_of(change.old.replica);
-        let crashed =
-            outages.any(|outage| outage.range.from < range.to && range.to <= outage.range.to);
-        let texts = match (crashed, ends, index) {
-            (true, ..) => texts!["nobody can lead before {end}", "nobody before {end}"],
-            (_, false, _) => texts!["nobody but {leader} can lead", "only {leader}"],
-            (.., 0) => {
-                texts!["nobody but {leader} can lead before {end}", "only {leader} before {end}"]
-            }
-            _ => texts!["again, only {leader} can lead until {end}", "only {leader} until {end}"],
-        };
-        canvas.extend(
-            Depth::BarText,
-            caption(&texts, frame.span(*range), Anchor::End, "t-ok on-alone"),
-        );
+    } else if !frame.is_in_progress {
+        let texts = texts!["Nobody is elected in this run."];
+        let along = frame.span(frame.scale.range());
+        canvas.extend(Depth::Text, backdrop.caption(&texts, along, Anchor::Start, "halo"));
     }
-    if let Some(overlap @ TimeRange { from, to }) = change.overlap
-        && let Some(area) = frame.area(overlap, across)
-    {
+}
+
+struct Backdrop<'a> {
+    frame: &'a Frame,
+    /// The extent of the shading across the time axis.
+    across: Span,
+    /// The position of the captions across the time axis.
+    caption_line: Px,
+}
+
+impl Backdrop<'_> {
+    /// Shades each period in which promises keep anyone but the old leader from being elected.
+    fn draw_exclusive_ranges(&self, canvas: &mut Canvas<'_>, group: Group<'_>) {
+        let frame = self.frame;
+        let leader = group.change.old.replica;
+        let name = canvas.info.name(leader);
+        for (index, &range) in group.change.exclusive_ranges.iter().enumerate() {
+            let Some(area) = frame.area(range, self.across) else { continue };
+            canvas.add(Depth::Backdrop, Shape::rect(area, "alone"));
+            let has_ended = range.to < canvas.history.end;
+            if has_ended && frame.shows(range.to) {
+                let wall = frame.line_at(range.to, self.across);
+                canvas.add(Depth::Shading, Shape::lines([wall], "wall"));
+            }
+
+            let mut outages = canvas.history.outages_of(leader);
+            let is_down_at_end =
+                outages.any(|outage| outage.range.from < range.to && range.to <= outage.range.to);
+            let end = frame.precise_time(range.to);
+            let texts = if is_down_at_end {
+                texts!["nobody can lead before {end}", "nobody before {end}"]
+            } else if !has_ended {
+                texts!["nobody but {name} can lead", "only {name}"]
+            } else if index == 0 {
+                texts!["nobody but {name} can lead before {end}", "only {name} before {end}"]
+            } else {
+                texts!["again, only {name} can lead until {end}", "only {name} until {end}"]
+            };
+            let caption = self.caption(&texts, frame.span(range), Anchor::End, "t-ok on-alone");
+            canvas.extend(Depth::BarText, caption);
+        }
+    }
+
+    /// Shades the period in which two leaders would answer reads.
+    fn draw_overlap(&self, canvas: &mut Canvas<'_>, overlap: TimeRange) {
+        let frame = self.frame;
+        let Some(area) = frame.area(overlap, self.across) else { return };
         canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
-        let edges = [from, to].map(|at| frame.line_at(at, across));
+        let edges = [overlap.from, overlap.to].map(|at| frame.line_at(at, self.across));
         canvas.add(Depth::Shading, Shape::lines(edges, "wash-edge"));
+
         let time = describe::duration(overlap.duration());
         let texts = texts!["both would answer: {time}", "both: {time}"];
-        let inside = caption(&texts, frame.span(overlap), Anchor::Middle, "on-wash");
-        let after = || caption(&texts, (frame.along(to), frame.scale.end()), Anchor::Start, "halo");
-        canvas.extend(Depth::BarText, inside.or_else(after));
+        let after = Span::new(frame.along(overlap.to), frame.scale.end());
+        let caption = self
+            .caption(&texts, frame.span(overlap), Anchor::Middle, "on-wash")
+            .or_else(|| self.caption(&texts, after, Anchor::Start, "halo"));
+        canvas.extend(Depth::BarText, caption);
+    }
+
+    /// Returns the first of `texts` that fits into `along`.
+    fn caption(
+        &self,
+        texts: &[String],
+        along: Span,
+        anchor: Anchor,
+        class: &'static str,
+    ) -> Option<Label> {
+        const PADDING: Px = px(6);
+
+        let room = along.shrunk(PADDING);
+        let label = self.frame.fit(texts, room, self.caption_line, anchor, Tone::Strong)?;
+        Some(label.with_class(class))
     }
 }

@@ -8,32 +8,43 @@ use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::{duration, quoted};
 use leaseline::trace::history::{Operation, RegisterOperation};
 
-use super::{Group, Replica, Row, Tracks};
+use super::{ConfirmedValue, Group, Replica, Row, Tracks};
 use crate::view::resource::{MARK_RADIUS, ResourceTrack, highest_accepted};
 use crate::view::{
-    Anchor, Appearance, Area, Canvas, Depth, Figure, Heading, Label, LabelRequest, Orientation,
-    Point, Px, Shape, Sign, Site, Tone, center, pause, px,
+    Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Frame, Heading, Label,
+    LabelRequest, Orientation, Point, Px, Shape, Sign, Site, Span, Tone, pause, px,
 };
+
+/// The distance by which a pause extends to each side of a client's line.
+const PAUSE_REACH: Px = px(8);
 
 /// A read or write, from request to response.
 struct Request {
     sent: Instant,
-    response: Option<(Instant, Sign)>,
+    response: Option<Response>,
     /// For a stale read, the time at which the newer value was confirmed.
     stale_since: Option<Instant>,
+    /// The alternative labels, from longest to shortest.
     texts: Vec<String>,
+}
+
+#[derive(Clone, Copy)]
+struct Response {
+    at: Instant,
+    sign: Sign,
 }
 
 /// Begins a client's lane, with its pauses and steps.
 pub(super) fn begin_lane(canvas: &mut Canvas<'_>, client: ProcessId, Row { lane, line }: Row) {
     let Canvas { info, history, .. } = *canvas;
     let name = info.name(client);
-    let heading = canvas.heading(client, lane, line + px(4), Vec::new());
+    let heading = canvas.heading(client, lane, line + CENTER_TO_BASELINE, Vec::new());
     canvas.begin_lane(client, name, line, heading, name.to_owned());
-    pause::draw(canvas, client, (line - px(8), line + px(8)));
+    pause::draw(canvas, client, Span::around(line, PAUSE_REACH));
+
+    // The first step is drawn whatever its kind, because it has the handle that moves the client.
     for (index, step) in history.clients[client.index()].steps.iter().enumerate() {
-        let info = info.steps[client.index()].get(step.step.index());
-        if index == 0 || info.is_some_and(|info| matches!(info.kind, "read" | "write")) {
+        if index == 0 || matches!(canvas.step_kind(client, step), Some("read" | "write")) {
             canvas.draw_step(client, step, TimeRange::new(step.at, step.at), line);
         }
     }
@@ -47,41 +58,22 @@ pub(super) fn draw_requests(
     client: ProcessId,
     resources: &[ResourceTrack],
 ) {
-    let Canvas { run, frame, info, history, .. } = *canvas;
+    let Canvas { run, frame, history, .. } = *canvas;
     let row = tracks.clients[client.index()];
     let mut requests = Vec::new();
+
     for op in group.history.operations.iter().filter(|op| op.client == client) {
-        let value = quoted(&op.value);
-        let by = op.responder.map_or("", |by| info.name(by));
-        let mut request = Request::from_register_op(group, op);
-        request.texts = match request.response {
-            None if canvas.frame.is_in_progress => texts!["waiting"],
-            None => texts!["no response"],
-            _ if op.is_write => texts!["{value} is written", "written"],
-            Some((_, Sign::Harmful)) => {
-                texts!["{by} answers {value}: stale", "{value}: stale", "stale"]
-            }
-            Some((_, Sign::Concurrent)) => {
-                texts!["{by} answers {value}: allowed, sent earlier", "allowed"]
-            }
-            _ => texts!["{by} answers {value}", "{value}"],
-        };
-        if let Some(harm) = run.report.harm(op.sent_record).filter(|_| op.is_write) {
-            request.response = op.completed_at.map(|at| (at, Sign::Harmful));
-            request.texts = vec![format!("{value} is written: {}", harm.cost), harm.cost.clone()];
-        }
-        requests.push(request);
-        if let Some(replica) = op.responder.and_then(|by| tracks.replica(by))
+        requests.push(Request::labeled_register_op(canvas, group, op));
+        if let Some(replica) = op.responder.and_then(|responder| tracks.replica(responder))
             && let Some(at) = op.completed_at.filter(|at| frame.shows(*at))
         {
-            let line = frame.line_at(at, (row.line, tracks.group.0));
-            canvas.placer.avoid_line(line.0, line.1);
-            canvas.add(
-                Depth::BackLines,
-                Shape::lines([line], replica.appearance().stroke().with("m")),
-            );
+            let (from, to) = frame.line_at(at, Span::new(row.line, tracks.group.start));
+            canvas.placer.avoid_line(from, to);
+            let class = replica.appearance().stroke().with("m");
+            canvas.add(Depth::BackLines, Shape::lines([(from, to)], class));
         }
     }
+
     for write in history.writes.iter().filter(|write| write.client == client) {
         let Some(track) = resources.iter().find(|track| track.process == write.resource) else {
             continue;
@@ -91,25 +83,29 @@ pub(super) fn draw_requests(
         if let Some(leader) = forwarded.and_then(|message| tracks.replica(message.from))
             && frame.shows(write.decided_at)
         {
-            let line =
-                frame.line_at(write.decided_at, (leader.role_bar.1, track.level(history, write)));
-            canvas.placer.avoid_line(line.0, line.1);
-            canvas
-                .add(Depth::Lines, Shape::lines([line], leader.appearance().stroke().with("m op")));
+            let across = Span::new(leader.role_bar.end, track.level(history, write));
+            let (from, to) = frame.line_at(write.decided_at, across);
+            canvas.placer.avoid_line(from, to);
+            let class = leader.appearance().stroke().with("m op");
+            canvas.add(Depth::Lines, Shape::lines([(from, to)], class));
         }
     }
+
     draw_row(canvas, row, requests);
-    add_request_handles(canvas, client, row, |replica| Some(tracks.replica(replica)?.role_bar.0));
+    let edge_of = |replica| Some(tracks.replica(replica)?.role_bar.start);
+    add_request_handles(canvas, client, row, edge_of);
 }
 
-/// Adds the handles that move and delay a client's requests. `edge_of` returns the position at which
-/// a request reaches a replica.
+/// Adds the handles that move and delay a client's requests. `edge_of` returns the position at
+/// which a request reaches a replica.
 pub(super) fn add_request_handles(
     canvas: &mut Canvas<'_>,
     client: ProcessId,
     row: Row,
     edge_of: impl Fn(ProcessId) -> Option<Px>,
 ) {
+    const HEAD_RADIUS: Px = px(10);
+
     let Canvas { frame, history, .. } = *canvas;
     canvas.select_lane(Some(client));
     let requests = history.messages.iter().filter(|message| {
@@ -119,6 +115,7 @@ pub(super) fn add_request_handles(
         let Some(edge) = edge_of(request.to) else { continue };
         let tail = frame.point(request.sent_at, row.line);
         canvas.add_tail_handle(request, tail, tail);
+
         // A write that went on to a resource is grabbed at its mark there.
         let forwarded = history.writes.iter().find(|write| {
             let message = write.sent_record.and_then(|sent| history.message(sent));
@@ -127,48 +124,60 @@ pub(super) fn add_request_handles(
         let mark = forwarded.and_then(|write| canvas.mark_of(write.sent_record?));
         let arrival = request.arrives_at.unwrap_or(request.sent_at);
         let head = frame.orientation.point(frame.along(arrival), edge - MARK_RADIUS);
-        canvas.add_head_handle(request, mark.unwrap_or(head), px(10));
+        canvas.add_head_handle(request, mark.unwrap_or(head), HEAD_RADIUS);
     }
 }
 
 /// Draws one row of the comparison of read modes: the result that this run's key read
 /// (`LeaderChange::key_read`) gets in the `other` run.
 pub(super) fn draw_read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, row: Row) {
+    const HIGHLIGHT_START: Px = px(6);
+    /// The distance by which the highlight extends past the end of the axis.
+    const HIGHLIGHT_OVERHANG: Px = px(22);
+    const NAME_START: Px = px(20);
+    /// Half the thickness of the shading in which two leaders would answer.
+    const OVERLAP_REACH: Px = px(9);
+
     let Some(other) = Group::from_run(other) else { return };
     let frame = canvas.frame;
     let is_current = other.info.reads == group.info.reads;
     if is_current {
-        let area = frame.orientation.area((px(6), frame.scale.end() + px(22)), row.lane);
+        let along = Span::new(HIGHLIGHT_START, frame.scale.end() + HIGHLIGHT_OVERHANG);
+        let area = frame.orientation.area(along, row.lane);
         canvas.add(Depth::Backdrop, Shape::rect(area, "row-on"));
         canvas.mark_shaded(area, "");
     }
+
     let tone = if is_current { Tone::Strong } else { Tone::Plain };
-    let at = frame.orientation.point(px(20), row.line + px(4));
-    let width = frame.scale.start() - px(24);
+    let at = frame.orientation.point(NAME_START, row.line + CENTER_TO_BASELINE);
+    let width = frame.scale.start() - NAME_START - px(4);
     canvas.add(Depth::Text, Label::truncated(other.info.reads.keyword(), at, tone, width));
-    let across = (row.line - px(9), row.line + px(9));
+
+    let across = Span::around(row.line, OVERLAP_REACH);
     if let Some(area) = other.change.overlap.and_then(|overlap| frame.area(overlap, across)) {
         canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
         canvas.mark_shaded(area, "on-wash");
     }
 
-    let key = group.history.reads().find(|read| Some(read.sent_record) == group.change.key_read);
-    // Record numbers differ between runs, so match the read by its client and sequence number.
-    let key = key.map(|read| (read.client, read.n));
-    let Some(read) = other.history.reads().find(|read| Some((read.client, read.n)) == key) else {
-        return;
-    };
-    let texts = read.completed_at.map_or(
-        texts!["no majority, no response", "no response"],
-        |completed_at| {
+    let Some(read) = key_read_in(group, other) else { return };
+    let texts = match read.completed_at {
+        Some(completed_at) => {
             let value = quoted(&read.value);
             let time = duration(completed_at.since(read.sent_at));
             let asked = if read.quorum_confirmed { "a majority" } else { "nobody" };
             texts!["{value} after {time}, asks {asked}", "{value}, {time}", "{value}"]
-        },
-    );
+        }
+        None => texts!["no majority, no response", "no response"],
+    };
     let request = Request { texts, stale_since: None, ..Request::from_register_op(other, read) };
     draw_row(canvas, row, vec![request]);
+}
+
+/// Returns the read of the `other` run that corresponds to the key read of `group`.
+fn key_read_in<'a>(group: Group<'_>, other: Group<'a>) -> Option<&'a RegisterOperation> {
+    let key = group.history.reads().find(|read| Some(read.sent_record) == group.change.key_read)?;
+    // Record numbers differ between runs, so match the read by its client and sequence number.
+    other.history.reads().find(|read| read.client == key.client && read.n == key.n)
 }
 
 /// Draws the newest value that any writer knows to be committed.
@@ -177,15 +186,15 @@ pub(super) fn draw_confirmed_values(
     group: Group<'_>,
     tracks: &Tracks<'_>,
 ) {
-    let (frame, Some(lane)) = (canvas.frame, tracks.strip) else { return };
+    let Some(lane) = tracks.strip else { return };
+    let frame = canvas.frame;
     let names = texts!["confirmed"];
-    let baseline = center(lane) + px(4);
+    let baseline = lane.center() + CENTER_TO_BASELINE;
     let heading = Heading { lane, baseline, names, ..Heading::default() };
     canvas.extend(Depth::Heading, canvas.strategy.heading(frame, &heading));
 
-    for (index, (range, leader, value)) in
-        group.confirmed_values(frame.until).into_iter().enumerate()
-    {
+    for (index, confirmed) in group.confirmed_values(frame.until).into_iter().enumerate() {
+        let ConfirmedValue { value, range, leader, .. } = confirmed;
         let appearance = leader
             .and_then(|id| tracks.replica(id))
             .map_or(Appearance::default(), Replica::appearance);
@@ -200,48 +209,84 @@ pub(super) fn draw_confirmed_values(
 
 /// Draws the lines and signs of all requests in a row, and then fits their labels in between.
 fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
+    const SIGN_RADIUS: Px = px(8);
+    /// Half the length of the tick at the start of a request.
+    const TICK_REACH: Px = px(3);
+
     let frame = canvas.frame;
-    let visible = canvas.frame.scale.range();
-    let end = |request: &Request| request.response.map_or(frame.until, |(at, _)| at);
-    let sign_at =
-        |request: &Request| frame.orientation.point(frame.along(end(request)) + px(12), row.line);
-    requests.retain(|request| request.sent <= visible.to && visible.from <= end(request));
+    let visible = frame.scale.range();
+    requests.retain(|request| request.sent <= visible.to && visible.from <= request.end(frame));
+
     for request in &requests {
-        let line = frame.line(TimeRange::new(request.sent, end(request)), row.line);
+        let (from, to) = frame.line(TimeRange::new(request.sent, request.end(frame)), row.line);
         let class = if request.response.is_some() { "asks" } else { "asks open" };
-        canvas.placer.block(Area::between(line.0, line.1).grown(px(1)));
-        canvas.add(Depth::Activity, Shape::lines([line], class));
-        let start = frame.line_at(request.sent, (row.line - px(3), row.line + px(3)));
-        canvas.add(Depth::Activity, Shape::lines([start], "sends"));
-        if let Some((_, sign)) = request.response {
-            let at = sign_at(request);
-            let radius = px(8);
-            let figure = Figure::new(vec![Shape::Sign { at, radius, sign }]);
-            canvas.placer.block(Area::around(at, radius));
+        canvas.placer.block(Area::between(from, to).grown(px(1)));
+        canvas.add(Depth::Activity, Shape::lines([(from, to)], class));
+        let tick = frame.line_at(request.sent, Span::around(row.line, TICK_REACH));
+        canvas.add(Depth::Activity, Shape::lines([tick], "sends"));
+
+        if let Some(Response { sign, .. }) = request.response {
+            let at = request.sign_position(frame, row);
+            let figure = Figure::new(vec![Shape::Sign { at, radius: SIGN_RADIUS, sign }]);
+            canvas.placer.block(Area::around(at, SIGN_RADIUS));
             canvas.add(Depth::Marks, figure.title(request.texts[0].clone()));
         }
     }
+
+    // Harmful and rejected requests get the first choice of space.
     requests.sort_compact_by_key(|request| request.tone() != Tone::Outcome);
-    requests.iter().for_each(|request| request.label(canvas, row, sign_at(request)));
+    for request in &requests {
+        request.label(canvas, row);
+    }
 }
 
 impl Request {
     /// Converts an operation on the group's register, leaving `texts` empty.
     fn from_register_op(group: Group<'_>, op: &RegisterOperation) -> Self {
-        let stale = group.change.stale_reads.iter().find(|(read, _)| *read == op.sent_record);
-        let mut completed =
-            group.history.operations.iter().filter(|other| other.completed_at.is_some());
-        let supersedes = |other: &RegisterOperation| {
-            other.version > op.version && other.completed_at < op.completed_at
+        let stale_read = group.change.stale_reads.iter().find(|(read, _)| *read == op.sent_record);
+        let stale_since = stale_read.map(|(_, since)| *since);
+        let supersedes_op = |other: &RegisterOperation| {
+            other.completed_at.is_some()
+                && other.completed_at < op.completed_at
+                && other.version > op.version
         };
-        let sign = match stale {
-            Some(_) => Sign::Harmful,
-            None if !op.is_write && completed.any(supersedes) => Sign::Concurrent,
-            None => Sign::Accepted,
+        let sign = if stale_since.is_some() {
+            Sign::Harmful
+        } else if !op.is_write && group.history.operations.iter().any(supersedes_op) {
+            Sign::Concurrent
+        } else {
+            Sign::Accepted
         };
-        let response = op.completed_at.map(|at| (at, sign));
-        let stale_since = stale.map(|(_, at)| *at);
+        let response = op.completed_at.map(|at| Response { at, sign });
         Self { sent: op.sent_at, response, stale_since, texts: Vec::new() }
+    }
+
+    /// Converts an operation on the group's register, with labels that give its result.
+    fn labeled_register_op(canvas: &Canvas<'_>, group: Group<'_>, op: &RegisterOperation) -> Self {
+        let mut request = Self::from_register_op(group, op);
+        let value = quoted(&op.value);
+        if op.is_write
+            && let Some(harm) = canvas.run.report.harm(op.sent_record)
+        {
+            request.response = op.completed_at.map(|at| Response { at, sign: Sign::Harmful });
+            request.texts = vec![format!("{value} is written: {}", harm.cost), harm.cost.clone()];
+            return request;
+        }
+
+        let replica = op.responder.map_or("", |responder| canvas.info.name(responder));
+        request.texts = match request.response.map(|response| response.sign) {
+            None if canvas.frame.is_in_progress => texts!["waiting"],
+            None => texts!["no response"],
+            Some(_) if op.is_write => texts!["{value} is written", "written"],
+            Some(Sign::Harmful) => {
+                texts!["{replica} answers {value}: stale", "{value}: stale", "stale"]
+            }
+            Some(Sign::Concurrent) => {
+                texts!["{replica} answers {value}: allowed, sent earlier", "allowed"]
+            }
+            Some(_) => texts!["{replica} answers {value}", "{value}"],
+        };
+        request
     }
 
     /// Converts a write that a leader forwarded to an external resource.
@@ -250,9 +295,13 @@ impl Request {
         // Find the client's request, which may have been sent long before the leader forwarded it.
         let original = write.sent_record.and_then(|sent| {
             let name = history.message(sent)?.name;
-            let mut sent = history.messages.iter().filter(|message| message.from == write.client);
-            sent.find(|message| (message.name.kind, message.name.n) == (name.kind, name.n))
+            history.messages.iter().find(|message| {
+                message.from == write.client
+                    && message.name.kind == name.kind
+                    && message.name.n == name.n
+            })
         });
+
         let term = write.token.unwrap_or_default();
         let fence = write.highest_before;
         let sign = Sign::from_operation(report, write);
@@ -269,68 +318,100 @@ impl Request {
             }
         };
         let sent = original.map_or(write.sent_at, |message| message.sent_at);
-        Self { sent, response: Some((write.decided_at, sign)), stale_since: None, texts }
+        let response = Some(Response { at: write.decided_at, sign });
+        Self { sent, response, stale_since: None, texts }
+    }
+
+    /// Returns the time of the response, or else the end of the run.
+    fn end(&self, frame: &Frame) -> Instant {
+        self.response.map_or(frame.until, |response| response.at)
+    }
+
+    /// Returns the center of the sign, which follows the request's line.
+    fn sign_position(&self, frame: &Frame, row: Row) -> Point {
+        frame.orientation.point(frame.along(self.end(frame)) + px(12), row.line)
     }
 
     const fn tone(&self) -> Tone {
         match self.response {
             None => Tone::Strong,
-            Some((_, Sign::Harmful | Sign::Rejected)) => Tone::Outcome,
+            Some(Response { sign: Sign::Harmful | Sign::Rejected, .. }) => Tone::Outcome,
             Some(_) => Tone::Plain,
         }
     }
 
     /// Places the label after the sign if possible, or else before the request.
-    fn label(&self, canvas: &mut Canvas<'_>, row: Row, sign: Point) {
-        let Canvas { frame, strategy, .. } = *canvas;
+    fn label(&self, canvas: &mut Canvas<'_>, row: Row) {
+        let frame = canvas.frame;
         let start = frame.orientation.point(frame.along(self.sent), row.line);
-        let tone = self.tone();
-        let along = (frame.scale.start(), frame.scale.end() + px(2));
-        let within = frame.orientation.area(along, (row.lane.0 - px(4), row.lane.1));
-        let mut place = |site, texts: &[String]| {
-            let texts = texts.iter().map(|text| strategy.wrap(text, tone, row.lane)).collect();
-            let placements = strategy.placements(frame, site);
-            let area = canvas.place(LabelRequest {
-                texts,
-                tone,
-                placements,
-                within,
-                max_crossings: usize::MAX,
-            });
-            // Hide the lines of other clients' responses behind the text.
-            let crossed = area.filter(|area| canvas.placer.crossings(*area) > 0);
-            canvas.extend(Depth::Bars, crossed.map(|area| Shape::rect(area, "paper")));
-            area.is_some()
-        };
         if self.response.is_none() {
-            place(Site::Pending(start), &self.texts);
+            self.try_label(canvas, row, Site::Pending(start), &self.texts);
             return;
         }
+
+        let before = Site::Request(start);
+        let after = Site::Response(self.sign_position(frame, row));
         let staleness = self.stale_since.map(|since| TimeRange::new(since, self.sent));
         // The shortest text omits the value, so it is the last resort.
         let (long, short) = self.texts.split_at(self.texts.len() - 1);
-        if !place(Site::Response(sign), long) {
-            // A label before the request leaves no room for the line that shows how stale the read
-            // is, so add that duration to the text.
-            let suffix = staleness
-                .map_or(String::new(), |range| format!(" by {}", duration(range.duration())));
-            let long: Vec<_> = long.iter().map(|text| format!("{text}{suffix}")).collect();
-            if place(Site::Request(start), &long)
-                || (!place(Site::Response(sign), short) && place(Site::Request(start), short))
-            {
-                return;
-            }
+        // A label before the request leaves no room for the line that shows how stale the read is,
+        // so add that duration to the text.
+        let suffix =
+            staleness.map_or(String::new(), |range| format!(" by {}", duration(range.duration())));
+        let long_with_staleness: Vec<_> =
+            long.iter().map(|text| format!("{text}{suffix}")).collect();
+
+        let choices =
+            [(after, long), (before, &long_with_staleness[..]), (after, short), (before, short)];
+        let chosen =
+            choices.into_iter().find(|&(site, texts)| self.try_label(canvas, row, site, texts));
+        let is_label_before = matches!(chosen, Some((Site::Request(_), _)));
+        if !is_label_before && let Some(range) = staleness {
+            draw_staleness(canvas, row, range);
         }
-        if let Some(range) = staleness {
-            canvas.add(Depth::Activity, Shape::lines([frame.line(range, row.line)], "late-dim"));
-            let texts = [duration(range.duration())];
-            let across = row.line - px(10);
-            let label = frame.fit(&texts, frame.span(range), across, Anchor::Middle, Tone::Bad);
-            // Columns are narrow, so the label could reach into the text of the next one.
-            let is_horizontal = frame.orientation == Orientation::Horizontal;
-            let label = label.filter(|label| is_horizontal || within.covers(label.area()));
-            label.iter().for_each(|label| canvas.placer.block(label.area()));
-            canvas.extend(Depth::Text, label.map(|label| label.with_class("halo t-em")));
+    }
+
+    /// Places one of `texts` at `site`, and returns whether there was room.
+    fn try_label(&self, canvas: &mut Canvas<'_>, row: Row, site: Site, texts: &[String]) -> bool {
+        let Canvas { frame, strategy, .. } = *canvas;
+        let tone = self.tone();
+        let request = LabelRequest {
+            texts: texts.iter().map(|text| strategy.wrap(text, tone, row.lane)).collect(),
+            tone,
+            placements: strategy.placements(frame, site),
+            within: label_bounds(frame, row),
+            max_crossings: usize::MAX,
+        };
+        let Some(area) = canvas.place(request) else { return false };
+
+        // Hide the lines of other clients' responses behind the text.
+        if canvas.placer.crossings(area) > 0 {
+            canvas.add(Depth::Bars, Shape::rect(area, "paper"));
         }
+        true
+    }
+}
+
+/// Returns the area available to a row's labels, which is slightly larger than the row.
+fn label_bounds(frame: &Frame, row: Row) -> Area {
+    let along = Span::new(frame.scale.start(), frame.scale.end() + px(2));
+    let across = Span::new(row.lane.start - px(4), row.lane.end);
+    frame.orientation.area(along, across)
+}
+
+/// Draws the time from the confirmation of a newer value to the start of a stale read.
+fn draw_staleness(canvas: &mut Canvas<'_>, row: Row, range: TimeRange) {
+    let frame = canvas.frame;
+    canvas.add(Depth::Activity, Shape::lines([frame.line(range, row.line)], "late-dim"));
+
+    let texts = [duration(range.duration())];
+    let above_line = row.line - px(10);
+    let label = frame.fit(&texts, frame.span(range), above_line, Anchor::Middle, Tone::Bad);
+    let Some(label) = label else { return };
+    // Columns are narrow, so the label could reach into the text of the next one.
+    if frame.orientation == Orientation::Horizontal || label_bounds(frame, row).covers(label.area())
+    {
+        canvas.placer.block(label.area());
+        canvas.add(Depth::Text, label.with_class("halo t-em"));
     }
 }

@@ -6,7 +6,7 @@ use leaseline::trace::describe::duration;
 
 use super::{Group, MILLION, Replica};
 use crate::view::control::Target;
-use crate::view::{Anchor, Canvas, Class, Depth, Font, Hatch, Px, Shape, Tone, center, motion, px};
+use crate::view::{Anchor, Canvas, Class, Depth, Font, Hatch, Px, Shape, Span, Tone, motion, px};
 
 /// The maximum number of ticks on a bar. More would merge into a gray band.
 const MAX_TICKS: u64 = 100;
@@ -20,56 +20,76 @@ pub(super) fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Rep
     let Some(range) = change.lease.map(|lease| lease.range) else { return };
     let name = canvas.info.name(leader.process);
     let earlier = TimeRange::new(change.old.range.from, range.from);
+
     if group.info.reads != ReadMode::Lease {
         canvas.draw_bar(earlier, bar, appearance.tint().with("unused"));
         canvas.draw_bar(range, bar, appearance.tint().with("unused"));
         let texts = texts!["{name}'s lease: reads do not use it", "not used"];
         return canvas.draw_bar_text(&texts, range, bar, Tone::Faint, "");
     }
+
     canvas.draw_bar(earlier, bar, appearance.tint().with("past"));
     canvas.draw_bar(range, bar, appearance.tint());
     motion::draw_countdown(canvas, range.to, bar, appearance);
-    draw_ruler(canvas, group, leader, range, bar.1, appearance.stroke());
+    draw_ruler(canvas, group, leader, range, bar.end, appearance.stroke());
 
     let is_released = group.history.lease_releases(leader.process).any(|at| at == range.to);
     let end = frame.precise_time(range.to);
     let mut ending = if is_released { texts!["given up {end}"] } else { texts!["ends {end}"] };
     let mut caption_range = range;
     if let Some(misuse) = misuse_range(group, range) {
-        let hatch = frame.area(misuse, bar).map(|area| Shape::hatched(area, Hatch::Late, "bare"));
-        canvas.extend(Depth::Bars, hatch);
-        let texts = if range.to > change.exclusive_until() {
+        draw_misuse(canvas, group, bar, range, misuse);
+        if outlasts_promises(group, range) {
+            // The label of the misuse already gives the end.
             ending.clear();
-            let excess = duration(range.to.since(change.exclusive_until()));
-            texts!["ends {end}: {excess} too late", "{excess}"]
-        } else {
-            let excess = duration(misuse.to.since(range.to));
-            texts!["used {excess} after expiry", "{excess}"]
-        };
-        let rest = TimeRange::new(misuse.to.max(range.to), frame.scale.range().to);
-        canvas.draw_bar_text(&texts, rest, bar, Tone::BadStrong, "halo");
+        }
+        // The caption takes the longer of the two parts that are not hatched.
         let before = TimeRange::new(range.from, misuse.from);
         let after = TimeRange::new(misuse.to, range.to.min(frame.until));
         caption_range = if after.duration() > before.duration() { after } else { before };
     }
+
     let span = duration(range.duration());
     let texts = texts![
         "{name}'s lease: {span} from the start of the last round a majority acknowledged",
         "{name}'s lease: {span} from the last answered round",
         "{name}'s lease",
     ];
-    draw_caption(
-        canvas,
-        caption_range,
-        center(bar) - px(1),
-        &texts,
-        &ending,
-        Tone::Holder(appearance.hue),
-    );
+    let tone = Tone::Holder(appearance.hue);
+    draw_caption(canvas, caption_range, bar.center() - px(1), &texts, &ending, tone);
 
     if !is_released && has_full_duration(leader, range, group.info.lease) {
         canvas.set_rate_rail(Target::Allowance, leader.process, range, bar);
     }
+}
+
+/// Hatches the time in which a lease was misused, and says after the bar how long that was.
+fn draw_misuse(
+    canvas: &mut Canvas<'_>,
+    group: Group<'_>,
+    bar: Span,
+    lease: TimeRange,
+    misuse: TimeRange,
+) {
+    let frame = canvas.frame;
+    let hatch = frame.area(misuse, bar).map(|area| Shape::hatched(area, Hatch::Late, "bare"));
+    canvas.extend(Depth::Bars, hatch);
+
+    let texts = if outlasts_promises(group, lease) {
+        let end = frame.precise_time(lease.to);
+        let excess = duration(lease.to.since(group.change.exclusive_until()));
+        texts!["ends {end}: {excess} too late", "{excess}"]
+    } else {
+        let excess = duration(misuse.to.since(lease.to));
+        texts!["used {excess} after expiry", "{excess}"]
+    };
+    let rest_of_axis = TimeRange::new(misuse.to.max(lease.to), frame.scale.range().to);
+    canvas.draw_bar_text(&texts, rest_of_axis, bar, Tone::BadStrong, "halo");
+}
+
+/// Returns whether a lease is still running when another replica can be elected.
+fn outlasts_promises(group: Group<'_>, lease: TimeRange) -> bool {
+    lease.to > group.change.exclusive_until()
 }
 
 /// Returns the time in which the leader relied on a lease that had expired or lost its majority.
@@ -80,8 +100,8 @@ pub(super) fn misuse_range(group: Group<'_>, lease: TimeRange) -> Option<TimeRan
     if let (None, Some(response)) = (group.change.next, group.change.until) {
         end = end.min(response);
     }
-    Some(TimeRange::new(group.change.exclusive_until().min(lease.to), end))
-        .filter(|range| !range.is_empty())
+    let misuse = TimeRange::new(group.change.exclusive_until().min(lease.to), end);
+    (!misuse.is_empty()).then_some(misuse)
 }
 
 /// Draws a follower's last promise to the leader not to vote for anyone else.
@@ -95,7 +115,7 @@ pub(super) fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: 
     let range = TimeRange::new(promise.range.from, promise.range.to.min(election));
     canvas.draw_bar(TimeRange::new(Instant::ZERO, range.from), bar, "promise past");
     canvas.draw_bar(range, bar, "promise");
-    draw_ruler(canvas, group, follower, range, bar.0, Class::default());
+    draw_ruler(canvas, group, follower, range, bar.start, Class::default());
 
     let name = canvas.info.name(follower.process);
     let short = format!("{name} votes for nobody else");
@@ -114,13 +134,14 @@ pub(super) fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: 
         ]
     };
     let ending = [format!("until {}", canvas.frame.precise_time(range.to))];
-    draw_caption(canvas, range, bar.1 - px(8), &texts, &ending, Tone::Plain);
+    draw_caption(canvas, range, bar.end - px(8), &texts, &ending, Tone::Plain);
 
     if range == promise.range && has_full_duration(follower, range, timeout) {
         canvas.set_rate_rail(Target::ClockRate(follower.process), follower.process, range, bar);
     }
 }
 
+/// Converts a duration on a replica's clock to true time.
 pub(super) fn true_duration(replica: &Replica, local: Duration) -> Duration {
     Duration::from_micros(local.micros() * MILLION / replica.clock_speed())
 }
@@ -146,7 +167,8 @@ fn draw_ruler(
     let interval = true_duration(replica, group.info.heartbeat).micros().max(1);
     let count = range.duration().micros() / interval;
     // Long ticks would touch the text on a thin bar.
-    let across = (edge, edge.lerp(center(bar), if bar.1 - bar.0 < px(20) { 0.25 } else { 0.5 }));
+    let is_thin = bar.length() < px(20);
+    let across = Span::new(edge, edge.lerp(bar.center(), if is_thin { 0.25 } else { 0.5 }));
     if count <= MAX_TICKS {
         let times = (1..=count).map(|n| range.from + Duration::from_micros(interval * n));
         let ticks: Vec<_> =
@@ -154,7 +176,7 @@ fn draw_ruler(
         canvas.add(Depth::Lines, Shape::lines(ticks, "tick"));
     }
     if frame.visible_range().contains(range.to) {
-        let post = frame.line_at(range.to, (bar.0 - px(2), bar.1 + px(2)));
+        let post = frame.line_at(range.to, bar.grown(px(2)));
         canvas.add(Depth::Lines, Shape::lines([post], color.with("post")));
     }
 }
@@ -168,12 +190,14 @@ fn draw_caption(
     ending: &[String],
     tone: Tone,
 ) {
+    const PADDING: Px = px(8);
+    const GAP: Px = px(16);
+
     let frame = canvas.frame;
-    let (start, end) = canvas.frame.span(range);
-    let start = start + px(8);
-    let end = end - px(8);
-    let ending = frame.fit(ending, (start, end), across, Anchor::End, Tone::Strong);
-    let end = ending.as_ref().map_or(end, |label| end - Font::STRONG.width(&label.text) - px(16));
-    canvas.extend(Depth::BarText, ending);
-    canvas.extend(Depth::BarText, frame.fit(texts, (start, end), across, Anchor::Start, tone));
+    let mut room = frame.span(range).shrunk(PADDING);
+    if let Some(label) = frame.fit(ending, room, across, Anchor::End, Tone::Strong) {
+        room.end = room.end - Font::STRONG.width(&label.text) - GAP;
+        canvas.add(Depth::BarText, label);
+    }
+    canvas.extend(Depth::BarText, frame.fit(texts, room, across, Anchor::Start, tone));
 }

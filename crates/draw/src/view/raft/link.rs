@@ -2,9 +2,10 @@
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{Payload, RaftMessage};
+use leaseline::sim::time::Instant;
 
 use super::{Group, Replica};
-use crate::view::{Anchor, Canvas, Depth, Font, Px, Shape, Tone, center, fault, px};
+use crate::view::{Anchor, Canvas, Depth, Font, Frame, Px, Shape, Span, Tone, fault, px};
 
 /// Heartbeats that are closer than this would merge into a gray band.
 pub(super) const MIN_SPACING: Px = px(5);
@@ -18,59 +19,83 @@ pub(super) fn draw_heartbeats(
     replicas: &[Replica],
 ) {
     let frame = canvas.frame;
-    let visible = canvas.frame.scale.range();
-    let spacing = frame.along(visible.from + group.info.heartbeat) - frame.scale.start();
-    let lease_start = group.change.lease.map(|lease| (lease.leader, lease.range.from));
+    let visible = frame.scale.range();
+    let is_too_dense = are_heartbeats_too_dense(frame, group);
+    let starts_lease = |sent_at| {
+        let lease = group.change.lease;
+        lease.is_some_and(|lease| lease.leader == sender.process && lease.range.from == sent_at)
+    };
+
     let mut delivered = Vec::new();
     let mut lost = Vec::new();
     let mut lease_round = Vec::new();
     let sent = canvas.history.messages.iter().filter(|message| message.from == sender.process);
     for message in sent.filter(|message| visible.contains(message.sent_at)) {
         let Payload::Raft(RaftMessage::AppendEntries { .. }) = message.payload else { continue };
-        let Some(to) = replicas.iter().position(|to| to.process == message.to) else { continue };
-        let link = match replicas.get(to + 1) {
-            Some(next) if next.lane <= sender.lane => (next.link.1, next.link.0),
-            _ => replicas[to].link,
-        };
-        let arrival = message.arrival.filter(|arrival| arrival.loss.is_none());
-        let (lines, end, across) = match arrival {
-            Some(arrival) if lease_start == Some((message.from, message.sent_at)) => {
-                (&mut lease_round, arrival.at, link.1)
+        let Some(link) = link_to(message.to, sender, replicas) else { continue };
+        let tail = frame.point(message.sent_at, link.start);
+        let head = |at: Instant| frame.point(at.min(visible.to), link.end);
+        match message.arrival.filter(|arrival| arrival.loss.is_none()) {
+            Some(arrival) if starts_lease(message.sent_at) => {
+                lease_round.push((tail, head(arrival.at)));
             }
-            _ if spacing < MIN_SPACING => continue,
-            Some(arrival) => (&mut delivered, arrival.at, link.1),
-            None => (&mut lost, message.sent_at, center(link)),
-        };
-        lines
-            .push((frame.point(message.sent_at, link.0), frame.point(end.min(visible.to), across)));
+            _ if is_too_dense => {}
+            Some(arrival) => delivered.push((tail, head(arrival.at))),
+            None => lost.push((tail, frame.point(message.sent_at, link.center()))),
+        }
     }
+
     let stroke = sender.appearance().stroke();
     canvas.add(Depth::BackLines, Shape::lines(delivered, stroke.with("beat")));
     canvas.add(Depth::BackLines, Shape::lines(lost, "beat unheard"));
     canvas.add(Depth::BackLines, Shape::lines(lease_round, stroke.with("beat counted")));
 }
 
+/// Returns whether consecutive rounds of heartbeats are less than [`MIN_SPACING`] apart.
+pub(super) fn are_heartbeats_too_dense(frame: &Frame, group: Group<'_>) -> bool {
+    let second_round = frame.scale.range().from + group.info.heartbeat;
+    frame.along(second_round) - frame.scale.start() < MIN_SPACING
+}
+
+/// Returns the gap next to a recipient on the side of the sender, directed toward the recipient.
+fn link_to(recipient: ProcessId, sender: &Replica, replicas: &[Replica]) -> Option<Span> {
+    let index = replicas.iter().position(|replica| replica.process == recipient)?;
+    Some(match replicas.get(index + 1) {
+        // The sender comes after the recipient, so the heartbeat crosses the next gap backward.
+        Some(next) if next.lane.start <= sender.lane.start => next.link.reversed(),
+        _ => replicas[index].link,
+    })
+}
+
 /// Draws the partitions between the leader and a follower as draggable lines.
 pub(super) fn draw_partitions(canvas: &mut Canvas<'_>, leader: ProcessId, follower: &Replica) {
-    let frame = canvas.frame;
+    /// The distance from the line to the follower's bars, and to the center of its text.
+    const LINE_CLEARANCE: Px = px(8);
+    /// The space between the text and the grip at either end of the line.
+    const GRIP_CLEARANCE: Px = px(10);
+
+    let Canvas { frame, info, .. } = *canvas;
     let link = follower.link;
-    let across = (link.1 - px(8)).max(center(link));
+    let across = (link.end - LINE_CLEARANCE).max(link.center());
+    let has_room_for_text = across - link.start >= Font::LABEL.size;
+    let texts = [format!("{} is cut off from {}", info.name(follower.process), info.name(leader))];
+
     for fault in fault::find(canvas, |_, info| info.cuts.contains(&(leader, follower.process))) {
-        let Some(area) = frame.area(fault.range, (across, across)) else { continue };
+        let Some(area) = frame.area(fault.range, Span::at(across)) else { continue };
         canvas.add(Depth::Lines, Shape::lines([frame.line(fault.range, across)], "cut"));
         fault.add_handle(canvas, area);
-        if across - link.0 < Font::LABEL.size {
+        if !has_room_for_text {
             continue;
         }
-        let [follower, leader] = [follower.process, leader].map(|id| canvas.info.name(id));
-        let texts = texts!["{follower} is cut off from {leader}"];
+
         // If the line is too short, move the text past its end, where the handle cannot cover it.
-        let (from, to) = frame.span(fault.range);
-        let end = frame.scale.end();
-        let label =
-            [(from, to - px(10)), (to, end), (from, end)].into_iter().find_map(|(from, to)| {
-                frame.fit(&texts, (from + px(10), to), across - px(8), Anchor::Start, Tone::Bad)
-            });
+        let line = frame.span(fault.range);
+        let on_line = line.shrunk(GRIP_CLEARANCE);
+        let after_line = Span::new(line.end + GRIP_CLEARANCE, frame.scale.end());
+        let overhanging = Span::new(on_line.start, frame.scale.end());
+        let label = [on_line, after_line, overhanging].into_iter().find_map(|room| {
+            frame.fit(&texts, room, across - LINE_CLEARANCE, Anchor::Start, Tone::Bad)
+        });
         canvas.extend(Depth::BarText, label.map(|label| label.with_class("on-alone")));
     }
 }

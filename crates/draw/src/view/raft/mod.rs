@@ -22,10 +22,12 @@ use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::GroupInfo;
 use leaseline::trace::history::{GroupHistory, Promise, RoleSpan};
 
+use super::orientation::RaftMetrics;
 use super::resource::ResourceTrack;
 use super::scene::CoordinatorLanes;
-use super::{Appearance, Canvas, Metrics, Px, Span, center, px};
+use super::{Appearance, Canvas, Metrics, Px, Span, px};
 
+/// The denominator of a rate in parts per million.
 const MILLION: u64 = 1_000_000;
 
 /// The positions of the clients' and replicas' lanes across the time axis.
@@ -37,7 +39,14 @@ pub(super) struct Tracks<'a> {
     replicas: Vec<Replica>,
     /// The lanes of all replicas.
     group: Span,
-    read_modes: Vec<(Row, &'a Run)>,
+    read_modes: Vec<ReadModeRow<'a>>,
+}
+
+/// A row in the comparison of read modes.
+struct ReadModeRow<'a> {
+    row: Row,
+    /// The scenario's run in this read mode.
+    run: &'a Run,
 }
 
 /// A row of requests.
@@ -47,10 +56,12 @@ struct Row {
     line: Px,
 }
 
+/// A replica and the positions of its bars across the time axis.
 struct Replica {
     process: ProcessId,
     /// The replica's index in the scenario.
     index: usize,
+    /// The drift of the replica's clock, in parts per million. A fast clock has a positive drift.
     rate_ppm: i32,
     lane: Span,
     role_bar: Span,
@@ -68,52 +79,52 @@ struct Group<'a> {
     change: &'a LeaderChange,
 }
 
+/// A value of the register that the group confirmed to a writer, or the initial value.
+struct ConfirmedValue<'a> {
+    value: &'a str,
+    /// The log index of the write, or 0 for the initial value.
+    version: u32,
+    /// The period in which this was the newest confirmed value.
+    range: TimeRange,
+    /// The leader that confirmed the value, or that led at the start of the run.
+    leader: Option<ProcessId>,
+}
+
 impl<'a> Tracks<'a> {
+    /// Stacks the strip of confirmed values, the clients, the replicas and the read modes.
     pub(super) fn new(
         run: &Run,
-        group: &GroupInfo,
+        settings: &GroupInfo,
         metrics: &Metrics,
         read_modes: &'a [Run],
     ) -> Self {
-        let info = &run.plan.run_info;
-        let sizes = &metrics.raft;
-        let row = |start: Px, index: usize| {
-            let [line, size] = sizes.client;
-            let start = start + px(size * index as i32);
-            Row { lane: (start, start + px(size)), line: start + px(line) }
-        };
-        let [before, size, after] = sizes.strip.map(px);
-        let start = metrics.origin + before;
-        let strip = (!group.writes_externally).then_some((start, start + size));
-        let start = strip.map_or(start, |strip| strip.1) + after;
-        let clients = (0..info.client_count).map(|index| row(start, index)).collect();
+        const READ_MODES_GAP: Px = px(4);
 
-        let [margin, head, foot] = sizes.padding.map(px);
-        let [lease_gap, promise_gap] = sizes.gaps.map(px);
-        let bar = |start: Px, size| (start, start + px(size));
-        let start = row(start, info.client_count).lane.0 + margin;
-        let mut replicas = Vec::<Replica>::new();
-        let mut end = start;
-        for (index, process) in drawing_order(run) {
-            let slot = start + head + px(sizes.pitch * replicas.len() as i32);
-            let link = (end, slot + promise_gap);
-            let (edge, role_bar, lease_bar) = if let Some(previous) = replicas.last_mut() {
-                previous.lane.1 = center(link);
-                let promise = bar(link.1, sizes.lease_bar);
-                (center(link), bar(promise.1 + promise_gap, sizes.role_bar), promise)
-            } else {
-                let role = bar(slot, sizes.role_bar);
-                (start, role, bar(role.1 + lease_gap, sizes.lease_bar))
-            };
-            end = role_bar.1.max(lease_bar.1);
-            let rate_ppm = group.rates_ppm[index];
-            let lane = (edge, end + foot);
-            replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
-        }
-        let group = (start, end + foot);
-        let runs = read_modes.iter().filter(|_| metrics.shows_extras).enumerate();
-        let read_modes = runs.map(|(index, run)| (row(group.1 + px(4), index), run)).collect();
-        Self { strip, clients, replicas, group, read_modes }
+        let sizes = &metrics.raft;
+        let strip_start = metrics.origin + sizes.strip.before;
+        let strip = (!settings.writes_externally)
+            .then(|| Span::with_length(strip_start, sizes.strip.thickness));
+
+        let client_count = run.plan.run_info.client_count;
+        let clients_start = strip.map_or(strip_start, |strip| strip.end) + sizes.strip.after;
+        let clients =
+            (0..client_count).map(|index| Row::nth(index, clients_start, sizes)).collect();
+        let clients_end = clients_start + sizes.client_thickness * client_count as i32;
+
+        let group_start = clients_end + sizes.after_clients;
+        let replicas = arrange_replicas(run, settings, group_start, sizes);
+        let group_end =
+            replicas.last().map_or(group_start + sizes.after_replicas, |last| last.lane.end);
+
+        let shown_modes = if metrics.shows_extras { read_modes } else { &[] };
+        let modes_start = group_end + READ_MODES_GAP;
+        let read_modes = shown_modes
+            .iter()
+            .enumerate()
+            .map(|(index, run)| ReadModeRow { row: Row::nth(index, modes_start, sizes), run })
+            .collect();
+
+        Self { strip, clients, replicas, group: Span::new(group_start, group_end), read_modes }
     }
 
     fn replica(&self, process: ProcessId) -> Option<&Replica> {
@@ -123,7 +134,7 @@ impl<'a> Tracks<'a> {
 
 impl CoordinatorLanes for Tracks<'_> {
     fn end(&self) -> Px {
-        self.read_modes.last().map_or(self.group.1, |(row, _)| row.lane.1)
+        self.read_modes.last().map_or(self.group.end, |last| last.row.lane.end)
     }
 
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
@@ -134,6 +145,7 @@ impl CoordinatorLanes for Tracks<'_> {
                 client::draw_requests(canvas, group, self, client, resources);
             }
         }
+
         for replica in &self.replicas {
             let exceeds_allowance =
                 group.is_some_and(|group| replica.exceeds_allowance(group, &self.replicas));
@@ -148,20 +160,69 @@ impl CoordinatorLanes for Tracks<'_> {
                 lease::draw_promise(canvas, group, replica);
             }
         }
+
         canvas.select_lane(None);
         backdrop::draw(canvas, group, self.group);
         let Some(group) = group else { return };
         client::draw_confirmed_values(canvas, group, self);
-        for (row, run) in &self.read_modes {
+        for ReadModeRow { row, run } in &self.read_modes {
             client::draw_read_mode(canvas, group, run, *row);
         }
     }
+}
+
+impl Row {
+    /// Returns a row of a stack that begins at `start`.
+    fn nth(index: usize, start: Px, sizes: &RaftMetrics) -> Self {
+        let row_start = start + sizes.client_thickness * index as i32;
+        let lane = Span::with_length(row_start, sizes.client_thickness);
+        Self { lane, line: row_start + sizes.client_line }
+    }
+}
+
+/// Positions the replicas from `start` on. The leader's lease follows its role bar, and a
+/// follower's promise precedes its role bar, so that the lease lies next to the first promise.
+fn arrange_replicas(
+    run: &Run,
+    settings: &GroupInfo,
+    start: Px,
+    sizes: &RaftMetrics,
+) -> Vec<Replica> {
+    let mut replicas = Vec::<Replica>::new();
+    let mut bars_end = start;
+    for (index, process) in drawing_order(run) {
+        let slot_start =
+            start + sizes.before_replicas + sizes.replica_pitch * replicas.len() as i32;
+        let link = Span::new(bars_end, slot_start + sizes.promise_gap);
+
+        let lane_start;
+        let role_bar;
+        let lease_bar;
+        if let Some(previous) = replicas.last_mut() {
+            // Neighboring lanes meet in the middle of the gap between their bars.
+            lane_start = link.center();
+            previous.lane.end = lane_start;
+            lease_bar = Span::with_length(link.end, sizes.lease_thickness);
+            role_bar = Span::with_length(lease_bar.end + sizes.promise_gap, sizes.role_thickness);
+        } else {
+            lane_start = start;
+            role_bar = Span::with_length(slot_start, sizes.role_thickness);
+            lease_bar = Span::with_length(role_bar.end + sizes.lease_gap, sizes.lease_thickness);
+        }
+        bars_end = role_bar.end.max(lease_bar.end);
+
+        let lane = Span::new(lane_start, bars_end + sizes.after_replicas);
+        let rate_ppm = settings.rates_ppm[index];
+        replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
+    }
+    replicas
 }
 
 /// Returns the index and process of each replica, starting with the leader whose lease is drawn.
 fn drawing_order(run: &Run) -> Vec<(usize, ProcessId)> {
     let leader = Group::from_run(run).map(|group| group.change.old.replica);
     let mut order: Vec<_> = run.plan.run_info.nodes().enumerate().collect();
+    // `false` sorts first, and the stable sort keeps the followers in order.
     order.sort_compact_by_key(|(_, process)| Some(*process) != leader);
     order
 }
@@ -182,11 +243,9 @@ impl<'a> Group<'a> {
 
     /// Iterates over a follower's promises to the old leader.
     fn promises(self, follower: ProcessId) -> impl DoubleEndedIterator<Item = &'a Promise> {
-        let parties = (follower, self.change.old.replica);
-        self.history
-            .promises
-            .iter()
-            .filter(move |promise| (promise.replica, promise.leader) == parties)
+        let leader = self.change.old.replica;
+        let promises = self.history.promises.iter();
+        promises.filter(move |promise| promise.replica == follower && promise.leader == leader)
     }
 
     /// Returns a follower's last promise before the change of leader.
@@ -195,24 +254,36 @@ impl<'a> Group<'a> {
         self.promises(follower).rfind(|promise| promise.range.from <= until)
     }
 
-    /// Returns each value that was confirmed to a writer, with the period in which it was the
-    /// newest such value and the leader that confirmed it. The initial value comes first.
-    fn confirmed_values(self, until: Instant) -> Vec<(TimeRange, Option<ProcessId>, &'a str)> {
-        let first = self.history.leaders().rfind(|span| span.range.from == Instant::ZERO);
-        let mut values = vec![(Instant::ZERO, 0, first.map(|span| span.replica), &self.info.value)];
-        let writes = self.history.operations.iter().filter(|op| op.is_write);
-        values.extend(
-            writes.filter_map(|op| Some((op.completed_at?, op.version?, op.responder, &op.value))),
-        );
-        values.sort_compact_by_key(|(at, ..)| *at);
-        // A late confirmation may be for a version that has already been replaced.
-        values.dedup_by(|(_, later, ..), (_, earlier, ..)| later <= earlier);
-        let ends = values.iter().skip(1).map(|(at, ..)| *at).chain([until]);
-        (values.iter().zip(ends))
-            .map(|(&(from, _, leader, value), to)| {
-                (TimeRange::new(from, to), leader, value.as_str())
-            })
-            .collect()
+    /// Returns the values that were in turn the newest confirmed one, starting with the initial
+    /// value. The last one lasts `until` the end of the run.
+    fn confirmed_values(self, until: Instant) -> Vec<ConfirmedValue<'a>> {
+        let first_leader = self.history.leaders().rfind(|span| span.range.from == Instant::ZERO);
+        let mut values = vec![ConfirmedValue {
+            value: &self.info.value,
+            version: 0,
+            range: TimeRange::new(Instant::ZERO, until),
+            leader: first_leader.map(|span| span.replica),
+        }];
+
+        let mut writes: Vec<_> = self.history.operations.iter().filter(|op| op.is_write).collect();
+        writes.sort_compact_by_key(|write| write.completed_at);
+        for write in writes {
+            let Some(confirmed_at) = write.completed_at else { continue };
+            let Some(version) = write.version else { continue };
+            // A late confirmation may be for a version that has already been replaced.
+            if let Some(newest) = values.last_mut()
+                && version > newest.version
+            {
+                newest.range.to = confirmed_at;
+                values.push(ConfirmedValue {
+                    value: &write.value,
+                    version,
+                    range: TimeRange::new(confirmed_at, until),
+                    leader: write.responder,
+                });
+            }
+        }
+        values
     }
 }
 
@@ -233,12 +304,11 @@ impl Replica {
     fn exceeds_allowance(&self, group: Group<'_>, replicas: &[Self]) -> bool {
         let [leader, followers @ ..] = replicas else { return false };
         let limit = leader.clock_speed() * (MILLION + u64::from(group.info.drift_allowance_ppm));
-        followers.iter().filter(|follower| follower.clock_speed() * MILLION > limit).any(
-            |follower| {
-                let worse =
-                    if leader.rate_ppm.abs() > follower.rate_ppm.abs() { leader } else { follower };
-                worse.process == self.process
-            },
-        )
+        followers.iter().any(|follower| {
+            let is_too_fast = follower.clock_speed() * MILLION > limit;
+            let cause =
+                if leader.rate_ppm.abs() > follower.rate_ppm.abs() { leader } else { follower };
+            is_too_fast && cause.process == self.process
+        })
     }
 }

@@ -8,8 +8,7 @@ use leaseline::trace::history::RoleSpan;
 use super::{Group, Replica};
 use crate::view::gesture::TimelineItem;
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Handle, Heading, Priority, Px, Shape, Site, Tone, center, fault,
-    pause, px,
+    Anchor, Area, Canvas, Depth, Handle, Heading, Priority, Px, Shape, Site, Tone, fault, pause, px,
 };
 
 /// Begins a replica's lane. If `exceeds_allowance` is true, the clock rate is highlighted as
@@ -25,8 +24,9 @@ pub(super) fn begin_lane(canvas: &mut Canvas<'_>, replica: &Replica, exceeds_all
     };
     let heading = Heading {
         lane: replica.lane,
-        baseline: center(bar) - px(1),
-        indent: bar.0 - replica.lane.0 - px(14),
+        baseline: bar.center() - px(1),
+        // In a vertical layout, the name lines up with the role bar and the badge precedes both.
+        indent: bar.start - replica.lane.start - px(14),
         names: vec![name.to_owned()],
         appearance: Some(replica.appearance()),
         notes: vec![long],
@@ -34,8 +34,10 @@ pub(super) fn begin_lane(canvas: &mut Canvas<'_>, replica: &Replica, exceeds_all
         is_warning: exceeds_allowance,
         ..Heading::default()
     };
-    canvas.begin_lane(process, name, center(bar), heading, name.to_owned());
-    draw_interruptions(canvas, replica, px(canvas.metrics.raft.gaps[1] - 1));
+    canvas.begin_lane(process, name, bar.center(), heading, name.to_owned());
+
+    // A pause stops just short of the promise next to the role bar.
+    draw_interruptions(canvas, replica, canvas.metrics.raft.promise_gap - px(1));
 }
 
 /// Draws a replica's crashes, and its pauses as blocks that exceed the role bar by `overhang`.
@@ -43,10 +45,12 @@ pub(super) fn draw_interruptions(canvas: &mut Canvas<'_>, replica: &Replica, ove
     let Replica { process, role_bar: bar, .. } = *replica;
     let frame = canvas.frame;
     let name = canvas.info.name(process);
-    pause::draw(canvas, process, (bar.0 - overhang, bar.1 + overhang));
-    for crash in fault::find(canvas, |span, info| {
+    pause::draw(canvas, process, bar.grown(overhang));
+
+    let crashes = fault::find(canvas, |span, info| {
         span.process == process && info.cuts.is_empty() && frame.shows(info.at)
-    }) {
+    });
+    for crash in crashes {
         let (from, to) = frame.line_at(crash.info.at, bar);
         crash.add_handle(canvas, Area::between(from, to));
     }
@@ -62,7 +66,7 @@ pub(super) fn draw_roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Re
     let appearance = replica.appearance();
     let mut remaining = group.roles(replica.process);
     while let Some(span) = remaining.next() {
-        let unpaused_range = unpaused_range(canvas, replica, span.range);
+        let text_range = unpaused_range(canvas, replica, span.range);
         let term = span.term;
         match span.role {
             ReplicaRole::Leader => draw_leader_bar(canvas, group, replica, span),
@@ -80,12 +84,12 @@ pub(super) fn draw_roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Re
                     ]
                 };
                 canvas.draw_bar(span.range, bar, appearance.tint());
-                canvas.draw_bar_text(&texts, unpaused_range, bar, Tone::Holder(appearance.hue), "");
+                canvas.draw_bar_text(&texts, text_range, bar, Tone::Holder(appearance.hue), "");
             }
             ReplicaRole::Follower => {
                 let texts = texts!["Follower, term {term}", "term {term}"];
                 canvas.draw_bar(span.range, bar, "follower");
-                canvas.draw_bar_text(&texts, unpaused_range, bar, Tone::Faint, "");
+                canvas.draw_bar_text(&texts, text_range, bar, Tone::Faint, "");
             }
         }
     }
@@ -102,21 +106,22 @@ pub(super) fn draw_transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica:
     for transfer in transfers.filter(|transfer| transfer.leader == replica.process) {
         let at = transfer.at;
         let target = canvas.info.name(transfer.to);
-        let line = frame.line_at(at, bar);
-        canvas.add(Depth::Lines, Shape::lines([line], "hands-over"));
-        let end = group
-            .roles(replica.process)
-            .find(|span| span.range.contains(at))
-            .map_or(at, |span| span.range.to);
+        let (top, bottom) = frame.line_at(at, bar);
+        canvas.add(Depth::Lines, Shape::lines([(top, bottom)], "hands-over"));
+
         if canvas.is_simple() {
             let texts = texts!["{name} hands over to {target}", "to {target}"];
-            let site = Site::Around(Area::around(line.0, Px::ZERO));
+            let site = Site::Around(Area::around(top, Px::ZERO));
             canvas.queue_label(Priority::Fault, site, Tone::Strong, texts);
         } else {
-            let range = unpaused_range(canvas, replica, TimeRange::new(at, end));
+            // The label takes the rest of the role's bar.
+            let role = group.roles(replica.process).find(|span| span.range.contains(at));
+            let role_end = role.map_or(at, |span| span.range.to);
+            let range = unpaused_range(canvas, replica, TimeRange::new(at, role_end));
             let texts = texts!["transfers to {target}", "to {target}"];
             canvas.draw_bar_text(&texts, range, bar, Tone::Name, appearance.on_solid());
         }
+
         // A scenario has at most one transfer per replica.
         if let Some(index) = group.info.transfers.iter().position(|from| *from == replica.process) {
             let name = format!("{name} transfers leadership to {target}");
@@ -124,7 +129,7 @@ pub(super) fn draw_transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica:
                 ring: None,
                 stem: None,
                 item: TimelineItem::Transfer(index),
-                area: Area::between(line.0, line.1),
+                area: Area::between(top, bottom),
                 range: TimeRange::new(at, at),
                 duration: None,
                 record: Some(transfer.record),
@@ -153,35 +158,38 @@ pub(super) fn unpaused_range(
 }
 
 fn draw_leader_bar(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSpan) {
+    /// The distance from the start of the bar to the center of the badge.
+    const BADGE_OFFSET: Px = px(14);
+    const MIN_LENGTH_FOR_BADGE: Px = px(24);
+    const TEXT_INDENT: Px = px(25);
+    const END_MARGIN: Px = px(9);
+
     let frame = canvas.frame;
     let bar = replica.role_bar;
     let appearance = replica.appearance();
-    let term = span.term;
     canvas.draw_bar(span.range, bar, appearance.solid());
-    let (start, mut end) = frame.span(unpaused_range(canvas, replica, span.range));
+    let mut solid_part = frame.span(unpaused_range(canvas, replica, span.range));
+
     // The color fades once the leader stops relying on its lease.
     if let Some(until) = group.change.relied_until
         && group.change.old.record == span.record
     {
         let rest = TimeRange::new(until, span.range.to);
-        let texts = texts!["still leader, must ask a majority first", "must ask first"];
         canvas.draw_bar(rest, bar, "paper");
         canvas.draw_bar(rest, bar, appearance.tint());
-        canvas.draw_bar_text(
-            &texts,
-            unpaused_range(canvas, replica, rest),
-            bar,
-            Tone::Holder(appearance.hue),
-            "",
-        );
-        end = end.min(frame.along(until));
+        let texts = texts!["still leader, must ask a majority first", "must ask first"];
+        let text_range = unpaused_range(canvas, replica, rest);
+        canvas.draw_bar_text(&texts, text_range, bar, Tone::Holder(appearance.hue), "");
+        solid_part.end = solid_part.end.min(frame.along(until));
     }
-    if end - start > px(24) {
-        let at = frame.orientation.point(start + px(14), center(bar));
+
+    if solid_part.length() > MIN_LENGTH_FOR_BADGE {
+        let at = frame.orientation.point(solid_part.start + BADGE_OFFSET, bar.center());
         canvas.add(Depth::BarText, Shape::Badge { at, appearance, class: appearance.on_solid() });
     }
+    let term = span.term;
     let texts = texts!["Leader, term {term}", "term {term}"];
-    let along = (start + px(25), end - px(9));
-    let label = frame.fit(&texts, along, center(bar), Anchor::Start, Tone::Name);
+    let room = solid_part.inset(TEXT_INDENT, END_MARGIN);
+    let label = frame.fit(&texts, room, bar.center(), Anchor::Start, Tone::Name);
     canvas.extend(Depth::BarText, label.map(|label| label.with_class(appearance.on_solid())));
 }

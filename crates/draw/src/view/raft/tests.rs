@@ -40,6 +40,7 @@ fn late_write_is_marked_for_client_and_resource() {
     assert_eq!(points(&fenced, "step").len(), 4, "the fence rises once");
     let storage = fenced.lanes.last().unwrap();
     let ids: Vec<_> = storage.figures().filter_map(|figure| figure.test_id.as_deref()).collect();
+    // The first figure is the heading.
     assert_eq!(ids[1..], ["write-writer-2-1", "write-writer-1-1"]);
 
     let unfenced = gallery("term-as-token, term not checked");
@@ -77,7 +78,9 @@ fn clock_is_red_only_if_it_exceeds_the_allowance() {
                 file["group"]["replicas"][index]["clock"] = json!({ "rate_ppm": rate });
             }
         }));
-        [2, 3, 4].map(|lane| scene.lanes[lane].labels().nth(1).unwrap().tone == Tone::Bad)
+        // The replicas follow two clients. The note on a clock follows the replica's name.
+        let clock_note = |lane: usize| scene.lanes[lane].labels().nth(1).unwrap();
+        [2, 3, 4].map(|lane| clock_note(lane).tone == Tone::Bad)
     };
     assert_eq!(red([0, -300_000, 300_000]), [false, false, true], "a slow follower is safe");
     assert_eq!(red([-90_000, 90_000, 0]), [false, true, false], "the errors add up");
@@ -96,14 +99,17 @@ fn partition_handles_are_in_the_followers_lanes() {
 
 #[test]
 fn text_avoids_grips_and_hatches_and_ends_with_the_axis() {
-    let obstacles = |lane: &Lane| {
-        let faults =
-            lane.handles.iter().filter(|handle| handle.name.is_some() && !handle.is_pause());
-        let grips = faults.flat_map(|fault| {
-            [fault.area.x, fault.area.right()].map(|x| Point::new(x, fault.area.y))
-        });
-        grips.map(|at| Area::around(at, px(5))).chain(rects(lane, "bare")).collect::<Vec<_>>()
-    };
+    /// Returns the hatched areas of a lane, and the grips at both ends of its faults.
+    fn obstacles(lane: &Lane) -> Vec<Area> {
+        let mut areas = rects(lane, "bare");
+        let sliders = lane.handles.iter().filter(|handle| handle.name.is_some());
+        for fault in sliders.filter(|handle| !handle.is_pause()) {
+            let ends = [fault.area.x, fault.area.right()];
+            areas.extend(ends.map(|x| Area::around(Point::new(x, fault.area.y), px(5))));
+        }
+        areas
+    }
+
     for (name, run) in raft_runs() {
         for width in [1300, 1026, 900] {
             let scene = Scene::new(&run, &Layout::full(width));
@@ -122,7 +128,10 @@ fn text_avoids_grips_and_hatches_and_ends_with_the_axis() {
 #[test]
 fn three_replicas_fit_in_an_embed_and_on_a_phone() {
     for (name, run) in raft_runs().filter(|(_, run)| run.plan.run_info.node_count == 3) {
-        assert!(Scene::new(&run, &Layout::minimal(760)).frame.size.y <= px(339), "{name}");
+        assert!(
+            Scene::new(&run, &Layout::minimal(760)).frame.size.y <= px(420 - 34 - 47),
+            "{name}"
+        );
         assert_eq!(Scene::new(&run, &Layout::full(390)).frame.size.x, px(390), "{name}");
     }
 }

@@ -6,9 +6,10 @@ use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Instant, TimeRange};
 
 use super::writes;
+use crate::view::labels::LINE_HEIGHT;
 use crate::view::{
-    Anchor, Appearance, Area, Canvas, Class, Depth, Figure, Font, Label, Orientation, Point, Px,
-    Shape, Span, Tone, px,
+    Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Class, Depth, Figure, Font, Label,
+    Orientation, Point, Px, Shape, Span, Tone, px,
 };
 
 /// The space between a cell's edge and its text.
@@ -23,6 +24,7 @@ pub(super) struct Cell {
     notes: Vec<String>,
     /// The writer, or `None` for the initial value.
     writer: Option<Appearance>,
+    /// Whether the write did harm or, for a balance, whether the amount is not what it should be.
     is_wrong: bool,
     /// The tooltip.
     title: String,
@@ -31,15 +33,18 @@ pub(super) struct Cell {
 /// Returns a resource's initial value and each accepted value, indexed by version.
 pub(super) fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
     let Canvas { run, frame, info, history, .. } = *canvas;
-    let accepted = writes(history, resource).filter(|op| op.outcome == Outcome::Accepted);
-    let ends = accepted.clone().map(|next| next.decided_at).chain([frame.until]);
+    let accepted: Vec<_> =
+        writes(history, resource).filter(|op| op.outcome == Outcome::Accepted).collect();
     let name = info.name(resource);
     let balances = history.balances(resource);
+
     let mut cells = Vec::new();
-    for (version, (write, end)) in
-        [None].into_iter().chain(accepted.map(Some)).zip(ends).enumerate()
-    {
+    for version in 0..=accepted.len() {
+        // Version 0 is the initial value, which no write produced.
+        let write = version.checked_sub(1).map(|index| accepted[index]);
+        let end = accepted.get(version).map_or(frame.until, |next| next.decided_at);
         let range = TimeRange::new(write.map_or(Instant::ZERO, |op| op.decided_at), end);
+
         let mut value = write.map_or_else(String::new, |op| op.value.clone());
         let mut is_wrong = write.is_some_and(|op| run.report.harm(op.record).is_some());
         let mut notes = Vec::new();
@@ -52,12 +57,15 @@ pub(super) fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
             }
         }
         notes.extend(info.has_check(resource, Check::Version).then(|| format!("v{version}")));
+
         let from = frame.time(range.from);
         let to = frame.time(end);
-        let mut title = match (info.keeps_one_value(resource), value.is_empty()) {
-            (true, true) => format!("{name} is empty from {from} to {to}"),
-            (true, false) => format!("{name} holds “{value}”, from {from} to {to}"),
-            (false, _) => format!("{from}: “{value}” is appended to {name}"),
+        let mut title = if !info.keeps_one_value(resource) {
+            format!("{from}: “{value}” is appended to {name}")
+        } else if value.is_empty() {
+            format!("{name} is empty from {from} to {to}")
+        } else {
+            format!("{name} holds “{value}”, from {from} to {to}")
         };
         title.extend(notes.first().map(|note| format!(" ({note})")));
         let writer = write.map(|op| Appearance::for_client(op.client));
@@ -70,8 +78,9 @@ pub(super) fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
 pub(super) fn draw(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
     for cell in cells {
         if let Some(area) = canvas.frame.area(cell.range, band) {
-            let is_short = cell.value.chars().count() <= 8 && cell.value.contains(char::is_numeric);
-            let is_large = is_short && canvas.is_simple() && !canvas.frame.is_narrow();
+            let is_short_number =
+                cell.value.chars().count() <= 8 && cell.value.contains(char::is_numeric);
+            let is_large = is_short_number && canvas.is_simple() && !canvas.frame.is_narrow();
             cell.draw(canvas, area, if is_large { Tone::Value } else { Tone::Strong });
         }
     }
@@ -79,6 +88,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
 
 /// Draws the entries of a log, each only as long as its text.
 pub(super) fn draw_entries(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
+    const MIN_LENGTH: Px = px(3);
+    const TEXT_MARGINS: Px = px(22);
+
     let frame = canvas.frame;
     let background = frame.area(TimeRange::new(Instant::ZERO, frame.until), band);
     canvas.extend(Depth::Shading, background.map(|area| Shape::rounded(area, px(3), "shelf")));
@@ -87,9 +99,12 @@ pub(super) fn draw_entries(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) 
         let is_sentence = cell.value.split_whitespace().count() > 3;
         let value = if is_sentence { format!("“{}”", cell.value) } else { cell.value.clone() };
         let cell = Cell { value, ..cell.clone() };
-        let (from, to) = frame.span(cell.range);
-        let length = (to - from).clamp(px(3), Font::STRONG.width(&cell.value) + px(22));
-        cell.draw(canvas, frame.orientation.area((from, from + length), band), Tone::Strong);
+
+        let until_next = frame.span(cell.range);
+        let text_length = Font::STRONG.width(&cell.value) + TEXT_MARGINS;
+        let along =
+            Span::with_length(until_next.start, until_next.length().clamp(MIN_LENGTH, text_length));
+        cell.draw(canvas, frame.orientation.area(along, band), Tone::Strong);
     }
 }
 
@@ -104,6 +119,7 @@ impl Cell {
             Orientation::Horizontal => self.horizontal_labels(area, tone),
             Orientation::Vertical => self.vertical_labels(area),
         };
+
         // A small gap separates neighboring cells.
         let outline = if area.w.min(area.h) > px(4) { area.grown(Px(-7)) } else { area };
         let figure = Figure::new(vec![Shape::rounded(outline, px(3), fill)]);
@@ -119,47 +135,77 @@ impl Cell {
     }
 
     /// Lays out the value with a note after it or, if the cell is too short, below it.
-    fn horizontal_labels(&self, area: Area, tone: Tone) -> Vec<Label> {
-        let room = area.w - PADDING - PADDING;
+    fn horizontal_labels(&self, area: Area, preferred_tone: Tone) -> Vec<Label> {
+        const MAX_INDENT: Px = px(10);
+        /// The fewest characters, including the ellipsis, to which a value may be truncated.
+        const MIN_TRUNCATED_CHARS: usize = 7;
+
+        let room = area.w - PADDING * 2;
         let fits = |tone: &Tone| tone.font().width(&self.value) <= room;
-        let tone = [tone, Tone::Strong].into_iter().find(fits).unwrap_or(Tone::Plain);
+        let tone = [preferred_tone, Tone::Strong].into_iter().find(fits).unwrap_or(Tone::Plain);
         let width = tone.font().width(&self.value).min(room);
-        let x = area.x + (area.w - width).half().min(px(10));
-        let at = Point::new(x, area.middle().y + Px(tone.font().size.0 * 35 / 100));
-        let mut value = Label::truncated(&self.value, at, tone, room);
-        if value.full.is_some() {
+        // The value is centered in a short cell, and near the start of a long one.
+        let x = area.x + (area.w - width).half().min(MAX_INDENT);
+        let baseline = area.middle().y + tone.font().size * 35 / 100;
+        let mut value = Label::truncated(&self.value, Point::new(x, baseline), tone, room);
+
+        let is_truncated = value.full.is_some();
+        if is_truncated {
             if let Some(wrapped) = self.wrapped_label(area) {
                 return vec![wrapped];
             }
             // A fragment of a short value, such as "$1…0", would mislead. Rotate it instead.
-            if value.text.chars().count() < 7 {
-                let at = area.middle().shifted(Px(-35), Px::ZERO);
-                let rotated =
-                    Label { rotated: true, ..Label::new(&self.value, at, Anchor::Middle, tone) };
-                return Vec::from_iter(
-                    area.grown(Px(-5)).covers(rotated.area()).then_some(rotated),
-                );
+            if value.text.chars().count() < MIN_TRUNCATED_CHARS {
+                return Vec::from_iter(self.rotated_label(area, tone));
             }
         }
-        let after = at.shifted(width + px(if self.value.is_empty() { 0 } else { 6 }), Px::ZERO);
-        let positions = [after, at.shifted(Px::ZERO, px(7))];
-        let has_two_lines = area.h >= px(30);
-        let note = (self.notes.iter())
-            .flat_map(|note| positions.map(|at| Label::new(note, at, Anchor::Start, Tone::Plain)))
-            .find(|note| {
-                area.grown(px(-1)).covers(note.area()) && (note.at == after || has_two_lines)
-            });
-        if note.as_ref().is_some_and(|note| note.at != after) {
-            value.at.y += px(-7);
+
+        let note = self.place_note(area, &mut value, width);
+        let value = (!self.value.is_empty()).then_some(value);
+        value.into_iter().chain(note).collect()
+    }
+
+    /// Returns the longest note that fits after or below `value`, which is `value_width` wide.
+    /// Moves `value` up if the note goes below it.
+    fn place_note(&self, area: Area, value: &mut Label, value_width: Px) -> Option<Label> {
+        const GAP: Px = px(6);
+        const MIN_TWO_LINE_HEIGHT: Px = px(30);
+
+        let gap = if self.value.is_empty() { Px::ZERO } else { GAP };
+        let after = value.at.shifted(value_width + gap, Px::ZERO);
+        let below = value.at.shifted(Px::ZERO, LINE_HEIGHT.half());
+        let fit = |note: &str, at| {
+            let label = Label::new(note, at, Anchor::Start, Tone::Plain);
+            area.grown(px(-1)).covers(label.area()).then_some(label)
+        };
+        for note in &self.notes {
+            if let Some(label) = fit(note, after) {
+                return Some(label);
+            }
+            if area.h >= MIN_TWO_LINE_HEIGHT
+                && let Some(label) = fit(note, below)
+            {
+                value.at.y += -LINE_HEIGHT.half();
+                return Some(label);
+            }
         }
-        [value].into_iter().filter(|_| !self.value.is_empty()).chain(note).collect()
+        None
+    }
+
+    /// Writes the value across the time axis, if it fits that way.
+    fn rotated_label(&self, area: Area, tone: Tone) -> Option<Label> {
+        // Rotated letters extend to the right of their baseline.
+        let at = area.middle().shifted(Px(-35), Px::ZERO);
+        let label = Label { rotated: true, ..Label::new(&self.value, at, Anchor::Middle, tone) };
+        area.grown(Px(-5)).covers(label.area()).then_some(label)
     }
 
     /// Centers the whole value on at most two lines, if that fits with less padding.
     fn wrapped_label(&self, area: Area) -> Option<Label> {
         let inner = area.grown(-PADDING.half());
         let lines = Font::LABEL.wrap(&self.value, inner.w - PADDING);
-        let at = area.middle().shifted(Px::ZERO, px(if lines.len() > 1 { -3 } else { 4 }));
+        let rise = if lines.len() > 1 { LINE_HEIGHT.half() } else { Px::ZERO };
+        let at = area.middle().shifted(Px::ZERO, CENTER_TO_BASELINE - rise);
         let label = Label::new(&lines.join("\n"), at, Anchor::Middle, Tone::Plain);
         inner.covers(label.area()).then_some(label)
     }
@@ -168,12 +214,17 @@ impl Cell {
     fn vertical_labels(&self, area: Area) -> Vec<Label> {
         let at = Point::new(area.x + px(4), area.y + px(14));
         let width = area.w - px(6);
-        let texts = self.notes.iter().map(|note| format!("{} {note}", self.value));
-        let texts = texts.chain([self.value.clone()]);
-        let wrapped = texts.map(|text| Font::LABEL.wrap(text.trim(), width).join("\n"));
-        let short = Some(Font::LABEL.truncate(&self.value, width));
-        let texts = wrapped.chain(short.filter(|text| text.chars().count() > 3));
-        let mut labels = texts.map(|text| Label::new(&text, at, Anchor::Start, Tone::Plain));
+        let wrap = |text: &str| Font::LABEL.wrap(text.trim(), width).join("\n");
+
+        // Try the value with each note, then on its own, and then truncated.
+        let mut texts: Vec<_> =
+            self.notes.iter().map(|note| wrap(&format!("{} {note}", self.value))).collect();
+        texts.push(wrap(&self.value));
+        let truncated = Font::LABEL.truncate(&self.value, width);
+        if truncated.chars().count() > 3 {
+            texts.push(truncated);
+        }
+        let mut labels = texts.iter().map(|text| Label::new(text, at, Anchor::Start, Tone::Plain));
         Vec::from_iter(labels.find(|label| area.covers(label.area())))
     }
 }

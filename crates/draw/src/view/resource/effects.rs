@@ -14,8 +14,8 @@ use super::writes;
 use crate::view::Anchor::{End, Middle, Start};
 use crate::view::control::Target;
 use crate::view::{
-    Area, Canvas, Depth, Figure, Font, Label, LabelRequest, Orientation, Placement, Point,
-    Priority, Px, Shape, Sign, Span, Tone, px,
+    Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Font, Frame, Label, LabelRequest, Orientation,
+    Placement, Point, Priority, Px, Shape, Sign, Span, Tone, px,
 };
 
 /// An action that should happen once.
@@ -46,6 +46,7 @@ impl Effect {
                 });
             }
         }
+
         for write in writes(&run.report.history, resource).take_while(|op| op.decided_at <= now) {
             if let Some(&index) = indices.get(write.effect.as_str()) {
                 effects[index].count += u32::from(write.outcome == Outcome::Accepted);
@@ -57,21 +58,25 @@ impl Effect {
 
     /// Returns whether the action was repeated, or was skipped without ever having happened.
     pub(in crate::view) const fn is_wrong(&self) -> bool {
-        self.count > 1 || self.count == 0 && self.is_skipped
+        self.count > 1 || (self.count == 0 && self.is_skipped)
     }
 }
 
 /// The rows of a resource's effects. If there are too many effects, the last row holds the rest.
 pub(super) struct Rows {
     effects: Vec<Effect>,
+    /// The number of rows.
     pub len: usize,
 }
 
 impl Rows {
     pub(super) fn new(run: &Run, resource: ProcessId, orientation: Orientation) -> Option<Self> {
-        let has_effects = run.plan.run_info.has_effects(resource);
-        let effects = has_effects.then(|| Effect::all(run, resource, run.report.history.end))?;
-        let len = effects.len().min(if orientation == Orientation::Vertical { 3 } else { 6 });
+        if !run.plan.run_info.has_effects(resource) {
+            return None;
+        }
+        let effects = Effect::all(run, resource, run.report.history.end);
+        let max_rows = if orientation == Orientation::Vertical { 3 } else { 6 };
+        let len = effects.len().min(max_rows);
         (len > 0).then_some(Self { effects, len })
     }
 
@@ -83,11 +88,12 @@ impl Rows {
     /// Returns the line of a write's row, or the edge of the band for a read.
     pub(super) fn across(&self, band: Span, op: &Operation) -> Px {
         let row = self.effects[..self.len].iter().position(|effect| effect.name == op.effect);
-        if op.is_write { self.line(band, row.unwrap_or(self.len - 1)) } else { band.0 }
+        if op.is_write { self.line(band, row.unwrap_or(self.len - 1)) } else { band.start }
     }
 
+    /// Returns the position of the middle of a row across the time axis.
     pub(super) fn line(&self, band: Span, row: usize) -> Px {
-        band.0.lerp(band.1, (row as f64 + 0.5) / self.len as f64)
+        band.start.lerp(band.end, (row as f64 + 0.5) / self.len as f64)
     }
 
     fn effects(&self, row: usize) -> &[Effect] {
@@ -103,50 +109,66 @@ impl Rows {
 
     pub(super) fn draw(&self, canvas: &mut Canvas<'_>, resource: ProcessId, band: Span) {
         let frame = canvas.frame;
-        let verb = canvas.info.effect_verb(resource);
-        let is_horizontal = frame.orientation == Orientation::Horizontal;
-        if is_horizontal {
+        if frame.orientation == Orientation::Horizontal {
             let background = frame.orientation.area(frame.edge_to_edge(), band);
             canvas.add(Depth::Backdrop, Shape::rect(background, "shelf"));
             canvas.mark_shaded(background, "on-shelf");
-            let at = Point::new(frame.size.x - frame.margin().half(), band.0 - px(6));
-            let title = Label::truncated(&capitalized(verb), at, Tone::Strong, px(70));
-            let title = Label { anchor: End, ..title };
+
+            // The verb heads the column of tallies.
+            let verb = capitalized(canvas.info.effect_verb(resource));
+            let at = Point::new(tallies_right_edge(frame), band.start - px(6));
+            let title = Label { anchor: End, ..Label::truncated(&verb, at, Tone::Strong, px(70)) };
             canvas.placer.block(title.area());
             canvas.add(Depth::Text, title);
         }
+
+        let row_height = band.length() / self.len as i32;
         for row in 0..self.len {
             let line = self.line(band, row);
-            let name = self.name(row);
-            let effects = self.effects(row);
             canvas.add(Depth::Shading, Shape::lines([frame.full_line(line)], "row"));
-            // A shared row shows its worst tally.
-            let tallies = effects.iter().map(|effect| (effect.is_wrong(), effect.count));
-            let (is_wrong, count) = tallies.max().unwrap_or_default();
-            let text = format!("{count}×");
-            let class = if is_wrong { "t-bad" } else { "" };
-            let mut shapes = Vec::new();
-            let tally = if is_horizontal {
-                let end = frame.size.x - frame.margin().half();
-                let at = Point::new(end - px(7), line);
-                let sign = Sign::Harmful;
-                shapes.extend(is_wrong.then_some(Shape::Sign { at, radius: px(6), sign }));
-                Label::new(&text, Point::new(end - px(18), line + px(5)), End, Tone::Name)
+            self.draw_tally(canvas, resource, row, line);
+            if frame.orientation == Orientation::Horizontal {
+                name_row_in_gutter(canvas, &self.name(row), line, row_height);
             } else {
-                Label::new(&text, Point::new(line, frame.scale.end() + px(9)), Middle, Tone::Strong)
-            };
-            if canvas.placer.place_area([tally.area()].into_iter()).is_some() {
-                shapes.push(tally.with_class(class).into());
+                name_row_on_line(canvas, &self.name(row), line);
             }
-            let scope = if effects.len() > 1 { "one of " } else { "" };
-            let figure = Figure::new(shapes).title(format!("{scope}{name}: {verb} {text}"));
-            let id = format!("tally-{}-{}", canvas.info.name(resource), row + 1);
-            canvas.add(Depth::Folds, figure.test_id(id));
-            label_row(canvas, &name, line, Px((band.1 - band.0).0 / self.len as i32));
         }
+
         if canvas.info.checks_keys(resource) {
             self.draw_key_retention(canvas, resource, band);
         }
+    }
+
+    /// Writes how often a row's effect has happened, after the end of the axis.
+    fn draw_tally(&self, canvas: &mut Canvas<'_>, resource: ProcessId, row: usize, line: Px) {
+        let Canvas { frame, info, .. } = *canvas;
+        let effects = self.effects(row);
+        // A shared row shows its worst tally.
+        let worst = effects.iter().max_by_key(|effect| (effect.is_wrong(), effect.count));
+        let Some(worst) = worst else { return };
+        let text = format!("{}×", worst.count);
+
+        let mut shapes = Vec::new();
+        let tally = if frame.orientation == Orientation::Horizontal {
+            // The number leaves room for a warning sign to its right.
+            let right = tallies_right_edge(frame);
+            if worst.is_wrong() {
+                let at = Point::new(right - px(7), line);
+                shapes.push(Shape::Sign { at, radius: px(6), sign: Sign::Harmful });
+            }
+            Label::new(&text, Point::new(right - px(18), line + px(5)), End, Tone::Name)
+        } else {
+            Label::new(&text, Point::new(line, frame.scale.end() + px(9)), Middle, Tone::Strong)
+        };
+        if canvas.placer.place_area([tally.area()].into_iter()).is_some() {
+            let class = if worst.is_wrong() { "t-bad" } else { "" };
+            shapes.push(tally.with_class(class).into());
+        }
+
+        let scope = if effects.len() > 1 { "one of " } else { "" };
+        let title = format!("{scope}{}: {} {text}", self.name(row), info.effect_verb(resource));
+        let test_id = format!("tally-{}-{}", info.name(resource), row + 1);
+        canvas.add(Depth::Folds, Figure::new(shapes).title(title).test_id(test_id));
     }
 
     /// Draws a tail from each applied write until the resource forgets the write's key.
@@ -159,8 +181,10 @@ impl Rows {
             retention.map(|time| Duration::from_micros((time.micros() as f64 / rate) as u64));
         let period = retention
             .map_or("forever".to_owned(), |time| format!("for {}", describe::duration(time)));
+
         let accepted = writes(history, resource).filter(|op| op.outcome == Outcome::Accepted);
-        for (index, (write, key)) in accepted.filter_map(|op| Some((op, op.key?))).enumerate() {
+        let keyed_writes = accepted.filter_map(|write| Some((write, write.key?)));
+        for (index, (write, key)) in keyed_writes.enumerate() {
             let line = self.across(band, write);
             if index == 0 {
                 canvas.set_rail(Target::Retention(resource), line);
@@ -169,7 +193,8 @@ impl Rows {
                 (write.decided_at + true_retention).min(frame.until)
             });
             let range = TimeRange::new(write.decided_at, end);
-            let Some(area) = frame.area(range, (line - px(2), line + px(2))) else { continue };
+            let Some(area) = frame.area(range, Span::around(line, px(2))) else { continue };
+
             let title = format!("The key “{}” is remembered {period}", info.key(key));
             // A repeated effect gets a pale tail, so that the end of the first tail stays visible.
             let class = if run.report.harm(write.record).is_some() {
@@ -181,19 +206,29 @@ impl Rows {
             let tail = Figure::new(vec![Shape::rounded(area, px(2), class)]);
             canvas.add(Depth::Activity, tail.title(title));
             if index == 0 && frame.orientation == Orientation::Horizontal {
-                let start = Point::new(area.x, line);
-                let spots =
-                    (0..12).map(|n| Placement::near(start, 12 + 24 * n, 14, Start)).collect();
-                let texts = texts!["key remembered", "key kept"];
-                let within = Area { h: px(20), ..area };
-                let request = LabelRequest::new(texts, Tone::Fence, spots, within);
-                canvas.queue_label_request(
-                    Priority::Remark,
-                    LabelRequest { max_crossings: 0, ..request },
-                );
+                label_key_tail(canvas, area);
             }
         }
     }
+}
+
+/// Labels a key's tail from below, at the first of several spots that is free.
+fn label_key_tail(canvas: &mut Canvas<'_>, tail: Area) {
+    const SPOT_COUNT: i32 = 12;
+    /// The distance between spots, in pixels.
+    const SPOT_PITCH: i32 = 24;
+
+    let start = Point::new(tail.x, tail.middle().y);
+    let spots =
+        (0..SPOT_COUNT).map(|n| Placement::near(start, 12 + SPOT_PITCH * n, 14, Start)).collect();
+    let within = Area { h: px(20), ..tail };
+    let request =
+        LabelRequest::new(texts!["key remembered", "key kept"], Tone::Fence, spots, within);
+    canvas.queue_label_request(Priority::Remark, request.uncrossed());
+}
+
+fn tallies_right_edge(frame: &Frame) -> Px {
+    frame.size.x - frame.margin().half()
 }
 
 /// Returns the first part of a name such as "Invoice 1 · Bakery".
@@ -201,31 +236,43 @@ pub(in crate::view) fn short_name(name: &str) -> &str {
     name.split(" · ").next().unwrap_or(name)
 }
 
-/// Names a row in the gutter or, in a vertical layout, beside a free stretch of its line.
-fn label_row(canvas: &mut Canvas<'_>, name: &str, line: Px, height: Px) {
-    let frame = canvas.frame;
-    let short = short_name(name);
-    if frame.orientation == Orientation::Horizontal {
-        let at = Point::new(frame.margin(), line + px(4));
-        let width = frame.scale.start() - frame.margin() - px(4);
-        let text = if Font::LABEL.width(name) <= width { name } else { short };
-        let lines = Font::LABEL.wrap(text, width);
-        if let [first, second] = &lines[..]
-            && height >= px(28)
-        {
-            for (text, dy) in [(first, -7), (second, 6)] {
-                let at = at.shifted(Px::ZERO, px(dy));
-                canvas.add(Depth::Text, Label::truncated(text, at, Tone::Plain, width));
-            }
-            return;
+/// Names a row of a horizontal layout. The name takes two lines if the row is high enough.
+fn name_row_in_gutter(canvas: &mut Canvas<'_>, name: &str, line: Px, row_height: Px) {
+    const MIN_TWO_LINE_HEIGHT: Px = px(28);
+
+    let gutter = canvas.frame.gutter();
+    let width = gutter.length() - px(4);
+    let text = if Font::LABEL.width(name) <= width { name } else { short_name(name) };
+    let mut write = |text: &str, baseline| {
+        let at = Point::new(gutter.start, baseline);
+        canvas.add(Depth::Text, Label::truncated(text, at, Tone::Plain, width));
+    };
+
+    let baseline = line + CENTER_TO_BASELINE;
+    match &Font::LABEL.wrap(text, width)[..] {
+        [first, second] if row_height >= MIN_TWO_LINE_HEIGHT => {
+            write(first, baseline - px(7));
+            write(second, baseline + px(6));
         }
-        return canvas.add(Depth::Text, Label::truncated(text, at, Tone::Plain, width));
+        _ => write(text, baseline),
     }
-    let texts = [Font::LABEL.truncate(short, px(110))];
-    let label = (0..40)
-        .map(|n| (frame.scale.start(), frame.scale.end() - px(8 + 20 * n)))
+}
+
+/// Names a row of a vertical layout beside the last free stretch of its line.
+fn name_row_on_line(canvas: &mut Canvas<'_>, name: &str, line: Px) {
+    const MAX_WIDTH: Px = px(110);
+    const END_MARGIN: Px = px(8);
+    const SEARCH_STEP: Px = px(20);
+    const MAX_ATTEMPTS: i32 = 40;
+
+    let frame = canvas.frame;
+    let texts = [Font::LABEL.truncate(short_name(name), MAX_WIDTH)];
+    let label = (0..MAX_ATTEMPTS)
+        .map(|attempt| frame.axis_span().inset(Px::ZERO, END_MARGIN + SEARCH_STEP * attempt))
         .filter_map(|along| frame.fit(&texts, along, line - px(10), End, Tone::Faint))
         .find(|label| canvas.placer.is_free(label.area()));
-    label.iter().for_each(|label| canvas.placer.block(label.area()));
-    canvas.extend(Depth::Text, label.map(|label| label.with_class("halo")));
+    if let Some(label) = label {
+        canvas.placer.block(label.area());
+        canvas.add(Depth::Text, label.with_class("halo"));
+    }
 }

@@ -6,110 +6,131 @@
 use leaseline::sim::id::FencingToken;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Instant, TimeRange};
+use leaseline::trace::history::History;
 
 use super::{ResourceTrack, writes};
 use crate::view::control::Target;
 use crate::view::{
     Anchor, Area, Canvas, Depth, Label, LabelRequest, Placement, Point, Priority, Shape, Site,
-    Tone, center, px,
+    Span, Tone, px,
 };
 
-/// A step in the chart's line: its time and the new token.
-type Step = (Instant, FencingToken);
+/// A step in the chart's line, which lasts until the next one.
+#[derive(Clone, Copy)]
+struct Step {
+    at: Instant,
+    token: FencingToken,
+}
 
 impl ResourceTrack {
     /// Draws the highest token seen or, without a fence, the highest token accepted.
     pub(super) fn draw_chart(&self, canvas: &mut Canvas<'_>) {
-        let is_fenced = self.is_fenced;
-        let Canvas { frame, history, metrics, .. } = *canvas;
-        let levels = &self.levels;
+        let Canvas { frame, history, metrics, strategy, .. } = *canvas;
         let visible = frame.visible_range();
-        let mut steps = Vec::new();
-        if is_fenced {
-            // Only the first decision reveals the token with which the fence started.
-            let complete = canvas.options.complete_run.unwrap_or(canvas.run);
-            let fences = complete.report.history.fences(self.process).iter();
-            let fences = fences.take_while(|fence| fence.since <= frame.until);
-            steps.extend(fences.map(|fence| (fence.since, fence.highest)));
-        } else {
-            for write in writes(history, self.process).filter(|op| op.outcome == Outcome::Accepted)
-            {
-                let token = levels.token_of(history, write);
-                if steps.last().is_none_or(|(_, highest)| *highest < token) {
-                    steps.push((write.decided_at, token));
-                }
-            }
-        }
-        canvas.set_rail(Target::Fence(self.process), center((levels.top(), self.floor)));
+        let steps =
+            if self.is_fenced { self.fence_steps(canvas) } else { self.accepted_steps(history) };
+        let chart = Span::new(self.levels.top(), self.floor);
+        canvas.set_rail(Target::Fence(self.process), chart.center());
+
         let mut line = Vec::new();
-        for (index, &(from, token)) in steps.iter().enumerate() {
-            let to = steps.get(index + 1).map_or(visible.to, |next| next.0);
-            let level = levels.across(token);
-            line.extend([from, to].map(|at| frame.orientation.point(frame.along(at), level)));
-            if is_fenced {
-                // The fence stays at least this high until the resource forgets it.
-                let decrease = steps[index..].iter().find(|(_, later)| *later < token);
-                let along = (
-                    frame.along(from),
-                    decrease.map_or(frame.scale.end(), |(at, _)| frame.along(*at)),
-                );
-                canvas.mark_shaded(frame.orientation.area(along, (level, self.floor)), "on-fence");
+        for (index, step) in steps.iter().enumerate() {
+            let end = steps.get(index + 1).map_or(visible.to, |next| next.at);
+            let level = self.levels.across(step.token);
+            line.extend([step.at, end].map(|at| frame.orientation.point(frame.along(at), level)));
+        }
+        if metrics.confines_labels {
+            let clearance = if self.is_simple { px(1) } else { px(2) };
+            for &[from, to] in line.array_windows() {
+                canvas.placer.block(Area::between(from, to).grown(clearance));
             }
         }
-        for pair in line.windows(2).filter(|_| metrics.confines_labels) {
-            canvas.placer.block(Area::between(pair[0], pair[1]).grown(px(if self.is_simple {
-                1
-            } else {
-                2
-            })));
-        }
-        if is_fenced && !steps.is_empty() {
-            let (start, end) = frame.line(visible, self.floor);
-            let points = [&line[..], &[end, start]].concat();
-            let hatch = Some(metrics.fence_hatch);
-            canvas.add(Depth::Shading, Shape::Polyline { points, class: "".into(), hatch });
-            if canvas.is_simple() {
+
+        if self.is_fenced && !steps.is_empty() {
+            self.shade_fence(canvas, &steps, &line);
+            if self.is_simple {
                 self.label_each_step(canvas, &steps);
             } else {
                 self.explain_fence(canvas, &steps, line[0]);
             }
         }
-        canvas.add(Depth::Bars, Shape::polyline(line, if is_fenced { "step" } else { "no-fence" }));
-        for (token, across) in levels.ticks().filter(|_| !self.is_simple) {
-            canvas.add(Depth::Shading, Shape::lines([frame.line(visible, across)], "level"));
-            canvas
-                .add(Depth::Text, canvas.strategy.level_label(frame, across, &levels.text(token)));
+        let class = if self.is_fenced { "step" } else { "no-fence" };
+        canvas.add(Depth::Bars, Shape::polyline(line, class));
+
+        if !self.is_simple {
+            for (token, across) in self.levels.ticks() {
+                canvas.add(Depth::Shading, Shape::lines([frame.line(visible, across)], "level"));
+                let label = strategy.level_label(frame, across, &self.levels.text(token));
+                canvas.add(Depth::Text, label);
+            }
         }
+    }
+
+    /// Returns the changes of the fence so far.
+    fn fence_steps(&self, canvas: &Canvas<'_>) -> Vec<Step> {
+        // Only the first decision reveals the token with which the fence started.
+        let complete = canvas.options.complete_run.unwrap_or(canvas.run);
+        let fences = complete.report.history.fences(self.process).iter();
+        fences
+            .take_while(|fence| fence.since <= canvas.frame.until)
+            .map(|fence| Step { at: fence.since, token: fence.highest })
+            .collect()
+    }
+
+    /// Returns a step for each accepted write whose token is the highest so far.
+    fn accepted_steps(&self, history: &History) -> Vec<Step> {
+        let mut steps = Vec::<Step>::new();
+        for write in writes(history, self.process).filter(|op| op.outcome == Outcome::Accepted) {
+            let token = self.levels.token_of(history, write);
+            if steps.last().is_none_or(|highest| highest.token < token) {
+                steps.push(Step { at: write.decided_at, token });
+            }
+        }
+        steps
+    }
+
+    /// Hatches the area between the fence's `line` and the floor.
+    fn shade_fence(&self, canvas: &mut Canvas<'_>, steps: &[Step], line: &[Point]) {
+        let frame = canvas.frame;
+        for (index, step) in steps.iter().enumerate() {
+            // The fence stays at least this high until the resource forgets it.
+            let decrease = steps[index..].iter().find(|later| later.token < step.token);
+            let end = decrease.map_or(frame.scale.end(), |lower| frame.along(lower.at));
+            let along = Span::new(frame.along(step.at), end);
+            let across = Span::new(self.levels.across(step.token), self.floor);
+            canvas.mark_shaded(frame.orientation.area(along, across), "on-fence");
+        }
+
+        let (floor_start, floor_end) = frame.line(frame.visible_range(), self.floor);
+        let points = [line, &[floor_end, floor_start]].concat();
+        let hatch = Some(canvas.metrics.fence_hatch);
+        canvas.add(Depth::Shading, Shape::Polyline { points, class: "".into(), hatch });
     }
 
     /// Labels the start of the fence and its most important change.
     fn explain_fence(&self, canvas: &mut Canvas<'_>, steps: &[Step], start: Point) {
         let frame = canvas.frame;
-        let levels = &self.levels;
         let noun = canvas.token_name();
-        canvas.queue_label(
-            Priority::State,
-            Site::FenceStart(start),
-            Tone::Fence,
-            texts!["highest {noun} seen"],
-        );
+        let texts = texts!["highest {noun} seen"];
+        canvas.queue_label(Priority::State, Site::FenceStart(start), Tone::Fence, texts);
+
         // Label the last restart that lowered the fence, or else the last rise.
-        let decrease = steps.windows(2).rfind(|pair| pair[1].1 < pair[0].1);
-        if let [.., (_, before), (at, token)] = *decrease.unwrap_or(steps)
-            && frame.shows(at)
-        {
-            let texts = if token < before {
-                texts!["a restart: the fence forgets {before}", "fence lost"]
-            } else {
-                texts![
-                    "the fence rises to {token}: lower {noun}s are now rejected",
-                    "the fence rises to {token}",
-                    "fence: {token}",
-                ]
-            };
-            let site = Site::FenceRise(frame.point(at, levels.across(token)));
-            canvas.queue_label(Priority::Outcome, site, Tone::FenceStrong, texts);
+        let decrease = steps.array_windows().rfind(|[before, after]| after.token < before.token);
+        let Some(&[before, Step { at, token }]) = decrease.or(steps.last_chunk()) else { return };
+        if !frame.shows(at) {
+            return;
         }
+        let texts = if token < before.token {
+            let forgotten = before.token;
+            texts!["a restart: the fence forgets {forgotten}", "fence lost"]
+        } else {
+            texts![
+                "the fence rises to {token}: lower {noun}s are now rejected",
+                "the fence rises to {token}",
+                "fence: {token}",
+            ]
+        };
+        let site = Site::FenceRise(frame.point(at, self.levels.across(token)));
+        canvas.queue_label(Priority::Outcome, site, Tone::FenceStrong, texts);
     }
 
     /// Names the fence in the gutter, and writes the token on each of its steps.
@@ -117,26 +138,32 @@ impl ResourceTrack {
         let frame = canvas.frame;
         let noun = canvas.token_name();
         let settings = &canvas.run.plan.resources[canvas.info.resource_index(self.process)];
-        let at = Point::new(frame.margin(), self.floor - px(7));
-        canvas.add(Depth::Text, Label::new("Fence", at, Anchor::Start, Tone::FenceStrong));
-        for (index, &(from, token)) in steps.iter().enumerate() {
-            let range =
-                TimeRange::new(from, steps.get(index + 1).map_or(frame.until, |next| next.0));
-            let Some(within) = frame.area(range, (self.lane.0, self.floor)) else { continue };
-            let start = Point::new(within.x, self.levels.across(token));
-            let text = self.levels.text(token.0);
-            let (tone, texts) = match (token.0, index) {
-                (0, 0) if !settings.fence_on_reads => (Tone::Fence, texts!["no write yet"]),
-                (0, 0) => (Tone::Fence, texts!["no {noun} seen yet"]),
-                (0, _) => (Tone::Fence, texts!["fence forgotten", "forgotten"]),
-                _ => (Tone::FenceStrong, vec![text]),
+        let in_gutter = Point::new(frame.margin(), self.floor - px(7));
+        canvas.add(Depth::Text, Label::new("Fence", in_gutter, Anchor::Start, Tone::FenceStrong));
+
+        let chart = Span::new(self.lane.start, self.floor);
+        for (index, &Step { at, token }) in steps.iter().enumerate() {
+            let end = steps.get(index + 1).map_or(frame.until, |next| next.at);
+            let Some(within) = frame.area(TimeRange::new(at, end), chart) else { continue };
+
+            // A fence at zero rejects nothing.
+            let is_raised = token != FencingToken(0);
+            let tone = if is_raised { Tone::FenceStrong } else { Tone::Fence };
+            let texts = if is_raised {
+                vec![self.levels.text(token.0)]
+            } else if index > 0 {
+                texts!["fence forgotten", "forgotten"]
+            } else if settings.fence_on_reads {
+                texts!["no {noun} seen yet"]
+            } else {
+                texts!["no write yet"]
             };
+
+            // Try two rows below the step's line, and then one above it.
+            let start = Point::new(within.x, self.levels.across(token));
             let row = |dy| [14, 5, 40, 80].map(|dx| Placement::near(start, dx, dy, Anchor::Start));
-            let placements = [17, 12, -5].map(row).concat();
-            canvas.queue_label_request(
-                Priority::Outcome,
-                LabelRequest::new(texts, tone, placements, within),
-            );
+            let request = LabelRequest::new(texts, tone, [17, 12, -5].map(row).concat(), within);
+            canvas.queue_label_request(Priority::Outcome, request);
         }
     }
 }

@@ -4,7 +4,14 @@ use leaseline::sim::protocol::Reason;
 use leaseline::trace::history::Operation;
 
 use super::highest_accepted;
-use crate::view::{Canvas, Density, Font, Point, Priority, Room, Sign, Site, Tone, px};
+use crate::view::{Canvas, Density, Font, Point, Priority, Px, Room, Sign, Site, Tone, px};
+
+/// An operation and the center of its sign.
+#[derive(Clone, Copy)]
+pub(super) struct PlacedSign<'a> {
+    pub at: Point,
+    pub op: &'a Operation,
+}
 
 /// Labels an operation unless it simply succeeded.
 pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
@@ -17,6 +24,7 @@ pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
         let texts = long.into_iter().chain([harm.cost.clone(), short.to_owned()]).collect();
         return canvas.queue_label(Priority::Outcome, Site::Outcome(at), Tone::Outcome, texts);
     }
+
     // The decision of a fence cannot be explained without tokens.
     if op.stale && !canvas.layout.layers.tokens && canvas.info.compares_tokens(op.resource) {
         return;
@@ -50,35 +58,47 @@ pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
 
 /// Labels the written values. Adjacent writes share a label, because separate labels could not be
 /// matched to their signs.
-pub(super) fn draw_values(canvas: &mut Canvas<'_>, mut ops: Vec<(Point, &Operation)>) {
+pub(super) fn draw_values(canvas: &mut Canvas<'_>, mut signs: Vec<PlacedSign<'_>>) {
     if canvas.layout.density == Density::Min || canvas.metrics.room == Room::Tight {
         return;
     }
-    ops.dedup_by(|(_, a), (_, b)| a.client == b.client && a.value == b.value);
-    ops.retain(|(_, op)| op.is_write && !op.value.is_empty());
-    let quoted =
-        |op: &Operation, width| format!("“{}”", Font::LABEL.truncate(&op.value, px(width)));
-    let are_adjacent = |(a, first): &(Point, &Operation), (b, second): &(Point, &Operation)| {
-        let width = Font::LABEL.width(&quoted(first, 120)) + px(40);
-        first.client == second.client && a.y == b.y && b.x - a.x < width
-    };
-    let mut labeled = Vec::new();
-    for series in ops.chunk_by(are_adjacent) {
-        let (from, first) = series[0];
-        let (to, last) = series[series.len() - 1];
-        let values: Vec<_> = series.iter().map(|(_, write)| &write.value).collect();
+    signs.dedup_by(|a, b| a.op.client == b.op.client && a.op.value == b.op.value);
+    signs.retain(|sign| sign.op.is_write && !sign.op.value.is_empty());
+
+    let mut labeled_values = Vec::new();
+    for series in signs.chunk_by(are_adjacent) {
+        let first = series[0];
+        let last = series[series.len() - 1];
+        let values: Vec<_> = series.iter().map(|sign| &sign.op.value).collect();
+        // Each alternative truncates the values to a smaller width.
         let mut texts = match series.len() {
-            1 => [220, 120, 70].map(|width| quoted(first, width)).into(),
-            _ if labeled.contains(&values) => texts!["same values", "again"],
-            n => {
-                let separator = if n == 2 { "and" } else { "to" };
-                let both =
-                    |width| format!("{} {separator} {}", quoted(first, width), quoted(last, width));
-                vec![both(160), both(100), format!("{n} writes")]
+            1 => [px(220), px(120), px(70)].map(|width| quoted(first.op, width)).into(),
+            _ if labeled_values.contains(&values) => texts!["same values", "again"],
+            count => {
+                let separator = if count == 2 { "and" } else { "to" };
+                let both = |width| {
+                    format!("{} {separator} {}", quoted(first.op, width), quoted(last.op, width))
+                };
+                vec![both(px(160)), both(px(100)), format!("{count} writes")]
             }
         };
         texts.dedup();
-        labeled.push(values);
-        canvas.queue_label(Priority::Remark, Site::Values(from, to), Tone::Plain, texts);
+        labeled_values.push(values);
+        canvas.queue_label(Priority::Remark, Site::Values(first.at, last.at), Tone::Plain, texts);
     }
+}
+
+/// Returns whether one client wrote two values at one level, without room for a label in between.
+fn are_adjacent(first: &PlacedSign<'_>, second: &PlacedSign<'_>) -> bool {
+    const LABEL_WIDTH: Px = px(120);
+    const MARGINS: Px = px(40);
+
+    let needed = Font::LABEL.width(&quoted(first.op, LABEL_WIDTH)) + MARGINS;
+    first.op.client == second.op.client
+        && first.at.y == second.at.y
+        && second.at.x - first.at.x < needed
+}
+
+fn quoted(write: &Operation, max_width: Px) -> String {
+    format!("“{}”", Font::LABEL.truncate(&write.value, max_width))
 }

@@ -3,12 +3,14 @@
 use leaseline::Run;
 use leaseline::sim::id::{FencingToken, ProcessId};
 use leaseline::sim::sort::SortCompact as _;
-use leaseline::trace::history::{History, Operation};
+use leaseline::trace::history::{Grant, History, Operation};
 
 use super::writes;
 use crate::view::{Font, Layout, Px};
 
+/// The length of the longest token that is shown in full.
 const MAX_DIGITS: usize = 7;
+/// The maximum number of labeled levels.
 const MAX_TICKS: usize = 6;
 
 /// The tokens of a run in ascending order, evenly spaced regardless of their values.
@@ -34,28 +36,23 @@ impl Levels {
         if !layout.layers.tokens || !info.sees_tokens(resource) {
             return Self::default();
         }
-        let grants = history.grants.iter();
-        let writes = writes(history, resource);
-        let mut tokens: Vec<_> = grants.clone().filter_map(|grant| grant.token).collect();
-        tokens.extend(writes.filter_map(|write| write.token));
+
+        let mut tokens: Vec<_> = history.grants.iter().filter_map(|grant| grant.token).collect();
+        tokens.extend(writes(history, resource).filter_map(|write| write.token));
         if tokens.is_empty() {
-            return Self::new(grants.map(|grant| grant.id.0.get().into()).collect(), true);
+            let ordinals = history.grants.iter().map(|grant| ordinal(grant).0).collect();
+            return Self { uses_ordinals: true, prefix: "grant ", ..Self::new(ordinals) };
         }
         if info.compares_tokens(resource) {
             tokens.extend(history.fences(resource).iter().map(|fence| fence.highest));
         }
-        Self::new(tokens.into_iter().map(|token| token.0).collect(), false)
+        Self::new(tokens.into_iter().map(|token| token.0).collect())
     }
 
-    fn new(mut tokens: Vec<u64>, uses_ordinals: bool) -> Self {
+    fn new(mut tokens: Vec<u64>) -> Self {
         tokens.sort_compact();
         tokens.dedup();
-        Self {
-            tokens,
-            uses_ordinals,
-            prefix: if uses_ordinals { "grant " } else { "" },
-            ..Self::default()
-        }
+        Self { tokens, ..Self::default() }
     }
 
     pub(super) fn len(&self) -> usize {
@@ -72,14 +69,15 @@ impl Levels {
     /// levels are ordinals, returns the grant's number instead.
     pub(super) fn token_of(&self, history: &History, op: &Operation) -> FencingToken {
         match op.grant.and_then(|grant| history.grants.get(grant.index())) {
-            Some(grant) if self.uses_ordinals => FencingToken(grant.id.0.get().into()),
+            Some(grant) if self.uses_ordinals => ordinal(grant),
             grant => op.token.or_else(|| grant?.token).unwrap_or_default(),
         }
     }
 
     /// Returns the position of a token, rounding down if it is not on the axis.
     pub(super) fn across(&self, token: FencingToken) -> Px {
-        self.position(self.tokens.partition_point(|&known| known <= token.0).saturating_sub(1))
+        let count_up_to_token = self.tokens.partition_point(|&known| known <= token.0);
+        self.position(count_up_to_token.saturating_sub(1))
     }
 
     /// Returns the position of the highest token.
@@ -108,14 +106,17 @@ impl Levels {
 
     /// Returns the labeled tokens and their positions.
     pub(super) fn ticks(&self) -> impl Iterator<Item = (u64, Px)> {
-        let room = (self.low - self.high).0.abs() / self.spacing.0.max(1) + 1;
-        let step = self.len().div_ceil(MAX_TICKS.min(room as usize)).max(1);
-        (0..self.len())
-            .rev()
-            .step_by(step)
-            .rev()
-            .map(|rank| (self.tokens[rank], self.position(rank)))
+        let fitting_count = (self.low - self.high).0.abs() / self.spacing.0.max(1) + 1;
+        let step = self.len().div_ceil(MAX_TICKS.min(fitting_count as usize)).max(1);
+        // Count down from the top, so that the highest token always gets a label.
+        let ranks = (0..self.len()).rev().step_by(step).rev();
+        ranks.map(|rank| (self.tokens[rank], self.position(rank)))
     }
+}
+
+/// Returns a grant's number, which stands in for a token if the lock service issues none.
+fn ordinal(grant: &Grant) -> FencingToken {
+    FencingToken(grant.id.0.get().into())
 }
 
 #[cfg(test)]
@@ -125,7 +126,7 @@ mod tests {
 
     #[test]
     fn tokens_are_evenly_spaced_by_rank() {
-        let mut levels = Levels::new(vec![4821, 33, 4821, 32], false);
+        let mut levels = Levels::new(vec![4821, 33, 4821, 32]);
         levels.arrange(px(100), px(48), px(14));
         let positions = [32, 33, 4821].map(|token| levels.across(FencingToken(token)));
         assert_eq!(positions, [100, 74, 48].map(px));
@@ -134,7 +135,7 @@ mod tests {
 
     #[test]
     fn ticks_are_limited_and_include_the_highest_token() {
-        let mut levels = Levels::new((1..=50).collect(), false);
+        let mut levels = Levels::new((1..=50).collect());
         levels.arrange(px(100), Px::ZERO, px(14));
         let numbers: Vec<_> = levels.ticks().map(|(token, _)| token).collect();
         assert!(numbers.len() <= MAX_TICKS && numbers.last() == Some(&50), "{numbers:?}");

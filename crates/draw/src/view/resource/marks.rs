@@ -9,7 +9,7 @@ use super::{DataDisplay, ResourceTrack};
 use crate::view::Anchor::{End, Middle, Start};
 use crate::view::{
     Appearance, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Px, Shape,
-    Sign, Subject, Tone, center, px,
+    Sign, Span, Subject, Tone, px,
 };
 
 /// The radius of a mark in the Simple view.
@@ -38,12 +38,12 @@ impl ResourceTrack {
         let texts_of = |canvas: &Canvas<'_>, op| {
             self.mark_texts(canvas, op, Sign::from_operation(&run.report, op))
         };
-        let has_rows = matches!(self.data, DataDisplay::Effects(_));
+        let has_rows = self.rows().is_some();
         let mut ops = ops.peekable();
         while let Some(op) = ops.next() {
             let mut texts = texts_of(canvas, op);
             let continues = ops.peek().is_some_and(|next| {
-                let distance = frame.along(next.decided_at) - frame.along(op.decided_at);
+                let distance = frame.distance(op.decided_at, next.decided_at);
                 let is_close = Px::ZERO <= distance && distance < SERIES_SPACING;
                 next.client == op.client && is_close && texts_of(canvas, next) == texts
             });
@@ -66,8 +66,10 @@ impl ResourceTrack {
         let sign = Sign::from_operation(&run.report, op);
         let at = frame.point(op.decided_at, self.mark_position(op, is_below));
         if !has_mark(op) {
+            // An invisible circle still provides the tooltip.
             return add_mark(canvas, op, at, sign, Shape::circle(at, RADIUS, "reach"));
         }
+
         let is_crowded = sign == Sign::Accepted && canvas.has_mark_near(at, RADIUS + RADIUS);
         let radius = if is_crowded { CROWDED_RADIUS } else { RADIUS };
         canvas.placer.block(Area::around(at, radius + px(1)));
@@ -81,8 +83,8 @@ impl ResourceTrack {
             _ => (Tone::Plain, Priority::Repetition),
         };
         let placements = self.mark_placements(op, at, is_below);
-        let within =
-            frame.orientation.area((frame.scale.start(), frame.size.x - px(2)), frame.lanes);
+        let to_right_edge = Span::new(frame.scale.start(), frame.size.x - px(2));
+        let within = frame.orientation.area(to_right_edge, frame.lanes);
         let request = LabelRequest { texts, tone, placements, within, max_crossings: 0 };
         canvas.queue_label_request(priority, request);
     }
@@ -93,13 +95,15 @@ impl ResourceTrack {
         let timing = op.timing();
         // Lessons introduce these words one at a time, in their own text.
         let remark = timing.filter(|_| canvas.layout.layers.remarks);
-        let with_remark = |mut texts: Vec<String>| {
-            if let Some(remark) = remark {
+        // Puts the remark before each text, and keeps the shortest text as the last resort.
+        let with_remark = |texts: Vec<String>| match remark {
+            Some(remark) => {
                 let longer = texts.iter().map(|text| format!("{remark}, {text}"));
-                texts = longer.chain(texts.last().cloned()).collect();
+                longer.chain(texts.last().cloned()).collect()
             }
-            texts
+            None => texts,
         };
+
         match (sign, canvas.run.report.harm(op.record)) {
             (Sign::Harmful, Some(harm))
                 if harm.finding == FindingId::DuplicateEffect && op.addition.is_none() =>
@@ -135,18 +139,20 @@ impl ResourceTrack {
 
     /// Returns the candidate positions of the label of a mark at `at`.
     fn mark_placements(&self, op: &Operation, at: Point, is_below: bool) -> Vec<Placement> {
-        let outward = if is_below { 1 } else { -1 };
-        let sides = |dy| [Placement::near(at, 13, dy, Start), Placement::near(at, -13, dy, End)];
+        // The numbers are offsets in pixels from the mark to the label's baseline.
+        let toward_client = if is_below { 1 } else { -1 };
+        let sides = |dy| Placement::either_side(at, 13, dy);
         if self.is_on_row(op) {
             // The side opposite the arrow is free even if other marks are close.
-            let opposite = Placement::near(at, 0, 4 - 17 * outward, Middle);
+            let opposite = Placement::near(at, 0, 4 - 17 * toward_client, Middle);
             return [-5, 14].into_iter().flat_map(sides).chain([opposite]).collect();
         }
-        let rows = [0, 9, 22].map(|dy| 3 + dy * outward);
+
+        let rows = [0, 9, 22].map(|dy| 3 + dy * toward_client);
         // The far side of the lane is the last resort.
-        let far =
-            Point::new(at.x, if is_below { self.lane.0 - px(6) } else { self.lane.1 + px(14) });
-        let far = [Placement::near(far, -8, 0, Start), Placement::near(far, 24, 0, End)];
+        let far_baseline = if is_below { self.lane.start - px(6) } else { self.lane.end + px(14) };
+        let far_side = Point::new(at.x, far_baseline);
+        let far = [Placement::near(far_side, -8, 0, Start), Placement::near(far_side, 24, 0, End)];
         rows.into_iter().flat_map(sides).chain(far).collect()
     }
 
@@ -160,12 +166,13 @@ impl ResourceTrack {
         let gap = if has_mark(op) { RADIUS + px(1) } else { Px::ZERO };
         match &self.data {
             DataDisplay::Effects(rows) if op.is_write => rows.across(self.band, op),
-            DataDisplay::Dots => center(self.band),
-            _ if is_below => self.band.1 + gap,
+            DataDisplay::Dots => self.band.center(),
+            _ if is_below => self.band.end + gap,
+            // A write with a stale token stops on top of the fence.
             _ if self.has_chart && op.reason == Some(Reason::StaleToken) => {
                 self.levels.across(op.highest_before) - gap
             }
-            _ => self.band.0 - gap,
+            _ => self.band.start - gap,
         }
     }
 }
@@ -191,10 +198,10 @@ pub(super) const fn dot(op: &Operation, at: Point, radius: Px) -> Shape {
 
 /// Draws the sign of a read or write.
 pub(in crate::view) fn draw_operation(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
-    let (radius, sign) = match Sign::from_operation(&canvas.run.report, op) {
-        sign if op.is_write => (px(8), sign),
-        Sign::Accepted => (px(6), Sign::Read),
-        sign => (px(6), sign),
+    let radius = if op.is_write { px(8) } else { px(6) };
+    let sign = match Sign::from_operation(&canvas.run.report, op) {
+        Sign::Accepted if !op.is_write => Sign::Read,
+        sign => sign,
     };
     canvas.placer.block(Area::around(at, radius + px(1)));
     add_mark(canvas, op, at, sign, Shape::Sign { at, radius, sign });
@@ -229,6 +236,7 @@ fn add_mark(canvas: &mut Canvas<'_>, op: &Operation, at: Point, sign: Sign, mark
 /// Identifies an operation among its client's reads or writes.
 fn operation_id(canvas: &Canvas<'_>, op: &Operation) -> String {
     let Some(request) = op.sent_record.and_then(|sent| canvas.history.message(sent)) else {
+        // A local read has no request to take its number from.
         let reads = canvas.history.reads.iter().filter(|read| read.client == op.client);
         let local = reads.filter(|read| read.sent_record.is_none() && read.record <= op.record);
         return format!("own-{}", local.count());

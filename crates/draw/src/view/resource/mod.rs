@@ -18,9 +18,10 @@ use leaseline::trace::history::{History, Operation};
 use leaseline::trace::{RunInfo, describe};
 
 use super::frame::NARROW_WIDTH;
+use super::orientation::ValueMetrics;
 use super::{
-    Canvas, Depth, FoldKind, Font, Layout, Metrics, Orientation, Point, Priority, Px, Site, Span,
-    Tone, center, fault, fold, px,
+    CENTER_TO_BASELINE, Canvas, Depth, FoldKind, Font, Layout, Metrics, Orientation, Point,
+    Priority, Px, Site, Span, Tone, fault, fold, px,
 };
 use effects::Rows;
 use levels::Levels;
@@ -28,8 +29,10 @@ use levels::Levels;
 pub(super) use effects::{Effect, short_name};
 pub(super) use marks::{RADIUS as MARK_RADIUS, draw_operation};
 
-/// The height of a row of data in the Detailed view, in pixels.
-const ROW_HEIGHT: i32 = 24;
+/// The height of a row of data in the Detailed view.
+const ROW_HEIGHT: Px = px(24);
+/// The margin around the band of data in the Detailed view.
+const BAND_MARGIN: Px = px(4);
 
 /// The contents and geometry of a resource's lane: an optional token chart, then a band of data.
 pub(super) struct ResourceTrack {
@@ -39,8 +42,10 @@ pub(super) struct ResourceTrack {
     /// The position, below the lowest token, at which the shading under the fence ends.
     floor: Px,
     data: DataDisplay,
+    /// The extent of the data across the time axis.
     band: Span,
     has_chart: bool,
+    /// Whether the chart shows a fence, because the resource compares tokens.
     is_fenced: bool,
     /// Whether the resource either checks tokens or checks nothing yet.
     can_have_fence: bool,
@@ -69,9 +74,11 @@ impl ResourceTrack {
         let info = &run.plan.run_info;
         let is_simple = layout.is_simple();
         let levels = Levels::from_run(complete, process, layout);
-        let is_fenced = levels.len() > 0 && info.compares_tokens(process) && !levels.uses_ordinals;
+        let has_levels = levels.len() > 0;
+        let is_fenced = has_levels && info.compares_tokens(process) && !levels.uses_ordinals;
+
         let has_cells = is_simple
-            || levels.len() == 0
+            || !has_levels
             || info.numeric(process).is_some()
             || info.has_check(process, Check::Version);
         let is_secondary = !has_balance_or_effects(info, process)
@@ -83,33 +90,41 @@ impl ResourceTrack {
             None if is_simple => DataDisplay::Entries,
             None => DataDisplay::Labels,
         };
-        let has_chart =
-            is_fenced || levels.len() > 0 && !is_simple && !matches!(data, DataDisplay::Effects(_));
-        let levels = if has_chart { levels } else { Levels::default() };
-        let (lane, floor, band) = Default::default();
-        let can_have_fence = info.compares_tokens(process) || info.has_check(process, Check::None);
-        let steady_steps = info.client_count.max(2) as i32;
+
+        // A fence always gets a chart. Unchecked tokens get one only in the Detailed view.
+        let has_rows = matches!(data, DataDisplay::Effects(_));
+        let has_chart = is_fenced || (has_levels && !is_simple && !has_rows);
         Self {
             process,
-            lane,
-            levels,
-            floor,
+            lane: Span::default(),
+            levels: if has_chart { levels } else { Levels::default() },
+            floor: Px::ZERO,
             data,
-            band,
+            band: Span::default(),
             has_chart,
             is_fenced,
-            can_have_fence,
+            can_have_fence: info.compares_tokens(process) || info.has_check(process, Check::None),
             is_simple,
-            steady_steps,
+            steady_steps: info.client_count.max(2) as i32,
         }
     }
 
     /// Returns the width that the lane needs before a horizontal time axis.
     pub(super) fn heading_width(&self, run: &Run) -> Px {
+        const NAME_MARGINS: Px = px(28);
+        const ROW_MARGINS: Px = px(30);
+
         let name = Font::NAME.width(&describe::heading(&run.plan.run_info, self.process));
-        let rows =
-            if let DataDisplay::Effects(rows) = &self.data { rows.width() } else { Px::ZERO };
-        (name + self.axis_width() + px(28)).max(rows + px(30))
+        let row_names = self.rows().map_or(Px::ZERO, Rows::width);
+        (name + self.axis_width() + NAME_MARGINS).max(row_names + ROW_MARGINS)
+    }
+
+    const fn rows(&self) -> Option<&Rows> {
+        if let DataDisplay::Effects(rows) = &self.data { Some(rows) } else { None }
+    }
+
+    fn row_count(&self) -> i32 {
+        self.rows().map_or(0, |rows| rows.len as i32)
     }
 
     /// Returns the width that the tallies need after a horizontal time axis.
@@ -121,70 +136,109 @@ impl ResourceTrack {
         }
     }
 
+    /// Returns the width of the chart's token labels. The Simple view has none.
     fn axis_width(&self) -> Px {
         if self.is_simple { Px::ZERO } else { self.levels.width() + px(10) }
     }
 
     /// Positions the lane across the time axis.
     pub(super) fn arrange(&mut self, start: Px, metrics: &Metrics, orientation: Orientation) {
-        let rows = if let DataDisplay::Effects(rows) = &self.data { rows.len as i32 } else { 0 };
         if self.is_simple {
-            // A steady lane keeps the room for its fence, so that nothing moves with the switch.
-            let has_room = self.has_chart || metrics.steady && self.can_have_fence;
-            self.floor = start + px(if has_room { 34 } else { 0 });
-            self.levels.arrange(self.floor - px(2), start + px(2), Px::ZERO);
-            let (before, size) = match self.data {
-                DataDisplay::Effects(_) => (20, (rows * 32).min(144)),
-                DataDisplay::Dots => (0, 26),
-                _ => (0, 38),
-            };
-            self.band = (self.floor + px(before), self.floor + px(before + size));
-            self.lane = (start, self.band.1);
+            self.arrange_simple(start, metrics);
         } else if self.has_chart || matches!(self.data, DataDisplay::Labels) {
-            self.arrange_chart(start, metrics, orientation, rows);
+            self.arrange_chart(start, metrics, orientation);
         } else {
-            let [before, gap, size, after] = metrics.values.map(px);
-            let line = start + before;
-            let end = start + before + gap + size + after;
-            self.levels.arrange(line, line, Px::ZERO);
-            (self.band, self.lane.1) = match orientation {
-                _ if rows == 0 => ((line + gap, end - after), end),
-                Orientation::Vertical => ((start + px(4), end - px(4)), end),
-                Orientation::Horizontal => {
-                    let end = start + px(38 + rows * ROW_HEIGHT);
-                    ((start + px(38), end), end + px(4))
-                }
-            };
-            self.lane.0 = start;
+            self.arrange_band(start, metrics, orientation);
+        }
+    }
+
+    /// Positions the Simple view's fence and the band below it.
+    fn arrange_simple(&mut self, start: Px, metrics: &Metrics) {
+        const FENCE_HEIGHT: Px = px(34);
+        /// The room for the heading above the rows of effects.
+        const ROWS_HEADING: Px = px(20);
+        const EFFECT_ROW_HEIGHT: Px = px(32);
+        const MAX_ROWS_HEIGHT: Px = px(144);
+        const DOTS_HEIGHT: Px = px(26);
+        const CELL_HEIGHT: Px = px(38);
+
+        // A steady lane keeps the room for its fence, so that nothing moves with the switch.
+        let has_fence_room = self.has_chart || (metrics.steady && self.can_have_fence);
+        self.floor = if has_fence_room { start + FENCE_HEIGHT } else { start };
+        self.levels.arrange(self.floor - px(2), start + px(2), Px::ZERO);
+
+        self.band = match self.data {
+            DataDisplay::Effects(_) => {
+                let height = (EFFECT_ROW_HEIGHT * self.row_count()).min(MAX_ROWS_HEIGHT);
+                Span::with_length(self.floor + ROWS_HEADING, height)
+            }
+            DataDisplay::Dots => Span::with_length(self.floor, DOTS_HEIGHT),
+            _ => Span::with_length(self.floor, CELL_HEIGHT),
+        };
+        self.lane = Span::new(start, self.band.end);
+    }
+
+    /// Positions a detailed lane that has a band of data but no chart.
+    fn arrange_band(&mut self, start: Px, metrics: &Metrics, orientation: Orientation) {
+        /// The room for the heading above horizontal rows of effects.
+        const ROWS_HEADING: Px = px(38);
+
+        let ValueMetrics { before_signs, band } = metrics.values;
+        let signs = start + before_signs;
+        self.levels.arrange(signs, signs, Px::ZERO);
+        self.band = Span::with_length(signs + band.before, band.thickness);
+        self.lane = Span::new(start, self.band.end + band.after);
+
+        // Effects have their signs on their rows. The rows fill a column, or set a lane's height.
+        match orientation {
+            _ if self.rows().is_none() => {}
+            Orientation::Vertical => self.band = self.lane.shrunk(BAND_MARGIN),
+            Orientation::Horizontal => {
+                self.band = Span::with_length(start + ROWS_HEADING, ROW_HEIGHT * self.row_count());
+                self.lane.end = self.band.end + BAND_MARGIN;
+            }
         }
     }
 
     /// Positions a detailed token chart and the band after the chart.
-    fn arrange_chart(&mut self, start: Px, metrics: &Metrics, orientation: Orientation, rows: i32) {
-        let [before, spacing, max, after] = metrics.chart;
+    fn arrange_chart(&mut self, start: Px, metrics: &Metrics, orientation: Orientation) {
+        const VERTICAL_BAND_WIDTH: Px = px(40);
+        const LABEL_HEIGHT: Px = px(9);
+        const LABEL_GAP: Px = px(5);
+
+        let chart = metrics.chart;
         let steps =
             if metrics.steady { self.steady_steps } else { self.levels.len().max(2) as i32 - 1 };
-        let extent = (steps * spacing).min(max);
-        let end = start + px(before + extent + after);
+        let extent = (chart.level_spacing * steps).min(chart.max_extent);
+        let end = start + chart.before + extent + chart.after;
+
         // Columns have a fixed width, so a vertical band takes its space from the chart.
         self.band = match (&self.data, orientation) {
-            (DataDisplay::Labels, _) => (end, end),
-            (_, Orientation::Vertical) => (end - px(40), end),
-            (_, Orientation::Horizontal) => (end, end + px(rows.max(1) * ROW_HEIGHT)),
+            (DataDisplay::Labels, _) => Span::at(end),
+            (_, Orientation::Vertical) => Span::new(end - VERTICAL_BAND_WIDTH, end),
+            (_, Orientation::Horizontal) => {
+                Span::with_length(end, ROW_HEIGHT * self.row_count().max(1))
+            }
         };
-        let (before, after) = if self.band.0 < end { (6, 10) } else { (before, after) };
-        let margin = if self.band.1 > end { px(4) } else { Px::ZERO };
-        self.lane = (start, self.band.1 + margin);
-        let label = orientation.across(Point::new(self.levels.width(), px(9)));
-        let first = start + px(before).max(label.half());
-        let last = (self.band.0 - px(after).max(label.half())).max(first);
-        let (low, high, floor) = if metrics.chart_inverted {
-            (last, first, self.band.0 - px(after / 3))
+        let lane_end = if self.band.end > end { self.band.end + BAND_MARGIN } else { end };
+        self.lane = Span::new(start, lane_end);
+
+        // A chart that has lost space gets smaller margins, but its outer labels must still fit.
+        let is_squeezed = self.band.start < end;
+        let before = if is_squeezed { px(6) } else { chart.before };
+        let after = if is_squeezed { px(10) } else { chart.after };
+        let label_size = orientation.across(Point::new(self.levels.width(), LABEL_HEIGHT));
+        let first_level = start + before.max(label_size.half());
+        let last_level = (self.band.start - after.max(label_size.half())).max(first_level);
+
+        let label_spacing = label_size + LABEL_GAP;
+        if metrics.chart_inverted {
+            self.levels.arrange(last_level, first_level, label_spacing);
+            self.floor = self.band.start - px(after.whole_pixels() / 3);
         } else {
-            (first, last, start + px(3))
-        };
-        self.levels.arrange(low, high, label + px(5));
-        self.floor = floor;
+            self.levels.arrange(first_level, last_level, label_spacing);
+            self.floor = start + px(3);
+        }
     }
 
     /// Draws the lane. `is_below` returns whether a client's lane comes after the resources.
@@ -193,6 +247,8 @@ impl ResourceTrack {
         let resource = self.process;
         self.begin_lane(canvas);
         fault::draw(canvas, resource);
+
+        // A read without a request is local, and is drawn in its client's lane.
         let reads =
             history.reads.iter().filter(|op| op.resource == resource && op.sent_record.is_some());
         let ops = writes(history, resource).chain(reads).filter(|op| frame.shows(op.decided_at));
@@ -201,9 +257,10 @@ impl ResourceTrack {
         } else {
             self.draw_signs(canvas, ops);
         }
+
         match &self.data {
             DataDisplay::Labels => {}
-            DataDisplay::Dots => canvas.draw_baseline(center(self.band)),
+            DataDisplay::Dots => canvas.draw_baseline(self.band.center()),
             DataDisplay::Values => {
                 cells::draw(canvas, self.band, &cells::versions(canvas, resource))
             }
@@ -223,22 +280,29 @@ impl ResourceTrack {
         let resource = self.process;
         let checks = describe::resource_checks(info.checks(resource), canvas.token_name());
         let summary = format!("{}: {checks}", describe::heading(info, resource));
-        let first = writes(history, resource).next().filter(|_| !self.is_fenced);
-        let middle = center(self.lane);
-        let (line, baseline) = match &self.data {
-            DataDisplay::Effects(rows) if self.is_simple => {
-                (rows.line(self.band, 0), self.band.0 - px(6))
-            }
-            DataDisplay::Effects(rows) => (rows.line(self.band, 0), self.lane.0 + px(17)),
-            _ if self.is_simple => (center(self.band), center(self.band) + px(4)),
-            _ => (first.map_or(middle, |write| self.level(history, write)), middle - px(6)),
+
+        let line = match self.rows() {
+            Some(rows) => rows.line(self.band, 0),
+            None if self.is_simple => self.band.center(),
+            None => match writes(history, resource).next() {
+                Some(first_write) if !self.is_fenced => self.level(history, first_write),
+                _ => self.lane.center(),
+            },
         };
+        // The name goes above the rows of effects. In the Detailed view, a note follows it.
+        let baseline = match self.rows() {
+            Some(_) if self.is_simple => self.band.start - px(6),
+            Some(_) => self.lane.start + px(17),
+            None if self.is_simple => line + CENTER_TO_BASELINE,
+            None => self.lane.center() - px(6),
+        };
+
         let mut heading = canvas.heading(resource, self.lane, baseline, vec![checks]);
         // A heading above rows has no bar next to it, so it may fill the whole gutter.
-        let is_above_rows = self.is_simple && matches!(self.data, DataDisplay::Effects(_));
+        let is_above_rows = self.is_simple && self.rows().is_some();
         heading.reserved_width = if is_above_rows { px(-10) } else { self.axis_width() };
         heading.wraps_upward = is_above_rows;
-        heading.notes_end = matches!(self.data, DataDisplay::Effects(_)).then_some(self.band.0);
+        heading.notes_end = self.rows().map(|_| self.band.start);
         canvas.begin_lane(resource, info.name(resource), line, heading, summary);
         canvas.draw_separator();
     }
@@ -249,12 +313,15 @@ impl ResourceTrack {
         fold::draw(canvas, info.name(self.process), |canvas, fold| {
             let is_here =
                 fold.bracket.to == self.process && fold.bracket.result == FoldKind::Written;
-            canvas.operation(fold.first_request).filter(|_| is_here).map(|op| match self.data {
-                // The folded writes may belong to different rows.
-                DataDisplay::Effects(_) if !self.has_chart => center((self.lane.0, self.band.0)),
-                _ => self.level(history, op),
+            let first_write = canvas.operation(fold.first_request).filter(|_| is_here)?;
+            Some(if self.rows().is_some() && !self.has_chart {
+                // The folded writes may belong to different rows, so the bracket precedes them all.
+                Span::new(self.lane.start, self.band.start).center()
+            } else {
+                self.level(history, first_write)
             })
         });
+
         let mut signs = Vec::new();
         for op in ops {
             let is_folded = op.sent_record.is_some_and(|sent| canvas.folds.hides(sent));
@@ -262,9 +329,10 @@ impl ResourceTrack {
                 let at = frame.point(op.decided_at, self.level(history, op));
                 draw_operation(canvas, op, at);
                 labels::draw_outcome(canvas, op, at);
-                signs.push((at, op));
+                signs.push(labels::PlacedSign { at, op });
             }
-            if let DataDisplay::Effects(rows) = &self.data
+            // An accepted write whose sign is hidden or on the chart leaves a dot on its row.
+            if let Some(rows) = self.rows()
                 && (is_folded || self.has_chart)
                 && op.is_write
                 && op.outcome == Outcome::Accepted
@@ -276,18 +344,19 @@ impl ResourceTrack {
         if matches!(self.data, DataDisplay::Labels) {
             labels::draw_values(canvas, signs);
         }
-        let texts = match info.checks(self.process)[0] {
-            _ if !canvas.layout.layers.remarks => return,
+        if canvas.layout.layers.remarks {
+            self.label_missing_fence(canvas);
+        }
+    }
+
+    fn label_missing_fence(&self, canvas: &mut Canvas<'_>) {
+        let texts = match canvas.info.checks(self.process)[0] {
             Check::None => texts!["no fence: every write is applied", "no fence"],
             Check::External => texts!["no fence is possible: every write is applied", "no fence"],
             _ => return,
         };
-        canvas.queue_label(
-            Priority::State,
-            Site::Lane((self.lane.0, self.band.0)),
-            Tone::Faint,
-            texts,
-        );
+        let site = Site::Lane(Span::new(self.lane.start, self.band.start));
+        canvas.queue_label(Priority::State, site, Tone::Faint, texts);
     }
 
     /// Returns the position of an operation's sign across the time axis in the Detailed view.
@@ -301,12 +370,15 @@ impl ResourceTrack {
     /// Returns the position at which an arrow from a client's line at `from` meets the lane. `op`
     /// is `None` if the request never arrives.
     pub(super) fn arrow_endpoint(&self, history: &History, op: Option<&Operation>, from: Px) -> Px {
-        let Some(op) = op else { return from.clamp(self.lane.0, self.lane.1) };
+        let Some(op) = op else { return from.clamp(self.lane.start, self.lane.end) };
         if !self.is_simple {
             return self.level(history, op);
         }
+
+        // The arrow stops at the rim of the mark, on the side from which it comes.
         let rim = if marks::has_mark(op) { marks::RADIUS + px(1) } else { Px::ZERO };
-        let landing = self.mark_position(op, from > self.lane.1);
+        let is_below = from > self.lane.end;
+        let landing = self.mark_position(op, is_below);
         from.clamp(landing - rim, landing + rim)
     }
 }

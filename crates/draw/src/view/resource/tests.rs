@@ -38,6 +38,7 @@ fn billing_run(keys: &str, retention: &str) -> Run {
     ))
 }
 
+/// Returns the parts of the first summary, joined with bars. `at` is in tenths of a second.
 fn summary(run: &Run, at: Option<u64>) -> String {
     let Summary { prefix, value, note, cost } = Summary::all(run, at.map(tenths)).remove(0);
     format!("{prefix}|{value}|{note}|{}", cost.unwrap_or_default())
@@ -100,7 +101,7 @@ fn excess_effects_share_a_row_that_shows_the_wrong_tally() {
     for layout in LAYOUTS {
         let scene = Scene::new(&run, &layout);
         assert!(has_text(&scene, " more") && has_text(&scene, "0×"));
-        assert_eq!(label_defects("billing", &run, &layout), [""; 0]);
+        assert_eq!(label_defects("billing", &run, &layout), Vec::<String>::new());
     }
 }
 

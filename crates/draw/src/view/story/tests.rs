@@ -1,9 +1,13 @@
+//! Tests of playback: captions, pace, and scenes that give nothing away.
+
+use std::collections::BTreeSet;
+
 use leaseline::Run;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Duration, Instant};
 
 use super::Story;
-use crate::view::tests::{gallery_runs, paused_holder};
+use crate::view::tests::{gallery_run, gallery_runs, paused_holder, run_json};
 use crate::view::{
     Class, Layout, Point, Px, Scene, SceneOptions, Shape, Subject, ViewMode, px, story_range,
 };
@@ -31,8 +35,8 @@ fn instants(story: &Story) -> Vec<Instant> {
 
 /// Returns whether a class belongs to the axis, the lanes or a label, and thus to no instant.
 fn is_furniture(class: &Class) -> bool {
-    ["ground", "reach", "paper", "sep", "axis", "grid", "row", "lead"]
-        .contains(&&*class.to_string())
+    const FURNITURE: [&str; 8] = ["ground", "reach", "paper", "sep", "axis", "grid", "row", "lead"];
+    FURNITURE.contains(&class.to_string().as_str())
 }
 
 /// Returns the position in time that a shape reaches. A mark or a tag counts by its left edge.
@@ -74,13 +78,13 @@ fn words_of_the_future(run: &Run, now: Instant) -> Vec<String> {
 
 #[test]
 fn no_shipped_scenario_draws_anything_after_the_playhead() {
-    let mut leaks = std::collections::BTreeSet::new();
+    let mut leaks = BTreeSet::new();
     for (name, run) in gallery_runs() {
         for view in [ViewMode::Simple, ViewMode::Detailed] {
-            let whole = Scene::new(&run, &Layout::full(1034).with_view(view));
+            let whole = Scene::new(&run, &Layout::full(1034).with_view(view)).frame;
             for now in instants(&story(&run)) {
                 let scene = scene_at(&run, now, view);
-                if (scene.frame.size, scene.frame.scale) != (whole.frame.size, whole.frame.scale) {
+                if scene.frame.size != whole.size || scene.frame.scale != whole.scale {
                     leaks.insert(format!("{name}, {view:?}: the frame moves"));
                 }
                 for word in words_of_the_future(&run, now) {
@@ -88,15 +92,8 @@ fn no_shipped_scenario_draws_anything_after_the_playhead() {
                         leaks.insert(format!("{name}, {view:?}, at {now}: {}", label.text));
                     }
                 }
-                let limit = scene.frame.along(now) + px(12);
-                let is_countdown = |shape: &&Shape| {
-                    shape.as_figure().is_some_and(|figure| figure.subject == Subject::Countdown)
-                };
-                let shapes = scene.stacks().flat_map(|stack| stack.iter());
-                for shape in shapes.filter(|shape| !is_countdown(shape)).flat_map(Shape::parts) {
-                    if reach(shape).is_some_and(|x| x > limit && x <= scene.frame.scale.end()) {
-                        leaks.insert(format!("{name}, {view:?}, at {now}: {shape:?}"));
-                    }
+                for shape in shapes_after(&scene, now) {
+                    leaks.insert(format!("{name}, {view:?}, at {now}: {shape:?}"));
                 }
             }
         }
@@ -104,11 +101,27 @@ fn no_shipped_scenario_draws_anything_after_the_playhead() {
     assert!(leaks.is_empty(), "{leaks:#?}");
 }
 
+/// Returns the shapes on the axis that reach past `now`. Only a countdown may do so.
+fn shapes_after(scene: &Scene, now: Instant) -> Vec<&Shape> {
+    // A mark at `now` extends a little past it.
+    let limit = scene.frame.along(now) + px(12);
+    let is_countdown = |shape: &Shape| {
+        shape.as_figure().is_some_and(|figure| figure.subject == Subject::Countdown)
+    };
+    scene
+        .stacks()
+        .flat_map(|stack| stack.iter())
+        .filter(|shape| !is_countdown(shape))
+        .flat_map(Shape::parts)
+        .filter(|shape| reach(shape).is_some_and(|x| limit < x && x <= scene.frame.scale.end()))
+        .collect()
+}
+
 /// Two runs that agree so far must look the same, labels included.
 #[test]
 fn the_length_of_a_pause_does_not_show_before_it_ends() {
     let run = |length: &str| {
-        crate::view::tests::run_json(&format!(
+        run_json(&format!(
             r#"{{"leaseline":1,"title":"t","until":"30s","service":{{"ttl":"5s"}},
             "resources":[{{"name":"storage"}}],"clients":[
             {{"name":"A","steps":[{{"acquire":{{}}}},{{"work":"2s"}},{{"write":"a"}}],
@@ -129,7 +142,7 @@ fn the_length_of_a_pause_does_not_show_before_it_ends() {
 
 #[test]
 fn a_lease_counts_down_and_a_rejected_write_bounces() {
-    let run = paused_holder(true);
+    let run = paused_holder();
     let history = &run.report.history;
     let expiry = history.grants[0].expires_at.unwrap();
     let scene = scene_at(&run, expiry - Duration::from_seconds(2), ViewMode::Simple);
@@ -165,7 +178,7 @@ fn playing_time_maps_to_simulated_time_and_back() {
 
 #[test]
 fn the_textbook_story_has_a_caption_for_each_step() {
-    let story = story(&paused_holder(true));
+    let story = story(&paused_holder());
     let captions: Vec<_> = story.beats().iter().map(|beat| beat.caption.as_str()).collect();
     assert_eq!(
         captions,
@@ -183,8 +196,7 @@ fn the_textbook_story_has_a_caption_for_each_step() {
 
 #[test]
 fn a_raft_story_tells_who_leads_and_what_was_answered() {
-    let (_, run) = gallery_runs().into_iter().find(|(name, _)| name == "leader-paused").unwrap();
-    let story = story(&run);
+    let story = story(&gallery_run("leader-paused"));
     let captions: Vec<_> = story.beats().iter().map(|beat| beat.caption.as_str()).collect();
     assert_eq!(
         captions,

@@ -7,15 +7,14 @@ use leaseline::model::resource::Check;
 use leaseline::sim::protocol::{MessageName, Outcome, Payload};
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
-use leaseline::trace::history::{Balance, Message, Operation};
+use leaseline::trace::history::{Balance, History, Message, Operation};
 
 use super::ProgramTrack;
-use crate::view::lock::message;
+use crate::view::lock::message::{self, ArrowClasses};
 use crate::view::resource::ResourceTrack;
 use crate::view::{
-    Anchor, Appearance, Area, Arrow, Canvas, Class, Delivery, Depth, Figure, Font, Label,
-    LabelRequest, Lane, Placement, Point, Priority, Px, Room, Shape, Sign, Site, Span, Subject,
-    Tone, motion, px,
+    Anchor, Appearance, Area, Arrow, Canvas, Delivery, Depth, Figure, Font, Label, LabelRequest,
+    Lane, Placement, Point, Priority, Px, Room, Shape, Sign, Site, Span, Subject, Tone, motion, px,
 };
 
 /// An arrow that spans less than this distance along the time axis is drawn without a slant.
@@ -35,59 +34,75 @@ struct Link<'a> {
 /// The colors of an arrow and its label.
 #[derive(Clone, Copy)]
 struct Style {
-    stroke: Class,
-    head: Class,
+    arrow: ArrowClasses,
     tone: Tone,
+}
+
+/// A request and the response that is drawn with it.
+#[derive(Clone, Copy)]
+struct Exchange<'a> {
+    request: &'a Message,
+    response: Option<&'a Message>,
+    /// Whether the request is another attempt to send the same payload.
+    is_retry: bool,
+}
+
+/// Everything that the label of a request says, for recognizing a repeated request.
+#[derive(Clone, PartialEq)]
+struct Caption<'a> {
+    texts: Vec<String>,
+    tag: Option<String>,
+    tone: Tone,
+    value: Option<&'a str>,
+}
+
+/// One arrow to draw for a message.
+#[derive(Clone, Copy)]
+struct ArrowSpec<'a> {
+    message: &'a Message,
+    /// The message for which the arrow stands.
+    name: MessageName,
+    /// The delivery to draw: 0 for the original, and higher for a duplicate.
+    flight_index: usize,
+    /// The positions of the tail and the head across the time axis.
+    across: Span,
+    classes: ArrowClasses,
 }
 
 /// Draws the requests of one client to one resource.
 pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &ResourceTrack) {
-    let Canvas { history, options, .. } = *canvas;
+    let Canvas { frame, history, options, .. } = *canvas;
     let link = Link { program, resource, balances: history.balances(resource.process) };
-    let between = |from, to| {
-        history.messages.iter().filter(move |message| (message.from, message.to) == (from, to))
-    };
-    // The first response to each request, which may have been duplicated.
-    let mut responses = BTreeMap::new();
-    for response in between(resource.process, program.client) {
-        if let Some(request) = response.in_reply_to {
-            responses.entry(request).or_insert(response);
-        }
-    }
     let mut last_caption = None;
-    let mut last_payload = None;
-    for request in between(program.client, resource.process) {
-        let is_repeat = last_payload.replace(request.payload) == Some(request.payload);
-        let is_retry = is_repeat && request.name.attempt > 1;
+    for exchange in link.exchanges(history) {
+        let Exchange { request, response, .. } = exchange;
         if options.hidden_messages.contains(&request.name) {
             continue;
         }
-        // A crash already explains why the response to a write goes unseen.
-        let is_down =
-            |at| history.outages_of(program.client).any(|outage| outage.range.contains(at));
-        let response = responses.get(&request.record).copied().filter(|response| {
-            !(matches!(request.payload, Payload::Write(_))
-                && response.arrives_at.is_some_and(is_down))
-        });
-        let Some(arrow) = link.draw_exchange(canvas, request, response) else { continue };
+        let Some(arrow) = link.draw_exchange(canvas, exchange) else { continue };
+
         // A moving write carries its token, and gets its label once it comes to rest.
-        let is_moving = motion::progress(canvas.frame, request).is_some()
-            || response.and_then(|response| motion::bounce(canvas.frame, response)).is_some();
+        let is_moving = motion::progress(frame, request).is_some()
+            || response.is_some_and(|response| motion::bounce(frame, response).is_some());
         if canvas.metrics.room == Room::Tight || is_moving {
             continue;
         }
-        let style = Style::new(canvas, request, canvas.operation(request.record));
-        let is_harmful = style.tone == Tone::BadStrong;
-        let texts = link.texts(canvas, request, response, is_harmful, is_retry);
-        let tag_text = tag_text(canvas, request);
-        // In a series of identical requests, only the first is labeled.
-        let value = canvas.operation(request.record).map(|op| &op.value);
-        let caption = Some((texts.clone(), tag_text.clone(), style.tone, value));
-        if caption != last_caption || texts.is_empty() {
-            let priority = if is_harmful { Priority::Outcome } else { Priority::State };
-            let site = Site::Beside(link.draw_tag(canvas, tag_text, arrow));
-            canvas.queue_label(priority, site, style.tone, texts);
-            last_caption = caption;
+
+        let op = canvas.operation(request.record);
+        let style = Style::new(canvas, request, op);
+        let caption = Caption {
+            texts: link.texts(canvas, exchange, style),
+            tag: tag_text(canvas, request),
+            tone: style.tone,
+            value: op.map(|op| op.value.as_str()),
+        };
+        // In a series of identical requests, only the first is labeled. A request without a label
+        // still gets its tag.
+        if last_caption.as_ref() != Some(&caption) || caption.texts.is_empty() {
+            last_caption = Some(caption.clone());
+            let priority = if style.is_harmful() { Priority::Outcome } else { Priority::State };
+            let site = Site::Beside(link.draw_tag(canvas, caption.tag, arrow));
+            canvas.queue_label(priority, site, caption.tone, caption.texts);
         }
         label_delay(canvas, request, arrow, style.tone);
     }
@@ -96,162 +111,216 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
 
 impl Style {
     fn new(canvas: &Canvas<'_>, request: &Message, op: Option<&Operation>) -> Self {
-        let appearance = Appearance::for_client(request.from);
-        let is_write = matches!(request.payload, Payload::Write(_));
-        let (stroke, head, tone) = match op.map(|op| Sign::from_operation(&canvas.run.report, op)) {
-            Some(Sign::Harmful) => ("m op bad".into(), "tip bad".into(), Tone::BadStrong),
-            Some(Sign::Rejected) => ("m op barred".into(), "tip barred".into(), Tone::Fence),
+        match op.map(|op| Sign::from_operation(&canvas.run.report, op)) {
+            Some(Sign::Harmful) => Self {
+                arrow: ArrowClasses { shaft: "m op bad".into(), head: "tip bad".into() },
+                tone: Tone::BadStrong,
+            },
+            Some(Sign::Rejected) => Self {
+                arrow: ArrowClasses { shaft: "m op barred".into(), head: "tip barred".into() },
+                tone: Tone::Fence,
+            },
             _ => {
-                let stroke = appearance.stroke().with(if is_write { "m op" } else { "m thin" });
-                (stroke, appearance.arrowhead(), Tone::Holder(appearance.hue))
+                let appearance = Appearance::for_client(request.from);
+                let is_write = matches!(request.payload, Payload::Write(_));
+                let shaft = appearance.stroke().with(if is_write { "m op" } else { "m thin" });
+                let arrow = ArrowClasses { shaft, head: appearance.arrowhead() };
+                Self { arrow, tone: Tone::Holder(appearance.hue) }
             }
-        };
-        Self { stroke, head, tone }
+        }
+    }
+
+    fn is_harmful(self) -> bool {
+        self.tone == Tone::BadStrong
     }
 }
 
 impl Link<'_> {
+    /// Pairs each of the client's requests with its response.
+    fn exchanges<'h>(&self, history: &'h History) -> Vec<Exchange<'h>> {
+        let client = self.program.client;
+        let resource = self.resource.process;
+        let between = |from, to| {
+            history.messages.iter().filter(move |message| message.from == from && message.to == to)
+        };
+        // The first response to each request, which may have been duplicated.
+        let mut responses = BTreeMap::new();
+        for response in between(resource, client) {
+            if let Some(request) = response.in_reply_to {
+                responses.entry(request).or_insert(response);
+            }
+        }
+
+        let is_down = |at| history.outages_of(client).any(|outage| outage.range.contains(at));
+        let mut exchanges = Vec::<Exchange<'h>>::new();
+        for request in between(client, resource) {
+            // A crash already explains why the response to a write goes unseen.
+            let is_write = matches!(request.payload, Payload::Write(_));
+            let is_unseen =
+                |response: &Message| is_write && response.arrives_at.is_some_and(is_down);
+            let response =
+                responses.get(&request.record).copied().filter(|response| !is_unseen(response));
+            let is_repeat =
+                exchanges.last().is_some_and(|last| last.request.payload == request.payload);
+            let is_retry = is_repeat && request.name.attempt > 1;
+            exchanges.push(Exchange { request, response, is_retry });
+        }
+        exchanges
+    }
+
     /// Draws a request, its response, or both. Returns the arrow to label, if any is visible.
-    fn draw_exchange(
-        &self,
-        canvas: &mut Canvas<'_>,
-        request: &Message,
-        response: Option<&Message>,
-    ) -> Option<Arrow> {
+    fn draw_exchange(&self, canvas: &mut Canvas<'_>, exchange: Exchange<'_>) -> Option<Arrow> {
         let Canvas { frame, history, .. } = *canvas;
+        let Exchange { request, response, .. } = exchange;
         let line = self.program.line;
+        let request_spec = |canvas: &Canvas<'_>, op: Option<&Operation>| {
+            let across = Span::new(line, self.resource.arrow_endpoint(history, op, line));
+            ArrowSpec::new(request, across, Style::new(canvas, request, op).arrow)
+        };
+
         let op = canvas.operation(request.record);
-        let endpoint = self.resource.arrow_endpoint(history, op, line);
-        let style = Style::new(canvas, request, op);
+        let outbound = request_spec(canvas, op);
+        // A response stops just short of the client's line.
+        let endpoint = outbound.across.end;
+        let landing = if endpoint > line { line + px(2) } else { line - px(2) };
+        let inbound = response.map(|response| {
+            ArrowSpec::new(response, Span::new(endpoint, landing), outbound.classes)
+        });
+
         let returns_data = op.is_some_and(|op| !op.is_write && op.outcome == Outcome::Accepted);
-        let is_fast =
-            op.is_some_and(|op| frame.along(op.decided_at) - frame.along(op.sent_at) < MIN_SLANT);
-        let return_span = (endpoint, if endpoint > line { line + px(2) } else { line - px(2) });
-        if let Some(response) = response.filter(|_| returns_data && is_fast) {
+        let is_fast = op.is_some_and(|op| frame.distance(op.sent_at, op.decided_at) < MIN_SLANT);
+        if returns_data
+            && is_fast
+            && let Some(inbound) = inbound
+        {
             // The response stands for the whole read, so the arrow takes the name of the request.
-            return draw_delivery(canvas, response, request.name, 0, return_span, style);
+            return ArrowSpec { name: request.name, ..inbound }.draw(canvas);
         }
-        let request_arrow =
-            draw_delivery(canvas, request, request.name, 0, (line, endpoint), style);
-        for (index, copy) in request.duplicates.iter().enumerate() {
-            let op = history
-                .writes
-                .iter()
-                .rfind(|op| op.sent_record == Some(request.record) && op.decided_at == copy.at);
-            let endpoint = self.resource.arrow_endpoint(history, op, line);
-            let style = Style::new(canvas, request, op);
-            draw_delivery(canvas, request, request.name, index + 1, (line, endpoint), style);
+
+        let request_arrow = outbound.draw(canvas);
+        for (index, duplicate) in request.duplicates.iter().enumerate() {
+            let op = history.writes.iter().rfind(|op| {
+                op.sent_record == Some(request.record) && op.decided_at == duplicate.at
+            });
+            ArrowSpec { flight_index: index + 1, ..request_spec(canvas, op) }.draw(canvas);
         }
-        let Some(response) = response else { return request_arrow };
+
+        let Some(mut inbound) = inbound else { return request_arrow };
         if returns_data {
-            return draw_delivery(canvas, response, response.name, 0, return_span, style)
-                .or(request_arrow);
+            return inbound.draw(canvas).or(request_arrow);
         }
         // Without the lost response, a retry would have no visible reason.
-        if response.arrival.is_some_and(|arrival| arrival.loss.is_some()) {
-            let stroke = Appearance::for_client(request.from).stroke().with("m thin reply");
-            draw_delivery(
-                canvas,
-                response,
-                response.name,
-                0,
-                return_span,
-                Style { stroke, ..style },
-            );
+        if is_lost(inbound.message) {
+            inbound.classes.shaft =
+                Appearance::for_client(request.from).stroke().with("m thin reply");
+            inbound.draw(canvas);
         }
         request_arrow
     }
 
     /// Returns the point of a line that is `offset` pixels beyond the row of labels in the lane.
     fn label_point(&self, from: Point, to: Point, offset: i32) -> Point {
-        let ProgramTrack { lane, line, .. } = *self.program;
-        let row = if self.resource.lane.0 > line {
-            line.lerp(lane.1, 0.52) + px(offset)
-        } else {
-            line.lerp(lane.0, 0.52) - px(offset)
-        };
+        /// The share of the way from the client's line to the edge of its lane at which labels sit.
+        const ROW_FRACTION: f64 = 0.52;
+
         if from.y == to.y {
             return from;
         }
-        from.lerp(to, ((row - from.y).get() / (to.y - from.y).get()).clamp(0.0, 1.0))
+        let ProgramTrack { lane, line, .. } = *self.program;
+        let is_resource_below = self.resource.lane.start > line;
+        let row = if is_resource_below {
+            line.lerp(lane.end, ROW_FRACTION) + px(offset)
+        } else {
+            line.lerp(lane.start, ROW_FRACTION) - px(offset)
+        };
+        let fraction = (row - from.y).get() / (to.y - from.y).get();
+        from.lerp(to, fraction.clamp(0.0, 1.0))
     }
 
     /// Puts the key, version or token of a request on its arrow. Returns the area to label.
     fn draw_tag(&self, canvas: &mut Canvas<'_>, text: Option<String>, arrow: Arrow) -> Area {
+        const MAX_TEXT_WIDTH: Px = px(90);
+        /// The distances in pixels from the row of labels at which a tag may stand, best first.
+        const OFFSETS: [i32; 7] = [-4, -1, 2, -10, -16, 8, 14];
+
         let point = |offset| self.label_point(arrow.from, arrow.to, offset);
+        // Without a tag, the label goes beside a short stretch of the arrow.
         let untagged_area = Area::between(point(-6), point(6)).grown(px(1));
         let Some(text) = text.filter(|_| arrow.delivery != Delivery::Lost) else {
             return untagged_area;
         };
-        let text = Font::SMALL_BOLD.truncate(&text, px(90));
-        let width = Font::SMALL_BOLD.width(&text) + px(8);
-        let choices =
-            [-4, -1, 2, -10, -16, 8, 14].map(|offset| Area::centered(point(offset), width, px(16)));
-        let Some(area) = canvas.placer.place_area(choices.into_iter()) else {
-            return untagged_area;
-        };
+
+        let text = Font::SMALL_BOLD.truncate(&text, MAX_TEXT_WIDTH);
+        let choices = OFFSETS.into_iter().map(|offset| message::tag_area(&text, point(offset)));
+        let Some(area) = canvas.placer.place_area(choices) else { return untagged_area };
+
         let appearance = Appearance::for_client(self.program.client);
+        let pill = Shape::rounded(area, area.h.half(), appearance.stroke());
         let label = Label::centered(&text, area.middle(), Tone::Holder(appearance.hue));
-        let figure =
-            Figure::new(vec![Shape::rounded(area, px(8), appearance.stroke()), label.into()]);
+        let figure = Figure::new(vec![pill, label.into()]);
         canvas.add(Depth::Text, figure.class("tag").subject(Subject::Token(area)));
         area
     }
 
     /// Returns the alternative labels of a request.
-    fn texts(
-        &self,
-        canvas: &Canvas<'_>,
-        request: &Message,
-        response: Option<&Message>,
-        is_harmful: bool,
-        is_retry: bool,
-    ) -> Vec<String> {
+    fn texts(&self, canvas: &Canvas<'_>, exchange: Exchange<'_>, style: Style) -> Vec<String> {
+        let Exchange { request, response, is_retry } = exchange;
         let info = canvas.info;
-        let numeric = canvas.info.numeric(request.to);
-        let balance_of =
-            |version: u32| self.balances.get(version as usize).map(|balance| balance.actual);
-        let verb = if is_retry { "retries" } else { "writes" };
-        match (request.payload, response.map(|response| response.payload)) {
-            _ if request.arrival.is_some_and(|arrival| arrival.loss.is_some()) => {
-                vec![format!("{} lost", describe::request(request.name.kind)), "lost".to_owned()]
-            }
-            _ if response.and_then(|response| response.arrival?.loss).is_some() => {
-                texts!["reply lost"]
-            }
-            (_, Some(Payload::ReadResponse { rejection: None, version })) => {
-                let value = numeric.zip(balance_of(version)).map(|(numeric, n)| numeric.format(n));
-                value.map_or_else(|| texts!["reads"], |value| texts!["reads {value}", "{value}"])
-            }
-            (Payload::Read { .. }, _) => texts!["reads"],
-            // The row that the arrow points to already names the effect.
-            (Payload::Write(_), _) if info.has_effects(request.to) && !is_retry => Vec::new(),
-            (Payload::Write(write), _) => {
-                let sum = write
-                    .computed_from
-                    .and_then(balance_of)
-                    .zip(info.addition(request.from, request.name.n));
-                let Some((numeric, (base, amount))) = numeric.zip(sum) else {
-                    let value = info.value(write.value);
-                    if Font::LABEL.width(value) > MAX_VALUE_WIDTH
-                        || self.is_in_cell(canvas, request, value)
-                    {
-                        return texts!["{verb}"];
-                    }
-                    let value = describe::quoted(value);
-                    return texts!["{verb} {value}", "{verb}"];
-                };
-                let sign = if amount < 0 { '−' } else { '+' };
-                let [total, base, amount] =
-                    [base + amount, base, amount.abs()].map(|n| numeric.format(n));
-                let mut texts = texts!["{verb} {total}", "{total}"];
-                if is_harmful {
-                    texts.insert(0, format!("{verb} {base} {sign} {amount}"));
-                }
-                texts
-            }
-            _ => vec![describe::request(request.name.kind).to_owned()],
+        let kind = describe::request(request.name.kind);
+        if is_lost(request) {
+            return texts!["{kind} lost", "lost"];
         }
+        if response.is_some_and(is_lost) {
+            return texts!["reply lost"];
+        }
+
+        let numeric = info.numeric(request.to);
+        if let Some(Payload::ReadResponse { rejection: None, version }) =
+            response.map(|response| response.payload)
+        {
+            let Some((numeric, balance)) = numeric.zip(self.balance(version)) else {
+                return texts!["reads"];
+            };
+            let value = numeric.format(balance);
+            return texts!["reads {value}", "{value}"];
+        }
+
+        let write = match request.payload {
+            Payload::Read { .. } => return texts!["reads"],
+            // The row that the arrow points to already names the effect.
+            Payload::Write(_) if info.has_effects(request.to) && !is_retry => return Vec::new(),
+            Payload::Write(write) => write,
+            _ => return texts!["{kind}"],
+        };
+        let verb = if is_retry { "retries" } else { "writes" };
+
+        if let Some(numeric) = numeric
+            && let Some(base) = write.computed_from.and_then(|version| self.balance(version))
+            && let Some(amount) = info.addition(request.from, request.name.n)
+        {
+            let total = numeric.format(base + amount);
+            let mut texts = texts!["{verb} {total}", "{total}"];
+            // A harmful write shows the balance from which it was computed.
+            if style.is_harmful() {
+                let sign = if amount < 0 { '−' } else { '+' };
+                let sum =
+                    format!("{} {sign} {}", numeric.format(base), numeric.format(amount.abs()));
+                texts.insert(0, format!("{verb} {sum}"));
+            }
+            return texts;
+        }
+
+        let value = info.value(write.value);
+        if Font::LABEL.width(value) > MAX_VALUE_WIDTH || self.is_in_cell(canvas, request, value) {
+            return texts!["{verb}"];
+        }
+        let value = describe::quoted(value);
+        texts!["{verb} {value}", "{verb}"]
+    }
+
+    /// Returns the balance that the resource held at a version.
+    fn balance(&self, version: u32) -> Option<i64> {
+        self.balances.get(version as usize).map(|balance| balance.actual)
     }
 
     /// Returns whether a write was accepted and the resource's lane shows its whole value.
@@ -261,6 +330,7 @@ impl Link<'_> {
         let lines: Vec<_> =
             lane.into_iter().flat_map(Lane::labels).map(|label| &*label.text).collect();
         let is_value = |text: &str| text == value || text == format!("“{value}”");
+        // A long value is wrapped onto two lines.
         let is_shown = lines.iter().any(|line| is_value(line))
             || lines.windows(2).any(|pair| is_value(&pair.join(" ")));
         is_shown && op.is_some_and(|op| op.outcome == Outcome::Accepted)
@@ -277,18 +347,15 @@ impl Link<'_> {
             else {
                 continue;
             };
-            let (from, to) =
-                frame.line_at(due_at, (line, self.resource.arrow_endpoint(history, None, line)));
+
+            let across = Span::new(line, self.resource.arrow_endpoint(history, None, line));
+            let (from, to) = frame.line_at(due_at, across);
             let shapes = Shape::arrow(from, to, "m ghost unsent".into(), "tip unsent".into());
             canvas.extend(Depth::Lines, shapes);
             canvas.placer.avoid_line(from, to);
             let site = Site::Beside(Area::around(self.label_point(from, to, 0), Px::ZERO));
-            canvas.queue_label(
-                Priority::Event,
-                site,
-                Tone::Faint,
-                texts!["would have written", "unsent"],
-            );
+            let texts = texts!["would have written", "unsent"];
+            canvas.queue_label(Priority::Event, site, Tone::Faint, texts);
         }
     }
 
@@ -313,9 +380,11 @@ impl Link<'_> {
 fn label_delay(canvas: &mut Canvas<'_>, request: &Message, arrow: Arrow, tone: Tone) {
     let frame = canvas.frame;
     let Some(op) = canvas.operation(request.record).filter(|op| op.is_write) else { return };
-    if !canvas.layout.layers.remarks || arrow.to.x - arrow.from.x < Px(frame.plot().w.0 / 4) {
+    let is_slow = arrow.to.x - arrow.from.x >= frame.plot().w / 4;
+    if !is_slow || !canvas.layout.layers.remarks {
         return;
     }
+
     let time = describe::short_duration(op.decided_at.since(request.sent_at));
     // The corner between the arrow and the resource is empty.
     let dy = if arrow.to.y > arrow.from.y { 14 } else { -7 };
@@ -324,7 +393,7 @@ fn label_delay(canvas: &mut Canvas<'_>, request: &Message, arrow: Arrow, tone: T
     let placements = [0.6, 0.75, 0.45, 0.9].map(beside).into();
     let texts = texts!["in flight for {time}", "{time}"];
     let label = LabelRequest::new(texts, tone, placements, frame.plot());
-    canvas.queue_label_request(Priority::Event, LabelRequest { max_crossings: 0, ..label });
+    canvas.queue_label_request(Priority::Event, label.uncrossed());
 }
 
 /// Returns the text of a request's tag: its token, expected version and idempotency key, if
@@ -347,35 +416,48 @@ fn tag_text(canvas: &Canvas<'_>, request: &Message) -> Option<String> {
 }
 
 /// Draws the arrow called `name` for the `index`th delivery of a message.
-fn draw_delivery(
-    canvas: &mut Canvas<'_>,
-    message: &Message,
-    name: MessageName,
-    index: usize,
-    across: Span,
-    style: Style,
-) -> Option<Arrow> {
-    let frame = canvas.frame;
-    let (end, delivery) = message::deliveries(frame, message).nth(index)?;
-    let mut from = frame.point(message.sent_at, across.0);
-    let mut to = frame.point(end, across.1);
-    if delivery == Delivery::Lost {
-        to = from.lerp(to, 0.6);
-        // The slant keeps a lost response off the arrow of its request.
-        to.x = to.x.max(from.x + if name.reply { px(10) } else { Px::ZERO });
-    } else if let Some(position) = motion::advance(canvas, message, from, to) {
-        to = position;
-    } else if to.x - from.x < MIN_SLANT {
-        // Move only the client's end of the arrow. The other end must line up with the data.
-        let x = if message.name.reply { from.x } else { to.x };
-        from.x = x;
-        to.x = x;
+fn is_lost(message: &Message) -> bool {
+    message.arrival.is_some_and(|arrival| arrival.loss.is_some())
+}
+
+impl<'a> ArrowSpec<'a> {
+    /// Describes the arrow of a message's first delivery.
+    const fn new(message: &'a Message, across: Span, classes: ArrowClasses) -> Self {
+        Self { message, name: message.name, flight_index: 0, across, classes }
     }
-    let arrow = Arrow { name, from, to, delivery, involves_resource: true };
-    let arrow = message::clip(frame, arrow, end)?;
-    let figure =
-        message::figure(canvas, message, arrow, end, index > 0, (style.stroke, style.head));
-    canvas.add(Depth::Lines, figure);
-    canvas.placer.avoid_line(arrow.from, arrow.to);
-    Some(arrow)
+
+    /// Draws the arrow and returns its visible part, if any.
+    fn draw(self, canvas: &mut Canvas<'_>) -> Option<Arrow> {
+        /// The share of its way that a lost message covers.
+        const LOSS_FRACTION: f64 = 0.6;
+        /// The slant that keeps a lost response off the arrow of its request.
+        const LOST_RESPONSE_SLANT: Px = px(10);
+
+        let Self { message, name, flight_index, across, classes } = self;
+        let frame = canvas.frame;
+        let flight = message::flights(frame, message).nth(flight_index)?;
+        let mut from = frame.point(message.sent_at, across.start);
+        let mut to = frame.point(flight.end, across.end);
+        if flight.delivery == Delivery::Lost {
+            to = from.lerp(to, LOSS_FRACTION);
+            let min_slant = if name.reply { LOST_RESPONSE_SLANT } else { Px::ZERO };
+            to.x = to.x.max(from.x + min_slant);
+        } else if let Some(position) = motion::advance(canvas, message, from, to) {
+            to = position;
+        } else if to.x - from.x < MIN_SLANT {
+            // Move only the client's end of the arrow. The other end must line up with the data.
+            if message.name.reply {
+                to.x = from.x;
+            } else {
+                from.x = to.x;
+            }
+        }
+
+        let arrow = Arrow { name, from, to, delivery: flight.delivery, involves_resource: true };
+        let arrow = message::clip(frame, arrow, flight.end)?;
+        let figure = message::figure(canvas, message, arrow, flight, classes);
+        canvas.add(Depth::Lines, figure);
+        canvas.placer.avoid_line(arrow.from, arrow.to);
+        Some(arrow)
+    }
 }

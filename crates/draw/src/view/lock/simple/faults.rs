@@ -7,31 +7,38 @@ use leaseline::trace::{Role, describe};
 use super::ProgramTrack;
 use crate::view::control::{clock_rate_texts, clock_step_text};
 use crate::view::fault::{self, Fault};
+use crate::view::pause::MIN_LABELED_THICKNESS;
 use crate::view::{
     Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Px, Room, Shape,
-    Site, Span, Tone, center, px,
+    Site, Span, Tone, px,
 };
 
+/// The distance by which the line of an instantaneous event extends past the lock's bar.
+pub(super) const LINE_OVERHANG: Px = px(3);
+
+/// Draws the lock service's faults across or above the lock's bar.
 pub(super) fn draw_for_service(canvas: &mut Canvas<'_>, bar: Span) {
     let info = canvas.info;
     draw_service_clock_steps(canvas, bar);
-    draw_clock_error(canvas, info.service(), center(bar));
+    draw_clock_error(canvas, info.service(), bar.center());
     for fault in fault::find(canvas, |span, _| info.role(span.process) == Role::Service) {
         let mut texts = vec![fault.info.label.clone()];
         texts.extend(fault.info.crashed.map(|_| "down".to_owned()));
         if fault.info.is_instantaneous || fault.range.is_empty() {
-            draw_instantaneous(canvas, &fault, (bar.0 - px(3), bar.1 + px(3)), texts);
+            draw_instantaneous(canvas, &fault, bar.grown(LINE_OVERHANG), texts);
         } else {
-            draw_interval(canvas, &fault, (bar.0 - px(24), bar.0 - px(9)), texts);
+            let above_bar = Span::new(bar.start - px(24), bar.start - px(9));
+            draw_interval(canvas, &fault, above_bar, texts);
         }
     }
 }
 
 /// Draws a client's faults. Outages go on the side of the line that faces away from the data.
 pub(super) fn draw_for_client(canvas: &mut Canvas<'_>, track: &ProgramTrack, is_above_data: bool) {
-    let Canvas { frame, info, .. } = *canvas;
+    let frame = canvas.frame;
     draw_clock_steps(canvas, track.client, track.line);
     draw_clock_error(canvas, track.client, track.line);
+
     for fault in fault::find(canvas, |span, _| span.process == track.client) {
         let description = &fault.info.description;
         if fault.info.crashed.is_some() {
@@ -39,33 +46,40 @@ pub(super) fn draw_for_client(canvas: &mut Canvas<'_>, track: &ProgramTrack, is_
         } else if fault.info.is_instantaneous {
             draw_instantaneous(canvas, &fault, track.pause, texts!["{description}"]);
         } else {
-            let name = info.name(track.client);
-            let cuts = &fault.info.cuts;
-            let cuts_only_service = cuts.iter().all(|(from, to)| {
-                info.role(*from) == Role::Service || info.role(*to) == Role::Service
-            });
-            let texts = match (cuts.is_empty(), cuts_only_service && info.node_count == 1) {
-                (true, _) => texts!["{description}", "slow network", "slow"],
-                (false, true) => {
-                    texts!["outage between {name} and the lock service", "network outage", "outage"]
-                }
-                (false, false) => texts!["{description}", "network outage", "outage"],
-            };
             let side = if is_above_data {
-                (track.lane.0, track.pause.0 - px(4))
+                Span::new(track.lane.start, track.pause.start - px(4))
             } else {
-                (track.pause.1, track.lane.1)
+                Span::new(track.pause.end, track.lane.end)
             };
-            let middle = center(side);
-            let half = (side.1 - side.0).half().clamp(px(2), px(10));
-            draw_interval(canvas, &fault, (middle - half, middle + half), texts);
+            let half_thickness = side.length().half().clamp(px(2), px(10));
+            let texts = network_fault_texts(canvas, &fault, track.client);
+            draw_interval(canvas, &fault, Span::around(side.center(), half_thickness), texts);
         }
     }
+
     for outage in canvas.history.outages_of(track.client) {
         if outage.has_ended && frame.shows(outage.range.to) {
             let site = Site::Around(Area::around(frame.point(outage.range.to, track.line), px(2)));
             canvas.queue_label(Priority::Event, site, Tone::Plain, texts!["restarts"]);
         }
+    }
+}
+
+/// Returns the alternative labels of a fault that slows or cuts a client's links.
+fn network_fault_texts(canvas: &Canvas<'_>, fault: &Fault<'_>, client: ProcessId) -> Vec<String> {
+    let info = canvas.info;
+    let description = &fault.info.description;
+    let cuts = &fault.info.cuts;
+    let is_service = |process| info.role(process) == Role::Service;
+    let cuts_only_service = cuts.iter().all(|&(from, to)| is_service(from) || is_service(to));
+
+    if cuts.is_empty() {
+        texts!["{description}", "slow network", "slow"]
+    } else if cuts_only_service && info.node_count == 1 {
+        let name = info.name(client);
+        texts!["outage between {name} and the lock service", "network outage", "outage"]
+    } else {
+        texts!["{description}", "network outage", "outage"]
     }
 }
 
@@ -77,8 +91,10 @@ fn draw_crash(canvas: &mut Canvas<'_>, fault: &Fault<'_>, track: &ProgramTrack) 
     }
     let at = frame.point(fault.info.at, track.line);
     let mark = Area::around(at, px(10));
+    // If the client restarts, the handle covers the whole downtime.
     let downtime =
-        fault.info.duration.and_then(|_| frame.area(fault.range, (mark.y, mark.bottom())));
+        fault.info.duration.and_then(|_| frame.area(fault.range, Span::new(mark.y, mark.bottom())));
+
     let is_paused =
         canvas.history.pauses_of(track.client).any(|pause| pause.range.contains(fault.info.at));
     let (shape, texts) = match fault.info.is_shutdown {
@@ -109,9 +125,10 @@ fn draw_instantaneous(
 /// Draws a lasting fault as a block, with its label inside if there is room.
 fn draw_interval(canvas: &mut Canvas<'_>, fault: &Fault<'_>, across: Span, texts: Vec<String>) {
     let Some(area) = canvas.frame.area(fault.range, across) else { return };
-    let along = (area.x + px(10), area.right() - px(2));
-    let label = canvas.frame.fit(&texts, along, center(across), Anchor::Start, Tone::Bad);
-    match label.filter(|label| area.h >= px(13) && canvas.placer.is_free(label.area())) {
+    let along = Span::new(area.x, area.right()).inset(px(10), px(2));
+    let label = canvas.frame.fit(&texts, along, across.center(), Anchor::Start, Tone::Bad);
+    let is_thick_enough = area.h >= MIN_LABELED_THICKNESS;
+    match label.filter(|label| is_thick_enough && canvas.placer.is_free(label.area())) {
         Some(label) => canvas.add(Depth::Text, label),
         None => canvas.queue_label(Priority::Fault, Site::Beside(area), Tone::Bad, texts),
     }
@@ -120,27 +137,35 @@ fn draw_interval(canvas: &mut Canvas<'_>, fault: &Fault<'_>, across: Span, texts
 
 /// Draws a bracket from each step of the client's clock to the time that the clock shows afterward.
 pub(in crate::view) fn draw_clock_steps(canvas: &mut Canvas<'_>, client: ProcessId, line: Px) {
-    let Canvas { frame, history, .. } = *canvas;
+    const BRACKET_HEIGHT: Px = px(10);
+
+    let Canvas { frame, history, strategy, .. } = *canvas;
     let steps = history.clock_steps.iter().filter(|step| step.process == client);
     for step in steps.filter(|step| step.by.micros() != 0 && frame.shows(step.at)) {
         let clock_reading =
             Instant::from_micros(step.at.micros().saturating_add_signed(step.by.micros()));
-        let [from, to] =
-            [step.at, clock_reading].map(|at| frame.line_at(at, (line - px(10), line)));
-        canvas.add(Depth::Lines, Shape::lines([from, (from.0, to.0), to], "clock-step"));
-        draw_clock_face(canvas, from.1);
-        let top = Area::between(from.0, to.0).grown(px(1));
-        canvas.placer.block(top);
-        let mut placements = canvas.strategy.placements(frame, Site::Beside(top));
-        // A long bracket has no room beside it.
-        placements.extend(
-            canvas.strategy.placements(frame, Site::Around(Area::around(from.0, Px::ZERO))),
-        );
-        placements.push(Placement::near(from.1, 0, 26, Anchor::Middle));
-        let within = canvas.strategy.label_bounds(frame, canvas.lane_span());
-        let texts = vec![clock_step_text(step.by.micros())];
-        let request = LabelRequest::new(texts, Tone::Strong, placements, within);
-        canvas.queue_label_request(Priority::Fault, LabelRequest { max_crossings: 3, ..request });
+        let leg = Span::new(line - BRACKET_HEIGHT, line);
+        let (step_top, step_foot) = frame.line_at(step.at, leg);
+        let (reading_top, reading_foot) = frame.line_at(clock_reading, leg);
+        let bracket = [(step_top, step_foot), (step_top, reading_top), (reading_top, reading_foot)];
+        canvas.add(Depth::Lines, Shape::lines(bracket, "clock-step"));
+        draw_clock_face(canvas, step_foot);
+        let crossbar = Area::between(step_top, reading_top).grown(px(1));
+        canvas.placer.block(crossbar);
+
+        // A long bracket has no room beside it, so also try above and below the clock face.
+        let mut placements = strategy.placements(frame, Site::Beside(crossbar));
+        let corner = Area::around(step_top, Px::ZERO);
+        placements.extend(strategy.placements(frame, Site::Around(corner)));
+        placements.push(Placement::near(step_foot, 0, 26, Anchor::Middle));
+        let request = LabelRequest {
+            texts: vec![clock_step_text(step.by.micros())],
+            tone: Tone::Strong,
+            placements,
+            within: strategy.label_bounds(frame, canvas.lane_span()),
+            max_crossings: 3,
+        };
+        canvas.queue_label_request(Priority::Fault, request);
     }
 }
 
@@ -158,18 +183,14 @@ pub(in crate::view) fn draw_service_clock_steps(canvas: &mut Canvas<'_>, bar: Sp
     let Canvas { frame, info, history, .. } = *canvas;
     let steps = history.clock_steps.iter().filter(|step| info.role(step.process) == Role::Service);
     for step in steps.filter(|step| step.by.micros() != 0 && frame.shows(step.at)) {
-        let (from, to) = frame.line_at(step.at, (bar.0 - px(3), bar.1 + px(3)));
+        let (from, to) = frame.line_at(step.at, bar.grown(LINE_OVERHANG));
         let text = clock_step_text(step.by.micros());
         let title =
             format!("{}: {}, {text}", frame.time(step.at), describe::process(info, step.process));
         let line = Figure::new(vec![Shape::lines([(from, to)], "lost crash")]);
         canvas.add(Depth::Marks, line.title(title));
-        canvas.queue_label(
-            Priority::Fault,
-            Site::Around(Area::between(from, to)),
-            Tone::Bad,
-            vec![text],
-        );
+        let site = Site::Around(Area::between(from, to));
+        canvas.queue_label(Priority::Fault, site, Tone::Bad, vec![text]);
     }
 }
 
@@ -189,7 +210,7 @@ fn draw_clock_error(canvas: &mut Canvas<'_>, process: ProcessId, line: Px) {
     };
     // A lesson's knob has its own caption.
     if layout.layers.remarks && canvas.metrics.room > Room::Tight {
-        let gutter = (frame.margin(), frame.scale.start() - px(2));
+        let gutter = frame.gutter().inset(Px::ZERO, px(2));
         let label = frame.fit(&texts, gutter, line + px(20), Anchor::Start, Tone::Bad);
         canvas.extend(Depth::Text, label);
     }

@@ -3,15 +3,14 @@
 use leaseline::sim::protocol::{GrantEnd, RequestKind};
 use leaseline::sim::time::{Duration, TimeRange};
 use leaseline::trace::describe::{self, short_duration};
+use leaseline::trace::history::{Grant, Message};
 
-use leaseline::trace::history::Grant;
-
+use super::faults::LINE_OVERHANG;
 use crate::view::control::{Target, longest_renewal_gap_start};
 use crate::view::lock::service;
-
 use crate::view::{
-    Anchor, Appearance, Area, Canvas, Depth, Figure, Heading, LabelRequest, Placement, Point,
-    Priority, Px, Shape, Site, Span, Tone, center, px,
+    Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Heading, LabelRequest,
+    Placement, Point, Priority, Px, Shape, Site, Span, Tone, px,
 };
 
 /// The smallest distance between two notches or crosses. Closer marks would blur together.
@@ -20,15 +19,17 @@ const MARK_SPACING: Px = px(12);
 pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
     let Canvas { info, history, .. } = *canvas;
     let process = info.service();
-    let line = center(bar);
+    let line = bar.center();
     let names = service::names(info);
-    let heading = Heading { names, ..canvas.heading(process, lane, line + px(4), Vec::new()) };
+    let heading =
+        Heading { names, ..canvas.heading(process, lane, line + CENTER_TO_BASELINE, Vec::new()) };
     canvas.begin_lane(process, "service", line, heading, service::SUMMARY.to_owned());
     canvas.draw_baseline(line);
     service::draw_lock_delays(canvas, bar);
+
     let mut has_renewal_label = false;
     for (index, grant) in history.grants.iter().enumerate() {
-        canvas.set_rail(Target::Renewal(grant.client), bar.0 - px(3));
+        canvas.set_rail(Target::Renewal(grant.client), bar.start - px(3));
         for held in &grant.held {
             draw_lease(canvas, grant, *held, bar, history.grants.get(index + 1));
         }
@@ -39,11 +40,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
             has_renewal_label = true;
         }
     }
+
     if let Some(first) = history.grants.first() {
         draw_ttl_bracket(canvas, first, bar);
     }
     for kind in [RequestKind::Renew, RequestKind::Release] {
-        draw_lost_requests(canvas, kind, bar.0);
+        draw_lost_requests(canvas, kind, bar.start);
     }
 }
 
@@ -55,11 +57,20 @@ fn draw_lease(
     bar: Span,
     next: Option<&Grant>,
 ) {
+    const TEXT_INDENT: Px = px(8);
+    const END_MARGIN: Px = px(4);
+    /// The room that the ending leaves for the holder's name.
+    const MIN_HOLDER_WIDTH: Px = px(40);
+    /// The room that the ending leaves for the handle of the TTL.
+    const HANDLE_CLEARANCE: Px = px(7);
+    const GAP_BEFORE_ENDING: Px = px(6);
+
     let frame = canvas.frame;
     let appearance = Appearance::for_client(grant.client);
     let range = TimeRange::new(held.from, held.to.min(frame.until));
     let Some(area) = canvas.reserve(range, bar) else { return };
     let mut shapes = vec![Shape::rounded(area, px(3), appearance.solid())];
+
     let cause = grant.ended.filter(|(at, _)| *at == held.to && frame.shows(*at));
     let mut ending = match cause {
         Some((_, GrantEnd::Release)) => None,
@@ -67,11 +78,10 @@ fn draw_lease(
         Some((_, cause)) => Some(service::end_cause(cause)),
         None => grant.expires_at.is_none().then_some("never expires →"),
     };
-    let start = area.x + px(8);
-    let mut end = area.right() - px(4);
+    let mut room = Span::new(area.x + TEXT_INDENT, area.right() - END_MARGIN);
     // If the lock service grants the lock twice, the later bar covers the end of this bar.
     if let Some(next) = next.filter(|next| held.contains(next.at)) {
-        end = frame.along(next.at) - px(4);
+        room.end = frame.along(next.at) - END_MARGIN;
         ending = None;
     }
 
@@ -81,13 +91,16 @@ fn draw_lease(
         Some(n) => texts!["held by {name}, {noun} {n}", "{name}, {noun} {n}", "{name}, {n}", "{n}"],
         None => texts!["held by {name}", "{name}"],
     };
-    let ending = Vec::from_iter(ending.map(str::to_owned));
-    // The margin at the end leaves room for the handle of the TTL.
-    let along = (start + px(40), end - px(7));
-    let ending = frame.fit(&ending, along, center(bar), Anchor::End, Tone::Strong);
-    let end = ending.as_ref().map_or(end, |label| label.area().x - px(6));
-    let holder = frame.fit(&holder, (start, end), center(bar), Anchor::Start, Tone::Plain);
-    let labels = holder.into_iter().chain(ending);
+    let ending_label = ending.and_then(|ending| {
+        let room = room.inset(MIN_HOLDER_WIDTH, HANDLE_CLEARANCE);
+        frame.fit(&[ending.to_owned()], room, bar.center(), Anchor::End, Tone::Strong)
+    });
+    if let Some(label) = &ending_label {
+        room.end = label.area().x - GAP_BEFORE_ENDING;
+    }
+    let holder_label = frame.fit(&holder, room, bar.center(), Anchor::Start, Tone::Plain);
+
+    let labels = holder_label.into_iter().chain(ending_label);
     shapes.extend(labels.map(|label| Shape::Text(label.with_class(appearance.on_solid()))));
     let title = service::title(canvas, grant, held);
     canvas.add(Depth::Bars, service::figure(grant, area, shapes).title(title));
@@ -98,42 +111,43 @@ fn draw_notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Vec<Point>
     let frame = canvas.frame;
     let name = canvas.info.name(grant.client);
     let mut renewals: Vec<_> = grant.renewals.iter().filter(|(at, _)| frame.shows(*at)).collect();
-    renewals.dedup_by(|next, kept| frame.along(next.0) - frame.along(kept.0) < MARK_SPACING);
+    renewals.dedup_by(|(next, _), (kept, _)| frame.distance(*kept, *next) < MARK_SPACING);
+
     for &&(at, record) in &renewals {
-        let edge = frame.point(at, bar.0 - px(1));
+        let edge = frame.point(at, bar.start - px(1));
+        // A triangle that points down into the bar.
         let corners = [(-4, 0), (0, 7), (4, 0)].map(|(dx, dy)| edge.shifted(px(dx), px(dy)));
         let figure = Figure::new(vec![Shape::polyline(corners.into(), "notch")]);
         let title = format!("{}: {name} renews its lease", frame.time(at));
         canvas.add(Depth::Marks, figure.title(title).record(record));
     }
-    renewals.iter().map(|(at, _)| frame.point(*at, bar.0)).collect()
+    renewals.iter().map(|(at, _)| frame.point(*at, bar.start)).collect()
 }
 
 /// Labels one of the notches, of which there must be at least one.
 fn label_notches(canvas: &mut Canvas<'_>, grant: &Grant, notches: &[Point]) {
     let tone = Tone::Holder(Appearance::for_client(grant.client).hue);
     // The spot above a notch is left free for the knob of the renewal interval.
-    let sides = |at: &Point| {
-        [Placement::near(*at, 8, -5, Anchor::Start), Placement::near(*at, -8, -5, Anchor::End)]
-    };
+    let sides = |at: &Point| Placement::either_side(*at, 8, -5);
     // After the first notch, try those farthest from the label of the TTL's bracket.
     let (first, rest) = notches.split_at(1);
     let placements = first.iter().chain(rest.iter().rev()).flat_map(sides).collect();
     let within = canvas.strategy.label_bounds(canvas.frame, canvas.lane_span());
     let request = LabelRequest::new(texts!["renews"], tone, placements, within);
-    canvas.queue_label_request(Priority::Event, LabelRequest { max_crossings: 0, ..request });
+    canvas.queue_label_request(Priority::Event, request.uncrossed());
 }
 
 /// Explains the end of a grant that another client caused.
 fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     let Canvas { run, frame, info, history, .. } = *canvas;
     let Some((at, cause)) = grant.ended.filter(|(at, _)| frame.shows(*at)) else { return };
-    let request =
-        grant.end_record.and_then(|end| run.trace.originating_request(run.trace.get(end)));
-    let Some(request) = request.and_then(|request| history.message(request.number)) else { return };
+    let Some(end_record) = grant.end_record else { return };
+    let Some(sent) = run.trace.originating_request(run.trace.get(end_record)) else { return };
+    let Some(request) = history.message(sent.number) else { return };
     if request.name.client == grant.client {
         return;
     }
+
     let holder = info.name(grant.client);
     let other = info.name(request.name.client);
     let texts = match cause {
@@ -141,7 +155,7 @@ fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
         GrantEnd::Reacquired => texts!["same identity, so {other} gets it too", "same identity"],
         _ => return,
     };
-    let (from, to) = frame.line_at(at, (bar.0 - px(3), bar.1 + px(3)));
+    let (from, to) = frame.line_at(at, bar.grown(LINE_OVERHANG));
     canvas.add(Depth::Marks, Shape::lines([(from, to)], "lost crash"));
     canvas.queue_label(Priority::Fault, Site::Around(Area::between(from, to)), Tone::Bad, texts);
 }
@@ -150,26 +164,28 @@ fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
 fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     let frame = canvas.frame;
     let appearance = Appearance::for_client(grant.client);
-    let (Some((_, GrantEnd::Release)), Some(expiry)) = (grant.ended, grant.expires_at) else {
-        return;
-    };
+    let Some((_, GrantEnd::Release)) = grant.ended else { return };
+    let Some(last_expiry) = grant.expires_at else { return };
+    let last_renewal = grant.renewals.last().map_or(grant.at, |(at, _)| *at);
     let start = longest_renewal_gap_start(grant, frame.until);
-    let expiry = start + expiry.since(grant.renewals.last().map_or(grant.at, |(at, _)| *at));
-    canvas.set_rail(Target::Ttl(grant.client), bar.0 - px(6));
-    let area = frame.area(TimeRange::new(start, expiry), (bar.0 - px(8), bar.0 - px(4)));
+    let expiry = start + last_expiry.since(last_renewal);
+
+    let above_bar = Span::new(bar.start - px(8), bar.start - px(4));
+    canvas.set_rail(Target::Ttl(grant.client), above_bar.center());
+    let area = frame.area(TimeRange::new(start, expiry), above_bar);
     let Some(area) = area.filter(|_| frame.shows(expiry)) else { return };
-    let left = area.x;
-    let right = area.right();
-    let top = area.y;
-    let bottom = area.bottom();
-    let corners = [(left, bottom), (left, top), (right, top), (right, bottom)];
-    let corners = corners.map(|(x, y)| Point::new(x, y)).into();
+    let corners = vec![
+        Point::new(area.x, area.bottom()),
+        Point::new(area.x, area.y),
+        Point::new(area.right(), area.y),
+        Point::new(area.right(), area.bottom()),
+    ];
     canvas.add(Depth::Lines, Shape::polyline(corners, appearance.stroke().with("m thin")));
     canvas.placer.block(area.grown(px(2)));
 
     let name = canvas.info.name(grant.client);
     let ttl = duration_adjective(expiry.since(start));
-    let site = Site::Beside(Area::around(Point::new(right, top - px(1)), Px::ZERO));
+    let site = Site::Beside(Area::around(Point::new(area.right(), area.y - px(1)), Px::ZERO));
     let texts = texts!["{name}'s {ttl} limit", "{ttl} limit"];
     canvas.queue_label(Priority::State, site, Tone::Holder(appearance.hue), texts);
 }
@@ -186,38 +202,36 @@ fn duration_adjective(duration: Duration) -> String {
 
 /// Draws a cross for each of the holder's requests that was lost on its way to the lock service.
 fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) {
-    let request = describe::request(kind);
     let Canvas { frame, info, history, options, .. } = *canvas;
+    let position = |message: &Message| frame.point(message.sent_at, across);
+    let is_from_holder = |message: &Message| {
+        history.holder_at(message.sent_at).is_some_and(|grant| grant.client == message.from)
+    };
+    let is_shown = |message: &Message| {
+        frame.shows(message.sent_at) && !options.hidden_messages.contains(&message.name)
+    };
     let mut lost: Vec<_> = history
         .messages
         .iter()
         .filter(|message| message.name.kind == kind && !message.name.reply)
         .filter(|message| message.arrival.is_some_and(|arrival| arrival.loss.is_some()))
-        .filter(|message| {
-            history.holder_at(message.sent_at).is_some_and(|grant| grant.client == message.from)
-        })
-        .filter(|message| {
-            frame.shows(message.sent_at) && !options.hidden_messages.contains(&message.name)
-        })
-        .map(|message| (frame.point(message.sent_at, across), message))
+        .filter(|message| is_from_holder(message) && is_shown(message))
         .collect();
-    lost.dedup_by(|next, kept| next.0.x - kept.0.x < MARK_SPACING);
-    for (n, (at, message)) in lost.into_iter().enumerate() {
+    lost.dedup_by(|next, kept| position(next).x - position(kept).x < MARK_SPACING);
+
+    let request = describe::request(kind);
+    for message in &lost {
+        let at = position(message);
         let time = frame.time(message.sent_at);
         let name = info.name(message.from);
-        let figure =
-            Figure::new(vec![Shape::circle(at, px(6), "notch"), Shape::cross(at, px(3), "lost")])
-                .record(message.record);
-        canvas.add(Depth::Marks, figure.title(format!("{time}: {name}'s {request} is lost")));
+        let shapes = vec![Shape::circle(at, px(6), "notch"), Shape::cross(at, px(3), "lost")];
+        let figure = Figure::new(shapes).title(format!("{time}: {name}'s {request} is lost"));
+        canvas.add(Depth::Marks, figure.record(message.record));
         canvas.placer.block(Area::around(at, px(4)));
-        if n == 0 {
-            let above = Area::around(at, Px::ZERO);
-            canvas.queue_label(
-                Priority::Fault,
-                Site::Around(above),
-                Tone::Bad,
-                texts!["{request} lost"],
-            );
-        }
+    }
+
+    if let Some(first) = lost.first() {
+        let site = Site::Around(Area::around(position(first), Px::ZERO));
+        canvas.queue_label(Priority::Fault, site, Tone::Bad, texts!["{request} lost"]);
     }
 }

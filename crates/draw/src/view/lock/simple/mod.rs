@@ -15,10 +15,12 @@ mod tests;
 use leaseline::sim::id::ProcessId;
 use leaseline::trace::RunInfo;
 
+use crate::view::labels::LINE_HEIGHT;
 use crate::view::resource::ResourceTrack;
 use crate::view::scene::CoordinatorLanes;
 use crate::view::{
-    Canvas, Depth, Label, Metrics, Point, Px, Room, SceneOptions, Span, Tone, center, px,
+    CENTER_TO_BASELINE, Canvas, Depth, Label, Metrics, Point, Px, Room, SceneOptions, Span, Tone,
+    px,
 };
 
 /// The thickness of a lane that belongs to no process.
@@ -27,8 +29,8 @@ const EXTRA_LANE_HEIGHT: Px = px(28);
 /// The positions of the lanes across the time axis.
 pub(in crate::view) struct Tracks {
     sizes: Sizes,
-    /// The lock's lane and the bar in it, unless the lane is hidden.
-    lock: Option<(Span, Span)>,
+    /// The lock's lane, unless it is hidden.
+    lock: Option<LockTrack>,
     programs: Vec<ProgramTrack>,
     /// The clients that get their lanes once the resources are in place.
     lower_clients: Vec<ProcessId>,
@@ -36,73 +38,101 @@ pub(in crate::view) struct Tracks {
     resources_start: Px,
 }
 
-/// Distances across the time axis, in whole pixels.
+/// Distances across the time axis.
 #[derive(Clone, Copy)]
 struct Sizes {
     /// The thickness of the lock's bar and of pauses.
-    bar: i32,
-    /// The space before and after the line of a client that precedes the resources.
-    upper_padding: [i32; 2],
-    /// The space before and after the line of a client that follows the resources.
-    lower_padding: [i32; 2],
+    bar: Px,
+    /// The space above the line of a client that precedes the resources.
+    above_upper: Px,
+    /// The space on the side of a client's line that faces the resources.
+    toward_resources: Px,
+    /// The space below the line of a client that follows the resources.
+    below_lower: Px,
 }
 
+#[derive(Clone, Copy)]
+struct LockTrack {
+    lane: Span,
+    bar: Span,
+}
+
+/// The positions in a client's lane across the time axis.
 struct ProgramTrack {
     client: ProcessId,
     lane: Span,
     line: Px,
+    /// The extent of the client's pauses, which cover its line.
     pause: Span,
 }
 
 impl Tracks {
+    /// Stacks everything that precedes the resources.
     pub(in crate::view) fn new(
         info: &RunInfo,
         metrics: &Metrics,
         options: &SceneOptions<'_>,
     ) -> Self {
+        const TOP_MARGIN: Px = px(26);
+        /// The distance by which an extra lane moves up into the space below the last client.
+        const EXTRA_LANE_LIFT: Px = px(12);
+
         let is_shown = |process: &ProcessId| !options.hidden_lanes.contains(process);
         let resources: Vec<_> = info.resources().filter(is_shown).collect();
         let has_tall_data = resources.len() > 1 || resources.iter().any(|id| info.has_effects(*id));
         let sizes = match metrics.room {
             Room::Ample if metrics.shows_extras && !metrics.steady && !has_tall_data => {
-                Sizes { bar: 28, upper_padding: [54, 64], lower_padding: [64, 32] }
+                Sizes::SPACIOUS
             }
-            Room::Ample => Sizes { bar: 24, upper_padding: [38, 50], lower_padding: [50, 24] },
-            Room::Limited => Sizes { bar: 20, upper_padding: [24, 38], lower_padding: [38, 24] },
-            Room::Tight => Sizes { bar: 16, upper_padding: [12, 12], lower_padding: [12, 12] },
+            Room::Ample => Sizes::AMPLE,
+            Room::Limited => Sizes::LIMITED,
+            Room::Tight => Sizes::TIGHT,
         };
-        let bar = (metrics.origin + px(26), metrics.origin + px(26 + sizes.bar));
-        let lock = is_shown(&info.service()).then_some(((metrics.origin, bar.1), bar));
-        let mut end = lock.map_or(metrics.origin, |(lane, _)| lane.1);
 
-        let mut clients: Vec<_> = info.clients().filter(is_shown).collect();
+        let bar = Span::with_length(metrics.origin + TOP_MARGIN, sizes.bar);
+        let lane = Span::new(metrics.origin, bar.end);
+        let lock = is_shown(&info.service()).then_some(LockTrack { lane, bar });
+        let mut end = lock.map_or(metrics.origin, |lock| lock.lane.end);
+
+        let mut upper_clients: Vec<_> = info.clients().filter(is_shown).collect();
         let lower_clients = if metrics.steady {
             // Clients take turns, so that adding one moves no other to the opposite side.
-            clients.extract_if(.., |client| client.index() % 2 == 1).collect()
+            upper_clients.extract_if(.., |client| client.index() % 2 == 1).collect()
         } else {
-            clients.split_off(clients.len().div_ceil(2))
+            upper_clients.split_off(upper_clients.len().div_ceil(2))
         };
-        let programs = clients
-            .into_iter()
-            .map(|client| ProgramTrack::append(client, &mut end, sizes.upper_padding, sizes.bar))
-            .collect();
+        let mut programs = Vec::new();
+        for client in upper_clients {
+            let line = end + sizes.above_upper;
+            let lane = Span::new(end, line + sizes.toward_resources);
+            programs.push(ProgramTrack::new(client, lane, line, sizes));
+            end = lane.end;
+        }
+
         let mut extra_lanes = Vec::new();
         for name in options.extra_lanes {
-            extra_lanes.push((name.clone(), (end - px(12), end - px(12) + EXTRA_LANE_HEIGHT)));
+            let lane = Span::with_length(end - EXTRA_LANE_LIFT, EXTRA_LANE_HEIGHT);
+            extra_lanes.push((name.clone(), lane));
             end += EXTRA_LANE_HEIGHT;
         }
         Self { sizes, lock, programs, lower_clients, extra_lanes, resources_start: end }
     }
 }
 
+impl Sizes {
+    const SPACIOUS: Self =
+        Self { bar: px(28), above_upper: px(54), toward_resources: px(64), below_lower: px(32) };
+    const AMPLE: Self =
+        Self { bar: px(24), above_upper: px(38), toward_resources: px(50), below_lower: px(24) };
+    const LIMITED: Self =
+        Self { bar: px(20), above_upper: px(24), toward_resources: px(38), below_lower: px(24) };
+    const TIGHT: Self =
+        Self { bar: px(16), above_upper: px(12), toward_resources: px(12), below_lower: px(12) };
+}
+
 impl ProgramTrack {
-    /// Creates a lane that starts at `end`, and advances `end` past the lane.
-    fn append(client: ProcessId, end: &mut Px, [before, after]: [i32; 2], bar: i32) -> Self {
-        let start = *end;
-        let line = *end + px(before);
-        let half = px(bar).half();
-        *end = line + px(after);
-        Self { client, lane: (start, *end), line, pause: (line - half, line + half) }
+    fn new(client: ProcessId, lane: Span, line: Px, sizes: Sizes) -> Self {
+        Self { client, lane, line, pause: Span::around(line, sizes.bar.half()) }
     }
 }
 
@@ -112,9 +142,11 @@ impl CoordinatorLanes for Tracks {
     }
 
     fn arrange_after_resources(&mut self, mut end: Px) -> Px {
-        let Sizes { lower_padding, bar, .. } = self.sizes;
         for client in self.lower_clients.drain(..) {
-            self.programs.push(ProgramTrack::append(client, &mut end, lower_padding, bar));
+            let line = end + self.sizes.toward_resources;
+            let lane = Span::new(end, line + self.sizes.below_lower);
+            self.programs.push(ProgramTrack::new(client, lane, line, self.sizes));
+            end = lane.end;
         }
         end
     }
@@ -130,25 +162,28 @@ impl CoordinatorLanes for Tracks {
     }
 
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
-        if let Some((lane, bar)) = self.lock {
+        if let Some(LockTrack { lane, bar }) = self.lock {
             canvas.lease_bar = Some(bar);
             leases::draw(canvas, lane, bar);
             faults::draw_for_service(canvas, bar);
         }
+
         for track in &self.programs {
             program::draw(canvas, track);
-            faults::draw_for_client(canvas, track, track.line < self.resources_start);
-            if let Some((_, bar)) = self.lock {
-                program::draw_unnoticed_losses(canvas, track, bar.1);
+            let is_above_data = track.line < self.resources_start;
+            faults::draw_for_client(canvas, track, is_above_data);
+            if let Some(LockTrack { bar, .. }) = self.lock {
+                program::draw_unnoticed_losses(canvas, track, bar.end);
             }
             for resource in resources {
                 arrows::draw(canvas, track, resource);
             }
         }
+
         canvas.select_lane(None);
-        self.extra_lanes
-            .iter()
-            .for_each(|(name, lane)| draw_extra_lane(canvas, name, center(*lane)));
+        for (name, lane) in &self.extra_lanes {
+            draw_extra_lane(canvas, name, lane.center());
+        }
     }
 }
 
@@ -156,13 +191,18 @@ impl CoordinatorLanes for Tracks {
 fn draw_extra_lane(canvas: &mut Canvas<'_>, name: &str, line: Px) {
     let x = canvas.frame.margin();
     let width = canvas.frame.scale.start() - x - px(4);
-    let rows = match name.split_once(' ').filter(|_| Tone::Plain.font().width(name) > width) {
-        Some((first, second)) => vec![(first, -3), (second, 11)],
-        None => vec![(name, 4)],
-    };
-    for (text, dy) in rows {
-        let label = Label::truncated(text, Point::new(x, line + px(dy)), Tone::Plain, width);
+    let is_too_wide = Tone::Plain.font().width(name) > width;
+    let mut write = |text, baseline| {
+        let label = Label::truncated(text, Point::new(x, baseline), Tone::Plain, width);
         canvas.add(Depth::Text, label);
+    };
+
+    let baseline = line + CENTER_TO_BASELINE;
+    if is_too_wide && let Some((first, second)) = name.split_once(' ') {
+        write(first, baseline - LINE_HEIGHT.half());
+        write(second, baseline + LINE_HEIGHT.half());
+    } else {
+        write(name, baseline);
     }
     canvas.draw_baseline(line);
 }

@@ -8,12 +8,14 @@ use leaseline::trace::{RecordKind, describe};
 use super::ProgramTrack;
 use crate::view::control::Target;
 use crate::view::{
-    Appearance, Area, Canvas, Depth, Figure, Heading, Priority, Px, Shape, Site, Tone, pause, px,
-    resource,
+    Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Heading, Point, Priority, Px,
+    Shape, Site, Span, Tone, pause, px, resource,
 };
 
 /// The length of the shortest interval that gets a label.
 const MIN_LABELED_WIDTH: Px = px(24);
+/// The length of the shortest wait or unnoticed loss that is drawn.
+const MIN_DRAWN_WIDTH: Px = px(10);
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Phase {
@@ -23,21 +25,29 @@ enum Phase {
     Idle,
 }
 
+/// Consecutive steps in the same phase.
+#[derive(Clone, Copy)]
+struct Stretch {
+    phase: Phase,
+    range: TimeRange,
+}
+
 pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     let info = canvas.info;
     let ProgramTrack { client, lane, line, .. } = *track;
-    let heading = canvas.heading(client, lane, line + px(4), Vec::new());
+    let heading = canvas.heading(client, lane, line + CENTER_TO_BASELINE, Vec::new());
     let heading = Heading { appearance: Some(Appearance::for_client(client)), ..heading };
     canvas.begin_lane(client, info.name(client), line, heading, describe::heading(info, client));
     canvas.draw_baseline(line);
     pause::draw(canvas, client, track.pause);
-    let phases = draw_steps(canvas, track);
-    draw_activity(canvas, track, &phases);
+    let stretches = draw_steps(canvas, track);
+    draw_activity(canvas, track, &stretches);
     draw_events(canvas, track);
     draw_local_reads(canvas, track);
 }
 
-/// Marks the reads that a client answers itself. Labels the first one, and the first stale one.
+/// Marks the reads that a client answers itself. Labels the first of each series of fresh or
+/// stale reads.
 fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     let Canvas { frame, history, .. } = *canvas;
     let reads = history.reads.iter().filter(|read| {
@@ -47,11 +57,13 @@ fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     for read in reads {
         let at = frame.point(read.decided_at, track.line);
         resource::draw_operation(canvas, read, at);
-        if was_stale.replace(read.stale) == Some(read.stale) {
+        if was_stale == Some(read.stale) {
             continue;
         }
-        let below = Site::Vacancy(Area::around(at, track.pause.1 - track.line + px(2)));
+        was_stale = Some(read.stale);
+
         if read.stale {
+            let below = Site::Vacancy(Area::around(at, track.pause.end - track.line + px(2)));
             canvas.queue_label(Priority::Outcome, below, Tone::BadStrong, texts!["stale read"]);
         } else {
             let after = Site::Beside(Area::around(at.shifted(px(60), px(22)), Px::ZERO));
@@ -61,84 +73,81 @@ fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     }
 }
 
-/// Draws the client's steps, and returns the phases that the steps form.
-fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<(Phase, TimeRange)> {
-    let Canvas { frame, info, history, .. } = *canvas;
+/// Draws the client's steps, and returns the stretches that the steps form.
+fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<Stretch> {
+    let Canvas { frame, history, .. } = *canvas;
     let client = track.client;
-    let client_history = &history.clients[track.client.index()];
-    let mut phases = Vec::<(Phase, TimeRange)>::new();
+    let client_history = &history.clients[client.index()];
+    let mut stretches = Vec::<Stretch>::new();
     let mut last_answer = None;
-    let slow_response_width = Px(frame.plot().w.0 / 5);
     for (index, step) in client_history.steps.iter().enumerate() {
+        // A step lasts until the next one starts, the program ends, or the client crashes.
         let next = client_history.steps.get(index + 1);
         let end = next.map(|next| next.at).or(client_history.program_end).unwrap_or(frame.until);
         let crashes = history.outages_of(client).map(|outage| outage.range.from);
-        let range =
-            TimeRange::new(step.at, crashes.filter(|at| *at > step.at).fold(end, Instant::min));
+        let end = crashes.filter(|at| *at > step.at).fold(end, Instant::min);
+        let range = TimeRange::new(step.at, end);
         canvas.draw_step(client, step, range, track.line);
-        let phase = match info.steps[client.index()].get(step.step.index()).map(|step| step.kind) {
+
+        let is_slow = frame.distance(range.from, range.to) > frame.plot().w / 5;
+        let phase = match canvas.step_kind(client, step) {
             Some("acquire" | "try_acquire") => Phase::Waiting,
             Some("wait" | "wait_until") => Phase::Idle,
-            Some("read" | "write")
-                if frame.along(range.to) - frame.along(range.from) > slow_response_width =>
-            {
-                Phase::Idle
-            }
+            Some("read" | "write") if is_slow => Phase::Idle,
             Some("release") => continue,
             Some("check") if frame.shows(step.at) => {
                 let answer = check_result(canvas, step, next);
-                draw_check(canvas, track, step, answer, answer != last_answer);
+                let is_labeled = answer != last_answer;
+                draw_check(canvas, track, step, answer, is_labeled);
                 last_answer = answer;
                 Phase::Working
             }
             _ => Phase::Working,
         };
-        match phases.last_mut() {
-            Some((last, span)) if *last == phase && span.to == range.from => span.to = range.to,
-            _ => phases.push((phase, range)),
+
+        match stretches.last_mut() {
+            Some(last) if last.phase == phase && last.range.to == range.from => {
+                last.range.to = range.to
+            }
+            _ => stretches.push(Stretch { phase, range }),
         }
     }
-    phases
+    stretches
 }
 
 /// Draws the client's line. Only the first long wait and the work after it are labeled.
-fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, phases: &[(Phase, TimeRange)]) {
+fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, stretches: &[Stretch]) {
     let frame = canvas.frame;
     let stroke = Appearance::for_client(track.client).stroke();
-    let mut captions = vec![
-        (Phase::Working, texts!["working"]),
-        (Phase::Waiting, texts!["waiting for the lock", "waiting"]),
-    ];
-    for &(phase, range) in phases {
-        let Some(area) = canvas.reserve(range, (track.line - px(2), track.line + px(2))) else {
-            continue;
-        };
+    // The phases that have yet to get a label, in the order in which they may get it.
+    let mut unlabeled = vec![Phase::Waiting, Phase::Working];
+    for &Stretch { phase, range } in stretches {
+        let Some(area) = canvas.reserve(range, Span::around(track.line, px(2))) else { continue };
         let class = match phase {
-            Phase::Waiting if area.w < px(10) => continue,
+            Phase::Waiting if area.w < MIN_DRAWN_WIDTH => continue,
             Phase::Waiting => "m waiting",
             Phase::Working => "m working",
             Phase::Idle => "m",
         };
-        canvas.add(
-            Depth::Activity,
-            Shape::lines([frame.line(range, track.line)], stroke.with(class)),
-        );
-        if phase == Phase::Working && is_long_job(canvas, track, range) {
-            captions.retain(|(next, _)| *next != Phase::Working);
+        let line = frame.line(range, track.line);
+        canvas.add(Depth::Activity, Shape::lines([line], stroke.with(class)));
+
+        let texts = if phase == Phase::Working && is_long_job(canvas, track, range) {
             let time = describe::short_duration(range.duration());
-            let site = Site::Vacancy(area.grown(px(3)));
-            canvas.queue_label(Priority::Remark, site, Tone::Faint, texts!["working for {time}"]);
-        } else if let Some((_, mut texts)) =
-            captions.pop_if(|(next, _)| *next == phase && area.w >= MIN_LABELED_WIDTH)
-        {
+            texts!["working for {time}"]
+        } else if unlabeled.first() == Some(&phase) && area.w >= MIN_LABELED_WIDTH {
+            let mut texts = match phase {
+                Phase::Waiting => texts!["waiting for the lock", "waiting"],
+                _ => texts!["working"],
+            };
+            // A label may be only a little wider than its stretch.
             texts.retain(|text| Tone::Faint.font().width(text) <= area.w + MIN_LABELED_WIDTH);
-            canvas.queue_label(
-                Priority::Remark,
-                Site::Vacancy(area.grown(px(3))),
-                Tone::Faint,
-                texts,
-            );
-        }
+            texts
+        } else {
+            continue;
+        };
+        unlabeled.retain(|other| *other != phase);
+        canvas.queue_label(Priority::Remark, Site::Vacancy(area.grown(px(3))), Tone::Faint, texts);
     }
 }
 
@@ -148,8 +157,8 @@ fn is_long_job(canvas: &Canvas<'_>, track: &ProgramTrack, range: TimeRange) -> b
     let is_interrupted = history.pauses_of(track.client).next().is_some()
         || history.outages_of(track.client).next().is_some();
     let is_whole = frame.shows(range.from) && frame.shows(range.to) && range.to < frame.until;
-    let (from, to) = frame.span(range);
-    layout.layers.remarks && !is_interrupted && is_whole && to - from > Px(frame.plot().w.0 / 3)
+    let is_long = frame.span(range).length() > frame.plot().w / 3;
+    layout.layers.remarks && !is_interrupted && is_whole && is_long
 }
 
 /// Returns whether a check found the lease valid, or `None` if the check never completed.
@@ -184,9 +193,10 @@ fn draw_check(
         .title(format!("{time}: {name} checks whether it still holds the lease: {answer}"));
     canvas.add(Depth::Marks, figure.record(step.record));
     canvas.placer.block(Area::around(at, px(8)));
+
     if is_labeled {
         let is_paused = canvas.history.pauses_of(track.client).next().is_some();
-        let clearance = if is_paused { track.pause.1 - track.line } else { px(5) };
+        let clearance = if is_paused { track.pause.end - track.line } else { px(5) };
         let site = Site::Around(Area::around(at, clearance));
         let texts = texts!["still mine? {answer}", "{answer}"];
         canvas.queue_label(Priority::State, site, Tone::Holder(appearance.hue), texts);
@@ -204,22 +214,17 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         let area = Area::around(at, px(5));
         let (site, texts) = match entry.note {
             Note::BeliefEnded { reason: BeliefEnd::Lost(LossSignal::Deadline), .. } => {
-                let corners = [(0, 0), (0, -24), (11, -20), (0, -16)];
-                let corners = corners.map(|(dx, dy)| at.shifted(px(dx), px(dy))).into();
-                canvas.add(Depth::Marks, Shape::polyline(corners, appearance.solid().with("flag")));
-                let flag = Area::between(at.shifted(Px::ZERO, px(-24)), at.shifted(px(11), px(-8)));
-                canvas.placer.block(flag);
+                let flag = draw_flag(canvas, at, appearance);
+                // A client that is paused at its deadline notices only when it resumes.
                 let is_late =
                     history.pauses_of(track.client).any(|pause| pause.range.to == entry.at);
-                (
-                    Site::Beside(flag),
-                    if is_late { texts!["past its deadline"] } else { texts!["deadline"] },
-                )
+                let texts = if is_late { texts!["past its deadline"] } else { texts!["deadline"] };
+                (Site::Beside(flag), texts)
             }
             Note::Exited { reason: ExitCause::Step | ExitCause::Shutdown } => continue,
             Note::Exited { .. } if is_releasing(canvas, track, entry.at) => continue,
             Note::Exited { reason } => {
-                let stop = frame.line_at(entry.at, (area.y, area.bottom()));
+                let stop = frame.line_at(entry.at, Span::new(area.y, area.bottom()));
                 canvas.add(Depth::Activity, Shape::lines([stop], appearance.stroke().with("m op")));
                 let texts = match reason {
                     ExitCause::NotGranted => texts!["no lock, so it quits", "quits"],
@@ -235,43 +240,50 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     }
 }
 
+/// Draws a flag on a pole that stands at `foot`. Returns the area that labels must avoid.
+fn draw_flag(canvas: &mut Canvas<'_>, foot: Point, appearance: Appearance) -> Area {
+    let top = foot.shifted(Px::ZERO, px(-24));
+    let tip = foot.shifted(px(11), px(-20));
+    let hem = foot.shifted(Px::ZERO, px(-16));
+    let class = appearance.solid().with("flag");
+    canvas.add(Depth::Marks, Shape::polyline(vec![foot, top, tip, hem], class));
+
+    let area = Area::between(top, Point::new(tip.x, foot.y - px(8)));
+    canvas.placer.block(area);
+    area
+}
+
 /// Returns whether a client has done its work and is releasing the lock.
 fn is_releasing(canvas: &Canvas<'_>, track: &ProgramTrack, at: Instant) -> bool {
-    let client = track.client.index();
-    let step = canvas.history.clients[client].steps.iter().rfind(|step| step.at <= at);
-    let info = step.and_then(|step| canvas.info.steps[client].get(step.step.index()));
-    info.is_some_and(|info| info.kind == "release")
+    let steps = &canvas.history.clients[track.client.index()].steps;
+    let current = steps.iter().rfind(|step| step.at <= at);
+    current.and_then(|step| canvas.step_kind(track.client, step)) == Some("release")
 }
 
 /// Connects the end of each lease to its holder's line, if the holder carries on without noticing.
 pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrack, lock_edge: Px) {
     let Canvas { frame, info, history, .. } = *canvas;
     let client_history = &history.clients[track.client.index()];
+    let program_end = client_history.program_end.unwrap_or(frame.until);
     let appearance = Appearance::for_client(track.client);
-    for (range, is_correct) in
-        client_history.beliefs.iter().flat_map(|belief| history.belief_parts(belief))
-    {
-        let end = range.to.min(client_history.program_end.unwrap_or(frame.until));
-        if is_correct
-            || !frame.shows(range.from)
-            || frame.along(end) - frame.along(range.from) < px(10)
-        {
+    let name = info.name(track.client);
+
+    let parts = client_history.beliefs.iter().flat_map(|belief| history.belief_parts(belief));
+    for (range, is_correct) in parts {
+        let is_brief = frame.distance(range.from, range.to.min(program_end)) < MIN_DRAWN_WIDTH;
+        if is_correct || is_brief || !frame.shows(range.from) {
             continue;
         }
-        let (from, to) = frame.line_at(range.from, (lock_edge, track.line));
-        canvas.add(
-            Depth::BackLines,
-            Shape::lines([(from, to)], appearance.stroke().with("m thin ghost")),
-        );
+
+        let (from, to) = frame.line_at(range.from, Span::new(lock_edge, track.line));
+        let class = appearance.stroke().with("m thin ghost");
+        canvas.add(Depth::BackLines, Shape::lines([(from, to)], class));
         canvas.placer.avoid_line(from, to);
-        let (top, bottom) = frame.line_at(range.from, (track.lane.0, track.pause.0));
+
+        let above_pauses = Span::new(track.lane.start, track.pause.start);
+        let (top, bottom) = frame.line_at(range.from, above_pauses);
         let site = Site::Beside(Area::between(top, bottom));
-        let name = info.name(track.client);
-        canvas.queue_label(
-            Priority::Event,
-            site,
-            Tone::Holder(appearance.hue),
-            texts!["{name} has no idea", "unaware"],
-        );
+        let texts = texts!["{name} has no idea", "unaware"];
+        canvas.queue_label(Priority::Event, site, Tone::Holder(appearance.hue), texts);
     }
 }

@@ -87,7 +87,9 @@ fn lost_messages_stay_visible() {
 fn renewals_are_notches() {
     let renews = r#""lease":{"renew_every":"3s"},"#;
     let scene = Scene::new(&bank_run(renews, "", ""), &LAYOUT);
-    assert_eq!((points(&scene, "notch").len(), arrows(&scene).len()), (3, 4));
+    assert_eq!(points(&scene, "notch").len(), 3, "one notch, which has three corners");
+    assert_eq!(arrows(&scene).len(), 4, "only the reads and writes have arrows");
+
     let outage = r#"{"at":"2s","for":"5s","partition":{"between":["A","service"]}}"#;
     assert_has_labels(&bank_run(renews, "", outage), &["network outage", "renewal lost"]);
 }
@@ -102,5 +104,6 @@ fn lanes_and_messages_can_be_hidden() {
         ..SceneOptions::default()
     };
     let scene = Scene::with_options(&run, &LAYOUT, options);
-    assert_eq!((scene.lanes.len(), arrows(&scene)), (3, vec![all[1]]));
+    assert_eq!(scene.lanes.len(), 3);
+    assert_eq!(arrows(&scene), [all[1]], "only A's write is left");
 }

@@ -4,30 +4,32 @@ use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::ReadMode;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe::{duration, list};
-use leaseline::trace::history::LeaseSpan;
+use leaseline::trace::history::{LeaseSpan, Promise};
 
-use super::{Tracks, arrow, draw_bar, fits_on_bar, label_beside};
+use super::{Tracks, arrow, draw_bar, label_beside};
+use crate::view::canvas::BAR_TEXT_INDENT;
 use crate::view::control::{Target, clock_rate_texts};
 use crate::view::raft::lease::{has_full_duration, misuse_range, true_duration};
 use crate::view::raft::{Group, Replica};
-use crate::view::{Anchor, Canvas, Depth, Point, Priority, Shape, Tone, center, motion, px};
+use crate::view::{Anchor, Canvas, Depth, Point, Priority, Px, Shape, Span, Tone, motion, px};
 
 /// The number of equal parts into which ticks divide a promise.
 const RULER_PARTS: u64 = 10;
 
 /// Draws the row below a replica's role bar, if the replica has such a row.
 pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
-    if replica.lease_bar.0 == replica.lease_bar.1 {
+    if replica.lease_bar.is_empty() {
         return;
     }
     if replica.rate_ppm != 0 {
         let frame = canvas.frame;
         let texts = clock_rate_texts(replica.rate_ppm);
-        let gutter = (frame.margin(), frame.scale.start() - px(4));
+        let gutter = frame.gutter().inset(Px::ZERO, px(4));
         let label =
-            frame.fit(&texts, gutter, center(replica.lease_bar), Anchor::Start, Tone::Strong);
+            frame.fit(&texts, gutter, replica.lease_bar.center(), Anchor::Start, Tone::Strong);
         canvas.extend(Depth::Text, label);
     }
+
     if replica.process != group.change.old.replica {
         return draw_promise(canvas, group, replica);
     }
@@ -46,48 +48,69 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
 }
 
 fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
-    let Some(lease @ LeaseSpan { range, .. }) = group.change.lease else { return };
+    let Some(lease) = group.change.lease else { return };
+    let range = lease.range;
     let across = leader.lease_bar;
     let name = canvas.info.name(leader.process);
-    let all_spans = group.history.leases.iter().filter(|other| {
+
+    let leases_of_term = group.history.leases.iter().filter(|other| {
         other.leader == leader.process && group.change.old.range.contains(other.range.from)
     });
     let texts = texts!["{name}'s lease, renewed by each heartbeat", "{name}'s lease"];
-    draw_renewals(canvas, leader, all_spans.map(|lease| lease.range), range, &texts);
+    draw_renewals(canvas, leader, leases_of_term.map(|lease| lease.range), range, &texts);
+
     motion::draw_countdown(canvas, range.to, across, leader.appearance());
     draw_bar(canvas, range, across, leader.appearance().tint());
+    let texts = lease_texts(canvas, group, leader, lease);
+    draw_caption(canvas, leader, range, &texts);
+
+    if let Some(misuse) = misuse_range(group, range) {
+        draw_overrun(canvas, leader, TimeRange::new(range.to, misuse.to));
+    }
+    if has_full_duration(leader, range, group.info.lease) {
+        canvas.set_rate_rail(Target::Allowance, leader.process, range, across);
+    }
+}
+
+/// Returns the alternative captions of a lease, which name the majority behind it.
+fn lease_texts(
+    canvas: &Canvas<'_>,
+    group: Group<'_>,
+    leader: &Replica,
+    lease: LeaseSpan,
+) -> Vec<String> {
+    let name = canvas.info.name(leader.process);
     let is_backer = |node: &ProcessId| {
         *node == leader.process || acknowledged_at(group, lease, *node).is_some()
     };
     let backers: Vec<_> = canvas.info.nodes().filter(is_backer).collect();
     // A name without a lane would puzzle the reader.
-    let texts = if backers.iter().any(|node| canvas.options.hidden_lanes.contains(node)) {
-        texts!["{name}'s lease, backed by a majority", "{name}'s lease"]
-    } else {
-        let names = list(&backers.iter().map(|node| canvas.info.name(*node)).collect::<Vec<_>>());
-        texts![
-            "{name}'s lease, backed by a majority: {names}",
-            "{name}'s lease, backed by {names}",
-            "{name}'s lease"
-        ]
-    };
-    draw_caption(canvas, leader, range, &texts);
-
-    if let Some(overrun) =
-        misuse_range(group, range).map(|misuse| TimeRange::new(range.to, misuse.to))
-    {
-        draw_bar(canvas, overrun, across, "cell-wrong");
-        let texts = texts!["{name} still trusts it", "trusted"];
-        let (from, to) = canvas.frame.span(overrun);
-        if fits_on_bar(canvas, &texts[0], overrun, Tone::BadStrong) {
-            canvas.draw_bar_text(&texts, overrun, across, Tone::BadStrong, "");
-        } else if from < to {
-            let at = Point::new(to, center(across));
-            label_beside(canvas, Priority::Outcome, &[at], Tone::BadStrong, texts);
-        }
+    if backers.iter().any(|node| canvas.options.hidden_lanes.contains(node)) {
+        return texts!["{name}'s lease, backed by a majority", "{name}'s lease"];
     }
-    if has_full_duration(leader, range, group.info.lease) {
-        canvas.set_rate_rail(Target::Allowance, leader.process, range, across);
+
+    let names: Vec<_> = backers.iter().map(|node| canvas.info.name(*node)).collect();
+    let names = list(&names);
+    texts![
+        "{name}'s lease, backed by a majority: {names}",
+        "{name}'s lease, backed by {names}",
+        "{name}'s lease"
+    ]
+}
+
+/// Draws the time in which the leader relies on a lease that has expired.
+fn draw_overrun(canvas: &mut Canvas<'_>, leader: &Replica, overrun: TimeRange) {
+    let across = leader.lease_bar;
+    draw_bar(canvas, overrun, across, "cell-wrong");
+
+    let name = canvas.info.name(leader.process);
+    let texts = texts!["{name} still trusts it", "trusted"];
+    let along = canvas.frame.span(overrun);
+    if canvas.fits_on_bar(&texts[0], overrun, Tone::BadStrong) {
+        canvas.draw_bar_text(&texts, overrun, across, Tone::BadStrong, "");
+    } else if !along.is_empty() {
+        let at = Point::new(along.end, across.center());
+        label_beside(canvas, Priority::Outcome, &[at], Tone::BadStrong, texts);
     }
 }
 
@@ -98,9 +121,7 @@ fn acknowledged_at(group: Group<'_>, lease: LeaseSpan, follower: ProcessId) -> O
 }
 
 fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
-    let Some(range) = group.last_promise(follower.process).map(|promise| promise.range) else {
-        return;
-    };
+    let Some(&Promise { range, .. }) = group.last_promise(follower.process) else { return };
     let frame = canvas.frame;
     let across = follower.lease_bar;
     let timeout = group.info.election_timeout;
@@ -118,14 +139,17 @@ fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     };
     let is_full_length = has_full_duration(follower, range, timeout);
     let true_end = range.from + timeout;
+    // A fast clock ends the promise early. An outline shows how long it should have lasted.
     if is_full_length && range.to < true_end {
         draw_bar(canvas, TimeRange::new(range.from, true_end), across, "doubt");
-        let at = Point::new(frame.along(true_end), center(across));
+        let at = Point::new(frame.along(true_end), across.center());
         label_beside(canvas, Priority::State, &[at], Tone::Faint, true_time_texts);
     }
+
     draw_bar(canvas, range, across, appearance.tint());
     if !is_full_length {
-        return draw_caption(canvas, follower, range, &texts[1..]);
+        // A promise that was cut short says nothing about the clock.
+        return draw_caption(canvas, follower, range, &[format!("{name}'s promise")]);
     }
     let texts = texts![
         "{name}'s promise: “{local_text}” by its own clock",
@@ -133,13 +157,23 @@ fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
         "{name}'s promise"
     ];
     draw_caption(canvas, follower, range, &texts);
-    let tick_interval = true_duration(follower, timeout).micros() / RULER_PARTS;
-    let times = (1..RULER_PARTS).map(|n| range.from + Duration::from_micros(tick_interval * n));
-    let ticks = times
-        .filter(|at| frame.shows(*at))
-        .map(|at| frame.line_at(at, (across.1 - px(4), across.1)));
-    canvas.add(Depth::Lines, Shape::lines(ticks.collect::<Vec<_>>(), appearance.stroke()));
+    draw_ruler(canvas, follower, range.from, timeout);
     canvas.set_rate_rail(Target::ClockRate(follower.process), follower.process, range, across);
+}
+
+/// Draws ticks that divide a promise into equal parts. It lasts `timeout` on the follower's clock.
+fn draw_ruler(canvas: &mut Canvas<'_>, follower: &Replica, start: Instant, timeout: Duration) {
+    const TICK_LENGTH: Px = px(4);
+
+    let frame = canvas.frame;
+    let across = Span::new(follower.lease_bar.end - TICK_LENGTH, follower.lease_bar.end);
+    let interval_micros = true_duration(follower, timeout).micros() / RULER_PARTS;
+    let ticks: Vec<_> = (1..RULER_PARTS)
+        .map(|n| start + Duration::from_micros(interval_micros * n))
+        .filter(|at| frame.shows(*at))
+        .map(|at| frame.line_at(at, across))
+        .collect();
+    canvas.add(Depth::Lines, Shape::lines(ticks, follower.appearance().stroke()));
 }
 
 /// Draws the leases or promises before `last` as pale bars. A pale bar gets one of `texts` if the
@@ -151,6 +185,7 @@ fn draw_renewals(
     last: TimeRange,
     texts: &[String],
 ) {
+    // Renewals that overlap form one bar.
     let mut merged = Vec::<TimeRange>::new();
     for range in ranges.filter(|range| range.from < last.from) {
         let end = range.to.min(last.from);
@@ -159,8 +194,9 @@ fn draw_renewals(
             None => merged.push(TimeRange::new(range.from, end)),
         }
     }
+
     let frame = canvas.frame;
-    let width = |range: TimeRange| frame.along(range.to) - frame.along(range.from);
+    let width = |range: TimeRange| frame.distance(range.from, range.to);
     for range in merged {
         draw_bar(canvas, range, replica.lease_bar, replica.appearance().tint().with("unused"));
         if width(range) > width(last) {
@@ -171,10 +207,11 @@ fn draw_renewals(
 
 /// Writes a caption on the bar of a lease or promise, leaving room for a knob at its end.
 fn draw_caption(canvas: &mut Canvas<'_>, replica: &Replica, range: TimeRange, texts: &[String]) {
-    let (from, to) = canvas.frame.span(range);
+    const KNOB_CLEARANCE: Px = px(10);
+
     let tone = Tone::Holder(replica.appearance().hue);
-    let along = (from + px(9), to - px(10));
-    let across = center(replica.lease_bar) - px(1);
+    let along = canvas.frame.span(range).inset(BAR_TEXT_INDENT, KNOB_CLEARANCE);
+    let across = replica.lease_bar.center() - px(1);
     canvas.extend(Depth::BarText, canvas.frame.fit(texts, along, across, Anchor::Start, tone));
 }
 
@@ -184,40 +221,42 @@ pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tra
     let is_final =
         |lease: &LeaseSpan| group.change.until.is_some() || lease.range.to < canvas.history.end;
     let Some(lease) = group.change.lease.filter(is_final) else { return };
-    let Some(leader) = tracks.replica(lease.leader).filter(|_| frame.shows(lease.range.from))
-    else {
+    let Some(leader) = tracks.replica(lease.leader) else { return };
+    if !frame.shows(lease.range.from) {
         return;
-    };
+    }
+
     canvas.select_lane(Some(leader.process));
-    let from = frame.point(lease.range.from, leader.role_bar.1);
+    let from = frame.point(lease.range.from, leader.role_bar.end);
     for follower in &tracks.replicas {
         let Some(at) = acknowledged_at(group, lease, follower.process) else { continue };
-        let shapes = arrow(canvas, from, Point::new(frame.along(at), follower.role_bar.0), leader);
+        let shapes =
+            arrow(canvas, from, Point::new(frame.along(at), follower.role_bar.start), leader);
         canvas.extend(Depth::BackLines, shapes);
     }
-    let at = Point::new(from.x, leader.lease_bar.1 + px(12));
-    let tone = Tone::Holder(leader.appearance().hue);
-    let mut texts = texts!["last heartbeat a majority answered", "last heartbeat"];
+
     // A lesson leaves out remarks, and the lease's own caption names the majority.
-    if frame.is_narrow() || !canvas.layout.layers.remarks {
-        texts.remove(0);
-    }
+    let texts = if frame.is_narrow() || !canvas.layout.layers.remarks {
+        texts!["last heartbeat"]
+    } else {
+        texts!["last heartbeat a majority answered", "last heartbeat"]
+    };
+    let at = Point::new(from.x, leader.lease_bar.end + px(12));
+    let tone = Tone::Holder(leader.appearance().hue);
     label_beside(canvas, Priority::Event, &[at], tone, texts);
 }
 
 /// Shades the time in which both the old and the new leader would answer reads without a quorum.
 pub(super) fn draw_overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
-    let Some((range, next)) = group.change.overlap.zip(group.change.next) else { return };
-    let Some((old, new)) =
-        tracks.replica(group.change.old.replica).zip(tracks.replica(next.replica))
-    else {
-        return;
-    };
-    let Some(area) = canvas.frame.area(range, (old.role_bar.1, new.role_bar.0)) else { return };
+    let Some(range) = group.change.overlap else { return };
+    let Some(old) = tracks.replica(group.change.old.replica) else { return };
+    let Some(new) = group.change.next.and_then(|next| tracks.replica(next.replica)) else { return };
+    let between_leaders = Span::new(old.role_bar.end, new.role_bar.start);
+    let Some(area) = canvas.frame.area(range, between_leaders) else { return };
     canvas.select_lane(None);
     canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
     canvas.mark_shaded(area, "on-wash");
-    let row = |dy| [area.right(), area.x].map(|x| Point::new(x, old.lease_bar.1 + px(dy)));
+
     let old_name = canvas.info.name(old.process);
     let new_name = canvas.info.name(new.process);
     let texts = match group.info.reads {
@@ -226,5 +265,8 @@ pub(super) fn draw_overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &T
         }
         _ => texts!["two leaders", "both lead"],
     };
-    label_beside(canvas, Priority::Event, &[row(31), row(12)].concat(), Tone::Plain, texts);
+    // Try both edges of the shading, first in the second row below the lease, then in the first.
+    let edges_at = |dy| [area.right(), area.x].map(|x| Point::new(x, old.lease_bar.end + dy));
+    let points = [edges_at(px(31)), edges_at(px(12))].concat();
+    label_beside(canvas, Priority::Event, &points, Tone::Plain, texts);
 }

@@ -3,41 +3,46 @@
 use leaseline::sim::id::ProcessId;
 use leaseline::trace::Role;
 
-use super::{Tracks, label_beside};
+use super::{ClientRow, Tracks, label_beside};
 use crate::view::fault::{self, Fault};
 use crate::view::raft::Replica;
-use crate::view::{Area, Canvas, Depth, Point, Priority, Px, Shape, Tone, px};
+use crate::view::{Area, Canvas, Depth, Point, Priority, Px, Shape, Span, Tone, px};
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
-    let (info, Some(leader)) = (canvas.info, tracks.replicas.first()) else { return };
+    let Some(leader) = tracks.replicas.first() else { return };
+    let info = canvas.info;
     let name = info.name(leader.process);
     for replica in &tracks.replicas {
         draw_crashes(canvas, replica);
     }
-    // A resource draws its own faults.
+
+    // The replicas' crashes are drawn above, and a resource draws its own faults.
     let faults = fault::find(canvas, |span, fault| {
         fault.crashed.is_none_or(|process| info.role(process) == Role::Client)
             && !matches!(info.role(span.process), Role::Resource(_))
     });
     for fault in faults {
-        if let Some((client, row)) =
-            tracks.clients.iter().find(|(client, _)| involves(&fault, *client))
-        {
-            draw_fault(canvas, &fault, *client, row.line, vec![fault.info.description.clone()]);
+        let description = vec![fault.info.description.clone()];
+        let involved = tracks.clients.iter().find(|row| involves(&fault, row.client));
+        if let Some(&ClientRow { client, row }) = involved {
+            draw_fault(canvas, &fault, client, row.line, description);
             continue;
         }
+
         let cuts = &fault.info.cuts;
         let is_cut_off = |replica: &&Replica| cuts.contains(&(leader.process, replica.process));
         let cut_off: Vec<_> = tracks.replicas.iter().filter(is_cut_off).collect();
         for follower in &cut_off {
             draw_above(canvas, &fault, follower, texts!["cut off from {name}", "cut off"]);
         }
+
+        // Any other fault is drawn once, above the replica that recorded it.
         let is_hidden = |process| canvas.options.hidden_lanes.contains(process);
         let cuts_only_hidden_links =
             !cuts.is_empty() && cuts.iter().all(|(from, to)| is_hidden(from) || is_hidden(to));
         if cut_off.is_empty() && !cuts_only_hidden_links {
             let replica = tracks.replica(fault.process).unwrap_or(leader);
-            draw_above(canvas, &fault, replica, vec![fault.info.description.clone()]);
+            draw_above(canvas, &fault, replica, description);
         }
     }
 }
@@ -47,34 +52,30 @@ fn draw_crashes(canvas: &mut Canvas<'_>, replica: &Replica) {
     let frame = canvas.frame;
     canvas.select_lane(Some(replica.process));
     for crash in fault::find(canvas, |_, fault| fault.crashed == Some(replica.process)) {
-        let cross = Area::around(frame.point(crash.info.at, replica.role_bar.0), px(8));
+        let cross = Area::around(frame.point(crash.info.at, replica.role_bar.start), px(8));
         let downtime = crash.info.duration.and_then(|_| frame.area(crash.range, replica.role_bar));
         crash.add_handle(canvas, downtime.unwrap_or(cross));
     }
-    for outage in
-        canvas.history.outages_of(replica.process).filter(|outage| frame.shows(outage.range.from))
-    {
-        let at = frame.point(outage.range.from, replica.role_bar.0);
+
+    let outages = canvas.history.outages_of(replica.process);
+    for outage in outages.filter(|outage| frame.shows(outage.range.from)) {
+        let at = frame.point(outage.range.from, replica.role_bar.start);
         canvas.add(Depth::Marks, Shape::cross(at, px(5), "lost"));
-        label_beside(
-            canvas,
-            Priority::Fault,
-            &[at.shifted(px(0), px(-11))],
-            Tone::Bad,
-            texts!["crashes"],
-        );
+        let above_cross = at.shifted(Px::ZERO, px(-11));
+        label_beside(canvas, Priority::Fault, &[above_cross], Tone::Bad, texts!["crashes"]);
     }
 }
 
 /// Returns whether a fault crashes a client, or cuts links of only that client.
 fn involves(fault: &Fault<'_>, client: ProcessId) -> bool {
     let cuts = &fault.info.cuts;
-    let is_isolated = cuts.iter().all(|(from, to)| *from == client || *to == client);
-    fault.info.crashed == Some(client) || !cuts.is_empty() && is_isolated
+    let is_link_of_client = |&(from, to): &(ProcessId, ProcessId)| from == client || to == client;
+    let cuts_only_client = !cuts.is_empty() && cuts.iter().all(is_link_of_client);
+    fault.info.crashed == Some(client) || cuts_only_client
 }
 
 fn draw_above(canvas: &mut Canvas<'_>, fault: &Fault<'_>, replica: &Replica, texts: Vec<String>) {
-    draw_fault(canvas, fault, replica.process, replica.role_bar.0 - px(5), texts);
+    draw_fault(canvas, fault, replica.process, replica.role_bar.start - px(5), texts);
 }
 
 /// Draws a fault as a dashed line at `across` in the lane of a process.
@@ -90,15 +91,18 @@ fn draw_fault(
     let area = if fault.info.is_instantaneous {
         frame.shows(fault.range.from).then(|| Area::around(start, px(3)))
     } else {
-        frame.area(fault.range, (across, across))
+        frame.area(fault.range, Span::at(across))
     };
     let Some(area) = area else { return };
+
     canvas.select_lane(Some(process));
     if !fault.info.is_instantaneous {
         canvas.add(Depth::Lines, Shape::lines([frame.line(fault.range, across)], "severed"));
     }
     canvas.add(Depth::Lines, Shape::cross(start, px(3), "asks"));
     fault.add_handle(canvas, area);
+
+    // The label goes above the line, at its start or else further along.
     let sites = [0.0, 0.3, 0.6]
         .map(|fraction| Point::new(area.x.lerp(area.right(), fraction), across - px(8)));
     label_beside(canvas, Priority::Fault, &sites, Tone::Faint, texts);

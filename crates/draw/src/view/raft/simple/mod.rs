@@ -22,29 +22,43 @@ use super::{Group, Replica, Row, client, drawing_order, replica};
 use crate::view::resource::ResourceTrack;
 use crate::view::scene::CoordinatorLanes;
 use crate::view::{
-    Anchor, Canvas, Class, Depth, Heading, LabelRequest, LeaseBars, Metrics, Placement, Point,
-    Priority, Px, SceneOptions, Shape, Span, Tone, center, px,
+    CENTER_TO_BASELINE, Canvas, Class, Depth, Heading, LabelRequest, LeaseBars, Metrics, Placement,
+    Point, Priority, Px, SceneOptions, Shape, Span, Tone, px,
 };
 
+const TOP_MARGIN: Px = px(8);
 const CLIENT_ROW_HEIGHT: Px = px(24);
 const ROLE_BAR_HEIGHT: Px = px(26);
+/// The gap between a role bar and the lease or promise below it.
+const LEASE_BAR_GAP: Px = px(4);
 const LEASE_BAR_HEIGHT: Px = px(22);
 const VALUE_BAR_HEIGHT: Px = px(28);
+/// The length below which labels that would sit side by side need rows of their own.
 const SHORT_AXIS: Px = px(400);
+/// The distance in pixels from a point to a label that [`label_beside`] puts next to it.
+const LABEL_GAP: i32 = 7;
 
 /// The positions of the visible lanes across the time axis.
 pub(in crate::view) struct Tracks {
-    clients: Vec<(ProcessId, Row)>,
+    clients: Vec<ClientRow>,
     /// The replicas in drawing order. A replica without a lease or promise has an empty
     /// `lease_bar`.
     replicas: Vec<Replica>,
     /// The row of the group's register.
     value: Option<Span>,
+    /// Whether the drawing explains reads rather than terms. See the module's documentation.
     explains_reads: bool,
     end: Px,
 }
 
+#[derive(Clone, Copy)]
+struct ClientRow {
+    client: ProcessId,
+    row: Row,
+}
+
 impl Tracks {
+    /// Stacks the clients, the replicas and the register's value.
     pub(in crate::view) fn new(
         run: &Run,
         settings: &GroupInfo,
@@ -52,65 +66,63 @@ impl Tracks {
         options: &SceneOptions<'_>,
     ) -> Self {
         let info = &run.plan.run_info;
-        let group = Group::from_run(run);
         let is_visible = |process: &ProcessId| !options.hidden_lanes.contains(process);
+
         let mut clients = Vec::new();
-        let mut end = metrics.origin + px(8);
+        let mut end = metrics.origin + TOP_MARGIN;
         for client in info.clients().filter(is_visible) {
-            let lane = (end, end + CLIENT_ROW_HEIGHT);
-            clients.push((client, Row { lane, line: center(lane) }));
-            end = lane.1;
+            let lane = Span::with_length(end, CLIENT_ROW_HEIGHT);
+            clients.push(ClientRow { client, row: Row { lane, line: lane.center() } });
+            end = lane.end;
         }
         let has_value = !clients.is_empty() && !settings.writes_externally;
-        let mut steps = clients.iter().flat_map(|(client, _)| &info.steps[client.index()]);
+        let mut steps = clients.iter().flat_map(|row| &info.steps[row.client.index()]);
         let explains_reads = has_value && steps.any(|step| step.kind == "read");
-        let has_lease_bar = |process| {
-            group.filter(|_| explains_reads).is_some_and(|group| {
-                let is_leader = process == group.change.old.replica;
-                let has_promised =
-                    || group.promises(process).any(|promise| promise.range.from > Instant::ZERO);
-                match options.lease_bars {
-                    LeaseBars::All => metrics.steady || is_leader || has_promised(),
-                    LeaseBars::Leader => is_leader,
-                    LeaseBars::None => false,
-                }
-            })
-        };
 
-        // Labels that would sit side by side on a long axis need rows of their own on a short one.
+        let group = Group::from_run(run);
         let is_short = metrics.scale.end() - metrics.scale.start() < SHORT_AXIS;
         let mut replicas = Vec::<Replica>::new();
         for (index, process) in drawing_order(run).into_iter().filter(|(_, id)| is_visible(id)) {
+            // The gap above a replica holds arrows and labels. The first replica is the old leader.
             let gap = match replicas.len() {
-                0 if clients.is_empty() => 44,
-                0 if is_short && explains_reads => 40,
-                0 => 32,
-                _ if settings.writes_externally => 46,
-                _ if !explains_reads => 78,
-                1 if is_short => 62,
+                0 if clients.is_empty() => px(44),
+                0 if is_short && explains_reads => px(40),
+                0 => px(32),
+                _ if settings.writes_externally => px(46),
+                // Votes, fences and rejected messages need the most room.
+                _ if !explains_reads => px(78),
+                1 if is_short => px(62),
                 // A knob on the lease needs a row for its label.
-                1 if !metrics.steady && options.lease_bars == LeaseBars::All => 58,
-                1 => 44,
-                _ => 34,
+                1 if !metrics.steady && options.lease_bars == LeaseBars::All => px(58),
+                1 => px(44),
+                _ => px(34),
             };
-            let link = (end, end + px(gap));
-            let role_bar = (link.1, link.1 + ROLE_BAR_HEIGHT);
-            let lease_bar = if has_lease_bar(process) {
-                (role_bar.1 + px(4), role_bar.1 + px(4) + LEASE_BAR_HEIGHT)
+            let link = Span::with_length(end, gap);
+            let role_bar = Span::with_length(link.end, ROLE_BAR_HEIGHT);
+            let shows_lease = explains_reads
+                && group.is_some_and(|group| has_lease_bar(group, process, metrics, options));
+            let lease_bar = if shows_lease {
+                Span::with_length(role_bar.end + LEASE_BAR_GAP, LEASE_BAR_HEIGHT)
             } else {
-                (role_bar.1, role_bar.1)
+                Span::at(role_bar.end)
             };
-            end = lease_bar.1;
-            let lane = (link.0, end);
+            end = lease_bar.end;
+
+            let lane = Span::new(link.start, end);
             let rate_ppm = settings.rates_ppm[index];
             replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
         }
+
         // A knob on the last promise needs a row for its label.
-        let has_knob_row = !metrics.steady
-            && replicas.last().is_some_and(|last| last.lease_bar.0 != last.lease_bar.1);
-        let value_start = end + px(if has_knob_row { 30 } else { 12 });
-        let value = has_value.then_some((value_start, value_start + VALUE_BAR_HEIGHT));
-        let end = value.map_or(end + px(36), |value| value.1 + px(2));
+        let has_knob_row =
+            !metrics.steady && replicas.last().is_some_and(|last| !last.lease_bar.is_empty());
+        let value_gap = if has_knob_row { px(30) } else { px(12) };
+        let value = has_value.then(|| Span::with_length(end + value_gap, VALUE_BAR_HEIGHT));
+        end = match value {
+            Some(value) => value.end + px(2),
+            // The label of a write to a resource goes below the last replica.
+            None => end + px(36),
+        };
         Self { clients, replicas, value, explains_reads, end }
     }
 
@@ -125,17 +137,23 @@ impl CoordinatorLanes for Tracks {
     }
 
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
-        for &(client, row) in &self.clients {
+        for &ClientRow { client, row } in &self.clients {
             client::begin_lane(canvas, client, row);
             canvas.draw_baseline(row.line);
         }
+
         let group = Group::from_run(canvas.run);
         for replica in &self.replicas {
             let name = canvas.info.name(replica.process);
-            let line = center(replica.role_bar);
+            let line = replica.role_bar.center();
             let heading = Heading {
                 appearance: Some(replica.appearance()),
-                ..canvas.heading(replica.process, replica.lane, line + px(4), Vec::new())
+                ..canvas.heading(
+                    replica.process,
+                    replica.lane,
+                    line + CENTER_TO_BASELINE,
+                    Vec::new(),
+                )
             };
             canvas.begin_lane(replica.process, name, line, heading, name.to_owned());
             replica::draw_interruptions(canvas, replica, Px::ZERO);
@@ -150,6 +168,7 @@ impl CoordinatorLanes for Tracks {
                 roles::draw_heartbeats(canvas, group, replica);
             }
         }
+
         if let Some(group) = group {
             requests::draw(canvas, group, self, resources);
             if !self.explains_reads {
@@ -159,16 +178,28 @@ impl CoordinatorLanes for Tracks {
                 clocks::draw_overlap(canvas, group, self);
             }
         } else if let Some(first) = self.replicas.first() {
-            let at = Point::new(canvas.frame.scale.start(), center(first.link));
-            label_beside(
-                canvas,
-                Priority::Outcome,
-                &[at],
-                Tone::Strong,
-                texts!["Nobody is elected in this run."],
-            );
+            let at = Point::new(canvas.frame.scale.start(), first.link.center());
+            let texts = texts!["Nobody is elected in this run."];
+            label_beside(canvas, Priority::Outcome, &[at], Tone::Strong, texts);
         }
         faults::draw(canvas, self);
+    }
+}
+
+/// Returns whether a replica gets a row for its lease or promise in a drawing that explains reads.
+fn has_lease_bar(
+    group: Group<'_>,
+    replica: ProcessId,
+    metrics: &Metrics,
+    options: &SceneOptions<'_>,
+) -> bool {
+    let is_leader = replica == group.change.old.replica;
+    match options.lease_bars {
+        // A steady drawing keeps every row, so that an edit moves nothing.
+        LeaseBars::All if metrics.steady || is_leader => true,
+        LeaseBars::All => group.promises(replica).any(|promise| promise.range.from > Instant::ZERO),
+        LeaseBars::Leader => is_leader,
+        LeaseBars::None => false,
     }
 }
 
@@ -178,15 +209,9 @@ fn draw_bar(canvas: &mut Canvas<'_>, range: TimeRange, across: Span, class: impl
     canvas.extend(Depth::Bars, area.map(|area| Shape::rounded(area, px(3), class)));
 }
 
-/// Returns whether [`Canvas::draw_bar_text`] has room for `text` on the bar of `range`.
-fn fits_on_bar(canvas: &Canvas<'_>, text: &str, range: TimeRange, tone: Tone) -> bool {
-    let (from, to) = canvas.frame.span(range);
-    tone.font().width(text) + px(13) <= to - from
-}
-
 /// Returns the edge of a bar that faces `other`.
 fn facing_edge(bar: Span, other: Px) -> Px {
-    if other < bar.0 { bar.0 } else { bar.1 }
+    if other < bar.start { bar.start } else { bar.end }
 }
 
 /// Returns the shapes of an arrow in a replica's color, and keeps labels off the arrow.
@@ -203,15 +228,16 @@ fn label_beside(
     tone: Tone,
     texts: Vec<String>,
 ) {
-    let sides = |at: Point, gap: i32| {
-        [Placement::near(at, gap, 4, Anchor::Start), Placement::near(at, -gap, 4, Anchor::End)]
-    };
-    let placements =
-        points.iter().flat_map(|at| [sides(*at, 7), sides(*at, 16)].concat()).collect();
+    const WIDE_GAP: i32 = 16;
+
+    let dy = CENTER_TO_BASELINE.whole_pixels();
+    let mut placements = Vec::new();
+    for &at in points {
+        placements.extend(Placement::either_side(at, LABEL_GAP, dy));
+        placements.extend(Placement::either_side(at, WIDE_GAP, dy));
+    }
     let within = canvas.strategy.label_bounds(canvas.frame, canvas.frame.lanes);
-    let max_crossings = usize::from(priority <= Priority::Fault);
-    canvas.queue_label_request(
-        priority,
-        LabelRequest { texts, tone, placements, within, max_crossings },
-    );
+    let max_crossings = priority.strict_crossing_limit();
+    let request = LabelRequest { texts, tone, placements, within, max_crossings };
+    canvas.queue_label_request(priority, request);
 }

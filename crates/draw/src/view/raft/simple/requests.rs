@@ -1,16 +1,17 @@
 //! The clients' reads and writes, and the value that the group stores.
 
+use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::MessageName;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::{self, capitalized, duration};
-use leaseline::trace::history::{Operation, RegisterOperation};
+use leaseline::trace::history::{History, Message, Operation, RegisterOperation};
 
-use super::{Tracks, arrow, draw_bar, facing_edge, label_beside};
-use crate::view::raft::{Group, Replica, Row, client};
+use super::{ClientRow, Tracks, arrow, draw_bar, facing_edge, label_beside};
+use crate::view::raft::{ConfirmedValue, Group, Replica, Row, client};
 use crate::view::resource::{MARK_RADIUS, ResourceTrack};
 use crate::view::{
-    Area, Arrow, Canvas, Delivery, Depth, Figure, Heading, Point, Priority, Px, Shape, Sign, Span,
-    Subject, Tone, center, px,
+    Area, Arrow, CENTER_TO_BASELINE, Canvas, Delivery, Depth, Figure, Heading, Point, Priority, Px,
+    Shape, Sign, Span, Subject, Tone, px,
 };
 
 pub(super) fn draw(
@@ -19,12 +20,12 @@ pub(super) fn draw(
     tracks: &Tracks,
     resources: &[ResourceTrack],
 ) {
-    for &(client, row) in &tracks.clients {
+    for &ClientRow { client, row } in &tracks.clients {
         canvas.select_lane(Some(client));
         for op in group.history.operations.iter().filter(|op| op.client == client) {
             draw_request(canvas, group, tracks, row, op);
         }
-        let edge_of = |replica| Some(tracks.replica(replica)?.role_bar.0);
+        let edge_of = |replica| Some(tracks.replica(replica)?.role_bar.start);
         client::add_request_handles(canvas, client, row, edge_of);
     }
     for track in resources {
@@ -51,50 +52,23 @@ fn draw_request(
     if canvas.options.hidden_messages.contains(&message.name) {
         return;
     }
+
     let wait = TimeRange::new(op.sent_at, op.completed_at.unwrap_or(frame.until));
-    if canvas.reserve(wait, (row.line - px(1), row.line + px(1))).is_some() {
+    if canvas.reserve(wait, Span::around(row.line, px(1))).is_some() {
         canvas.add(Depth::Activity, Shape::lines([frame.line(wait, row.line)], "idle"));
     }
+
+    // The arrow of a completed request stands at the time of the response.
     let at = op.completed_at.unwrap_or(op.sent_at);
     if !frame.shows(at) {
         return;
     }
-    let (texts, is_harmful) = describe(canvas, group, op, replica);
-    let (client, server) = frame.line_at(at, (row.line, replica.role_bar.0));
-    let client_end = client.toward(server, if is_harmful { 10.0 } else { 3.0 });
-    let is_answer = !op.is_write && op.completed_at.is_some();
-    let mut server_end = server;
-    if op.is_write && op.completed_at.is_some() && !is_harmful {
-        let mark = server.toward(client, MARK_RADIUS.get());
-        server_end = mark.toward(client, MARK_RADIUS.get());
-        canvas.placer.block(Area::around(mark, MARK_RADIUS));
-        let sign = Shape::Sign { at: mark, radius: MARK_RADIUS - px(1), sign: Sign::Accepted };
-        let test_id = format!("write-{}-{}", canvas.info.name(op.client), op.n);
-        canvas.add(Depth::Marks, Figure::new(vec![sign]).test_id(test_id));
-    }
-    let (from, to) = if is_answer { (server, client_end) } else { (client_end, server_end) };
-    let mut shapes = arrow(canvas, from, to, replica);
-    if is_harmful {
-        shapes = Shape::arrow(from, to, "m op bad".into(), "tip bad".into());
-        canvas.placer.block(Area::around(client, px(9)));
-        canvas.add(Depth::Marks, Shape::Sign { at: client, radius: px(8), sign: Sign::Harmful });
-    }
-    let figure = Figure::new(shapes.into()).subject(message_subject(message.name, from, to));
-    canvas.add(Depth::BackLines, figure.title(texts[0].clone()).record(op.sent_record));
+    let caption = Caption::new(canvas, group, op, replica);
+    let (on_client, on_replica) = frame.line_at(at, Span::new(row.line, replica.role_bar.start));
+    let path = RequestPath { name: message.name, on_client, on_replica };
+    path.draw(canvas, op, replica, &caption);
+    label_request(canvas, tracks, row, on_client.x, caption);
 
-    let (priority, tone) = match op.completed_at {
-        _ if is_harmful => (Priority::Outcome, Tone::BadStrong),
-        Some(_) => (Priority::Fault, Tone::Holder(replica.appearance().hue)),
-        None => (Priority::Fault, Tone::Strong),
-    };
-    // Only the last client's label can use the gap above the replicas without ambiguity.
-    let gap = tracks.replicas[0].link;
-    let sites = if row.lane.1 == gap.0 {
-        [Point::new(client.x, center(gap) - px(2)), client]
-    } else {
-        [client, Point::new(client.x, row.lane.1)]
-    };
-    label_beside(canvas, priority, &sites, tone, texts);
     if op.quorum_confirmed {
         draw_confirmation(canvas, tracks, replica, TimeRange::new(op.sent_at, at));
     } else if group.change.reads_without_quorum.contains(&op.sent_record) {
@@ -102,107 +76,227 @@ fn draw_request(
     }
 }
 
+/// The line between a client and the replica that handles its request.
+struct RequestPath {
+    name: MessageName,
+    on_client: Point,
+    on_replica: Point,
+}
+
+impl RequestPath {
+    /// Draws the arrow. Harm gets a sign at the client, and a harmless write one at the replica.
+    fn draw(
+        &self,
+        canvas: &mut Canvas<'_>,
+        op: &RegisterOperation,
+        replica: &Replica,
+        caption: &Caption,
+    ) {
+        let Self { name, on_client, on_replica } = *self;
+        let is_completed = op.completed_at.is_some();
+
+        // The arrow stops short of the client's line, or of the sign on it.
+        let client_gap = if caption.is_harmful { 10.0 } else { 3.0 };
+        let client_end = on_client.toward(on_replica, client_gap);
+        let mut replica_end = on_replica;
+        if op.is_write && is_completed && !caption.is_harmful {
+            let mark = on_replica.toward(on_client, MARK_RADIUS.get());
+            replica_end = mark.toward(on_client, MARK_RADIUS.get());
+            canvas.placer.block(Area::around(mark, MARK_RADIUS));
+            let sign = Shape::Sign { at: mark, radius: MARK_RADIUS - px(1), sign: Sign::Accepted };
+            let test_id = format!("write-{}-{}", canvas.info.name(op.client), op.n);
+            canvas.add(Depth::Marks, Figure::new(vec![sign]).test_id(test_id));
+        }
+
+        let is_answer = !op.is_write && is_completed;
+        let (from, to) =
+            if is_answer { (on_replica, client_end) } else { (client_end, replica_end) };
+        let mut shapes = arrow(canvas, from, to, replica);
+        if caption.is_harmful {
+            shapes = Shape::arrow(from, to, "m op bad".into(), "tip bad".into());
+            canvas.placer.block(Area::around(on_client, MARK_RADIUS + px(1)));
+            let sign = Shape::Sign { at: on_client, radius: MARK_RADIUS, sign: Sign::Harmful };
+            canvas.add(Depth::Marks, sign);
+        }
+
+        let figure = Figure::new(shapes.into())
+            .subject(message_subject(name, from, to))
+            .title(caption.texts[0].clone())
+            .record(op.sent_record);
+        canvas.add(Depth::BackLines, figure);
+    }
+}
+
+/// The label of a request.
+struct Caption {
+    /// The alternatives, from longest to shortest.
+    texts: Vec<String>,
+    tone: Tone,
+    is_harmful: bool,
+}
+
+impl Caption {
+    fn new(
+        canvas: &Canvas<'_>,
+        group: Group<'_>,
+        op: &RegisterOperation,
+        replica: &Replica,
+    ) -> Self {
+        let Some(completed_at) = op.completed_at else {
+            let name = canvas.info.name(replica.process);
+            let texts = if canvas.frame.is_in_progress {
+                texts!["waiting"]
+            } else if group.change.reads_without_quorum.contains(&op.sent_record) {
+                texts![
+                    "no answer: {name} can't reach a majority",
+                    "no majority, no answer",
+                    "no answer"
+                ]
+            } else {
+                texts!["no answer"]
+            };
+            return Self::harmless(texts, Tone::Strong);
+        };
+
+        let value = describe::value(&op.value);
+        let tone = Tone::Holder(replica.appearance().hue);
+        if op.is_write {
+            return match canvas.run.report.harm(op.sent_record).map(|harm| &harm.cost) {
+                Some(cost) => Self::harmful(texts!["writes {value}: {cost}", "{cost}"]),
+                None => Self::harmless(texts!["writes {value}", "writes"], tone),
+            };
+        }
+        if group.change.stale_reads.iter().any(|(read, _)| *read == op.sent_record) {
+            return Self::harmful(texts!["reads {value}: stale", "{value}: stale", "stale"]);
+        }
+
+        let time = duration(completed_at.since(op.sent_at));
+        let mut texts = texts!["reads {value} in {time}", "{value} in {time}", "{value}", "reads"];
+        if op.quorum_confirmed {
+            texts.insert(0, format!("reads {value} in {time}, majority asked"));
+        }
+        Self::harmless(texts, tone)
+    }
+
+    const fn harmless(texts: Vec<String>, tone: Tone) -> Self {
+        Self { texts, tone, is_harmful: false }
+    }
+
+    const fn harmful(texts: Vec<String>) -> Self {
+        Self { texts, tone: Tone::BadStrong, is_harmful: true }
+    }
+}
+
+/// Queues the label of a request whose arrow is at `x`.
+fn label_request(canvas: &mut Canvas<'_>, tracks: &Tracks, row: Row, x: Px, caption: Caption) {
+    // Only the label shows what a request read or wrote. So even a harmless request ranks with the
+    // faults: it claims space before states and events do, and may lie across one line.
+    let priority = if caption.is_harmful { Priority::Outcome } else { Priority::Fault };
+
+    // Only the last client's label can use the gap above the replicas without ambiguity.
+    let gap = tracks.replicas[0].link;
+    let is_last_client = row.lane.end == gap.start;
+    let on_line = Point::new(x, row.line);
+    let points = if is_last_client {
+        [Point::new(x, gap.center() - px(2)), on_line]
+    } else {
+        [on_line, Point::new(x, row.lane.end)]
+    };
+    label_beside(canvas, priority, &points, caption.tone, caption.texts);
+}
+
 /// Draws the first message that a leader sent after `since` to confirm its leadership, if the
 /// message was lost. One arrow stands for the whole round.
 fn draw_lost_question(canvas: &mut Canvas<'_>, tracks: &Tracks, leader: &Replica, since: Instant) {
+    /// The share of the way to the follower at which the line ends in a cross.
+    const LOSS_FRACTION: f64 = 0.7;
+    /// The share of the line at which the label stands.
+    const LABEL_FRACTION: f64 = 0.45;
+    const CROSS_RADIUS: Px = px(4);
+
     let Canvas { frame, history, .. } = *canvas;
     let lost = tracks.replicas.iter().find_map(|follower| {
-        let question = history.messages.iter().find(|message| {
-            message.from == leader.process
-                && message.to == follower.process
-                && message.sent_at >= since
-        })?;
-        question.arrival?.loss.map(|_| (follower, question.sent_at))
+        let question = first_message(history, leader.process, follower.process, since)?;
+        let is_lost = question.arrival?.loss.is_some();
+        is_lost.then_some((follower, question.sent_at))
     });
-    let Some((follower, sent_at)) = lost.filter(|(_, sent_at)| frame.shows(*sent_at)) else {
+    let Some((follower, sent_at)) = lost else { return };
+    if !frame.shows(sent_at) {
         return;
-    };
-    let near = facing_edge((leader.role_bar.0, leader.lease_bar.1), center(follower.role_bar));
-    let from = frame.point(sent_at, near);
-    let to = from.lerp(frame.point(sent_at, facing_edge(follower.role_bar, near)), 0.7);
+    }
+
+    let gap = gap_between(leader, follower);
+    let from = frame.point(sent_at, gap.start);
+    let to = from.lerp(frame.point(sent_at, gap.end), LOSS_FRACTION);
     canvas.placer.avoid_line(from, to);
-    canvas
-        .add(Depth::BackLines, Shape::lines([(from, to)], leader.appearance().stroke().with("m")));
-    canvas.add(Depth::Marks, Shape::cross(to, px(4), "lost"));
-    canvas.placer.block(Area::around(to, px(5)));
+    let class = leader.appearance().stroke().with("m");
+    canvas.add(Depth::BackLines, Shape::lines([(from, to)], class));
+    canvas.add(Depth::Marks, Shape::cross(to, CROSS_RADIUS, "lost"));
+    canvas.placer.block(Area::around(to, CROSS_RADIUS + px(1)));
+
     let texts = texts!["still the leader? no reply", "no reply"];
     let tone = Tone::Holder(leader.appearance().hue);
-    label_beside(canvas, Priority::Fault, &[from.lerp(to, 0.45)], tone, texts);
+    label_beside(canvas, Priority::Fault, &[from.lerp(to, LABEL_FRACTION)], tone, texts);
 }
 
 /// Draws the round trips with which a leader confirmed its leadership while a read waited.
 fn draw_confirmation(canvas: &mut Canvas<'_>, tracks: &Tracks, leader: &Replica, wait: TimeRange) {
+    /// The arrows of a narrower round trip would cover each other.
     const MIN_WIDTH: Px = px(14);
+    /// The distances from the leader's bars at which the label may stand, best first.
+    const LABEL_OFFSETS: [Px; 2] = [px(20), px(11)];
 
     let Canvas { frame, history, .. } = *canvas;
-    let first_delivery = |from, to, since| {
-        let mut messages = history
-            .messages
-            .iter()
-            .filter(|message| message.from == from && message.to == to && message.sent_at >= since);
-        let message = messages.next()?;
-        let arrival =
-            message.arrival.filter(|arrival| arrival.loss.is_none() && arrival.at <= wait.to)?;
-        Some(TimeRange::new(message.sent_at, arrival.at))
+    // The flight of the first message on a link, if it arrived while the read waited.
+    let first_flight = |from: &Replica, to: &Replica, since| {
+        let message = first_message(history, from.process, to.process, since)?;
+        let arrival = message.arrival?;
+        let is_in_time = arrival.loss.is_none() && arrival.at <= wait.to;
+        is_in_time.then(|| TimeRange::new(message.sent_at, arrival.at))
     };
-    let mut sites = Vec::new();
+
+    let mut label_points = Vec::new();
     for follower in &tracks.replicas {
-        let Some(out) = first_delivery(leader.process, follower.process, wait.from) else {
-            continue;
-        };
-        let Some(back) = first_delivery(follower.process, leader.process, out.to) else { continue };
-        // The arrows of a fast round trip would cover each other.
-        if !frame.shows(out.from) || frame.along(back.to) - frame.along(out.from) < MIN_WIDTH {
+        let Some(out) = first_flight(leader, follower, wait.from) else { continue };
+        let Some(back) = first_flight(follower, leader, out.to) else { continue };
+        if !frame.shows(out.from) || frame.distance(out.from, back.to) < MIN_WIDTH {
             continue;
         }
-        let near = facing_edge((leader.role_bar.0, leader.lease_bar.1), center(follower.role_bar));
-        let far = facing_edge(follower.role_bar, near);
-        let question = arrow(canvas, frame.point(out.from, near), frame.point(out.to, far), leader);
-        let end = frame.point(back.to, near);
-        let answer = arrow(canvas, frame.point(back.from, far), end, follower);
+
+        let gap = gap_between(leader, follower);
+        let at_leader = |at| frame.point(at, gap.start);
+        let at_follower = |at| frame.point(at, gap.end);
+        let question = arrow(canvas, at_leader(out.from), at_follower(out.to), leader);
+        let answer = arrow(canvas, at_follower(back.from), at_leader(back.to), follower);
         canvas.extend(Depth::BackLines, question.into_iter().chain(answer));
-        let outward = if far > near { 1 } else { -1 };
-        sites.extend([20, 11].map(|gap| Point::new(end.x, end.y + px(outward * gap))));
+
+        let toward_follower = if gap.end > gap.start { 1 } else { -1 };
+        let beside_answer =
+            |offset: Px| at_leader(back.to).shifted(Px::ZERO, offset * toward_follower);
+        label_points.extend(LABEL_OFFSETS.map(beside_answer));
     }
+
     let texts = texts!["still the leader? yes", "still leader?"];
-    label_beside(canvas, Priority::Event, &sites, Tone::Holder(leader.appearance().hue), texts);
+    let tone = Tone::Holder(leader.appearance().hue);
+    label_beside(canvas, Priority::Event, &label_points, tone, texts);
 }
 
-/// Returns the alternative labels of a request, and whether the request did harm.
-fn describe(
-    canvas: &Canvas<'_>,
-    group: Group<'_>,
-    op: &RegisterOperation,
-    replica: &Replica,
-) -> (Vec<String>, bool) {
-    let value = describe::value(&op.value);
-    let name = canvas.info.name(replica.process);
-    let Some(time) = op.completed_at.map(|at| duration(at.since(op.sent_at))) else {
-        if canvas.frame.is_in_progress {
-            return (texts!["waiting"], false);
-        }
-        let lacks_majority = group.change.reads_without_quorum.contains(&op.sent_record);
-        let mut texts = texts![
-            "no answer: {name} can't reach a majority",
-            "no majority, no answer",
-            "no answer"
-        ];
-        return (texts.split_off(if lacks_majority { 0 } else { 2 }), false);
-    };
-    if op.is_write {
-        return match canvas.run.report.harm(op.sent_record).map(|harm| &harm.cost) {
-            Some(cost) => (texts!["writes {value}: {cost}", "{cost}"], true),
-            None => (texts!["writes {value}", "writes"], false),
-        };
-    }
-    if group.change.stale_reads.iter().any(|(read, _)| *read == op.sent_record) {
-        return (texts!["reads {value}: stale", "{value}: stale", "stale"], true);
-    }
-    let mut texts = texts!["reads {value} in {time}", "{value} in {time}", "{value}", "reads"];
-    if op.quorum_confirmed {
-        texts.insert(0, format!("reads {value} in {time}, majority asked"));
-    }
-    (texts, false)
+/// Returns the first message on a link that was sent at or after `since`.
+fn first_message(
+    history: &History,
+    from: ProcessId,
+    to: ProcessId,
+    since: Instant,
+) -> Option<&Message> {
+    let mut messages = history.messages.iter();
+    messages.find(|message| message.from == from && message.to == to && message.sent_at >= since)
+}
+
+/// Returns the span from a leader's bars to a follower's role bar, which may point upward.
+fn gap_between(leader: &Replica, follower: &Replica) -> Span {
+    let leader_bars = Span::new(leader.role_bar.start, leader.lease_bar.end);
+    let leader_edge = facing_edge(leader_bars, follower.role_bar.center());
+    Span::new(leader_edge, facing_edge(follower.role_bar, leader_edge))
 }
 
 const fn message_subject(name: MessageName, from: Point, to: Point) -> Subject {
@@ -226,48 +320,43 @@ fn draw_forwarded_write(
     let Some(message) = write.sent_record.and_then(|sent| history.message(sent)) else { return };
     let Some(leader) = tracks.replica(message.from) else { return };
     let tone = Tone::Holder(leader.appearance().hue);
-    let key = (write.client, leader.process, message.name.kind, message.name.n);
-    let client_request = history.messages.iter().rfind(|other| {
-        (other.from, other.to, other.name.kind, other.name.n) == key
-            && other.record < message.record
+
+    // The leader forwards a request under the name that the client gave it.
+    let request = history.messages.iter().rfind(|earlier| {
+        earlier.record < message.record
+            && earlier.from == write.client
+            && earlier.to == leader.process
+            && earlier.name.kind == message.name.kind
+            && earlier.name.n == message.name.n
     });
-    if client_request
-        .is_some_and(|client_request| canvas.options.hidden_messages.contains(&client_request.name))
-    {
+    if request.is_some_and(|request| canvas.options.hidden_messages.contains(&request.name)) {
         return;
     }
-    if let Some(client_request) =
-        client_request.filter(|client_request| frame.shows(client_request.sent_at))
-        && let Some((_, row)) = tracks.clients.iter().find(|(client, _)| *client == write.client)
+    if let Some(request) = request
+        && frame.shows(request.sent_at)
+        && let Some(ClientRow { row, .. }) =
+            tracks.clients.iter().find(|row| row.client == write.client)
     {
         canvas.select_lane(Some(write.client));
-        let (from, to) = frame.line_at(client_request.sent_at, (row.line, leader.role_bar.0));
+        let (from, to) = frame.line_at(request.sent_at, Span::new(row.line, leader.role_bar.start));
         let figure = Figure::new(arrow(canvas, from, to, leader).into());
-        canvas
-            .add(Depth::BackLines, figure.subject(message_subject(client_request.name, from, to)));
-        label_beside(
-            canvas,
-            Priority::Event,
-            &[from.toward(to, 12.0)],
-            tone,
-            texts!["asks to write"],
-        );
+        canvas.add(Depth::BackLines, figure.subject(message_subject(request.name, from, to)));
+        let near_tail = from.toward(to, 12.0);
+        label_beside(canvas, Priority::Event, &[near_tail], tone, texts!["asks to write"]);
     }
+
     if frame.shows(write.decided_at) {
         canvas.select_lane(Some(leader.process));
-        let from = Point::new(frame.along(message.sent_at), leader.role_bar.1);
+        let from = Point::new(frame.along(message.sent_at), leader.role_bar.end);
         let to = frame.point(write.decided_at, track.arrow_endpoint(history, Some(write), from.y));
         let figure = Figure::new(arrow(canvas, from, to, leader).into());
         canvas.add(Depth::BackLines, figure.record(message.record));
+
         let term = write.token.unwrap_or_default();
-        let sites = [Point::new(to.x, tracks.end - px(20)), from.toward(to, 18.0)];
-        label_beside(
-            canvas,
-            Priority::State,
-            &sites,
-            tone,
-            texts!["writes, term {term}", "term {term}"],
-        );
+        let texts = texts!["writes, term {term}", "term {term}"];
+        let below_replicas = Point::new(to.x, tracks.end - px(20));
+        let near_tail = from.toward(to, 18.0);
+        label_beside(canvas, Priority::State, &[below_replicas, near_tail], tone, texts);
     }
 }
 
@@ -276,16 +365,20 @@ fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, acros
     let frame = canvas.frame;
     let title = canvas.options.headings.iter().find(|(row, _)| row == "value");
     let names = vec![capitalized(title.map_or("value", |(_, title)| title))];
-    let heading =
-        Heading { lane: across, baseline: center(across) + px(4), names, ..Heading::default() };
+    let heading = Heading {
+        lane: across,
+        baseline: across.center() + CENTER_TO_BASELINE,
+        names,
+        ..Heading::default()
+    };
     canvas.select_lane(None);
     canvas.extend(Depth::Heading, canvas.strategy.heading(frame, &heading));
-    for (index, (range, leader, value)) in
-        group.confirmed_values(frame.until).into_iter().enumerate()
-    {
+
+    for (index, confirmed) in group.confirmed_values(frame.until).into_iter().enumerate() {
+        let ConfirmedValue { value, range, leader, .. } = confirmed;
         let value = describe::value(value);
-        if let Some(leader) = leader.filter(|_| index > 0).and_then(|leader| tracks.replica(leader))
-        {
+        let is_initial = index == 0;
+        if !is_initial && let Some(leader) = leader.and_then(|leader| tracks.replica(leader)) {
             let name = canvas.info.name(leader.process);
             let appearance = leader.appearance();
             draw_bar(canvas, range, across, appearance.tint());

@@ -4,56 +4,82 @@ use leaseline::sim::protocol::{Payload, RaftMessage, ReplicaRole};
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::history::RoleSpan;
 
-use super::{draw_bar, fits_on_bar, label_beside, terms};
-use crate::view::raft::link::MIN_SPACING;
+use super::{LABEL_GAP, draw_bar, label_beside, terms};
+use crate::view::raft::link::{MIN_SPACING, are_heartbeats_too_dense};
 use crate::view::raft::{Group, Replica, replica};
-use crate::view::{Canvas, Class, Depth, Point, Priority, Shape, Tone, px};
+use crate::view::{Canvas, Class, Depth, Point, Priority, Px, Shape, Span, Tone, px};
+
+/// The colors and the label of one role's bar.
+struct RoleStyle {
+    fill: Class,
+    tone: Tone,
+    text_class: Class,
+    texts: Vec<String>,
+}
 
 pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
-    let appearance = replica.appearance();
-    let is_old_leader = replica.process == group.change.old.replica;
+    let frame = canvas.frame;
+    let bar = replica.role_bar;
     for span in visible_roles(canvas, group, replica) {
-        let term = span.term;
-        let (fill, tone, ink, texts) = match span.role {
-            ReplicaRole::Leader => {
-                let texts = texts!["leader, term {term}", "term {term}", "{term}"];
-                (appearance.solid(), Tone::Name, appearance.on_solid(), texts)
-            }
-            ReplicaRole::Candidate => {
-                let texts = texts!["asks for votes", "candidate"];
-                (appearance.tint(), Tone::Holder(appearance.hue), Class::default(), texts)
-            }
-            ReplicaRole::Follower => {
-                let vote =
-                    terms::votes(canvas.history, term).find(|vote| vote.from == span.replica);
-                let texts = match vote.map(|vote| canvas.info.name(vote.to)) {
-                    Some(name) => texts!["votes for {name}", "follower"],
-                    None if is_old_leader && span.range.from == group.change.old.range.to => {
-                        texts!["steps down", "follower"]
-                    }
-                    None => texts!["follower"],
-                };
-                ("follower".into(), Tone::Faint, Class::default(), texts)
-            }
-        };
-        draw_bar(canvas, span.range, replica.role_bar, fill);
+        let RoleStyle { fill, tone, text_class, texts } = style(canvas, group, replica, &span);
+        draw_bar(canvas, span.range, bar, fill);
+
         // A leader transfer has its own label, which takes the rest of the bar.
         let transfers = group.history.transfers.iter();
         let end = transfers
             .filter(|transfer| transfer.leader == span.replica && span.range.contains(transfer.at))
             .fold(span.range.to, |end, transfer| end.min(transfer.at));
-        let start = span.range.from.max(canvas.frame.scale.range().from);
-        let range = replica::unpaused_range(canvas, replica, TimeRange::new(start, end));
+        let start = span.range.from.max(frame.scale.range().from);
+        let text_range = replica::unpaused_range(canvas, replica, TimeRange::new(start, end));
+
         // The first bar introduces the word "leader", so a label that does not fit goes above the
         // bar instead of being abbreviated.
-        if span.record == group.change.old.record && !fits_on_bar(canvas, &texts[0], range, tone) {
-            let at = Point::new(canvas.frame.along(start) - px(7), replica.role_bar.0 - px(13));
-            label_beside(canvas, Priority::Fault, &[at], Tone::Holder(appearance.hue), texts);
+        let is_first_leader = span.record == group.change.old.record;
+        if is_first_leader && !canvas.fits_on_bar(&texts[0], text_range, tone) {
+            let above_bar = Point::new(frame.along(start) - px(LABEL_GAP), bar.start - px(13));
+            let tone = Tone::Holder(replica.appearance().hue);
+            label_beside(canvas, Priority::Fault, &[above_bar], tone, texts);
         } else {
-            canvas.draw_bar_text(&texts, range, replica.role_bar, tone, ink);
+            canvas.draw_bar_text(&texts, text_range, bar, tone, text_class);
         }
     }
     replica::draw_transfers(canvas, group, replica);
+}
+
+fn style(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSpan) -> RoleStyle {
+    let appearance = replica.appearance();
+    let term = span.term;
+    match span.role {
+        ReplicaRole::Leader => RoleStyle {
+            fill: appearance.solid(),
+            tone: Tone::Name,
+            text_class: appearance.on_solid(),
+            texts: texts!["leader, term {term}", "term {term}", "{term}"],
+        },
+        ReplicaRole::Candidate => RoleStyle {
+            fill: appearance.tint(),
+            tone: Tone::Holder(appearance.hue),
+            text_class: Class::default(),
+            texts: texts!["asks for votes", "candidate"],
+        },
+        ReplicaRole::Follower => {
+            let old_leader = &group.change.old;
+            let steps_down =
+                replica.process == old_leader.replica && span.range.from == old_leader.range.to;
+            let vote = terms::votes(canvas.history, term).find(|vote| vote.from == span.replica);
+            let texts = match vote.map(|vote| canvas.info.name(vote.to)) {
+                Some(name) => texts!["votes for {name}", "follower"],
+                None if steps_down => texts!["steps down", "follower"],
+                None => texts!["follower"],
+            };
+            RoleStyle {
+                fill: "follower".into(),
+                tone: Tone::Faint,
+                text_class: Class::default(),
+                texts,
+            }
+        }
+    }
 }
 
 /// Returns a replica's roles in the visible range. A role that is too brief to see, such as a
@@ -61,12 +87,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
 fn visible_roles(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica) -> Vec<RoleSpan> {
     let mut roles: Vec<_> = group.roles(replica.process).copied().collect();
     roles.dedup_by(|span, previous| {
-        let (from, to) = canvas.frame.span(span.range);
         // A candidacy without room for its label would be a blank box.
         let min_width = if span.role == ReplicaRole::Candidate { px(40) } else { px(6) };
-        let is_brief =
-            to - from < min_width && ![span.role, previous.role].contains(&ReplicaRole::Leader);
-        let repeats = (span.role, span.term) == (previous.role, previous.term);
+        let involves_leader =
+            span.role == ReplicaRole::Leader || previous.role == ReplicaRole::Leader;
+        let is_brief = canvas.frame.span(span.range).length() < min_width && !involves_leader;
+        let repeats = span.role == previous.role && span.term == previous.term;
         let merges = previous.range.to == span.range.from && (is_brief || repeats);
         if merges {
             previous.range.to = span.range.to;
@@ -79,28 +105,29 @@ fn visible_roles(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica) -> Ve
 
 /// Draws a notch below the role bar for each round of heartbeats.
 pub(super) fn draw_heartbeats(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
-    let frame = canvas.frame;
-    let edge = replica.role_bar.1;
-    if frame.along(frame.scale.range().from + group.info.heartbeat) - frame.scale.start()
-        < MIN_SPACING
-    {
+    const NOTCH_LENGTH: Px = px(6);
+
+    let Canvas { frame, history, .. } = *canvas;
+    if are_heartbeats_too_dense(frame, group) {
         return;
     }
-    let mut rounds: Vec<Instant> = (canvas.history.messages.iter())
-        .filter(|message| message.from == replica.process && frame.shows(message.sent_at))
-        .filter(|message| {
-            matches!(message.payload, Payload::Raft(RaftMessage::AppendEntries { .. }))
-        })
-        .map(|message| message.sent_at)
-        .collect();
-    rounds.dedup_by(|at, previous| frame.along(*at) - frame.along(*previous) < MIN_SPACING);
-    let notches: Vec<_> =
-        rounds.iter().map(|at| frame.line_at(*at, (edge, edge + px(6)))).collect();
-    let Some(&(_, first)) = notches.first() else { return };
+
+    let heartbeats = history.messages.iter().filter(|message| {
+        message.from == replica.process
+            && matches!(message.payload, Payload::Raft(RaftMessage::AppendEntries { .. }))
+    });
+    let mut rounds: Vec<Instant> =
+        heartbeats.map(|message| message.sent_at).filter(|at| frame.shows(*at)).collect();
+    rounds.dedup_by(|at, previous| frame.distance(*previous, *at) < MIN_SPACING);
+
+    let across = Span::with_length(replica.role_bar.end, NOTCH_LENGTH);
+    let notches: Vec<_> = rounds.iter().map(|at| frame.line_at(*at, across)).collect();
+    let Some(&(_, first_tip)) = notches.first() else { return };
     canvas.add(Depth::Lines, Shape::lines(notches, replica.appearance().stroke().with("m")));
+
     if replica.process == group.change.old.replica {
-        let at = first.shifted(px(-7), px(9));
+        let below_first = first_tip.shifted(-px(LABEL_GAP), px(9));
         let tone = Tone::Holder(replica.appearance().hue);
-        label_beside(canvas, Priority::Event, &[at], tone, texts!["heartbeats"]);
+        label_beside(canvas, Priority::Event, &[below_first], tone, texts!["heartbeats"]);
     }
 }

@@ -8,11 +8,21 @@ use leaseline::trace::history::{History, Message, RoleSpan};
 use super::{Tracks, arrow, facing_edge, label_beside};
 use crate::view::raft::{Group, Replica};
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Figure, Hatch, Point, Priority, Px, Shape, Sign, Tone, center, px,
+    Anchor, Area, Canvas, Depth, Figure, Hatch, Point, Priority, Px, Shape, Sign, Span, Tone, px,
 };
 
-/// The heights of a fence during the old leader's term and after that term.
-const FENCE_HEIGHTS: [Px; 2] = [px(4), px(18)];
+/// The height of a fence during the old leader's term.
+const LOW_FENCE_HEIGHT: Px = px(4);
+/// The height of a fence once the follower has seen a newer term.
+const HIGH_FENCE_HEIGHT: Px = px(18);
+
+/// A message of the old leader's term that reached a follower in a newer term.
+struct StaleAppend<'a> {
+    message: &'a Message,
+    arrived_at: Instant,
+    /// The follower's first term after the old leader's.
+    new_term: u32,
+}
 
 /// Iterates over the votes that were granted in a term.
 pub(super) fn votes(history: &History, term: u32) -> impl Iterator<Item = &Message> {
@@ -24,26 +34,26 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     // If the leaders write to a resource, the resource's fence is the one that matters.
     let shows_appends = !group.info.writes_externally;
     let has_fences = shows_appends && canvas.layout.layers.tokens;
-    let followers =
-        tracks.replicas.iter().filter(|replica| replica.process != group.change.old.replica);
-    let mut stale_appends = 0;
-    for (position, follower) in (0..).zip(followers) {
+    let old = &group.change.old;
+    let followers = tracks.replicas.iter().filter(|replica| replica.process != old.replica);
+
+    let mut append_count = 0;
+    for (index, follower) in followers.enumerate() {
         canvas.select_lane(Some(follower.process));
-        let new_term_role =
-            group.roles(follower.process).find(|span| span.term > group.change.old.term);
+        let new_term_role = group.roles(follower.process).find(|span| span.term > old.term);
         if has_fences {
             draw_fence(canvas, group, follower, new_term_role);
-        } else if position == 0 {
+        } else if index == 0 {
             draw_silence(canvas, group, follower);
         }
-        if let Some((leader, new_term_role)) =
-            tracks.replica(group.change.old.replica).zip(new_term_role)
-            && shows_appends
-            && first_stale_append(canvas.history, group, follower, new_term_role.range.from)
-                .is_some()
+
+        if shows_appends
+            && let Some(leader) = tracks.replica(old.replica)
+            && let Some(role) = new_term_role
+            && let Some(append) = first_stale_append(canvas.history, group, role)
         {
-            draw_stale_append(canvas, group, [leader, follower], new_term_role, stale_appends);
-            stale_appends += 1;
+            draw_stale_append(canvas, group, leader, follower, &append, append_count);
+            append_count += 1;
         }
     }
     draw_election(canvas, group, tracks);
@@ -56,17 +66,21 @@ fn draw_silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let times: Vec<_> = heartbeat_times.filter(|at| *at < end).chain([end]).collect();
     let gaps = times.windows(2).map(|pair| TimeRange::new(pair[0], pair[1]));
     let Some(range) = gaps.max_by_key(|gap| gap.duration()) else { return };
+    // A gap of less than two heartbeat intervals is normal.
+    if range.duration().divided_by(2) < group.info.heartbeat {
+        return;
+    }
+
     let frame = canvas.frame;
-    let across = follower.role_bar.0 - px(12);
-    let ends = (across, across + px(5));
-    if range.duration().divided_by(2) < group.info.heartbeat
-        || canvas.reserve(range, ends).is_none()
-    {
+    let across = follower.role_bar.start - px(12);
+    let ends = Span::with_length(across, px(5));
+    if canvas.reserve(range, ends).is_none() {
         return;
     }
     let lines =
         [frame.line(range, across), frame.line_at(range.from, ends), frame.line_at(range.to, ends)];
     canvas.add(Depth::Lines, Shape::lines(lines, "lead"));
+
     let at = Point::new(frame.along(range.from), across - px(9));
     let time = duration(range.duration());
     label_beside(canvas, Priority::State, &[at], Tone::Plain, texts!["{time} of silence"]);
@@ -80,102 +94,96 @@ fn draw_fence(
     new_term_role: Option<&RoleSpan>,
 ) {
     let frame = canvas.frame;
-    let base = follower.role_bar.0;
+    let base = follower.role_bar.start;
     let raised_at = new_term_role.map_or(frame.until, |span| span.range.from);
-    let ranges = [TimeRange::new(Instant::ZERO, raised_at), TimeRange::new(raised_at, frame.until)];
+    let sections = [
+        (TimeRange::new(Instant::ZERO, raised_at), LOW_FENCE_HEIGHT),
+        (TimeRange::new(raised_at, frame.until), HIGH_FENCE_HEIGHT),
+    ];
     let mut outline = Vec::new();
-    for (range, height) in ranges.into_iter().zip(FENCE_HEIGHTS) {
-        let Some(area) = canvas.reserve(range, (base - height, base)) else { continue };
+    for (range, height) in sections {
+        let Some(area) = canvas.reserve(range, Span::new(base - height, base)) else { continue };
         canvas.add(Depth::Bars, Shape::hatched(area, Hatch::Fence, ""));
         outline.extend([area.x, area.right()].map(|x| Point::new(x, area.y)));
     }
     canvas.add(Depth::Lines, Shape::polyline(outline, "step"));
-    let Some(term) = new_term_role.map(|span| span.term) else { return };
-    let stale_append = first_stale_append(canvas.history, group, follower, raised_at);
-    let (from, to) =
-        frame.span(TimeRange::new(raised_at, stale_append.map_or(frame.until, |(_, at)| at)));
+
+    // The label ends before the sign of the rejected message.
+    let Some(role) = new_term_role else { return };
+    let append = first_stale_append(canvas.history, group, role);
+    let label_end = append.map_or(frame.until, |append| append.arrived_at);
+    let room = frame.span(TimeRange::new(raised_at, label_end)).inset(px(8), px(9));
+    let term = role.term;
     let texts = texts!["fence: term {term}", "term {term}", "{term}"];
-    let label = frame.fit(
-        &texts,
-        (from + px(8), to - px(9)),
-        base - px(8),
-        Anchor::Start,
-        Tone::FenceStrong,
-    );
+    let label = frame.fit(&texts, room, base - px(8), Anchor::Start, Tone::FenceStrong);
     canvas.extend(Depth::BarText, label.map(|label| label.with_class("on-fence")));
 }
 
-/// Returns the first message of the old leader's term that reached a follower after `raised_at`,
-/// and the time of its arrival.
+/// Returns the first message of the old leader's term that reached a follower after its first
+/// role in a newer term began.
 fn first_stale_append<'a>(
     history: &'a History,
     group: Group<'_>,
-    follower: &Replica,
-    raised_at: Instant,
-) -> Option<(&'a Message, Instant)> {
-    history.messages.iter().filter(|message| message.to == follower.process).find_map(|message| {
+    new_term_role: &RoleSpan,
+) -> Option<StaleAppend<'a>> {
+    let mut received =
+        history.messages.iter().filter(|message| message.to == new_term_role.replica);
+    received.find_map(|message| {
         let Payload::Raft(RaftMessage::AppendEntries { term, .. }) = message.payload else {
             return None;
         };
-        let arrival = message.arrival.filter(|arrival| arrival.loss.is_none())?;
-        (term == group.change.old.term && arrival.at > raised_at).then_some((message, arrival.at))
+        let arrived_at = message.arrival.filter(|arrival| arrival.loss.is_none())?.at;
+        let is_stale = term == group.change.old.term && arrived_at > new_term_role.range.from;
+        is_stale.then_some(StaleAppend { message, arrived_at, new_term: new_term_role.term })
     })
 }
 
-/// Draws the old leader's first message to a follower that had moved on to a newer term.
+/// Draws the old leader's first message to a follower that had moved on to a newer term. `position`
+/// counts the followers above this one that got such a message.
 fn draw_stale_append(
     canvas: &mut Canvas<'_>,
     group: Group<'_>,
-    [leader, follower]: [&Replica; 2],
-    new_term_role: &RoleSpan,
+    leader: &Replica,
+    follower: &Replica,
+    append: &StaleAppend<'_>,
     position: i32,
 ) {
+    /// Simultaneous arrows fan out, so that none seems to pass through another follower's sign.
+    const FAN_OUT: Px = px(30);
+    const SIGN_RADIUS: Px = px(7);
+
     let frame = canvas.frame;
-    let has_fence = canvas.layout.layers.tokens;
-    let stale_append =
-        first_stale_append(canvas.history, group, follower, new_term_role.range.from);
-    let Some((message, arrived_at)) = stale_append.filter(|(_, at)| frame.shows(*at)) else {
+    let StaleAppend { message, arrived_at, new_term } = *append;
+    if !frame.shows(arrived_at) {
         return;
-    };
-    let from = Point::new(frame.along(message.sent_at), leader.role_bar.1);
-    // Simultaneous arrows fan out, so that no arrow seems to pass through another follower's
-    // rejection sign.
-    let x = (frame.along(arrived_at) + px(30 * position)).min(frame.scale.end());
-    let old_term = group.change.old.term;
-    let new_term = new_term_role.term;
-    let mut to = Point::new(x, follower.role_bar.0);
-    if has_fence {
-        let at = to.shifted(Px::ZERO, -FENCE_HEIGHTS[1]);
-        let radius = px(7);
-        let name = canvas.info.name(follower.process);
-        let sign = Figure::new(vec![Shape::Sign { at, radius, sign: Sign::Rejected }]);
-        canvas.add(
-            Depth::Marks,
-            sign.title(format!("{name} has seen term {new_term} and rejects term {old_term}")),
-        );
-        canvas.placer.block(Area::around(at, radius));
-        let texts = texts!["{old_term} < {new_term}: rejected", "rejected"];
-        label_beside(
-            canvas,
-            Priority::Outcome,
-            &[at.shifted(Px::ZERO, px(-14))],
-            Tone::FenceStrong,
-            texts,
-        );
-        to = at.toward(from, radius.get());
     }
+    let old_term = group.change.old.term;
+    let from = Point::new(frame.along(message.sent_at), leader.role_bar.end);
+    let x = (frame.along(arrived_at) + FAN_OUT * position).min(frame.scale.end());
+    let mut to = Point::new(x, follower.role_bar.start);
+
+    // If there is a fence, the arrow ends at a sign on top of it.
+    if canvas.layout.layers.tokens {
+        let at = to.shifted(Px::ZERO, -HIGH_FENCE_HEIGHT);
+        let name = canvas.info.name(follower.process);
+        let title = format!("{name} has seen term {new_term} and rejects term {old_term}");
+        let sign = Shape::Sign { at, radius: SIGN_RADIUS, sign: Sign::Rejected };
+        canvas.add(Depth::Marks, Figure::new(vec![sign]).title(title));
+        canvas.placer.block(Area::around(at, SIGN_RADIUS));
+
+        let texts = texts!["{old_term} < {new_term}: rejected", "rejected"];
+        let above_sign = at.shifted(Px::ZERO, px(-14));
+        label_beside(canvas, Priority::Outcome, &[above_sign], Tone::FenceStrong, texts);
+        to = at.toward(from, SIGN_RADIUS.get());
+    }
+
     let shapes = arrow(canvas, from, to, leader);
     canvas.add(Depth::BackLines, Figure::new(shapes.into()).record(message.record));
     if position == 0 {
-        let at = from.toward(to, 18.0);
+        let near_tail = from.toward(to, 18.0);
         let tone = Tone::Holder(leader.appearance().hue);
-        label_beside(
-            canvas,
-            Priority::Event,
-            &[at],
-            tone,
-            texts!["orders, term {old_term}", "term {old_term}"],
-        );
+        let texts = texts!["orders, term {old_term}", "term {old_term}"];
+        label_beside(canvas, Priority::Event, &[near_tail], tone, texts);
     }
 }
 
@@ -185,24 +193,25 @@ fn draw_election(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
         return;
     };
     let Some(winner) = tracks.replica(next.replica) else { return };
+    // A vote counts if it arrived before the winner became the leader.
     let is_counted = |vote: &&Message| {
-        vote.to == next.replica
-            && vote
-                .arrival
-                .is_some_and(|arrival| arrival.loss.is_none() && arrival.record < next.record)
+        let delivery = vote.arrival.filter(|arrival| arrival.loss.is_none());
+        vote.to == next.replica && delivery.is_some_and(|arrival| arrival.record < next.record)
     };
     let voters: Vec<_> =
         votes(canvas.history, next.term).filter(is_counted).map(|vote| vote.from).collect();
+
     let x = canvas.frame.along(next.range.from);
     let mut sites = Vec::new();
     canvas.select_lane(Some(next.replica));
     for voter in voters.iter().filter_map(|voter| tracks.replica(*voter)) {
-        let from = Point::new(x, facing_edge(voter.role_bar, center(winner.role_bar)));
+        let from = Point::new(x, facing_edge(voter.role_bar, winner.role_bar.center()));
         let to = Point::new(x, facing_edge(winner.role_bar, from.y));
         let shapes = arrow(canvas, from, to, voter);
         canvas.extend(Depth::BackLines, shapes);
         sites.push(to.toward(from, 20.0));
     }
+
     // The winner also votes for itself.
     let count = voters.len() + 1;
     let total = canvas.info.node_count;

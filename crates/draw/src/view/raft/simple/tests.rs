@@ -33,11 +33,13 @@ fn stale_read_is_explained_on_a_laptop_and_on_a_phone() {
 fn unanswered_read_is_blamed_on_the_majority_only_if_the_leader_asked_for_one() {
     let blames_majority =
         |run: &Run| has_text(&Scene::new(run, &layout(868)), "can't reach a majority");
-    assert!(blames_majority(
-        &edited_run("fast-follower-clock", |file| file["group"]["reads"] = json!("read-index"))
-    ));
+    let read_index =
+        edited_run("fast-follower-clock", |file| file["group"]["reads"] = json!("read-index"));
+    assert!(blames_majority(&read_index));
+
     let isolation = json!([{ "at": "300ms", "partition": "A" }]);
-    assert!(!blames_majority(&edited_run("read-index-waits", |file| file["faults"] = isolation)));
+    let isolated = edited_run("read-index-waits", |file| file["faults"] = isolation);
+    assert!(!blames_majority(&isolated));
 }
 
 #[test]
@@ -71,7 +73,7 @@ fn labels_are_neither_clipped_nor_overlapping() {
     let defects = raft_runs().flat_map(|(name, run)| {
         [868, 390, 320].map(|width| label_defects(&name, &run, &layout(width))).concat()
     });
-    assert_eq!(defects.collect::<Vec<_>>(), [""; 0]);
+    assert_eq!(defects.collect::<Vec<_>>(), Vec::<String>::new());
 }
 
 #[test]
