@@ -27,13 +27,20 @@ pub fn sign_icon(sign: Sign) -> Html {
 
 /// Returns a badge about 9 px wide, centered on `at`.
 pub(super) fn badge(appearance: Appearance, at: Point, class: Class) -> Shape {
-    let corners: &[_] = match appearance.badge {
-        0 => &[(-45, -45), (45, -45), (45, 45), (-45, 45)],
+    // The corners are offsets from the center, in tenths of a pixel.
+    const SQUARE: &[(i32, i32)] = &[(-45, -45), (45, -45), (45, 45), (-45, 45)];
+    const TRIANGLE: &[(i32, i32)] = &[(0, -55), (55, 42), (-55, 42)];
+    const DIAMOND: &[(i32, i32)] = &[(0, -60), (60, 0), (0, 60), (-60, 0)];
+    const HOUSE: &[(i32, i32)] = &[(0, -55), (50, -10), (50, 45), (-50, 45), (-50, -10)];
+    const HEXAGON: &[(i32, i32)] = &[(-28, -50), (28, -50), (56, 0), (28, 50), (-28, 50), (-56, 0)];
+
+    let corners = match appearance.badge {
+        0 => SQUARE,
         1 => return Shape::Circle { at, radius: px(5), class },
-        2 => &[(0, -55), (55, 42), (-55, 42)],
-        3 => &[(0, -60), (60, 0), (0, 60), (-60, 0)],
-        4 => &[(0, -55), (50, -10), (50, 45), (-50, 45), (-50, -10)],
-        _ => &[(-28, -50), (28, -50), (56, 0), (28, 50), (-28, 50), (-56, 0)],
+        2 => TRIANGLE,
+        3 => DIAMOND,
+        4 => HOUSE,
+        _ => HEXAGON,
     };
     let closed = corners.iter().chain(corners.first());
     Shape::polyline(closed.map(|&(dx, dy)| at.shifted(Px(dx), Px(dy))).collect(), class)
@@ -41,21 +48,25 @@ pub(super) fn badge(appearance: Appearance, at: Point, class: Class) -> Shape {
 
 /// Returns the outline of a sign and the symbol inside it.
 pub(super) fn sign(sign: Sign, at: Point, radius: Px) -> [Shape; 2] {
-    let scaled = |percent: i32| Px(radius.0 * percent / 100);
-    let p = |dx, dy| at.shifted(scaled(dx), scaled(dy));
+    // All numbers are percentages of the radius.
+    let scaled = |percent: i32| radius * percent / 100;
+    let point = |dx, dy| at.shifted(scaled(dx), scaled(dy));
     let disc = |percent, class| Shape::circle(at, scaled(percent), class);
-    let dash = |dy| (p(-45, dy), p(45, dy));
+    let dash = |dy| (point(-45, dy), point(45, dy));
+
     match sign {
         Sign::Accepted => {
-            [disc(100, "ok"), Shape::polyline(vec![p(-46, 2), p(-12, 38), p(48, -36)], "ok-line")]
+            let check_mark = vec![point(-46, 2), point(-12, 38), point(48, -36)];
+            [disc(100, "ok"), Shape::polyline(check_mark, "ok-line")]
         }
         Sign::Rejected => [disc(100, "no"), Shape::cross(at, scaled(38), "no-line")],
         Sign::Deduplicated => [disc(100, "same"), Shape::lines([dash(-22), dash(22)], "same-line")],
         Sign::Concurrent => [disc(90, "same"), Shape::lines([dash(0)], "same-line")],
         Sign::Read => [disc(75, "same"), disc(27, "dot")],
-        Sign::Harmful => [
-            Shape::polyline(vec![p(0, -108), p(112, 88), p(-112, 88), p(0, -108)], "warn"),
-            Shape::lines([(p(0, -40), p(0, 22)), (p(0, 54), p(0, 56))], "warn-line"),
-        ],
+        Sign::Harmful => {
+            let triangle = vec![point(0, -108), point(112, 88), point(-112, 88), point(0, -108)];
+            let exclamation_mark = [(point(0, -40), point(0, 22)), (point(0, 54), point(0, 56))];
+            [Shape::polyline(triangle, "warn"), Shape::lines(exclamation_mark, "warn-line")]
+        }
     }
 }

@@ -11,14 +11,17 @@ use crate::view::{Hatch, Point, Sign, ViewMode, px};
 enum Layer {
     /// CSS classes and path data.
     Path(&'static str, &'static str),
+    /// A striped fill, CSS classes and path data.
     Hatched(Hatch, &'static str, &'static str),
     Symbol(Sign),
 }
 
 use Layer::{Hatched, Path, Symbol};
 
+/// The meaning of a symbol, and the layers of its swatch from back to front.
 type Entry = (&'static str, &'static [Layer]);
 
+// SVG path data: a thin rectangle, a thick one, and a vertical line at their right end.
 const BAND: &str = "M.5 3h25v8h-25z";
 const BAR: &str = "M.5 2h25v10h-25z";
 const END_MARK: &str = "M24.5 1v12";

@@ -2,9 +2,10 @@
 
 use std::fmt::{Display, Write as _};
 
+use leaseline::sim::id::FencingToken;
+use leaseline::sim::protocol::Outcome;
 use leaseline::trace::describe::typeset;
 use yew::html::IntoPropValue;
-
 use yew::{AttrValue, Html, html};
 
 use super::glyphs;
@@ -26,6 +27,20 @@ pub(super) struct Renderer {
     pub portable: bool,
 }
 
+/// The attributes of a figure's `<g>` that depend on its subject.
+#[derive(Default)]
+struct FigureAttributes {
+    role: Option<&'static str>,
+    /// The accessible name.
+    name: Option<String>,
+    /// The key of a bracket that can be expanded.
+    fold: Option<String>,
+    token: Option<FencingToken>,
+    outcome: Option<Outcome>,
+    stale: bool,
+    late: bool,
+}
+
 impl Renderer {
     pub(super) fn shapes(&self, shapes: &[Shape]) -> Html {
         shapes.iter().map(|shape| self.shape(shape)).collect()
@@ -38,15 +53,11 @@ impl Renderer {
                     rx={(*radius > Px::ZERO).then(|| radius.to_string())}
                     fill={hatch.map(|hatch| hatch.fill(&self.id))} />
             },
-            Shape::Lines { lines, class } => {
-                let mut d = String::with_capacity(lines.len() * 24);
-                for (from, to) in lines {
-                    let _ = write!(d, "M{} {}L{} {}", from.x, from.y, to.x, to.y);
-                }
-                html! { <path class={class.to_string()} {d} /> }
-            }
+            Shape::Lines { lines, class } => html! {
+                <path class={class.to_string()} d={segments_path(lines)} />
+            },
             Shape::Polyline { points, class, hatch } => html! {
-                <path class={class.to_string()} d={path(points)}
+                <path class={class.to_string()} d={polyline_path(points)}
                     fill={hatch.map(|hatch| hatch.fill(&self.id))} />
             },
             Shape::Circle { at, radius, class } => html! {
@@ -63,18 +74,27 @@ impl Renderer {
     }
 
     fn figure(&self, figure: &Figure) -> Html {
-        let (role, name, fold) = match &figure.subject {
-            Subject::Heading(summary) => (Some("group"), Some(summary.clone()), None),
-            Subject::Fold(bracket) if self.editable => {
-                (Some("button"), figure.title.clone(), Some(bracket.encode()))
+        let mut attributes = FigureAttributes::default();
+        match figure.subject {
+            Subject::Heading(ref summary) => {
+                attributes.role = Some("group");
+                attributes.name = Some(summary.clone());
             }
-            _ => (None, None, None),
-        };
-        let (token, outcome, stale, late) = match figure.subject {
-            Subject::Grant { token, .. } => (token, None, false, false),
-            Subject::Operation { outcome, stale, late, .. } => (None, Some(outcome), stale, late),
-            _ => (None, None, false, false),
-        };
+            Subject::Fold(bracket) if self.editable => {
+                attributes.role = Some("button");
+                attributes.name.clone_from(&figure.title);
+                attributes.fold = Some(bracket.encode());
+            }
+            Subject::Grant { token, .. } => attributes.token = token,
+            Subject::Operation { outcome, stale, late, .. } => {
+                attributes.outcome = Some(outcome);
+                attributes.stale = stale;
+                attributes.late = late;
+            }
+            _ => {}
+        }
+
+        let FigureAttributes { role, name, fold, token, outcome, stale, late } = attributes;
         let tabindex = fold.as_ref().map(|_| "0");
         html! {
             <g class={figure.class} data-testid={figure.test_id.clone()}
@@ -99,14 +119,30 @@ pub(super) fn rect(area: Area, radius: Px, class: &'static str) -> Html {
     Renderer::default().shape(&Shape::rounded(area, radius, class))
 }
 
-/// Returns the path through `points`, which is closed if it ends where it starts.
-fn path(points: &[Point]) -> String {
-    let mut d = String::new();
-    for (n, point) in points.iter().enumerate() {
-        let _ = write!(d, "{}{} {}", if n == 0 { 'M' } else { 'L' }, point.x, point.y);
+/// Returns the path data of separate line segments.
+fn segments_path(lines: &[(Point, Point)]) -> String {
+    const BYTES_PER_SEGMENT: usize = 24;
+
+    let mut data = String::with_capacity(lines.len() * BYTES_PER_SEGMENT);
+    for (from, to) in lines {
+        // Writing to a `String` cannot fail.
+        let _ = write!(data, "M{} {}L{} {}", from.x, from.y, to.x, to.y);
     }
-    d.extend(matches!(points, [first, .., last] if first == last).then_some('Z'));
-    d
+    data
+}
+
+/// Returns the path data through `points`. The path is closed if it ends where it starts.
+fn polyline_path(points: &[Point]) -> String {
+    let mut data = String::new();
+    for (index, point) in points.iter().enumerate() {
+        let command = if index == 0 { 'M' } else { 'L' };
+        // Writing to a `String` cannot fail.
+        let _ = write!(data, "{command}{} {}", point.x, point.y);
+    }
+    if matches!(points, [first, .., last] if first == last) {
+        data.push('Z');
+    }
+    data
 }
 
 /// Renders a label's halo as a separate element behind the label. Converters that ignore
