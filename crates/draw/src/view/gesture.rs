@@ -185,6 +185,7 @@ impl Grip {
             let to = (at.micros() as f64 + micros).clamp(0.0, Instant::MAX.micros() as f64);
             snap(Instant::from_micros(to as u64), tick)
         };
+
         let end = self.start + self.duration;
         let (start, duration) = match self.part {
             Part::Body => (shifted(self.start), self.duration),
@@ -197,7 +198,8 @@ impl Grip {
                 // Snap the value that users look at: the duration of a delay, and the end time of
                 // any other item.
                 let end = if self.can_be_empty() {
-                    self.start + shifted(Instant::ZERO + self.duration).since(Instant::ZERO)
+                    let duration = shifted(Instant::ZERO + self.duration).since(Instant::ZERO);
+                    self.start + duration
                 } else {
                     shifted(end).max(self.start + tick)
                 };
@@ -221,14 +223,16 @@ impl Gesture {
 
     /// Handles a pointer move. Returns the item's new times if they changed.
     pub fn move_to(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Option<Change> {
-        let (grip, from, before) = match *self {
+        let (grip, pressed_at, before) = match *self {
             Self::Idle => return None,
-            Self::Pressed { at: from, .. } if (at - from).abs() < DRAG_THRESHOLD => return None,
-            Self::Pressed { grip, at: from } => (grip, from, grip.unchanged()),
-            Self::Dragging { grip, at: from, change } => (grip, from, change),
+            Self::Pressed { at: pressed_at, .. } if (at - pressed_at).abs() < DRAG_THRESHOLD => {
+                return None;
+            }
+            Self::Pressed { grip, at } => (grip, at, grip.unchanged()),
+            Self::Dragging { grip, at, change } => (grip, at, change),
         };
-        let change = grip.moved(scale.micros_in(at - from), precision);
-        *self = Self::Dragging { grip, at: from, change };
+        let change = grip.moved(scale.micros_in(at - pressed_at), precision);
+        *self = Self::Dragging { grip, at: pressed_at, change };
         (change != before).then_some(change)
     }
 
@@ -261,14 +265,11 @@ impl Gesture {
 
 #[cfg(test)]
 mod tests {
-    use super::*;
-
-    use crate::view::px;
     use leaseline::sim::time::TimeRange;
 
-    fn tenths(tenths: u64) -> Instant {
-        Instant::from_micros(tenths * 100_000)
-    }
+    use super::*;
+    use crate::view::px;
+    use crate::view::tests::tenths;
 
     fn scale() -> TimeScale {
         TimeScale::new(TimeRange::new(tenths(0), tenths(220)), px(132), px(880))

@@ -28,20 +28,26 @@ fn last_event(run: &Run) -> Option<Instant> {
     if info.group.is_some() {
         return None;
     }
+
     let mut times = Vec::new();
     for (client, client_history) in info.clients().zip(&history.clients) {
         let final_crash = history.outages_of(client).find(|outage| !outage.has_ended);
-        times.push(client_history.program_end.or(final_crash.map(|crash| crash.range.from))?);
+        // A client that neither finishes nor stays down is still going at the end of the run.
+        let end = client_history.program_end.or(final_crash.map(|crash| crash.range.from))?;
+        times.push(end);
     }
     times.extend(history.writes.iter().chain(&history.reads).map(|op| op.decided_at));
     times.extend(history.pauses.iter().map(|pause| pause.ends_at));
     times.extend(history.clock_steps.iter().map(|step| step.at));
     times.extend(info.faults.iter().map(|fault| fault.at + fault.duration.unwrap_or_default()));
     times.extend(run.report.chain.iter().map(|link| link.at));
+
     // A pause matters only if it outlasts the lease, so there must be room to draw one that does.
     if let Some(first) = history.grants.first() {
-        let is_over = first.ended.is_some_and(|(_, cause)| cause != GrantEnd::Release);
-        times.extend(if is_over { first.ended.map(|(at, _)| at) } else { first.expires_at });
+        times.extend(match first.ended {
+            None | Some((_, GrantEnd::Release)) => first.expires_at,
+            Some((at, _)) => Some(at),
+        });
     }
     times.into_iter().max()
 }

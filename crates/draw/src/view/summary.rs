@@ -18,8 +18,12 @@ use super::{Canvas, Depth, Figure, Font, Frame, Label, Point, Px, Shape, Tone, p
 const MAX_RESOURCES: usize = 2;
 /// The maximum number of additions that are spelled out as a sum.
 const MAX_ADDENDS: usize = 4;
-/// The height of one summary in a picture, in pixels.
-const LINE_HEIGHT: i32 = 26;
+/// The height of one summary in a picture.
+const LINE_HEIGHT: Px = px(26);
+/// The space below the last summary in a picture.
+const BOTTOM_MARGIN: Px = px(14);
+/// The width to which a value or the name of an effect is truncated.
+const MAX_VALUE_WIDTH: Px = px(150);
 
 /// The state of one resource, or of a Raft group's register.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -41,34 +45,25 @@ impl Summary {
         let info = &run.plan.run_info;
         let history = &run.report.history;
         let now = at.map_or(history.end, |at| at.min(history.end));
-        if let Some((settings, group)) = info.group.as_ref().zip(history.group.as_ref())
-            && !settings.writes_externally
+        if let Some(group) = &history.group
+            && info.group.as_ref().is_some_and(|settings| !settings.writes_externally)
         {
-            return Vec::from_iter(
-                summarize_read(run, group, now).or_else(|| summarize_leader(run, group, now)),
-            );
+            let summary =
+                summarize_read(run, group, now).or_else(|| summarize_leader(run, group, now));
+            return Vec::from_iter(summary);
         }
-        let has_balance_or_effects = |id| has_balance_or_effects(info, id);
-        let has_counts = info.resources().any(has_balance_or_effects);
-        let kind = |id| (info.kinds[info.resource_index(id)], has_balance_or_effects(id));
-        let summarize = |id| {
+
+        let has_primary_resource = info.resources().any(|id| has_balance_or_effects(info, id));
+        let mut summaries = Vec::new();
+        for id in info.resources() {
             let writes = writes(history, id).take_while(|op| op.decided_at <= now).collect();
-            let resource = Resource { run, id, now, writes };
-            let mut summary = match info.numeric(id) {
-                Some(numeric) => resource.balance(numeric)?,
-                None if info.has_effects(id) => resource.effects(),
-                None if info.keeps_one_value(id) => resource.text(),
-                None => resource.log(),
-            };
-            if info.resources().any(|other| other != id && kind(other) == kind(id)) {
-                summary.prefix = match summary.prefix.as_str() {
-                    "" => format!("In {}:", info.name(id)),
-                    prefix => format!("{prefix} in {}", info.name(id)),
-                };
+            let Some(summary) = (Resource { run, id, now, writes }).summarize() else { continue };
+            let is_secondary = has_primary_resource && !has_balance_or_effects(info, id);
+            if !is_secondary || summary.cost.is_some() {
+                summaries.push(summary);
             }
-            (has_balance_or_effects(id) || !has_counts || summary.cost.is_some()).then_some(summary)
-        };
-        let mut summaries: Vec<_> = info.resources().filter_map(summarize).collect();
+        }
+
         if summaries.len() > MAX_RESOURCES {
             summaries.sort_compact_by_key(|summary| summary.cost.is_none());
             summaries.truncate(MAX_RESOURCES);
@@ -86,6 +81,27 @@ struct Resource<'a> {
 }
 
 impl Resource<'_> {
+    fn summarize(&self) -> Option<Summary> {
+        let info = &self.run.plan.run_info;
+        let mut summary = match info.numeric(self.id) {
+            Some(numeric) => self.balance(numeric)?,
+            None if info.has_effects(self.id) => self.effects(),
+            None if info.keeps_one_value(self.id) => self.text(),
+            None => self.log(),
+        };
+
+        // Name the resource if another one would get a similar summary.
+        let category = |id| (info.kinds[info.resource_index(id)], has_balance_or_effects(info, id));
+        if info.resources().any(|other| other != self.id && category(other) == category(self.id)) {
+            let name = info.name(self.id);
+            summary.prefix = match summary.prefix.as_str() {
+                "" => format!("In {name}:"),
+                prefix => format!("{prefix} in {name}"),
+            };
+        }
+        Some(summary)
+    }
+
     fn balance(&self, numeric: &Numeric) -> Option<Summary> {
         let balance = self.run.report.history.balance_at(self.id, self.now)?;
         let cost = match balance.expected - balance.actual {
@@ -107,14 +123,19 @@ impl Resource<'_> {
         let amounts = self.with_outcome(Outcome::Accepted).map(|op| Some(op.addition?.amount));
         let amounts: Vec<_> = amounts.collect::<Option<_>>()?;
         let adds_up = numeric.initial + amounts.iter().sum::<i64>() == total;
-        (adds_up && (1..=MAX_ADDENDS).contains(&amounts.len())).then(|| {
-            amounts.iter().fold(format!("= {}", numeric.format(numeric.initial)), |sum, amount| {
-                let sign = if *amount < 0 { '−' } else { '+' };
-                format!("{sum} {sign} {}", numeric.format(amount.abs()))
-            })
-        })
+        if !adds_up || !(1..=MAX_ADDENDS).contains(&amounts.len()) {
+            return None;
+        }
+
+        let mut sum = format!("= {}", numeric.format(numeric.initial));
+        for amount in amounts {
+            let sign = if amount < 0 { '−' } else { '+' };
+            sum += &format!(" {sign} {}", numeric.format(amount.abs()));
+        }
+        Some(sum)
     }
 
+    /// Summarizes the first wrong effect or the only one, or else counts the completed effects.
     fn effects(&self) -> Summary {
         let verb = self.run.plan.run_info.effect_verb(self.id);
         let effects = Effect::all(self.run, self.id, self.now);
@@ -125,12 +146,14 @@ impl Resource<'_> {
             count => format!("{verb} {count} times"),
         });
         let cost = cost.or_else(|| self.harm());
+
         let sole_effect = effects.first().filter(|_| effects.len() == 1);
         if let Some(Effect { name, count, .. }) = wrong_effects.first().copied().or(sole_effect) {
             let prefix = format!("{}: {verb}", capitalized(&shortened(short_name(name))));
             let note = if wrong_effects.is_empty() { "" } else { "should be once" }.to_owned();
             return Summary { prefix, value: format!("{count}×"), note, cost };
         }
+
         let once_count = effects.iter().filter(|effect| effect.count == 1).count();
         let all = effects.len();
         Summary {
@@ -156,13 +179,16 @@ impl Resource<'_> {
     fn log(&self) -> Summary {
         let accepted = self.with_outcome(Outcome::Accepted).count();
         let noun = if accepted == 1 { "write" } else { "writes" };
+
         // The large number is red if there is harm, so it must count the harmful writes.
-        let harmful = self.writes.iter().filter(|op| self.run.report.harm(op.record).is_some());
-        if let harmful @ 1.. = harmful.filter(|op| op.outcome == Outcome::Accepted).count() {
+        let does_harm = |op: &&Operation| self.run.report.harm(op.record).is_some();
+        let harmful = self.with_outcome(Outcome::Accepted).filter(does_harm).count();
+        if harmful > 0 {
             let note = format!("of {accepted} accepted {noun} did harm");
             let value = harmful.to_string();
             return Summary { prefix: String::new(), value, note, cost: self.harm() };
         }
+
         let detail = match self.rejections().count() {
             0 => self.describe_writers().map_or(String::new(), |writers| format!(" {writers}")),
             rejected => format!(", {rejected} rejected"),
@@ -190,10 +216,11 @@ impl Resource<'_> {
     /// Returns the rejected writes, except for those that succeeded in another attempt.
     fn rejections(&self) -> impl Iterator<Item = &Operation> {
         let history = &self.run.report.history;
-        let step = |op: &Operation| Some((op.client, history.message(op.sent_record?)?.name.n));
+        // All attempts at one write have the same client and sequence number.
+        let identity = |op: &Operation| Some((op.client, history.message(op.sent_record?)?.name.n));
         let mut seen = BTreeSet::new();
-        seen.extend(self.with_outcome(Outcome::Accepted).map(step));
-        self.with_outcome(Outcome::Rejected).filter(move |op| seen.insert(step(op)))
+        seen.extend(self.with_outcome(Outcome::Accepted).map(identity));
+        self.with_outcome(Outcome::Rejected).filter(move |op| seen.insert(identity(op)))
     }
 
     /// Names the rejected writes.
@@ -233,14 +260,16 @@ fn summarize_read(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summa
         || group.reads().filter(|read| read.completed_at.is_some_and(|at| at <= now));
     let stale = completed_reads().find(|read| report.harm(read.sent_record).is_some());
     let Some(read) = stale.or_else(|| completed_reads().next_back()) else {
-        let read = group.reads().find(|read| read.sent_at <= now)?;
-        let prefix = format!("{} got", describe::heading(info, read.client));
+        let unanswered = group.reads().find(|read| read.sent_at <= now)?;
+        let prefix = format!("{} got", describe::heading(info, unanswered.client));
         return Some(Summary {
             prefix: capitalized(&prefix),
             value: if now < run.plan.until() { "no answer yet" } else { "no answer" }.to_owned(),
             ..Summary::default()
         });
     };
+
+    // A stale read should have returned the newest value that was confirmed before it was sent.
     let earlier =
         group.operations.iter().filter(|op| op.completed_at.is_some_and(|at| at <= read.sent_at));
     let note = match stale.and(earlier.max_by_key(|op| op.version)) {
@@ -264,19 +293,27 @@ fn summarize_leader(run: &Run, group: &GroupHistory, now: Instant) -> Option<Sum
 }
 
 fn shortened(value: &str) -> String {
-    if value.is_empty() { "(empty)".to_owned() } else { Font::LABEL.truncate(value, px(150)) }
+    if value.is_empty() {
+        "(empty)".to_owned()
+    } else {
+        Font::LABEL.truncate(value, MAX_VALUE_WIDTH)
+    }
 }
 
 /// Returns the height that [`draw`] needs.
 pub(super) fn height(summaries: &[Summary]) -> Px {
-    px(if summaries.is_empty() { 0 } else { summaries.len() as i32 * LINE_HEIGHT + 14 })
+    if summaries.is_empty() {
+        Px::ZERO
+    } else {
+        LINE_HEIGHT * summaries.len() as i32 + BOTTOM_MARGIN
+    }
 }
 
 /// Writes summaries into a picture, one per line, starting at `top`.
 pub(super) fn draw(canvas: &mut Canvas<'_>, summaries: &[Summary], top: Px) {
     let frame = canvas.frame;
     for (summary, line) in summaries.iter().zip(1..) {
-        let labels = labels(summary, frame, top + px(line * LINE_HEIGHT));
+        let labels = labels(summary, frame, top + LINE_HEIGHT * line);
         labels.iter().for_each(|label| canvas.placer.block(label.area()));
         let shapes: Vec<_> = labels.into_iter().map(Shape::Text).collect();
         canvas.add(Depth::Text, Figure::new(shapes).test_id("picture-summary"));
@@ -285,21 +322,26 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, summaries: &[Summary], top: Px) {
 
 /// Lays out the parts of a summary that fit on one line.
 pub(super) fn labels(summary: &Summary, frame: &Frame, baseline: Px) -> Vec<Label> {
-    let parts = [
-        (&*summary.prefix, Tone::Plain, ""),
-        (&summary.value, Tone::Value, if summary.cost.is_some() { "t-bad" } else { "" }),
-        (&summary.note, Tone::Plain, ""),
-        (summary.cost.as_deref().unwrap_or(""), Tone::BadStrong, ""),
-    ];
+    const RIGHT_MARGIN: Px = px(4);
+    const MIN_PART_WIDTH: Px = px(40);
+    const GAP: Px = px(7);
+
     let mut at = Point::new(frame.margin(), baseline);
     let mut labels = Vec::new();
-    for (text, tone, class) in parts {
-        let room = frame.size.x - at.x - px(4);
-        if !text.is_empty() && room > px(40) {
+    let mut append = |text: &str, tone, class: &'static str| {
+        let room = frame.size.x - at.x - RIGHT_MARGIN;
+        if !text.is_empty() && room > MIN_PART_WIDTH {
             let label = Label::truncated(text, at, tone, room).with_class(class);
-            at.x = label.area().right() + px(7);
+            at.x = label.area().right() + GAP;
             labels.push(label);
         }
+    };
+
+    append(&summary.prefix, Tone::Plain, "");
+    append(&summary.value, Tone::Value, if summary.cost.is_some() { "t-bad" } else { "" });
+    append(&summary.note, Tone::Plain, "");
+    if let Some(cost) = &summary.cost {
+        append(cost, Tone::BadStrong, "");
     }
     labels
 }

@@ -45,8 +45,9 @@ impl Widescreen {
 
     /// Extends a scene to the whole area, and magnifies it to the size of a slide.
     pub(crate) fn apply(self, scene: &mut Scene) {
-        // Never crop a drawing that turned out larger than it was measured.
-        let content = scene.frame.size.shifted(Px::ZERO, Px::ZERO - VERTICAL_MARGINS);
+        // Never crop a drawing that turned out larger than it was measured. The scene already has
+        // its top margin, so cancel the margins that `grown_to` adds.
+        let content = scene.frame.size.shifted(Px::ZERO, -VERTICAL_MARGINS);
         scene.frame.size = self.grown_to(content).size();
         scene.frame.fixed_size = Some(Point::new(px(Self::WIDTH as i32), px(Self::HEIGHT as i32)));
     }

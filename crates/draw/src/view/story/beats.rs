@@ -7,13 +7,17 @@ use leaseline::sim::protocol::{GrantEnd, Outcome, ReadMode};
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::{self, EventFormatter, TimeFormat};
-use leaseline::trace::history::{Grant, History, Operation, PauseSpan, RegisterOperation};
+use leaseline::trace::history::{
+    Grant, GroupHistory, History, Operation, PauseSpan, RegisterOperation,
+};
 use leaseline::trace::{FaultInfo, RecordKind, RunInfo};
 
 use super::Beat;
 
 /// The number of captions that can be read in the longest story.
 const MAX_BEATS: usize = 12;
+/// The number of sentences that fit into a caption.
+const MAX_SENTENCES: usize = 2;
 
 /// The order in which events claim the available beats.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -22,16 +26,21 @@ enum Rank {
     Cause,
     /// The first few events of a kind, which set the scene.
     Context,
+    /// Any other event.
     Routine,
 }
 
+/// An event that may become part of a beat.
 struct Candidate {
     at: Instant,
+    /// The record that orders simultaneous events. Events without one come first.
     record: Option<RecordId>,
     rank: Rank,
+    /// The event as an unpunctuated sentence, such as "A wakes up".
     clause: String,
 }
 
+/// Collects the candidates of a run.
 struct Narrator<'a> {
     run: &'a Run,
     info: &'a RunInfo,
@@ -55,13 +64,16 @@ pub(super) fn find(run: &Run, range: TimeRange, mentions_tokens: bool) -> Vec<Be
     let mut candidates = narrator.candidates;
     let is_new = |at: Instant| at > range.from || range.from == Instant::ZERO;
     candidates.retain(|candidate| is_new(candidate.at) && candidate.at <= range.to);
+
+    // Keep the most important events, and put them back in chronological order.
     candidates.sort_compact_by_key(|candidate| (candidate.rank, candidate.at));
     candidates.truncate(MAX_BEATS);
     candidates.sort_compact_by_key(|candidate| (candidate.at, candidate.record));
     candidates.dedup_by(|next, kept| next.rank == Rank::Routine && next.clause == kept.clause);
+
+    // Simultaneous events share a beat. It keeps the last ones, which are the consequences.
     let beat = |events: &[Candidate]| {
-        // A caption has room for two sentences. The last ones are the consequences.
-        let latest = &events[events.len().saturating_sub(2)..];
+        let latest = &events[events.len().saturating_sub(MAX_SENTENCES)..];
         let sentences: Vec<_> =
             latest.iter().map(|event| describe::sentence(info, &event.clause)).collect();
         Beat { at: events[0].at, caption: describe::typeset(&sentences.join(" ")) }
@@ -188,12 +200,14 @@ impl Narrator<'_> {
     }
 
     fn tell_lease_end(&mut self, grant: &Grant, rank: Rank) {
-        let Some(((at, cause), record)) = grant.ended.zip(grant.end_record) else { return };
+        let Some((at, cause)) = grant.ended else { return };
+        let Some(record) = grant.end_record else { return };
         // The end of the last lease matters only if something comes of it.
         let is_last = self.history.grants.last().is_some_and(|last| last.id == grant.id);
         if is_last && !self.is_cause(record) {
             return;
         }
+
         let name = self.name(grant.client);
         let is_paused = self.history.pauses_of(grant.client).any(|pause| pause.range.contains(at));
         let is_unaware = self.is_mistaken(grant.client, at);
@@ -216,8 +230,9 @@ impl Narrator<'_> {
         for (index, write) in self.history.writes.iter().enumerate() {
             let is_notable = write.timing().is_some() || write.outcome != Outcome::Accepted;
             // Stopping on the departure lets the viewer guess what happens next.
-            if let Some(sent) =
-                write.sent_record.filter(|_| is_notable && self.is_cause(write.record))
+            if is_notable
+                && self.is_cause(write.record)
+                && let Some(sent) = write.sent_record
             {
                 let token = write.token.filter(|_| self.info.sees_tokens(write.resource));
                 let suffix = self.token(token).map(|token| format!(" with {token}"));
@@ -256,11 +271,19 @@ impl Narrator<'_> {
 
     fn tell_group(&mut self) {
         let Some(group) = &self.history.group else { return };
+        self.tell_leaders(group);
+        self.tell_lease_renewal(group);
+        self.tell_register_operations(group);
+    }
+
+    fn tell_leaders(&mut self, group: &GroupHistory) {
         for (index, leader) in group.leaders().enumerate() {
             let name = describe::process(self.info, leader.replica);
             let verb = if leader.range.from == Instant::ZERO { "is" } else { "is elected" };
             let clause = format!("{name} {verb} leader in term {}", leader.term);
             self.tell(leader.record, Rank::nth(index), clause);
+
+            // A leader steps down if its next role follows without a gap.
             let mut later_roles = group.roles.iter().filter(|role| role.record > leader.record);
             if let Some(next) = later_roles.find(|role| role.replica == leader.replica)
                 && next.range.from == leader.range.to
@@ -272,18 +295,28 @@ impl Narrator<'_> {
                 self.tell(next.record, Rank::nth(index), clause);
             }
         }
-        let lease = self.run.report.leader_change.as_ref().and_then(|change| change.lease);
-        let serves_reads =
-            self.info.group.as_ref().is_some_and(|info| info.reads == ReadMode::Lease)
-                && group.reads().next().is_some();
-        if let Some(lease) = lease.filter(|_| serves_reads) {
-            let name = self.name(lease.leader);
-            let clause =
-                format!("a majority answers {name}'s heartbeat, which renews {name}'s lease");
-            let renewal =
-                Candidate { at: lease.acked_at, record: None, rank: Rank::Context, clause };
-            self.candidates.push(renewal);
+    }
+
+    /// Tells how the old leader got its last lease, if reads depend on that lease.
+    fn tell_lease_renewal(&mut self, group: &GroupHistory) {
+        let uses_lease = self.info.group.as_ref().is_some_and(|info| info.reads == ReadMode::Lease);
+        if !uses_lease || group.reads().next().is_none() {
+            return;
         }
+        let change = self.run.report.leader_change.as_ref();
+        let Some(lease) = change.and_then(|change| change.lease) else { return };
+
+        let name = self.name(lease.leader);
+        let clause = format!("a majority answers {name}'s heartbeat, which renews {name}'s lease");
+        self.candidates.push(Candidate {
+            at: lease.acked_at,
+            record: None,
+            rank: Rank::Context,
+            clause,
+        });
+    }
+
+    fn tell_register_operations(&mut self, group: &GroupHistory) {
         for (index, operation) in group.operations.iter().enumerate() {
             if let Some(clause) = self.question(operation) {
                 self.tell(operation.sent_record, Rank::nth(index), clause);
@@ -321,10 +354,12 @@ impl Narrator<'_> {
     fn tell_causes(&mut self) {
         for link in &self.run.report.chain {
             let at = self.run.trace.get(link.record).at;
-            let mut told: Vec<_> =
-                self.candidates.iter_mut().filter(|event| event.at == at).collect();
-            told.iter_mut().for_each(|event| event.rank = Rank::Cause);
-            if told.is_empty() {
+            let mut is_told = false;
+            for candidate in self.candidates.iter_mut().filter(|candidate| candidate.at == at) {
+                candidate.rank = Rank::Cause;
+                is_told = true;
+            }
+            if !is_told {
                 self.tell(link.record, Rank::Cause, self.clause(link.record));
             }
         }

@@ -118,6 +118,9 @@ impl Story {
 fn pace(run: &Run, range: TimeRange, beats: &[Beat]) -> Vec<Keyframe> {
     let history = &run.report.history;
     let is_beat = |at: Instant| beats.iter().any(|beat| beat.at == at);
+
+    // Time slows down at each beat, at the departure of a write that has a beat, and at the end of
+    // a rejected write's bounce.
     let mut instants: Vec<_> = beats.iter().map(|beat| beat.at).collect();
     for write in history.writes.iter().filter(|write| is_beat(write.decided_at)) {
         let response = history.messages.iter().find(|reply| reply.in_reply_to == write.sent_record);
@@ -131,11 +134,12 @@ fn pace(run: &Run, range: TimeRange, beats: &[Beat]) -> Vec<Keyframe> {
     instants.dedup();
 
     let seconds = |[from, to]: &[Instant; 2]| {
-        let pause = if is_beat(*from) { SECONDS_PER_BEAT } else { FLIGHT_SECONDS };
-        pause + TRAVEL_SECONDS * ratio(to.since(*from), range.duration())
+        let dwell = if is_beat(*from) { SECONDS_PER_BEAT } else { FLIGHT_SECONDS };
+        dwell + TRAVEL_SECONDS * ratio(to.since(*from), range.duration())
     };
     let total: f64 = instants.array_windows().map(seconds).sum();
     let compression = (MAX_SECONDS / total).min(1.0);
+
     let mut keyframes = vec![Keyframe { at: range.from, elapsed: Duration::ZERO }];
     let mut elapsed = Duration::ZERO;
     for segment in instants.array_windows() {
