@@ -32,6 +32,8 @@ pub(super) struct LaneProps {
 /// Renders a lane's name and line as buttons, and its handles other than pauses. All of them are
 /// invisible until hovered or focused.
 pub(super) fn lane(props: &LaneProps) -> Html {
+    const CORNER_RADIUS: Px = px(6);
+
     let LaneProps { name, frame, .. } = props;
     let process = props.process.0.to_string();
     let track = props.line.map(|line| {
@@ -45,13 +47,13 @@ pub(super) fn lane(props: &LaneProps) -> Html {
                 <g class={classes!("lane-name", props.is_selected.then_some("is-selected"))}
                     data-lane={process.clone()} data-testid={format!("name-{name}")}
                     role="button" tabindex="0" aria-haspopup="dialog" aria-label={format!("Settings of {name}")}>
-                    { rect(area, px(6), "") }
+                    { rect(area, CORNER_RADIUS, "") }
                 </g>
             }
             if let Some(area) = track {
                 <g class="lane-line" data-line={process} data-testid={format!("line-{name}")}
                     role="button" tabindex="0" aria-label={format!("Add to the timeline of {name}")}>
-                    { rect(area, px(6), "") }
+                    { rect(area, CORNER_RADIUS, "") }
                 </g>
             }
             { for others.map(|handle| non_pause_handle(handle, frame)) }
@@ -62,9 +64,11 @@ pub(super) fn lane(props: &LaneProps) -> Html {
 /// Returns the shapes that show where a handle can be grabbed. Unlike the handle, they follow a
 /// drag.
 pub(super) fn markers(handle: &Handle) -> Vec<Shape> {
+    const RING_RADIUS: Px = Px(55);
+
     let ring = handle.ring.map(|appearance| Shape::Circle {
         at: handle.area.middle(),
-        radius: Px(55),
+        radius: RING_RADIUS,
         class: appearance.stroke().with("start"),
     });
     Vec::from_iter(ring)
@@ -158,12 +162,16 @@ pub(super) struct PauseProps {
 
 /// Renders the tooltip of a pause, and sliders for its body and both ends.
 pub(super) fn pause(props: &PauseProps) -> Html {
+    const MIN_THICKNESS_FOR_MARGIN: Px = px(28);
+    const RING_MARGIN: Px = px(5);
+    const RING_RADIUS: Px = px(6);
+
     let PauseProps { pause, frame, .. } = props;
     let name = pause.name.as_deref().unwrap_or_default();
     // A thin pause lies close to other shapes, so its selection ring gets no margin.
-    let is_thin = frame.orientation.span_across(pause.area).length() < px(28);
-    let ring_area = if is_thin { pause.area } else { pause.area.grown(px(5)) };
-    let ring = rect(ring_area, px(6), "ring ring-body");
+    let is_thin = frame.orientation.span_across(pause.area).length() < MIN_THICKNESS_FOR_MARGIN;
+    let ring_area = if is_thin { pause.area } else { pause.area.grown(RING_MARGIN) };
+    let ring = rect(ring_area, RING_RADIUS, "ring ring-body");
     let hit = rect(pause.area, Px::ZERO, "hit");
 
     let body = if props.editable {

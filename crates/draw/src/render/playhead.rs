@@ -33,7 +33,9 @@ pub(super) struct ChipProps {
 
 /// Renders the playhead's line, which extends slightly past the lanes.
 pub(super) fn line(frame: &Frame, at: Instant) -> Html {
-    let across = Span::new(frame.lanes.start, frame.lanes.end + px(6));
+    const OVERHANG: Px = px(6);
+
+    let across = Span::new(frame.lanes.start, frame.lanes.end + OVERHANG);
     plain(&[Shape::lines([frame.line_at(at, across)], "ph")])
 }
 

@@ -37,6 +37,10 @@ pub(super) fn draw_countdown(
     bar: Span,
     appearance: Appearance,
 ) {
+    const START_MARGIN: Px = px(4);
+    const END_MARGIN: Px = px(8);
+    const CORNER_RADIUS: Px = px(3);
+
     let frame = canvas.frame;
     let Some(now) = frame.now().filter(|now| *now < expiry) else { return };
     let along = Span::new(frame.along(now), frame.along(expiry));
@@ -47,9 +51,9 @@ pub(super) fn draw_countdown(
     canvas.placer.block(area);
 
     let texts = [format!("{} left", describe::duration(expiry.since(now)))];
-    let room = along.inset(px(4), px(8));
+    let room = along.inset(START_MARGIN, END_MARGIN);
     let label = frame.fit(&texts, room, bar.center(), Anchor::End, Tone::Holder(appearance.hue));
-    let mut shapes = vec![Shape::rounded(area, px(3), appearance.tint().with("time-left"))];
+    let mut shapes = vec![Shape::rounded(area, CORNER_RADIUS, appearance.tint().with("time-left"))];
     shapes.extend(label.map(Shape::Text));
     canvas.add(Depth::Bars, Figure::new(shapes).subject(Subject::Countdown).test_id("countdown"));
 }

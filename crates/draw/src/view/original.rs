@@ -17,6 +17,8 @@ impl OriginalOverlay {
     /// Compares two scenes, matching lanes by name. `differing` lists the records of the original
     /// operations whose outcome changed.
     pub fn new(edited: &Scene, original: &Scene, differing: &[RecordId]) -> Self {
+        const SIGN_RADIUS: Px = Px(65);
+
         let frame = &edited.frame;
         let orientation = frame.orientation;
         let mut overlay = Self::default();
@@ -49,7 +51,7 @@ impl OriginalOverlay {
                 {
                     let at =
                         orientation.point(frame.along(decided_at), project(orientation.across(at)));
-                    overlay.signs.push(Shape::Sign { at, radius: Px(65), sign });
+                    overlay.signs.push(Shape::Sign { at, radius: SIGN_RADIUS, sign });
                 }
             }
         }

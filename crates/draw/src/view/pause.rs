@@ -269,6 +269,8 @@ impl Scene {
         item: TimelineItem,
         harmful_duration: Duration,
     ) -> Option<Shape> {
+        const MAX_CALLOUT_OVERHANG: Px = px(6);
+
         let TimelineItem::Pause { process, .. } = item else { return None };
         let frame = &self.frame;
         let lane = self.lane(process)?;
@@ -292,7 +294,7 @@ impl Scene {
             let area = label.area();
             let (from, to) = placement.connector?;
             let connector = Shape::polyline(vec![from, Point::new(from.x, to.y), to], "lead");
-            let is_free = lane.area.grown(px(6)).covers(area)
+            let is_free = lane.area.grown(MAX_CALLOUT_OVERHANG).covers(area)
                 && area.y >= Px::ZERO
                 && !occupied.iter().any(|other| other.overlaps(area));
             is_free.then(|| [connector, label.into()])

@@ -47,6 +47,8 @@ pub(in crate::view) fn place_knobs(canvas: &mut Canvas<'_>) -> Vec<Knob> {
 }
 
 fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
+    const DISTANCE_FROM_BLOCK_END: Px = px(16);
+
     let frame = canvas.frame;
     let orientation = frame.orientation;
     let Event { process, at, motion, area } = anchor::find(canvas, slider)?;
@@ -67,7 +69,7 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     {
         // The caption is at the start of the block, so the knob sits near the block's end.
         let span = orientation.span_along(block);
-        along = (span.end - px(16)).max(span.center());
+        along = (span.end - DISTANCE_FROM_BLOCK_END).max(span.center());
         shapes.push(Shape::rect(block, "knob-target"));
     }
 
@@ -159,11 +161,14 @@ fn tether(center: Point, symbol: Point) -> Option<Shape> {
 
 /// Returns the halo of an inviting knob, and the pointer target of any large knob.
 fn large_backdrop(center: Point, emphasis: Emphasis) -> Vec<Shape> {
+    const HALO_RADIUS: Px = px(21);
+    const TARGET_RADIUS: Px = px(22);
+
     let mut shapes = Vec::new();
     if emphasis == Emphasis::Inviting {
-        shapes.push(Shape::circle(center, px(21), "knob-halo"));
+        shapes.push(Shape::circle(center, HALO_RADIUS, "knob-halo"));
     }
-    shapes.push(Shape::rect(Area::around(center, px(22)), "knob-target"));
+    shapes.push(Shape::rect(Area::around(center, TARGET_RADIUS), "knob-target"));
     shapes
 }
 
@@ -205,11 +210,16 @@ fn small_shapes(orientation: Orientation, center: Point) -> [Shape; 3] {
 
 /// Returns a box of text above a knob, moved as needed to stay inside the drawing.
 fn tooltip_shapes(frame: &Frame, knob: Point, text: &str) -> [Shape; 2] {
-    let half_width = Tone::Strong.font().width(text).half() + px(6);
+    const SIDE_MARGIN: Px = px(6);
+    const RISE: Px = px(24);
+    const MIN_Y: Px = px(11);
+    const PADDING: Px = px(4);
+
+    let half_width = Tone::Strong.font().width(text).half() + SIDE_MARGIN;
     let x = knob.x.min(frame.size.x - half_width).max(half_width);
-    let y = (knob.y - px(24)).max(px(11));
+    let y = (knob.y - RISE).max(MIN_Y);
     let label = Label::centered(text, Point::new(x, y), Tone::Strong);
-    [Shape::rounded(label.area().grown(px(4)), px(4), ""), label.into()]
+    [Shape::rounded(label.area().grown(PADDING), px(4), ""), label.into()]
 }
 
 /// Writes the value, or the invitation to drag, next to a knob.

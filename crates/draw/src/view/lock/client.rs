@@ -75,14 +75,17 @@ fn draw_send_dots(canvas: &mut Canvas<'_>, track: &ClientTrack) {
 
 /// Marks the client's crashes and shutdowns.
 fn draw_outage_marks(canvas: &mut Canvas<'_>, track: &ClientTrack) {
+    const STOP_SIGN_RADIUS: Px = px(4);
+    const CROSS_RADIUS: Px = px(5);
+
     let Canvas { frame, history, .. } = *canvas;
     for outage in history.outages_of(track.process).filter(|outage| frame.shows(outage.range.from))
     {
         let at = frame.point(outage.range.from, track.line);
         let mark = if outage.is_shutdown {
-            fault::stop_sign(at, px(4))
+            fault::stop_sign(at, STOP_SIGN_RADIUS)
         } else {
-            Shape::cross(at, px(5), "lost")
+            Shape::cross(at, CROSS_RADIUS, "lost")
         };
         canvas.add(Depth::Marks, mark);
     }
@@ -173,6 +176,8 @@ fn draw_belief_band(
     belief: &Belief,
     lease_bar: Span,
 ) {
+    const GUIDE_OVERHANG: Px = px(4);
+
     let frame = canvas.frame;
     let name = canvas.info.name(belief.client);
     let appearance = Appearance::for_client(belief.client);
@@ -193,7 +198,7 @@ fn draw_belief_band(
 
         // A guide joins the start of a wrong belief to the end of the lease.
         if !is_correct && frame.shows(range.from) {
-            let across = Span::new(track.belief.start - px(4), lease_bar.start);
+            let across = Span::new(track.belief.start - GUIDE_OVERHANG, lease_bar.start);
             canvas.add(Depth::Shading, Shape::lines([frame.line_at(range.from, across)], "guide"));
         }
 

@@ -141,8 +141,11 @@ fn flight_arrow(
 
 /// Returns the visible part of an arrow whose head is at the instant `end`.
 pub(super) fn clip(frame: &Frame, arrow: Arrow, end: Instant) -> Option<Arrow> {
+    /// Keeps an arrow that runs exactly along an edge of the plot.
+    const TOLERANCE: Px = Px(5);
+
     let Arrow { from, to, delivery, .. } = arrow;
-    let (entry, exit) = frame.plot().grown(Px(5)).clip_line(from, to)?;
+    let (entry, exit) = frame.plot().grown(TOLERANCE).clip_line(from, to)?;
     (entry < exit).then(|| Arrow {
         from: from.lerp(to, entry),
         to: from.lerp(to, exit),

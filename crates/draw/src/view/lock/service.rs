@@ -59,11 +59,14 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
 
 /// Draws one uninterrupted interval of a grant.
 fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
+    const LONG_OVERTIME: Px = px(60);
+    const CORNER_RADIUS: Px = px(2);
+
     let frame = canvas.frame;
     let appearance = Appearance::for_client(grant.client);
     let mut range = TimeRange::new(held.from, held.to.min(frame.until));
     let Some(area) = canvas.reserve(range, bar) else { return };
-    let mut shapes = vec![Shape::rounded(area, px(2), appearance.solid())];
+    let mut shapes = vec![Shape::rounded(area, CORNER_RADIUS, appearance.solid())];
     let mut ending = describe_end(frame, grant, held.to);
     let mut title = title(canvas, grant, held);
 
@@ -82,7 +85,7 @@ fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span
 
         // The captions end where the overtime starts. If that is far from the end of the bar, they
         // give the end of the TTL instead.
-        if frame.distance(overtime.from, overtime.to) > px(60) {
+        if frame.distance(overtime.from, overtime.to) > LONG_OVERTIME {
             ending = Some(format!("TTL ends {expiry}"));
         }
         let ended = grant.ended.filter(|(at, _)| *at <= frame.until);
@@ -262,6 +265,8 @@ pub(super) fn draw_lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
 fn draw_queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
     /// The distance from the start of a bar to the center of its badge.
     const BADGE_OFFSET: Px = px(8);
+    const TEXT_INDENT: Px = px(6);
+    const END_MARGIN: Px = px(4);
 
     let Canvas { frame, info, history, .. } = *canvas;
     for slot in history.queue_slots(rows.len()) {
@@ -283,7 +288,7 @@ fn draw_queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
             let mut texts = texts!["{turn}: {all}", "{all}"];
             texts.extend(is_shared.then(|| format!("{} waiting", names.len())));
             let tone = appearance.map_or(Tone::Plain, |appearance| Tone::Holder(appearance.hue));
-            let room = along.inset(px(6), px(4));
+            let room = along.inset(TEXT_INDENT, END_MARGIN);
             canvas.extend(Depth::Text, frame.fit(&texts, room, row.center(), Anchor::Start, tone));
         } else if along.length() >= BADGE_OFFSET * 2
             && let Some(appearance) = appearance

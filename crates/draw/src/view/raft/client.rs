@@ -329,7 +329,9 @@ impl Request {
 
     /// Returns the center of the sign, which follows the request's line.
     fn sign_position(&self, frame: &Frame, row: Row) -> Point {
-        frame.orientation.point(frame.along(self.end(frame)) + px(12), row.line)
+        const OFFSET: Px = px(12);
+
+        frame.orientation.point(frame.along(self.end(frame)) + OFFSET, row.line)
     }
 
     const fn tone(&self) -> Tone {

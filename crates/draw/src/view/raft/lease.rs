@@ -106,6 +106,8 @@ pub(super) fn misuse_range(group: Group<'_>, lease: TimeRange) -> Option<TimeRan
 
 /// Draws a follower's last promise to the leader not to vote for anyone else.
 pub(super) fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
+    const CAPTION_RISE: Px = px(8);
+
     let change = group.change;
     let bar = follower.lease_bar;
     let timeout = group.info.election_timeout;
@@ -134,7 +136,7 @@ pub(super) fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: 
         ]
     };
     let ending = [format!("until {}", canvas.frame.precise_time(range.to))];
-    draw_caption(canvas, range, bar.end - px(8), &texts, &ending, Tone::Plain);
+    draw_caption(canvas, range, bar.end - CAPTION_RISE, &texts, &ending, Tone::Plain);
 
     if range == promise.range && has_full_duration(follower, range, timeout) {
         canvas.set_rate_rail(Target::ClockRate(follower.process), follower.process, range, bar);
@@ -162,12 +164,15 @@ fn draw_ruler(
     edge: Px,
     color: Class,
 ) {
+    const THIN_BAR: Px = px(20);
+    const POST_OVERHANG: Px = px(2);
+
     let frame = canvas.frame;
     let bar = replica.lease_bar;
     let interval = true_duration(replica, group.info.heartbeat).micros().max(1);
     let count = range.duration().micros() / interval;
     // Long ticks would touch the text on a thin bar.
-    let is_thin = bar.length() < px(20);
+    let is_thin = bar.length() < THIN_BAR;
     let across = Span::new(edge, edge.lerp(bar.center(), if is_thin { 0.25 } else { 0.5 }));
     if count <= MAX_TICKS {
         let times = (1..=count).map(|n| range.from + Duration::from_micros(interval * n));
@@ -176,7 +181,7 @@ fn draw_ruler(
         canvas.add(Depth::Lines, Shape::lines(ticks, "tick"));
     }
     if frame.visible_range().contains(range.to) {
-        let post = frame.line_at(range.to, bar.grown(px(2)));
+        let post = frame.line_at(range.to, bar.grown(POST_OVERHANG));
         canvas.add(Depth::Lines, Shape::lines([post], color.with("post")));
     }
 }

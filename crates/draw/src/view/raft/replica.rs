@@ -14,6 +14,8 @@ use crate::view::{
 /// Begins a replica's lane. If `exceeds_allowance` is true, the clock rate is highlighted as
 /// unsafe.
 pub(super) fn begin_lane(canvas: &mut Canvas<'_>, replica: &Replica, exceeds_allowance: bool) {
+    const BADGE_WIDTH: Px = px(14);
+
     let Replica { process, role_bar: bar, .. } = *replica;
     let name = canvas.info.name(process);
     let drift = describe::percent(replica.rate_ppm.unsigned_abs());
@@ -26,7 +28,7 @@ pub(super) fn begin_lane(canvas: &mut Canvas<'_>, replica: &Replica, exceeds_all
         lane: replica.lane,
         baseline: bar.center() - px(1),
         // In a vertical layout, the name lines up with the role bar and the badge precedes both.
-        indent: bar.start - replica.lane.start - px(14),
+        indent: bar.start - replica.lane.start - BADGE_WIDTH,
         names: vec![name.to_owned()],
         appearance: Some(replica.appearance()),
         notes: vec![long],

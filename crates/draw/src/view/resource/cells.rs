@@ -194,8 +194,10 @@ impl Cell {
 
     /// Writes the value across the time axis, if it fits that way.
     fn rotated_label(&self, area: Area, tone: Tone) -> Option<Label> {
+        const BASELINE_SHIFT: Px = Px(-35);
+
         // Rotated letters extend to the right of their baseline.
-        let at = area.middle().shifted(Px(-35), Px::ZERO);
+        let at = area.middle().shifted(BASELINE_SHIFT, Px::ZERO);
         let label = Label { rotated: true, ..Label::new(&self.value, at, Anchor::Middle, tone) };
         area.grown(Px(-5)).covers(label.area()).then_some(label)
     }
@@ -212,8 +214,12 @@ impl Cell {
 
     /// Wraps the value and a note to fit a narrow column.
     fn vertical_labels(&self, area: Area) -> Vec<Label> {
-        let at = Point::new(area.x + px(4), area.y + px(14));
-        let width = area.w - px(6);
+        const INDENT: Px = px(4);
+        const FIRST_BASELINE: Px = px(14);
+        const SIDE_MARGINS: Px = px(6);
+
+        let at = Point::new(area.x + INDENT, area.y + FIRST_BASELINE);
+        let width = area.w - SIDE_MARGINS;
         let wrap = |text: &str| Font::LABEL.wrap(text.trim(), width).join("\n");
 
         // Try the value with each note, then on its own, and then truncated.

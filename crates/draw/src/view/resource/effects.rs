@@ -108,6 +108,9 @@ impl Rows {
     }
 
     pub(super) fn draw(&self, canvas: &mut Canvas<'_>, resource: ProcessId, band: Span) {
+        const TITLE_RISE: Px = px(6);
+        const MAX_TITLE_WIDTH: Px = px(70);
+
         let frame = canvas.frame;
         if frame.orientation == Orientation::Horizontal {
             let background = frame.orientation.area(frame.edge_to_edge(), band);
@@ -116,8 +119,9 @@ impl Rows {
 
             // The verb heads the column of tallies.
             let verb = capitalized(canvas.info.effect_verb(resource));
-            let at = Point::new(tallies_right_edge(frame), band.start - px(6));
-            let title = Label { anchor: End, ..Label::truncated(&verb, at, Tone::Strong, px(70)) };
+            let at = Point::new(tallies_right_edge(frame), band.start - TITLE_RISE);
+            let title =
+                Label { anchor: End, ..Label::truncated(&verb, at, Tone::Strong, MAX_TITLE_WIDTH) };
             canvas.placer.block(title.area());
             canvas.add(Depth::Text, title);
         }
@@ -141,6 +145,11 @@ impl Rows {
 
     /// Writes how often a row's effect has happened, after the end of the axis.
     fn draw_tally(&self, canvas: &mut Canvas<'_>, resource: ProcessId, row: usize, line: Px) {
+        const SIGN_RADIUS: Px = px(6);
+        const SIGN_INSET: Px = px(7);
+        const NUMBER_INSET: Px = px(18);
+        const BELOW_AXIS_END: Px = px(9);
+
         let Canvas { frame, info, .. } = *canvas;
         let effects = self.effects(row);
         // A shared row shows its worst tally.
@@ -153,12 +162,17 @@ impl Rows {
             // The number leaves room for a warning sign to its right.
             let right = tallies_right_edge(frame);
             if worst.is_wrong() {
-                let at = Point::new(right - px(7), line);
-                shapes.push(Shape::Sign { at, radius: px(6), sign: Sign::Harmful });
+                let at = Point::new(right - SIGN_INSET, line);
+                shapes.push(Shape::Sign { at, radius: SIGN_RADIUS, sign: Sign::Harmful });
             }
-            Label::new(&text, Point::new(right - px(18), line + px(5)), End, Tone::Name)
+            Label::new(&text, Point::new(right - NUMBER_INSET, line + px(5)), End, Tone::Name)
         } else {
-            Label::new(&text, Point::new(line, frame.scale.end() + px(9)), Middle, Tone::Strong)
+            Label::new(
+                &text,
+                Point::new(line, frame.scale.end() + BELOW_AXIS_END),
+                Middle,
+                Tone::Strong,
+            )
         };
         if canvas.placer.place_area([tally.area()].into_iter()).is_some() {
             let class = if worst.is_wrong() { "t-bad" } else { "" };
@@ -217,11 +231,12 @@ fn label_key_tail(canvas: &mut Canvas<'_>, tail: Area) {
     const SPOT_COUNT: i32 = 12;
     /// The distance between spots, in pixels.
     const SPOT_PITCH: i32 = 24;
+    const ROOM_BELOW: Px = px(20);
 
     let start = Point::new(tail.x, tail.middle().y);
     let spots =
         (0..SPOT_COUNT).map(|n| Placement::near(start, 12 + SPOT_PITCH * n, 14, Start)).collect();
-    let within = Area { h: px(20), ..tail };
+    let within = Area { h: ROOM_BELOW, ..tail };
     let request =
         LabelRequest::new(texts!["key remembered", "key kept"], Tone::Fence, spots, within);
     canvas.queue_label_request(Priority::Remark, request.uncrossed());
@@ -264,12 +279,13 @@ fn name_row_on_line(canvas: &mut Canvas<'_>, name: &str, line: Px) {
     const END_MARGIN: Px = px(8);
     const SEARCH_STEP: Px = px(20);
     const MAX_ATTEMPTS: i32 = 40;
+    const LINE_CLEARANCE: Px = px(10);
 
     let frame = canvas.frame;
     let texts = [Font::LABEL.truncate(short_name(name), MAX_WIDTH)];
     let label = (0..MAX_ATTEMPTS)
         .map(|attempt| frame.axis_span().inset(Px::ZERO, END_MARGIN + SEARCH_STEP * attempt))
-        .filter_map(|along| frame.fit(&texts, along, line - px(10), End, Tone::Faint))
+        .filter_map(|along| frame.fit(&texts, along, line - LINE_CLEARANCE, End, Tone::Faint))
         .find(|label| canvas.placer.is_free(label.area()));
     if let Some(label) = label {
         canvas.placer.block(label.area());

@@ -198,7 +198,10 @@ pub(super) const fn dot(op: &Operation, at: Point, radius: Px) -> Shape {
 
 /// Draws the sign of a read or write.
 pub(in crate::view) fn draw_operation(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
-    let radius = if op.is_write { px(8) } else { px(6) };
+    const WRITE_RADIUS: Px = px(8);
+    const READ_RADIUS: Px = px(6);
+
+    let radius = if op.is_write { WRITE_RADIUS } else { READ_RADIUS };
     let sign = match Sign::from_operation(&canvas.run.report, op) {
         Sign::Accepted if !op.is_write => Sign::Read,
         sign => sign,

@@ -129,16 +129,21 @@ impl ResourceTrack {
 
     /// Returns the width that the tallies need after a horizontal time axis.
     pub(super) fn trailing_width(&self, layout: &Layout) -> Px {
+        const NARROW_TALLY_WIDTH: Px = px(48);
+        const TALLY_WIDTH: Px = px(66);
+
         match self.data {
-            DataDisplay::Effects(_) if px(layout.width as i32) < NARROW_WIDTH => px(48),
-            DataDisplay::Effects(_) => px(66),
+            DataDisplay::Effects(_) if px(layout.width as i32) < NARROW_WIDTH => NARROW_TALLY_WIDTH,
+            DataDisplay::Effects(_) => TALLY_WIDTH,
             _ => Px::ZERO,
         }
     }
 
     /// Returns the width of the chart's token labels. The Simple view has none.
     fn axis_width(&self) -> Px {
-        if self.is_simple { Px::ZERO } else { self.levels.width() + px(10) }
+        const MARGINS: Px = px(10);
+
+        if self.is_simple { Px::ZERO } else { self.levels.width() + MARGINS }
     }
 
     /// Positions the lane across the time axis.
@@ -309,6 +314,8 @@ impl ResourceTrack {
 
     /// Draws the signs, brackets and labels of the Detailed view.
     fn draw_signs<'a>(&self, canvas: &mut Canvas<'_>, ops: impl Iterator<Item = &'a Operation>) {
+        const DOT_RADIUS: Px = px(5);
+
         let Canvas { frame, info, history, .. } = *canvas;
         fold::draw(canvas, info.name(self.process), |canvas, fold| {
             let is_here =
@@ -338,7 +345,7 @@ impl ResourceTrack {
                 && op.outcome == Outcome::Accepted
             {
                 let at = frame.point(op.decided_at, rows.across(self.band, op));
-                canvas.add(Depth::Marks, marks::dot(op, at, px(5)));
+                canvas.add(Depth::Marks, marks::dot(op, at, DOT_RADIUS));
             }
         }
         if matches!(self.data, DataDisplay::Labels) {

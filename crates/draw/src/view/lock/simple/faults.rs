@@ -35,6 +35,9 @@ pub(super) fn draw_for_service(canvas: &mut Canvas<'_>, bar: Span) {
 
 /// Draws a client's faults. Outages go on the side of the line that faces away from the data.
 pub(super) fn draw_for_client(canvas: &mut Canvas<'_>, track: &ProgramTrack, is_above_data: bool) {
+    const PAUSE_CLEARANCE: Px = px(4);
+    const MAX_HALF_THICKNESS: Px = px(10);
+
     let frame = canvas.frame;
     draw_clock_steps(canvas, track.client, track.line);
     draw_clock_error(canvas, track.client, track.line);
@@ -47,11 +50,11 @@ pub(super) fn draw_for_client(canvas: &mut Canvas<'_>, track: &ProgramTrack, is_
             draw_instantaneous(canvas, &fault, track.pause, texts!["{description}"]);
         } else {
             let side = if is_above_data {
-                Span::new(track.lane.start, track.pause.start - px(4))
+                Span::new(track.lane.start, track.pause.start - PAUSE_CLEARANCE)
             } else {
                 Span::new(track.pause.end, track.lane.end)
             };
-            let half_thickness = side.length().half().clamp(px(2), px(10));
+            let half_thickness = side.length().half().clamp(px(2), MAX_HALF_THICKNESS);
             let texts = network_fault_texts(canvas, &fault, track.client);
             draw_interval(canvas, &fault, Span::around(side.center(), half_thickness), texts);
         }
@@ -85,12 +88,16 @@ fn network_fault_texts(canvas: &Canvas<'_>, fault: &Fault<'_>, client: ProcessId
 
 /// Draws a crash or a shutdown on a client's line.
 fn draw_crash(canvas: &mut Canvas<'_>, fault: &Fault<'_>, track: &ProgramTrack) {
+    const MARK_RADIUS: Px = px(10);
+    const CROSS_RADIUS: Px = px(9);
+    const STOP_SIGN_RADIUS: Px = px(7);
+
     let frame = canvas.frame;
     if !frame.shows(fault.info.at) {
         return;
     }
     let at = frame.point(fault.info.at, track.line);
-    let mark = Area::around(at, px(10));
+    let mark = Area::around(at, MARK_RADIUS);
     // If the client restarts, the handle covers the whole downtime.
     let downtime =
         fault.info.duration.and_then(|_| frame.area(fault.range, Span::new(mark.y, mark.bottom())));
@@ -98,9 +105,11 @@ fn draw_crash(canvas: &mut Canvas<'_>, fault: &Fault<'_>, track: &ProgramTrack) 
     let is_paused =
         canvas.history.pauses_of(track.client).any(|pause| pause.range.contains(fault.info.at));
     let (shape, texts) = match fault.info.is_shutdown {
-        false => (Shape::cross(at, px(9), "lost crash"), texts!["crashes"]),
-        true if is_paused => (fault::stop_sign(at, px(7)), texts!["told to shut down", "shutdown"]),
-        true => (fault::stop_sign(at, px(7)), texts!["shuts down"]),
+        false => (Shape::cross(at, CROSS_RADIUS, "lost crash"), texts!["crashes"]),
+        true if is_paused => {
+            (fault::stop_sign(at, STOP_SIGN_RADIUS), texts!["told to shut down", "shutdown"])
+        }
+        true => (fault::stop_sign(at, STOP_SIGN_RADIUS), texts!["shuts down"]),
     };
     fault.draw(canvas, shape, downtime.unwrap_or(mark));
     canvas.placer.block(mark);
@@ -124,15 +133,19 @@ fn draw_instantaneous(
 
 /// Draws a lasting fault as a block, with its label inside if there is room.
 fn draw_interval(canvas: &mut Canvas<'_>, fault: &Fault<'_>, across: Span, texts: Vec<String>) {
+    const TEXT_INDENT: Px = px(10);
+    const END_MARGIN: Px = px(2);
+    const CORNER_RADIUS: Px = px(3);
+
     let Some(area) = canvas.frame.area(fault.range, across) else { return };
-    let along = Span::new(area.x, area.right()).inset(px(10), px(2));
+    let along = Span::new(area.x, area.right()).inset(TEXT_INDENT, END_MARGIN);
     let label = canvas.frame.fit(&texts, along, across.center(), Anchor::Start, Tone::Bad);
     let is_thick_enough = area.h >= MIN_LABELED_THICKNESS;
     match label.filter(|label| is_thick_enough && canvas.placer.is_free(label.area())) {
         Some(label) => canvas.add(Depth::Text, label),
         None => canvas.queue_label(Priority::Fault, Site::Beside(area), Tone::Bad, texts),
     }
-    fault.draw(canvas, Shape::rounded(area, px(3), "fault"), area);
+    fault.draw(canvas, Shape::rounded(area, CORNER_RADIUS, "fault"), area);
 }
 
 /// Draws a bracket from each step of the client's clock to the time that the clock shows afterward.
@@ -196,6 +209,8 @@ pub(in crate::view) fn draw_service_clock_steps(canvas: &mut Canvas<'_>, bar: Sp
 
 /// Notes below a lane's name that its clock runs at the wrong rate or shows the wrong time.
 fn draw_clock_error(canvas: &mut Canvas<'_>, process: ProcessId, line: Px) {
+    const NOTE_OFFSET: Px = px(20);
+
     let Canvas { run, frame, layout, .. } = *canvas;
     let clock = &run.plan.kernel.processes[process.index()];
     let offset = clock.offset.micros();
@@ -211,7 +226,7 @@ fn draw_clock_error(canvas: &mut Canvas<'_>, process: ProcessId, line: Px) {
     // A lesson's knob has its own caption.
     if layout.layers.remarks && canvas.metrics.room > Room::Tight {
         let gutter = frame.gutter().inset(Px::ZERO, px(2));
-        let label = frame.fit(&texts, gutter, line + px(20), Anchor::Start, Tone::Bad);
+        let label = frame.fit(&texts, gutter, line + NOTE_OFFSET, Anchor::Start, Tone::Bad);
         canvas.extend(Depth::Text, label);
     }
 }

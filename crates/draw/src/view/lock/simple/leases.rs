@@ -202,6 +202,10 @@ fn duration_adjective(duration: Duration) -> String {
 
 /// Draws a cross for each of the holder's requests that was lost on its way to the lock service.
 fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) {
+    const BACKGROUND_RADIUS: Px = px(6);
+    const CROSS_RADIUS: Px = px(3);
+    const LABEL_CLEARANCE: Px = px(4);
+
     let Canvas { frame, info, history, options, .. } = *canvas;
     let position = |message: &Message| frame.point(message.sent_at, across);
     let is_from_holder = |message: &Message| {
@@ -224,10 +228,13 @@ fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) {
         let at = position(message);
         let time = frame.time(message.sent_at);
         let name = info.name(message.from);
-        let shapes = vec![Shape::circle(at, px(6), "notch"), Shape::cross(at, px(3), "lost")];
+        let shapes = vec![
+            Shape::circle(at, BACKGROUND_RADIUS, "notch"),
+            Shape::cross(at, CROSS_RADIUS, "lost"),
+        ];
         let figure = Figure::new(shapes).title(format!("{time}: {name}'s {request} is lost"));
         canvas.add(Depth::Marks, figure.record(message.record));
-        canvas.placer.block(Area::around(at, px(4)));
+        canvas.placer.block(Area::around(at, LABEL_CLEARANCE));
     }
 
     if let Some(first) = lost.first() {

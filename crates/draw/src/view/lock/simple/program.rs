@@ -49,6 +49,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
 /// Marks the reads that a client answers itself. Labels the first of each series of fresh or
 /// stale reads.
 fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
+    const FRESH_LABEL_DX: Px = px(60);
+    const FRESH_LABEL_DY: Px = px(22);
+
     let Canvas { frame, history, .. } = *canvas;
     let reads = history.reads.iter().filter(|read| {
         read.sent_record.is_none() && read.client == track.client && frame.shows(read.decided_at)
@@ -66,7 +69,8 @@ fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
             let below = Site::Vacancy(Area::around(at, track.pause.end - track.line + px(2)));
             canvas.queue_label(Priority::Outcome, below, Tone::BadStrong, texts!["stale read"]);
         } else {
-            let after = Site::Beside(Area::around(at.shifted(px(60), px(22)), Px::ZERO));
+            let after =
+                Site::Beside(Area::around(at.shifted(FRESH_LABEL_DX, FRESH_LABEL_DY), Px::ZERO));
             let tone = Tone::Holder(Appearance::for_client(track.client).hue);
             canvas.queue_label(Priority::Event, after, tone, texts!["reads from memory"]);
         }
@@ -182,21 +186,24 @@ fn draw_check(
     holds: Option<bool>,
     is_labeled: bool,
 ) {
+    const RADIUS: Px = px(8);
+    const LABEL_CLEARANCE: Px = px(5);
+
     let at = canvas.frame.point(step.at, track.line);
     let appearance = Appearance::for_client(track.client);
-    let corners = [(0, -8), (8, 0), (0, 8), (-8, 0), (0, -8)];
-    let corners = corners.map(|(dx, dy)| at.shifted(px(dx), px(dy))).into();
+    let directions = [(0, -1), (1, 0), (0, 1), (-1, 0), (0, -1)];
+    let corners = directions.map(|(dx, dy)| at.shifted(RADIUS * dx, RADIUS * dy)).into();
     let answer = holds.map_or("no answer", |holds| if holds { "yes" } else { "no" });
     let time = canvas.frame.time(step.at);
     let name = canvas.info.name(track.client);
     let figure = Figure::new(vec![Shape::polyline(corners, appearance.stroke().with("diamond"))])
         .title(format!("{time}: {name} checks whether it still holds the lease: {answer}"));
     canvas.add(Depth::Marks, figure.record(step.record));
-    canvas.placer.block(Area::around(at, px(8)));
+    canvas.placer.block(Area::around(at, RADIUS));
 
     if is_labeled {
         let is_paused = canvas.history.pauses_of(track.client).next().is_some();
-        let clearance = if is_paused { track.pause.end - track.line } else { px(5) };
+        let clearance = if is_paused { track.pause.end - track.line } else { LABEL_CLEARANCE };
         let site = Site::Around(Area::around(at, clearance));
         let texts = texts!["still mine? {answer}", "{answer}"];
         canvas.queue_label(Priority::State, site, Tone::Holder(appearance.hue), texts);
@@ -205,13 +212,16 @@ fn draw_check(
 
 /// Marks the moments at which the client gives up or starts over.
 fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
+    const KNOB_RISE: Px = px(18);
+    const MARK_RADIUS: Px = px(5);
+
     let Canvas { frame, history, .. } = *canvas;
     let appearance = Appearance::for_client(track.client);
-    canvas.set_rail(Target::Margin(track.client), track.line - px(18));
+    canvas.set_rail(Target::Margin(track.client), track.line - KNOB_RISE);
     let notes = &history.clients[track.client.index()].notes;
     for entry in notes.iter().filter(|entry| frame.shows(entry.at)) {
         let at = frame.point(entry.at, track.line);
-        let area = Area::around(at, px(5));
+        let area = Area::around(at, MARK_RADIUS);
         let (site, texts) = match entry.note {
             Note::BeliefEnded { reason: BeliefEnd::Lost(LossSignal::Deadline), .. } => {
                 let flag = draw_flag(canvas, at, appearance);

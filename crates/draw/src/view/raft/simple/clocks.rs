@@ -217,6 +217,8 @@ fn draw_caption(canvas: &mut Canvas<'_>, replica: &Replica, range: TimeRange, te
 
 /// Draws the heartbeat that started the last lease, unless the leader keeps renewing its lease.
 pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
+    const LABEL_DROP: Px = px(12);
+
     let frame = canvas.frame;
     let is_final =
         |lease: &LeaseSpan| group.change.until.is_some() || lease.range.to < canvas.history.end;
@@ -241,13 +243,16 @@ pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tra
     } else {
         texts!["last heartbeat a majority answered", "last heartbeat"]
     };
-    let at = Point::new(from.x, leader.lease_bar.end + px(12));
+    let at = Point::new(from.x, leader.lease_bar.end + LABEL_DROP);
     let tone = Tone::Holder(leader.appearance().hue);
     label_beside(canvas, Priority::Event, &[at], tone, texts);
 }
 
 /// Shades the time in which both the old and the new leader would answer reads without a quorum.
 pub(super) fn draw_overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
+    const FIRST_LABEL_ROW: Px = px(12);
+    const SECOND_LABEL_ROW: Px = px(31);
+
     let Some(range) = group.change.overlap else { return };
     let Some(old) = tracks.replica(group.change.old.replica) else { return };
     let Some(new) = group.change.next.and_then(|next| tracks.replica(next.replica)) else { return };
@@ -267,6 +272,6 @@ pub(super) fn draw_overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &T
     };
     // Try both edges of the shading, first in the second row below the lease, then in the first.
     let edges_at = |dy| [area.right(), area.x].map(|x| Point::new(x, old.lease_bar.end + dy));
-    let points = [edges_at(px(31)), edges_at(px(12))].concat();
+    let points = [edges_at(SECOND_LABEL_ROW), edges_at(FIRST_LABEL_ROW)].concat();
     label_beside(canvas, Priority::Event, &points, Tone::Plain, texts);
 }

@@ -49,10 +49,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
 
 /// Marks the start of each gap in a role bar, because a quick restart leaves no visible gap.
 fn draw_crashes(canvas: &mut Canvas<'_>, replica: &Replica) {
+    const HANDLE_RADIUS: Px = px(8);
+    const CROSS_RADIUS: Px = px(5);
+
     let frame = canvas.frame;
     canvas.select_lane(Some(replica.process));
     for crash in fault::find(canvas, |_, fault| fault.crashed == Some(replica.process)) {
-        let cross = Area::around(frame.point(crash.info.at, replica.role_bar.start), px(8));
+        let cross = Area::around(frame.point(crash.info.at, replica.role_bar.start), HANDLE_RADIUS);
         let downtime = crash.info.duration.and_then(|_| frame.area(crash.range, replica.role_bar));
         crash.add_handle(canvas, downtime.unwrap_or(cross));
     }
@@ -60,7 +63,7 @@ fn draw_crashes(canvas: &mut Canvas<'_>, replica: &Replica) {
     let outages = canvas.history.outages_of(replica.process);
     for outage in outages.filter(|outage| frame.shows(outage.range.from)) {
         let at = frame.point(outage.range.from, replica.role_bar.start);
-        canvas.add(Depth::Marks, Shape::cross(at, px(5), "lost"));
+        canvas.add(Depth::Marks, Shape::cross(at, CROSS_RADIUS, "lost"));
         let above_cross = at.shifted(Px::ZERO, px(-11));
         label_beside(canvas, Priority::Fault, &[above_cross], Tone::Bad, texts!["crashes"]);
     }
@@ -75,7 +78,9 @@ fn involves(fault: &Fault<'_>, client: ProcessId) -> bool {
 }
 
 fn draw_above(canvas: &mut Canvas<'_>, fault: &Fault<'_>, replica: &Replica, texts: Vec<String>) {
-    draw_fault(canvas, fault, replica.process, replica.role_bar.start - px(5), texts);
+    const GAP: Px = px(5);
+
+    draw_fault(canvas, fault, replica.process, replica.role_bar.start - GAP, texts);
 }
 
 /// Draws a fault as a dashed line at `across` in the lane of a process.
@@ -86,10 +91,13 @@ fn draw_fault(
     across: Px,
     texts: Vec<String>,
 ) {
+    const CROSS_RADIUS: Px = px(3);
+    const LABEL_RISE: Px = px(8);
+
     let frame = canvas.frame;
     let start = Point::new(frame.along(fault.range.from), across);
     let area = if fault.info.is_instantaneous {
-        frame.shows(fault.range.from).then(|| Area::around(start, px(3)))
+        frame.shows(fault.range.from).then(|| Area::around(start, CROSS_RADIUS))
     } else {
         frame.area(fault.range, Span::at(across))
     };
@@ -99,11 +107,11 @@ fn draw_fault(
     if !fault.info.is_instantaneous {
         canvas.add(Depth::Lines, Shape::lines([frame.line(fault.range, across)], "severed"));
     }
-    canvas.add(Depth::Lines, Shape::cross(start, px(3), "asks"));
+    canvas.add(Depth::Lines, Shape::cross(start, CROSS_RADIUS, "asks"));
     fault.add_handle(canvas, area);
 
     // The label goes above the line, at its start or else further along.
     let sites = [0.0, 0.3, 0.6]
-        .map(|fraction| Point::new(area.x.lerp(area.right(), fraction), across - px(8)));
+        .map(|fraction| Point::new(area.x.lerp(area.right(), fraction), across - LABEL_RISE));
     label_beside(canvas, Priority::Fault, &sites, Tone::Faint, texts);
 }

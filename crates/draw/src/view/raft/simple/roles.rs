@@ -85,10 +85,14 @@ fn style(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSp
 /// Returns a replica's roles in the visible range. A role that is too brief to see, such as a
 /// successful candidacy, becomes part of the preceding role.
 fn visible_roles(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica) -> Vec<RoleSpan> {
+    const MIN_CANDIDACY_WIDTH: Px = px(40);
+    const MIN_WIDTH: Px = px(6);
+
     let mut roles: Vec<_> = group.roles(replica.process).copied().collect();
     roles.dedup_by(|span, previous| {
         // A candidacy without room for its label would be a blank box.
-        let min_width = if span.role == ReplicaRole::Candidate { px(40) } else { px(6) };
+        let min_width =
+            if span.role == ReplicaRole::Candidate { MIN_CANDIDACY_WIDTH } else { MIN_WIDTH };
         let involves_leader =
             span.role == ReplicaRole::Leader || previous.role == ReplicaRole::Leader;
         let is_brief = canvas.frame.span(span.range).length() < min_width && !involves_leader;

@@ -61,6 +61,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
 
 /// Draws a bracket over the longest interval in which a follower heard nothing from the old leader.
 fn draw_silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
+    const BRACKET_RISE: Px = px(12);
+    const LEG_LENGTH: Px = px(5);
+    const LABEL_RISE: Px = px(9);
+
     let end = group.change.next.map_or(canvas.history.end, |next| next.range.from);
     let heartbeat_times = group.promises(follower.process).map(|promise| promise.range.from);
     let times: Vec<_> = heartbeat_times.filter(|at| *at < end).chain([end]).collect();
@@ -72,8 +76,8 @@ fn draw_silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     }
 
     let frame = canvas.frame;
-    let across = follower.role_bar.start - px(12);
-    let ends = Span::with_length(across, px(5));
+    let across = follower.role_bar.start - BRACKET_RISE;
+    let ends = Span::with_length(across, LEG_LENGTH);
     if canvas.reserve(range, ends).is_none() {
         return;
     }
@@ -81,7 +85,7 @@ fn draw_silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
         [frame.line(range, across), frame.line_at(range.from, ends), frame.line_at(range.to, ends)];
     canvas.add(Depth::Lines, Shape::lines(lines, "lead"));
 
-    let at = Point::new(frame.along(range.from), across - px(9));
+    let at = Point::new(frame.along(range.from), across - LABEL_RISE);
     let time = duration(range.duration());
     label_beside(canvas, Priority::State, &[at], Tone::Plain, texts!["{time} of silence"]);
 }
@@ -93,6 +97,10 @@ fn draw_fence(
     follower: &Replica,
     new_term_role: Option<&RoleSpan>,
 ) {
+    const TEXT_INDENT: Px = px(8);
+    const SIGN_CLEARANCE: Px = px(9);
+    const TEXT_RISE: Px = px(8);
+
     let frame = canvas.frame;
     let base = follower.role_bar.start;
     let raised_at = new_term_role.map_or(frame.until, |span| span.range.from);
@@ -112,10 +120,10 @@ fn draw_fence(
     let Some(role) = new_term_role else { return };
     let append = first_stale_append(canvas.history, group, role);
     let label_end = append.map_or(frame.until, |append| append.arrived_at);
-    let room = frame.span(TimeRange::new(raised_at, label_end)).inset(px(8), px(9));
+    let room = frame.span(TimeRange::new(raised_at, label_end)).inset(TEXT_INDENT, SIGN_CLEARANCE);
     let term = role.term;
     let texts = texts!["fence: term {term}", "term {term}", "{term}"];
-    let label = frame.fit(&texts, room, base - px(8), Anchor::Start, Tone::FenceStrong);
+    let label = frame.fit(&texts, room, base - TEXT_RISE, Anchor::Start, Tone::FenceStrong);
     canvas.extend(Depth::BarText, label.map(|label| label.with_class("on-fence")));
 }
 
