@@ -50,7 +50,9 @@ pub(crate) struct Client {
     /// Whether the current release step is waiting for the end of a renewal.
     is_release_blocked: bool,
     restart_count: u16,
-    /// The number of messages sent outside of steps and renewals.
+    /// The number of connections that have closed.
+    disconnect_count: u16,
+    /// The number of other messages sent outside of steps and renewals.
     event_count: u16,
     /// The number of releases that were not steps of the program.
     auto_release_count: u16,
@@ -64,6 +66,7 @@ clone_in_place!(Client {
     polling,
     is_release_blocked,
     restart_count,
+    disconnect_count,
     event_count,
     auto_release_count
 });
@@ -78,6 +81,7 @@ impl Client {
         self.polling = Polling::default();
         self.is_release_blocked = false;
         self.restart_count = 0;
+        self.disconnect_count = 0;
         self.event_count = 0;
         self.auto_release_count = 0;
     }
@@ -120,8 +124,16 @@ impl Client {
         }
         if settings.reports_disconnect && was_alive && !self.program.is_alive() {
             // The operating system closes the connections of a dead process.
-            self.send_event(cx, Thread::Any, Payload::Disconnected);
+            self.send_disconnect(cx);
         }
+    }
+
+    /// Reports a closed connection. These reports are numbered apart from other events, so that the
+    /// number tells the service which connection closed, even if an earlier report was lost.
+    fn send_disconnect(&mut self, cx: &mut Context<'_>) {
+        self.disconnect_count = self.disconnect_count.saturating_add(1);
+        let name = MessageName::new(cx.wiring.me, RequestKind::Event, self.disconnect_count);
+        cx.send(cx.wiring.service, Thread::Any, name, Payload::Disconnected);
     }
 
     /// Sends the lock service a message that belongs to no step and expects no response.

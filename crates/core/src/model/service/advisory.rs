@@ -283,7 +283,7 @@ impl AdvisoryLock {
             }
             Payload::Rollback { attempt } => self.roll_back(node, client, attempt, out),
             Payload::Disconnected => {
-                // The number of the client's event serves as the count of its closed connections.
+                // A client numbers these messages by the count of its closed connections.
                 let event = MessageName::from_label(requester.label);
                 self.abandoned[client.index()].connection_count = event.n;
                 self.dequeue(client, out);
@@ -424,6 +424,15 @@ mod tests {
 
         let partition = json!({ "at": "19s", "partition": "A" });
         assert_eq!(two_clients(json!([partition, crash])).len(), 2, "the disconnect is lost");
+    }
+
+    #[test]
+    fn client_that_exceeded_its_work_limit_can_lock_again_after_a_crash() {
+        let mut a = holder("A", "0s", "10s");
+        a["lease"] = json!({ "work_limit": "2s" });
+        let crash = json!({ "at": "5s", "crash": { "process": "A", "restart_after": "1s" } });
+        let log = run(json!([a]), json!([crash]));
+        assert_eq!(log[..3], ["0.1 grants A #1", "2.3 ends A: release", "6.1 grants A #2"]);
     }
 
     #[test]
