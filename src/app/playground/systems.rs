@@ -4,7 +4,6 @@ use crate::app::describe;
 use crate::app::document::OpenDocument;
 use crate::app::edit::{self, fencing, issues_tokens};
 use crate::app::run::Run;
-use leaseline::model::resource::Check;
 use leaseline::model::service::System;
 use leaseline::scenario::{Fault, Scenario};
 use leaseline::sim::protocol::LeaseOverrides;
@@ -132,7 +131,8 @@ fn describe_token_change(after: &Scenario, old: &Run, new: &Run) -> Option<Strin
     }
 
     let mut resources = after.resources.iter().zip(&new.plan.run_info.checks);
-    let unchecked = resources.find(|(_, checks)| !checks.contains(&Check::Token));
+    let unchecked =
+        resources.find(|(_, checks)| !checks.iter().any(|check| check.compares_tokens()));
     Some(if let Some((resource, _)) = unchecked {
         format!("{name} issues tokens, but {} does not check them.", resource.name)
     } else if let Some(resource) = first_resource {
@@ -195,6 +195,7 @@ mod tests {
     use super::*;
     use crate::app::{Command, Edit, page};
     use leaseline::course::gallery::gallery;
+    use leaseline::model::resource::Check;
     use leaseline::scenario::Document;
     use leaseline::sim::setting::SettingValue;
     use leaseline_draw::view::{Layout, Scene};
@@ -251,6 +252,19 @@ mod tests {
             assert_eq!(app.scenario().resources, before);
             let summary = app.document.system_change_summary().unwrap_or_default();
             assert!(summary.contains("issues tokens, ") && summary.contains(expected), "{summary}");
+        }
+    }
+
+    #[test]
+    fn every_check_that_compares_tokens_counts_as_checking_them() {
+        let tokenless = find_system(|run| issues_tokens(run) == Some(false));
+        for check in [Check::Token, Check::TokenOneWriter, Check::TokenEqual] {
+            let mut after = Scenario::clone(page("paused-holder").scenario());
+            after.resources[0].check = Some(check.into());
+            let old = SystemRun::new(&after, tokenless).run.unwrap();
+            let new = SystemRun::new(&after, after.service.system).run.unwrap();
+            let sentence = describe_token_change(&after, &old, &new).unwrap();
+            assert!(sentence.ends_with("and storage checks them."), "{check:?}: {sentence}");
         }
     }
 
