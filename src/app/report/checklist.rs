@@ -122,7 +122,11 @@ impl ShownScenario {
         };
         let followed = self.leases().all(stops);
         let evidence = match (followed, self.first_late_write()) {
-            (_, Some(write)) => {
+            (true, Some(write)) => format!(
+                "The safety margin was not enough. {}, after its sender's lease had ended",
+                self.describe_write(write)
+            ),
+            (false, Some(write)) => {
                 format!("{}, after its sender's lease had ended", self.describe_write(write))
             }
             (true, None) => "Every client uses a monotonic clock and a safety margin".to_owned(),
@@ -181,7 +185,7 @@ impl ShownScenario {
 
 #[cfg(test)]
 mod tests {
-    use crate::app::{App, Route};
+    use crate::app::{App, Route, ShownScenario};
 
     // The indices of the checklist's items.
     const FENCES_WRITES: usize = 0;
@@ -204,6 +208,20 @@ mod tests {
         assert_eq!(followed("paused-holder", None), [FENCES_WRITES, RELIES_ON_FENCE]);
         assert!(followed("paused-holder", Some("fencing off")).is_empty());
         assert_eq!(followed("stop-before-expiry", None), [LONG_TTL]);
+    }
+
+    #[test]
+    fn a_late_write_despite_a_safety_margin_is_explained() {
+        let route = Route {
+            scenario: Some("stop-before-expiry".to_owned()),
+            variant: Some("paused after the check".to_owned()),
+            ..Route::default()
+        };
+        let mut scenario = App::new(&route).scenario().as_ref().clone();
+        scenario.clients[1].lease = scenario.clients[0].lease.clone();
+        let advice = ShownScenario::new(scenario.into()).unwrap().check_stops_in_time();
+        assert!(advice.followed, "{advice:?}");
+        assert!(advice.evidence.starts_with("The safety margin was not enough."), "{advice:?}");
     }
 
     #[test]
