@@ -4,7 +4,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use postgres::types::ToSql;
 
 use crate::net::TIMEOUT;
@@ -40,7 +40,8 @@ fn binary_path(name: &str) -> Result<String> {
     let mut versions: Vec<_> = std::fs::read_dir("/usr/lib/postgresql")?
         .filter_map(|entry| Some(entry.ok()?.path()))
         .collect();
-    versions.sort();
+    // Compare the numbers, because "9.6" sorts after "15" as text.
+    versions.sort_by_key(|path| path.file_stem()?.to_str()?.parse::<u32>().ok());
     let newest = versions.pop().unwrap_or_default();
     Ok(newest.join("bin").join(name).to_string_lossy().into_owned())
 }
@@ -48,11 +49,13 @@ fn binary_path(name: &str) -> Result<String> {
 fn nodes(dir: &Path, _: usize, _: &Service) -> Result<Vec<Node>> {
     // PostgreSQL refuses to run as root.
     let as_owner = ["--reuid", "postgres", "--regid", "postgres", "--clear-groups"];
-    Command::new("chown").arg("postgres").arg(dir).status()?;
+    let chown = Command::new("chown").arg("postgres").arg(dir).status()?;
+    ensure!(chown.success(), "cannot give {} to the user postgres", dir.display());
 
     let mut init = Command::new("setpriv");
     init.args(as_owner).arg(binary_path("initdb")?).args(["-A", "trust", "--no-sync", "-D"]);
-    init.arg(dir.join("db")).current_dir(dir).output()?;
+    let output = init.arg(dir.join("db")).current_dir(dir).output()?;
+    ensure!(output.status.success(), "initdb failed: {}", String::from_utf8_lossy(&output.stderr));
 
     let port = free_port().to_string();
     let mut command = in_new_session("setpriv");
