@@ -6,7 +6,7 @@ use leaseline::analysis::explore::{Explorer, Phase, format_count};
 use leaseline::analysis::guarantee::assumption_ids;
 use leaseline::check::FindingId;
 use leaseline::course::judge::verify_lesson;
-use leaseline::report::{Expectation, Protection, compare};
+use leaseline::report::{Expectation, Protection};
 use leaseline::run::write_outcome;
 use leaseline::trace::describe;
 use leaseline::{Answer, Conclusion, Options, Run, Scenario};
@@ -126,7 +126,7 @@ fn explore(input: &Input<'_>, scenario: &Scenario, expected: &Protection) -> Res
 
     let defaults = Options::default();
     let moves = expected.moves.unwrap_or(defaults.moves);
-    let options = Options { max_duration: expected.within, moves, ..defaults };
+    let options = defaults.with_max_duration(expected.within).with_moves(moves);
     let mut explorer = Explorer::new(scenario, options).map_err(|errors| input.invalid(&errors))?;
 
     let progress = Progress::new("Trying other schedules");
@@ -216,7 +216,7 @@ fn check_one(name: &str, arguments: &Arguments) -> Result<CheckResult> {
 fn outcome_differences(run: &Run, expect: Option<&Expectation>) -> Vec<String> {
     let mut differences = Vec::new();
     if let Some(expect) = expect {
-        let mismatches = compare(expect, &run.report, &run.plan.run_info);
+        let mismatches = run.check(expect);
         differences.extend(mismatches.iter().map(ToString::to_string));
     }
 

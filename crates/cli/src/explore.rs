@@ -160,13 +160,12 @@ impl Arguments {
     }
 
     fn options(&self) -> Options {
-        Options {
-            max_duration: self.within,
-            moves: self.moves,
-            resets_tokens: self.token_resets,
-            clocks: self.bad_clocks.then_some(Clocks::BAD),
-            budget: if self.thorough { Budget::THOROUGH } else { Budget::QUICK },
-        }
+        Options::default()
+            .with_max_duration(self.within)
+            .with_moves(self.moves)
+            .with_token_resets(self.token_resets)
+            .with_clocks(self.bad_clocks.then_some(Clocks::BAD))
+            .with_budget(if self.thorough { Budget::THOROUGH } else { Budget::QUICK })
     }
 }
 

@@ -5,7 +5,8 @@
 //! keeps A from overwriting B's data:
 //!
 //! ```
-//! use leaseline::{Answer, Check, Document, Options, Verdict};
+//! use leaseline::scenario::Check;
+//! use leaseline::{Answer, Document, Options, Verdict};
 //!
 //! let mut scenario = Document::parse(r#"{
 //!     "leaseline": 1,
@@ -26,42 +27,88 @@
 //! assert_eq!(scenario.run()?.report.verdict, Verdict::Safe);
 //!
 //! // That was not luck: no other single pause, delay or crash does harm either.
-//! let conclusion = scenario.explore(Options { moves: 1, ..Options::default() })?;
+//! let conclusion = scenario.explore(Options::default().with_moves(1))?;
 //! assert_eq!(conclusion.answer, Answer::Protected);
 //! # Ok::<(), leaseline::Errors>(())
 //! ```
 //!
-//! Most programs need only [`Document::parse`], [`Scenario::run`], [`Scenario::explore`] and
-//! [`Scenario::assess`].
+//! # Entry points
 //!
-//! # Modules
+//! | To | Call | Which returns |
+//! |---|---|---|
+//! | Read a scenario file | [`Document::parse`] | A [`Scenario`], its variants and its [`Expectation`] |
+//! | Simulate one run | [`Scenario::run`] | A [`Run`], whose [`Report`] has a [`Verdict`] and [`Finding`]s |
+//! | Test that run | [`Run::check`] | Each [`Mismatch`] with the expectation |
+//! | Ask whether it was luck | [`Scenario::explore`] | A [`Conclusion`], with a counterexample if there is one |
+//! | Review the design | [`Scenario::assess`] | A [`DesignReport`], with availability figures and fixes |
 //!
-//! | Module | Contents |
-//! |---|---|
-//! | [`sim`] | The discrete-event simulator, with its times, ids and messages |
-//! | [`model`] | The simulated clients, lock services, Raft groups and resources |
-//! | [`trace`] | Recorded runs and the history derived from them |
-//! | [`check`] | Monitors, findings, verdicts and explanations |
-//! | [`scenario`] | The file format, validation, the built-in gallery and links |
-//! | [`analysis`] | Answers about a design: guarantees, harmful schedules, causes and availability |
-//! | [`course`] | Judging and grading attempts at a lesson's tasks |
+//! The [`scenario`] module has the types that make up a scenario. Invalid input gives [`Errors`],
+//! each with a path and an [`ErrorKind`].
+//!
+//! # Stability
+//!
+//! Semantic versioning covers what this documentation shows. The hidden items are public only for
+//! the page, the command line tool and the tests, and may change in any release.
+//!
+//! Results are `#[non_exhaustive]`. The structs in [`scenario`] can be written as literals instead,
+//! but gain a field with each new key of the format, so end a literal with `..Default::default()`.
 
 #![warn(clippy::missing_errors_doc)]
 
+pub mod scenario;
+
+// ARCHITECTURE.md describes these modules.
+#[doc(hidden)]
 pub mod analysis;
+#[doc(hidden)]
 pub mod check;
 mod codec;
+#[doc(hidden)]
 pub mod course;
+#[doc(hidden)]
 pub mod model;
+#[doc(hidden)]
 pub mod report;
+#[doc(hidden)]
 pub mod run;
-pub mod scenario;
+#[doc(hidden)]
 pub mod sim;
+#[doc(hidden)]
 pub mod trace;
 
-pub use analysis::explore::{Answer, Conclusion, Options};
-pub use check::Verdict;
-pub use model::resource::Check;
-pub use report::{Headline, Report};
-pub use run::Run;
-pub use scenario::{Document, Errors, Scenario};
+// Reading a scenario.
+#[doc(inline)]
+pub use {
+    course::gallery::{Entry, gallery, gallery_entry},
+    scenario::{Document, Error, ErrorKind, Errors, Scenario, Variant},
+    sim::time::{Duration, Instant, Offset, TimeRange},
+};
+
+// Running it.
+#[doc(inline)]
+pub use {
+    check::{FindingId, Metric, Metrics, Severity, Verdict},
+    report::{Cause, CauseKind, ChainLink, Finding, Headline, Overlap, Report},
+    run::Run,
+    sim::id::{FencingToken, ProcessId, RecordId},
+    sim::protocol::{Outcome, Reason},
+    trace::history::Operation,
+};
+
+// Checking the run.
+#[doc(inline)]
+pub use report::{
+    AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
+    ExpectedRead, ExpectedWrite, Mismatch, Protection,
+};
+
+// Exploring and assessing the design.
+#[doc(inline)]
+pub use analysis::{
+    assessment::{Advice, DesignReport, Detail, Fact, Fix},
+    availability::{AvailabilityMetric, Figure, FigureValue},
+    explore::{
+        Answer, Budget, Clocks, Conclusion, Coverage, FaultBounds, Options, Rating, Safety,
+        TestedAssumption,
+    },
+};

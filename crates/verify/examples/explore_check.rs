@@ -44,7 +44,7 @@ fn main() -> Result<(), Errors> {
 /// "FAILED".
 fn compare(scenario: &Scenario, sample_size: Option<usize>) -> Result<String, Errors> {
     let budget = Budget { singles: BUDGET, pairs: BUDGET, shards: 1 };
-    let conclusion = scenario.explore(Options { budget, ..Options::default() })?;
+    let conclusion = scenario.explore(Options::default().with_budget(budget))?;
     let title = conclusion.answer.title();
 
     let mut search = BruteForce::default();

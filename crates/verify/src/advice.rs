@@ -13,7 +13,7 @@ pub const NO_SEARCH: Budget = Budget { singles: 0, pairs: 0, shards: 1 };
 ///
 /// Panics if the scenario is invalid.
 pub fn changes(scenario: &Scenario, budget: Budget) -> Vec<Fix> {
-    let options = Options { moves: 1, budget, ..Options::default() };
+    let options = Options::default().with_moves(1).with_budget(budget);
     let report = scenario.assess(options, Detail::Brief).expect("the scenario is valid");
     report.advice.expect("a finished report has advice").changes().cloned().collect()
 }

@@ -140,14 +140,13 @@ fn fault(rng: &mut Rng, names: &[&str]) -> Fault {
 }
 
 fn client(rng: &mut Rng, name: &str, replicas: &[&str]) -> Client {
+    let mut lease = LeaseOverrides::default();
+    lease.request_timeout = Some(Some(Duration::from_millis(600)));
+    lease.retries = Some(2);
     Client {
         name: name.into(),
         connects_to: Some(any_replica(rng, replicas)),
-        lease: LeaseOverrides {
-            request_timeout: Some(Some(Duration::from_millis(600))),
-            retries: Some(2),
-            ..LeaseOverrides::default()
-        },
+        lease,
         steps: steps(rng, name),
         ..Client::default()
     }

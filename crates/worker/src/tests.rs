@@ -137,7 +137,7 @@ fn a_protected_design_is_answered_first_and_later_results_only_add_to_it() {
 fn the_page_agrees_with_the_command_line_on_the_whole_gallery() {
     assert_eq!(Worker::default().options, Options::default());
     let budget = Options::default().budget.divided_by(40);
-    let options = Options { budget, ..Options::default() };
+    let options = Options::default().with_budget(budget);
     for name in gallery().iter().map(|entry| entry.name) {
         let scenario = scenario(name);
         let conclusion = scenario.explore(options).unwrap();

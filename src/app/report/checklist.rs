@@ -218,7 +218,7 @@ mod tests {
             ..Route::default()
         };
         let mut scenario = App::new(&route).scenario().as_ref().clone();
-        scenario.clients[1].lease = scenario.clients[0].lease.clone();
+        scenario.clients[1].lease = scenario.clients[0].lease;
         let advice = ShownScenario::new(scenario.into()).unwrap().check_stops_in_time();
         assert!(advice.followed, "{advice:?}");
         assert!(advice.evidence.starts_with("The safety margin was not enough."), "{advice:?}");

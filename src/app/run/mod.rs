@@ -111,8 +111,9 @@ impl ShownScenario {
     pub(crate) fn run(&self) -> &Shared<Run> {
         self.run.get_or_init(|| {
             let warnings = self.warnings.clone();
-            let run = self.plan.clone().run().with_causes(&self.scenario);
-            Shared::new(leaseline::Run { warnings, ..run }.into())
+            let mut run = self.plan.clone().run().with_causes(&self.scenario);
+            run.warnings = warnings;
+            Shared::new(run.into())
         })
     }
 

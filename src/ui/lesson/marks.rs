@@ -4,7 +4,7 @@ use crate::ui::lesson::drawing::find_process;
 use leaseline::scenario::Mark;
 use leaseline::trace::RunInfo;
 use leaseline_draw::view::gesture::TimelineItem;
-use leaseline_draw::view::{Span, Area, Point, Scene, Subject, px};
+use leaseline_draw::view::{Area, Point, Scene, Span, Subject, px};
 use yew::prelude::*;
 
 /// Renders a glow on the visible shapes of a mark.

@@ -141,7 +141,10 @@ impl ReportUpdate {
         let report = if self.report.needs == needs {
             self.report.clone()
         } else {
-            Shared::new(DesignReport { needs, tuning: None, ..DesignReport::clone(&self.report) })
+            let mut report = DesignReport::clone(&self.report);
+            report.needs = needs;
+            report.tuning = None;
+            Shared::new(report)
         };
         ShownReport { report, is_outdated }
     }

@@ -85,7 +85,7 @@ fn paused_holder(c: &mut Criterion) {
 /// Searches all single moves, as the page does after each edit.
 fn explore(c: &mut Criterion) {
     let scenario = Document::parse(PAUSED_HOLDER).expect("a valid scenario").scenario;
-    let options = Options { moves: 1, ..Options::default() };
+    let options = Options::default().with_moves(1);
     let explore = || scenario.explore(options).expect("a valid scenario");
     let mut group = c.benchmark_group("explore");
     group.throughput(Throughput::Elements(explore().coverage.schedules));

@@ -20,6 +20,7 @@ keyword_enums! {
 
 keyword_enums! {
     /// The kind of a finding.
+    #[non_exhaustive]
     pub enum FindingId {
         /// Several clients believed they held the lease at the same time.
         Overlap = "overlap",

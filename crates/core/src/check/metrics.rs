@@ -6,6 +6,7 @@ use crate::sim::time::Duration;
 
 /// The counts and durations that an `expect` block can check.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[non_exhaustive]
 pub struct Metrics {
     /// The number of `stale-write-accepted` findings.
     pub stale_writes_accepted: u32,
@@ -33,6 +34,7 @@ pub struct Metrics {
 
 keyword_enums! {
     /// One of the [`Metrics`], by name.
+    #[non_exhaustive]
     pub enum Metric {
         /// The number of `stale-write-accepted` findings.
         StaleWritesAccepted = "stale_writes_accepted",

@@ -7,6 +7,7 @@ use crate::sim::setting::keyword_enums;
 
 keyword_enums! {
     /// The way a cause contributed to the harm or the wait.
+    #[non_exhaustive]
     pub enum CauseKind {
         /// A fault, pause or clock error that the outcome depends on.
         Fault = "fault",
@@ -41,6 +42,7 @@ pub(crate) enum Topic {
 
 /// One cause of a run's harm or long wait. It displays as a clause: "A was paused for 15 s".
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Cause {
     /// The way it contributed.
     pub kind: CauseKind,

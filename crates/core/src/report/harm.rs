@@ -22,6 +22,7 @@ pub struct Harm {
 
 impl Report {
     /// Returns the harm done by the operation with the given record, if it did any.
+    #[doc(hidden)]
     pub fn harm(&self, record: RecordId) -> Option<&Harm> {
         let index = self.harms.binary_search_by_key(&record, |harm| harm.record).ok()?;
         self.harms.get(index)

@@ -7,6 +7,7 @@ use std::fmt;
 ///
 /// Both sentences are ready to print. Do not capitalize them, because they may start with a name.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Headline {
     /// The outcome, as a full sentence.
     pub outcome: String,
@@ -16,9 +17,11 @@ pub struct Headline {
 
 impl Headline {
     /// The most words in a headline, unless names have several words. Units count as words.
+    #[doc(hidden)]
     pub const MAX_WORDS: usize = 22;
 
     /// Returns the number of words in both sentences.
+    #[doc(hidden)]
     pub fn word_count(&self) -> usize {
         let sentences = [&self.outcome].into_iter().chain(&self.reason);
         sentences.flat_map(|sentence| sentence.split_whitespace()).count()

@@ -145,6 +145,7 @@ struct RegisterOperation<'a> {
 
 impl Report {
     /// Serializes the report, with its keys in the documented order.
+    #[doc(hidden)]
     pub fn to_json(&self, run_info: &RunInfo, trace: &Trace, header: &ReportHeader<'_>) -> Value {
         let history = &self.history;
         let names = |ids: &[ProcessId]| ids.iter().map(|id| run_info.name(*id)).collect();

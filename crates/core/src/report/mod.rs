@@ -56,6 +56,7 @@ pub struct Finding {
 
 /// One sentence of the causal chain.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct ChainLink {
     /// The time of the event.
     pub at: Instant,
@@ -101,6 +102,7 @@ pub struct Report {
     /// causes, repetitions and a wrong balance.
     pub notes: Vec<String>,
     /// The indexed events of the run.
+    #[doc(hidden)]
     pub history: History,
     /// All overlaps, in chronological order.
     pub overlaps: Vec<Overlap>,
@@ -109,10 +111,12 @@ pub struct Report {
     /// All findings, in chronological order.
     pub findings: Vec<Finding>,
     /// The operations that did harm, ordered by record.
+    #[doc(hidden)]
     pub harms: Vec<Harm>,
     /// Summary counts and durations.
     pub metrics: Metrics,
     /// The decisive change of leader, if the run has a Raft group.
+    #[doc(hidden)]
     pub leader_change: Option<LeaderChange>,
     /// A clause that names the unfinished clients, if the run ended before their last read or
     /// write. A run that reaches the record limit has a [`FindingId::RunTruncated`] finding
@@ -134,6 +138,7 @@ impl RawFinding {
 
 impl Report {
     /// Checks and explains a stored run.
+    #[doc(hidden)]
     pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
         let monitors = &Monitors::replay(run_info, config, trace);
         let mut history = History::new(run_info, config, trace);
@@ -210,12 +215,14 @@ impl Report {
     ///
     /// For a Raft group, returns the end of the run instead. The drawing dims everything after the
     /// instant shown, and a read's result is drawn after its response.
+    #[doc(hidden)]
     pub fn initial_instant(&self) -> Instant {
         let last = self.chain.last().filter(|_| self.history.group.is_none());
         last.map_or(self.history.end, |link| link.at)
     }
 
     /// Returns the headline, chain and notes as one paragraph, the drawing's text alternative.
+    #[doc(hidden)]
     pub fn description(&self) -> String {
         let mut text = format!("{}: {}", self.verdict.title(), self.headline);
         for sentence in self.chain.iter().map(|link| &link.sentence).chain(&self.notes) {

@@ -17,20 +17,24 @@ pub use outcome::write_outcome;
 pub use plan::Plan;
 pub use simulate::{Quiescence, Simulator, simulate};
 
-use crate::report::Report;
+use crate::report::{Expectation, Mismatch, Report, compare};
 use crate::run::ending::cut_off_clients;
 use crate::scenario::{Errors, Scenario, Timestamp};
-use crate::sim::id::RecordId;
+use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::time::Instant;
 use crate::trace::describe::TimeFormat;
+use crate::trace::history::Operation;
 use crate::trace::{Record, RecordKind, Trace};
 
 /// One simulated execution of a scenario.
 #[derive(Debug)]
+#[non_exhaustive]
 pub struct Run {
     /// The compiled scenario.
+    #[doc(hidden)]
     pub plan: Plan,
     /// Every event, in order.
+    #[doc(hidden)]
     pub trace: Trace,
     /// The verdict, the findings and their explanation.
     pub report: Report,
@@ -42,6 +46,7 @@ pub struct Run {
 
 impl Scenario {
     /// Returns the format for displaying this scenario's instants: elapsed time or time of day.
+    #[doc(hidden)]
     pub fn time_format(&self) -> TimeFormat {
         TimeFormat { start: self.start_time.map(Timestamp::time_of_day) }
     }
@@ -57,8 +62,7 @@ impl Scenario {
     /// # Examples
     ///
     /// ```
-    /// use leaseline::course::gallery::gallery_entry;
-    /// use leaseline::{Document, Verdict};
+    /// use leaseline::{Document, Verdict, gallery_entry};
     ///
     /// let entry = gallery_entry("paused-holder").expect("a built-in scenario");
     /// let document = Document::parse(entry.json)?;
@@ -90,8 +94,50 @@ impl Plan {
 }
 
 impl Run {
+    /// Returns the writes that reached a resource, in the order in which they were handled.
+    pub fn writes(&self) -> &[Operation] {
+        &self.report.history.writes
+    }
+
+    /// Returns the name of a client, node or resource.
+    ///
+    /// # Panics
+    ///
+    /// Panics if `process` is not part of this run.
+    pub fn name(&self, process: ProcessId) -> &str {
+        self.plan.run_info.name(process)
+    }
+
+    /// Returns the ways in which this run differs from an `expect` block.
+    ///
+    /// The block's `protected` and `availability` describe the design, so they are not checked.
+    ///
+    /// # Examples
+    ///
+    /// ```
+    /// use leaseline::{Document, gallery_entry};
+    ///
+    /// let entry = gallery_entry("paused-holder").expect("a built-in scenario");
+    /// let mut document = Document::parse(entry.json)?;
+    /// let expected = document.expect.expect("built-in scenarios state their outcome");
+    /// assert!(document.scenario.run()?.check(&expected).is_empty());
+    ///
+    /// // Without its fence, the storage accepts a write that it should reject.
+    /// document.scenario.resources[0].check = None;
+    /// let run = document.scenario.run()?;
+    /// assert!(!run.check(&expected).is_empty());
+    ///
+    /// let stale = run.writes().iter().find(|write| write.stale).expect("a stale write");
+    /// assert_eq!(run.name(stale.client), "A");
+    /// # Ok::<(), leaseline::Errors>(())
+    /// ```
+    pub fn check(&self, expected: &Expectation) -> Vec<Mismatch> {
+        compare(expected, &self.report, &self.plan.run_info)
+    }
+
     /// Returns the run as it stands at the instant `now`, events at that instant included.
     #[must_use]
+    #[doc(hidden)]
     pub fn so_far(&self, now: Instant) -> Self {
         let count = self.trace.records.partition_point(|record| record.at <= now);
         self.with_records(self.trace.records[..count].to_vec(), now)
@@ -103,6 +149,7 @@ impl Run {
     ///
     /// Panics if `end` is not in the trace.
     #[must_use]
+    #[doc(hidden)]
     pub fn cut_short_at(&self, end: RecordId) -> Self {
         let last = Record { kind: RecordKind::Truncated, ..*self.trace.get(end) };
         let mut records = self.trace.records[..end.index()].to_vec();

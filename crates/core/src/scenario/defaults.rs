@@ -57,11 +57,13 @@ impl Service {
     }
 
     /// Returns the TTL of the preset, or else the system's default.
+    #[doc(hidden)]
     pub fn default_ttl(&self) -> Ttl {
         self.preset_value("ttl").and_then(Ttl::from_value).unwrap_or(self.system.ttl)
     }
 
     /// Returns the value that the preset gives to a general setting, if any.
+    #[doc(hidden)]
     pub fn preset_value(&self, key: &str) -> Option<SettingValue> {
         self.preset.as_ref()?.general_value(key)
     }
@@ -92,12 +94,14 @@ impl Service {
 
     /// Returns whether an application can get a fencing token from this system, given the right
     /// settings.
+    #[doc(hidden)]
     pub fn can_issue_tokens(&self) -> bool {
         self.system.vocabulary.token.is_some()
     }
 
     /// Selects the system's most reliable source of fencing tokens. If that changed a setting,
     /// returns the source as a noun phrase, such as "the lock node's czxid".
+    #[doc(hidden)]
     pub fn use_best_token(&mut self) -> Option<&'static str> {
         let token = self.system.vocabulary.token?;
         let is_changed = self.configure(token.settings);
@@ -106,6 +110,7 @@ impl Service {
 
     /// Returns the default settings of a client that requests `ttl`. The client's timers are based
     /// on the TTL that the service grants, which may differ from the requested TTL.
+    #[doc(hidden)]
     pub fn default_client(&self, ttl: Ttl) -> LeaseSettings {
         let granted = self.granted_ttl(ttl);
         let mut lease = (self.system.client_defaults)(granted);

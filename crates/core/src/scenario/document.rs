@@ -29,11 +29,13 @@ pub struct Document {
     /// The expected outcome of the base scenario.
     pub expect: Option<Expectation>,
     /// The lesson, if any.
+    #[doc(hidden)]
     pub lesson: Option<Lesson>,
 }
 
 /// A modified version of the base scenario.
 #[derive(Clone, Debug, PartialEq)]
+#[non_exhaustive]
 pub struct Variant {
     /// The name that selects the variant.
     pub name: String,
@@ -58,8 +60,7 @@ impl Document {
     /// # Examples
     ///
     /// ```
-    /// use leaseline::Document;
-    /// use leaseline::scenario::ErrorKind;
+    /// use leaseline::{Document, ErrorKind};
     ///
     /// let text = r#"{ "leaseline": 1, "service": { "tll": "10s" }, "clients": [] }"#;
     /// let errors = Document::parse(text).unwrap_err();
@@ -108,6 +109,7 @@ impl Document {
     }
 
     /// Returns the number of tasks and questions in the lesson.
+    #[doc(hidden)]
     pub fn task_count(&self) -> usize {
         let steps = self.lesson.iter().flat_map(|lesson| &lesson.steps);
         steps.map(lesson::LessonStep::task_count).sum()

@@ -93,6 +93,7 @@ impl Error {
     }
 
     /// Formats the error for callers that print their own line number.
+    #[doc(hidden)]
     pub fn without_line_number(&self) -> String {
         if self.kind == ErrorKind::Syntax { self.message.clone() } else { self.to_string() }
     }

@@ -22,6 +22,7 @@ impl Scenario {
     /// # Panics
     ///
     /// Panics if the scenario has no resource at `index`.
+    #[doc(hidden)]
     pub fn resource_kind(&self, index: usize) -> ResourceKind {
         let resource = &self.resources[index];
         match resource.kind {

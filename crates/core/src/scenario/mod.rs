@@ -8,9 +8,11 @@ mod document;
 mod duration;
 pub(crate) mod error;
 mod format;
+#[doc(hidden)]
 pub mod json;
 mod kind;
 mod lesson;
+#[doc(hidden)]
 pub mod link;
 mod model;
 pub(crate) mod names;
@@ -22,28 +24,58 @@ mod timestamp;
 mod upgrade;
 pub(crate) mod validate;
 
-pub use crate::codec::closest;
-pub use crate::sim::setting::Keyword;
 pub use document::{Document, Variant};
-pub use duration::duration as parse_duration;
 pub use error::{Error, ErrorKind, Errors};
 pub use format::{print, schema};
-pub use lesson::{
-    AnswerStyle, Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Paragraph, Recap, Span,
-    SwitchOption, Task, TaskAnswer, ValueRange, ViewMode,
-};
 pub use model::{
     Action, CheckMethod, CheckStep, Client, Clock, ClockStep, Cut, Fault, FenceOn, FollowerStart,
     Group, GroupStart, Link, Network, Node, Pause, PauseCause, PauseStart, Resource, Scenario,
     ServedBy, Service, Source, Step, Transfer, Write,
 };
-pub(crate) use names::{Names, SERVICE};
-pub use names::{ProcessName, message_client};
+pub use names::ProcessName;
 pub use patch::{PatchOp, PatchStep};
-pub use preset::{Library, Preset, PresetCase, PresetRemedy, PresetRule, PresetSetting};
-pub use program::{step_names, step_path};
+pub use preset::{Library, Preset};
 pub use timestamp::Timestamp;
+
+// The values of keys whose types the simulator defines.
+#[doc(inline)]
+pub use crate::{
+    model::client::{Else, TokenChoice, WriteElse},
+    model::resource::{Check, Checks, ResourceKind},
+    model::service::System,
+    sim::kernel::Thread,
+    sim::protocol::{ReadMode, SafetyRule, Ttl},
+    sim::setting::SettingValue,
+};
+
+/// A client's `lease` settings, and the values of those that are keywords.
+pub mod lease {
+    #[doc(inline)]
+    pub use crate::sim::protocol::{
+        AfterLoss, AfterRestart, AutoRelease, ClockKind, CountedFrom, InFlight, LeaseOverrides,
+        LocalCheck, LossDetection, OnDeniedRenewal, OnDoubt, OnLoss, OnReentry, OnRejection,
+        OnUnansweredAcquire, ReleaseChecks, RenewalMode, RenewedBy, RenewsUntil, TakeoverTtl,
+        Transport, UnknownAcquire, WaitsFor,
+    };
+}
+
+// For the page and the command line tool.
+#[doc(hidden)]
+pub use {
+    crate::codec::closest,
+    crate::sim::setting::Keyword,
+    duration::duration as parse_duration,
+    lesson::{
+        AnswerStyle, Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Paragraph, Recap,
+        Span, SwitchOption, Task, TaskAnswer, ValueRange, ViewMode,
+    },
+    names::message_client,
+    preset::{PresetCase, PresetRemedy, PresetRule, PresetSetting},
+    program::{step_names, step_path},
+    validate::{MAX_FAULTS, MAX_STEPS, settings_error},
+};
+
+pub(crate) use names::{Names, SERVICE};
 pub(crate) use validate::MAX_RATE_PPM;
-pub use validate::{MAX_FAULTS, MAX_STEPS, settings_error};
 
 use crate::codec::quoted;

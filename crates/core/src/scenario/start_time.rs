@@ -32,6 +32,7 @@ impl Scenario {
     /// # Errors
     ///
     /// Fails if the run would last more than 30 days.
+    #[doc(hidden)]
     pub fn place_timestamp(
         &mut self,
         timestamp: Timestamp,

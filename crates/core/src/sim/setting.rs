@@ -88,6 +88,7 @@ pub trait Keyword: Copy + PartialEq + 'static {
 }
 
 /// Declares enums that implement [`Keyword`]. Each variant is written as `Name = "keyword"`.
+#[doc(hidden)]
 #[macro_export]
 macro_rules! keyword_enums {
     ($($(#[$meta:meta])* pub enum $name:ident {

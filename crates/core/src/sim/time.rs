@@ -112,6 +112,7 @@ impl Duration {
     }
 
     /// Formats the duration with a single unit, which every library's parser accepts: "150s", "3m".
+    #[doc(hidden)]
     pub fn with_one_unit(self) -> String {
         const SECOND: u64 = 1_000_000;
         let micros = self.micros();

@@ -153,5 +153,5 @@ pub fn assert_draws(scenario: &Scenario, run: &Run, layout: &Layout) -> String {
 
 fn explore(scenario: &Scenario) {
     let budget = Budget { singles: EXPLORE_BUDGET, pairs: EXPLORE_BUDGET, shards: 1 };
-    ok_or_check_error(scenario.explore(Options { budget, ..Options::default() }));
+    ok_or_check_error(scenario.explore(Options::default().with_budget(budget)));
 }

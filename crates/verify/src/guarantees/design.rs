@@ -9,10 +9,11 @@ use fastrand::Rng;
 use leaseline::model::client::{Else, TokenChoice, WriteElse};
 use leaseline::model::resource::ResourceKind;
 use leaseline::model::service::System;
+use leaseline::scenario::Check;
 use leaseline::scenario::FenceOn;
 use leaseline::sim::protocol::{LeaseOverrides, Outcome, ReadMode, SafetyRule};
 use leaseline::sim::setting::{Keyword, Setting, SettingKind};
-use leaseline::{Check, Document, Scenario};
+use leaseline::{Document, Scenario};
 use serde_json::{Value, json};
 
 use crate::guarantees::{one_in, pick};

@@ -102,7 +102,7 @@ pub fn check_thorough_answer(seed: u64) -> Result<(), String> {
     let rng = &mut Rng::with_seed(seed);
     let design = covered_design(rng, system(seed));
     let explore =
-        |budget| design.explore(Options { budget, ..Options::default() }).expect("a valid design");
+        |budget| design.explore(Options::default().with_budget(budget)).expect("a valid design");
     let quick = explore(Budget::QUICK);
     let thorough = explore(Budget::THOROUGH);
     if (quick.answer == Answer::Protected) == (thorough.answer == Answer::Protected) {
@@ -137,7 +137,7 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
     let mut explore = |scenario: &Scenario, moves| {
         let records = pick(rng, &[1, 2000, 20_000]);
         let budget = Budget { singles: records, pairs: records, shards: 1 };
-        let options = Options { moves, budget, ..Options::default() };
+        let options = Options::default().with_moves(moves).with_budget(budget);
         scenario.explore(options).expect("a valid design")
     };
     let first = explore(&design, 1);

@@ -18,7 +18,7 @@ fn design(name: &str) -> Scenario {
 /// Explores on a fraction of the default budget, which is enough for the races.
 fn explore(scenario: &Scenario) -> Conclusion {
     let budget = Budget::QUICK.divided_by(20);
-    let options = Options { moves: 1, budget, ..Options::default() };
+    let options = Options::default().with_moves(1).with_budget(budget);
     scenario.explore(options).expect("a valid scenario")
 }
 
@@ -149,7 +149,7 @@ fn unusual_programs_and_retries_are_lucky() {
         assert_eq!(known_harm.run().unwrap().report.verdict, Verdict::Violated, "{name}");
         assert!(!design.guarantee().unwrap().is_covered(), "{name}");
 
-        let options = Options { moves: 1, ..Options::default() };
+        let options = Options::default().with_moves(1);
         let Conclusion { answer, sentence, counterexample, .. } =
             explore_until_known(&design, options, 50_000);
         assert_eq!(answer, Answer::Lucky, "{name}: {sentence}");

@@ -24,7 +24,7 @@ const BUDGET: Budget = Budget { singles: 10_000, pairs: 0, shards: 1 };
 const MAX_LINES: usize = 24;
 
 fn assess(scenario: &Scenario) -> DesignReport {
-    let options = Options { moves: 1, budget: BUDGET, ..Options::default() };
+    let options = Options::default().with_moves(1).with_budget(BUDGET);
     scenario.assess(options, Detail::Brief).expect("the scenario is valid")
 }
 

@@ -67,7 +67,7 @@ fn solves(task: &Task, attempt: &Scenario) -> bool {
 
     // Protected comes from the analysis, so a short search gives the same result.
     let budget = Budget { singles: 1_000, pairs: 0, shards: 1 };
-    let options = Options { budget, ..Options::default() };
+    let options = Options::default().with_budget(budget);
     let conclusion = attempt.explore(options).expect("a valid attempt");
     attack(task, attempt, Some(&conclusion.into())).is_some_and(|result| result.passed)
 }

@@ -24,7 +24,7 @@ fn scenario(name: &str, variant: &str) -> Scenario {
 }
 
 fn single_moves() -> Options {
-    Options { moves: 1, ..Options::default() }
+    Options::default().with_moves(1)
 }
 
 fn explore(scenario: &Scenario) -> Conclusion {
@@ -193,7 +193,7 @@ fn long_work_needs_longer_pauses() {
 fn enabling_token_resets_defeats_fencing() {
     let scenario = two_clients("10s", "token");
     let budget = Budget { shards: 1, ..Options::default().budget };
-    let options = Options { resets_tokens: true, budget, ..Options::default() };
+    let options = Options::default().with_token_resets(true).with_budget(budget);
     let conclusion = scenario.explore(options).unwrap();
     assert_eq!(conclusion.answer, Answer::Lucky, "{}", conclusion.sentence);
     let report = replay(&conclusion.counterexample.expect("a counterexample"));
@@ -205,7 +205,7 @@ fn only_the_analysis_decides_whether_a_design_is_protected() {
     let budget = Budget { singles: 0, pairs: 0, shards: 1 };
     let max_duration = Some(Duration::from_millis(1));
     for options in
-        [Options { budget, ..single_moves() }, Options { max_duration, ..single_moves() }]
+        [single_moves().with_budget(budget), single_moves().with_max_duration(max_duration)]
     {
         let answer = |check| two_clients("10s", check).explore(options).unwrap().answer;
         assert_eq!(answer("token"), Answer::Protected);
@@ -216,7 +216,7 @@ fn only_the_analysis_decides_whether_a_design_is_protected() {
 #[test]
 fn the_result_does_not_depend_on_slicing_or_task_order() {
     let defaults = Options::default();
-    let options = Options { budget: Budget { pairs: 100_000, ..defaults.budget }, ..defaults };
+    let options = defaults.with_budget(Budget { pairs: 100_000, ..defaults.budget });
     for scenario in [two_clients("10s", "none"), two_clients("10s", "token")] {
         let mut explorer = Explorer::new(&scenario, options).unwrap();
         // Run the tasks in reverse order, and in small slices.

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 
 use leaseline::course::gallery::{DEFAULT_SCENARIO, gallery, gallery_entry};
-use leaseline::report::compare;
 use leaseline::run::compile;
 use leaseline::scenario::{Document, Scenario, print};
 use leaseline_verify::strategy::scenarios;
@@ -71,7 +70,7 @@ fn an_expected_token_may_be_a_range() {
         });
         let document = Document::from_value(file).unwrap();
         let run = document.scenario.run().unwrap();
-        let mismatches = compare(&document.expect.unwrap(), &run.report, &run.plan.run_info);
+        let mismatches = run.check(&document.expect.unwrap());
         assert_eq!(mismatches.len(), mismatch_count);
     }
 }

@@ -57,7 +57,7 @@ struct Outcome {
 
 fn outcome(scenario: &Scenario, expect: &Expectation) -> Outcome {
     let run = scenario.run().expect("a valid scenario");
-    let mismatches = compare(expect, &run.report, &run.plan.run_info);
+    let mismatches = run.check(expect);
     Outcome { facts: facts(&run), mismatches: mismatches.iter().map(ToString::to_string).collect() }
 }
 

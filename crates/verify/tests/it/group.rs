@@ -1,6 +1,5 @@
 //! Tests Raft groups with scenario files, hand-computed schedules and random schedules.
 
-use leaseline::report::compare;
 use leaseline::scenario::{Document, Scenario, print};
 use leaseline::sim::protocol::{ReadMode, ReplicaRole};
 use leaseline::trace::describe::plain;
@@ -36,7 +35,7 @@ fn every_scenario_and_variant_meets_its_expectations() {
         for Version { variant, scenario, expect } in versions(&document) {
             let expect = expect.unwrap_or_else(|| panic!("{name} {variant} has no `expect` block"));
             let run = run(scenario);
-            let differences = compare(expect, &run.report, &run.plan.run_info);
+            let differences = run.check(expect);
             failures.extend(
                 differences.iter().map(|difference| format!("{name} {variant}: {difference}")),
             );

@@ -21,7 +21,7 @@ fn document(file: &str) -> Document {
 /// Explores races and a small sample of single moves.
 fn explore(scenario: &Scenario, clocks: Option<Clocks>) -> Conclusion {
     let budget = Budget::QUICK.divided_by(10);
-    let options = Options { moves: 1, clocks, budget, ..Options::default() };
+    let options = Options::default().with_moves(1).with_clocks(clocks).with_budget(budget);
     scenario.explore(options).expect("a valid scenario")
 }
 

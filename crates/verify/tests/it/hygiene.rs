@@ -3,6 +3,8 @@
 
 use leaseline::model::service::System;
 use leaseline_verify::files;
+use regex::Regex;
+use std::collections::BTreeMap;
 
 const GENERATED_FILES: [&str; 2] = ["Cargo.lock", "package-lock.json"];
 
@@ -106,6 +108,22 @@ fn lock_services_are_named_only_in_the_service_module() {
         }
     }
     assert!(violations.is_empty(), "move these to the system's module:\n{}", violations.join("\n"));
+}
+
+/// A search for a type's name should find one type, and importing two should need no alias.
+#[test]
+fn no_two_public_types_of_the_engine_share_a_name() {
+    let declaration =
+        Regex::new(r"(?m)^ *pub (?:struct|enum|trait|type) (\w+)").expect("a valid pattern");
+    let mut files_by_name = BTreeMap::new();
+    for file in files::walk("crates/core/src/") {
+        for captures in declaration.captures_iter(&files::read(&file)) {
+            let name = &captures[1];
+            let other = files_by_name.insert(name.to_owned(), file.clone());
+            assert_eq!(other, None, "{file} declares a second `{name}`");
+        }
+    }
+    assert!(files_by_name.contains_key("Scenario"), "the pattern finds no types");
 }
 
 /// Returns whether `text` contains `word` as a whole word.

@@ -159,7 +159,7 @@ fn a_kafka_transaction_lists_what_it_assumes_about_consumers() {
     };
     let assumes = |service| -> Vec<Assumed> {
         let design = kafka_design(&service, "lock-key", &json!({ "work": "4s" }));
-        let options = Options { moves: 1, ..Options::default() };
+        let options = Options::default().with_moves(1);
         design.explore(options).unwrap().assumes.into_iter().map(summarize).collect()
     };
     let not_simulated =
@@ -188,7 +188,7 @@ fn the_search_finds_harm_that_needs_only_a_rebalance() {
     design.clients[1].steps.remove(1);
     // No pause of this length outlasts the session.
     let max_duration = Some(Duration::from_seconds(1));
-    let options = Options { max_duration, moves: 1, ..Options::default() };
+    let options = Options::default().with_max_duration(max_duration).with_moves(1);
     let conclusion = design.explore(options).unwrap();
     assert_eq!(conclusion.answer, Answer::Lucky);
     assert!(conclusion.sentence.starts_with("If there is a rebalance"), "{}", conclusion.sentence);
@@ -201,7 +201,7 @@ fn a_pause_defeats_the_generation_and_the_remedies_replace_its_check() {
     let harmful = most_instructive(&design);
     assert_eq!((harmful.clients[0].pauses.len(), harmful.faults.len()), (1, 1));
 
-    let conclusion = harmful.explore(Options { moves: 1, ..Options::default() }).unwrap();
+    let conclusion = harmful.explore(Options::default().with_moves(1)).unwrap();
     assert!(conclusion.sentence.contains("cleaned up empty groups"), "{}", conclusion.sentence);
 
     let best = changes(&harmful, NO_SEARCH).remove(0);

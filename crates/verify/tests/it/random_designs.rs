@@ -104,7 +104,7 @@ fn being_blocked_does_not_depend_on_the_number_of_instances() {
                 "clients": clients[..count],
             });
             let budget = Budget { singles: 1, pairs: 1, shards: 1 };
-            let options = Options { budget, ..Options::default() };
+            let options = Options::default().with_budget(budget);
             let conclusion = parse(&file).explore(options).unwrap();
             assert_eq!(conclusion.answer, expected, "{count} of {steps}");
         }

@@ -235,7 +235,7 @@ fn a_protected_design_lists_only_the_safeguards_that_it_needs() {
         (json!({ "check": ["token", "version"] }), &["version"]),
     ] {
         let file = design("generic", &resource, &read_modify_write());
-        let options = Options { moves: 1, budget: NO_SEARCH, ..Options::default() };
+        let options = Options::default().with_moves(1).with_budget(NO_SEARCH);
         let report = parse(&file).assess(options, Detail::Full);
         let safeguards = report.unwrap().advice.unwrap().safeguards;
         assert_eq!(safeguards.iter().map(|safeguard| &safeguard.id).collect::<Vec<_>>(), expected);

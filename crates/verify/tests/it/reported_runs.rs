@@ -1,6 +1,5 @@
 //! Runs the public bug reports in `reports/`, each with the reporter's settings and the real fix.
 
-use leaseline::report::compare;
 use leaseline::trace::describe::plain;
 use leaseline_verify::fixtures::{NamedDocument, Version, documents_in, load, versions};
 
@@ -13,7 +12,7 @@ fn every_report_and_its_fixes_run_as_expected() {
         for Version { variant, scenario, expect } in versions(&document) {
             let run = scenario.run().expect("a valid scenario");
             let expect = expect.expect("an `expect` block");
-            let mismatches = compare(expect, &run.report, &run.plan.run_info);
+            let mismatches = run.check(expect);
             failures.extend(mismatches.iter().map(|text| format!("{name} {variant}: {text}")));
             if !expect.availability.is_empty() {
                 let figures = scenario.availability().expect("a valid scenario");

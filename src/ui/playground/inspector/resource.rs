@@ -3,8 +3,8 @@
 use super::{Fields, amount_field, name_field, toggle};
 use crate::app::{App, Command, Edit, Path, Selection, ShownScenario, ValueEdit, describe, form};
 use crate::ui::widgets::{click, filtered_keyword_menu, keyword_menu};
-use leaseline::Check;
 use leaseline::model::resource::ResourceKind;
+use leaseline::scenario::Check;
 use yew::prelude::*;
 
 pub(super) fn fields(app: &App, dispatch: &Callback<Command>, resource: usize) -> Fields {

@@ -25,14 +25,11 @@ impl Scenario {
     /// # Examples
     ///
     /// ```
-    /// use leaseline::analysis::assessment::Detail;
-    /// use leaseline::analysis::explore::Rating;
-    /// use leaseline::course::gallery::gallery_entry;
-    /// use leaseline::{Document, Options};
+    /// use leaseline::{Detail, Document, Options, Rating, gallery_entry};
     ///
     /// let entry = gallery_entry("two-deposits").expect("a built-in scenario");
     /// let scenario = Document::parse(entry.json)?.scenario;
-    /// let report = scenario.assess(Options { moves: 1, ..Options::default() }, Detail::Brief)?;
+    /// let report = scenario.assess(Options::default().with_moves(1), Detail::Brief)?;
     /// assert_eq!(report.safety.rating, Rating::Lucky);
     /// let fixes = report.advice.expect("a finished report").fixes;
     /// assert_eq!(fixes[0].rating, Rating::Protected);

@@ -9,6 +9,7 @@ use crate::trace::describe;
 
 /// One line of the summary of a design.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct Fact {
     /// The subject, such as "Lock" or the name of a resource.
     pub topic: String,

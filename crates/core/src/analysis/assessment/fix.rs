@@ -12,6 +12,7 @@ pub const MAX_FIXES: usize = 3;
 
 /// The design changes that were simulated.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct Advice {
     /// The best changes, most urgent first. There are at most [`MAX_FIXES`].
     pub fixes: Vec<Fix>,
@@ -35,6 +36,7 @@ impl Advice {
     }
 
     /// Sums up the changes that are not offered in one line, if there are any.
+    #[doc(hidden)]
     pub fn others_line(&self) -> Option<String> {
         let alternatives = labels_sentence("Also helps", &self.alternatives);
         let insufficient = labels_sentence("Not enough", &self.insufficient);
@@ -51,6 +53,7 @@ fn labels_sentence(heading: &str, changes: &[Fix]) -> Option<String> {
 
 /// A design change and its simulated effect. Its texts are in Markdown.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct Fix {
     /// A stable identifier, such as `token`. A combination has the identifier of its main change.
     pub id: String,

@@ -3,8 +3,8 @@
 //! The page, the Markdown export and `leaseline explore` all render one [`DesignReport`]. Its texts
 //! are in Markdown, in which backticks mark the names of settings.
 //!
-//! [`Scenario::assess`] builds a report in one call. Use an [`Assessor`] to build it in slices or
-//! on several threads.
+//! [`Scenario::assess`](crate::Scenario::assess) builds a report in one call. Use an [`Assessor`]
+//! to build it in slices or on several threads.
 
 mod advice;
 mod assessor;
@@ -28,6 +28,7 @@ pub use summary::{Card, Question};
 
 /// Everything that is known about a design so far.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct DesignReport {
     /// The scenario's title.
     pub title: String,
@@ -44,6 +45,7 @@ pub struct DesignReport {
     /// The availability that the user asked for.
     pub needs: AvailabilityLimits,
     /// The settings that meet the needs, once the search for them has ended.
+    #[doc(hidden)]
     pub tuning: Option<Tuning>,
     /// What the search did and did not cover, one item each.
     pub coverage: Vec<String>,
@@ -66,6 +68,7 @@ impl DesignReport {
     }
 
     /// Returns the heading of the list of fixes.
+    #[doc(hidden)]
     pub fn fixes_heading(&self) -> &'static str {
         match &self.advice {
             Some(advice) if advice.fixes.is_empty() => "No fix found",

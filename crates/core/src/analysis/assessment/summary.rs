@@ -39,6 +39,7 @@ pub struct Card {
 
 impl DesignReport {
     /// Returns both answers. A design without writes leads with availability.
+    #[doc(hidden)]
     pub fn cards(&self) -> [Card; 2] {
         let rating = self.safety.rating;
         let safety = Card {

@@ -9,6 +9,7 @@ const LABEL_WIDTH: usize = 25;
 
 impl DesignReport {
     /// Renders the two answers as plain text.
+    #[doc(hidden)]
     pub fn answers_text(&self) -> String {
         let width = Question::Availability.text().len();
         let mut text = String::new();
@@ -21,6 +22,7 @@ impl DesignReport {
 
     /// Renders everything that follows [`DesignReport::answers_text`]. With [`Detail::Brief`], both
     /// together take at most 25 lines.
+    #[doc(hidden)]
     pub fn details_text(&self, detail: Detail) -> String {
         let mut lines = self.tuning_lines();
         if let Some(advice) = self.relevant_advice() {

@@ -28,6 +28,7 @@ keyword_enums! {
 
 impl AvailabilityMetric {
     /// Returns the label that precedes [`Figure::text`].
+    #[doc(hidden)]
     pub const fn label(self) -> &'static str {
         match self {
             Self::Failover => "Failover after a crash",
@@ -59,6 +60,7 @@ impl AvailabilityMetric {
     }
 
     /// Sets or clears the limit for this metric. Does nothing if the metric is not a time.
+    #[doc(hidden)]
     pub const fn set_need(self, needs: &mut AvailabilityLimits, need: Option<Duration>) {
         match self {
             Self::Failover => needs.failover = need,
@@ -209,11 +211,13 @@ impl Figure {
     }
 
     /// Returns the value for a table, such as "23.9 s" or "No".
+    #[doc(hidden)]
     pub fn short_text(&self) -> String {
         self.value.duration().map_or_else(|| self.text(), |time| self.metric.format(time))
     }
 
     /// Returns whether work can stop for good, or stops at the slightest fault.
+    #[doc(hidden)]
     pub fn is_bad(&self) -> bool {
         match self.value {
             FigureValue::Never | FigureValue::Yes => true,

@@ -48,6 +48,7 @@ impl Scenario {
     /// # Errors
     ///
     /// Fails if the scenario is invalid.
+    #[doc(hidden)]
     pub fn availability(&self) -> Result<Availability, Errors> {
         Ok(Design::of(self)?.measure())
     }

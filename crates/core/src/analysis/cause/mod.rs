@@ -36,6 +36,7 @@ impl Scenario {
     /// # Errors
     ///
     /// Fails if [`Scenario::run`] does.
+    #[doc(hidden)]
     pub fn explain(&self) -> Result<Run, Errors> {
         Ok(self.run()?.with_causes(self))
     }

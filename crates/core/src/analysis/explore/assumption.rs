@@ -11,6 +11,7 @@ use crate::sim::time::HORIZON;
 
 /// An assumption of a protected design, and what happens if the assumption is false.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct TestedAssumption {
     /// A stable identifier, such as `durable-fence`.
     pub id: String,

@@ -6,6 +6,7 @@ use crate::trace::describe;
 
 /// The extent of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Coverage {
     /// The number of schedules checked.
     pub schedules: u64,

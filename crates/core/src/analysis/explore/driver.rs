@@ -25,15 +25,15 @@ impl Scenario {
     /// # Examples
     ///
     /// ```
-    /// use leaseline::course::gallery::gallery_entry;
-    /// use leaseline::{Answer, Check, Document, Options};
+    /// use leaseline::scenario::Check;
+    /// use leaseline::{Answer, Document, Options, gallery_entry};
     ///
     /// let entry = gallery_entry("paused-holder").expect("a built-in scenario");
     /// let document = Document::parse(entry.json)?;
     /// // Without the pause and the fence, this run does no harm, but another schedule would.
     /// let mut scenario = document.variant("no pause")?.scenario;
     /// scenario.resources[0].check = Some(Check::None.into());
-    /// let conclusion = scenario.explore(Options { moves: 1, ..Options::default() })?;
+    /// let conclusion = scenario.explore(Options::default().with_moves(1))?;
     /// assert_eq!(conclusion.answer, Answer::Lucky);
     /// # Ok::<(), leaseline::Errors>(())
     /// ```

@@ -9,6 +9,7 @@ use crate::sim::time::{Duration, HORIZON};
 
 /// Options for [`Scenario::explore`]. The defaults are those of the page and the command line.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Options {
     /// The longest pause or delay to inject. Defaults to three TTLs or election timeouts, or more
     /// if the scenario itself has longer pauses, delays or work.
@@ -40,6 +41,7 @@ pub struct Budget {
 
 /// The limits on injected faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct FaultBounds {
     /// The longest pause or delay.
     pub max_duration: Duration,
@@ -97,6 +99,36 @@ impl Budget {
 }
 
 impl Options {
+    /// Sets [`Options::max_duration`].
+    #[must_use]
+    pub const fn with_max_duration(self, max_duration: Option<Duration>) -> Self {
+        Self { max_duration, ..self }
+    }
+
+    /// Sets [`Options::moves`].
+    #[must_use]
+    pub const fn with_moves(self, moves: u8) -> Self {
+        Self { moves, ..self }
+    }
+
+    /// Sets [`Options::resets_tokens`].
+    #[must_use]
+    pub const fn with_token_resets(self, resets_tokens: bool) -> Self {
+        Self { resets_tokens, ..self }
+    }
+
+    /// Sets [`Options::clocks`].
+    #[must_use]
+    pub const fn with_clocks(self, clocks: Option<Clocks>) -> Self {
+        Self { clocks, ..self }
+    }
+
+    /// Sets [`Options::budget`].
+    #[must_use]
+    pub const fn with_budget(self, budget: Budget) -> Self {
+        Self { budget, ..self }
+    }
+
     /// Fills in the defaults that depend on the scenario.
     pub(super) fn bounds(&self, scenario: &Scenario) -> Result<FaultBounds, Errors> {
         let plan = compile(scenario)?.plan;
@@ -142,6 +174,7 @@ fn default_max_duration(scenario: &Scenario, plan: &Plan) -> Duration {
 
 impl Clocks {
     /// Clock faults that defeat every leader lease.
+    #[doc(hidden)]
     pub const BAD: Self = Self { drift_ppm: 500_000, may_stop: true };
 
     /// Returns the lease's drift allowance, widened to cover the scenario's own clocks.

@@ -52,6 +52,7 @@ impl Rating {
 
 /// The answer to "Is the data safe?".
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
 pub struct Safety {
     /// The rating of the design.
     pub rating: Rating,

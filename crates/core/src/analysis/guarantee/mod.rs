@@ -167,6 +167,7 @@ impl Scenario {
     /// # Errors
     ///
     /// Fails if the scenario is invalid.
+    #[doc(hidden)]
     pub fn guarantee(&self) -> Result<Guarantee, Errors> {
         // The end of the run does not matter, so spare the compiler the work of finding it.
         let until = self.until.or(Some(Instant::ZERO + HORIZON));

@@ -1,7 +1,7 @@
 //! Judges a student's attempt at a lesson's task, verifies whole lessons, and grades solutions.
 //!
 //! The page and `leaseline check` call the same two functions: [`judge`] for a task's goals, and
-//! then [`attack`] if the task has an attack. Neither function searches, and each stays within a
+//! then `attack` if the task has an attack. Neither function searches, and each stays within a
 //! [`WorkBudget`], so both are fast enough for the page's main thread.
 
 mod attack;

@@ -9,7 +9,6 @@ use crate::course::gallery::course_lesson;
 use crate::course::judge::attack::{SearchCache, attack_with_budget};
 use crate::course::judge::reach::{Unreachable, unreachable_parts};
 use crate::course::judge::{SearchResult, WorkBudget, judge_with_budget};
-use crate::report::compare;
 use crate::run::Run;
 use crate::scenario::{
     Changes, Claim, Control, Document, Error, ErrorKind, Errors, LessonStep, Mark, Recap, Scenario,
@@ -366,7 +365,7 @@ impl Verifier<'_> {
         if let Some(expected) = expected
             && let Some(run) = self.run(scenario, path)
         {
-            for mismatch in compare(expected, &run.report, &run.plan.run_info) {
+            for mismatch in run.check(expected) {
                 self.report(&format!("{path}.claim.run"), mismatch);
             }
         }

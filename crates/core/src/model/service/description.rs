@@ -192,11 +192,13 @@ pub struct System(pub(super) &'static Description);
 
 impl System {
     /// Returns the common and system-specific faults, in menu order.
+    #[doc(hidden)]
     pub fn faults(self) -> impl Iterator<Item = &'static ServiceFault> {
         COMMON_FAULTS.iter().chain(self.0.faults)
     }
 
     /// Looks up a fault by its keyword.
+    #[doc(hidden)]
     pub fn fault(self, keyword: &str) -> Option<&'static ServiceFault> {
         self.faults().find(|fault| fault.keyword == keyword)
     }

@@ -46,6 +46,7 @@ impl Unit {
 
 /// A difference between the expected and the actual outcome of a run.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Mismatch {
     /// The path within the `expect` block, such as `grants[1].at`.
     pub path: String,

@@ -17,6 +17,7 @@ use crate::sim::time::{Duration, Instant};
 /// The expected outcome of a run. Omitted keys are not compared, and times may differ by 1 ms.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[non_exhaustive]
 pub struct Expectation {
     /// The verdict.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -91,6 +92,7 @@ impl AvailabilityLimits {
 
     /// Returns these limits, with those of `fallback` in place of the missing ones.
     #[must_use]
+    #[doc(hidden)]
     pub fn or(self, fallback: Self) -> Self {
         Self {
             failover: self.failover.or(fallback.failover),
@@ -105,6 +107,7 @@ impl AvailabilityLimits {
 /// The expected findings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[non_exhaustive]
 pub struct ExpectedFindings {
     /// Findings that must be reported.
     #[serde(default, skip_serializing_if = "is_default")]
@@ -134,6 +137,7 @@ pub struct Protection {
 /// An expected grant of the lock.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[non_exhaustive]
 pub struct ExpectedGrant {
     /// The client that gets the lock.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -150,6 +154,7 @@ pub struct ExpectedGrant {
 /// An expected write.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[non_exhaustive]
 pub struct ExpectedWrite {
     /// The writer.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -175,6 +180,7 @@ pub struct ExpectedWrite {
 /// An expected leader of a Raft group.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[non_exhaustive]
 pub struct ExpectedLeader {
     /// The leader.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -190,6 +196,7 @@ pub struct ExpectedLeader {
 /// An expected read of a Raft group's register.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
+#[non_exhaustive]
 pub struct ExpectedRead {
     /// The reader.
     #[serde(skip_serializing_if = "Option::is_none")]

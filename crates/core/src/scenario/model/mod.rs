@@ -107,6 +107,7 @@ scenario! {
 impl Scenario {
     /// Returns a copy of the scenario for each Raft read mode. The result is empty if there is no
     /// group, or if its writes go to a resource instead of the register.
+    #[doc(hidden)]
     pub fn with_each_read_mode(&self) -> Vec<(ReadMode, Self)> {
         let Some(group) = self.group.as_ref().filter(|group| group.writes_to.is_none()) else {
             return Vec::new();
@@ -119,6 +120,7 @@ impl Scenario {
     }
 
     /// Returns the pauses of the process at an index. Clients come first, then nodes.
+    #[doc(hidden)]
     pub fn pauses(&self, process: usize) -> &[Pause] {
         let client_count = self.clients.len();
         match self.clients.get(process) {
@@ -143,6 +145,7 @@ impl Scenario {
     }
 
     /// Returns a process's pauses mutably.
+    #[doc(hidden)]
     pub fn pauses_mut(&mut self, process: usize) -> Option<&mut Vec<Pause>> {
         let client_count = self.clients.len();
         if process < client_count {
@@ -176,6 +179,7 @@ impl Scenario {
     }
 
     /// Returns the Raft replicas, or the explicitly declared nodes of the lock service.
+    #[doc(hidden)]
     pub fn nodes(&self) -> &[Node] {
         self.group.as_ref().map_or(&self.service.nodes, |group| &group.replicas)
     }

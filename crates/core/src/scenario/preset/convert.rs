@@ -13,6 +13,7 @@ impl From<Library> for Service {
 
 impl Service {
     /// Returns the preset's name for the general setting `key`, if the library has that setting.
+    #[doc(hidden)]
     pub fn setting_name(&self, key: &str) -> Option<&'static str> {
         self.preset.as_ref()?.name_of(key)
     }
@@ -25,6 +26,7 @@ impl Scenario {
     /// reality.
     ///
     /// Returns the library's settings that changed.
+    #[doc(hidden)]
     pub fn fold_into_preset(&mut self, before: &Self) -> Vec<(&'static str, SettingValue)> {
         let mut changes: Vec<(&str, SettingValue)> = Vec::new();
         let Some(mut library) = self.service.preset.clone() else { return changes };

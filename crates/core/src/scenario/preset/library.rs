@@ -71,6 +71,7 @@ impl Library {
     }
 
     /// Returns the value of a setting, or `None` if the setting is unknown.
+    #[doc(hidden)]
     pub fn get_or_default(&self, name: &str) -> Option<SettingValue> {
         let index = self.preset.index_of(name)?;
         Some(self.values[index].unwrap_or_else(|| self.preset.settings[index].default_value()))
@@ -108,6 +109,7 @@ impl Library {
     }
 
     /// Returns the value that the library gives to the general setting `key`, if any.
+    #[doc(hidden)]
     pub fn general_value(&self, key: &str) -> Option<SettingValue> {
         self.formula(key).map(|formula| self.evaluate(formula))
     }

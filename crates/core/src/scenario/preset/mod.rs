@@ -35,6 +35,7 @@ const FILES: &[&str] = include!("../../../presets/presets.in");
 /// The settings, defaults and validation rules of a client library. Its texts are in Markdown.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
+#[non_exhaustive]
 pub struct Preset {
     /// The name in a scenario file.
     pub name: String,
@@ -53,15 +54,18 @@ pub struct Preset {
     /// The behavior of the library that the preset leaves out.
     pub not_modeled: String,
     /// The library's settings.
+    #[doc(hidden)]
     pub settings: Vec<PresetSetting>,
     /// A formula for each lease setting or service setting that the library determines.
     #[serde(deserialize_with = "pairs::deserialize")]
     pub sets: Vec<(String, String)>,
     /// Formulas that apply only under a condition. A later case overrides an earlier case.
     #[serde(default)]
+    #[doc(hidden)]
     pub cases: Vec<PresetCase>,
     /// The library's validation rules, in the order in which it checks them.
     #[serde(default)]
+    #[doc(hidden)]
     pub rules: Vec<PresetRule>,
     /// Whether a typical program gives up if the lock is taken, instead of waiting.
     #[serde(default)]
@@ -71,6 +75,7 @@ pub struct Preset {
     pub keeps_lock: bool,
     /// The remedies that depend on the library: what it offers, and what it rules out.
     #[serde(default)]
+    #[doc(hidden)]
     pub remedies: Vec<PresetRemedy>,
 }
 
@@ -166,6 +171,7 @@ impl Preset {
     }
 
     /// Returns the preset's entry for a general remedy, if it has one.
+    #[doc(hidden)]
     pub fn remedy(&self, id: &str) -> Option<&PresetRemedy> {
         self.remedies.iter().find(|remedy| remedy.id == id)
     }

@@ -87,17 +87,20 @@ macro_rules! lease_overrides {
         /// The lease settings that a scenario specifies for a client. A `None` field uses the
         /// default of the lock service's standard client.
         #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+        #[non_exhaustive]
         pub struct LeaseOverrides {
             $($(#[doc = $doc])+ pub $key: Option<$type>,)*
         }
 
         impl LeaseOverrides {
             /// All settings, in file order.
+            #[doc(hidden)]
             pub const SETTINGS: &'static [Setting] = &[
                 $(Setting { key: stringify!($key), kind: $kind, description: concat!($($doc),+) },)*
             ];
 
             /// The keys of all settings, in file order.
+            #[doc(hidden)]
             pub const KEYS: &'static [&'static str] = &[$(stringify!($key)),*];
 
             /// Returns the value of `key`, or `None` if it is unset or unknown.

@@ -152,6 +152,7 @@ pub struct Fence {
 
 /// A read or write, with the resource's decision.
 #[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
 pub struct Operation {
     /// Whether this is a write rather than a read.
     pub is_write: bool,
@@ -167,10 +168,13 @@ pub struct Operation {
     /// [`RunInfo::effect_name`](crate::trace::RunInfo::effect_name).
     pub effect: String,
     /// The computation behind the value, if this is a write with `add`.
+    #[doc(hidden)]
     pub addition: Option<Addition>,
     /// The idempotency key in the request.
+    #[doc(hidden)]
     pub key: Option<KeyId>,
     /// The grant under which the client sent the request.
+    #[doc(hidden)]
     pub grant: Option<GrantId>,
     /// The fencing token in the request.
     pub token: Option<FencingToken>,
@@ -193,6 +197,7 @@ pub struct Operation {
     pub late: bool,
     /// Whether it should have left a register's number as it was, because it repeats an addition or
     /// is an outdated write that erases one. Set by the monitors.
+    #[doc(hidden)]
     pub is_redundant: bool,
     /// The record of the decision or local read.
     pub record: RecordId,
@@ -203,6 +208,7 @@ pub struct Operation {
 impl Operation {
     /// Returns "stale" if a newer holder's operation came first, "late" if the operation only
     /// arrived after its lease had ended, and `None` if it was in time.
+    #[doc(hidden)]
     pub const fn timing(&self) -> Option<&'static str> {
         if self.stale {
             Some("stale")

@@ -6,9 +6,10 @@ mod model;
 
 use leaseline::analysis::guarantee::Breach;
 use leaseline::model::service::System;
+use leaseline::scenario::Check;
 use leaseline::sim::protocol::{ReadMode, SafetyRule};
 use leaseline::sim::setting::{SettingKind, SettingValue};
-use leaseline::{Check, Document, Scenario};
+use leaseline::{Document, Scenario};
 use leaseline_verify::files;
 use serde_json::json;
 

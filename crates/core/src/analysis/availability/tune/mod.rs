@@ -56,6 +56,7 @@ impl Scenario {
     /// # Errors
     ///
     /// Fails if the scenario is invalid.
+    #[doc(hidden)]
     pub fn tune(
         &self,
         needs: &AvailabilityLimits,

@@ -11,6 +11,7 @@ const DEPTH: u8 = 3;
 impl Scenario {
     /// Returns the JSON Patch (RFC 6902) that gives this scenario the design and the schedule of
     /// `changed`. The needs stay as they are.
+    #[doc(hidden)]
     pub fn patch_to(&self, changed: &Self) -> Value {
         let changed = Self { needs: self.needs, ..changed.clone() };
         let mut operations = Vec::new();
