@@ -27,6 +27,12 @@ export interface LeaseTimelineAttributes {
   view?: "detailed" | "simple";
   /** `0` makes the scenario read-only. */
   edit?: "0";
+  /** `0` keeps students in the lesson. */
+  workbench?: "0";
+  /** The height to reserve, in pixels. */
+  height?: number | `${number}`;
+  /** Plays the run when the reader scrolls to it. Any value turns it on. */
+  autoplay?: "";
   /** The initial playhead position, such as `15.4s`. */
   t?: string;
   /** The timeline's name for screen readers. */

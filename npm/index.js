@@ -7,8 +7,6 @@ export async function define(site = packagedSite()) {
   if (typeof document === "undefined" || customElements.get(NAME)) return;
   const script = document.createElement("script");
   script.src = String(site).replace(/\/?$/, "/embed.js");
-  // Development servers such as Vite's do not serve a static directory's index page.
-  script.dataset.page = "index.html";
   await new Promise((resolve, reject) => {
     script.onload = resolve;
     script.onerror = () =>

@@ -4,7 +4,7 @@
 (() => {
   const NAME = "lease-timeline";
   const script = document.currentScript ?? document.querySelector('script[src*="embed.js"]');
-  const BASE_URL = new URL(script?.dataset.page ?? ".", script?.src ?? location.href);
+  const BASE_URL = new URL(".", script?.src ?? location.href);
   const SETTINGS = [
     "scenario",
     "variant",

@@ -22,7 +22,10 @@ test("the command line tool runs, searches and draws with nothing on PATH", () =
   const leaseline = (...args) => run(unpacked(EXECUTABLE), args, { cwd, env: { PATH: "" } });
   assert.equal(leaseline("--version").trim(), `leaseline ${VERSION}`);
   assert.match(leaseline("run", "paused-holder"), /rejected/);
-  assert.match(leaseline("explore", "paused-holder", "--variant", "fencing off"), /Unsafe/);
+  assert.match(
+    leaseline("explore", "paused-holder", "--variant", "fencing off"),
+    /Lucky, not protected/,
+  );
   leaseline("svg", "paused-holder", "-o", "figure.svg");
   assert.match(readFileSync(path.join(cwd, "figure.svg"), "utf8"), /<svg/);
   assert.match(readFileSync(unpacked("THIRD-PARTY-LICENSES.txt"), "utf8"), /^clap v/m);
