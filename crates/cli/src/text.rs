@@ -6,7 +6,7 @@ use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
-use leaseline::trace::history::{Grant, Operation, RegisterOperation, RoleSpan};
+use leaseline::trace::history::{Grant, GrantEnding, Operation, RegisterOperation, RoleSpan};
 
 /// Formats a run's report, omitting empty sections.
 pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
@@ -82,7 +82,7 @@ fn register_line(run: &Run, operation: &RegisterOperation) -> String {
 fn grant_line(run: &Run, grant: &Grant) -> String {
     let token = grant.token.map_or("no token".to_owned(), |token| format!("token {token}"));
     let end = match grant.first_period().ended {
-        Some((at, cause)) => {
+        Some(GrantEnding { at, cause }) => {
             format!("to {}: {}", run.plan.run_info.time.instant(at), describe::grant_end(cause))
         }
         None => "to the end of the run".to_owned(),

@@ -161,8 +161,8 @@ fn playground_pointers(shown: &ShownScenario, selected: Option<Selection>) -> Ve
 /// short, the TTL's knob would float next to nothing.
 fn shows_ttl(shown: &ShownScenario) -> bool {
     let ending = shown.run().report.history.grants.first().and_then(|grant| grant.ended);
-    ending.is_none_or(|(_, cause)| {
-        matches!(cause, GrantEnd::Expiry | GrantEnd::Takeover | GrantEnd::Release)
+    ending.is_none_or(|ending| {
+        matches!(ending.cause, GrantEnd::Expiry | GrantEnd::Takeover | GrantEnd::Release)
     })
 }
 
@@ -199,8 +199,7 @@ fn other_lease_ends(shown: &ShownScenario, first: &Slider) -> Vec<Slider> {
     let expires = |client: &ProcessId| {
         let grant = grants.iter().find(|grant| grant.client == *client);
         let inherits_ttl = shown.scenario.clients[client.index()].lease.ttl.is_none();
-        inherits_ttl
-            && grant.is_some_and(|grant| matches!(grant.ended, Some((_, GrantEnd::Expiry))))
+        inherits_ttl && grant.is_some_and(|grant| grant.end_cause() == Some(GrantEnd::Expiry))
     };
     let clients = shown.plan().run_info.clients().filter(expires);
     let targets = clients.map(Target::Ttl).filter(|target| *target != first.target);

@@ -76,7 +76,7 @@ proptest! {
 
         // The metric adds up the time for which beliefs outlasted their leases.
         let parts = history.beliefs().flat_map(|belief| history.belief_parts(belief));
-        let stale = parts.filter(|(_, is_valid)| !is_valid).map(|(range, _)| range.duration());
+        let stale = parts.filter(|part| !part.is_correct).map(|part| part.range.duration());
         let total = stale.fold(Duration::ZERO, |sum, duration| sum + duration);
         prop_assert_eq!(total, report.metrics.believed_after_expiry);
     }

@@ -160,8 +160,8 @@ impl Report {
             token: grant.token.map(|token| token.0),
             at_us: grant.at.micros(),
             expires_at_us: grant.expires_at.map(Instant::micros),
-            ended_at_us: grant.ended.map(|(at, _)| at.micros()),
-            ended_by: grant.ended.map(|(_, by)| by.keyword()),
+            ended_at_us: grant.ended_at().map(Instant::micros),
+            ended_by: grant.ended.map(|ending| ending.cause.keyword()),
         });
         let overlaps = self
             .overlaps

@@ -44,9 +44,9 @@ fn last_event(run: &Run) -> Option<Instant> {
 
     // A pause matters only if it outlasts the lease, so there must be room to draw one that does.
     if let Some(first) = history.grants.first() {
-        times.extend(match first.ended {
-            None | Some((_, GrantEnd::Release)) => first.expires_at,
-            Some((at, _)) => Some(at),
+        times.extend(match first.end_cause() {
+            None | Some(GrantEnd::Release) => first.expires_at,
+            Some(_) => first.ended_at(),
         });
     }
     times.into_iter().max()

@@ -252,8 +252,9 @@ fn obstacle(run: &Run, client: usize, at: Instant) -> String {
             format!("{} holds the lock, which has no expiry time.", info.name(grant.client))
         }
         (Some(LockBlocker::Held { until: Some(until), .. }), Some(grant)) => {
-            let renewal = grant.renewals.iter().rfind(|(renewed, _)| *renewed <= at);
-            let (verb, since) = renewal.map_or(("got", grant.at), |(at, _)| ("renewed", *at));
+            let renewal = grant.renewals.iter().rfind(|renewal| renewal.at <= at);
+            let (verb, since) =
+                renewal.map_or(("got", grant.at), |renewal| ("renewed", renewal.at));
             format!(
                 "{} {verb} the lease at {}, and the TTL keeps it valid until {}.",
                 info.name(grant.client),

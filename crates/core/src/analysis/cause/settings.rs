@@ -19,7 +19,7 @@ use crate::sim::protocol::{
 use crate::sim::setting::SettingType;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::describe::{self, short_duration};
-use crate::trace::history::ClientStatus;
+use crate::trace::history::{ClientStatus, GrantEnding};
 
 /// The predicate for a client that has no way to detect a lost lease.
 pub(super) const NEVER_NOTICED: &str = "never noticed losing its lease";
@@ -138,7 +138,7 @@ impl Suspects<'_> {
         }
 
         // Renewals matter only if the lease ran out while the client was running its program.
-        let expired_while_running = ends.iter().any(|(at, cause)| {
+        let expired_while_running = ends.iter().any(|GrantEnding { at, cause }| {
             let activity = history.activity_at(client, *at);
             matches!(cause, GrantEnd::Expiry | GrantEnd::Takeover | GrantEnd::IdleTimeout)
                 && activity.pause.is_none()
@@ -408,7 +408,7 @@ impl Suspects<'_> {
         let mut renewals = grants.flat_map(|grant| &grant.renewals);
         if finding.id == FindingId::StuckHolder
             && lease.renewal.renewed_by == RenewedBy::Thread
-            && renewals.any(|(at, _)| finding.range().contains(*at))
+            && renewals.any(|renewal| finding.range().contains(renewal.at))
         {
             let predicate = "kept renewing on another thread";
             self.add_lease_setting(client, "renewed_by", RenewedBy::Worker, predicate);

@@ -388,7 +388,7 @@ impl FindingFormatter<'_> {
         let (Some(grant), Some(next)) = (grant, next) else {
             return format!("{client} never stepped down");
         };
-        let ended_at = grant.ended.map_or(grant.at, |(end, _)| end);
+        let ended_at = grant.ended_at().unwrap_or(grant.at);
         format!(
             "{client} still believed at the end of the run ({}) that it held the lease, which \
              ended at {} and went to {} at {}",

@@ -252,11 +252,11 @@ fn client_rows(scale: &Scale, history: &History, client: ProcessId, pause_marks:
     // Wrong beliefs are drawn last, so that they show in a cell that has both kinds.
     let parts: Vec<_> =
         client_history.beliefs.iter().flat_map(|belief| history.belief_parts(belief)).collect();
-    for (range, _) in parts.iter().filter(|(_, is_correct)| *is_correct) {
-        beliefs.fill(scale, *range, '=');
+    for part in parts.iter().filter(|part| part.is_correct) {
+        beliefs.fill(scale, part.range, '=');
     }
-    for (range, _) in parts.iter().filter(|(_, is_correct)| !is_correct) {
-        beliefs.fill(scale, *range, '!');
+    for part in parts.iter().filter(|part| !part.is_correct) {
+        beliefs.fill(scale, part.range, '!');
     }
 
     let mut action_row = pause_marks;

@@ -14,8 +14,8 @@ use crate::trace::history::data::Addition;
 use crate::trace::history::types::{ActivityChange, Lapse};
 use crate::trace::history::{
     Arrival, Belief, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan, Fence, Grant,
-    GroupHistory, History, Message, Operation, Outage, PauseSpan, ResourceHistory, ServiceState,
-    StepStart, Wait, Waiter,
+    GrantEnding, GrantRenewal, GroupHistory, History, Message, Operation, Outage, PauseSpan,
+    ResourceHistory, ServiceState, StepStart, Wait, Waiter,
 };
 use crate::trace::{MonitorConfig, Record, RecordKind, Role, RunInfo, Trace};
 
@@ -254,7 +254,7 @@ impl Builder<'_> {
             Note::Renewed { grant } => {
                 let Some(grant) = grants.get_mut(grant.index()) else { return };
                 grant.expires_at = refers_to;
-                grant.renewals.push((at, record_id));
+                grant.renewals.push(GrantRenewal { at, record: record_id });
             }
             Note::TtlReset { grant } => {
                 let Some(grant) = grants.get_mut(grant.index()) else { return };
@@ -276,7 +276,7 @@ impl Builder<'_> {
         // To the lock service, a release at the work limit looks like any other.
         let is_abandoned = by == GrantEnd::Release && self.abandoned_grants.contains(&grant_id);
         let cause = if is_abandoned { GrantEnd::WorkLimit } else { by };
-        grant.ended = Some((record.at, cause));
+        grant.ended = Some(GrantEnding { at: record.at, cause });
         grant.end_record = Some(record.number);
         if let Some(held) = grant.held.last_mut() {
             held.to = record.at;

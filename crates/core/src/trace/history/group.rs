@@ -19,12 +19,21 @@ pub struct GroupHistory {
     pub leases: Vec<LeaseSpan>,
     /// The leader transfers, in chronological order.
     pub transfers: Vec<LeaderTransfer>,
-    /// Each lease check: the replica, the time, and whether the lease was valid.
-    pub(crate) lease_checks: Vec<(ProcessId, Instant, bool)>,
+    /// The lease checks, in chronological order.
+    pub(crate) lease_checks: Vec<LeaseCheck>,
     /// The clients' reads and writes, in the order they were first sent.
     pub operations: Vec<RegisterOperation>,
     /// The committed writes, in log order.
     pub writes: Vec<CommittedWrite>,
+}
+
+/// A replica's check of its own leader lease.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct LeaseCheck {
+    pub(crate) replica: ProcessId,
+    pub(crate) at: Instant,
+    /// Whether the replica found its lease valid.
+    pub(crate) is_valid: bool,
 }
 
 /// A period in which a replica had one role.
@@ -301,7 +310,9 @@ impl Builder<'_> {
                     record,
                 });
             }
-            RaftNote::LeaseChecked { valid } => self.group.lease_checks.push((replica, at, valid)),
+            RaftNote::LeaseChecked { valid } => {
+                self.group.lease_checks.push(LeaseCheck { replica, at, is_valid: valid })
+            }
             RaftNote::Applied { index, entry } => {
                 let Command::Write { client, n, value } = entry.command else { return };
                 // Keep only the first time a write is applied. Every replica applies it, and the

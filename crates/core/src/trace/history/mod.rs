@@ -21,9 +21,9 @@ pub use group::{
 pub use queue::QueueSlot;
 use types::ResourceHistory;
 pub use types::{
-    Arrival, Belief, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan, Fence, Grant,
-    LockBlocker, Message, Operation, Outage, PauseSpan, ServiceState, SessionChange, SessionState,
-    StepStart, Wait, Waiter,
+    Arrival, Belief, BeliefPart, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan,
+    Fence, Grant, GrantEnding, GrantRenewal, LockBlocker, Message, Operation, Outage, PauseSpan,
+    ServiceState, SessionChange, SessionState, StepStart, Wait, Waiter,
 };
 
 use crate::sim::id::{GrantId, ProcessId, RecordId};
@@ -102,7 +102,7 @@ impl History {
         let grant = holder.id;
         Some(match self.service_at(at).expires_at {
             Some(since) if since <= at => {
-                LockBlocker::Overdue { grant, since, until: holder.ended.map(|(ended, _)| ended) }
+                LockBlocker::Overdue { grant, since, until: holder.ended_at() }
             }
             until => LockBlocker::Held { grant, until },
         })
@@ -186,8 +186,8 @@ impl History {
         Some(ended_at.max(belief.range.from))
     }
 
-    /// Splits a belief into ranges, each with a flag for whether its grant was active.
-    pub fn belief_parts(&self, belief: &Belief) -> Vec<(TimeRange, bool)> {
+    /// Splits a belief into the parts in which its grant was active and those in which it was not.
+    pub fn belief_parts(&self, belief: &Belief) -> Vec<BeliefPart> {
         let TimeRange { mut from, to: end } = belief.range;
         let periods = self.grant(belief.grant).map_or(&[][..], |grant| &grant.held);
 
@@ -196,17 +196,19 @@ impl History {
         for held in periods.iter().filter(|held| held.from < end) {
             // The belief is wrong before this period, and correct during it.
             if from < held.from {
-                parts.push((TimeRange::new(from, held.from), false));
+                parts
+                    .push(BeliefPart { range: TimeRange::new(from, held.from), is_correct: false });
                 from = held.from;
             }
             let held_until = held.to.min(end);
             if from < held_until {
-                parts.push((TimeRange::new(from, held_until), true));
+                parts
+                    .push(BeliefPart { range: TimeRange::new(from, held_until), is_correct: true });
                 from = held_until;
             }
         }
         if from < end {
-            parts.push((TimeRange::new(from, end), false));
+            parts.push(BeliefPart { range: TimeRange::new(from, end), is_correct: false });
         }
         parts
     }

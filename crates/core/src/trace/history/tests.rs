@@ -4,7 +4,7 @@ use crate::check::trace_builder::{A, B, SERVICE, STORAGE, TraceBuilder, grant, r
 use crate::sim::id::FencingToken;
 use crate::sim::protocol::{GrantEnd, Note, Outcome, Reason};
 use crate::sim::time::{Duration, Instant, TimeRange};
-use crate::trace::history::{ClientStatus, History};
+use crate::trace::history::{BeliefPart, ClientStatus, History};
 use crate::trace::{FaultInfo, RecordKind};
 
 /// Converts tenths of a second, the unit of [`TraceBuilder`]'s times, to an instant.
@@ -50,7 +50,9 @@ fn paused_client_keeps_its_belief_between_leases() {
     assert_eq!(history.activity_at(A, tenths(152)).pause, None);
     let parts = history.belief_parts(belief);
     let range = |from, to| TimeRange::new(tenths(from), tenths(to));
-    assert_eq!(parts, [(range(6, 105), true), (range(105, 154), false)]);
+    let correct = BeliefPart { range: range(6, 105), is_correct: true };
+    let wrong = BeliefPart { range: range(105, 154), is_correct: false };
+    assert_eq!(parts, [correct, wrong]);
 }
 
 #[test]
@@ -89,7 +91,7 @@ fn overwrite_revives_an_old_grant() {
     assert!(holds(150) && holds(300), "from the revival to the end of the run");
 
     let parts = history.belief_parts(&history.clients[0].beliefs[0]);
-    let flags: Vec<_> = parts.iter().map(|(_, is_correct)| *is_correct).collect();
+    let flags: Vec<_> = parts.iter().map(|part| part.is_correct).collect();
     assert_eq!(flags, [true, false, true]);
 }
 

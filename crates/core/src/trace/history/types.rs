@@ -29,17 +29,35 @@ pub struct Grant {
     /// The expiry after the last renewal; `None` if the lease never expires.
     pub expires_at: Option<Instant>,
     /// The time and cause of its end; `None` if it is active when the run ends.
-    pub ended: Option<(Instant, GrantEnd)>,
+    pub ended: Option<GrantEnding>,
     /// The record that ended it.
     pub end_record: Option<RecordId>,
     /// The intervals in which it was active. There are several only if it was revived.
     pub held: Vec<TimeRange>,
-    /// Each renewal, with its record.
-    pub renewals: Vec<(Instant, RecordId)>,
+    /// The renewals, in order.
+    pub renewals: Vec<GrantRenewal>,
     /// The record that created it.
     pub record: RecordId,
     /// The earlier ends that a revival undid, in order.
     pub(crate) lapses: Vec<Lapse>,
+}
+
+/// The time and cause of a grant's end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct GrantEnding {
+    /// The time at which the grant ended.
+    pub at: Instant,
+    /// The reason that it ended.
+    pub cause: GrantEnd,
+}
+
+/// A renewal that the lock service accepted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct GrantRenewal {
+    /// The time at which the lock service extended the grant.
+    pub at: Instant,
+    /// The record of the extension.
+    pub record: RecordId,
 }
 
 /// The end of a grant that was later revived.
@@ -47,7 +65,7 @@ pub struct Grant {
 pub(crate) struct Lapse {
     /// The grant's expiry when it ended.
     pub(super) expires_at: Option<Instant>,
-    pub(super) ended: (Instant, GrantEnd),
+    pub(super) ended: GrantEnding,
     pub(crate) end_record: RecordId,
     pub(crate) revival_record: RecordId,
 }
@@ -272,6 +290,15 @@ pub struct Belief {
     pub(crate) end_record: Option<RecordId>,
 }
 
+/// A part of a [`Belief`] that is either correct or wrong throughout.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct BeliefPart {
+    /// The period that the part covers.
+    pub range: TimeRange,
+    /// Whether the grant was active.
+    pub is_correct: bool,
+}
+
 /// An interval in which one client waited for the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Wait {
@@ -414,6 +441,16 @@ impl Operation {
 }
 
 impl Grant {
+    /// Returns the time of the grant's end, or `None` if it is active when the run ends.
+    pub fn ended_at(&self) -> Option<Instant> {
+        self.ended.map(|ending| ending.at)
+    }
+
+    /// Returns the cause of the grant's end, or `None` if it is active when the run ends.
+    pub fn end_cause(&self) -> Option<GrantEnd> {
+        self.ended.map(|ending| ending.cause)
+    }
+
     /// Returns the grant as it was before any revival.
     pub fn first_period(&self) -> Cow<'_, Self> {
         self.before_revival(0)
@@ -434,7 +471,7 @@ impl Grant {
         grant.ended = Some(lapse.ended);
         grant.end_record = Some(lapse.end_record);
         grant.expires_at = lapse.expires_at;
-        grant.renewals.retain(|(_, record)| *record < lapse.end_record);
+        grant.renewals.retain(|renewal| renewal.record < lapse.end_record);
         grant.held.truncate(index + 1);
         grant.lapses.truncate(index);
         Cow::Owned(grant)
@@ -442,7 +479,9 @@ impl Grant {
 
     /// Returns the request with which another client released the grant.
     pub(crate) fn foreign_release<'a>(&self, trace: &'a Trace) -> Option<&'a Record> {
-        let Some((_, GrantEnd::Release)) = self.ended else { return None };
+        if self.end_cause() != Some(GrantEnd::Release) {
+            return None;
+        }
         let release = trace.originating_request(trace.get(self.end_record?))?;
         (release.process != self.client).then_some(release)
     }

@@ -144,7 +144,8 @@ fn step_start(canvas: &Canvas<'_>, client: ProcessId, step: StepId) -> Option<Ev
 fn lease_end(canvas: &Canvas<'_>, client: ProcessId, ttl: i64) -> Option<Event> {
     let grant = canvas.history.grants.iter().find(|grant| grant.client == client)?;
     let service = canvas.info.service();
-    if let (Some((_, GrantEnd::Expiry)), Some(at)) = (grant.ended, grant.expires_at)
+    if grant.end_cause() == Some(GrantEnd::Expiry)
+        && let Some(at) = grant.expires_at
         && ttl != ENDLESS
     {
         return Some(Event::new(service, at, Motion::Since(micros(at) - ttl)));
@@ -155,8 +156,8 @@ fn lease_end(canvas: &Canvas<'_>, client: ProcessId, ttl: i64) -> Option<Event> 
 /// Returns the start of the longest interval in which a lease was not renewed.
 pub(in crate::view) fn longest_renewal_gap_start(grant: &Grant, until: Instant) -> Instant {
     let mut times = vec![grant.at];
-    times.extend(grant.renewals.iter().map(|(at, _)| *at));
-    times.push(grant.ended.map_or(until, |(at, _)| at));
+    times.extend(grant.renewals.iter().map(|renewal| renewal.at));
+    times.push(grant.ended_at().unwrap_or(until));
     // `max_by_key` picks the last of equal gaps, so search backward to get the first.
     let longest = times.array_windows().rev().max_by_key(|[from, to]| to.since(*from));
     longest.map_or(grant.at, |[from, _]| *from)

@@ -5,7 +5,7 @@ use leaseline::sim::kernel::Thread;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe;
-use leaseline::trace::history::{Belief, History, SessionState};
+use leaseline::trace::history::{Belief, BeliefPart, History, SessionState};
 
 use super::{ClientTrack, events};
 use crate::view::control::Target;
@@ -181,7 +181,7 @@ fn draw_belief_band(
     let frame = canvas.frame;
     let name = canvas.info.name(belief.client);
     let appearance = Appearance::for_client(belief.client);
-    for (range, is_correct) in canvas.history.belief_parts(belief) {
+    for BeliefPart { range, is_correct } in canvas.history.belief_parts(belief) {
         let Some(area) = canvas.reserve(range, track.belief) else { continue };
         let time = describe::duration(range.duration());
         let figure = if is_correct {
@@ -254,7 +254,7 @@ fn draw_session(canvas: &mut Canvas<'_>, track: &ClientTrack) {
 fn shade_doubt(canvas: &mut Canvas<'_>, track: &ClientTrack, doubt: TimeRange) {
     let Canvas { frame, info, history, .. } = *canvas;
     let Some(belief) = history.belief_at(track.process, doubt.from) else { return };
-    for (part, is_correct) in history.belief_parts(belief) {
+    for BeliefPart { range: part, is_correct } in history.belief_parts(belief) {
         let range = TimeRange::new(part.from.max(doubt.from), part.to.min(doubt.to));
         if is_correct && let Some(area) = frame.area(range, track.belief) {
             let name = info.name(track.process);

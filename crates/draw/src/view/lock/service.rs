@@ -3,7 +3,7 @@
 use leaseline::sim::protocol::GrantEnd;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::history::{DeniedRequest, Grant};
+use leaseline::trace::history::{DeniedRequest, Grant, GrantEnding};
 use leaseline::trace::{RunInfo, describe};
 
 use super::Tracks;
@@ -88,8 +88,8 @@ fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span
         if frame.distance(overtime.from, overtime.to) > LONG_OVERTIME {
             ending = Some(format!("TTL ends {expiry}"));
         }
-        let ended = grant.ended.filter(|(at, _)| *at <= frame.until);
-        let until = ended.map_or(String::new(), |(at, _)| format!(" until {}", frame.time(at)));
+        let ended_at = grant.ended_at().filter(|at| *at <= frame.until);
+        let until = ended_at.map_or(String::new(), |at| format!(" until {}", frame.time(at)));
         let texts = texts!["past TTL, still held{until}", "still held{until}", "still held"];
         write_centered(canvas, &texts, overtime, bar, Tone::Holder(appearance.hue));
     }
@@ -123,8 +123,9 @@ pub(super) fn title(canvas: &Canvas<'_>, grant: &Grant, held: TimeRange) -> Stri
 
 /// Describes the end of a bar that lasts until `end`.
 fn describe_end(frame: &Frame, grant: &Grant, end: Instant) -> Option<String> {
-    let ended = grant.ended.filter(|(at, _)| *at <= frame.until && *at == end);
-    let (at, cause) = ended.or(grant.expires_at.map(|at| (at, GrantEnd::Expiry)))?;
+    let ended = grant.ended.filter(|ending| ending.at <= frame.until && ending.at == end);
+    let expiry = grant.expires_at.map(|at| GrantEnding { at, cause: GrantEnd::Expiry });
+    let GrantEnding { at, cause } = ended.or(expiry)?;
     Some(format!("{} {}", end_cause(cause), frame.time(at)))
 }
 

@@ -8,7 +8,7 @@ use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::{self, EventFormatter, TimeFormat};
 use leaseline::trace::history::{
-    Grant, GroupHistory, History, Operation, PauseSpan, RegisterOperation,
+    Grant, GrantEnding, GroupHistory, History, Operation, PauseSpan, RegisterOperation,
 };
 use leaseline::trace::{FaultInfo, RecordKind, RunInfo};
 
@@ -200,7 +200,7 @@ impl Narrator<'_> {
     }
 
     fn tell_lease_end(&mut self, grant: &Grant, rank: Rank) {
-        let Some((at, cause)) = grant.ended else { return };
+        let Some(GrantEnding { at, cause }) = grant.ended else { return };
         let Some(record) = grant.end_record else { return };
         // The end of the last lease matters only if something comes of it.
         let is_last = self.history.grants.last().is_some_and(|last| last.id == grant.id);

@@ -148,7 +148,7 @@ fn a_paused_leader_handles_the_signal_on_waking_and_clears_its_successors_lease(
         "faults": [shutdown("A", "10s")],
         "expect": {},
     }));
-    let (ended_at, _) = report.history.grants[1].ended.expect("A releases B's Lease");
+    let ended_at = report.history.grants[1].ended_at().expect("A releases B's Lease");
     // A resumes at 33 s.
     assert_eq!(ended_at.micros(), 33_300_000);
 }

@@ -9,7 +9,7 @@ use crate::sim::protocol::{
     GrantEnd, LossSignal, Note, Outcome, Payload, ReleaseChecks, RenewalMode, RequestKind,
 };
 use crate::sim::time::{Instant, TimeRange};
-use crate::trace::history::{Belief, Grant, Operation};
+use crate::trace::history::{Belief, Grant, GrantEnding, Operation};
 use crate::trace::{RecordKind, describe};
 
 /// A holder's discovery that its lease was gone.
@@ -30,7 +30,7 @@ impl<'a> Chain<'a> {
             for belief in beliefs.filter(|belief| facts.ended_by_loss_or_exit(belief)) {
                 self.add_belief_end(Helpful, belief);
             }
-            if !matches!(grant.ended, Some((_, GrantEnd::Reacquired))) {
+            if grant.end_cause() != Some(GrantEnd::Reacquired) {
                 self.add_grant_end(Optional, grant, "");
             }
         }
@@ -67,7 +67,7 @@ impl<'a> Chain<'a> {
             let grant = &*grant.period_before(finding.earlier_record().unwrap_or(grant.record));
             let name = facts.name(belief.client);
             let until = belief.range.to;
-            if let Some((ended_at, _)) = grant.ended
+            if let Some(ended_at) = grant.ended_at()
                 && ended_at < range.to.min(until)
             {
                 let detected_loss =
@@ -110,9 +110,9 @@ impl<'a> Chain<'a> {
         let until = match (grant.first_expiry, grant.expires_at) {
             (Some(first), Some(last)) if last > first => {
                 // Some services keep a lease past its stated expiry.
-                let renewed = match grant.renewals.first().filter(|(at, _)| *at > first) {
-                    Some((at, _)) => {
-                        &format!("but accepted a late renewal at {} and extended it", time(*at))
+                let renewed = match grant.renewals.first().filter(|renewal| renewal.at > first) {
+                    Some(late) => {
+                        &format!("but accepted a late renewal at {} and extended it", time(late.at))
                     }
                     None => "later renewed",
                 };
@@ -129,7 +129,8 @@ impl<'a> Chain<'a> {
 
     /// Adds "A's lease expired{suffix}", if the grant ended.
     pub(super) fn add_grant_end(&mut self, priority: Priority, grant: &Grant, suffix: &str) {
-        let (Some((at, cause)), Some(record)) = (grant.ended, grant.end_record) else { return };
+        let Some(GrantEnding { at, cause }) = grant.ended else { return };
+        let Some(record) = grant.end_record else { return };
         let facts = self.facts;
         let name = facts.name(grant.client);
         self.add_auto_release(grant, record);
@@ -191,7 +192,7 @@ impl<'a> Chain<'a> {
         // A grant that was revived has several periods. The one before the operation counts.
         let grant = &*grant.period_before(operation.record);
         let ended = grant.ended.filter(|_| operation.late || lapse.is_some());
-        let Some((ended_at, cause)) = ended else { return };
+        let Some(GrantEnding { at: ended_at, cause }) = ended else { return };
 
         let name = facts.name(grant.client);
         let sent_at = operation.sent_at;
@@ -300,7 +301,7 @@ impl<'a> Chain<'a> {
         grant: &Grant,
         ended_at: Instant,
     ) {
-        let last_renewal = grant.renewals.last().map_or(grant.record, |(_, record)| *record);
+        let last_renewal = grant.renewals.last().map_or(grant.record, |renewal| renewal.record);
         let renewal_messages = self.facts.history.messages.iter().filter(|message| {
             message.name.kind == RequestKind::Renew && message.name.client == grant.client
         });
@@ -320,7 +321,7 @@ impl<'a> Chain<'a> {
         let facts = self.facts;
         let grant =
             facts.history.grants.iter().rfind(|grant| grant.client == client && grant.at < at);
-        let ended_at = grant.and_then(|grant| grant.ended).map(|(ended_at, _)| ended_at);
+        let ended_at = grant.and_then(Grant::ended_at);
         let suffix = match ended_at.filter(|ended_at| *ended_at < at) {
             Some(end) => format!(", although its own lease had ended at {}", facts.time(end)),
             None => String::new(),
@@ -370,7 +371,7 @@ impl Facts<'_> {
 
     /// Returns whether the holder would have noticed the end of `grant` if the clocks had agreed.
     fn is_misled_by_clock(&self, grant: &Grant) -> bool {
-        let (Some((_, cause)), Some(end_record)) = (grant.ended, grant.end_record) else {
+        let (Some(cause), Some(end_record)) = (grant.end_cause(), grant.end_record) else {
             return false;
         };
         let lease = self.run_info.leases.get(grant.client.index());

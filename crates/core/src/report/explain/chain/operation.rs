@@ -133,7 +133,7 @@ impl Chain<'_> {
         let ended = facts
             .grant(operation.grant)
             .and_then(|grant| grant.period_before(operation.record).ended);
-        let ended_at = ended.map_or(Instant::MAX, |(ended_at, _)| ended_at);
+        let ended_at = ended.map_or(Instant::MAX, |ending| ending.at);
         let passed_local_check = facts.notes_between(client, ended_at, sent_at).any(|entry| {
             entry.record < record && entry.note == Note::Checked { at_service: false, holds: true }
         });

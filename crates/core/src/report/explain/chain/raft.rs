@@ -101,9 +101,9 @@ impl Chain<'_> {
         let pauses = facts.run_info.nodes().flat_map(|replica| facts.pauses(replica));
         for pause in pauses.filter(|pause| pause.span.range.from <= until) {
             let from = pause.span.range.from;
-            let checked = raft.group.lease_checks.iter().any(|&(replica, at, is_valid)| {
-                let just_before = at <= from && from.since(at) < JUST_BEFORE;
-                is_valid && replica == pause.span.process && just_before
+            let checked = raft.group.lease_checks.iter().any(|check| {
+                let just_before = check.at <= from && from.since(check.at) < JUST_BEFORE;
+                check.is_valid && check.replica == pause.span.process && just_before
             });
             let suffix = if checked { ", just after it had found its lease valid" } else { "" };
             self.add_pause(Helpful, pause, suffix);

@@ -15,12 +15,12 @@ impl Chain<'_> {
         let name = facts.name(grant.client);
         self.add_grant(Essential, grant);
 
-        let last_renewal = grant.renewals.iter().rfind(|(at, _)| *at <= finding.at);
-        if let Some((_, record)) = last_renewal {
-            self.add(Helpful, *record, format!("{name}'s lease was last renewed"));
+        let last_renewal = grant.renewals.iter().rfind(|renewal| renewal.at <= finding.at);
+        if let Some(renewal) = last_renewal {
+            self.add(Helpful, renewal.record, format!("{name}'s lease was last renewed"));
         }
         self.add_lost_renewal(Essential, grant, finding.at);
-        let since = last_renewal.map_or(grant.record, |(_, record)| *record);
+        let since = last_renewal.map_or(grant.record, |renewal| renewal.record);
         let next_renewal = history.messages.iter().find(|message| {
             message.from == grant.client
                 && message.name.kind == RequestKind::Renew

@@ -144,13 +144,13 @@ impl Chain<'_> {
             self.add(Essential, record, format!("{name} {verb} with the lease still held{reason}"));
         }
 
-        let mut renewals = grant.renewals.iter().filter(|(at, _)| range.contains(*at));
-        if let Some(&(first, record)) = renewals.next() {
+        let mut renewals = grant.renewals.iter().filter(|renewal| range.contains(renewal.at));
+        if let Some(first) = renewals.next() {
             let count = 1 + renewals.count();
             let times = if count == 1 { "once" } else { &format!("{count} times") };
             let clause =
                 format!("{name}'s renewal thread was still running; it renewed the lease {times}");
-            self.add_at(Helpful, first, record, clause);
+            self.add_at(Helpful, first.at, first.record, clause);
         }
     }
 

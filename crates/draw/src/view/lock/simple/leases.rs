@@ -3,7 +3,7 @@
 use leaseline::sim::protocol::{GrantEnd, RequestKind};
 use leaseline::sim::time::{Duration, TimeRange};
 use leaseline::trace::describe::{self, short_duration};
-use leaseline::trace::history::{Grant, Message};
+use leaseline::trace::history::{Grant, GrantEnding, GrantRenewal, Message};
 
 use super::faults::LINE_OVERHANG;
 use crate::view::control::{Target, longest_renewal_gap_start};
@@ -71,11 +71,11 @@ fn draw_lease(
     let Some(area) = canvas.reserve(range, bar) else { return };
     let mut shapes = vec![Shape::rounded(area, px(3), appearance.solid())];
 
-    let cause = grant.ended.filter(|(at, _)| *at == held.to && frame.shows(*at));
-    let mut ending = match cause {
-        Some((_, GrantEnd::Release)) => None,
-        Some((_, GrantEnd::WorkLimit)) => Some("no poll in time"),
-        Some((_, cause)) => Some(service::end_cause(cause)),
+    let end = grant.ended.filter(|end| end.at == held.to && frame.shows(end.at));
+    let mut ending = match end.map(|end| end.cause) {
+        Some(GrantEnd::Release) => None,
+        Some(GrantEnd::WorkLimit) => Some("no poll in time"),
+        Some(cause) => Some(service::end_cause(cause)),
         None => grant.expires_at.is_none().then_some("never expires →"),
     };
     let mut room = Span::new(area.x + TEXT_INDENT, area.right() - END_MARGIN);
@@ -110,10 +110,11 @@ fn draw_lease(
 fn draw_notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Vec<Point> {
     let frame = canvas.frame;
     let name = canvas.info.name(grant.client);
-    let mut renewals: Vec<_> = grant.renewals.iter().filter(|(at, _)| frame.shows(*at)).collect();
-    renewals.dedup_by(|(next, _), (kept, _)| frame.distance(*kept, *next) < MARK_SPACING);
+    let mut renewals: Vec<_> =
+        grant.renewals.iter().filter(|renewal| frame.shows(renewal.at)).collect();
+    renewals.dedup_by(|next, kept| frame.distance(kept.at, next.at) < MARK_SPACING);
 
-    for &&(at, record) in &renewals {
+    for &&GrantRenewal { at, record } in &renewals {
         let edge = frame.point(at, bar.start - px(1));
         // A triangle that points down into the bar.
         let corners = [(-4, 0), (0, 7), (4, 0)].map(|(dx, dy)| edge.shifted(px(dx), px(dy)));
@@ -121,7 +122,7 @@ fn draw_notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Vec<Point>
         let title = format!("{}: {name} renews its lease", frame.time(at));
         canvas.add(Depth::Marks, figure.title(title).record(record));
     }
-    renewals.iter().map(|(at, _)| frame.point(*at, bar.start)).collect()
+    renewals.iter().map(|renewal| frame.point(renewal.at, bar.start)).collect()
 }
 
 /// Labels one of the notches, of which there must be at least one.
@@ -140,7 +141,9 @@ fn label_notches(canvas: &mut Canvas<'_>, grant: &Grant, notches: &[Point]) {
 /// Explains the end of a grant that another client caused.
 fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     let Canvas { run, frame, info, history, .. } = *canvas;
-    let Some((at, cause)) = grant.ended.filter(|(at, _)| frame.shows(*at)) else { return };
+    let Some(GrantEnding { at, cause }) = grant.ended.filter(|end| frame.shows(end.at)) else {
+        return;
+    };
     let Some(end_record) = grant.end_record else { return };
     let Some(sent) = run.trace.originating_request(run.trace.get(end_record)) else { return };
     let Some(request) = history.message(sent.number) else { return };
@@ -164,9 +167,11 @@ fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
 fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     let frame = canvas.frame;
     let appearance = Appearance::for_client(grant.client);
-    let Some((_, GrantEnd::Release)) = grant.ended else { return };
+    if grant.end_cause() != Some(GrantEnd::Release) {
+        return;
+    }
     let Some(last_expiry) = grant.expires_at else { return };
-    let last_renewal = grant.renewals.last().map_or(grant.at, |(at, _)| *at);
+    let last_renewal = grant.renewals.last().map_or(grant.at, |renewal| renewal.at);
     let start = longest_renewal_gap_start(grant, frame.until);
     let expiry = start + last_expiry.since(last_renewal);
 

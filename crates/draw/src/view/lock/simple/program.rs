@@ -2,7 +2,7 @@
 
 use leaseline::sim::protocol::{BeliefEnd, ExitCause, LossSignal, Note};
 use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::history::StepStart;
+use leaseline::trace::history::{BeliefPart, StepStart};
 use leaseline::trace::{RecordKind, describe};
 
 use super::ProgramTrack;
@@ -279,7 +279,7 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
     let name = info.name(track.client);
 
     let parts = client_history.beliefs.iter().flat_map(|belief| history.belief_parts(belief));
-    for (range, is_correct) in parts {
+    for BeliefPart { range, is_correct } in parts {
         let is_brief = frame.distance(range.from, range.to.min(program_end)) < MIN_DRAWN_WIDTH;
         if is_correct || is_brief || !frame.shows(range.from) {
             continue;
