@@ -5,7 +5,9 @@ use leaseline::check::{Monitors, Verdict};
 use leaseline::run::{Plan, Simulator, compile, simulate};
 use leaseline::scenario::Scenario;
 use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
+use leaseline::sim::kernel::{
+    FaultKind, FaultSetup, MessageFault, MessageFaultSetup, PauseSetup, Thread,
+};
 use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::{PauseInfo, RecordKind};
@@ -72,7 +74,7 @@ pub struct MutablePlan {
     // The scenario's own pauses and faults, which stay when changes are reverted.
     base_pause_count: usize,
     base_fault_count: usize,
-    base_message_faults: Vec<(Label, MessageFault)>,
+    base_message_faults: Vec<MessageFaultSetup>,
 }
 
 impl MutablePlan {
@@ -100,13 +102,16 @@ impl MutablePlan {
                     self.plan.kernel.faults.push(FaultSetup { at, duration: None, kind });
                 }
                 Change::Message(name, fault) => {
-                    self.plan.kernel.message_faults.push((name.label(), fault));
+                    self.plan
+                        .kernel
+                        .message_faults
+                        .push(MessageFaultSetup { label: name.label(), fault });
                 }
             }
         }
 
         let kernel = &mut self.plan.kernel;
-        kernel.message_faults.sort_by_key(|(label, _)| *label);
+        kernel.message_faults.sort_by_key(|entry| entry.label);
         // Each change can postpone the end of the work by up to `max_duration`.
         kernel.until = self.base_end + self.max_duration.times(1 + changes.len() as u64);
         &self.plan

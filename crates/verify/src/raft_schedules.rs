@@ -12,7 +12,7 @@ use leaseline::scenario::{
     ProcessName, Scenario, Step, Transfer, Write,
 };
 use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::MessageFault;
+use leaseline::sim::kernel::{MessageFault, MessageFaultSetup};
 use leaseline::sim::protocol::{
     Command, LeaseOverrides, LogEntry, MessageName, Note, RaftNote, ReadMode, ReplicaRole,
     RequestKind, SafetyRule,
@@ -183,9 +183,9 @@ fn plan(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions) -> Pla
             1 => MessageFault::Delay(millis(rng, 1..1500)),
             _ => MessageFault::Duplicate(millis(rng, 1..1500)),
         };
-        plan.kernel.message_faults.push((message.label(), fault));
+        plan.kernel.message_faults.push(MessageFaultSetup { label: message.label(), fault });
     }
-    plan.kernel.message_faults.sort_by_key(|(label, _)| *label);
+    plan.kernel.message_faults.sort_by_key(|entry| entry.label);
     plan
 }
 

@@ -4,7 +4,7 @@ use crate::check::Monitors;
 use crate::model::resource::{Check, ResourceKind};
 use crate::report::Report;
 use crate::sim::id::{FencingToken, GrantId, KeyId, ProcessId, RecordId, ResourceId, ValueId};
-use crate::sim::kernel::{Label, Thread};
+use crate::sim::kernel::{Label, Thread, ThrottleSlices};
 use crate::sim::protocol::{
     BeliefEnd, Decision, ErrorNames, GrantEnd, Membership, MessageName, Note, Outcome, Payload,
     Reason, RequestKind, WriteRequest,
@@ -74,7 +74,10 @@ impl TraceBuilder {
             stops_clock: false,
             slices,
         };
-        let slices = Some((Duration::from_millis(10), Duration::from_millis(90)));
+        let slices = Some(ThrottleSlices {
+            run: Duration::from_millis(10),
+            stall: Duration::from_millis(90),
+        });
         let run_info = RunInfo {
             aliases: Default::default(),
             checks_membership: false,

@@ -200,7 +200,7 @@ fn last_fault(Plan { kernel, .. }: &Plan) -> Instant {
     let pauses = kernel.pauses.iter().filter_map(|pause| Some(pause.at? + pause.duration));
     let steps = kernel.processes.iter().flat_map(|process| &process.clock_steps);
     let faults = kernel.faults.iter().map(fault_end);
-    faults.chain(pauses).chain(steps.map(|(at, _)| *at)).max().unwrap_or_default()
+    faults.chain(pauses).chain(steps.map(|step| step.at)).max().unwrap_or_default()
 }
 
 /// Returns the time without progress after which a waiting client is considered blocked forever.
@@ -220,9 +220,9 @@ fn longest_wait(plan: &Plan) -> Duration {
     for pause in kernel.pauses.iter().filter(|pause| pause.at.is_none()) {
         wait += pause.duration;
     }
-    for (_, fault) in &kernel.message_faults {
-        if let MessageFault::Delay(delay) | MessageFault::Duplicate(delay) = fault {
-            wait += *delay;
+    for entry in &kernel.message_faults {
+        if let MessageFault::Delay(delay) | MessageFault::Duplicate(delay) = entry.fault {
+            wait += delay;
         }
     }
 
@@ -249,8 +249,8 @@ fn total_clock_error(kernel: &Setup) -> Duration {
     let mut total = Duration::ZERO;
     for process in &kernel.processes {
         total += magnitude(process.offset);
-        for (_, by) in &process.clock_steps {
-            total += magnitude(*by);
+        for step in &process.clock_steps {
+            total += magnitude(step.by);
         }
     }
     for fault in &kernel.faults {

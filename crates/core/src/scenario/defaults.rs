@@ -3,6 +3,7 @@
 use crate::model::service::{Features, ServiceSettings};
 use crate::scenario::{Network, Pause, PauseCause, Scenario, Service};
 use crate::sim::id::{FencingToken, ProcessId};
+use crate::sim::kernel::ThrottleSlices;
 use crate::sim::protocol::{
     LeaseOverrides, LeaseSettings, LossDetection, OnDeniedRenewal, OnDoubt, Ttl,
 };
@@ -29,8 +30,11 @@ impl Network {
 }
 
 /// Returns the alternating run and stall times of a `cpu-throttle` pause.
-pub(crate) fn throttle_slices(pause: &Pause) -> Option<(Duration, Duration)> {
-    let slices = (pause.run.unwrap_or(THROTTLE_RUN), pause.stall.unwrap_or(THROTTLE_STALL));
+pub(crate) fn throttle_slices(pause: &Pause) -> Option<ThrottleSlices> {
+    let slices = ThrottleSlices {
+        run: pause.run.unwrap_or(THROTTLE_RUN),
+        stall: pause.stall.unwrap_or(THROTTLE_STALL),
+    };
     (pause.cause == Some(PauseCause::CpuThrottle)).then_some(slices)
 }
 

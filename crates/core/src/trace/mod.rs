@@ -15,7 +15,7 @@ use std::collections::BTreeMap;
 
 use crate::model::resource::{Check, Numeric, ResourceKind};
 use crate::sim::id::{KeyId, ProcessId, RecordId, ResourceId, ValueId};
-use crate::sim::kernel::{self, Observer, Thread};
+use crate::sim::kernel::{self, Hop, Observer, Thread, ThrottleSlices};
 use crate::sim::protocol::{ErrorNames, Note, Payload, ReadMode};
 use crate::sim::time::{Duration, Instant, TimeRange};
 
@@ -55,8 +55,8 @@ pub struct RunInfo {
     pub(crate) numeric: BTreeMap<ProcessId, Numeric>,
     /// The verb for each resource's effects, such as "charged". It comes from the `unit` key.
     pub(crate) effect_verbs: BTreeMap<ProcessId, String>,
-    /// The amount of each write with `add`, by client and write number.
-    pub(crate) additions: BTreeMap<(ProcessId, u16), i64>,
+    /// The amount of each write with `add`.
+    pub(crate) additions: BTreeMap<WriteStep, i64>,
     /// The lock service's display name; `None` for a generic service.
     pub service: Option<&'static str>,
     /// Whether the `lock-key` check accepts any member of a group, and not only the holder.
@@ -74,7 +74,22 @@ pub struct RunInfo {
     /// The timing of each client's lease.
     pub(crate) leases: Vec<LeaseInfo>,
     /// The periods in which the scenario's faults keep a client from reaching the lock service.
-    pub(crate) outages: Vec<(ProcessId, TimeRange)>,
+    pub(crate) outages: Vec<ServiceOutage>,
+}
+
+/// A write in a client's program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct WriteStep {
+    pub(crate) client: ProcessId,
+    /// The number of the write in the program, as in `A.write#2`.
+    pub(crate) n: u16,
+}
+
+/// A period in which one client cannot reach the lock service.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct ServiceOutage {
+    pub(crate) client: ProcessId,
+    pub(crate) range: TimeRange,
 }
 
 /// The timing of one client's lease.
@@ -133,7 +148,7 @@ pub struct PauseInfo {
     /// Whether the process's monotonic clock stops during the pause.
     pub stops_clock: bool,
     /// The alternating run and stall durations, if the process is throttled.
-    pub slices: Option<(Duration, Duration)>,
+    pub slices: Option<ThrottleSlices>,
 }
 
 /// The settings of a timed fault and its position in the scenario.
@@ -155,8 +170,8 @@ pub struct FaultInfo {
     pub crashed: Option<ProcessId>,
     /// Whether it is a clean shutdown.
     pub is_shutdown: bool,
-    /// The directed links that it cuts, as `(from, to)`.
-    pub cuts: Vec<(ProcessId, ProcessId)>,
+    /// The directed links that it cuts.
+    pub cuts: Vec<Hop>,
     /// Whether it resets the lock service's token counter.
     pub(crate) forgets_tokens: bool,
 }
@@ -290,7 +305,7 @@ impl RunInfo {
 
     /// Returns the amount that a client's `n`th write adds, or `None` if that write has no `add`.
     pub fn addition(&self, client: ProcessId, n: u16) -> Option<i64> {
-        self.additions.get(&(client, n)).copied()
+        self.additions.get(&WriteStep { client, n }).copied()
     }
 
     /// Returns the settings of a register that holds a number, or `None` for any other resource.

@@ -4,13 +4,15 @@
 use crate::analysis::explore::moves::{Move, Start, cut_links};
 use crate::analysis::explore::runner::PendingGoals;
 use crate::analysis::explore::strategy::Strategy;
-use crate::model::client::OpKind;
+use crate::model::client::{OpKind, PinnedPause};
 use crate::model::raft::ReplicaSettings;
 use crate::report::Report;
 use crate::run::{Coordinator, Plan, Quiescence, compile, service_fault};
 use crate::scenario::{Errors, Scenario};
 use crate::sim::id::ProcessId;
-use crate::sim::kernel::{FaultKind, FaultSetup, Label, MessageFault, PauseSetup, Thread};
+use crate::sim::kernel::{
+    FaultKind, FaultSetup, Hop, Label, MessageFault, MessageFaultSetup, PauseSetup, Thread,
+};
 use crate::sim::time::{Duration, HORIZON, Instant};
 use crate::trace::PauseInfo;
 
@@ -37,9 +39,9 @@ struct Snapshot {
     last_fault: Instant,
     pauses: Vec<PauseSetup>,
     pause_infos: Vec<PauseInfo>,
-    message_faults: Vec<(Label, MessageFault)>,
+    message_faults: Vec<MessageFaultSetup>,
     /// The `pinned_pauses` of each client.
-    pinned_pauses: Vec<Vec<(u16, u16)>>,
+    pinned_pauses: Vec<Vec<PinnedPause>>,
     fault_count: usize,
     service_fault_count: usize,
     rates_ppm: Vec<i32>,
@@ -186,13 +188,13 @@ impl Harness {
                 }
             }
             Move::Cut { at, duration, .. } | Move::Isolate { at, duration, .. } => {
-                for [a, b] in cut_links(mv, &self.plan.run_info) {
-                    let kind = FaultKind::Partition(vec![(a, b), (b, a)]);
+                for [from, to] in cut_links(mv, &self.plan.run_info) {
+                    let kind = FaultKind::Partition(Hop { from, to }.both_ways().into());
                     self.add_fault(FaultSetup { at, duration: Some(duration), kind });
                 }
             }
-            Move::SlowLink { between: [a, b], at, one_way } => {
-                let kind = FaultKind::Slow(vec![(a, b), (b, a)], one_way);
+            Move::SlowLink { between: [from, to], at, one_way } => {
+                let kind = FaultKind::Slow(Hop { from, to }.both_ways().into(), one_way);
                 self.add_fault(FaultSetup { at, duration: None, kind });
             }
             Move::ForgetFence { resource, at } => {
@@ -229,9 +231,9 @@ impl Harness {
         let plan = &mut self.plan;
         let index = plan.kernel.pauses.partition_point(|pause| pause.process <= process);
         let pause_id = index as u16;
-        for (_, other_id) in plan.clients.iter_mut().flat_map(|client| &mut client.pinned_pauses) {
-            if *other_id >= pause_id {
-                *other_id += 1;
+        for other in plan.clients.iter_mut().flat_map(|client| &mut client.pinned_pauses) {
+            if other.pause >= pause_id {
+                other.pause += 1;
             }
         }
 
@@ -239,7 +241,7 @@ impl Harness {
             Start::At(at) => Some(at),
             Start::After(step) => {
                 let pinned_pauses = &mut plan.clients[process.index()].pinned_pauses;
-                let pin = (step.0, pause_id);
+                let pin = PinnedPause { after_step: step.0, pause: pause_id };
                 pinned_pauses.insert(pinned_pauses.partition_point(|other| *other < pin), pin);
                 None
             }
@@ -265,7 +267,8 @@ impl Harness {
     /// Inserts a fault, keeping the list sorted by label.
     fn add_message_fault(&mut self, label: Label, fault: MessageFault) {
         let faults = &mut self.plan.kernel.message_faults;
-        faults.insert(faults.partition_point(|(other, _)| *other <= label), (label, fault));
+        let index = faults.partition_point(|other| other.label <= label);
+        faults.insert(index, MessageFaultSetup { label, fault });
     }
 
     fn add_fault(&mut self, setup: FaultSetup) {

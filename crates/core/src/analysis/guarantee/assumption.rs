@@ -228,9 +228,9 @@ pub(crate) fn stops_replica_clock(plan: &Plan) -> bool {
 
 /// Returns whether the network delivers a request of this kind twice.
 pub(crate) fn duplicates_request(plan: &Plan, kind: RequestKind) -> bool {
-    plan.kernel.message_faults.iter().any(|(label, fault)| {
-        let name = MessageName::from_label(*label);
+    plan.kernel.message_faults.iter().any(|entry| {
+        let name = MessageName::from_label(entry.label);
         let is_request = name.kind == kind && !name.reply;
-        is_request && matches!(fault, MessageFault::Duplicate(_))
+        is_request && matches!(entry.fault, MessageFault::Duplicate(_))
     })
 }

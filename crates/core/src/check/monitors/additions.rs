@@ -7,12 +7,12 @@ use crate::check::monitors::updates::AcceptedWrite;
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId, ResourceId};
 use crate::sim::protocol::{Decision, MessageName};
-use crate::trace::RunInfo;
+use crate::trace::{RunInfo, WriteStep};
 
 #[derive(Debug, Default)]
 pub(super) struct Additions {
-    /// The client and number of each write with `add`, sorted.
-    steps: Vec<(ProcessId, u16)>,
+    /// The writes with `add`, sorted.
+    steps: Vec<WriteStep>,
     /// The number of times that each client's program has started over.
     restarts: Vec<u32>,
     /// The attempts that were sent after a restart.
@@ -116,7 +116,7 @@ impl Additions {
         }
         let MessageName { client, n, .. } = decision.request;
         let execution = Execution { client, n, restarts: self.restarts_before(decision.request) };
-        let is_addition = self.steps.binary_search(&(client, n)).is_ok();
+        let is_addition = self.steps.binary_search(&WriteStep { client, n }).is_ok();
         let base = decision.computed_from.filter(|_| is_addition);
         let earlier = self.applied.iter().rev().filter(|applied| applied.resource == resource);
         let application = match base {

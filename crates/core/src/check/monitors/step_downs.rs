@@ -5,13 +5,13 @@ use crate::check::{ClientSet, FindingId, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{GrantId, ProcessId};
 use crate::sim::protocol::{BeliefEnd, ExitCause, GrantEnd, LossSignal, Note};
-use crate::sim::time::{Duration, Instant, TimeRange};
-use crate::trace::{LeaseInfo, Record, RunInfo};
+use crate::sim::time::{Duration, Instant};
+use crate::trace::{LeaseInfo, Record, RunInfo, ServiceOutage};
 
 #[derive(Debug, Default)]
 pub(super) struct StepDowns {
     holders: Vec<Holder>,
-    outages: Vec<(ProcessId, TimeRange)>,
+    outages: Vec<ServiceOutage>,
 }
 
 clone_in_place!(StepDowns { holders, outages });
@@ -193,7 +193,7 @@ impl StepDowns {
     }
 
     fn is_reachable(&self, client: ProcessId, at: Instant) -> bool {
-        !self.outages.iter().any(|(other, range)| *other == client && range.contains(at))
+        !self.outages.iter().any(|outage| outage.client == client && outage.range.contains(at))
     }
 
     fn is_reachable_before_expiry(&self, client: ProcessId) -> bool {

@@ -21,7 +21,9 @@ mod steps;
 
 pub(crate) use context::Wiring;
 pub(crate) use program::MAX_REPEAT_DEPTH;
-pub use settings::{ClientSettings, Else, Op, OpKind, TokenChoice, WriteElse, WriteOp};
+pub use settings::{
+    ClientSettings, Else, Op, OpKind, PinnedPause, TokenChoice, WriteElse, WriteOp,
+};
 
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::IdentityId;

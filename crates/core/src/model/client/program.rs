@@ -4,7 +4,7 @@ use std::mem::take;
 
 use crate::model::client::context::{Context, slot};
 use crate::model::client::request::Request;
-use crate::model::client::{ClientSettings, OpKind, TokenChoice};
+use crate::model::client::{ClientSettings, OpKind, PinnedPause, TokenChoice};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{FencingToken, ProcessId, ResourceId, StepId};
 use crate::sim::kernel::{Effect, Thread, When};
@@ -142,7 +142,7 @@ impl Program {
         }
 
         let mut is_paused = false;
-        while let Some(&(after_step, pause)) =
+        while let Some(&PinnedPause { after_step, pause }) =
             cx.settings.pinned_pauses.get(usize::from(self.next_pinned_pause))
             && Some(after_step) == self.last_completed
         {

@@ -5,6 +5,15 @@ use crate::sim::protocol::{LeaseSettings, WaitsFor};
 use crate::sim::setting::keyword_enums;
 use crate::sim::time::{Duration, Instant};
 
+/// A pause that starts when a step completes. Pins are ordered by step, and then by pause.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct PinnedPause {
+    /// The step's index in [`ClientSettings::program`].
+    pub after_step: u16,
+    /// The pause's index in [`Setup::pauses`](crate::sim::kernel::Setup::pauses).
+    pub pause: u16,
+}
+
 /// The settings and program of one client.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ClientSettings {
@@ -30,8 +39,8 @@ pub struct ClientSettings {
     pub releases_at_shutdown: bool,
     /// The program, with repeats unrolled.
     pub program: Vec<Op>,
-    /// Pauses that start after a step, as sorted `(index in program, pause index)` pairs.
-    pub pinned_pauses: Vec<(u16, u16)>,
+    /// The pauses that start after a step, sorted.
+    pub pinned_pauses: Vec<PinnedPause>,
 }
 
 impl ClientSettings {

@@ -1,6 +1,8 @@
 //! Compiles client settings, programs and pauses.
 
-use crate::model::client::{ClientSettings, Else, Op, OpKind, TokenChoice, WriteElse, WriteOp};
+use crate::model::client::{
+    ClientSettings, Else, Op, OpKind, PinnedPause, TokenChoice, WriteElse, WriteOp,
+};
 use crate::model::service::Owner;
 use crate::run::compile::Compiler;
 use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
@@ -12,7 +14,7 @@ use crate::sim::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
 use crate::sim::kernel::{PauseSetup, Thread};
 use crate::sim::protocol::{AfterRestart, AutoRelease};
 use crate::sim::sort::SortCompact as _;
-use crate::trace::{PauseInfo, StepInfo};
+use crate::trace::{PauseInfo, StepInfo, WriteStep};
 
 impl<'a> Compiler<'a> {
     /// Compiles a client. Also adds its pauses to the kernel and its steps to the run's info.
@@ -26,7 +28,10 @@ impl<'a> Compiler<'a> {
             if let PauseStart::After(step) = &pause.start
                 && let Some(step_index) = find_step(&flat, step)
             {
-                pinned_pauses.push((step_index as u16, self.kernel.pauses.len() as u16));
+                pinned_pauses.push(PinnedPause {
+                    after_step: step_index as u16,
+                    pause: self.kernel.pauses.len() as u16,
+                });
             }
             self.add_pause(process, index, pause);
         }
@@ -72,7 +77,7 @@ impl<'a> Compiler<'a> {
         for op in flat {
             let kind = self.compile_op(op, &program);
             if let OpKind::Write(WriteOp { add: Some(amount), .. }) = kind {
-                self.run_info.additions.insert((process, op.n), amount);
+                self.run_info.additions.insert(WriteStep { client: process, n: op.n }, amount);
             }
             program.push(Op { kind, n: op.n, source: op.source });
         }

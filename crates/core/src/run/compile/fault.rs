@@ -6,7 +6,9 @@ use crate::run::compile::Compiler;
 use crate::scenario::names::SERVICE;
 use crate::scenario::{Cut, Fault};
 use crate::sim::id::ProcessId;
-use crate::sim::kernel::{FaultKind, FaultSetup, MessageFault};
+use crate::sim::kernel::{
+    FaultKind, FaultSetup, Hop, MessageFault, MessageFaultSetup, RelayedRequest,
+};
 use crate::sim::protocol::{AutoRelease, MessageName, RequestKind};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, Offset};
@@ -18,7 +20,7 @@ impl Compiler<'_> {
         for (index, fault) in self.scenario.faults.iter().enumerate() {
             self.compile_fault(index, fault, clients);
         }
-        self.kernel.message_faults.sort_compact_by_key(|(label, _)| *label);
+        self.kernel.message_faults.sort_compact_by_key(|entry| entry.label);
     }
 
     /// Compiles the fault at `index` in the scenario's list.
@@ -82,7 +84,8 @@ impl Compiler<'_> {
                     let first = MessageName { attempt: 0, reply: false, ..request };
                     let last = MessageName { attempt: u16::MAX, reply: true, ..request };
                     let labels = first.label()..=last.label();
-                    self.kernel.relayed.push((labels, self.run_info.resource(write.store)));
+                    let destination = self.run_info.resource(write.store);
+                    self.kernel.relayed.push(RelayedRequest { labels, destination });
                 }
             }
         }
@@ -113,7 +116,7 @@ impl Compiler<'_> {
             let path = format!("faults[{index}].{key}.message");
             self.warn(&path, &format!("\"{message}\" matches nothing: {reason}"));
         } else {
-            self.kernel.message_faults.push((name.label(), fault));
+            self.kernel.message_faults.push(MessageFaultSetup { label: name.label(), fault });
         }
     }
 
@@ -201,7 +204,7 @@ impl Compiler<'_> {
     }
 
     /// Returns the directed links that a partition cuts.
-    fn cut_links(&self, cut: &Cut) -> Vec<(ProcessId, ProcessId)> {
+    fn cut_links(&self, cut: &Cut) -> Vec<Hop> {
         match cut {
             Cut::Between([a, b]) => self.bidirectional_links(a, b),
             Cut::OneWay { from, to } => self.links(from, to),
@@ -211,7 +214,7 @@ impl Compiler<'_> {
                 for &inside in &isolated {
                     let processes = (0..self.run_info.names.len() as u8).map(ProcessId);
                     for outside in processes.filter(|process| !isolated.contains(process)) {
-                        links.extend([(inside, outside), (outside, inside)]);
+                        links.extend(Hop { from: inside, to: outside }.both_ways());
                     }
                 }
                 links
@@ -219,9 +222,8 @@ impl Compiler<'_> {
         }
     }
 
-    fn bidirectional_links(&self, from: &str, to: &str) -> Vec<(ProcessId, ProcessId)> {
-        let links = self.links(from, to);
-        links.into_iter().flat_map(|(a, b)| [(a, b), (b, a)]).collect()
+    fn bidirectional_links(&self, from: &str, to: &str) -> Vec<Hop> {
+        self.links(from, to).into_iter().flat_map(Hop::both_ways).collect()
     }
 
     /// Resolves a name that validation has already checked.

@@ -19,7 +19,7 @@ use crate::run::{Coordinator, Plan, Simulator};
 use crate::scenario::names::Names;
 use crate::scenario::{Clock, Errors, FenceOn, Scenario, defaults, validate};
 use crate::sim::id::{FencingToken, ProcessId};
-use crate::sim::kernel::{self, ProcessSetup};
+use crate::sim::kernel::{self, ClockStepSetup, Hop, MessageFaultSetup, ProcessSetup};
 use crate::sim::protocol::MessageName;
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, HORIZON, Instant};
@@ -64,15 +64,16 @@ pub fn unmatched_faults(plan: &Plan, trace: &Trace) -> Vec<String> {
     let mut faults = plan.kernel.message_faults.clone();
     for record in &trace.records {
         if let RecordKind::Sent { label, to, .. } = record.kind {
-            let applies = |fault| plan.kernel.fault_applies(label, fault, [record.process, to]);
-            faults.retain(|(target, fault)| *target != label || !applies(*fault));
+            let hop = Hop { from: record.process, to };
+            let applies = |fault| plan.kernel.fault_applies(label, fault, hop);
+            faults.retain(|entry| entry.label != label || !applies(entry.fault));
         }
     }
 
     // A message with several faults gets only one warning.
-    faults.dedup_by_key(|(label, _)| *label);
-    let unmatched = |(label, _)| {
-        let name = MessageName::from_label(label);
+    faults.dedup_by_key(|entry| entry.label);
+    let unmatched = |entry: MessageFaultSetup| {
+        let name = MessageName::from_label(entry.label);
         let text = name.format(plan.run_info.name(name.client));
         format!("the fault on {text} matches nothing: that message was never sent")
     };
@@ -217,8 +218,9 @@ impl<'a> Compiler<'a> {
 }
 
 fn process_setup(clock: &Clock) -> ProcessSetup {
-    let mut clock_steps: Vec<_> = clock.steps.iter().map(|step| (step.at, step.by)).collect();
-    clock_steps.sort_compact_by_key(|(at, _)| *at);
+    let mut clock_steps: Vec<_> =
+        clock.steps.iter().map(|step| ClockStepSetup { at: step.at, by: step.by }).collect();
+    clock_steps.sort_compact_by_key(|step| step.at);
     ProcessSetup {
         rate_ppm: clock.rate_ppm.unwrap_or(0),
         offset: clock.offset.unwrap_or_default(),

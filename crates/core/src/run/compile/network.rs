@@ -6,7 +6,7 @@ use crate::run::compile::Compiler;
 use crate::scenario::names::SERVICE;
 use crate::scenario::{Link, Resource};
 use crate::sim::id::ProcessId;
-use crate::sim::kernel::Connections;
+use crate::sim::kernel::{Connections, Hop};
 use crate::sim::protocol::{LeaseSettings, MessageName, RequestKind, Transport};
 use crate::sim::time::Duration;
 
@@ -37,9 +37,8 @@ impl Compiler<'_> {
     /// Sets the delay between two groups of processes, in both directions.
     fn set_delay(&mut self, left: &[ProcessId], right: &[ProcessId], one_way: Duration) {
         let process_count = self.run_info.names.len();
-        for (a, b) in pairs(left, right) {
-            self.kernel.one_way[a.index() * process_count + b.index()] = one_way;
-            self.kernel.one_way[b.index() * process_count + a.index()] = one_way;
+        for Hop { from, to } in pairs(left, right).flat_map(Hop::both_ways) {
+            self.kernel.one_way[from.index() * process_count + to.index()] = one_way;
         }
     }
 
@@ -94,15 +93,13 @@ impl Compiler<'_> {
     }
 
     /// Returns the directed links from `from` to `to`, including those of hosted resources.
-    pub(super) fn links(&self, from: &str, to: &str) -> Vec<(ProcessId, ProcessId)> {
+    pub(super) fn links(&self, from: &str, to: &str) -> Vec<Hop> {
         pairs(&self.resolve_with_hosted(from), &self.resolve_with_hosted(to)).collect()
     }
 }
 
 /// Pairs each process in `from` with each other process in `to`.
-fn pairs<'a>(
-    from: &'a [ProcessId],
-    to: &'a [ProcessId],
-) -> impl Iterator<Item = (ProcessId, ProcessId)> + 'a {
-    from.iter().flat_map(move |a| to.iter().map(move |b| (*a, *b))).filter(|(a, b)| a != b)
+fn pairs<'a>(from: &'a [ProcessId], to: &'a [ProcessId]) -> impl Iterator<Item = Hop> + 'a {
+    let hops = from.iter().flat_map(move |&from| to.iter().map(move |&to| Hop { from, to }));
+    hops.filter(|hop| hop.from != hop.to)
 }

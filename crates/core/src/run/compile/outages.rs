@@ -3,11 +3,11 @@
 use crate::model::client::ClientSettings;
 use crate::run::compile::Compiler;
 use crate::sim::id::ProcessId;
-use crate::sim::kernel::{FaultKind, Setup};
+use crate::sim::kernel::{FaultKind, Hop, Setup};
 use crate::sim::protocol::{CountedFrom, LeaseSettings, LossDetection};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, TimeRange};
-use crate::trace::LeaseInfo;
+use crate::trace::{LeaseInfo, ServiceOutage};
 
 impl Compiler<'_> {
     /// Records what the monitors need in order to tell whether a holder could have kept its lease.
@@ -24,7 +24,9 @@ impl Compiler<'_> {
             });
 
             let outages = quorum_outages(&self.kernel, client, settings);
-            self.run_info.outages.extend(outages.into_iter().map(|range| (client, range)));
+            self.run_info
+                .outages
+                .extend(outages.into_iter().map(|range| ServiceOutage { client, range }));
         }
     }
 }
@@ -82,9 +84,8 @@ fn node_outages(
     node: ProcessId,
     ttl: Option<Duration>,
 ) -> impl Iterator<Item = TimeRange> {
-    let has_link = move |links: &[(ProcessId, ProcessId)]| {
-        links.contains(&(client, node)) || links.contains(&(node, client))
-    };
+    let link = Hop { from: client, to: node };
+    let has_link = move |links: &[Hop]| links.contains(&link) || links.contains(&link.reversed());
     let outlasts_ttl = move |one_way: Duration| ttl.is_some_and(|ttl| one_way.times(2) >= ttl);
     let faults = kernel.faults.iter().filter_map(move |fault| {
         let duration = match &fault.kind {

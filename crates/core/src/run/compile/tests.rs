@@ -1,9 +1,9 @@
-use crate::model::client::OpKind;
+use crate::model::client::{OpKind, PinnedPause};
 use crate::model::resource::Check;
 use crate::run::{Compiled, Plan, compile, unmatched_faults};
 use crate::scenario::Document;
 use crate::sim::id::{ProcessId, ValueId};
-use crate::sim::kernel::{FaultKind, MessageFault};
+use crate::sim::kernel::{FaultKind, Hop, MessageFault, MessageFaultSetup};
 use crate::sim::protocol::{LossDetection, MessageName, RequestKind, Ttl};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::Trace;
@@ -105,8 +105,11 @@ fn pauses_refer_to_steps_by_label_or_kind() {
     );
     let plan = compiled(&text).plan;
 
-    // Each pin has the index of an operation and the index of the pause that follows it.
-    assert_eq!(plan.clients[0].pinned_pauses, [(1, 1), (1, 2), (4, 3), (6, 0), (6, 4)]);
+    let pin = |after_step, pause| PinnedPause { after_step, pause };
+    assert_eq!(
+        plan.clients[0].pinned_pauses,
+        [pin(1, 1), pin(1, 2), pin(4, 3), pin(6, 0), pin(6, 4)]
+    );
     assert!(plan.kernel.pauses[0].at.is_none());
     assert!(plan.run_info.pauses[0].pinned && !plan.run_info.pauses[5].pinned);
 }
@@ -183,7 +186,8 @@ fn hosted_resource_shares_service_links_and_faults() {
     assert_eq!(plan.kernel.processes[row.index()].hosted_by, Some(service));
     assert_eq!(one_way(&plan, "A", "row"), Duration::from_millis(7));
     assert_eq!(one_way(&plan, "A", "storage"), Duration::from_millis(2));
-    assert_eq!(plan.kernel.faults[0].kind, FaultKind::Partition(vec![(a, service), (a, row)]));
+    let links = vec![Hop { from: a, to: service }, Hop { from: a, to: row }];
+    assert_eq!(plan.kernel.faults[0].kind, FaultKind::Partition(links));
     assert_eq!(plan.run_info.faults[0].description, "partition from A to service");
     assert_eq!(plan.clients[1].identity, plan.clients[0].identity);
 }
@@ -222,9 +226,15 @@ fn message_faults_become_labels_and_those_that_match_nothing_become_warnings() {
     assert_eq!(
         plan.kernel.message_faults,
         [
-            (third_response.label(), MessageFault::Drop),
-            (write.label(), MessageFault::Delay(Duration::from_seconds(9))),
-            (renewal.label(), MessageFault::Duplicate(Duration::from_seconds(1))),
+            MessageFaultSetup { label: third_response.label(), fault: MessageFault::Drop },
+            MessageFaultSetup {
+                label: write.label(),
+                fault: MessageFault::Delay(Duration::from_seconds(9))
+            },
+            MessageFaultSetup {
+                label: renewal.label(),
+                fault: MessageFault::Duplicate(Duration::from_seconds(1))
+            },
         ]
     );
 
@@ -270,7 +280,7 @@ fn service_faults_keep_their_indexes() {
     assert_eq!(faults[3].kind, FaultKind::Crash(service, Some(Duration::from_seconds(1))));
     assert_eq!(plan.run_info.faults.len(), faults.len());
     assert_eq!(plan.run_info.faults[4].description, "step of the lock service's clock by -1h");
-    let links = vec![(a, storage), (storage, a)];
+    let links = vec![Hop { from: a, to: storage }, Hop { from: storage, to: a }];
     assert_eq!(faults[6].kind, FaultKind::Slow(links, Duration::from_seconds(5)));
 }
 

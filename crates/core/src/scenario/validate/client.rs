@@ -173,8 +173,8 @@ impl Validator<'_> {
         let mut pause_count = 0;
         let mut slice_count = 0_u64;
         for pause in pauses {
-            let Some((run, stall)) = throttle_slices(pause) else { continue };
-            let period_micros = (run + stall).micros().max(1);
+            let Some(slices) = throttle_slices(pause) else { continue };
+            let period_micros = (slices.run + slices.stall).micros().max(1);
             pause_count += 1;
             slice_count = slice_count.saturating_add(pause.duration.micros() / period_micros + 1);
         }

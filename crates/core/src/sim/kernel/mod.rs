@@ -21,6 +21,9 @@ pub(crate) use process::{TIMER_SLOTS, When};
 pub(crate) use random::{scramble_seed, splitmix64};
 pub use readings::readings_at;
 pub use record::{KernelRecord, KernelRecordKind, Label, LossCause, Observer};
-pub(crate) use setup::Connections;
-pub use setup::{FaultKind, FaultSetup, MessageFault, PauseSetup, ProcessSetup, Setup, Thread};
+pub(crate) use setup::{ClockStepSetup, Connections, RelayedRequest};
+pub use setup::{
+    FaultKind, FaultSetup, Hop, MessageFault, MessageFaultSetup, PauseSetup, ProcessSetup, Setup,
+    Thread, ThrottleSlices,
+};
 pub(crate) use simulation::Kernel;

@@ -3,7 +3,7 @@
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::retransmission::Stall;
-use crate::sim::kernel::{FaultKind, Label, MessageFault, Setup, Thread};
+use crate::sim::kernel::{FaultKind, Hop, Label, MessageFault, Setup, Thread};
 use crate::sim::time::{Duration, Instant};
 
 /// A message that is in flight or waiting for a paused process.
@@ -28,13 +28,6 @@ pub(crate) struct Delivery {
     pub(crate) is_dropped: bool,
     pub(crate) delay: Duration,
     pub(crate) is_duplicated: bool,
-}
-
-/// One direction between two processes.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Hop {
-    pub(crate) from: ProcessId,
-    pub(crate) to: ProcessId,
 }
 
 /// A latency that overrides the configured one while a fault lasts.
@@ -110,18 +103,14 @@ impl Network {
         match kind {
             FaultKind::Partition(links) => {
                 self.partitions.resize(self.process_count * self.process_count, 0);
-                for &(from, to) in links {
+                for &Hop { from, to } in links {
                     let link = self.link_index(from, to);
                     self.partitions[link] += 1;
                 }
             }
             FaultKind::Slow(links, latency) => {
-                for &(from, to) in links {
-                    self.slowdowns.push(Slowdown {
-                        link: Hop { from, to },
-                        latency: *latency,
-                        fault,
-                    });
+                for &link in links {
+                    self.slowdowns.push(Slowdown { link, latency: *latency, fault });
                 }
             }
             _ => {}
@@ -132,7 +121,7 @@ impl Network {
     pub(crate) fn revert(&mut self, fault: u16, kind: &FaultKind) {
         match kind {
             FaultKind::Partition(links) => {
-                for &(from, to) in links {
+                for &Hop { from, to } in links {
                     let link = self.link_index(from, to);
                     self.partitions[link] -= 1;
                 }
@@ -180,7 +169,7 @@ impl Network {
         if setup.message_faults.is_empty() {
             return delivery;
         }
-        let applies = |fault: &MessageFault| setup.fault_applies(label, *fault, [from, to]);
+        let applies = |fault: &MessageFault| setup.fault_applies(label, *fault, Hop { from, to });
         for fault in message_faults_for(setup, label).filter(applies) {
             match fault {
                 MessageFault::Delay(by) => delivery.delay += by,
@@ -202,19 +191,20 @@ pub(crate) fn duplicate_delays(setup: &Setup, label: Label) -> impl Iterator<Ite
 
 /// Finds the faults of a message by binary search.
 fn message_faults_for(setup: &Setup, label: Label) -> impl Iterator<Item = MessageFault> {
-    let first = setup.message_faults.partition_point(|(target, _)| *target < label);
+    let first = setup.message_faults.partition_point(|entry| entry.label < label);
     let rest = setup.message_faults[first..].iter();
-    rest.take_while(move |(target, _)| *target == label).map(|(_, fault)| *fault)
+    rest.take_while(move |entry| entry.label == label).map(|entry| entry.fault)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::sim::kernel::MessageFaultSetup;
 
     const A: ProcessId = ProcessId(0);
     const B: ProcessId = ProcessId(1);
 
-    fn setup(message_faults: Vec<(Label, MessageFault)>) -> Setup {
+    fn setup(message_faults: Vec<MessageFaultSetup>) -> Setup {
         let one_way = vec![Duration::from_millis(1); 4];
         Setup { one_way, message_faults, ..Setup::default() }
     }
@@ -223,7 +213,7 @@ mod tests {
     fn overlapping_partitions_heal_one_by_one() {
         let mut network = Network::default();
         network.reset(2);
-        let partition = FaultKind::Partition(vec![(A, B)]);
+        let partition = FaultKind::Partition(vec![Hop { from: A, to: B }]);
         network.apply(0, &partition);
         network.apply(1, &partition);
         network.revert(0, &partition);
@@ -238,11 +228,18 @@ mod tests {
         let mut network = Network::default();
         network.reset(2);
         let setup = setup(vec![
-            (Label(4), MessageFault::Drop),
-            (Label(5), MessageFault::Delay(Duration::from_millis(20))),
-            (Label(5), MessageFault::Duplicate(Duration::from_millis(7))),
+            MessageFaultSetup { label: Label(4), fault: MessageFault::Drop },
+            MessageFaultSetup {
+                label: Label(5),
+                fault: MessageFault::Delay(Duration::from_millis(20)),
+            },
+            MessageFaultSetup {
+                label: Label(5),
+                fault: MessageFault::Duplicate(Duration::from_millis(7)),
+            },
         ]);
-        network.apply(3, &FaultKind::Slow(vec![(A, B)], Duration::from_millis(300)));
+        network
+            .apply(3, &FaultKind::Slow(vec![Hop { from: A, to: B }], Duration::from_millis(300)));
         let delivery = network.delivery(&setup, A, B, Label(5));
         assert_eq!(delivery.delay, Duration::from_millis(320));
         assert!(delivery.is_duplicated);

@@ -4,8 +4,7 @@
 //! after 0.21, 0.42, 0.85, 1.7, 3.3, 6.8 and 13.4 s. The first attempt is a tail loss probe, which
 //! does not double the timeout.
 
-use crate::sim::kernel::network::Hop;
-use crate::sim::kernel::{Connections, FaultKind, FaultSetup, Label, Setup};
+use crate::sim::kernel::{Connections, FaultKind, FaultSetup, Hop, Label, Setup};
 use crate::sim::time::{Duration, Instant};
 
 const MIN_BACKOFF: Duration = Duration::from_millis(210);
@@ -79,7 +78,7 @@ impl Outage {
             duration.map_or(Instant::MAX, |duration| fault.at + duration)
         };
         match &fault.kind {
-            FaultKind::Partition(links) if links.contains(&(link.from, link.to)) => Some(Self {
+            FaultKind::Partition(links) if links.contains(&link) => Some(Self {
                 reopens_at: end_after(fault.duration),
                 shared_timeout: connections.shared_timeout,
             }),

@@ -32,10 +32,9 @@ pub struct Setup {
     /// The faults that start at a fixed time.
     pub faults: Vec<FaultSetup>,
     /// Faults of individual messages. Must be sorted by label; labels may repeat.
-    pub message_faults: Vec<(Label, MessageFault)>,
-    /// Messages that keep their label over several hops, such as writes that a Raft leader
-    /// forwards. Each entry is a range of labels and the final destination of the request.
-    pub(crate) relayed: Vec<(RangeInclusive<Label>, ProcessId)>,
+    pub message_faults: Vec<MessageFaultSetup>,
+    /// The requests that take several hops, such as writes that a Raft leader forwards.
+    pub(crate) relayed: Vec<RelayedRequest>,
 }
 
 impl Setup {
@@ -59,15 +58,47 @@ impl Setup {
     ///
     /// A fault must affect a relayed message only once. A drop takes effect on the first hop. A
     /// delay or duplicate applies only on the hop to or from the request's final destination.
-    pub(crate) fn fault_applies(
-        &self,
-        label: Label,
-        fault: MessageFault,
-        hop: [ProcessId; 2],
-    ) -> bool {
-        let relayed = self.relayed.iter().find(|(labels, _)| labels.contains(&label));
-        fault == MessageFault::Drop || relayed.is_none_or(|(_, end)| hop.contains(end))
+    pub(crate) fn fault_applies(&self, label: Label, fault: MessageFault, hop: Hop) -> bool {
+        let relayed = self.relayed.iter().find(|request| request.labels.contains(&label));
+        fault == MessageFault::Drop
+            || relayed.is_none_or(|request| hop.touches(request.destination))
     }
+}
+
+/// One direction of the link between two processes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Hop {
+    /// The sender.
+    pub from: ProcessId,
+    /// The recipient.
+    pub to: ProcessId,
+}
+
+impl Hop {
+    /// Returns the opposite direction of the same link.
+    #[must_use]
+    pub const fn reversed(self) -> Self {
+        Self { from: self.to, to: self.from }
+    }
+
+    /// Returns this hop and its reverse.
+    pub(crate) const fn both_ways(self) -> [Self; 2] {
+        [self, self.reversed()]
+    }
+
+    /// Returns whether `process` is at either end.
+    pub fn touches(self, process: ProcessId) -> bool {
+        self.from == process || self.to == process
+    }
+}
+
+/// A request whose messages keep their labels over several hops.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct RelayedRequest {
+    /// The labels of all its attempts and their responses.
+    pub(crate) labels: RangeInclusive<Label>,
+    /// The process at the end of the last hop.
+    pub(crate) destination: ProcessId,
 }
 
 /// The configuration of one process.
@@ -78,11 +109,19 @@ pub struct ProcessSetup {
     /// The initial offset of the wall clock; positive is ahead.
     pub offset: Offset,
     /// Steps of the wall clock, in order.
-    pub(crate) clock_steps: Vec<(Instant, Offset)>,
+    pub(crate) clock_steps: Vec<ClockStepSetup>,
     /// The process's host, if any. The host's pauses and crashes also affect the hosted process.
     pub(crate) hosted_by: Option<ProcessId>,
     /// The process's TCP connections. On all other links, a partition loses messages.
     pub(crate) connections: Option<Connections>,
+}
+
+/// A scheduled step of a process's wall clock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct ClockStepSetup {
+    pub(crate) at: Instant,
+    /// The size of the step; positive is forward.
+    pub(crate) by: Offset,
 }
 
 /// TCP connections from one process to a range of servers, and to the processes that they host.
@@ -117,8 +156,17 @@ pub struct PauseSetup {
     pub scope: Thread,
     /// Whether the monotonic clock stops too, as in a suspended VM.
     pub stops_clock: bool,
-    /// For CPU throttling, the alternating `(run, stall)` durations.
-    pub slices: Option<(Duration, Duration)>,
+    /// The rhythm of a CPU throttle; `None` for a full pause.
+    pub slices: Option<ThrottleSlices>,
+}
+
+/// The two durations that alternate while a process is throttled.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ThrottleSlices {
+    /// The time that the process runs before each stall.
+    pub run: Duration,
+    /// The length of each stall.
+    pub stall: Duration,
 }
 
 /// A fault that starts at a fixed time.
@@ -135,10 +183,10 @@ pub struct FaultSetup {
 /// The effect of a timed fault.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum FaultKind {
-    /// Partitions the given `(from, to)` links, in that direction only.
-    Partition(Vec<(ProcessId, ProcessId)>),
-    /// Overrides the latency of the given `(from, to)` links.
-    Slow(Vec<(ProcessId, ProcessId)>, Duration),
+    /// Partitions the given links, each in one direction only.
+    Partition(Vec<Hop>),
+    /// Overrides the latency of the given links.
+    Slow(Vec<Hop>, Duration),
     /// Crashes a process and restarts it after the given delay, if any.
     Crash(ProcessId, Option<Duration>),
     /// Asks a process to exit. If the fault has a duration, the process restarts when that has
@@ -150,6 +198,15 @@ pub enum FaultKind {
     ClockStep(ProcessId, Offset),
     /// Notifies a process, which implements the fault itself.
     Custom(ProcessId),
+}
+
+/// A message fault and the message that it affects.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct MessageFaultSetup {
+    /// The label of the message.
+    pub label: Label,
+    /// The effect on the message.
+    pub fault: MessageFault,
 }
 
 /// A fault that affects one message.

@@ -3,7 +3,7 @@
 //! CPU time under a single throttle has a closed form. Overlapping throttles require iterating
 //! over the slices.
 
-use crate::sim::kernel::{PauseSetup, Thread};
+use crate::sim::kernel::{PauseSetup, Thread, ThrottleSlices};
 use crate::sim::time::{Duration, Instant, TimeRange};
 
 /// Alternates between running for `run` microseconds and stalling for `stall`.
@@ -32,7 +32,7 @@ enum WorkerThrottles<'a> {
 impl Throttle {
     /// Returns the throttle for a pause that starts `now`, or `None` if it is a full pause.
     pub(super) fn from_pause(pause: &PauseSetup, now: Instant) -> Option<Self> {
-        let (run, stall) = pause.slices?;
+        let ThrottleSlices { run, stall } = pause.slices?;
         let run = run.micros().max(1);
         let stall = stall.micros();
         Some(Self { from: now, until: now + pause.duration, run, stall, scope: pause.scope })
@@ -212,7 +212,7 @@ mod tests {
     }
 
     fn throttle(from: u64, duration: u64, run: u64, stall: u64, scope: Thread) -> Throttle {
-        let slices = Some((micros(run), micros(stall)));
+        let slices = Some(ThrottleSlices { run: micros(run), stall: micros(stall) });
         let process = ProcessId(0);
         let duration = micros(duration);
         let pause = PauseSetup { process, at: None, duration, scope, stops_clock: false, slices };

@@ -117,7 +117,7 @@ fn affected_process(canvas: &Canvas<'_>, item: TimelineItem) -> Option<ProcessId
         return Some(process);
     }
     let fault = canvas.info.faults.iter().find(|fault| TimelineItem::Fault(fault.index) == item)?;
-    let cut_off = fault.cuts.first().map(|(from, _)| *from);
+    let cut_off = fault.cuts.first().map(|link| link.from);
     Some(fault.crashed.or(cut_off).unwrap_or(canvas.info.service()))
 }
 

@@ -1,6 +1,7 @@
 //! Heartbeats and partitions between replicas.
 
 use leaseline::sim::id::ProcessId;
+use leaseline::sim::kernel::Hop;
 use leaseline::sim::protocol::{Payload, RaftMessage};
 use leaseline::sim::time::Instant;
 
@@ -80,7 +81,8 @@ pub(super) fn draw_partitions(canvas: &mut Canvas<'_>, leader: ProcessId, follow
     let has_room_for_text = across - link.start >= Font::LABEL.size;
     let texts = [format!("{} is cut off from {}", info.name(follower.process), info.name(leader))];
 
-    for fault in fault::find(canvas, |_, info| info.cuts.contains(&(leader, follower.process))) {
+    let link = Hop { from: leader, to: follower.process };
+    for fault in fault::find(canvas, |_, info| info.cuts.contains(&link)) {
         let Some(area) = frame.area(fault.range, Span::at(across)) else { continue };
         canvas.add(Depth::Lines, Shape::lines([frame.line(fault.range, across)], "cut"));
         fault.add_handle(canvas, area);

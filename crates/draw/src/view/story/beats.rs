@@ -162,8 +162,12 @@ impl Narrator<'_> {
 
     fn fault_start(&self, fault: &FaultInfo) -> String {
         match fault.cuts[..] {
-            [(first, second), reverse] if reverse == (second, first) => {
-                format!("the link between {} and {} fails", self.name(first), self.name(second))
+            [link, back] if back == link.reversed() => {
+                format!(
+                    "the link between {} and {} fails",
+                    self.name(link.from),
+                    self.name(link.to)
+                )
             }
             _ => format!("fault: {}", fault.description),
         }

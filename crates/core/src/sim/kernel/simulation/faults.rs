@@ -154,7 +154,7 @@ impl<P: Copy> Kernel<P> {
 pub(super) fn affected_process(kind: &FaultKind) -> ProcessId {
     match kind {
         FaultKind::Partition(links) | FaultKind::Slow(links, _) => {
-            links.first().map_or(ProcessId(0), |link| link.0)
+            links.first().map_or(ProcessId(0), |link| link.from)
         }
         FaultKind::Crash(process, _)
         | FaultKind::Shutdown(process)

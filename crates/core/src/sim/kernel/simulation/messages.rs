@@ -1,10 +1,10 @@
 //! Sending and delivering messages.
 
 use crate::sim::id::{ProcessId, RecordId};
-use crate::sim::kernel::network::{Hop, Message, duplicate_delays};
+use crate::sim::kernel::network::{Message, duplicate_delays};
 use crate::sim::kernel::queue::{Class, Event, Key};
 use crate::sim::kernel::{
-    Kernel, KernelRecordKind, Label, LossCause, Observer, Setup, Thread, Wake,
+    Hop, Kernel, KernelRecordKind, Label, LossCause, Observer, Setup, Thread, Wake,
 };
 use crate::sim::time::{Duration, Instant};
 

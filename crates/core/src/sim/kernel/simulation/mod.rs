@@ -6,7 +6,8 @@ use crate::sim::kernel::network::{Message, Network};
 use crate::sim::kernel::process::{Process, TIMER_SLOTS};
 use crate::sim::kernel::queue::{Class, Event, Key, Queue};
 use crate::sim::kernel::{
-    Effect, FaultKind, KernelRecord, KernelRecordKind, Observer, Readings, Setup, Thread, Wake,
+    ClockStepSetup, Effect, FaultKind, KernelRecord, KernelRecordKind, Observer, Readings, Setup,
+    Thread, Wake,
 };
 use crate::sim::time::Instant;
 
@@ -84,7 +85,7 @@ impl<P: Copy> Kernel<P> {
         self.current_event = None;
 
         for (index, process) in setup.processes.iter().enumerate() {
-            for (step, &(at, _)) in process.clock_steps.iter().enumerate() {
+            for (step, &ClockStepSetup { at, .. }) in process.clock_steps.iter().enumerate() {
                 let event = Event::ClockStep { process: ProcessId(index as u8), step: step as u16 };
                 self.queue.push(at, Class::Clock, event);
             }
@@ -220,7 +221,7 @@ impl<P: Copy> Kernel<P> {
                 None
             }
             Event::ClockStep { process, step } => {
-                let (_, by) = setup.processes[process.index()].clock_steps[step as usize];
+                let by = setup.processes[process.index()].clock_steps[step as usize].by;
                 Some(self.step_clock(process, by, observer))
             }
             Event::FaultStart { fault } => self.start_fault(setup, fault, observer),

@@ -74,7 +74,7 @@ fn network_fault_texts(canvas: &Canvas<'_>, fault: &Fault<'_>, client: ProcessId
     let description = &fault.info.description;
     let cuts = &fault.info.cuts;
     let is_service = |process| info.role(process) == Role::Service;
-    let cuts_only_service = cuts.iter().all(|&(from, to)| is_service(from) || is_service(to));
+    let cuts_only_service = cuts.iter().all(|link| is_service(link.from) || is_service(link.to));
 
     if cuts.is_empty() {
         texts!["{description}", "slow network", "slow"]

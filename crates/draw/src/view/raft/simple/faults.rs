@@ -1,6 +1,7 @@
 //! Partitions and other faults, drawn just above the bar of the replica that they affect.
 
 use leaseline::sim::id::ProcessId;
+use leaseline::sim::kernel::Hop;
 use leaseline::trace::Role;
 
 use super::{ClientRow, Tracks, label_beside};
@@ -30,7 +31,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
         }
 
         let cuts = &fault.info.cuts;
-        let is_cut_off = |replica: &&Replica| cuts.contains(&(leader.process, replica.process));
+        let is_cut_off =
+            |replica: &&Replica| cuts.contains(&Hop { from: leader.process, to: replica.process });
         let cut_off: Vec<_> = tracks.replicas.iter().filter(is_cut_off).collect();
         for follower in &cut_off {
             draw_above(canvas, &fault, follower, texts!["cut off from {name}", "cut off"]);
@@ -38,8 +40,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
 
         // Any other fault is drawn once, above the replica that recorded it.
         let is_hidden = |process| canvas.options.hidden_lanes.contains(process);
-        let cuts_only_hidden_links =
-            !cuts.is_empty() && cuts.iter().all(|(from, to)| is_hidden(from) || is_hidden(to));
+        let cuts_only_hidden_links = !cuts.is_empty()
+            && cuts.iter().all(|link| is_hidden(&link.from) || is_hidden(&link.to));
         if cut_off.is_empty() && !cuts_only_hidden_links {
             let replica = tracks.replica(fault.process).unwrap_or(leader);
             draw_above(canvas, &fault, replica, description);
@@ -72,8 +74,7 @@ fn draw_crashes(canvas: &mut Canvas<'_>, replica: &Replica) {
 /// Returns whether a fault crashes a client, or cuts links of only that client.
 fn involves(fault: &Fault<'_>, client: ProcessId) -> bool {
     let cuts = &fault.info.cuts;
-    let is_link_of_client = |&(from, to): &(ProcessId, ProcessId)| from == client || to == client;
-    let cuts_only_client = !cuts.is_empty() && cuts.iter().all(is_link_of_client);
+    let cuts_only_client = !cuts.is_empty() && cuts.iter().all(|link| link.touches(client));
     fault.info.crashed == Some(client) || cuts_only_client
 }
 
