@@ -10,5 +10,5 @@ pub(crate) mod trace_builder;
 
 pub use finding::{FindingId, Severity, Verdict};
 pub use metrics::{Metric, Metrics};
-pub(crate) use monitors::ClientSet;
+pub(crate) use monitors::{ClientSet, Evidence};
 pub use monitors::{Monitors, RawFinding, is_linearizable};

@@ -33,7 +33,7 @@ impl Report {
 pub(super) fn harms(run_info: &RunInfo, history: &History, monitors: &Monitors) -> Vec<Harm> {
     let mut findings = BTreeMap::new();
     for finding in monitors.harms() {
-        let Some(record) = finding.offending_record() else { continue };
+        let Some(record) = finding.evidence.offending else { continue };
         // A drawing shows an operation on a Raft group's register at its first request.
         let is_on_register = history.operation(record).is_none();
         let request = finding.request.filter(|_| is_on_register);

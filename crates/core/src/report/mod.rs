@@ -22,14 +22,14 @@ pub use expectation::{
     AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
     ExpectedRead, ExpectedWrite, Mismatch, Protection, compare,
 };
-pub use explain::LeaderChange;
+pub use explain::{LeaderChange, OutdatedRead};
 pub use harm::Harm;
 pub use headline::Headline;
 pub use json::ReportHeader;
 
 use std::cell::OnceCell;
 
-use crate::check::{FindingId, Metrics, Monitors, RawFinding, Verdict};
+use crate::check::{FindingId, Metrics, Monitors, Verdict};
 use crate::report::explain::{Explanation, Facts};
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::time::{Duration, Instant, TimeRange};
@@ -122,18 +122,6 @@ pub struct Report {
     /// write. A run that reaches the record limit has a [`FindingId::RunTruncated`] finding
     /// instead.
     pub cut_off_clause: Option<String>,
-}
-
-impl RawFinding {
-    /// Returns the first part of the evidence, such as the update that a write overwrote.
-    pub(crate) const fn earlier_record(&self) -> Option<RecordId> {
-        self.records[0]
-    }
-
-    /// Returns the second part of the evidence, such as the write that overwrote an update.
-    pub(crate) const fn offending_record(&self) -> Option<RecordId> {
-        self.records[1]
-    }
 }
 
 impl Report {

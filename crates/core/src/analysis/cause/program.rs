@@ -24,9 +24,9 @@ pub(super) fn flaw(
         return None;
     }
 
-    let write = history.operation(finding.offending_record()?)?;
+    let write = history.operation(finding.evidence.offending?)?;
     // The operation that the write conflicts with, if another client made it.
-    let earlier = finding.earlier_record().and_then(|record| history.operation(record));
+    let earlier = finding.evidence.earlier.and_then(|record| history.operation(record));
     let rival = earlier.filter(|earlier| earlier.client != write.client);
     let cause = |operation: &Operation, predicate: &str| {
         let path = format!("clients[{}].steps", operation.client.index());

@@ -2,7 +2,7 @@
 
 use crate::check::monitors::grants::GrantTable;
 use crate::check::monitors::interval::{Cursor, Intervals};
-use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{GrantId, ProcessId, RecordId};
 use crate::sim::time::{Duration, Instant};
@@ -123,7 +123,10 @@ impl Beliefs {
             };
             if let Some(successor) = grants.successor(grant) {
                 findings.push(RawFinding {
-                    records: [Some(start_record), Some(successor.record)],
+                    evidence: Evidence {
+                        earlier: Some(start_record),
+                        offending: Some(successor.record),
+                    },
                     grant: Some(grant),
                     ..RawFinding::new(FindingId::NeverSteppedDown, at, ClientSet::only(client))
                 });

@@ -1,6 +1,6 @@
 //! Detects problems in passing the lock on: late expiry, lock-delay and thundering herds.
 
-use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::sim::id::{GrantId, ProcessId, RecordId};
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::Record;
@@ -51,7 +51,7 @@ impl Handover {
             findings.push(RawFinding {
                 duration: Some(overrun),
                 grant: Some(grant),
-                records: [Some(renewal_record), record],
+                evidence: Evidence { earlier: Some(renewal_record), offending: record },
                 ..RawFinding::new(FindingId::ExpiredLate, validity.to, waiting)
             });
         }
@@ -61,7 +61,7 @@ impl Handover {
     pub(crate) fn start_delay(&mut self, record: &Record, until: Instant, waiting: ClientSet) {
         self.delay = Some(RawFinding {
             duration: Some(until.since(record.at)),
-            records: [Some(record.number), None],
+            evidence: Evidence { earlier: Some(record.number), offending: None },
             ..RawFinding::new(FindingId::LockDelay, record.at, waiting)
         });
     }
@@ -82,13 +82,13 @@ impl Handover {
         if self.herd.is_none_or(|herd| herd.at != record.at) {
             self.close_herd(findings);
             self.herd = Some(RawFinding {
-                records: [Some(record.number), None],
+                evidence: Evidence { earlier: Some(record.number), offending: None },
                 ..RawFinding::new(FindingId::ThunderingHerd, record.at, ClientSet::EMPTY)
             });
         }
         if let Some(herd) = &mut self.herd {
             herd.clients.insert(client);
-            herd.records[1] = Some(record.number);
+            herd.evidence.offending = Some(record.number);
             self.herd_size += 1;
         }
     }

@@ -1,6 +1,6 @@
 //! Accumulates the intervals in which a condition holds.
 
-use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::RecordId;
 use crate::sim::time::{Duration, Instant, TimeRange};
@@ -18,7 +18,8 @@ pub(crate) struct Interval {
 
 impl Interval {
     pub(crate) fn finding(&self, id: FindingId) -> RawFinding {
-        RawFinding::during(id, self.range, self.clients, [Some(self.start_record), self.end_record])
+        let evidence = Evidence { earlier: Some(self.start_record), offending: self.end_record };
+        RawFinding::during(id, self.range, self.clients, evidence)
     }
 }
 

@@ -1,7 +1,7 @@
 //! Detects periods in which a Raft group has no leader with a quorum, or two leaders that would
 //! both act without contacting a quorum.
 
-use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::{Note, Payload, RaftNote, ReadMode, ReplicaRole};
@@ -105,12 +105,15 @@ impl Leaders {
                 let until = self.lease_reliance_end(old).min(self.lease_reliance_end(new));
                 if let Some(until) = until.filter(|until| *until > new.range.from) {
                     let range = TimeRange::new(new.range.from, until);
-                    let records = [Some(old.election_record), Some(new.election_record)];
+                    let evidence = Evidence {
+                        earlier: Some(old.election_record),
+                        offending: Some(new.election_record),
+                    };
                     findings.push(RawFinding::during(
                         FindingId::TwoLeaders,
                         range,
                         ClientSet::EMPTY,
-                        records,
+                        evidence,
                     ));
                 }
             }
@@ -132,12 +135,8 @@ impl Leaders {
         // A normal election takes up to two timeouts.
         let is_long = gap.duration() > self.settings.election_timeout.times(2);
         let id = if is_long { FindingId::Unavailability } else { FindingId::NoLeader };
-        findings.push(RawFinding::during(
-            id,
-            gap,
-            ClientSet::EMPTY,
-            [None, next.map(|term| term.election_record)],
-        ));
+        let evidence = Evidence { earlier: None, offending: next.map(|term| term.election_record) };
+        findings.push(RawFinding::during(id, gap, ClientSet::EMPTY, evidence));
         self.longest_gap = self.longest_gap.max(gap.duration());
     }
 

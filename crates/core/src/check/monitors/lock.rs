@@ -6,7 +6,7 @@ use crate::check::monitors::grants::{GrantState, GrantTable};
 use crate::check::monitors::handover::Handover;
 use crate::check::monitors::step_downs::StepDowns;
 use crate::check::monitors::succession::Succession;
-use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::GrantId;
 use crate::sim::protocol::{Note, Payload};
@@ -88,7 +88,7 @@ impl LockMonitor {
         // Without a TTL, no expiry can be late.
         let expiry = self.ttl.and(until);
         let finding = |id, client, grant, earlier| RawFinding {
-            records: [earlier, Some(record_id)],
+            evidence: Evidence { earlier, offending: Some(record_id) },
             grant: Some(grant),
             ..RawFinding::new(id, at, ClientSet::only(client))
         };

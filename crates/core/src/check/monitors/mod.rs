@@ -39,8 +39,21 @@ pub(crate) use client_set::ClientSet;
 pub(crate) use linearizable::counterexample;
 pub use linearizable::is_linearizable;
 
-/// The records that prove a finding: an earlier event, and the offending one.
-type Evidence = [Option<RecordId>; 2];
+/// The records that prove a finding.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Evidence {
+    /// The earlier event, such as the update that a write overwrote, or the start of a period.
+    pub(crate) earlier: Option<RecordId>,
+    /// The offending event, such as the write that overwrote an update, or the end of a period.
+    pub(crate) offending: Option<RecordId>,
+}
+
+impl Evidence {
+    /// Returns the records that are present, the earlier one first.
+    pub(crate) fn records(self) -> impl Iterator<Item = RecordId> {
+        self.earlier.into_iter().chain(self.offending)
+    }
+}
 
 /// A finding as the monitors produce it, without an explanation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,8 +70,8 @@ pub struct RawFinding {
     pub(crate) grant: Option<GrantId>,
     /// The offending read or write, such as `B.write#2`.
     pub(crate) request: Option<MessageName>,
-    /// The evidence: an earlier event and the offending one.
-    pub(crate) records: Evidence,
+    /// The records that prove it.
+    pub(crate) evidence: Evidence,
 }
 
 /// All monitors, reusable across runs.
@@ -81,17 +94,18 @@ impl RawFinding {
     }
 
     pub(crate) const fn new(id: FindingId, at: Instant, clients: ClientSet) -> Self {
-        Self { id, at, duration: None, clients, grant: None, request: None, records: [None; 2] }
+        let evidence = Evidence { earlier: None, offending: None };
+        Self { id, at, duration: None, clients, grant: None, request: None, evidence }
     }
 
-    fn during(id: FindingId, range: TimeRange, clients: ClientSet, records: Evidence) -> Self {
-        Self { duration: Some(range.duration()), records, ..Self::new(id, range.from, clients) }
+    fn during(id: FindingId, range: TimeRange, clients: ClientSet, evidence: Evidence) -> Self {
+        Self { duration: Some(range.duration()), evidence, ..Self::new(id, range.from, clients) }
     }
 
-    fn from_decision(id: FindingId, at: Instant, decision: &Decision, records: Evidence) -> Self {
+    fn from_decision(id: FindingId, at: Instant, decision: &Decision, evidence: Evidence) -> Self {
         let grant = decision.grant;
         let request = Some(decision.request);
-        Self { grant, request, records, ..Self::new(id, at, ClientSet::only(decision.client)) }
+        Self { grant, request, evidence, ..Self::new(id, at, ClientSet::only(decision.client)) }
     }
 }
 
@@ -125,7 +139,7 @@ impl Monitors {
         monitors.finish();
         monitors
             .findings
-            .sort_compact_by_key(|finding| (finding.at, finding.id, finding.records[1]));
+            .sort_compact_by_key(|finding| (finding.at, finding.id, finding.evidence.offending));
         monitors
     }
 
@@ -194,7 +208,7 @@ impl Monitors {
         if matches!(record.kind, RecordKind::Truncated) {
             self.truncated_at = Some(record.at);
             self.findings.push(RawFinding {
-                records: [Some(record.number), None],
+                evidence: Evidence { earlier: Some(record.number), offending: None },
                 ..RawFinding::new(FindingId::RunTruncated, record.at, ClientSet::EMPTY)
             });
         }

@@ -2,7 +2,7 @@
 //! write that some client had observed before the read was sent.
 
 use crate::check::monitors::updates::{AcceptedWrite, Update, Updates};
-use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::{Command, MessageName, Note, Payload, RaftNote, RequestKind};
@@ -92,7 +92,7 @@ impl RegisterMonitor {
         let lost = self.updates.apply(update, false, write)?;
         Some(RawFinding {
             request: Some(MessageName::new(client, RequestKind::Write, n)),
-            records: [Some(lost), Some(record.number)],
+            evidence: Evidence { earlier: Some(lost), offending: Some(record.number) },
             ..RawFinding::new(FindingId::LostUpdate, record.at, ClientSet::only(client))
         })
     }
@@ -171,7 +171,7 @@ impl RegisterMonitor {
         let required = client.current_read.take()?.must_include;
         (version < required.version).then(|| RawFinding {
             request: Some(name),
-            records: [required.delivery, Some(record.number)],
+            evidence: Evidence { earlier: required.delivery, offending: Some(record.number) },
             ..RawFinding::new(FindingId::StaleRead, record.at, ClientSet::only(name.client))
         })
     }

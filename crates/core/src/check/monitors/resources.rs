@@ -6,7 +6,7 @@ use crate::check::monitors::confirmed::ConfirmedWrites;
 use crate::check::monitors::coordinator::{CoordinatorMonitor, Epoch};
 use crate::check::monitors::effects::Effects;
 use crate::check::monitors::updates::{AcceptedWrite, Update, Updates};
-use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::model::resource::ResourceKind;
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId, ResourceId};
@@ -170,7 +170,7 @@ impl Resources {
                         is_redundant: false,
                     });
                     findings.extend(stale.then(|| RawFinding {
-                        records: [missed, Some(record.number)],
+                        evidence: Evidence { earlier: missed, offending: Some(record.number) },
                         ..RawFinding::new(FindingId::StaleRead, record.at, ClientSet::only(client))
                     }));
                 }
@@ -196,7 +196,8 @@ impl Resources {
         // Each of these findings needs an earlier operation to conflict with.
         let mut report = |id, earlier: Option<RecordId>| {
             if earlier.is_some() {
-                findings.push(RawFinding::from_decision(id, at, decision, [earlier, Some(record)]));
+                let evidence = Evidence { earlier, offending: Some(record) };
+                findings.push(RawFinding::from_decision(id, at, decision, evidence));
             }
         };
 
@@ -321,13 +322,10 @@ impl Resources {
     ) {
         for PendingDecision { at, decision, index, needs_lock } in self.pending.drain(..) {
             let classification = &mut self.classifications[index];
-            let mut report = |id, evidence| {
-                findings.push(RawFinding::from_decision(
-                    id,
-                    at,
-                    &decision,
-                    [Some(evidence), Some(classification.record)],
-                ));
+            let mut report = |id, earlier| {
+                let evidence =
+                    Evidence { earlier: Some(earlier), offending: Some(classification.record) };
+                findings.push(RawFinding::from_decision(id, at, &decision, evidence));
             };
             if decision.lock_denied
                 && needs_lock

@@ -1,7 +1,7 @@
 //! Detects running holders that give up or lose a lease that they could have kept.
 
 use crate::check::monitors::grants::GrantTable;
-use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{GrantId, ProcessId};
 use crate::sim::protocol::{BeliefEnd, ExitCause, GrantEnd, LossSignal, Note};
@@ -218,7 +218,7 @@ impl Holder {
     fn finding(&self, client: ProcessId, record: &Record) -> RawFinding {
         RawFinding {
             grant: self.grant,
-            records: [None, Some(record.number)],
+            evidence: Evidence { earlier: None, offending: Some(record.number) },
             ..RawFinding::new(FindingId::NeedlessStepDown, record.at, ClientSet::only(client))
         }
     }

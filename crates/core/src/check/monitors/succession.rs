@@ -4,7 +4,7 @@
 //! leaves no client to wait.
 
 use crate::check::monitors::step_downs::StepDowns;
-use crate::check::{ClientSet, FindingId, RawFinding};
+use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::sim::id::{GrantId, ProcessId, RecordId};
 use crate::sim::protocol::{BeliefEnd, ExitCause, GrantEnd, LossSignal, Note};
 use crate::sim::time::{Duration, Instant};
@@ -47,7 +47,10 @@ impl Succession {
             self.holder = Some(Holder { client, grant, ended_by: None, belief_end: None });
             let stop = self.stop.take().filter(|stop| record.at.since(stop.at) > self.max_gap);
             findings.extend(stop.map(|stop| RawFinding {
-                records: [stop.records[0], Some(record.number)],
+                evidence: Evidence {
+                    earlier: stop.evidence.earlier,
+                    offending: Some(record.number),
+                },
                 ..stop
             }));
             return;
@@ -78,7 +81,10 @@ impl Succession {
             let clients = ClientSet::only(holder.client);
             self.stop = Some(RawFinding {
                 grant: Some(holder.grant),
-                records: [holder.belief_end.or(Some(record.number)), None],
+                evidence: Evidence {
+                    earlier: holder.belief_end.or(Some(record.number)),
+                    offending: None,
+                },
                 ..RawFinding::new(FindingId::WorkStopped, record.at, clients)
             });
         }

@@ -648,12 +648,12 @@ fn findings_name_the_records_that_prove_them() {
     let builder = TraceBuilder::paused_holder(write(A, 1));
     let monitors = builder.monitors();
     let stale = monitors.findings().iter().find(|f| f.id == FindingId::StaleWriteAccepted);
-    let records = stale
-        .expect("a stale write")
-        .records
-        .map(|record| builder.trace.get(record.expect("both records")));
-    assert_eq!(records.map(|record| record.at), [120, 153].map(|t| Instant::ZERO + tenths(t)));
-    let all_records = monitors.findings().iter().flat_map(|finding| finding.records).flatten();
+    let evidence = stale.expect("a stale write").evidence;
+    let time_of = |record| builder.trace.get(record).at;
+    assert_eq!(evidence.earlier.map(time_of), Some(Instant::ZERO + tenths(120)));
+    assert_eq!(evidence.offending.map(time_of), Some(Instant::ZERO + tenths(153)));
+
+    let all_records = monitors.findings().iter().flat_map(|finding| finding.evidence.records());
     assert!(all_records.max() <= Some(RecordId::after(builder.trace.records.len() as u32)));
 }
 

@@ -436,13 +436,14 @@ impl<'a> Facts<'a> {
     /// Returns whether a needless step-down was the client's own decision rather than an expiry.
     pub(crate) fn gave_up(&self, finding: &RawFinding) -> bool {
         finding
-            .offending_record()
+            .evidence
+            .offending
             .is_some_and(|record| finding.clients.contains(self.trace.get(record).process))
     }
 
     /// Explains why the holder in a `work-stopped` finding stopped.
     pub(crate) fn stop_reason(&self, finding: &RawFinding) -> String {
-        let Some(record) = finding.earlier_record() else { return String::new() };
+        let Some(record) = finding.evidence.earlier else { return String::new() };
         match self.trace.get(record).kind {
             RecordKind::Note {
                 note: Note::BeliefEnded { reason: BeliefEnd::Lost(LossSignal::Event), .. },
@@ -454,7 +455,7 @@ impl<'a> Facts<'a> {
 
     /// Returns the time from a `work-stopped` finding to the takeover, if there was one.
     pub(crate) fn time_to_takeover(&self, finding: &RawFinding) -> Option<Duration> {
-        Some(self.trace.get(finding.offending_record()?).at.since(finding.at))
+        Some(self.trace.get(finding.evidence.offending?).at.since(finding.at))
     }
 
     /// Returns the whole period without work that a wait belongs to. It can outlast the lease,

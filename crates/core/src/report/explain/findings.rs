@@ -34,7 +34,7 @@ impl Facts<'_> {
                 duration: raw.duration,
                 clients: raw.clients.iter().collect(),
                 sentence: self.explain_finding(raw, *ordinal),
-                records: raw.records.into_iter().flatten().collect(),
+                records: raw.evidence.records().collect(),
             }
         };
         self.monitors.findings().iter().map(explain).collect()
@@ -79,8 +79,8 @@ impl FindingFormatter<'_> {
     /// Describes a finding, without capitalization or a final period.
     pub(crate) fn clause(&self, finding: &RawFinding) -> String {
         let facts = &self.facts;
-        let earlier = facts.operation(finding.earlier_record());
-        let operation = facts.operation(finding.offending_record());
+        let earlier = facts.operation(finding.evidence.earlier);
+        let operation = facts.operation(finding.evidence.offending);
         if operation.is_none()
             && let Some(clause) = facts.raft().and_then(|raft| raft.clause(self, finding))
         {
@@ -192,7 +192,7 @@ impl FindingFormatter<'_> {
         let facts = &self.facts;
         let client = facts.sender_name(write);
         let tenure = if write.grant.is_some() { "lease" } else { "term" };
-        let ended_at = finding.earlier_record().map(|end| facts.trace.get(end).at);
+        let ended_at = finding.evidence.earlier.map(|end| facts.trace.get(end).at);
         let timing = match ended_at {
             Some(_) if facts.newer_grant(write).is_some() => {
                 format!("under an old grant, while {client} held a newer one")
@@ -215,7 +215,7 @@ impl FindingFormatter<'_> {
         let at = self.at(write.decided_at);
         let resource = facts.name(write.resource);
         let client = facts.name(write.client);
-        let holder = finding.earlier_record().and_then(|record| facts.history.grant_of(record));
+        let holder = finding.evidence.earlier.and_then(|record| facts.history.grant_of(record));
         let holder = holder.map_or("another client", |holder| facts.name(holder.client));
         let denied = format!("{client} had been denied the lock, which {holder} held");
         format!("{resource} accepted {client}'s write{at} although {denied}")
@@ -384,7 +384,7 @@ impl FindingFormatter<'_> {
         let facts = &self.facts;
         let client = facts.names(finding.clients);
         let grant = facts.grant(finding.grant);
-        let next = finding.offending_record().and_then(|record| facts.history.grant_of(record));
+        let next = finding.evidence.offending.and_then(|record| facts.history.grant_of(record));
         let (Some(grant), Some(next)) = (grant, next) else {
             return format!("{client} never stepped down");
         };
@@ -401,15 +401,16 @@ impl FindingFormatter<'_> {
 
     fn lease_resurrected(&self, finding: &RawFinding) -> String {
         let names = self.facts.names(finding.clients);
-        let ended_at = finding.earlier_record().map(|record| self.facts.trace.get(record).at);
+        let ended_at = finding.evidence.earlier.map(|record| self.facts.trace.get(record).at);
         let end = ended_at.map_or(String::new(), |at| self.at(at));
         format!("{names}'s lease had ended{end} but was revived{}", self.at(finding.at))
     }
 
     fn defective_token(&self, finding: &RawFinding) -> String {
         let facts = &self.facts;
-        let [earlier, later] =
-            finding.records.map(|record| record.and_then(|record| facts.history.grant_of(record)));
+        let grant_of = |record| facts.history.grant_of(record);
+        let earlier = finding.evidence.earlier.and_then(grant_of);
+        let later = finding.evidence.offending.and_then(grant_of);
         let (Some(earlier), Some(later)) = (earlier, later) else {
             return "a grant's token is not greater than an earlier one".to_owned();
         };

@@ -53,7 +53,7 @@ pub(super) fn quoted_value(value: &str) -> String {
 impl Facts<'_> {
     pub(super) fn draft_headline(&self, subject: Subject<'_>) -> Draft {
         match subject {
-            Subject::Finding(finding) => match self.operation(finding.offending_record()) {
+            Subject::Finding(finding) => match self.operation(finding.evidence.offending) {
                 Some(operation) => self.operation_headline(finding, operation),
                 None if let Some(raft) = self.raft() => raft.headline(finding),
                 None => self.lock_headline(finding),
@@ -78,7 +78,7 @@ impl Facts<'_> {
 
     /// Describes a finding about a read or write at a resource.
     fn operation_headline(&self, finding: &RawFinding, operation: &Operation) -> Draft {
-        let earlier = self.operation(finding.earlier_record());
+        let earlier = self.operation(finding.evidence.earlier);
         let rival = earlier.map(|earlier| earlier.client).filter(|id| *id != operation.client);
         let client = self.name(operation.client);
         let resource = self.name(operation.resource);
@@ -167,7 +167,7 @@ impl Facts<'_> {
         let mut repeats = BTreeMap::<&str, usize>::new();
         let findings = self.monitors.findings().iter();
         for finding in findings.filter(|finding| finding.id == FindingId::DuplicateEffect) {
-            let repeat = self.operation(finding.offending_record());
+            let repeat = self.operation(finding.evidence.offending);
             if let Some(repeat) = repeat.filter(|repeat| repeat.resource == write.resource) {
                 *repeats.entry(&repeat.effect).or_default() += 1;
             }

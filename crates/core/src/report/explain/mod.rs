@@ -8,5 +8,5 @@ mod raft;
 mod verdict;
 
 pub(super) use facts::Facts;
-pub use raft::LeaderChange;
+pub use raft::{LeaderChange, OutdatedRead};
 pub(super) use verdict::Explanation;

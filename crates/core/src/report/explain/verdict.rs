@@ -65,7 +65,7 @@ impl Facts<'_> {
         match subject {
             Subject::Finding(finding) => {
                 // The chain about an operation ends with the decision and its reason.
-                let is_told = self.operation(finding.offending_record()).is_some()
+                let is_told = self.operation(finding.evidence.offending).is_some()
                     && finding.id != FindingId::KeyCollision;
                 if !is_told {
                     notes.push(formatter.clause(finding));
@@ -155,11 +155,11 @@ impl<'a> Facts<'a> {
         let is_victim = |harm: &RawFinding| {
             self.grant(harm.grant).is_some_and(|grant| grant.foreign_release(self.trace).is_some())
         };
-        let operation = harms().min_by_key(|harm| (harm.id, !is_victim(harm)))?.offending_record();
+        let operation = harms().min_by_key(|harm| (harm.id, !is_victim(harm)))?.evidence.offending;
 
         // One write can cause several findings. Prefer its consequence, such as a lost update, to
         // the fact that it was stale. Consequences come later in `FindingId`.
-        harms().filter(|harm| harm.offending_record() == operation).max_by_key(|harm| harm.id)
+        harms().filter(|harm| harm.evidence.offending == operation).max_by_key(|harm| harm.id)
     }
 
     /// Only a hindrance explains a degraded run. A check that stopped a late write did its job, so

@@ -243,8 +243,9 @@ fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
 impl Request {
     /// Converts an operation on the group's register, leaving `texts` empty.
     fn from_register_op(group: Group<'_>, op: &RegisterOperation) -> Self {
-        let stale_read = group.change.stale_reads.iter().find(|(read, _)| *read == op.sent_record);
-        let stale_since = stale_read.map(|(_, since)| *since);
+        let stale_read =
+            group.change.stale_reads.iter().find(|read| read.request == op.sent_record);
+        let stale_since = stale_read.map(|read| read.stale_since);
         let supersedes_op = |other: &RegisterOperation| {
             other.completed_at.is_some()
                 && other.completed_at < op.completed_at

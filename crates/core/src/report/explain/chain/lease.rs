@@ -64,7 +64,7 @@ impl<'a> Chain<'a> {
             self.add_grant(Essential, grant);
 
             // A grant that was revived has several periods. The one before the overlap counts.
-            let grant = &*grant.period_before(finding.earlier_record().unwrap_or(grant.record));
+            let grant = &*grant.period_before(finding.evidence.earlier.unwrap_or(grant.record));
             let name = facts.name(belief.client);
             let until = belief.range.to;
             if let Some(ended_at) = grant.ended_at()

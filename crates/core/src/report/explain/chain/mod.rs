@@ -44,7 +44,7 @@ enum Priority {
 pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> {
     let mut chain = Chain { facts, candidates: Vec::new() };
     let (finding, operation) = match subject {
-        Subject::Finding(finding) => (Some(finding), facts.operation(finding.offending_record())),
+        Subject::Finding(finding) => (Some(finding), facts.operation(finding.evidence.offending)),
         Subject::Write(write) => (None, Some(write)),
         Subject::Nothing => (None, None),
     };

@@ -15,7 +15,7 @@ impl Chain<'_> {
     pub(super) fn add_operation(&mut self, finding: Option<&RawFinding>, operation: &Operation) {
         let facts = self.facts;
         let id = finding.map(|finding| finding.id);
-        let evidence = finding.and_then(RawFinding::earlier_record);
+        let evidence = finding.and_then(|finding| finding.evidence.earlier);
         self.add_lease(Essential, operation);
         self.add_source(id, operation);
         if id == Some(FindingId::WrittenWithoutLock) {

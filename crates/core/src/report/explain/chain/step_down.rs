@@ -35,7 +35,7 @@ impl Chain<'_> {
         if let Some(belief) = beliefs.find(|belief| belief.range.to >= finding.at) {
             self.add_belief_end(Essential, belief);
         }
-        let has_expired = grant.end_record == finding.offending_record();
+        let has_expired = grant.end_record == finding.evidence.offending;
         self.add_grant_end(if has_expired { Essential } else { Optional }, grant, "");
         if let Some(next) = history.grants.get(grant.id.index() + 1) {
             self.add_grant(Helpful, next);

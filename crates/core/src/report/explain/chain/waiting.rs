@@ -44,7 +44,7 @@ impl Chain<'_> {
             self.add(Essential, transaction.first_blocked, clause);
         }
         if let Some(delay) = facts.lock_delay_during(facts.whole_wait(finding))
-            && let Some(record) = delay.earlier_record()
+            && let Some(record) = delay.evidence.earlier
         {
             let duration = describe::duration(delay.range().duration());
             self.add(Essential, record, format!("a lock delay of {duration} started"));

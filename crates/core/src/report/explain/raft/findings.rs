@@ -19,7 +19,8 @@ impl RaftFacts<'_> {
     ) -> Option<String> {
         let leader_for = |record| self.group.leaders().find(|leader| Some(leader.record) == record);
         let name = |leader: &RoleSpan| self.facts.name(leader.replica);
-        let [old, new] = finding.records.map(leader_for);
+        let old = leader_for(finding.evidence.earlier);
+        let new = leader_for(finding.evidence.offending);
         let span = formatter.time_range(finding);
         Some(match finding.id {
             FindingId::TwoLeaders => {

@@ -2,7 +2,7 @@
 
 mod findings;
 
-use crate::check::{FindingId, RawFinding};
+use crate::check::{Evidence, FindingId, RawFinding};
 use crate::report::explain::Facts;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::ReadMode;
@@ -34,10 +34,19 @@ pub struct LeaderChange {
     pub overlap: Option<TimeRange>,
     /// The request record of the read that determines the verdict.
     pub key_read: Option<RecordId>,
-    /// The request record of each stale read, and the time a client first saw the newer value.
-    pub stale_reads: Vec<(RecordId, Instant)>,
+    /// The reads that returned an outdated value.
+    pub stale_reads: Vec<OutdatedRead>,
     /// The request record of each read that went unanswered because its leader reached no quorum.
     pub reads_without_quorum: Vec<RecordId>,
+}
+
+/// A stale read, as a drawing needs it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct OutdatedRead {
+    /// The record of the read's request.
+    pub request: RecordId,
+    /// The time at which a client first saw the newer value.
+    pub stale_since: Instant,
 }
 
 impl LeaderChange {
@@ -88,8 +97,8 @@ impl<'a> RaftFacts<'a> {
         let operation_for =
             |record| self.group.operations.iter().find(|op| op.response_record == record);
         Some(StaleRead {
-            read: operation_for(finding.offending_record())?,
-            missed: operation_for(finding.earlier_record())?,
+            read: operation_for(finding.evidence.offending)?,
+            missed: operation_for(finding.evidence.earlier)?,
         })
     }
 
@@ -100,8 +109,8 @@ impl<'a> RaftFacts<'a> {
         }
         let write_for = |record| self.group.writes.iter().find(|write| write.record == record);
         Some(LostUpdate {
-            lost: write_for(finding.earlier_record()?)?,
-            overwrite: write_for(finding.offending_record()?)?,
+            lost: write_for(finding.evidence.earlier?)?,
+            overwrite: write_for(finding.evidence.offending?)?,
         })
     }
 
@@ -285,11 +294,12 @@ impl<'a> RaftFacts<'a> {
         let lease = self.last_lease(old, until.unwrap_or(end));
 
         // A finding about an overlap has the two leaders' elections as its evidence.
-        let records = [Some(old.record), next.map(|next| next.record)];
+        let elections =
+            Evidence { earlier: Some(old.record), offending: next.map(|next| next.record) };
         let overlap =
-            self.facts.monitors.findings().iter().find(|finding| finding.records == records);
+            self.facts.monitors.findings().iter().find(|finding| finding.evidence == elections);
         let stale_reads = self.stale_reads().filter_map(|StaleRead { read, missed }| {
-            Some((read.sent_record, missed.completed_at?))
+            Some(OutdatedRead { request: read.sent_record, stale_since: missed.completed_at? })
         });
         let reads_without_quorum = self.group.reads().filter(|read| {
             let arrival = || self.facts.history.message(read.sent_record)?.arrival;

@@ -166,7 +166,7 @@ impl Caption {
                 None => Self::harmless(texts!["writes {value}", "writes"], tone),
             };
         }
-        if group.change.stale_reads.iter().any(|(read, _)| *read == op.sent_record) {
+        if group.change.stale_reads.iter().any(|read| read.request == op.sent_record) {
             return Self::harmful(texts!["reads {value}: stale", "{value}: stale", "stale"]);
         }
 
