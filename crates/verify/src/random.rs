@@ -198,7 +198,7 @@ impl<'a> Generator<'a> {
     }
 
     fn service(&mut self) -> Value {
-        let mut service = self.settings(self.system.settings.iter().map(|(setting, _)| setting));
+        let mut service = self.settings(self.system.settings.iter().map(|entry| &entry.setting));
         service["system"] = json!(self.system.keyword);
         service["ttl"] = json!(self.maybe(|g| g.setting(SettingKind::POSITIVE_OR_NEVER)));
         service["first_token"] = json!(self.maybe(|g| g.below(1 << 20)));

@@ -44,8 +44,8 @@ pub(in crate::app) fn set(scenario: &mut Scenario, system: System) {
 
 /// Resets one setting after another until the lock service accepts the client's lease settings.
 fn drop_invalid_lease_settings(scenario: &mut Scenario, client: usize) {
-    while let Some((invalid_key, _)) = settings_error(scenario, client) {
-        if let Some(key) = invalid_key {
+    while let Some(error) = settings_error(scenario, client) {
+        if let Some(key) = error.key {
             scenario.clients[client].lease.clear(key);
         } else if scenario.service.ttl.is_some() {
             scenario.service.ttl = None;
@@ -90,8 +90,7 @@ fn remove_lock_key_check(resource: &mut Resource) {
 
 /// Returns `true` if `system` has a setting called `key` that takes this kind of value.
 fn has_setting(system: System, key: &str, value: SettingValue) -> bool {
-    let setting =
-        system.settings.iter().map(|(setting, _)| setting).find(|setting| setting.key == key);
+    let setting = system.setting(key).map(|entry| &entry.setting);
     setting.is_some_and(|setting| match (setting.kind, value) {
         (SettingKind::Keyword(keywords), SettingValue::Keyword(keyword)) => {
             keywords().contains(&keyword)

@@ -6,7 +6,7 @@
 use crate::app::edit::rename::rename;
 use crate::app::edit::{EditError, Moment, PauseRef, Period, TypedTime, not_found};
 use crate::app::form::{Field, FieldKind, process_names};
-use leaseline::scenario::{Document, Scenario, Timestamp, parse_duration, print};
+use leaseline::scenario::{Document, FirstClient, Scenario, Timestamp, parse_duration, print};
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::capitalized;
 use serde_json::{Map, Value};
@@ -226,8 +226,7 @@ fn put_timestamp(
         // The only other instant that may be omitted is the end of the run.
         None => scenario.run()?.plan.until(),
     };
-    let moves_first_client = true;
-    let at = scenario.place_timestamp(timestamp, anchor, moves_first_client)?;
+    let at = scenario.place_timestamp(timestamp, anchor, FirstClient::MovesWithStart)?;
     ValueEdit::Put(at.to_string().into()).apply(path, scenario)
 }
 

@@ -97,7 +97,7 @@ fn service(run: &Run, at: Instant) -> Code {
     }
 
     let annotate = |code: &[CodeLine], is_active: bool| -> Vec<Line> {
-        let line = |&CodeLine(text, annotation): &CodeLine| {
+        let line = |&CodeLine { text, value: annotation }: &CodeLine| {
             let value = values.iter().find(|(kind, _)| is_active && Some(*kind) == annotation);
             Line { text: text.to_owned(), values: value.map(|(_, text)| text.clone()) }
         };

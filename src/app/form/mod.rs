@@ -18,8 +18,7 @@ pub(crate) use item::{
 /// Returns the keys of an object, omitting settings that belong only to other lock services.
 pub(crate) fn keys(object: Field, system: System) -> impl Iterator<Item = (&'static str, Field)> {
     object.properties().filter(move |(key, _)| {
-        let has_key =
-            |system: &System| system.settings.iter().any(|(setting, _)| setting.key == *key);
+        let has_key = |system: &System| system.setting(key).is_some();
         let is_system_setting = object.type_name() == "Service" && System::ALL.iter().any(has_key);
         !is_system_setting || has_key(&system)
     })
@@ -42,8 +41,8 @@ pub(crate) fn default_text(parent: &str, key: &str, service: &Service) -> Option
         "service" if key == "ttl" => service.default_ttl().to_value(),
         "service" if key == "first_token" => SettingValue::Number(system.first_token),
         "service" => {
-            let (_, default) = system.settings.iter().find(|(setting, _)| setting.key == key)?;
-            service.preset_value(key).unwrap_or(*default)
+            let default = system.setting(key)?.default;
+            service.preset_value(key).unwrap_or(default)
         }
         _ => return None,
     };

@@ -287,8 +287,11 @@ mod tests {
     fn summary_lists_every_side_effect() {
         let has_leaders = |system: &System| system.fault("leader-change").is_some();
         let with_keyword_setting = |system: &System| match system.settings {
-            [(setting, SettingValue::Keyword(keyword)), ..] if has_leaders(system) => {
-                Some((*system, setting.key, *keyword))
+            [first, ..]
+                if has_leaders(system)
+                    && let SettingValue::Keyword(keyword) = first.default =>
+            {
+                Some((*system, first.setting.key, keyword))
             }
             _ => None,
         };

@@ -1,13 +1,13 @@
 //! Default values for omitted settings.
 
-use crate::model::service::{Features, ServiceSettings};
+use crate::model::service::{Features, KeywordSetting, ServiceSettings, SystemSetting};
 use crate::scenario::{Network, Pause, PauseCause, Scenario, Service};
 use crate::sim::id::{FencingToken, ProcessId};
 use crate::sim::kernel::ThrottleSlices;
 use crate::sim::protocol::{
     LeaseOverrides, LeaseSettings, LossDetection, OnDeniedRenewal, OnDoubt, Ttl,
 };
-use crate::sim::setting::{Setting, SettingType as _, SettingValue};
+use crate::sim::setting::{SettingType as _, SettingValue};
 use crate::sim::time::Duration;
 
 pub(crate) const ELECTION_TIMEOUT: Duration = Duration::from_seconds(1);
@@ -40,9 +40,8 @@ pub(crate) fn throttle_slices(pause: &Pause) -> Option<ThrottleSlices> {
 
 /// Returns the lock service's settings with defaults filled in.
 pub(crate) fn service(service: &Service, first_node: ProcessId, node_count: u8) -> ServiceSettings {
-    let value = |(setting, default): &(Setting, SettingValue)| {
-        service.configured(setting.key).unwrap_or(*default)
-    };
+    let value =
+        |entry: &SystemSetting| service.configured(entry.setting.key).unwrap_or(entry.default);
     ServiceSettings {
         system: service.system,
         first_token: FencingToken(service.first_token.unwrap_or(service.system.first_token)),
@@ -83,11 +82,11 @@ impl Service {
     }
 
     /// Sets system-specific settings to keywords. Returns whether any value changed.
-    pub(crate) fn configure(&mut self, settings: &[(&'static str, &'static str)]) -> bool {
+    pub(crate) fn configure(&mut self, settings: &[KeywordSetting]) -> bool {
         let mut changed = false;
-        for &(key, keyword) in settings {
-            let declared = self.system.settings.iter().find(|(setting, _)| setting.key == key);
-            let current = self.configured(key).or(declared.map(|(_, default)| *default));
+        for &KeywordSetting { key, keyword } in settings {
+            let default = self.system.setting(key).map(|entry| entry.default);
+            let current = self.configured(key).or(default);
             if current != Some(SettingValue::Keyword(keyword)) {
                 self.set_setting(key, SettingValue::Keyword(keyword));
                 changed = true;
@@ -132,7 +131,7 @@ impl Service {
     /// Sets a system-specific setting. The settings stay in the order that parsing gives them.
     pub(crate) fn set_setting(&mut self, key: &'static str, value: SettingValue) {
         let declared = self.system.settings;
-        let rank = |key: &str| declared.iter().position(|(setting, _)| setting.key == key);
+        let rank = |key: &str| declared.iter().position(|entry| entry.setting.key == key);
         self.settings.retain(|(other, _)| *other != key);
         let index = self.settings.iter().take_while(|(other, _)| rank(other) < rank(key)).count();
         self.settings.insert(index, (key, value));

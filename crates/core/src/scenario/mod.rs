@@ -72,7 +72,8 @@ pub use {
     names::message_client,
     preset::{PresetCase, PresetRemedy, PresetRule, PresetSetting},
     program::{step_names, step_path},
-    validate::{MAX_FAULTS, MAX_STEPS, settings_error},
+    start_time::FirstClient,
+    validate::{MAX_FAULTS, MAX_STEPS, SettingsError, settings_error},
 };
 
 pub(crate) use names::{Names, SERVICE};

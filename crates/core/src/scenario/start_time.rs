@@ -21,13 +21,21 @@ const HOLDER_AT_KEY: &str = "holder_at";
 /// The time that clients get to acquire the lock before a file's earliest timestamp.
 const LEAD_IN: Duration = Duration::from_seconds(1);
 
+/// What happens to the client that starts first when the start of the run moves earlier.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FirstClient {
+    /// It starts earlier too, so that it can still hold the lock at the new, earlier event.
+    MovesWithStart,
+    /// It starts at the same time of day as before, like all other clients.
+    KeepsTimeOfDay,
+}
+
 impl Scenario {
     /// Converts `timestamp` to an instant, for an event that currently happens at `anchor`.
     ///
     /// If the scenario has no start time, or starts after `timestamp`, the start time is set so
-    /// that `timestamp` falls on `anchor`. Instants that had a time of day keep it. With
-    /// `moves_first_client`, the first client instead moves along with the start of the run, so
-    /// that it can still hold the lock when the event happens.
+    /// that `timestamp` falls on `anchor`. Instants that had a time of day keep it, but see
+    /// [`FirstClient`] for the client that starts first.
     ///
     /// # Errors
     ///
@@ -37,7 +45,7 @@ impl Scenario {
         &mut self,
         timestamp: Timestamp,
         anchor: Instant,
-        moves_first_client: bool,
+        first_client: FirstClient,
     ) -> Result<Instant, Errors> {
         let anchor_micros = anchor.micros() as i64;
         let Some(start) = self.start_time else {
@@ -61,7 +69,7 @@ impl Scenario {
         let mut delayed = self.with_delayed_instants(delay)?;
         let first = self.clients.iter().min_by_key(|client| client.starts.unwrap_or_default());
         for (new, old) in delayed.clients.iter_mut().zip(&self.clients) {
-            let moves = moves_first_client && Some(old) == first;
+            let moves = first_client == FirstClient::MovesWithStart && Some(old) == first;
             new.starts =
                 if moves { old.starts } else { Some(old.starts.unwrap_or_default() + delay) };
         }

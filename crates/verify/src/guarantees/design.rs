@@ -8,7 +8,7 @@
 use fastrand::Rng;
 use leaseline::model::client::{Else, TokenChoice, WriteElse};
 use leaseline::model::resource::ResourceKind;
-use leaseline::model::service::System;
+use leaseline::model::service::{System, SystemSetting};
 use leaseline::scenario::Check;
 use leaseline::scenario::FenceOn;
 use leaseline::sim::protocol::{LeaseOverrides, Outcome, ReadMode, SafetyRule};
@@ -173,7 +173,7 @@ impl Generator {
 
     fn service(&mut self, system: System) -> Value {
         let mut service = json!({ "system": system.keyword });
-        for (setting, _) in system.settings {
+        for SystemSetting { setting, .. } in system.settings {
             if one_in(&mut self.rng, 3) {
                 service[setting.key] = self.setting_value(setting);
             }
@@ -406,7 +406,9 @@ impl Generator {
     fn edit_service(&mut self) {
         let Some(system) = self.system else { return };
         let (key, value) = match self.rng.choice(system.settings) {
-            Some((setting, _)) if self.rng.bool() => (setting.key, self.setting_value(setting)),
+            Some(SystemSetting { setting, .. }) if self.rng.bool() => {
+                (setting.key, self.setting_value(setting))
+            }
             _ if self.rng.bool() => ("nodes", json!(self.rng.usize(1..=system.nodes.max.min(5)))),
             _ => ("first_token", json!(pick(&mut self.rng, &[0, 33]))),
         };

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use leaseline::model::service::{Description, FaultEffect, System};
+use leaseline::model::service::{Description, FaultEffect, System, SystemSetting};
 use leaseline::scenario::json::pretty_print;
 use leaseline::sim::protocol::{LeaseOverrides, LeaseSettings};
 use leaseline::sim::setting::{Setting, SettingValue};
@@ -81,7 +81,7 @@ fn system_section(system: &Description) -> String {
         format!("#### {} (`{}`)\n\n{}\n", system.name, system.keyword, wrap(system.description));
     if !system.settings.is_empty() {
         text += &format!("\n{}|---|---|---|\n", row(["Setting", "Meaning", "Default"]));
-        for (setting, default) in system.settings {
+        for SystemSetting { setting, default } in system.settings {
             let default = format_value(*default);
             text += &row([&format!("`{}`", setting.key), setting.description.trim(), &default]);
         }

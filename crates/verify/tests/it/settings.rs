@@ -6,7 +6,7 @@
 
 use std::sync::LazyLock;
 
-use leaseline::model::service::System;
+use leaseline::model::service::{System, SystemSetting};
 use leaseline::run::{Compiled, compile, simulate};
 use leaseline::scenario::schema;
 use leaseline::sim::id::ProcessId;
@@ -189,7 +189,7 @@ fn check_systems(design: &str, check: impl Fn(System, &Design) -> Vec<String>) {
 fn no_setting_is_silently_ignored_by_a_default_client() {
     check_systems("default", |system, design| {
         let mut complaints = design.check_lease_settings();
-        for (setting, default) in system.settings {
+        for SystemSetting { setting, default } in system.settings {
             complaints.extend(design.check_setting("/service", setting, &default.to_string()));
         }
         complaints.extend(design.check_samples(&INPUT["samples"]));
@@ -234,7 +234,7 @@ fn every_key_of_the_format_has_a_sample_or_a_reason_to_have_none() {
     let mut known: Vec<String> =
         lists.into_iter().flat_map(entries).map(|(key, _)| format!("{key}/")).collect();
     let specific = System::ALL.iter().flat_map(|system| system.settings);
-    known.extend(specific.map(|(setting, _)| format!("/service/{}/", setting.key)));
+    known.extend(specific.map(|entry| format!("/service/{}/", entry.setting.key)));
 
     for (name, parent) in [
         ("Service", "/service"),

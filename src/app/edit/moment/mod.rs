@@ -10,7 +10,7 @@ use crate::app::edit::{
     EditError, FaultEdit, MessageEdit, PauseEdit, PauseRef, fault_time, message_faults, not_found,
 };
 use crate::app::{Selection, describe, move_transfer, process_name};
-use leaseline::scenario::Timestamp;
+use leaseline::scenario::{FirstClient, Timestamp};
 use leaseline::sim::id::StepId;
 use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::{Duration, HORIZON, Instant, TimeRange};
@@ -111,8 +111,11 @@ impl Moment {
             TypedTime::Elapsed(at) => at,
             TypedTime::Timestamp(timestamp) => {
                 let anchor = self.time(scenario, &run).unwrap_or(run.plan.until());
-                let moves_first_client = !matches!(self, Self::ClientStart(_));
-                let at = scenario.place_timestamp(timestamp, anchor, moves_first_client)?;
+                let first_client = match self {
+                    Self::ClientStart(_) => FirstClient::KeepsTimeOfDay,
+                    _ => FirstClient::MovesWithStart,
+                };
+                let at = scenario.place_timestamp(timestamp, anchor, first_client)?;
                 // Placing the timestamp may have moved the start of the run.
                 run = scenario.run()?;
                 at

@@ -4,7 +4,7 @@ use super::client::put_duration;
 use super::{Fields, leave_for};
 use crate::app::{App, Card, Command, Edit, Path, ShownScenario, ValueEdit, describe};
 use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
-use leaseline::model::service::System;
+use leaseline::model::service::{System, SystemSetting};
 use leaseline::scenario::{Scenario, Service};
 use leaseline::sim::protocol::Ttl;
 use leaseline::sim::setting::{SettingKind, SettingType as _, SettingValue};
@@ -162,18 +162,19 @@ fn system_fields(service: &Service, dispatch: &Callback<Command>) -> Vec<Html> {
         let (_, value) = service.settings.iter().find(|(set_key, _)| *set_key == key)?;
         Some(*value)
     };
-    let fields = service.system.settings.iter().map(|(setting, default)| SettingField {
-        key: setting.key,
-        label: describe::capitalized(&setting.key.replace('_', " ")),
-        path: Path::default().key("service").key(setting.key),
-        keywords: if let SettingKind::Keyword(keywords) = setting.kind {
-            keywords()
-        } else {
-            Vec::new()
-        },
-        configured: configured_value(setting.key),
-        default: *default,
-    });
+    let fields =
+        service.system.settings.iter().map(|SystemSetting { setting, default }| SettingField {
+            key: setting.key,
+            label: describe::capitalized(&setting.key.replace('_', " ")),
+            path: Path::default().key("service").key(setting.key),
+            keywords: if let SettingKind::Keyword(keywords) = setting.kind {
+                keywords()
+            } else {
+                Vec::new()
+            },
+            configured: configured_value(setting.key),
+            default: *default,
+        });
     fields
         .filter(|field| field.configured.is_some() || service.preset_value(field.key).is_none())
         .map(|field| field.render(dispatch))

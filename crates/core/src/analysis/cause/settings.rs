@@ -471,9 +471,8 @@ impl Suspects<'_> {
     fn add_service_settings(&mut self) {
         let service = &self.scenario.service;
         for (index, (key, value)) in service.settings.iter().enumerate() {
-            let mut defaults = service.system.settings.iter();
             let is_default =
-                defaults.any(|(setting, default)| setting.key == *key && default == value);
+                service.system.setting(key).is_some_and(|entry| entry.default == *value);
             if !is_default && !self.enables_tokens(index) {
                 let name = describe::service(&self.run.plan.run_info);
                 let predicate = format!("ran with “{key}: {value}”");

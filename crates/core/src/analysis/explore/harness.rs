@@ -5,7 +5,8 @@ use crate::analysis::explore::moves::{Move, Start, cut_links};
 use crate::analysis::explore::runner::PendingGoals;
 use crate::analysis::explore::strategy::Strategy;
 use crate::model::client::{OpKind, PinnedPause};
-use crate::model::raft::ReplicaSettings;
+use crate::model::raft::{ReplicaSettings, ScheduledTransfer};
+use crate::model::service::ScheduledFault;
 use crate::report::Report;
 use crate::run::{Coordinator, Plan, Quiescence, compile, service_fault};
 use crate::scenario::{Errors, Scenario};
@@ -181,8 +182,8 @@ impl Harness {
                     if let FaultKind::Custom(_) = setup.kind
                         && let Coordinator::Lock(service) = &mut self.plan.coordinator
                     {
-                        let fault_id = self.plan.kernel.faults.len() as u16;
-                        service.faults.push((fault_id, fault.keyword));
+                        let index = self.plan.kernel.faults.len() as u16;
+                        service.faults.push(ScheduledFault { index, keyword: fault.keyword });
                     }
                     self.add_fault(setup);
                 }
@@ -213,7 +214,7 @@ impl Harness {
             Move::Transfer { at, from, to } => {
                 if let Coordinator::Raft(group) = &mut self.plan.coordinator {
                     group.replicas[from.index() - self.plan.run_info.client_count].transfer =
-                        Some((at, to));
+                        Some(ScheduledTransfer { at, to });
                 }
             }
         }

@@ -1,6 +1,6 @@
 //! Edits that change a scenario's timeline but not its design: which clients run, and when.
 
-use crate::model::service::Change;
+use crate::model::service::{Change, KeywordSetting};
 use crate::scenario::{Action, Client, Link, ProcessName, Scenario, Step};
 use crate::sim::time::{Duration, Instant};
 
@@ -70,8 +70,8 @@ pub(super) fn with_lineup(scenario: &Scenario, lineup: &[Instance]) -> Scenario 
 /// Breaks a precondition of the lock service.
 pub(super) fn apply_change(scenario: &mut Scenario, change: Change) {
     match change {
-        Change::Setting(key, keyword) => {
-            scenario.service.configure(&[(key, keyword)]);
+        Change::Setting(setting) => {
+            scenario.service.configure(&[setting]);
         }
         Change::PollDuringWork => {
             scenario.clients.iter_mut().for_each(|client| poll_during_work(&mut client.steps));
@@ -92,7 +92,7 @@ fn poll_during_work(steps: &mut [Step]) {
 
 /// Returns whether [`apply_change`] was used to make `staged` from `original`.
 pub(super) fn has_change(staged: &Scenario, original: &Scenario, change: Change) -> bool {
-    if let Change::Setting(key, _) = change {
+    if let Change::Setting(KeywordSetting { key, .. }) = change {
         return staged.service.configured(key) != original.service.configured(key);
     }
 

@@ -1,7 +1,7 @@
 //! Leader election (Raft §5.2) and leadership transfer (thesis §3.10).
 
-use crate::model::raft::Replica;
 use crate::model::raft::replica::{Context, LeaderState, slot, time_before};
+use crate::model::raft::{Replica, ScheduledTransfer};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{Command, LogPosition, RaftMessage, RaftNote, ReplicaRole, SafetyRule};
 
@@ -249,7 +249,7 @@ impl Replica {
     /// Starts the scheduled leadership transfer. The leader must give up its lease first, because
     /// the transferee does not wait for the lease to expire (thesis §6.4.1).
     pub(super) fn transfer_leader(&mut self, cx: &mut Context<'_>) {
-        let Some((_, to)) = cx.own_settings().transfer else { return };
+        let Some(ScheduledTransfer { to, .. }) = cx.own_settings().transfer else { return };
         if self.volatile.role != ReplicaRole::Leader {
             return;
         }

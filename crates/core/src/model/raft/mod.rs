@@ -14,6 +14,7 @@ mod serve;
 mod settings;
 
 pub use replica::Replica;
+pub(crate) use settings::ScheduledTransfer;
 pub use settings::{GroupSettings, ReplicaSettings};
 
 use crate::sim::id::ProcessId;

@@ -340,8 +340,8 @@ impl Replica {
     }
 
     fn schedule_transfer(cx: &mut Context<'_>) {
-        if let Some((at, _)) = cx.own_settings().transfer {
-            let when = When::TrueTime(at);
+        if let Some(transfer) = cx.own_settings().transfer {
+            let when = When::TrueTime(transfer.at);
             cx.out.push(Effect::SetTimer { slot: slot::TRANSFER, thread: Thread::Any, when });
         }
     }

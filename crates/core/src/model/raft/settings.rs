@@ -41,8 +41,16 @@ pub struct ReplicaSettings {
     pub(crate) since_heartbeat: Duration,
     /// Overrides the first randomized election timeout.
     pub(crate) first_timeout: Option<Duration>,
-    /// The time and target of a leadership transfer. Ignored unless the replica is the leader then.
-    pub(crate) transfer: Option<(Instant, ProcessId)>,
+    /// A leadership transfer. Ignored unless the replica is the leader at that time.
+    pub(crate) transfer: Option<ScheduledTransfer>,
+}
+
+/// A planned transfer of leadership.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct ScheduledTransfer {
+    pub(crate) at: Instant,
+    /// The replica that is to take over.
+    pub(crate) to: ProcessId,
 }
 
 impl GroupSettings {

@@ -4,8 +4,9 @@
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, Effects, Features, IDLE_TIMEOUT, Machine, Node,
-    Owner, Requester, ServiceSettings, Vocabulary, notify_about_grant,
+    ClusterSize, CodeLine, CodeValue, Description, Effects, Features, IDLE_TIMEOUT, KeywordSetting,
+    Machine, Node, Owner, Requester, ServiceSettings, SystemSetting, Vocabulary,
+    notify_about_grant,
 };
 use crate::sim::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake, When};
@@ -47,17 +48,17 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     validate: |_| None,
     settings: &[
-        (
-            Setting {
+        SystemSetting {
+            setting: Setting {
                 key: "sequence",
                 kind: SettingKind::Keyword(|| vec!["no", "yes"]),
                 description: "Whether the holder takes a fencing token from a sequence \
                 (`nextval`), which never decreases",
             },
-            SettingValue::Keyword("no"),
-        ),
-        (
-            Setting {
+            default: SettingValue::Keyword("no"),
+        },
+        SystemSetting {
+            setting: Setting {
                 key: IDLE_TIMEOUT,
                 kind: SettingKind::POSITIVE_OR_NEVER,
                 description: "The time after which the database closes an idle connection and \
@@ -65,15 +66,15 @@ pub(super) const DESCRIPTION: Description = Description {
                 MySQL. Lock requests, renewals, checks and `lock-key` writes count as activity. A \
                 client that is waiting for the lock is not idle",
             },
-            SettingValue::Never,
-        ),
+            default: SettingValue::Never,
+        },
     ],
     faults: &[ADMIN_RELEASE],
     nodes: ClusterSize { default: 1, max: 9 },
     acquire_code: &[
-        CodeLine("SELECT pg_advisory_lock(1);", Some(CodeValue::Granted)),
-        CodeLine("-- or, without waiting:", None),
-        CodeLine("SELECT pg_try_advisory_lock(1);", Some(CodeValue::HeldBy)),
+        CodeLine::showing("SELECT pg_advisory_lock(1);", CodeValue::Granted),
+        CodeLine::plain("-- or, without waiting:"),
+        CodeLine::showing("SELECT pg_try_advisory_lock(1);", CodeValue::HeldBy),
     ],
     renew_code: &[],
     machine: || Box::new(AdvisoryLock::default()),
@@ -84,7 +85,10 @@ pub(super) const DESCRIPTION: Description = Description {
         own_store_advice: "Keep the data in PostgreSQL, and write on the connection that holds \
             the lock",
         token_snippet: Some("Get the token"),
-        ..Vocabulary::with_token("a PostgreSQL sequence", &[("sequence", "yes")])
+        ..Vocabulary::with_token(
+            "a PostgreSQL sequence",
+            &[KeywordSetting { key: "sequence", keyword: "yes" }],
+        )
     },
 };
 

@@ -5,7 +5,7 @@ use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Token
 use crate::model::service::record::{AtExpiry, Hooks, Record, Rules};
 use crate::model::service::{
     ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner,
-    ServiceFault, Vocabulary,
+    ServiceFault, SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{ErrorNames, LeaseSettings, RenewalMode, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -59,27 +59,27 @@ pub(super) const DESCRIPTION: Description = Description {
         lease
     },
     validate,
-    settings: &[(
-        Setting {
+    settings: &[SystemSetting {
+        setting: Setting {
             key: BREAK_PERIOD,
             kind: SettingKind::Duration { allow_zero: true, allow_never: true },
             description: "The maximum time that a lease lasts after an administrator breaks it. \
                 With `never`, a finite lease runs until it expires, and an infinite one ends \
                 immediately",
         },
-        SettingValue::Never,
-    )],
+        default: SettingValue::Never,
+    }],
     faults: &[BREAK_LEASE],
     nodes: ClusterSize::ONE,
     acquire_code: &[
-        CodeLine("PUT blob?comp=lease", None),
-        CodeLine("x-ms-lease-action: acquire", Some(CodeValue::HeldBy)),
-        CodeLine("x-ms-proposed-lease-id: <id>", Some(CodeValue::Granted)),
-        CodeLine("x-ms-lease-duration: <15 to 60, or -1>", Some(CodeValue::Expires)),
+        CodeLine::plain("PUT blob?comp=lease"),
+        CodeLine::showing("x-ms-lease-action: acquire", CodeValue::HeldBy),
+        CodeLine::showing("x-ms-proposed-lease-id: <id>", CodeValue::Granted),
+        CodeLine::showing("x-ms-lease-duration: <15 to 60, or -1>", CodeValue::Expires),
     ],
     renew_code: &[
-        CodeLine("x-ms-lease-action: renew", Some(CodeValue::Expires)),
-        CodeLine("x-ms-lease-id: <id>", Some(CodeValue::RenewalDenied)),
+        CodeLine::showing("x-ms-lease-action: renew", CodeValue::Expires),
+        CodeLine::showing("x-ms-lease-id: <id>", CodeValue::RenewalDenied),
     ],
     machine: || {
         Record::machine(|_| Rules {

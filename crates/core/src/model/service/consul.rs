@@ -8,8 +8,8 @@ use crate::model::service::sessions::{
     ExpiredWaiter, Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource,
 };
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, Node, Owner, Requester,
-    ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, KeywordSetting, Node,
+    Owner, Requester, ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{ErrorNames, LeaseSettings, LossDetection, Payload, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -57,60 +57,60 @@ pub(super) const DESCRIPTION: Description = Description {
     client_defaults,
     validate,
     settings: &[
-        (
-            Setting {
+        SystemSetting {
+            setting: Setting {
                 key: "lock_delay",
                 kind: SettingKind::NON_NEGATIVE,
                 description: "The time that the lock stays unavailable after its holder's session \
                     ends, up to 1 minute",
             },
-            SettingValue::Duration(Duration::from_seconds(15)),
-        ),
-        (
-            Setting {
+            default: SettingValue::Duration(Duration::from_seconds(15)),
+        },
+        SystemSetting {
+            setting: Setting {
                 key: "commit_time",
                 kind: SettingKind::NON_NEGATIVE,
                 description: "The time that a quorum needs to commit the end of a session. A lock \
                     request that arrives during the commit bypasses the `lock_delay`",
             },
             // Measured on one machine with a local disk.
-            SettingValue::Duration(Duration::from_millis(5)),
-        ),
-        (
-            Setting {
+            default: SettingValue::Duration(Duration::from_millis(5)),
+        },
+        SystemSetting {
+            setting: Setting {
                 key: "behavior",
                 kind: SettingKind::Keyword(|| vec!["release", "delete"]),
                 description: "The action taken when a session ends: `release` frees the key; \
                     `delete` removes it, which resets its `LockIndex`",
             },
-            SettingValue::Keyword("release"),
-        ),
-        (
-            Setting {
+            default: SettingValue::Keyword("release"),
+        },
+        SystemSetting {
+            setting: Setting {
                 key: "index",
                 kind: SettingKind::Keyword(|| vec!["lock", "modify"]),
                 description: "The source of the token: the key's `LockIndex` (`lock`), which \
                     counts acquisitions, or its `ModifyIndex` (`modify`), which counts all changes \
                     to the store and never resets",
             },
-            SettingValue::Keyword("lock"),
-        ),
+            default: SettingValue::Keyword("lock"),
+        },
     ],
     faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_RECORD],
     nodes: ClusterSize::ONE,
     acquire_code: &[
-        CodeLine("fn acquire(key, session) {", None),
-        CodeLine("    if key.session != None { return false }", Some(CodeValue::HeldBy)),
-        CodeLine("    if now < key.lock_delay_until { return false }", None),
-        CodeLine("    key.session = session; key.lock_index += 1;", Some(CodeValue::Granted)),
-        CodeLine("    return true", None),
-        CodeLine("}", None),
+        CodeLine::plain("fn acquire(key, session) {"),
+        CodeLine::showing("    if key.session != None { return false }", CodeValue::HeldBy),
+        CodeLine::plain("    if now < key.lock_delay_until { return false }"),
+        CodeLine::showing("    key.session = session; key.lock_index += 1;", CodeValue::Granted),
+        CodeLine::plain("    return true"),
+        CodeLine::plain("}"),
     ],
     renew_code: &[
-        CodeLine("fn renew(session) {", None),
-        CodeLine("    if !exists(session) { return 404 }", Some(CodeValue::RenewalDenied)),
-        CodeLine("    session.ends = now + 2 * ttl;", Some(CodeValue::Expires)),
-        CodeLine("}", None),
+        CodeLine::plain("fn renew(session) {"),
+        CodeLine::showing("    if !exists(session) { return 404 }", CodeValue::RenewalDenied),
+        CodeLine::showing("    session.ends = now + 2 * ttl;", CodeValue::Expires),
+        CodeLine::plain("}"),
     ],
     machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {
@@ -118,7 +118,10 @@ pub(super) const DESCRIPTION: Description = Description {
         own_store_snippet: Some("Check it in Consul itself"),
         own_store_advice: "Keep the data in Consul, and use check-session in the same transaction",
         token_snippet: Some("Get the token"),
-        ..Vocabulary::with_token("the lock key's ModifyIndex", &[("index", "modify")])
+        ..Vocabulary::with_token(
+            "the lock key's ModifyIndex",
+            &[KeywordSetting { key: "index", keyword: "modify" }],
+        )
     },
 };
 

@@ -8,7 +8,8 @@ use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, NotR
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
 use crate::model::service::transactions::Transactions;
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, Owner, ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, Description, KeywordSetting, Owner, ServiceSettings,
+    SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -46,19 +47,25 @@ pub(super) const DESCRIPTION: Description = Description {
     faults: &[ADMIN_RELEASE, DELETE_RECORD, FAILOVER],
     nodes: ClusterSize { default: 1, max: 5 },
     acquire_code: &[
-        CodeLine(
+        CodeLine::showing(
             "UPDATE lease SET holder = :client, version = version + 1,",
-            Some(CodeValue::Granted),
+            CodeValue::Granted,
         ),
-        CodeLine("    expires = clock_timestamp() + :ttl", Some(CodeValue::Expires)),
-        CodeLine("WHERE expires <= clock_timestamp() OR holder = :client", Some(CodeValue::HeldBy)),
-        CodeLine("RETURNING version", None),
+        CodeLine::showing("    expires = clock_timestamp() + :ttl", CodeValue::Expires),
+        CodeLine::showing(
+            "WHERE expires <= clock_timestamp() OR holder = :client",
+            CodeValue::HeldBy,
+        ),
+        CodeLine::plain("RETURNING version"),
     ],
     renew_code: &[
-        CodeLine("UPDATE lease SET expires = clock_timestamp() + :ttl", Some(CodeValue::Expires)),
-        CodeLine(
+        CodeLine::showing(
+            "UPDATE lease SET expires = clock_timestamp() + :ttl",
+            CodeValue::Expires,
+        ),
+        CodeLine::showing(
             "WHERE version = :version AND expires > clock_timestamp()",
-            Some(CodeValue::RenewalDenied),
+            CodeValue::RenewalDenied,
         ),
     ],
     machine: || {
@@ -78,41 +85,44 @@ pub(super) const DESCRIPTION: Description = Description {
         own_store_snippet: Some("Check it in PostgreSQL itself"),
         own_store_advice: "Keep the data in the same database, and check the lease row's version \
             in each write",
-        own_store_settings: &[("version_column", "yes")],
+        own_store_settings: &[KeywordSetting { key: "version_column", keyword: "yes" }],
         server_clock_settings: SERVER_CLOCK_SETTINGS,
         token_snippet: Some("Get the token"),
-        ..Vocabulary::with_token("a version column in the lease row", &[("version_column", "yes")])
+        ..Vocabulary::with_token(
+            "a version column in the lease row",
+            &[KeywordSetting { key: "version_column", keyword: "yes" }],
+        )
     },
 };
 
-const VERSION_COLUMN: (Setting, SettingValue) = (
-    Setting {
+const VERSION_COLUMN: SystemSetting = SystemSetting {
+    setting: Setting {
         key: "version_column",
         kind: SettingKind::Keyword(|| vec!["yes", "no"]),
         description: "Whether the row has a version. Without one, there is no token, and the \
             `lock-key` check compares the holder's name",
     },
-    SettingValue::Keyword("yes"),
-);
+    default: SettingValue::Keyword("yes"),
+};
 
-const REENTRANT: (Setting, SettingValue) = (
-    Setting {
+const REENTRANT: SystemSetting = SystemSetting {
+    setting: Setting {
         key: "reentrant",
         kind: SettingKind::Keyword(|| vec!["yes", "no"]),
         description: "Whether a request with the holder's name is granted before the lease expires",
     },
-    SettingValue::Keyword("yes"),
-);
+    default: SettingValue::Keyword("yes"),
+};
 
-const AUTOCOMMIT: (Setting, SettingValue) = (
-    Setting {
+const AUTOCOMMIT: SystemSetting = SystemSetting {
+    setting: Setting {
         key: "autocommit",
         kind: SettingKind::Keyword(|| vec!["yes", "no"]),
         description: "Whether a lock request commits automatically. If not, the row stays locked, \
             regardless of the TTL, until the client commits or its connection closes",
     },
-    SettingValue::Keyword("yes"),
-);
+    default: SettingValue::Keyword("yes"),
+};
 
 fn has_version(settings: &ServiceSettings) -> bool {
     settings.is_set_to("version_column", "yes")

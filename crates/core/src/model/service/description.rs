@@ -41,8 +41,8 @@ pub struct Description {
     pub client_defaults: fn(Ttl) -> LeaseSettings,
     /// Returns the error with which the server or client library would reject these settings.
     pub(crate) validate: fn(&LeaseSettings) -> Option<ConfigError>,
-    /// System-specific settings and their defaults.
-    pub settings: &'static [(Setting, SettingValue)],
+    /// System-specific settings.
+    pub settings: &'static [SystemSetting],
     /// System-specific faults.
     pub(crate) faults: &'static [ServiceFault],
     /// The default and maximum number of nodes.
@@ -55,6 +55,22 @@ pub struct Description {
     pub(crate) machine: fn() -> Box<dyn Machine>,
     /// The wording that remedies use for this system.
     pub(crate) vocabulary: Vocabulary,
+}
+
+/// A setting that only some lock services have.
+#[derive(Debug)]
+pub struct SystemSetting {
+    /// The setting's key, type and description.
+    pub setting: Setting,
+    /// The value if neither the scenario nor its preset sets one.
+    pub default: SettingValue,
+}
+
+impl Description {
+    /// Returns the system-specific setting with the given key.
+    pub fn setting(&self, key: &str) -> Option<&'static SystemSetting> {
+        self.settings.iter().find(|entry| entry.setting.key == key)
+    }
 }
 
 /// The number of nodes that a lock service can have.
@@ -92,9 +108,24 @@ pub(crate) struct ConfigError {
     pub(crate) message: String,
 }
 
-/// A line of pseudocode and the value shown next to it while it executes.
+/// A line of pseudocode.
 #[derive(Clone, Copy, Debug)]
-pub struct CodeLine(pub &'static str, pub Option<CodeValue>);
+pub struct CodeLine {
+    /// The code, with its indentation.
+    pub text: &'static str,
+    /// The value shown next to the line while it executes.
+    pub value: Option<CodeValue>,
+}
+
+impl CodeLine {
+    pub(super) const fn plain(text: &'static str) -> Self {
+        Self { text, value: None }
+    }
+
+    pub(super) const fn showing(text: &'static str, value: CodeValue) -> Self {
+        Self { text, value: Some(value) }
+    }
+}
 
 /// A value shown next to a line of pseudocode.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

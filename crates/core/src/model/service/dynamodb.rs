@@ -4,7 +4,8 @@ use crate::model::service::cas_store::{CasStore, Rules};
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::DELETE_RECORD;
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Owner, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, ConfigError, Description, KeywordSetting, Owner,
+    SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{
     CountedFrom, ErrorNames, LeaseSettings, LocalCheck, LossDetection, OnDeniedRenewal,
@@ -52,27 +53,27 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     client_defaults,
     validate,
-    settings: &[(
-        Setting {
+    settings: &[SystemSetting {
+        setting: Setting {
             key: CONDITION,
             kind: SettingKind::Keyword(|| vec!["owner", "nonce"]),
             description: "The attribute of the lock item that a transaction compares (`lock-key`): \
                 the `owner` name, or a `nonce` that the program stores with each grant",
         },
-        SettingValue::Keyword("owner"),
-    )],
+        default: SettingValue::Keyword("owner"),
+    }],
     faults: &[DELETE_RECORD],
     nodes: ClusterSize::ONE,
     acquire_code: &[
-        CodeLine("item = getItem(key)", None),
-        CodeLine("if (item.version != seen) { seen = item.version; since = now }", None),
-        CodeLine("if (now < since + item.lease) return", Some(CodeValue::HeldBy)),
-        CodeLine("putItem(owner = me, version = random())", Some(CodeValue::Granted)),
-        CodeLine("    // only if version = seen", Some(CodeValue::Expires)),
+        CodeLine::plain("item = getItem(key)"),
+        CodeLine::plain("if (item.version != seen) { seen = item.version; since = now }"),
+        CodeLine::showing("if (now < since + item.lease) return", CodeValue::HeldBy),
+        CodeLine::showing("putItem(owner = me, version = random())", CodeValue::Granted),
+        CodeLine::showing("    // only if version = seen", CodeValue::Expires),
     ],
     renew_code: &[
-        CodeLine("updateItem(version = random())", Some(CodeValue::Expires)),
-        CodeLine("    // only if owner = me and version = mine", Some(CodeValue::RenewalDenied)),
+        CodeLine::showing("updateItem(version = random())", CodeValue::Expires),
+        CodeLine::showing("    // only if owner = me and version = mine", CodeValue::RenewalDenied),
     ],
     machine: || {
         CasStore::machine(Rules {
@@ -87,7 +88,7 @@ pub(super) const DESCRIPTION: Description = Description {
         own_store_snippet: Some("Check it in DynamoDB itself"),
         own_store_advice: "Keep the data in DynamoDB, and check the lock item's nonce in the \
             same transaction",
-        own_store_settings: &[(CONDITION, "nonce")],
+        own_store_settings: &[KeywordSetting { key: CONDITION, keyword: "nonce" }],
         token: None,
         ..Vocabulary::DEFAULT
     },

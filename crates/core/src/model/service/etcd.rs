@@ -8,7 +8,8 @@ use crate::model::service::sessions::{
     ExpiredWaiter, Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, TokenSource,
 };
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, Effects, Owner, ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, Description, Effects, Owner, ServiceSettings, SystemSetting,
+    Vocabulary,
 };
 use crate::sim::kernel::Readings;
 use crate::sim::protocol::{
@@ -46,8 +47,8 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     client_defaults,
     validate: |_| None,
-    settings: &[(
-        Setting {
+    settings: &[SystemSetting {
+        setting: Setting {
             key: "release",
             kind: SettingKind::Keyword(|| vec!["3.5", "3.4"]),
             description: "The etcd version. Up to `3.4`, expiry checks follow the wall clock: \
@@ -55,22 +56,22 @@ pub(super) const DESCRIPTION: Description = Description {
                 whose lease has expired is still told that it has the lock. `3.5` also covers \
                 later versions",
         },
-        SettingValue::Keyword("3.5"),
-    )],
+        default: SettingValue::Keyword("3.5"),
+    }],
     faults: &[LEADER_CHANGE, OLD_LEADER, EVICT, ADMIN_RELEASE],
     nodes: ClusterSize::ONE,
     acquire_code: &[
-        CodeLine("put(prefix + lease, lease);", None),
-        CodeLine("while let Some(older) = key_before(mine) {", Some(CodeValue::HeldBy)),
-        CodeLine("    wait_until_deleted(older);", None),
-        CodeLine("}", None),
-        CodeLine("return mine.create_revision", Some(CodeValue::Granted)),
+        CodeLine::plain("put(prefix + lease, lease);"),
+        CodeLine::showing("while let Some(older) = key_before(mine) {", CodeValue::HeldBy),
+        CodeLine::plain("    wait_until_deleted(older);"),
+        CodeLine::plain("}"),
+        CodeLine::showing("return mine.create_revision", CodeValue::Granted),
     ],
     renew_code: &[
-        CodeLine("fn keep_alive(lease) {", None),
-        CodeLine("    if now >= lease.expiry { return ttl 0 }", Some(CodeValue::RenewalDenied)),
-        CodeLine("    lease.expiry = now + ttl;", Some(CodeValue::Expires)),
-        CodeLine("}", None),
+        CodeLine::plain("fn keep_alive(lease) {"),
+        CodeLine::showing("    if now >= lease.expiry { return ttl 0 }", CodeValue::RenewalDenied),
+        CodeLine::showing("    lease.expiry = now + ttl;", CodeValue::Expires),
+        CodeLine::plain("}"),
     ],
     machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {

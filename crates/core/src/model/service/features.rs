@@ -48,6 +48,14 @@ pub(crate) struct Features {
     pub(crate) confirms_stale_release: bool,
     /// Whether a release marks the work as done, so that nobody is granted the lock again.
     pub(crate) release_completes_job: bool,
-    /// A system-specific setting that the server caps, as its key and its effective value.
-    pub(crate) capped_setting: Option<(&'static str, Duration)>,
+    /// The system-specific setting that the server caps, if any.
+    pub(crate) capped_setting: Option<CappedSetting>,
+}
+
+/// A duration setting that the server may lower.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct CappedSetting {
+    pub(crate) key: &'static str,
+    /// The value that the server uses.
+    pub(crate) effective: Duration,
 }

@@ -8,7 +8,7 @@ use crate::model::service::promises::{ComparedValue, Precondition, Promises, Tok
 use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::{
     ClusterSize, CodeLine, CodeValue, Description, Effects, FaultEffect, Features, Machine, Node,
-    Owner, Requester, ServiceFault, ServiceSettings, Vocabulary,
+    Owner, Requester, ServiceFault, ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::id::{FencingToken, GrantId};
 use crate::sim::kernel::{Effect, Readings, Wake};
@@ -87,23 +87,23 @@ pub(super) const DESCRIPTION: Description = Description {
         lease
     },
     validate: |_| None,
-    settings: &[(
-        Setting {
+    settings: &[SystemSetting {
+        setting: Setting {
             key: ID_EXPIRY_KEY,
             kind: SettingKind::POSITIVE,
             description: "The idle time after which the coordinator forgets the \
                 `transactional.id` (`transactional.id.expiration.ms`)",
         },
-        SettingValue::Duration(ID_EXPIRY),
-    )],
+        default: SettingValue::Duration(ID_EXPIRY),
+    }],
     faults: &[ADMIN_RELEASE, EXPIRE_ID],
     nodes: ClusterSize::ONE,
     acquire_code: &[
-        CodeLine("fn init_producer_id(transactional_id) {", None),
-        CodeLine("    if epoch == 32766 { producer_id = new_id(); epoch = 0 }", None),
-        CodeLine("    else { epoch += 1 }", None),
-        CodeLine("    return (producer_id, epoch)", Some(CodeValue::Granted)),
-        CodeLine("}", None),
+        CodeLine::plain("fn init_producer_id(transactional_id) {"),
+        CodeLine::plain("    if epoch == 32766 { producer_id = new_id(); epoch = 0 }"),
+        CodeLine::plain("    else { epoch += 1 }"),
+        CodeLine::showing("    return (producer_id, epoch)", CodeValue::Granted),
+        CodeLine::plain("}"),
     ],
     renew_code: &[],
     machine: || Box::new(Coordinator::default()),

@@ -9,8 +9,8 @@ use crate::model::service::promises::{
 use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::sessions::{Hooks, LEADER_CHANGE, Rules, Sessions, SharedIdentity};
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner,
-    ServiceFault, ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect,
+    KeywordSetting, Node, Owner, ServiceFault, ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{ErrorNames, LeaseSettings, OnLoss, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -30,7 +30,7 @@ pub(super) const REBALANCE_LISTENER: Precondition = Precondition {
     clause: "each consumer has a rebalance listener, so it cannot rejoin between poll() and \
         groupMetadata()",
     violation: Some(Violation {
-        change: Change::Setting("group_metadata", "current"),
+        change: Change::Setting(KeywordSetting { key: "group_metadata", keyword: "current" }),
         clause: "a consumer without a listener calls groupMetadata() late",
     }),
 };
@@ -110,8 +110,8 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     validate,
     settings: &[
-        (
-            Setting {
+        SystemSetting {
+            setting: Setting {
                 key: "group_metadata",
                 kind: SettingKind::Keyword(|| vec!["current", "captured"]),
                 description: "The generation that a commit carries: the consumer's `current` one, \
@@ -119,44 +119,44 @@ pub(super) const DESCRIPTION: Description = Description {
                 `groupMetadata()` right after `poll`. Under the `consumer` protocol, `captured` \
                 assumes a rebalance listener",
             },
-            SettingValue::Keyword("current"),
-        ),
-        (
-            Setting {
+            default: SettingValue::Keyword("current"),
+        },
+        SystemSetting {
+            setting: Setting {
                 key: "protocol",
                 kind: SettingKind::Keyword(|| vec!["consumer", "classic"]),
                 description: "The `group.protocol`. Under `consumer`, a removed consumer rejoins \
                 with its next heartbeat, and a duplicate identity is denied. Under `classic`, it \
                 rejoins at its next poll, and a duplicate identity takes over",
             },
-            SettingValue::Keyword("consumer"),
-        ),
-        (
-            Setting {
+            default: SettingValue::Keyword("consumer"),
+        },
+        SystemSetting {
+            setting: Setting {
                 key: CLEANUP_INTERVAL_KEY,
                 kind: SettingKind::POSITIVE,
                 description: "The interval at which the coordinator deletes empty groups \
                 (`offsets.retention.check.interval.ms`)",
             },
-            SettingValue::Duration(CLEANUP_INTERVAL),
-        ),
+            default: SettingValue::Duration(CLEANUP_INTERVAL),
+        },
     ],
     faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_GROUP, REBALANCE],
     nodes: ClusterSize::ONE,
     acquire_code: &[
-        CodeLine("fn rebalance(group) {", None),
-        CodeLine("    group.generation += 1;", None),
-        CodeLine("    assign(partition, group.members.first());", Some(CodeValue::Granted)),
-        CodeLine("}", None),
+        CodeLine::plain("fn rebalance(group) {"),
+        CodeLine::plain("    group.generation += 1;"),
+        CodeLine::showing("    assign(partition, group.members.first());", CodeValue::Granted),
+        CodeLine::plain("}"),
     ],
     renew_code: &[
-        CodeLine("fn heartbeat(member) {", None),
-        CodeLine(
+        CodeLine::plain("fn heartbeat(member) {"),
+        CodeLine::showing(
             "    if !exists(member) { return UNKNOWN_MEMBER_ID }",
-            Some(CodeValue::RenewalDenied),
+            CodeValue::RenewalDenied,
         ),
-        CodeLine("    member.ends = now + session_timeout;", Some(CodeValue::Expires)),
-        CodeLine("}", None),
+        CodeLine::showing("    member.ends = now + session_timeout;", CodeValue::Expires),
+        CodeLine::plain("}"),
     ],
     machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {
@@ -166,7 +166,7 @@ pub(super) const DESCRIPTION: Description = Description {
         own_store_advice: "Write in a Kafka transaction, with a rebalance listener and \
             groupMetadata() captured at poll",
         can_check: false,
-        own_store_settings: &[("group_metadata", "captured")],
+        own_store_settings: &[KeywordSetting { key: "group_metadata", keyword: "captured" }],
         ..Vocabulary::with_token("the group's generation", &[])
     },
 };

@@ -4,8 +4,8 @@ use crate::model::service::cas_store::{CasStore, Counts, Rules};
 use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Tokens};
 use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Owner, ServiceFault,
-    ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, ConfigError, Description, KeywordSetting, Owner,
+    ServiceFault, ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::id::FencingToken;
 use crate::sim::protocol::{
@@ -47,16 +47,16 @@ pub(super) const DESCRIPTION: Description = Description {
     errors: ErrorNames { held: "409 Conflict", lost: "409 Conflict", ..ErrorNames::NONE },
     client_defaults,
     validate,
-    settings: &[(
-        Setting {
+    settings: &[SystemSetting {
+        setting: Setting {
             key: "token_field",
             kind: SettingKind::Keyword(|| vec!["transitions", "resource-version"]),
             description: "The source of the token: `leaseTransitions`, which counts holder changes \
                 and resets when the Lease is deleted, or the `resourceVersion` of the update that \
                 acquired the Lease",
         },
-        SettingValue::Keyword("transitions"),
-    )],
+        default: SettingValue::Keyword("transitions"),
+    }],
     faults: &[
         ADMIN_RELEASE,
         ServiceFault {
@@ -66,15 +66,15 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     nodes: ClusterSize::ONE,
     acquire_code: &[
-        CodeLine("lease := get()", None),
-        CodeLine("if lease != seen { seen, since = lease, now }", None),
-        CodeLine("if now < since + lease.duration { return }", Some(CodeValue::HeldBy)),
-        CodeLine("lease.holder = me; lease.transitions++", Some(CodeValue::Granted)),
-        CodeLine("update(lease)  // 409 if it has changed", Some(CodeValue::Expires)),
+        CodeLine::plain("lease := get()"),
+        CodeLine::plain("if lease != seen { seen, since = lease, now }"),
+        CodeLine::showing("if now < since + lease.duration { return }", CodeValue::HeldBy),
+        CodeLine::showing("lease.holder = me; lease.transitions++", CodeValue::Granted),
+        CodeLine::showing("update(lease)  // 409 if it has changed", CodeValue::Expires),
     ],
     renew_code: &[
-        CodeLine("lease.renewTime = now", Some(CodeValue::Expires)),
-        CodeLine("update(lease)  // 409 if it has changed", Some(CodeValue::RenewalDenied)),
+        CodeLine::showing("lease.renewTime = now", CodeValue::Expires),
+        CodeLine::showing("update(lease)  // 409 if it has changed", CodeValue::RenewalDenied),
     ],
     machine: || {
         CasStore::machine(Rules {
@@ -91,7 +91,7 @@ pub(super) const DESCRIPTION: Description = Description {
         version: "resourceVersion",
         ..Vocabulary::with_token(
             "the Lease's resourceVersion at acquisition",
-            &[("token_field", "resource-version")],
+            &[KeywordSetting { key: "token_field", keyword: "resource-version" }],
         )
     },
 };

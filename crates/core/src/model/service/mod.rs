@@ -27,14 +27,15 @@ use std::cell::{Cell, RefCell};
 pub(crate) use description::ConfigError;
 pub use description::{
     ClusterSize, CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, System,
+    SystemSetting,
 };
-pub(crate) use features::Features;
+pub(crate) use features::{CappedSetting, Features};
 pub(crate) use node::IDLE_TIMEOUT;
-pub use node::ServiceSettings;
+pub use node::{ScheduledFault, ServiceSettings};
 pub(crate) use promises::Change;
 pub use promises::{ComparedValue, Precondition, Promises, TokenReset, Tokens};
 pub use raft_term::systems_using;
-pub(crate) use vocabulary::Vocabulary;
+pub(crate) use vocabulary::{KeywordSetting, Vocabulary};
 
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{GrantId, ProcessId};

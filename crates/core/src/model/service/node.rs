@@ -84,6 +84,15 @@ impl Clone for Box<dyn Machine> {
     }
 }
 
+/// One occurrence of a system-specific fault in a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ScheduledFault {
+    /// The index in [`Setup::faults`](crate::sim::kernel::Setup::faults).
+    pub index: u16,
+    /// The keyword of the kind of fault, such as "leader-change".
+    pub keyword: &'static str,
+}
+
 /// The settings of a lock service, with all defaults filled in.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ServiceSettings {
@@ -99,9 +108,8 @@ pub struct ServiceSettings {
     pub seed: u64,
     /// The values of the system-specific settings, in the order in which the system lists them.
     pub values: Vec<SettingValue>,
-    /// The keyword of each service fault, with its index in
-    /// [`Setup::faults`](crate::sim::kernel::Setup::faults).
-    pub faults: Vec<(u16, &'static str)>,
+    /// The faults that the nodes apply themselves when the kernel notifies them.
+    pub faults: Vec<ScheduledFault>,
 }
 
 impl ServiceSettings {
@@ -112,14 +120,14 @@ impl ServiceSettings {
 
     /// Returns the system-specific durations that can delay a failover.
     pub(crate) fn timeouts(&self) -> impl Iterator<Item = Duration> {
-        let keys = self.system.settings.iter().map(|(setting, _)| setting.key);
+        let keys = self.system.settings.iter().map(|entry| entry.setting.key);
         keys.filter(|key| ![CLEANUP_INTERVAL_KEY, ID_EXPIRY_KEY].contains(key))
             .filter_map(|key| self.duration(key))
     }
 
     /// Returns the value of a system-specific setting.
     pub(super) fn value(&self, key: &str) -> Option<SettingValue> {
-        let index = self.system.settings.iter().position(|(setting, _)| setting.key == key)?;
+        let index = self.system.settings.iter().position(|entry| entry.setting.key == key)?;
         self.values.get(index).copied()
     }
 
@@ -135,8 +143,8 @@ impl ServiceSettings {
 
     /// Returns the keyword of a fault, or an empty string if it is not a service fault.
     pub(super) fn fault_keyword(&self, fault: u16) -> &'static str {
-        let entry = self.faults.iter().find(|(index, _)| *index == fault);
-        entry.map_or("", |(_, keyword)| keyword)
+        let entry = self.faults.iter().find(|entry| entry.index == fault);
+        entry.map_or("", |entry| entry.keyword)
     }
 }
 

@@ -8,7 +8,8 @@ use crate::model::service::record::{
 };
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, Owner, ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, Description, KeywordSetting, Owner, ServiceSettings,
+    SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -50,14 +51,14 @@ pub(super) const DESCRIPTION: Description = Description {
     faults: &[ADMIN_RELEASE, DELETE_RECORD],
     nodes: ClusterSize::ONE,
     acquire_code: &[
-        CodeLine("PUT lock { owner, nonce }", Some(CodeValue::Granted)),
-        CodeLine("If-None-Match: *", Some(CodeValue::HeldBy)),
-        CodeLine("# or, if the file is older than the TTL:", Some(CodeValue::Expires)),
-        CodeLine("If-Match: <its ETag>", None),
+        CodeLine::showing("PUT lock { owner, nonce }", CodeValue::Granted),
+        CodeLine::showing("If-None-Match: *", CodeValue::HeldBy),
+        CodeLine::showing("# or, if the file is older than the TTL:", CodeValue::Expires),
+        CodeLine::plain("If-Match: <its ETag>"),
     ],
     renew_code: &[
-        CodeLine("PUT lock { owner, new nonce }", Some(CodeValue::Expires)),
-        CodeLine("If-Match: <my ETag>", Some(CodeValue::RenewalDenied)),
+        CodeLine::showing("PUT lock { owner, new nonce }", CodeValue::Expires),
+        CodeLine::showing("If-Match: <my ETag>", CodeValue::RenewalDenied),
     ],
     machine: || {
         Record::machine(|settings| {
@@ -77,20 +78,23 @@ pub(super) const DESCRIPTION: Description = Description {
     vocabulary: Vocabulary {
         version: "ETag",
         server_clock_settings: SERVER_CLOCK_SETTINGS,
-        ..Vocabulary::with_token("an epoch kept in the lock file", &[(EPOCH_KEY, "yes")])
+        ..Vocabulary::with_token(
+            "an epoch kept in the lock file",
+            &[KeywordSetting { key: EPOCH_KEY, keyword: "yes" }],
+        )
     },
 };
 
 const EPOCH_KEY: &str = "epoch";
-const EPOCH: (Setting, SettingValue) = (
-    Setting {
+const EPOCH: SystemSetting = SystemSetting {
+    setting: Setting {
         key: EPOCH_KEY,
         kind: SettingKind::Keyword(|| vec!["no", "yes"]),
         description: "Whether each holder increments a number in the lock file and uses it as a \
             fencing token. A release then marks the file as free instead of deleting it",
     },
-    SettingValue::Keyword("no"),
-);
+    default: SettingValue::Keyword("no"),
+};
 
 fn has_epoch(settings: &ServiceSettings) -> bool {
     settings.is_set_to(EPOCH_KEY, "yes")

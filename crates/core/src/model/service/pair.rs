@@ -5,7 +5,7 @@
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::{
     ClusterSize, Description, Effects, Features, Machine, Node, Owner, Requester, ServiceSettings,
-    Vocabulary, notify_client,
+    SystemSetting, Vocabulary, notify_client,
 };
 use crate::sim::id::{FencingToken, GrantId, ProcessId};
 use crate::sim::kernel::{Effect, Thread, Wake, When};
@@ -32,22 +32,22 @@ pub(super) const DESCRIPTION: Description = Description {
     client_defaults: LeaseSettings::plain,
     validate: |_| None,
     settings: &[
-        (
-            Setting {
+        SystemSetting {
+            setting: Setting {
                 key: "hello_every",
                 kind: SettingKind::POSITIVE,
                 description: "The interval between heartbeats",
             },
-            SettingValue::Duration(Duration::from_seconds(1)),
-        ),
-        (
-            Setting {
+            default: SettingValue::Duration(Duration::from_seconds(1)),
+        },
+        SystemSetting {
+            setting: Setting {
                 key: "queue",
                 kind: SettingKind::Keyword(|| vec!["yes", "no"]),
                 description: "Queueing",
             },
-            SettingValue::Keyword("yes"),
-        ),
+            default: SettingValue::Keyword("yes"),
+        },
     ],
     faults: &[],
     nodes: ClusterSize { default: 2, max: 2 },

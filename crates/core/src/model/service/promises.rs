@@ -1,7 +1,7 @@
 //! The promises that a lock service makes about its tokens and its `lock-key` check.
 
 use crate::model::service::record::RESTART_WITHOUT_STATE;
-use crate::model::service::{ServiceFault, ServiceSettings, kafka, kafka_group};
+use crate::model::service::{KeywordSetting, ServiceFault, ServiceSettings, kafka, kafka_group};
 use crate::sim::id::{FencingToken, GrantId, IdentityId};
 
 /// The properties of a configured lock service on which the guarantee analysis relies.
@@ -49,8 +49,8 @@ pub(crate) struct Violation {
 /// The edit behind a [`Violation`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Change {
-    /// Sets the service setting with this key to this keyword.
-    Setting(&'static str, &'static str),
+    /// Changes a service setting.
+    Setting(KeywordSetting),
     /// Turns every work step into a wait step, during which the client polls.
     PollDuringWork,
 }

@@ -45,17 +45,23 @@ pub(super) const DESCRIPTION: Description = Description {
     faults: &[ADMIN_RELEASE],
     nodes: ClusterSize::ONE,
     acquire_code: &[
-        CodeLine("fn request_vote(candidate) {", None),
-        CodeLine("    if now < heard_from_leader + timeout { return No }", Some(CodeValue::HeldBy)),
-        CodeLine("    term += 1; leader = candidate;", Some(CodeValue::Granted)),
-        CodeLine("    return Yes(term)", None),
-        CodeLine("}", None),
+        CodeLine::plain("fn request_vote(candidate) {"),
+        CodeLine::showing(
+            "    if now < heard_from_leader + timeout { return No }",
+            CodeValue::HeldBy,
+        ),
+        CodeLine::showing("    term += 1; leader = candidate;", CodeValue::Granted),
+        CodeLine::plain("    return Yes(term)"),
+        CodeLine::plain("}"),
     ],
     renew_code: &[
-        CodeLine("fn append_entries(leader_term) {", None),
-        CodeLine("    if leader_term < term { return No(term) }", Some(CodeValue::RenewalDenied)),
-        CodeLine("    heard_from_leader = now; return Yes", Some(CodeValue::Expires)),
-        CodeLine("}", None),
+        CodeLine::plain("fn append_entries(leader_term) {"),
+        CodeLine::showing(
+            "    if leader_term < term { return No(term) }",
+            CodeValue::RenewalDenied,
+        ),
+        CodeLine::showing("    heard_from_leader = now; return Yes", CodeValue::Expires),
+        CodeLine::plain("}"),
     ],
     machine: || Record::machine(|_| Rules { at_expiry: AtExpiry::Preemptible, ..Rules::DEFAULT }),
     vocabulary: Vocabulary {

@@ -8,7 +8,8 @@ use crate::model::service::record::{
     Record, Rules,
 };
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, Owner, ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, Description, KeywordSetting, Owner, ServiceSettings,
+    SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -53,14 +54,14 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     nodes: ClusterSize::ONE,
     acquire_code: &[
-        CodeLine("SET lock <random> NX PX <ttl>", Some(CodeValue::Granted)),
-        CodeLine("    -- the key expires", Some(CodeValue::Expires)),
-        CodeLine("    -- nil: the key exists", Some(CodeValue::HeldBy)),
+        CodeLine::showing("SET lock <random> NX PX <ttl>", CodeValue::Granted),
+        CodeLine::showing("    -- the key expires", CodeValue::Expires),
+        CodeLine::showing("    -- nil: the key exists", CodeValue::HeldBy),
     ],
     renew_code: &[
-        CodeLine("if redis.call(\"GET\", \"lock\") == random then", None),
-        CodeLine("    return redis.call(\"PEXPIRE\", \"lock\", ttl)", Some(CodeValue::Expires)),
-        CodeLine("else return 0 end", Some(CodeValue::RenewalDenied)),
+        CodeLine::plain("if redis.call(\"GET\", \"lock\") == random then"),
+        CodeLine::showing("    return redis.call(\"PEXPIRE\", \"lock\", ttl)", CodeValue::Expires),
+        CodeLine::showing("else return 0 end", CodeValue::RenewalDenied),
     ],
     machine: || {
         Record::machine(|settings| Rules {
@@ -73,43 +74,46 @@ pub(super) const DESCRIPTION: Description = Description {
         own_store_snippet: Some("Check it in Redis itself"),
         own_store_advice: "Keep the data in Redis, and write with a script that checks the lock's \
             random value",
-        own_store_settings: &[("lock_value", "random")],
+        own_store_settings: &[KeywordSetting { key: "lock_value", keyword: "random" }],
         token_snippet: Some("Get the token"),
         ..Vocabulary::with_token(
             "an INCR counter with appendonly on",
-            &[("token", "counter"), ("appendonly", "yes")],
+            &[
+                KeywordSetting { key: "token", keyword: "counter" },
+                KeywordSetting { key: "appendonly", keyword: "yes" },
+            ],
         )
     },
 };
 
-pub(super) const TOKEN: (Setting, SettingValue) = (
-    Setting {
+pub(super) const TOKEN: SystemSetting = SystemSetting {
+    setting: Setting {
         key: "token",
         kind: SettingKind::Keyword(|| vec!["none", "counter"]),
         description: "The source of fencing tokens: `none`, or a `counter` stored next to the lock",
     },
-    SettingValue::Keyword("none"),
-);
+    default: SettingValue::Keyword("none"),
+};
 
-pub(super) const APPENDONLY: (Setting, SettingValue) = (
-    Setting {
+pub(super) const APPENDONLY: SystemSetting = SystemSetting {
+    setting: Setting {
         key: "appendonly",
         kind: SettingKind::Keyword(|| vec!["no", "yes"]),
         description: "Whether the server logs every write to disk, so that a crash loses nothing",
     },
-    SettingValue::Keyword("no"),
-);
+    default: SettingValue::Keyword("no"),
+};
 
-const LOCK_VALUE: (Setting, SettingValue) = (
-    Setting {
+const LOCK_VALUE: SystemSetting = SystemSetting {
+    setting: Setting {
         key: "lock_value",
         kind: SettingKind::Keyword(|| vec!["random", "identity"]),
         description: "The lock key's value: a `random` one for each grant, or the client's \
             `identity`. A check at the service and the `lock-key` check both compare it. For \
             releases and renewals, set `release_checks` and `renewal_mode`",
     },
-    SettingValue::Keyword("random"),
-);
+    default: SettingValue::Keyword("random"),
+};
 
 fn has_random_value(settings: &ServiceSettings) -> bool {
     settings.is_set_to("lock_value", "random")

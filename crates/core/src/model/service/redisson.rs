@@ -5,7 +5,9 @@ use crate::model::service::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record, Rules,
 };
 use crate::model::service::redis::{APPENDONLY, TOKEN, promises, rules};
-use crate::model::service::{ClusterSize, CodeLine, CodeValue, Description, Owner, Vocabulary};
+use crate::model::service::{
+    ClusterSize, CodeLine, CodeValue, Description, KeywordSetting, Owner, Vocabulary,
+};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::Readings;
 use crate::sim::protocol::{
@@ -72,16 +74,19 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     nodes: ClusterSize::ONE,
     acquire_code: &[
-        CodeLine("if redis.call('exists', lock) == 0", None),
-        CodeLine("    or redis.call('hexists', lock, owner) == 1 then", None),
-        CodeLine("    redis.call('hincrby', lock, owner, 1)", Some(CodeValue::Granted)),
-        CodeLine("    redis.call('pexpire', lock, ttl); return nil end", Some(CodeValue::Expires)),
-        CodeLine("return redis.call('pttl', lock)", Some(CodeValue::HeldBy)),
+        CodeLine::plain("if redis.call('exists', lock) == 0"),
+        CodeLine::plain("    or redis.call('hexists', lock, owner) == 1 then"),
+        CodeLine::showing("    redis.call('hincrby', lock, owner, 1)", CodeValue::Granted),
+        CodeLine::showing(
+            "    redis.call('pexpire', lock, ttl); return nil end",
+            CodeValue::Expires,
+        ),
+        CodeLine::showing("return redis.call('pttl', lock)", CodeValue::HeldBy),
     ],
     renew_code: &[
-        CodeLine("if redis.call('hexists', lock, owner) == 1 then", None),
-        CodeLine("    redis.call('pexpire', lock, ttl); return 1 end", Some(CodeValue::Expires)),
-        CodeLine("return 0", Some(CodeValue::RenewalDenied)),
+        CodeLine::plain("if redis.call('hexists', lock, owner) == 1 then"),
+        CodeLine::showing("    redis.call('pexpire', lock, ttl); return 1 end", CodeValue::Expires),
+        CodeLine::showing("return 0", CodeValue::RenewalDenied),
     ],
     machine: || Record::machine(|settings| Rules { hooks: &Redisson, ..rules(settings) }),
     vocabulary: Vocabulary {
@@ -91,7 +96,10 @@ pub(super) const DESCRIPTION: Description = Description {
         token_snippet: Some("Get the token"),
         ..Vocabulary::with_token(
             "RFencedLock's counter with appendonly on",
-            &[("token", "counter"), ("appendonly", "yes")],
+            &[
+                KeywordSetting { key: "token", keyword: "counter" },
+                KeywordSetting { key: "appendonly", keyword: "yes" },
+            ],
         )
     },
 };

@@ -3,38 +3,40 @@
 //! The machine that writes the timestamp need not be the one that compares it. If their clocks
 //! disagree, the lease ends early or late by the difference.
 
-use crate::model::service::ServiceSettings;
 use crate::model::service::record::Rules;
+use crate::model::service::{KeywordSetting, ServiceSettings, SystemSetting};
 use crate::sim::protocol::ClockKind;
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
 
 const STAMPED_BY_KEY: &str = "stamped_by";
 const COMPARED_BY_KEY: &str = "compared_by";
 
-pub(super) const STAMPED_BY: (Setting, SettingValue) = (
-    Setting {
+pub(super) const STAMPED_BY: SystemSetting = SystemSetting {
+    setting: Setting {
         key: STAMPED_BY_KEY,
         kind: SettingKind::Keyword(|| vec!["service", "client"]),
         description: "The wall clock used to compute the expiry: the lock service's (`service`) or \
             the requesting client's (`client`)",
     },
-    SettingValue::Keyword("service"),
-);
+    default: SettingValue::Keyword("service"),
+};
 
-pub(super) const COMPARED_BY: (Setting, SettingValue) = (
-    Setting {
+pub(super) const COMPARED_BY: SystemSetting = SystemSetting {
+    setting: Setting {
         key: COMPARED_BY_KEY,
         kind: SettingKind::Keyword(|| vec!["service", "client"]),
         description: "The clock that a lock request or renewal compares the expiry with: the lock \
             service's (`service`) or the requesting client's wall clock (`client`). With `client`, \
             the timeline shows the expiry one TTL after the request",
     },
-    SettingValue::Keyword("service"),
-);
+    default: SettingValue::Keyword("service"),
+};
 
 /// The settings that keep clients' clocks out of the expiry.
-pub(super) const SERVER_CLOCK_SETTINGS: &[(&str, &str)] =
-    &[(STAMPED_BY_KEY, "service"), (COMPARED_BY_KEY, "service")];
+pub(super) const SERVER_CLOCK_SETTINGS: &[KeywordSetting] = &[
+    KeywordSetting { key: STAMPED_BY_KEY, keyword: "service" },
+    KeywordSetting { key: COMPARED_BY_KEY, keyword: "service" },
+];
 
 impl Rules {
     /// Applies [`STAMPED_BY`] and [`COMPARED_BY`]. The server keeps [`Rules::clock`] only if it

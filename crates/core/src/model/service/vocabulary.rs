@@ -23,10 +23,10 @@ pub(crate) struct Vocabulary {
     pub(crate) own_store_advice: &'static str,
     /// The title of the tested snippet for that check on the system's card, if there is one.
     pub(crate) own_store_snippet: Option<&'static str>,
-    /// The keys and keywords of the service settings that make the system's own check reliable.
-    pub(crate) own_store_settings: &'static [(&'static str, &'static str)],
-    /// The keys and keywords of the service settings that keep clients' clocks out of the expiry.
-    pub(crate) server_clock_settings: &'static [(&'static str, &'static str)],
+    /// The service settings that make the system's own check reliable.
+    pub(crate) own_store_settings: &'static [KeywordSetting],
+    /// The service settings that keep clients' clocks out of the expiry.
+    pub(crate) server_clock_settings: &'static [KeywordSetting],
     /// The name of the value that compare-and-set compares.
     pub(crate) version: &'static str,
     /// A sentence that qualifies an unlimited tolerance with limits the experiments do not reach.
@@ -38,8 +38,15 @@ pub(crate) struct Vocabulary {
 pub(crate) struct BestToken {
     /// A noun phrase for the token, or `None` if the system just calls it a token.
     pub(crate) name: Option<&'static str>,
-    /// The keys and keywords of the service settings that select this source.
-    pub(crate) settings: &'static [(&'static str, &'static str)],
+    /// The service settings that select this source.
+    pub(crate) settings: &'static [KeywordSetting],
+}
+
+/// A system-specific setting, set to one of its keywords.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct KeywordSetting {
+    pub(crate) key: &'static str,
+    pub(crate) keyword: &'static str,
 }
 
 impl Vocabulary {
@@ -69,7 +76,7 @@ impl Vocabulary {
     /// Returns the textbook vocabulary with a system-specific token.
     pub(super) const fn with_token(
         name: &'static str,
-        settings: &'static [(&'static str, &'static str)],
+        settings: &'static [KeywordSetting],
     ) -> Self {
         Self { token: Some(BestToken { name: Some(name), settings }), ..Self::DEFAULT }
     }

@@ -8,8 +8,8 @@ use crate::model::service::sessions::{
     Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource,
 };
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, Effects, FaultEffect, Node, Owner, Requester,
-    ServiceFault, ServiceSettings, Vocabulary,
+    ClusterSize, CodeLine, CodeValue, Description, Effects, FaultEffect, KeywordSetting, Node,
+    Owner, Requester, ServiceFault, ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{
     AfterLoss, ErrorNames, LeaseSettings, LocalCheck, LossDetection, MessageName, OnDoubt, Payload,
@@ -68,17 +68,17 @@ pub(super) const DESCRIPTION: Description = Description {
     client_defaults,
     validate: |_| None,
     settings: &[
-        (
-            Setting {
+        SystemSetting {
+            setting: Setting {
                 key: "tick",
                 kind: SettingKind::POSITIVE,
                 description: "The server's unit of time (`tickTime`). Sessions expire only at \
                     multiples of it",
             },
-            SettingValue::Duration(TICK),
-        ),
-        (
-            Setting {
+            default: SettingValue::Duration(TICK),
+        },
+        SystemSetting {
+            setting: Setting {
                 key: "token_from",
                 kind: SettingKind::Keyword(|| vec!["czxid", "sequence", "version"]),
                 description: "The source of the token: the id of the transaction that created the \
@@ -86,17 +86,17 @@ pub(super) const DESCRIPTION: Description = Description {
                     the once-a-minute cleanup finds the parent node empty, however briefly; or the \
                     node's `version`, which is always 0",
             },
-            SettingValue::Keyword("czxid"),
-        ),
-        (
-            Setting {
+            default: SettingValue::Keyword("czxid"),
+        },
+        SystemSetting {
+            setting: Setting {
                 key: "owner_id",
                 kind: SettingKind::Keyword(|| vec!["session", "label"]),
                 description: "The meaning of a client's `identity`: its `session`, so that clients \
                     with the same identity share a lock node, or a `label` that nothing compares",
             },
-            SettingValue::Keyword("session"),
-        ),
+            default: SettingValue::Keyword("session"),
+        },
     ],
     faults: &[
         LEADER_CHANGE,
@@ -114,17 +114,17 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     nodes: ClusterSize::ONE,
     acquire_code: &[
-        CodeLine("create(\"lock-\", EPHEMERAL_SEQUENTIAL);", None),
-        CodeLine("while let Some(before) = node_before(mine) {", Some(CodeValue::HeldBy)),
-        CodeLine("    wait_until_deleted(before);", None),
-        CodeLine("}", None),
-        CodeLine("return mine.czxid", Some(CodeValue::Granted)),
+        CodeLine::plain("create(\"lock-\", EPHEMERAL_SEQUENTIAL);"),
+        CodeLine::showing("while let Some(before) = node_before(mine) {", CodeValue::HeldBy),
+        CodeLine::plain("    wait_until_deleted(before);"),
+        CodeLine::plain("}"),
+        CodeLine::showing("return mine.czxid", CodeValue::Granted),
     ],
     renew_code: &[
-        CodeLine("fn ping(session) {", None),
-        CodeLine("    if session.is_closing { return Expired }", Some(CodeValue::RenewalDenied)),
-        CodeLine("    session.ends = next_tick(now + timeout);", Some(CodeValue::Expires)),
-        CodeLine("}", None),
+        CodeLine::plain("fn ping(session) {"),
+        CodeLine::showing("    if session.is_closing { return Expired }", CodeValue::RenewalDenied),
+        CodeLine::showing("    session.ends = next_tick(now + timeout);", CodeValue::Expires),
+        CodeLine::plain("}"),
     ],
     machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {
@@ -132,7 +132,10 @@ pub(super) const DESCRIPTION: Description = Description {
         own_store_snippet: Some("Check it in ZooKeeper itself"),
         own_store_advice: "Keep the data in ZooKeeper, and check the lock node in the same multi",
         token_snippet: Some("Get the token"),
-        ..Vocabulary::with_token("the lock node's czxid", &[("token_from", "czxid")])
+        ..Vocabulary::with_token(
+            "the lock node's czxid",
+            &[KeywordSetting { key: "token_from", keyword: "czxid" }],
+        )
     },
 };
 

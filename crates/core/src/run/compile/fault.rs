@@ -1,7 +1,7 @@
 //! Compiles faults and warns about those that can never take effect.
 
 use crate::model::client::{ClientSettings, OpKind};
-use crate::model::service::{FaultEffect, ServiceFault};
+use crate::model::service::{FaultEffect, ScheduledFault, ServiceFault};
 use crate::run::compile::Compiler;
 use crate::scenario::names::SERVICE;
 use crate::scenario::{Cut, Fault};
@@ -155,7 +155,10 @@ impl Compiler<'_> {
         // The kernel only notifies the node, which looks up the keyword to apply the fault itself.
         let is_notification = matches!(setup.kind, FaultKind::Custom(_));
         if is_notification {
-            self.service.faults.push((self.kernel.faults.len() as u16, fault.keyword));
+            self.service.faults.push(ScheduledFault {
+                index: self.kernel.faults.len() as u16,
+                keyword: fault.keyword,
+            });
         }
 
         self.add_timed_fault(index, setup, format!("{}{detail}", fault.title));

@@ -1,7 +1,7 @@
 //! Compiles a Raft group.
 
 use crate::model::client::{ClientSettings, Op, OpKind, TokenChoice};
-use crate::model::raft::{GroupSettings, ReplicaSettings};
+use crate::model::raft::{GroupSettings, ReplicaSettings, ScheduledTransfer};
 use crate::model::resource::{Check, ResourceSettings};
 use crate::run::compile::Compiler;
 use crate::scenario::{Group, defaults};
@@ -89,7 +89,8 @@ impl Compiler<'_> {
                 .and_then(|start| start.since_heartbeat)
                 .unwrap_or(group.heartbeat.unwrap_or(defaults::HEARTBEAT)),
             first_timeout: start.and_then(|start| start.first_timeout),
-            transfer: transfer.map(|transfer| (transfer.at, node_id(&transfer.to))),
+            transfer: transfer
+                .map(|transfer| ScheduledTransfer { at: transfer.at, to: node_id(&transfer.to) }),
         }
     }
 }

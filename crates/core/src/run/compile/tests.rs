@@ -1,5 +1,6 @@
 use crate::model::client::{OpKind, PinnedPause};
 use crate::model::resource::Check;
+use crate::model::service::ScheduledFault;
 use crate::run::{Compiled, Plan, compile, unmatched_faults};
 use crate::scenario::Document;
 use crate::sim::id::{ProcessId, ValueId};
@@ -272,7 +273,10 @@ fn service_faults_keep_their_indexes() {
 
     assert_eq!(
         plan.coordinator.lock().unwrap().faults,
-        [(1, "evict"), (2, "restart-without-state")]
+        [
+            ScheduledFault { index: 1, keyword: "evict" },
+            ScheduledFault { index: 2, keyword: "restart-without-state" }
+        ]
     );
     assert_eq!(faults[1].kind, FaultKind::Custom(service));
 

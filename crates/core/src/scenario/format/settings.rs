@@ -11,7 +11,7 @@ use serde_json::{Map, Value};
 use super::adapters::out_of_range;
 use super::scalars::{duration, keyword_index, ttl};
 use crate::codec::{FromMap, MapVisitor, Parse, pairs};
-use crate::model::service::System;
+use crate::model::service::{System, SystemSetting};
 use crate::sim::protocol::{LeaseOverrides, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingType as _, SettingValue};
 use crate::sim::time::Duration;
@@ -117,14 +117,14 @@ impl<'de> FromMap<'de> for SystemSettings {
         let mut system = System::default();
         let mut settings = Vec::new();
         while let Some(key) = map.next_key::<String>()? {
-            let find =
-                |system: &System| system.settings.iter().find(|(setting, _)| setting.key == key);
             if key == "system" {
                 system = map.next_value()?;
-            } else if let Some((setting, _)) = find(&system) {
+            } else if let Some(SystemSetting { setting, .. }) = system.setting(&key) {
                 let value = map.next_value_seed(Parse(&|value| setting.parse(value)))?;
                 settings.push((setting.key, value));
-            } else if let Some(other) = System::ALL.iter().find(|other| find(other).is_some()) {
+            } else if let Some(other) =
+                System::ALL.iter().find(|other| other.setting(&key).is_some())
+            {
                 let message =
                     format!("is a setting of the {}, not of the {}", other.title, system.title);
                 // Fail while parsing the value, so that the error's path includes this key.
@@ -144,7 +144,7 @@ impl<'de> FromMap<'de> for SystemSettings {
 fn keys(system: System) -> &'static [&'static str] {
     static KEYS: LazyLock<Vec<Vec<&str>>> = LazyLock::new(|| {
         let keys =
-            |system: &System| system.settings.iter().map(|(setting, _)| setting.key).collect();
+            |system: &System| system.settings.iter().map(|entry| entry.setting.key).collect();
         System::ALL.iter().map(keys).collect()
     });
     System::ALL.iter().position(|known| *known == system).map_or(&[], |index| &KEYS[index])
@@ -152,7 +152,8 @@ fn keys(system: System) -> &'static [&'static str] {
 
 impl_schema!(SystemSettings, named: false, |generator| {
     let mut properties = Map::new();
-    for (setting, default) in System::ALL.iter().flat_map(|system| system.settings) {
+    let settings = System::ALL.iter().flat_map(|system| system.settings);
+    for SystemSetting { setting, default } in settings {
         // Several systems can share a setting, so its description starts with their names.
         let systems = System::ALL.iter().filter(|system| keys(**system).contains(&setting.key));
         let names = systems.map(|system| system.name).collect::<Vec<_>>().join(", ");

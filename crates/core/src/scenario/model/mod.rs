@@ -134,7 +134,7 @@ impl Scenario {
     /// If the lock service has an idle timeout instead of a TTL, sets that timeout.
     pub fn set_ttl(&mut self, ttl: Ttl) {
         let service = &mut self.service;
-        if service.system.settings.iter().any(|(setting, _)| setting.key == IDLE_TIMEOUT) {
+        if service.system.setting(IDLE_TIMEOUT).is_some() {
             service.set_setting(IDLE_TIMEOUT, ttl.to_value());
         } else {
             service.ttl = Some(ttl);

@@ -182,7 +182,7 @@ impl Preset {
 
     /// Looks up a lease setting, or a setting of the preset's lock service.
     fn general_setting(&self, key: &str) -> &'static Setting {
-        let specific = self.system.settings.iter().map(|(setting, _)| setting);
+        let specific = self.system.settings.iter().map(|entry| &entry.setting);
         let mut all = LeaseOverrides::SETTINGS.iter().chain(specific);
         all.find(|setting| setting.key == key).expect("a preset sets only known keys")
     }

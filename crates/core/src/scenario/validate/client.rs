@@ -39,7 +39,7 @@ impl Validator<'_> {
     /// Reports settings that the real lock service or its client library would reject.
     pub(super) fn check_system_constraints(&mut self, client: usize) {
         let scenario = self.scenario;
-        let Some((key, message)) = settings_error(scenario, client) else { return };
+        let Some(SettingsError { key, message }) = settings_error(scenario, client) else { return };
         if let Some(key) = key {
             let clients = Path::Root.key("clients");
             self.errors.add(clients.item(client).key("lease").key(key), message);
@@ -193,19 +193,22 @@ impl Validator<'_> {
     }
 }
 
+/// The reason that a lock service or its client library would reject a client's lease settings.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SettingsError {
+    /// The offending key, or `None` if the cause is the TTL inherited from the service.
+    pub key: Option<&'static str>,
+    /// The system's own message.
+    pub message: String,
+}
+
 /// Checks a client's lease settings against the constraints of the real lock service.
-///
-/// If the service or its client library would reject the settings, returns the offending key and an
-/// error message. The key is `None` if the cause is the TTL inherited from the service.
-pub fn settings_error(
-    scenario: &Scenario,
-    client: usize,
-) -> Option<(Option<&'static str>, String)> {
+pub fn settings_error(scenario: &Scenario, client: usize) -> Option<SettingsError> {
     let overrides = &scenario.clients.get(client)?.lease;
     let lease = lease_settings(scenario, overrides);
     let error = (scenario.service.system.validate)(&lease)?;
     let explicit = error.settings.iter().find(|key| overrides.get(key).is_some());
-    Some((explicit.copied(), error.message))
+    Some(SettingsError { key: explicit.copied(), message: error.message })
 }
 
 /// Lists the first few step names for an error message.

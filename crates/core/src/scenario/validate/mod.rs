@@ -18,7 +18,7 @@ use crate::scenario::program::step_count;
 use crate::scenario::{Clock, Errors, ProcessName, Scenario, quoted};
 use crate::sim::time::{Duration, HORIZON, Instant};
 
-pub use client::settings_error;
+pub use client::{SettingsError, settings_error};
 pub(super) use expect::expectation;
 pub(super) use group::{GROUP_SIZES, MAX_TERM};
 use service::name_error;

@@ -1,5 +1,6 @@
 //! Rules for the lock service, its nodes and table-driven settings.
 
+use crate::model::service::SystemSetting;
 use crate::scenario::error::Path;
 use crate::scenario::names::{NODE_NAMES, SERVICE};
 use crate::scenario::validate::{MAX_NAME_CHARS, Validator, too_large};
@@ -13,7 +14,7 @@ impl Validator<'_> {
         self.check_positive(&path.key("ttl"), service.ttl.and_then(Ttl::duration));
         self.check_token(&path.key("first_token"), service.first_token);
         self.check_clock(&path.key("clock"), &service.clock);
-        for (setting, _) in service.system.settings {
+        for SystemSetting { setting, .. } in service.system.settings {
             self.check_setting(path, setting, service.explicit(setting.key));
         }
         self.check_service_nodes(&path.key("nodes"), service);

@@ -5,7 +5,7 @@ mod designs;
 mod model;
 
 use leaseline::analysis::guarantee::Breach;
-use leaseline::model::service::System;
+use leaseline::model::service::{System, SystemSetting};
 use leaseline::scenario::Check;
 use leaseline::sim::protocol::{ReadMode, SafetyRule};
 use leaseline::sim::setting::{SettingKind, SettingValue};
@@ -140,7 +140,7 @@ fn service_table() -> String {
 
         let default = cells(&[]);
         table += &format!("| {} | {default} |\n", system.name);
-        for (setting, _) in system.settings {
+        for SystemSetting { setting, .. } in system.settings {
             let SettingKind::Keyword(keywords) = setting.kind else { continue };
             for keyword in keywords() {
                 let cells = cells(&[(setting.key, SettingValue::Keyword(keyword))]);

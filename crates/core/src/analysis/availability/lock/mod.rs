@@ -139,7 +139,7 @@ impl LockDesign {
         let granted = self.leases().filter_map(|lease| service.granted_ttl(lease.ttl).duration());
         let ttl = granted.min()?;
         let lifetime = if features.doubles_ttl { ttl.times(2) } else { ttl };
-        let lock_delay = features.capped_setting.map_or(Duration::ZERO, |(_, delay)| delay);
+        let lock_delay = features.capped_setting.map_or(Duration::ZERO, |capped| capped.effective);
         Some(lifetime + lock_delay)
     }
 

@@ -13,7 +13,8 @@ pub(super) use rules::{Hooks, Rules, TokenSource};
 
 use crate::model::service::promises::ComparedValue;
 use crate::model::service::{
-    Effects, Features, Machine, Node, Requester, ServiceSettings, note_until, notify_client,
+    CappedSetting, Effects, Features, Machine, Node, Requester, ServiceSettings, note_until,
+    notify_client,
 };
 use crate::sim::id::{FencingToken, GrantId, IdentityId};
 use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake, When, scramble_seed};
@@ -121,7 +122,7 @@ impl Machine for Sessions {
             ignores_identity: rules.ignores_identity,
             has_events: true,
             has_sessions: true,
-            capped_setting: Some(("lock_delay", rules.lock_delay)),
+            capped_setting: Some(CappedSetting { key: "lock_delay", effective: rules.lock_delay }),
             tracks_requests: true,
             ..Features::default()
         }

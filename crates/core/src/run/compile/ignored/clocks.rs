@@ -4,7 +4,7 @@
 //! of one clock is compared with a reading of another.
 
 use crate::model::client::ClientSettings;
-use crate::model::service::Features;
+use crate::model::service::{Features, KeywordSetting};
 use crate::run::compile::Compiler;
 use crate::run::compile::ignored::lease::{LeaseUsage, NEVER_ACQUIRES, NO_TTL};
 use crate::scenario::error::Path;
@@ -70,7 +70,9 @@ impl Compiler<'_> {
             }
         }
 
-        for &(key, default) in service.system.vocabulary.server_clock_settings {
+        for &KeywordSetting { key, keyword: default } in
+            service.system.vocabulary.server_clock_settings
+        {
             let is_changed =
                 service.explicit(key).is_some_and(|value| value != SettingValue::Keyword(default));
             if is_changed && !usage.has_expiry() && !usage.holder_reads_timestamp() {

@@ -9,7 +9,7 @@ use std::fmt::Display;
 
 use crate::model::client::{ClientSettings, TokenChoice};
 use crate::model::resource::{Check, ResourceKind};
-use crate::model::service::Features;
+use crate::model::service::{CappedSetting, Features};
 use crate::run::compile::Compiler;
 use crate::scenario::error::Path;
 use crate::scenario::{Action, Client, FenceOn, Group, Pause, PauseCause, Resource, Step, Write};
@@ -79,10 +79,10 @@ impl Compiler<'_> {
             }
         }
 
-        if let Some((key, used)) = features.capped_setting
-            && service.explicit(key).is_some_and(|value| value != SettingValue::Duration(used))
+        if let Some(CappedSetting { key, effective }) = features.capped_setting
+            && service.explicit(key).is_some_and(|value| value != SettingValue::Duration(effective))
         {
-            self.warn_at(path.key(key), &format!("the server changes it to {used}"));
+            self.warn_at(path.key(key), &format!("the server changes it to {effective}"));
         }
 
         let handles_renewals = true;
@@ -107,11 +107,11 @@ impl Compiler<'_> {
                 self.warn_no_effect(path.key(name), "the simulation does not use it");
             } else if keys.iter().all(is_overridden) {
                 self.warn_no_effect(path.key(name), format!("\"{}\" overrides it", keys[0]));
-            } else if let Some((key, used)) = features.capped_setting
+            } else if let Some(CappedSetting { key, effective }) = features.capped_setting
                 && keys.contains(&key)
-                && value != SettingValue::Duration(used)
+                && value != SettingValue::Duration(effective)
             {
-                self.warn_at(path.key(name), &format!("the server changes it to {used}"));
+                self.warn_at(path.key(name), &format!("the server changes it to {effective}"));
             }
         }
 

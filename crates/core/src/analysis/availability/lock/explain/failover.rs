@@ -6,6 +6,7 @@ use crate::analysis::availability::lock::pair::{MAX_HANDOVER_MESSAGES, Pair};
 use crate::analysis::availability::lock::terms::{amount, aside, is_exact};
 use crate::analysis::availability::watch::Watch;
 use crate::analysis::availability::{AvailabilityMetric, FigureValue};
+use crate::model::service::CappedSetting;
 use crate::sim::protocol::GrantEnd;
 use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
@@ -106,7 +107,7 @@ impl Pair<'_> {
         let features = self.base.service.features();
         let ttl = self.awaited_ttl().unwrap_or_default();
         let lifetime = if features.doubles_ttl { ttl.times(2) } else { ttl };
-        let delay = features.capped_setting.map_or(Duration::ZERO, |(_, delay)| delay);
+        let delay = features.capped_setting.map_or(Duration::ZERO, |capped| capped.effective);
         let delay_name = self.lock_delay_name();
         let fixed = lifetime + delay;
         let rest = total.saturating_sub(fixed);
@@ -153,7 +154,7 @@ impl Pair<'_> {
     /// Returns the name of the setting that keeps an expired lock unavailable, unless it is zero.
     fn lock_delay_name(&self) -> Option<String> {
         let service = &self.base.service;
-        let (key, delay) = service.features().capped_setting?;
+        let CappedSetting { key, effective: delay } = service.features().capped_setting?;
         (delay > Duration::ZERO).then(|| match service.setting_name(key) {
             Some(name) => format!("`{name}`"),
             None => key.replace('_', " "),
