@@ -57,7 +57,7 @@ pub(crate) use playground::systems::SystemRun;
 pub(crate) use playground::tool::Tool;
 pub(crate) use playground::writes::{WriteEntry, write_entries};
 pub(crate) use report::checklist::Advice;
-pub(crate) use report::{DesignForm, Lock, MapAxes, MapPosition, SafetyMap, pause_limit};
+pub(crate) use report::{DesignForm, Lock, MapAxes, MapPoint, MapPosition, SafetyMap, pause_limit};
 pub(crate) use route::{Route, Theme};
 pub use route::{Settings, Ui};
 pub(crate) use run::{Run, ShownScenario};

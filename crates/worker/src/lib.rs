@@ -118,7 +118,7 @@ impl Worker {
             send(response);
         }
         if let Some(Pending { id, input: map }) = self.map.take()
-            && let Some(cells) = safety_map(&map.scenario, &map.target, map.max, map.size)
+            && let Some(cells) = safety_map(&map.scenario, &map.target, map.grid)
         {
             send(WorkerResponse::Map(id, cells));
         }

@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use leaseline::analysis::assessment::DesignReport;
 use leaseline::analysis::availability::TtlPoint;
-use leaseline::analysis::explore::{Cell, MapTarget, TestedAssumption};
+use leaseline::analysis::explore::{Cell, MapGrid, MapTarget, TestedAssumption};
 use leaseline::course::judge::Grade;
-use leaseline::sim::time::{Duration, Instant};
+use leaseline::sim::time::Instant;
 use leaseline::{Answer, Scenario};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -72,10 +72,8 @@ pub struct MapRequest {
     /// The send time of each write. Only the page uses it, to label the columns.
     #[serde(skip)]
     pub send_times: Vec<Instant>,
-    /// The upper bounds of the horizontal and vertical axes.
-    pub max: (Duration, Duration),
-    /// The number of columns and rows.
-    pub size: (usize, usize),
+    /// The axes and the number of cells.
+    pub grid: MapGrid,
 }
 
 /// The state of an exploration, ready for display.

@@ -1,5 +1,5 @@
 use leaseline::analysis::assessment::Detail;
-use leaseline::analysis::explore::{Cell, MapTarget};
+use leaseline::analysis::explore::{Cell, MapGrid, MapTarget};
 use leaseline::course::gallery::{gallery, gallery_entry};
 use leaseline::sim::time::Duration;
 use leaseline::{Document, Scenario, Verdict};
@@ -77,10 +77,14 @@ fn pausing_stops_the_search_but_not_the_map() {
 
     let request = MapRequest {
         scenario,
-        target: MapTarget::Pause { pause: (0, 0), over_ttl: false },
+        target: MapTarget::Pause { client: 0, index: 0, over_ttl: false },
         send_times: vec![],
-        max: (Duration::from_seconds(12), Duration::from_seconds(16)),
-        size: (4, 2),
+        grid: MapGrid {
+            max_x: Duration::from_seconds(12),
+            max_y: Duration::from_seconds(16),
+            columns: 4,
+            rows: 2,
+        },
     };
     page.send(WorkerRequest::Map(2, request));
     let WorkerResponse::Map(2, cells) = page.receive() else { panic!("expected a map") };

@@ -14,7 +14,7 @@ use leaseline::{Answer, Scenario};
 use leaseline_worker::{DesignState, MapRequest};
 
 pub(crate) use form::{DesignForm, Lock};
-pub(crate) use safety_map::{MapAxes, MapPosition};
+pub(crate) use safety_map::{MapAxes, MapPoint, MapPosition};
 pub(crate) use worst_case::WorstCase;
 
 /// A computed safety map.

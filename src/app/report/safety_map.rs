@@ -5,7 +5,7 @@
 
 use crate::app::edit::{MessageEdit, message_faults};
 use crate::app::{App, Edit, PauseEdit, PauseRef, Run, Selection, describe};
-use leaseline::analysis::explore::MapTarget;
+use leaseline::analysis::explore::{MapGrid, MapTarget};
 use leaseline::run::compile;
 use leaseline::scenario::{PauseStart, Scenario};
 use leaseline::sim::id::ProcessId;
@@ -47,6 +47,13 @@ const DRAG_STEP: Duration = Duration::from_millis(100);
 /// The shortest duration that a drag can set.
 const MIN_DURATION: Duration = Duration::from_millis(100);
 
+/// A point on a safety map. Both coordinates run from 0 to 1, starting at the bottom left.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct MapPoint {
+    pub x: f64,
+    pub y: f64,
+}
+
 /// The position of a scenario on its safety map.
 #[derive(Clone, Debug)]
 pub(crate) struct MapPosition {
@@ -54,8 +61,8 @@ pub(crate) struct MapPosition {
     pub axes: MapAxes,
     /// The axes available for this scenario.
     pub choices: Vec<MapAxes>,
-    /// The coordinates from 0 to 1, measured from the bottom left.
-    pub fraction: (f64, f64),
+    /// The scenario's coordinates.
+    pub point: MapPoint,
     /// The parameters for computing the map.
     pub request: MapRequest,
     /// A description of the position.
@@ -89,13 +96,13 @@ impl MapPosition {
         }
     }
 
-    /// Returns the edit that moves the scenario to `(x, y)`, in the coordinates of `fraction`.
-    pub(crate) fn moved_to(&self, (x, y): (f64, f64)) -> Edit {
-        let (max_x, max_y) = self.request.max;
+    /// Returns the edit that moves the scenario to a point.
+    pub(crate) fn moved_to(&self, MapPoint { x, y }: MapPoint) -> Edit {
+        let MapGrid { max_x, max_y, .. } = self.request.grid;
         let duration = axis_value(y, max_y);
         match &self.request.target {
-            &MapTarget::Pause { pause: (process, index), over_ttl } => {
-                let pause = PauseRef { process, index };
+            &MapTarget::Pause { client, index, over_ttl } => {
+                let pause = PauseRef { process: client, index };
                 let duration = duration.max(MIN_DURATION);
                 if over_ttl {
                     let ttl = axis_value(x, max_x).max(MIN_DURATION);
@@ -129,8 +136,7 @@ impl MapPosition {
 
         // The current column is found by looking for the delayed write. A move to another column
         // would therefore be lost if the delay were zero.
-        let (current_x, _) = self.fraction;
-        let changes_column = column != column_at(current_x);
+        let changes_column = column != column_at(self.point.x);
         let edit = MessageEdit::Delay(if changes_column { delay.max(MIN_DURATION) } else { delay });
 
         // The request's scenario has this client's write delays removed.
@@ -145,10 +151,12 @@ impl MapPosition {
     }
 
     /// Returns the edit that moves the scenario by a number of cells.
-    pub(crate) fn moved_by(&self, (right, up): (f64, f64)) -> Edit {
-        let (columns, rows) = self.request.size;
-        let (x, y) = self.fraction;
-        self.moved_to((x + right / columns as f64, y + up / rows as f64))
+    pub(crate) fn moved_by(&self, columns_right: f64, rows_up: f64) -> Edit {
+        let MapGrid { columns, rows, .. } = self.request.grid;
+        self.moved_to(MapPoint {
+            x: self.point.x + columns_right / columns as f64,
+            y: self.point.y + rows_up / rows as f64,
+        })
     }
 }
 
@@ -176,7 +184,7 @@ fn pause_position(
     let start = pause.start.at()?;
     let ttl = app.shown().ttl().duration()?;
     let over_ttl = axes == MapAxes::Ttl;
-    let (max_x, max_y) = axis_limits(&app.document.version().scenario, pause_ref, over_ttl)?;
+    let grid = pause_grid(&app.document.version().scenario, pause_ref, over_ttl)?;
     let x = if over_ttl { ttl } else { start.since(Instant::ZERO) };
 
     // Reset the two values that the map varies, so that a drag needs no new request.
@@ -199,26 +207,25 @@ fn pause_position(
     Some(MapPosition {
         axes,
         choices,
-        fraction: (fraction(x, max_x), fraction(pause.duration, max_y)),
+        point: MapPoint { x: fraction(x, grid.max_x), y: fraction(pause.duration, grid.max_y) },
         request: MapRequest {
             scenario: Rc::new(base),
-            target: MapTarget::Pause { pause: (pause_ref.process, pause_ref.index), over_ttl },
+            target: MapTarget::Pause {
+                client: pause_ref.process,
+                index: pause_ref.index,
+                over_ttl,
+            },
             send_times: Vec::new(),
-            max: (max_x, max_y),
-            size: (COLUMNS, ROWS),
+            grid,
         },
         label,
         scenario: scenario.clone(),
     })
 }
 
-/// Returns the maximum of the horizontal and the vertical axis. `before` is the scenario at the
-/// start of the drag, so that the map does not rescale under the pointer.
-fn axis_limits(
-    before: &Scenario,
-    pause_ref: PauseRef,
-    over_ttl: bool,
-) -> Option<(Duration, Duration)> {
+/// Returns the grid of a pause's map. `before` is the scenario at the start of the drag, so that
+/// the map does not rescale under the pointer.
+fn pause_grid(before: &Scenario, pause_ref: PauseRef, over_ttl: bool) -> Option<MapGrid> {
     let plan = compile(before).ok()?.plan;
     let duration = pause_ref.get(before).map_or(Duration::ZERO, |pause| pause.duration);
     let ttl = plan.ttl.unwrap_or_default();
@@ -227,7 +234,12 @@ fn axis_limits(
     } else {
         percent_of(plan.until().since(Instant::ZERO), START_RANGE_PERCENT)
     };
-    Some((round_to_cells(max_x, COLUMNS), max_duration(ttl, duration)))
+    Some(MapGrid {
+        max_x: round_to_cells(max_x, COLUMNS),
+        max_y: max_duration(ttl, duration),
+        columns: COLUMNS,
+        rows: ROWS,
+    })
 }
 
 /// Returns the longest pause or delay on the map, given the `current` one.
@@ -346,14 +358,13 @@ fn write_position(app: &App, source: ClientWrites, choices: Vec<MapAxes>) -> Opt
     Some(MapPosition {
         axes: MapAxes::SendTime,
         choices,
-        fraction: (column_center, fraction(delay, max_y)),
+        point: MapPoint { x: column_center, y: fraction(delay, max_y) },
         request: MapRequest {
             scenario: Rc::new(undelayed),
-            size: (writes.len(), ROWS),
             target: MapTarget::Writes(writes.iter().map(|write| write.name).collect()),
             send_times: writes.iter().map(|write| write.sent_at).collect(),
             // The columns are writes, so the horizontal axis has no scale.
-            max: (Duration::ZERO, max_y),
+            grid: MapGrid { max_x: Duration::ZERO, max_y, columns: writes.len(), rows: ROWS },
         },
         label,
         scenario: scenario.clone(),
@@ -378,23 +389,16 @@ mod tests {
     use crate::app::{Command, page};
     use leaseline::check::Verdict;
 
-    fn x(position: &MapPosition) -> f64 {
-        position.fraction.0
-    }
-
-    fn y(position: &MapPosition) -> f64 {
-        position.fraction.1
-    }
-
     #[test]
     fn maps_write_delays_if_there_is_no_pause() {
         let mut app = page("stop-before-expiry");
         let position = MapPosition::new(&app).expect("A writes");
         assert_eq!(position.axes, MapAxes::SendTime);
-        assert_eq!(position.request.size, (11, ROWS), "one column per write");
-        assert_eq!(y(&position), 0.0, "{}", position.label);
+        assert_eq!(position.request.grid.columns, 11, "one column per write");
+        assert_eq!(position.request.grid.rows, ROWS);
+        assert_eq!(position.point.y, 0.0, "{}", position.label);
 
-        app.apply(Command::Edit(position.moved_to((0.99, 0.5))));
+        app.apply(Command::Edit(position.moved_to(MapPoint { x: 0.99, y: 0.5 })));
         assert_eq!(
             app.shown().run().report.verdict,
             Verdict::Violated,
@@ -402,13 +406,13 @@ mod tests {
             app.document.last_change()
         );
         let late = MapPosition::new(&app).expect("A still writes");
-        assert!((y(&late) - 0.5).abs() < 0.01, "{}", late.label);
+        assert!((late.point.y - 0.5).abs() < 0.01, "{}", late.label);
         assert_eq!(late.request.scenario, position.request.scenario, "the cells are unchanged");
 
         // Move the delay to the previous write.
-        app.apply(Command::Edit(late.moved_by((-1.0, 0.0))));
+        app.apply(Command::Edit(late.moved_by(-1.0, 0.0)));
         let other = MapPosition::new(&app).expect("A still writes");
-        assert!(x(&other) < x(&late) && y(&other) == y(&late), "{}", other.label);
+        assert!(other.point.x < late.point.x && other.point.y == late.point.y, "{}", other.label);
         assert_eq!(
             app.scenario().faults.len(),
             page("stop-before-expiry").scenario().faults.len() + 1
@@ -420,15 +424,15 @@ mod tests {
         let mut app = page("paused-holder");
         let position = MapPosition::new(&app).expect("A is paused");
         assert_eq!(position.choices, MapAxes::ALL);
-        app.apply(Command::Edit(position.moved_by((0.0, -4.0))));
+        app.apply(Command::Edit(position.moved_by(0.0, -4.0)));
         let shorter = MapPosition::new(&app).expect("A is still paused");
-        assert!(y(&shorter) < y(&position));
+        assert!(shorter.point.y < position.point.y);
 
         let panels = app.panels.layout.clone();
         app.apply(panels.update(|panels| panels.map_axes = Some(MapAxes::Ttl)));
         let position = MapPosition::new(&app).expect("A is still paused");
         let old_ttl = app.shown().ttl();
-        app.apply(Command::Edit(position.moved_by((3.0, 0.0))));
+        app.apply(Command::Edit(position.moved_by(3.0, 0.0)));
         assert!(app.shown().ttl().duration() > old_ttl.duration());
     }
 }

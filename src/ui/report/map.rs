@@ -1,11 +1,11 @@
 //! The safety map, which plots outcomes by pause duration and start time or TTL, or by write delay
 //! and send time. A crosshair marks the current scenario.
 
-use crate::app::{App, Command, MapAxes, MapPosition, PanelState, SafetyMap, describe};
+use crate::app::{App, Command, MapAxes, MapPoint, MapPosition, PanelState, SafetyMap, describe};
 use crate::ui::screen::ScreenPoint;
 use crate::ui::widgets::{Choice, compact_menu, on_toggle};
 use crate::web;
-use leaseline::analysis::explore::{Cell, MapTarget};
+use leaseline::analysis::explore::{Cell, MapGrid, MapTarget};
 use leaseline::check::Verdict;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::Shared;
@@ -119,9 +119,8 @@ fn axes_menu(position: &MapPosition, panels: &PanelState, dispatch: &Callback<Co
 
 /// Renders the lines and the circle that mark the current scenario.
 fn crosshair(position: &MapPosition, marker_class: &'static str) -> Html {
-    let (x_fraction, y_fraction) = position.fraction;
-    let x = LEFT_MARGIN + x_fraction * PLOT_WIDTH;
-    let y = (1.0 - y_fraction) * PLOT_HEIGHT;
+    let x = LEFT_MARGIN + position.point.x * PLOT_WIDTH;
+    let y = (1.0 - position.point.y) * PLOT_HEIGHT;
     html! {
         <svg class="cross-hair" viewBox={view_box()} aria-hidden="true">
             <path d={format!("M{LEFT_MARGIN} {y}H{PLOT_RIGHT}M{x} 0V{PLOT_HEIGHT}")} />
@@ -160,7 +159,7 @@ fn cells(latest_map: &Option<Shared<SafetyMap>>) -> Html {
             "Write send time (x) and delay (y), in seconds.",
         ),
     };
-    let (max_x, max_y) = map.request.max;
+    let MapGrid { max_x, max_y, .. } = map.request.grid;
     let x_ticks = match &map.request.target {
         MapTarget::Pause { .. } => even_ticks(max_x).collect(),
         MapTarget::Writes(_) => write_ticks(&map.request.send_times),
@@ -195,7 +194,7 @@ fn cell_area(map: &SafetyMap, style: &CellStyle) -> Html {
 
 /// Returns the SVG path data for all cells of one kind.
 fn cell_path(map: &SafetyMap, kind: Cell) -> String {
-    let (column_count, row_count) = map.request.size;
+    let MapGrid { columns: column_count, rows: row_count, .. } = map.request.grid;
     let width = PLOT_WIDTH / column_count as f64;
     let height = PLOT_HEIGHT / row_count as f64;
 
@@ -311,7 +310,7 @@ fn drag_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Call
         let zoom = TOTAL_WIDTH / area.width().max(1.0);
         let x_fraction = ((pointer.x - area.left()) * zoom - LEFT_MARGIN) / PLOT_WIDTH;
         let y_fraction = 1.0 - (pointer.y - area.top()) * zoom / PLOT_HEIGHT;
-        dispatch.emit(Command::Drag(position.moved_to((x_fraction, y_fraction))));
+        dispatch.emit(Command::Drag(position.moved_to(MapPoint { x: x_fraction, y: y_fraction })));
     })
 }
 
@@ -327,6 +326,6 @@ fn key_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Callb
             _ => return,
         };
         event.prevent_default();
-        dispatch.emit(Command::Edit(position.moved_by((columns_right, rows_up))));
+        dispatch.emit(Command::Edit(position.moved_by(columns_right, rows_up)));
     })
 }

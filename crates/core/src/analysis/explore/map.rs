@@ -16,13 +16,28 @@ use crate::sim::time::{Duration, Instant};
 pub enum MapTarget {
     /// One of the scenario's pauses.
     Pause {
-        /// The client's index, and the pause's index within that client.
-        pause: (usize, usize),
+        /// The client's index.
+        client: usize,
+        /// The index in that client's list of pauses.
+        index: usize,
         /// Whether the columns vary the TTL instead of the pause's start.
         over_ttl: bool,
     },
     /// Delayed writes, one per column.
     Writes(Vec<MessageName>),
+}
+
+/// The extent and resolution of a safety map.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MapGrid {
+    /// The largest start time or TTL. Unused if the columns are writes.
+    pub max_x: Duration,
+    /// The longest pause or delay.
+    pub max_y: Duration,
+    /// The number of columns.
+    pub columns: usize,
+    /// The number of rows.
+    pub rows: usize,
 }
 
 /// The outcome of one run in a safety map.
@@ -53,14 +68,10 @@ impl Cell {
 
 /// Runs the scenario once per cell and returns the outcomes row by row, shortest duration first.
 ///
-/// `max_x` is the largest start time or TTL, and `max_y` the longest pause or delay. Returns `None`
-/// if the target pause does not exist, or if the target is `Writes` and the scenario is invalid.
-pub fn safety_map(
-    scenario: &Scenario,
-    target: &MapTarget,
-    (max_x, max_y): (Duration, Duration),
-    (columns, rows): (usize, usize),
-) -> Option<Vec<Cell>> {
+/// Returns `None` if the target pause does not exist, or if the target is `Writes` and the scenario
+/// is invalid.
+pub fn safety_map(scenario: &Scenario, target: &MapTarget, grid: MapGrid) -> Option<Vec<Cell>> {
+    let MapGrid { max_x, max_y, columns, rows } = grid;
     let mut runner = Runner::default();
     let mut monitors = Monitors::default();
     let mut cells = vec![Cell::Invalid; columns * rows];
@@ -75,7 +86,7 @@ pub fn safety_map(
     };
 
     match *target {
-        MapTarget::Pause { pause: (client, index), over_ttl } => {
+        MapTarget::Pause { client, index, over_ttl } => {
             let original = scenario.clients.get(client)?.pauses.get(index)?.duration;
             let process = ProcessId(u8::try_from(client).ok()?);
             let resize =
@@ -121,8 +132,8 @@ mod tests {
     const MAX_X: Duration = Duration::from_seconds(12);
     const MAX_Y: Duration = Duration::from_seconds(16);
 
-    const PAUSE_OVER_START: MapTarget = MapTarget::Pause { pause: (0, 0), over_ttl: false };
-    const PAUSE_OVER_TTL: MapTarget = MapTarget::Pause { pause: (0, 0), over_ttl: true };
+    const PAUSE_OVER_START: MapTarget = MapTarget::Pause { client: 0, index: 0, over_ttl: false };
+    const PAUSE_OVER_TTL: MapTarget = MapTarget::Pause { client: 0, index: 0, over_ttl: true };
 
     fn document(name: &str) -> Document {
         Document::parse(gallery_entry(name).unwrap().json).unwrap()
@@ -134,7 +145,8 @@ mod tests {
 
     /// Returns a map in which each column spans 1 s and each row spans 2 s.
     fn pause_map(document: &Document, target: &MapTarget) -> Vec<Cell> {
-        safety_map(&document.scenario, target, (MAX_X, MAX_Y), (COLUMNS, ROWS)).unwrap()
+        let grid = MapGrid { max_x: MAX_X, max_y: MAX_Y, columns: COLUMNS, rows: ROWS };
+        safety_map(&document.scenario, target, grid).unwrap()
     }
 
     #[test]
@@ -171,8 +183,8 @@ mod tests {
         let scenario = document("stop-before-expiry").scenario;
         let write = |n| MessageName::new(ProcessId(0), RequestKind::Write, n as u16);
         let target = MapTarget::Writes((1..=WRITES).map(write).collect());
-        let map =
-            safety_map(&scenario, &target, (Duration::ZERO, MAX_Y), (WRITES, DELAYS)).unwrap();
+        let grid = MapGrid { max_x: Duration::ZERO, max_y: MAX_Y, columns: WRITES, rows: DELAYS };
+        let map = safety_map(&scenario, &target, grid).unwrap();
 
         let count_harmless =
             |column: usize| map.chunks(WRITES).filter(|row| row[column] == Cell::Harmless).count();

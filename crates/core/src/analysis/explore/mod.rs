@@ -40,7 +40,7 @@ pub use answer::Conclusion;
 pub use assumption::TestedAssumption;
 pub use coverage::{Coverage, format_count};
 pub use driver::{Explorer, Phase, SearchTask};
-pub use map::{Cell, MapTarget, safety_map};
+pub use map::{Cell, MapGrid, MapTarget, safety_map};
 pub use options::{Budget, Clocks, FaultBounds, Options};
 pub use rating::{Rating, Safety};
 pub(crate) use staging::without_faults;
