@@ -40,7 +40,9 @@ pub(crate) use lesson::course_progress::CourseProgress;
 pub(crate) use lesson::field::{FieldValue, TaskField};
 pub(crate) use lesson::progress::TaskStatus;
 pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand, marks_in, plain_text};
-pub(crate) use panels::{Card, Compare, Detail, Embed, FieldError, Filter, PanelState};
+pub(crate) use panels::{
+    Card, Compare, CopyAttempt, Detail, Embed, FieldError, Filter, PanelState,
+};
 pub(crate) use place::Place;
 pub(crate) use playback::{Playback, Speed};
 pub(crate) use playground::compare::{ComparedRun, differing_writes};

@@ -103,6 +103,14 @@ impl Panels {
     }
 }
 
+/// An attempt to copy text to the clipboard.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct CopyAttempt {
+    pub text: String,
+    /// Whether the text reached the clipboard. The browser can block access.
+    pub succeeded: bool,
+}
+
 /// The open panels and their options.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct PanelState {
@@ -142,8 +150,8 @@ pub(crate) struct PanelState {
     pub file_contents: Option<FileContents>,
     /// Whether a shared link includes a custom lesson. `None` decides automatically.
     pub share_lesson: Option<bool>,
-    /// The most recently copied text, and whether copying succeeded.
-    pub copied: Option<(String, bool)>,
+    /// The most recent attempt to copy text.
+    pub copied: Option<CopyAttempt>,
 }
 
 impl PanelState {

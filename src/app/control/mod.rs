@@ -14,7 +14,7 @@ use leaseline::scenario::{Changes, Control, Keyword, Scenario, parse_duration};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{ClockKind, GrantEnd, InFlight, LossDetection, Note, OnLoss};
 use leaseline::sim::time::{HORIZON, Offset};
-use leaseline_draw::view::control::{ENDLESS, Slider, Target};
+use leaseline_draw::view::control::{Complement, ENDLESS, Slider, Target};
 use leaseline_draw::view::gesture::Precision;
 use serde_json::Value;
 use slider::slider;
@@ -50,7 +50,7 @@ pub(crate) fn sliders(controls: &[Control], shown: &ShownScenario) -> Vec<Slider
                 let sum = first.value + slider.value;
                 first.min = first.min.max(sum - slider.max.unwrap_or(sum));
                 first.max = Some(first.max.unwrap_or(sum).min(sum - slider.min));
-                first.complement = Some((slider.pointer, sum));
+                first.complement = Some(Complement { pointer: slider.pointer, sum });
             }
             None => sliders.push(slider),
         }
@@ -232,7 +232,7 @@ pub(crate) fn interpolate_controls(
 
 /// Writes a slider's value into the scenario.
 pub(super) fn apply(slider: &Slider, scenario: &mut Scenario) -> Result<(), EditError> {
-    if let Some((pointer, sum)) = &slider.complement {
+    if let Some(Complement { pointer, sum }) = &slider.complement {
         let remainder = Offset::from_micros(sum - slider.value);
         set_value(scenario, pointer, remainder.to_string().into())?;
     }

@@ -5,7 +5,7 @@ use leaseline::course::gallery::gallery;
 use leaseline::scenario::{Document, print};
 use leaseline::sim::time::Instant;
 use leaseline_draw::view::control::{Emphasis, Knob, KnobDrag};
-use leaseline_draw::view::{Layout, Scene, SceneOptions, ViewMode, px};
+use leaseline_draw::view::{Layout, Scene, SceneOptions, SwitchSlot, ViewMode, px};
 use serde_json::json;
 use std::rc::Rc;
 
@@ -193,7 +193,8 @@ fn every_playground_knob_of_the_gallery_edits_its_value() {
 fn a_switch_finds_room_on_each_lane_except_on_a_phone() {
     let shown = bank(&[("/faults", json!([]))]);
     for lane in ["service", "A", "storage"] {
-        let options = SceneOptions { switch: Some((lane, px(200))), ..SceneOptions::default() };
+        let switch = Some(SwitchSlot { lane, width: px(200) });
+        let options = SceneOptions { switch, ..SceneOptions::default() };
         let scene_at = |width| {
             let layout = Layout::full(width).with_view(ViewMode::Simple);
             Scene::with_options(shown.run(), &layout, options)

@@ -10,7 +10,7 @@ use leaseline::sim::setting::keyword_enums;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::EventFormatter;
 use leaseline::trace::{Record, RecordKind, RunInfo, Trace};
-use leaseline_draw::view::{Fold, FoldKind, Folding, Folds};
+use leaseline_draw::view::{Fold, FoldKind, FoldMatch, Folding, Folds};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -33,8 +33,10 @@ pub(crate) struct Row {
     /// The categories for filtering. Empty if the row only reports a client's progress through its
     /// program.
     pub kinds: Vec<EventKind>,
-    /// The first and last record that the row covers.
-    pub records: (RecordId, RecordId),
+    /// The first record that the row covers.
+    pub first_record: RecordId,
+    /// The last record that the row covers.
+    pub last_record: RecordId,
 }
 
 keyword_enums! {
@@ -118,12 +120,12 @@ impl Events {
         let mut listed_folds = BTreeSet::new();
         let mut rows = Vec::new();
         for row in &self.rows {
-            let Some((fold_index, fold)) = fold_of(row, trace, &folds) else {
+            let Some(FoldMatch { index, fold }) = fold_of(row, trace, &folds) else {
                 rows.push(row.clone());
                 continue;
             };
             // The first row of a fold stands for all of them.
-            if listed_folds.insert(fold_index) {
+            if listed_folds.insert(index) {
                 let (text, decision) = describe_repeats(run_info, &fold);
                 let decision = decision.or(row.decision);
                 rows.push(Row { text: describe::typeset(&text), decision, ..row.clone() });
@@ -134,10 +136,7 @@ impl Events {
 
     /// Returns the row that covers a record.
     pub(crate) fn row_of(&self, record: RecordId) -> Option<&Row> {
-        self.rows.iter().find(|row| {
-            let (first, last) = row.records;
-            (first..=last).contains(&record)
-        })
+        self.rows.iter().find(|row| (row.first_record..=row.last_record).contains(&record))
     }
 
     /// Returns the number of steps at or before `at`.
@@ -175,21 +174,20 @@ impl Events {
     }
 }
 
-/// Returns the fold that hides all of a row's records, with its index among `folds`.
-fn fold_of(row: &Row, trace: &Trace, folds: &Folds) -> Option<(usize, Fold)> {
-    let (first, last) = row.records;
-    let records = &trace.records[first.index()..=last.index()];
+/// Returns the fold that hides all of a row's records.
+fn fold_of(row: &Row, trace: &Trace, folds: &Folds) -> Option<FoldMatch> {
+    let records = &trace.records[row.first_record.index()..=row.last_record.index()];
     let fold_of_record = |record| folds.find(request_of(trace, record)?);
-    let (index, fold) = records.iter().find_map(fold_of_record)?;
+    let found = records.iter().find_map(fold_of_record)?;
 
     // When a renewal is lost, the client also records notes that belong to no request. Those notes
     // must not keep the row from being folded.
-    let allows_notes = fold.bracket.result == FoldKind::RenewalLost;
+    let allows_notes = found.fold.bracket.result == FoldKind::RenewalLost;
     let is_hidden = records.iter().all(|record| match fold_of_record(record) {
-        Some((other_index, _)) => other_index == index,
+        Some(other) => other.index == found.index,
         None => allows_notes,
     });
-    is_hidden.then_some((index, fold))
+    is_hidden.then_some(found)
 }
 
 /// Returns the description and outcome of a series of folded requests.
@@ -322,7 +320,8 @@ fn row(
         token: token_sources.find_map(|record| token(formatter, record)),
         decision: deciding_record.and_then(decision),
         kinds: kinds(part),
-        records: (part[0].number, part[part.len() - 1].number),
+        first_record: part[0].number,
+        last_record: part[part.len() - 1].number,
     })
 }
 

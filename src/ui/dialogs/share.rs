@@ -1,7 +1,7 @@
 //! The Share and Embed dialogs.
 
 use crate::app::share::snippet::{LESSON_HEIGHT, LinkTarget, Snippet, height_for};
-use crate::app::{App, Command, Embed, OpenLesson, PanelState, Settings, Ui};
+use crate::app::{App, Command, CopyAttempt, Embed, OpenLesson, PanelState, Settings, Ui};
 use crate::ui::NO_PLAYGROUND_QUERY;
 use crate::ui::pending::Pending;
 use crate::ui::teacher::WhenReady;
@@ -160,8 +160,8 @@ fn copy_button(
     testid: &'static str,
 ) -> Html {
     let result = match &panels.copied {
-        Some((copied_text, succeeded)) if *copied_text == text => {
-            if *succeeded {
+        Some(attempt) if attempt.text == text => {
+            if attempt.succeeded {
                 "Copied."
             } else {
                 "The browser blocked clipboard access. Select the text and copy it manually."
@@ -172,8 +172,9 @@ fn copy_button(
     let on_result = {
         let panels = panels.clone();
         let text = text.clone();
-        dispatch.reform(move |is_copied| {
-            panels.update(|panels| panels.copied = Some((text.clone(), is_copied)))
+        dispatch.reform(move |succeeded| {
+            let attempt = CopyAttempt { text: text.clone(), succeeded };
+            panels.update(|panels| panels.copied = Some(attempt))
         })
     };
     let onclick = Callback::from(move |_: MouseEvent| copy(text.clone(), on_result.clone()));

@@ -39,8 +39,7 @@ pub(crate) fn event_table(props: &EventTableProps) -> Html {
     };
     let match_count = matching().count();
     let rows = matching().take(MAX_ROWS).map(|(index, row)| {
-        let (first_record, _) = row.records;
-        let onclick = show_record(&props.dispatch, row.at, Some(first_record));
+        let onclick = show_record(&props.dispatch, row.at, Some(row.first_record));
         let is_current = current_rows.contains(&index);
         let decision = row.decision.map(|decision| decision.keyword());
         html! {

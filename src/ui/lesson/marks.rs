@@ -45,8 +45,8 @@ fn shapes(scene: &Scene, mark: &Mark, run_info: &RunInfo) -> Option<Html> {
 /// Returns the strip around the main line of a named lane, including the lane's heading.
 pub(super) fn lane_band(scene: &Scene, name: &str, run_info: &RunInfo) -> Option<Area> {
     let orientation = scene.frame.orientation;
-    let (line, half_width) = match scene.extra_lanes.iter().find(|(heading, _)| heading == name) {
-        Some((_, area)) => (orientation.across(area.middle()), px(12)),
+    let (line, half_width) = match scene.extra_lanes.iter().find(|lane| lane.name == name) {
+        Some(lane) => (orientation.across(lane.area.middle()), px(12)),
         None => (scene.lane(find_process(run_info, name)?)?.line, px(22)),
     };
     let inset = px(5);

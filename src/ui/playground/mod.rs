@@ -23,6 +23,7 @@ use crate::ui::widgets::click;
 use crate::web::session;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
+use leaseline_draw::render::HarmLimit;
 use popover::Popover;
 use story::Story;
 use yew::prelude::*;
@@ -82,7 +83,7 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
     let design = context.explorer.design.as_ref().filter(|_| !app.document.is_previewing());
     let limit = design.and_then(|design| {
         let (pause, duration) = pause_limit(design, app.scenario())?;
-        Some((Selection::Pause(pause).item()?, duration))
+        Some(HarmLimit { pause: Selection::Pause(pause).item()?, duration })
     });
     let help = app.panels.layout.update(|panels| panels.help = true);
     html! {

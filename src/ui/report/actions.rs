@@ -1,7 +1,7 @@
 //! Hands the report to someone else: as Markdown, or as a check for continuous integration.
 
 use crate::app::share::snippet::LinkTarget;
-use crate::app::{App, Card, Command, PanelState};
+use crate::app::{App, Card, Command, CopyAttempt, PanelState};
 use crate::ui::dialogs::{copy, select_on_focus};
 use crate::ui::shell::PageContext;
 use crate::ui::widgets::{click, close_dialog, dialog};
@@ -22,7 +22,7 @@ pub(crate) fn actions(context: &PageContext) -> Html {
     let panels = &context.settled.panels.layout;
     let text = markdown(context);
     let is_copied = match &panels.copied {
-        Some((copied_text, succeeded)) => *succeeded && Some(copied_text) == text.as_ref(),
+        Some(attempt) => attempt.succeeded && Some(&attempt.text) == text.as_ref(),
         None => false,
     };
     let oncopy = text.map(|text| copy_handler(text, panels, &context.dispatch));
@@ -53,7 +53,8 @@ fn copy_handler(
     panels: &PanelState,
     dispatch: &Callback<Command>,
 ) -> Callback<MouseEvent> {
-    let confirm = panels.update(|panels| panels.copied = Some((markdown.clone(), true)));
+    let success = CopyAttempt { text: markdown.clone(), succeeded: true };
+    let confirm = panels.update(|panels| panels.copied = Some(success));
     let show = panels.update(|panels| panels.card = Some(Card::Markdown));
     let on_result =
         dispatch.reform(move |is_copied| if is_copied { confirm.clone() } else { show.clone() });

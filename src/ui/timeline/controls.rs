@@ -4,7 +4,7 @@ use super::StageProps;
 use crate::app::{Command, Switch, control};
 use crate::ui::widgets::option_switch;
 use leaseline_draw::view::control::{Emphasis, Slider};
-use leaseline_draw::view::{Area, Px, Scene, px};
+use leaseline_draw::view::{Area, Scene, SwitchSlot, px};
 use yew::prelude::*;
 
 /// The controls of a lesson's task, or those of the playground.
@@ -37,13 +37,13 @@ impl Controls {
 
     /// Returns the lane and the width of a task's only switch. Several switches are easier to
     /// compare side by side, so they all go above the drawing.
-    pub(super) fn lane_switch_slot(&self) -> Option<(&str, Px)> {
+    pub(super) fn lane_switch_slot(&self) -> Option<SwitchSlot<'_>> {
         let [Switch { lane: Some(lane), label, options, .. }] = self.switches.as_slice() else {
             return None;
         };
         let texts = options.iter().map(|(text, _)| text).chain([label]);
         let width: usize = texts.map(|text| estimate_width(text)).sum();
-        Some((lane, px(width as i32)))
+        Some(SwitchSlot { lane, width: px(width as i32) })
     }
 
     /// Renders the switches that do not fit on a lane.

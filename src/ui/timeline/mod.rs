@@ -28,11 +28,10 @@ use controls::Controls;
 use drag::Drag;
 use focus::{use_focus_recovery, use_gesture_cleanup};
 use leaseline::sim::id::RecordId;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline::sim::time::{Instant, TimeRange};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
-use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::gesture::TimelineItem;
+use leaseline_draw::render::{HarmLimit, TimelineProps, timeline};
 use leaseline_draw::view::{Folding, Layers, Layout, ViewMode, story_range};
 use pointer::{StageState, use_wheel};
 use scene::{use_handle_scene, use_scene};
@@ -81,7 +80,7 @@ pub(crate) struct StageProps {
     pub folding: Folding,
     /// A pause and the duration at which it becomes harmful.
     #[prop_or_default]
-    pub limit: Option<(TimelineItem, Duration)>,
+    pub limit: Option<HarmLimit>,
     /// Whether the playhead is advancing by itself.
     #[prop_or_default]
     pub playing: bool,

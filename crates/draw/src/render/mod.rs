@@ -33,6 +33,15 @@ pub use legend::legend;
 pub use shape::plain;
 pub use summary::summary;
 
+/// The duration at which a pause would cause harm.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct HarmLimit {
+    /// The pause.
+    pub pause: TimelineItem,
+    /// Its shortest harmful duration.
+    pub duration: Duration,
+}
+
 /// The properties of [`timeline`].
 #[derive(Clone, PartialEq)]
 pub struct TimelineProps {
@@ -50,7 +59,7 @@ pub struct TimelineProps {
     /// The operations whose outcome differs in the compared run.
     pub differing: Rc<Vec<RecordId>>,
     /// A pause and the duration at which it would cause harm.
-    pub limit: Option<(TimelineItem, Duration)>,
+    pub limit: Option<HarmLimit>,
     /// Outlines of the unedited run.
     pub original: Rc<OriginalOverlay>,
     /// Whether to render handles.
@@ -106,7 +115,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
         chip: playhead.map(|at| frame.playhead_chip(at)).map(|(area, _)| area),
     };
     let chip = playhead.map(|at| ChipProps { frame: *frame, at, editable: *editable });
-    let limit = props.limit.and_then(|(item, duration)| scene.harmful_extension(item, duration));
+    let limit = props.limit.and_then(|limit| scene.harmful_extension(limit.pause, limit.duration));
     html! {
         <svg class={frame.svg_class()} data-testid="timeline" width={size.x} height={size.y}
             viewBox={view_box} role={if *editable { "group" } else { "img" }}

@@ -53,9 +53,9 @@ pub(super) fn first_excess(run: &Run, layout: &Layout, from: Instant) -> Option<
     let is_folded = |sent: &Record| {
         let message = run.report.history.message(sent.number);
         let request = message.and_then(|message| message.in_reply_to).unwrap_or(sent.number);
-        let Some((_, fold)) = folds.find(run.trace.get(request)) else { return false };
+        let Some(found) = folds.find(run.trace.get(request)) else { return false };
         // The Simple view draws every write.
-        !(layout.is_simple() && fold.bracket.result == FoldKind::Written)
+        !(layout.is_simple() && found.fold.bracket.result == FoldKind::Written)
     };
 
     // The unit of cost is one event before the visible range.

@@ -58,6 +58,15 @@ pub struct Fold {
     pub(super) first_request: RecordId,
 }
 
+/// The result of [`Folds::find`].
+#[derive(Clone, Copy, Debug)]
+pub struct FoldMatch {
+    /// The position among all folds, which identifies the fold.
+    pub index: usize,
+    /// The fold that hides the request.
+    pub fold: Fold,
+}
+
 /// All folds of a run.
 #[derive(Debug, Default)]
 pub struct Folds {
@@ -304,11 +313,10 @@ impl Folds {
         });
     }
 
-    /// Returns the index of the fold that hides a request, and the fold. `request` is the send
-    /// record.
-    pub fn find(&self, request: &Record) -> Option<(usize, Fold)> {
+    /// Returns the fold that hides a request, given its send record.
+    pub fn find(&self, request: &Record) -> Option<FoldMatch> {
         let index = self.fold_index(request.number)?;
-        Some((index, self.folds[index]))
+        Some(FoldMatch { index, fold: self.folds[index] })
     }
 
     /// Returns whether a request is folded, given its send record.

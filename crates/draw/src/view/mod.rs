@@ -48,7 +48,7 @@ mod playground_tests;
 #[cfg(test)]
 pub(crate) mod tests;
 
-pub use fold::{Bracket, Fold, FoldKind, Folds};
+pub use fold::{Bracket, Fold, FoldKind, FoldMatch, Folds};
 pub use frame::Frame;
 pub use gaps::Gaps;
 pub use labels::{Anchor, Label, Tone};
@@ -58,7 +58,7 @@ pub use orientation::Orientation;
 pub use original::OriginalOverlay;
 pub use px::{Area, Point, Px, Span, px};
 pub use scale::{TimeScale, snap, tick_for_range};
-pub use scene::{Handle, Lane, LeaseBars, Scene, SceneOptions, idle_gaps};
+pub use scene::{ExtraLane, Handle, Lane, LeaseBars, Scene, SceneOptions, SwitchSlot, idle_gaps};
 pub use shape::{Appearance, Arrow, Class, Delivery, Figure, Hatch, Shape, Sign, Subject};
 pub use slides::Slide;
 pub(crate) use slides::slides;

@@ -28,8 +28,8 @@ pub struct Scene {
     pub frame: Frame,
     /// Clients, then the lock service or the replicas, then resources.
     pub lanes: Vec<Lane>,
-    /// The name and area of each of [`SceneOptions::extra_lanes`].
-    pub extra_lanes: Vec<(String, Area)>,
+    /// The lanes that [`SceneOptions::extra_lanes`] asks for.
+    pub extra_lanes: Vec<ExtraLane>,
     /// The handles of the sliders that are in view.
     pub knobs: Vec<Knob>,
     /// The space reserved for [`SceneOptions::switch`], if the switch fits on its lane.
@@ -40,6 +40,22 @@ pub struct Scene {
     pub(crate) tick_labels: Rc<Vec<Label>>,
     /// A description for screen readers.
     pub(crate) summary: String,
+}
+
+/// A thin, empty lane that belongs to no process.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExtraLane {
+    /// The heading.
+    pub name: String,
+    /// The area, from one edge of the drawing to the other.
+    pub area: Area,
+}
+
+/// The space that the layout sets aside for an [`ExtraLane`].
+pub(super) struct ExtraTrack {
+    pub name: String,
+    /// The extent across the time axis.
+    pub across: Span,
 }
 
 /// The part of a scene that belongs to one process.
@@ -106,8 +122,8 @@ pub struct SceneOptions<'a> {
     pub sliders: &'a [Slider],
     /// The prominence of the knobs.
     pub emphasis: Emphasis,
-    /// The name of a lane, and the width of a switch that needs space on that lane.
-    pub switch: Option<(&'a str, Px)>,
+    /// The space to reserve for a switch on a lane.
+    pub switch: Option<SwitchSlot<'a>>,
     /// Replacement headings, by lane name.
     pub headings: &'a [(String, String)],
     /// Whether to write the [`Summary`] into the drawing, as in a standalone picture.
@@ -130,6 +146,15 @@ pub struct SceneOptions<'a> {
     pub extra_lanes: &'a [String],
 }
 
+/// The space that a switch needs on a lane.
+#[derive(Clone, Copy, Debug)]
+pub struct SwitchSlot<'a> {
+    /// The name of the lane.
+    pub lane: &'a str,
+    /// The width of the switch.
+    pub width: Px,
+}
+
 /// Shapes by [`Depth`].
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Stack([Option<Rc<Vec<Shape>>>; Depth::Folds as usize + 1]);
@@ -149,8 +174,8 @@ pub(super) trait CoordinatorLanes {
         false
     }
 
-    /// Returns the name and extent of each lane that belongs to no process.
-    fn extra_lanes(&self) -> &[(String, Span)] {
+    /// Returns the lanes that belong to no process.
+    fn extra_lanes(&self) -> &[ExtraTrack] {
         &[]
     }
 
@@ -291,7 +316,10 @@ impl Scene {
         let extra_lanes = coordinator
             .extra_lanes()
             .iter()
-            .map(|(name, lane)| (name.clone(), orientation.area(frame.edge_to_edge(), *lane)))
+            .map(|track| ExtraLane {
+                name: track.name.clone(),
+                area: orientation.area(frame.edge_to_edge(), track.across),
+            })
             .collect();
         Self { frame, lanes, knobs, switch_area, extra_lanes, background, tick_labels, summary }
     }

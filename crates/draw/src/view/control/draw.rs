@@ -7,7 +7,7 @@ use super::{ENDLESS, Emphasis, Knob, Slider, SliderValues, Target};
 use crate::view::gesture::TimelineItem;
 use crate::view::{
     Anchor, Area, Canvas, Frame, Label, LabelRequest, Lane, Orientation, Placement, Point,
-    Priority, Px, Shape, Tone, px,
+    Priority, Px, Shape, SwitchSlot, Tone, px,
 };
 
 /// A size in pixels.
@@ -286,7 +286,7 @@ pub(in crate::view) fn reserve_switch_area(canvas: &mut Canvas<'_>) -> Option<Ar
     const GAPS: [Px; 5] = [px(18), px(20), px(22), px(26), px(32)];
 
     let frame = canvas.frame;
-    let (name, width) = canvas.options.switch?;
+    let SwitchSlot { lane: name, width } = canvas.options.switch?;
     let lane = canvas.lanes().iter().find(|lane| lane.name == name)?;
     if frame.orientation == Orientation::Vertical
         || frame.is_narrow()

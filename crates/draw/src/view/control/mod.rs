@@ -69,8 +69,17 @@ pub struct Slider {
     pub max: Option<i64>,
     /// The positive interval to which values snap.
     pub step: i64,
-    /// A second duration that shrinks as this one grows: its JSON Pointer, and the sum of the two.
-    pub complement: Option<(String, i64)>,
+    /// A second duration that shrinks as this one grows.
+    pub complement: Option<Complement>,
+}
+
+/// A duration that makes up the difference between a slider's value and a fixed sum.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Complement {
+    /// The JSON Pointer of the duration.
+    pub pointer: String,
+    /// The sum of the duration and the slider's value, in microseconds.
+    pub sum: i64,
 }
 
 /// The prominence of knobs.

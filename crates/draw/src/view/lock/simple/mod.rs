@@ -17,7 +17,7 @@ use leaseline::trace::RunInfo;
 
 use crate::view::labels::LINE_HEIGHT;
 use crate::view::resource::ResourceTrack;
-use crate::view::scene::CoordinatorLanes;
+use crate::view::scene::{CoordinatorLanes, ExtraTrack};
 use crate::view::{
     CENTER_TO_BASELINE, Canvas, Depth, Label, Metrics, Point, Px, Room, SceneOptions, Span, Tone,
     px,
@@ -34,7 +34,7 @@ pub(in crate::view) struct Tracks {
     programs: Vec<ProgramTrack>,
     /// The clients that get their lanes once the resources are in place.
     lower_clients: Vec<ProcessId>,
-    extra_lanes: Vec<(String, Span)>,
+    extra_lanes: Vec<ExtraTrack>,
     resources_start: Px,
 }
 
@@ -111,8 +111,8 @@ impl Tracks {
 
         let mut extra_lanes = Vec::new();
         for name in options.extra_lanes {
-            let lane = Span::with_length(end - EXTRA_LANE_LIFT, EXTRA_LANE_HEIGHT);
-            extra_lanes.push((name.clone(), lane));
+            let across = Span::with_length(end - EXTRA_LANE_LIFT, EXTRA_LANE_HEIGHT);
+            extra_lanes.push(ExtraTrack { name: name.clone(), across });
             end += EXTRA_LANE_HEIGHT;
         }
         Self { sizes, lock, programs, lower_clients, extra_lanes, resources_start: end }
@@ -157,7 +157,7 @@ impl CoordinatorLanes for Tracks {
             .any(|track| track.client == client && track.line > self.resources_start)
     }
 
-    fn extra_lanes(&self) -> &[(String, Span)] {
+    fn extra_lanes(&self) -> &[ExtraTrack] {
         &self.extra_lanes
     }
 
@@ -181,8 +181,8 @@ impl CoordinatorLanes for Tracks {
         }
 
         canvas.select_lane(None);
-        for (name, lane) in &self.extra_lanes {
-            draw_extra_lane(canvas, name, lane.center());
+        for track in &self.extra_lanes {
+            draw_extra_lane(canvas, &track.name, track.across.center());
         }
     }
 }
