@@ -17,17 +17,25 @@ pub(crate) use leaseline::trace::describe::{
 
 const MICROS_PER_SECOND: u64 = 1_000_000;
 
+/// A formatted clock reading.
+pub(crate) struct ClockText {
+    /// The time that the clock shows.
+    pub time: String,
+    /// The difference from true time, such as "0.25 s ahead"; `None` if the clock is right.
+    pub offset: Option<String>,
+}
+
 /// Formats a clock reading and its offset from true time, if any.
-pub(crate) fn clock_reading(local: LocalTime, at: Instant) -> (String, Option<String>) {
+pub(crate) fn clock_reading(local: LocalTime, at: Instant) -> ClockText {
     let micros = local.micros();
     let sign = if micros < 0 { "−" } else { "" };
-    let text = format!("{sign}{}", duration(Duration::from_micros(micros.unsigned_abs())));
+    let time = format!("{sign}{}", duration(Duration::from_micros(micros.unsigned_abs())));
 
     let ahead = micros - LocalTime::from_micros(at.micros() as i64).micros();
     let distance = duration(Duration::from_micros(ahead.unsigned_abs()));
     let offset =
         (ahead != 0).then(|| format!("{distance} {}", if ahead > 0 { "ahead" } else { "behind" }));
-    (text, offset)
+    ClockText { time, offset }
 }
 
 /// Formats a duration in seconds without a unit, for input fields.
@@ -191,10 +199,15 @@ mod tests {
     fn clock_reading_includes_the_offset() {
         let at = Instant::from_micros(2_000_000);
         let reading = |micros| clock_reading(LocalTime::from_micros(micros), at);
-        assert_eq!(reading(2_000_000), ("2.0\u{a0}s".to_owned(), None));
-        let (_, offset) = reading(2_250_000);
-        assert_eq!(offset.as_deref(), Some("0.25\u{a0}s ahead"));
-        let behind = ("−1.0\u{a0}s".to_owned(), Some("3.0\u{a0}s behind".to_owned()));
-        assert_eq!(reading(-1_000_000), behind);
+
+        let exact = reading(2_000_000);
+        assert_eq!(exact.time, "2.0\u{a0}s");
+        assert_eq!(exact.offset, None);
+
+        assert_eq!(reading(2_250_000).offset.as_deref(), Some("0.25\u{a0}s ahead"));
+
+        let behind = reading(-1_000_000);
+        assert_eq!(behind.time, "−1.0\u{a0}s");
+        assert_eq!(behind.offset.as_deref(), Some("3.0\u{a0}s behind"));
     }
 }

@@ -28,7 +28,7 @@ mod status;
 mod viewport;
 
 pub(crate) use command::{Command, Direction};
-pub(crate) use control::Switch;
+pub(crate) use control::{Switch, SwitchButton};
 pub(crate) use document::draft::{Draft, Navigation};
 pub(crate) use document::version::{Version, entry_title};
 pub(crate) use edit::{Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
@@ -39,7 +39,9 @@ pub(crate) use lesson::attack::{AttackFrame, FrameOutcome, count_attacks};
 pub(crate) use lesson::course_progress::CourseProgress;
 pub(crate) use lesson::field::{FieldValue, TaskField};
 pub(crate) use lesson::progress::TaskStatus;
-pub(crate) use lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand, marks_in, plain_text};
+pub(crate) use lesson::{
+    LESSONS, LessonCommand, LessonPosition, OpenLesson, TaskCommand, marks_in, plain_text,
+};
 pub(crate) use panels::{
     Card, Compare, CopyAttempt, Detail, Embed, FieldError, Filter, PanelState,
 };
@@ -47,9 +49,9 @@ pub(crate) use place::Place;
 pub(crate) use playback::{Playback, Speed};
 pub(crate) use playground::compare::{ComparedRun, differing_writes};
 pub(crate) use playground::group::{
-    PPM_PER_PERCENT, RateSetting, describe_read_cost, describe_read_mode, lease_check_instants,
-    move_transfer, read_mode_runs, remove_transfer, set_rate, set_read_mode, summarize_reads,
-    with_election_timeout,
+    PPM_PER_PERCENT, RateSetting, ReadSummary, describe_read_cost, describe_read_mode,
+    lease_check_instants, move_transfer, read_mode_runs, remove_transfer, set_rate, set_read_mode,
+    summarize_reads, with_election_timeout,
 };
 pub(crate) use playground::selection::{
     Selection, editable_processes, gesture_edit, item_span, process_name, sending_step,

@@ -157,7 +157,7 @@ impl Route {
             variant: query("variant").filter(|name| !name.is_empty()),
             lesson: query("lesson")
                 .filter(|name| !name.is_empty())
-                .map(|name| (name, step.unwrap_or(1))),
+                .map(|name| LessonPosition { name, step: step.unwrap_or(1) }),
             step,
             at: query("t")
                 .and_then(|text| scenario::parse_duration(&text).ok())
@@ -226,7 +226,7 @@ mod tests {
 
     #[test]
     fn lesson_starts_at_the_given_step() {
-        let lesson = |step| Some(("two-holders".to_owned(), step));
+        let lesson = |step| Some(LessonPosition { name: "two-holders".to_owned(), step });
         let query = [("lesson", "two-holders"), ("step", "3")];
         check(&query, Route { lesson: lesson(3), step: Some(3), ..Route::default() });
         check(&query[..1], Route { lesson: lesson(1), ..Route::default() });

@@ -1,7 +1,7 @@
 //! Converts between the page's URL and its state.
 
 use crate::app::share::snippet::LinkTarget;
-use crate::app::{App, Place, Route};
+use crate::app::{App, LessonPosition, Place, Route};
 use crate::web::{is_standalone, ok_or_log, standalone};
 use web_sys::{Location, UrlSearchParams, window};
 
@@ -62,7 +62,7 @@ pub(super) fn format(app: &App) -> Option<String> {
     let mut fragment = String::new();
     match app.link_target() {
         _ if app.place() == Place::Examples => {}
-        Ok(LinkTarget::Lesson((name, step))) => {
+        Ok(LinkTarget::Lesson(LessonPosition { name, step })) => {
             query.set("lesson", &name);
             query.set("step", &step.to_string());
         }

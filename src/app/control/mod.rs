@@ -26,10 +26,18 @@ pub(crate) struct Switch {
     pub label: String,
     /// The lane that the switch belongs to. `None` puts the switch above the drawing.
     pub lane: Option<String>,
-    /// The label of each option, and the command that selects the option.
-    pub options: Vec<(String, Command)>,
+    /// The options, in display order.
+    pub options: Vec<SwitchButton>,
     /// The index of the current option.
     pub selected: Option<usize>,
+}
+
+/// One option of a [`Switch`].
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct SwitchButton {
+    pub label: String,
+    /// The command that selects the option.
+    pub command: Command,
 }
 
 /// Returns whether a control can be dragged in the drawing.
@@ -280,7 +288,7 @@ fn keyword_switch<K: Keyword + PartialEq>(
 ) -> Switch {
     let option = |&(label, value): &(&str, K)| {
         let edit = Edit::Value(path.clone(), ValueEdit::Put(value.as_keyword().into()));
-        (label.to_owned(), Command::Edit(edit))
+        SwitchButton { label: label.to_owned(), command: Command::Edit(edit) }
     };
     Switch {
         label: label.to_owned(),

@@ -81,10 +81,10 @@ impl Resolver<'_> {
     }
 
     fn rate_slider(&self, name: String, target: Target, setting: RateSetting, ppm: i64) -> Slider {
-        let (min_percent, max_percent) = setting.bounds();
+        let percents = setting.percent_range();
         let step = i64::from(PPM_PER_PERCENT);
-        let min = i64::from(min_percent) * step;
-        let max = Some(i64::from(max_percent) * step);
+        let min = i64::from(*percents.start()) * step;
+        let max = Some(i64::from(*percents.end()) * step);
         Slider { value: ppm, min, max, step, ..self.time_slider(name, target, 0) }
     }
 

@@ -258,10 +258,13 @@ pub(crate) enum Navigation {
 impl Navigation {
     /// Classifies a change. Returns `None` if there is nothing to save, or a drag is unfinished.
     pub(crate) fn between(before: &App, after: &App) -> Option<Self> {
-        let step = |app: &App| app.lesson().map(OpenLesson::route);
+        // A lesson from outside the gallery has no position, so the step is compared separately.
+        let position = |app: &App| app.lesson().and_then(OpenLesson::position);
+        let step = |app: &App| app.lesson().map(OpenLesson::index);
         let old = before.document.version();
         let new = after.document.version();
         let has_moved = !old.has_same_origin(new)
+            || position(before) != position(after)
             || step(before) != step(after)
             || before.place() != after.place();
         if has_moved {

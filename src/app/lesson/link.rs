@@ -1,5 +1,6 @@
 //! Links for embedding a lesson from a given step, with or without solutions.
 
+use crate::app::LessonPosition;
 use crate::app::document::version::Source;
 use crate::app::share::snippet::LinkTarget;
 use leaseline::course::judge::{WorkBudget, requires_progress};
@@ -18,7 +19,8 @@ impl Source {
         include_answers: bool,
     ) -> Result<LinkTarget, LinkError> {
         if include_answers && let Some(name) = self.lesson_name() {
-            return Ok(LinkTarget::Lesson((name.to_owned(), first_step + 1)));
+            let position = LessonPosition { name: name.to_owned(), step: first_step + 1 };
+            return Ok(LinkTarget::Lesson(position));
         }
         let value = self.lesson_json(first_step, include_answers);
         link::encode_lesson(&Document::from_value(value)?).map(LinkTarget::Link)
@@ -84,7 +86,8 @@ mod tests {
     #[test]
     fn gallery_lesson_is_linked_by_name() {
         let target = built_in("course/two-holders").source.lesson_target(4, true).unwrap();
-        assert_eq!(target, LinkTarget::Lesson(("two-holders".to_owned(), 5)));
+        let position = LessonPosition { name: "two-holders".to_owned(), step: 5 };
+        assert_eq!(target, LinkTarget::Lesson(position));
         let url = "https://a.example/?ui=min&lesson=two-holders&step=5";
         assert_eq!(target.url("https://a.example/", &["ui=min".to_owned()]), url);
     }

@@ -103,8 +103,14 @@ pub(crate) struct OpenLesson {
     truncated: Option<Shared<ShownScenario>>,
 }
 
-/// A lesson name and a one-based step number, as used in URLs.
-pub(crate) type LessonPosition = (String, usize);
+/// A step of a gallery lesson, as URLs name it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LessonPosition {
+    /// The lesson's name.
+    pub name: String,
+    /// The one-based step number.
+    pub step: usize,
+}
 
 impl OpenLesson {
     /// Opens a document's lesson at a step index. Returns `None` if the document has no lesson.
@@ -217,9 +223,10 @@ impl OpenLesson {
         self.source.is_exercise()
     }
 
-    /// Returns the gallery name, if any, and the one-based step number.
-    pub(crate) fn route(&self) -> (Option<String>, usize) {
-        (self.source.lesson_name().map(str::to_owned), self.index + 1)
+    /// Returns the current position, or `None` if the lesson is not from the gallery.
+    pub(crate) fn position(&self) -> Option<LessonPosition> {
+        let name = self.source.lesson_name()?.to_owned();
+        Some(LessonPosition { name, step: self.index + 1 })
     }
 
     /// Returns the time after which events are hidden, if any are.

@@ -1,8 +1,8 @@
 use crate::app::form::{new_item, new_object};
 use crate::app::lesson::{LESSONS, LessonCommand};
 use crate::app::{
-    App, Command, Draft, Edit, Path, PauseEdit, PauseRef, Route, TaskCommand, ValueEdit, page,
-    plain_text,
+    App, Command, Draft, Edit, LessonPosition, Path, PauseEdit, PauseRef, Route, TaskCommand,
+    ValueEdit, page, plain_text,
 };
 use leaseline::Verdict;
 use leaseline::scenario::{ViewMode, link};
@@ -13,7 +13,8 @@ const LAST_STEP: usize = 99;
 
 /// Opens a lesson of the course at a one-based step number.
 fn at_step(name: &str, step: usize) -> App {
-    App::new(&Route { lesson: Some((name.to_owned(), step)), ..Route::default() })
+    let lesson = Some(LessonPosition { name: name.to_owned(), step });
+    App::new(&Route { lesson, ..Route::default() })
 }
 
 fn send(app: &mut App, command: LessonCommand) {

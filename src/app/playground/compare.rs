@@ -20,25 +20,33 @@ pub(crate) struct ComparedRun {
     pub run: Shared<Run>,
 }
 
+/// An entry of the comparison menu.
+pub(crate) struct CompareOption {
+    pub compare: Compare,
+    pub label: String,
+}
+
 impl OpenDocument {
-    /// Returns the available comparisons with their menu labels.
-    pub(crate) fn comparisons(&self) -> Vec<(Compare, String)> {
+    /// Returns the available comparisons.
+    pub(crate) fn comparisons(&self) -> Vec<CompareOption> {
         let version = self.version();
-        let mut options = vec![(Compare::Nothing, "nothing".to_owned())];
+        let mut options = Vec::new();
+        let mut add = |compare, label| options.push(CompareOption { compare, label });
+        add(Compare::Nothing, "nothing".to_owned());
         if self.shown().toggled_fencing_run().is_some() {
             let other = if is_fenced(&version.scenario) { "off" } else { "on" };
-            options.push((Compare::Fencing, format!("this run with fencing {other}")));
+            add(Compare::Fencing, format!("this run with fencing {other}"));
         }
         if self.history().can_undo() {
-            options.push((Compare::Previous, "the previous run".to_owned()));
+            add(Compare::Previous, "the previous run".to_owned());
         }
 
         let mut add_variant = |name: Option<String>, label: String| {
             if name != version.variant {
-                options.push((Compare::Variant(name), label));
+                add(Compare::Variant(name), label);
             } else if version.edited {
                 // The open variant differs from the run on display only after an edit.
-                options.push((Compare::Variant(name), "the original".to_owned()));
+                add(Compare::Variant(name), "the original".to_owned());
             }
         };
         add_variant(None, "the base scenario".to_owned());
@@ -51,7 +59,7 @@ impl OpenDocument {
 
     /// Returns the run to compare with, if that comparison is available.
     pub(crate) fn compared_run(&self, compare: &Compare) -> Option<ComparedRun> {
-        let (_, title) = self.comparisons().into_iter().find(|(option, _)| option == compare)?;
+        let title = self.comparisons().into_iter().find(|option| option.compare == *compare)?.label;
         let scenario = match compare {
             Compare::Nothing => return None,
             Compare::Fencing => {
@@ -70,11 +78,9 @@ impl OpenDocument {
     }
 }
 
-/// Returns, for each report, the indices of the writes that differ or are missing in the other.
-pub(crate) fn differing_writes(one: &Report, other: &Report) -> (Vec<usize>, Vec<usize>) {
-    let one = &one.history.writes;
-    let other = &other.history.writes;
-    (only_in(one, other), only_in(other, one))
+/// Returns the indices of the writes in `one` that differ from, or are missing in, `other`.
+pub(crate) fn differing_writes(one: &Report, other: &Report) -> Vec<usize> {
+    only_in(&one.history.writes, &other.history.writes)
 }
 
 /// Returns the indices of the writes in `one` that have no equal counterpart in `other`.
@@ -112,7 +118,8 @@ mod tests {
         let app = comparing(Compare::Variant(Some("fencing off".to_owned())));
         let other =
             app.document.compared_run(&app.panels.layout.compare).expect("the variant exists");
-        let (ours, theirs) = differing_writes(&app.shown().run().report, &other.run.report);
+        let ours = differing_writes(&app.shown().run().report, &other.run.report);
+        let theirs = differing_writes(&other.run.report, &app.shown().run().report);
         let client = |report: &Report, index: usize| report.history.writes[index].client.0;
         assert_eq!((ours.len(), theirs.len()), (1, 1));
         assert_eq!(client(&app.shown().run().report, ours[0]), 0, "A's late write");
@@ -136,7 +143,7 @@ mod tests {
         let mut app = comparing(Compare::Previous);
         assert_eq!(app.document.compared_run(&app.panels.layout.compare), None, "no previous run");
         app.apply(Command::Edit(Edit::Fencing(false)));
-        let (ours, _) = differing_writes(
+        let ours = differing_writes(
             &app.shown().run().report,
             &app.document.compared_run(&app.panels.layout.compare).expect("before").run.report,
         );

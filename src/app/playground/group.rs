@@ -9,6 +9,7 @@ use leaseline::sim::protocol::{ReadMode, RequestKind};
 use leaseline::sim::time::{Duration, HORIZON, Instant};
 use leaseline::trace::describe;
 use serde_json::Value;
+use std::ops::RangeInclusive;
 
 /// Runs the scenario once per read mode. The result is empty if the scenario has no Raft group.
 pub(crate) fn read_mode_runs(shown: &ShownScenario) -> Vec<(ReadMode, Run)> {
@@ -18,21 +19,33 @@ pub(crate) fn read_mode_runs(shown: &ShownScenario) -> Vec<(ReadMode, Run)> {
         .collect()
 }
 
+/// The outcome of a run's reads.
+#[derive(Debug, PartialEq, Eq)]
+pub(crate) struct ReadSummary {
+    pub verdict: Verdict,
+    /// A few words, such as "stale" or "no answer".
+    pub text: String,
+}
+
 /// Sums up a run's reads in a few words. A run that leaves a read unanswered counts as degraded.
-pub(crate) fn summarize_reads(run: &Run) -> (Verdict, String) {
+pub(crate) fn summarize_reads(run: &Run) -> ReadSummary {
     let report = &run.report;
     if report.verdict == Verdict::Violated {
         let is_stale = report.leader_change.iter().any(|change| !change.stale_reads.is_empty());
-        return (Verdict::Violated, if is_stale { "stale" } else { "harm" }.to_owned());
+        let text = if is_stale { "stale" } else { "harm" }.to_owned();
+        return ReadSummary { verdict: Verdict::Violated, text };
     }
     let reads = report.history.group.iter().flat_map(|group| group.reads());
     // This is `None` if any read has no response.
     let latencies: Option<Vec<_>> =
         reads.map(|read| Some(read.completed_at?.since(read.sent_at))).collect();
     match latencies.as_deref() {
-        None => (Verdict::Degraded, "no answer".to_owned()),
-        Some([]) => (report.verdict, "no reads".to_owned()),
-        Some([.., last]) => (report.verdict, format!("fresh, {}", describe::duration(*last))),
+        None => ReadSummary { verdict: Verdict::Degraded, text: "no answer".to_owned() },
+        Some([]) => ReadSummary { verdict: report.verdict, text: "no reads".to_owned() },
+        Some([.., last]) => ReadSummary {
+            verdict: report.verdict,
+            text: format!("fresh, {}", describe::duration(*last)),
+        },
     }
 }
 
@@ -80,11 +93,11 @@ pub(crate) enum RateSetting {
 }
 
 impl RateSetting {
-    /// Returns the minimum and maximum, in percent.
-    pub(crate) const fn bounds(self) -> (i32, i32) {
+    /// Returns the allowed values, in percent.
+    pub(crate) const fn percent_range(self) -> RangeInclusive<i32> {
         match self {
-            Self::Allowance => (0, 50),
-            Self::Clock(_) => (-50, 50),
+            Self::Allowance => 0..=50,
+            Self::Clock(_) => -50..=50,
         }
     }
 }
@@ -219,10 +232,13 @@ mod tests {
             summarize_reads(run)
         };
         let unanswered = summary("fast-follower-clock", ReadMode::ReadIndex);
-        assert_eq!(unanswered, (Verdict::Degraded, "no answer".to_owned()));
+        assert_eq!(
+            unanswered,
+            ReadSummary { verdict: Verdict::Degraded, text: "no answer".to_owned() }
+        );
         let stale = summary("fast-follower-clock", ReadMode::Lease);
-        assert_eq!(stale, (Verdict::Violated, "stale".to_owned()));
-        let (_, text) = summary("read-index-waits", ReadMode::ReadIndex);
+        assert_eq!(stale, ReadSummary { verdict: Verdict::Violated, text: "stale".to_owned() });
+        let text = summary("read-index-waits", ReadMode::ReadIndex).text;
         assert!(text.starts_with("fresh, 83"), "{text}");
     }
 

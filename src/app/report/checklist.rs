@@ -24,7 +24,14 @@ pub(crate) struct Advice {
     /// The reason for the result, in full sentences.
     pub evidence: String,
     /// The event that illustrates the result, if any.
-    pub event: Option<(Instant, RecordId)>,
+    pub event: Option<ExampleEvent>,
+}
+
+/// An event of the run that a checklist entry links to.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct ExampleEvent {
+    pub at: Instant,
+    pub record: RecordId,
 }
 
 impl ShownScenario {
@@ -75,7 +82,7 @@ impl ShownScenario {
             advice: "Fence every write",
             followed,
             evidence: guarantee.reason,
-            event: example.map(|write| (write.decided_at, write.record)),
+            event: example.map(|write| ExampleEvent { at: write.decided_at, record: write.record }),
         }
     }
 
@@ -89,7 +96,7 @@ impl ShownScenario {
             evidence,
             event: longest_pause
                 .filter(|_| !followed)
-                .map(|pause| (pause.range.from, pause.start_record)),
+                .map(|pause| ExampleEvent { at: pause.range.from, record: pause.start_record }),
         };
         let not_followed = |evidence| advice(false, evidence);
 
@@ -132,7 +139,9 @@ impl ShownScenario {
             (true, None) => "Every client uses a monotonic clock and a safety margin".to_owned(),
             (false, None) => "A client may keep writing up to or past expiry".to_owned(),
         };
-        let event = self.first_late_write().map(|write| (write.decided_at, write.record));
+        let event = self
+            .first_late_write()
+            .map(|write| ExampleEvent { at: write.decided_at, record: write.record });
         Advice {
             advice: "Stop work before the lease expires",
             followed,

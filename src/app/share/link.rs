@@ -101,9 +101,9 @@ impl App {
     pub(crate) fn link_target(&self) -> Result<LinkTarget, LinkError> {
         match self.lesson() {
             None => self.document.version().link_target(),
-            Some(lesson) => match lesson.route() {
-                (Some(name), step) => Ok(LinkTarget::Lesson((name, step))),
-                (None, _) => link::encode_lesson(&lesson.source.document).map(LinkTarget::Link),
+            Some(lesson) => match lesson.position() {
+                Some(position) => Ok(LinkTarget::Lesson(position)),
+                None => link::encode_lesson(&lesson.source.document).map(LinkTarget::Link),
             },
         }
     }

@@ -95,7 +95,7 @@ impl LinkTarget {
                     variant.iter().map(|name| format!("variant={}", encode_query_value(name))),
                 );
             }
-            Self::Lesson((name, step)) => {
+            Self::Lesson(LessonPosition { name, step }) => {
                 query.push(format!("lesson={}&step={step}", encode_query_value(name)));
             }
             Self::Link(link) => fragment = format!("#{link}"),
@@ -216,7 +216,7 @@ impl Snippet {
                 attributes.push(attribute("scenario", name));
                 attributes.extend(variant.iter().map(|variant| attribute("variant", variant)));
             }
-            LinkTarget::Lesson((name, step)) => {
+            LinkTarget::Lesson(LessonPosition { name, step }) => {
                 attributes.push(attribute("lesson", name));
                 attributes.push(attribute("step", &step.to_string()));
             }

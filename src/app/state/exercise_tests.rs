@@ -3,8 +3,8 @@
 use super::exercise::TEMPLATE;
 use crate::app::share::snippet::{LinkTarget, solution_url};
 use crate::app::{
-    App, Command, Edit, ExerciseCommand, LESSONS, LessonCommand, Problem, Route, TaskCommand,
-    TaskStatus, plain_text,
+    App, Command, Edit, ExerciseCommand, LESSONS, LessonCommand, LessonPosition, Problem, Route,
+    TaskCommand, TaskStatus, plain_text,
 };
 use leaseline::course::gallery::course;
 use leaseline::course::judge::{Grade, GradeStatus, Grader, parse_submissions, verify_lesson};
@@ -104,7 +104,8 @@ fn removed_client_is_reported_as_removed() {
 fn grader_agrees_with_the_page_on_the_course() {
     // The challenges offer no "Show me" until an attack has succeeded.
     for name in LESSONS.into_iter().filter(|name| *name != "challenges") {
-        let mut app = App::new(&Route { lesson: Some((name.to_owned(), 1)), ..Route::default() });
+        let lesson = Some(LessonPosition { name: name.to_owned(), step: 1 });
+        let mut app = App::new(&Route { lesson, ..Route::default() });
         for index in 0..app.lesson().unwrap().steps().len() {
             app.apply(Command::Lesson(LessonCommand::GoTo(index)));
             // A task takes up to two actions: the gesture, and then the attack.

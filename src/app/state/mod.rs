@@ -15,6 +15,7 @@ mod task_tests;
 #[cfg(test)]
 mod tests;
 
+use crate::app::LessonPosition;
 use crate::app::document::OpenDocument;
 use crate::app::document::version::{Version, built_in};
 use crate::app::lesson::course_progress::CourseProgress;
@@ -118,7 +119,7 @@ impl App {
             }
             self.document.clear_history();
         }
-        if let Some((name, step)) = &route.lesson {
+        if let Some(LessonPosition { name, step }) = &route.lesson {
             self.apply_lesson_command(LessonCommand::Open(Some(name.clone()), step_index(*step)));
         }
         if route.link.is_none() {

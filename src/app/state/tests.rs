@@ -2,7 +2,7 @@
 
 use crate::app::edit::{Insertion, PauseEdit, PauseRef};
 use crate::app::{
-    App, Command, Direction, Draft, Edit, LessonCommand, OpenLesson, Route, Settings, Tool, Ui,
+    App, Command, Direction, Draft, Edit, LessonCommand, LessonPosition, Route, Settings, Tool, Ui,
 };
 use leaseline::check::Verdict;
 use leaseline::model::resource::Check;
@@ -263,14 +263,14 @@ fn undo_with_empty_history_shows_a_notice() {
 
 #[test]
 fn page_load_prefers_url_then_draft_then_first_lesson() {
-    let step = |app: &App| app.lesson().map(OpenLesson::route);
+    let step = |app: &App| app.lesson().map(|lesson| lesson.position().expect("a gallery lesson"));
     let bare = Route::default();
     let mut first = App::from_page_load(&bare, None, None);
-    assert_eq!(step(&first), Some((Some("two-holders".to_owned()), 1)));
+    assert_eq!(step(&first), Some(LessonPosition { name: "two-holders".to_owned(), step: 1 }));
 
     first.apply(Command::Lesson(LessonCommand::Next));
     let later = App::from_page_load(&bare, None, Some(&Draft::new(&first)));
-    assert_eq!(step(&later), Some((Some("two-holders".to_owned()), 2)));
+    assert_eq!(step(&later), Some(LessonPosition { name: "two-holders".to_owned(), step: 2 }));
     assert!(later.lesson().unwrap().is_resumed() && !first.lesson().unwrap().is_resumed());
 
     first.apply(Command::Lesson(LessonCommand::Leave));

@@ -49,11 +49,11 @@ pub(crate) fn state_card(props: &StateCardProps) -> Html {
 /// Renders each process's monotonic and wall clocks with their offsets from true time.
 fn clocks(run: &Run, at: Instant) -> Html {
     let cell = |reading: LocalTime| {
-        let (text, offset) = describe::clock_reading(reading, at);
+        let text = describe::clock_reading(reading, at);
         html! {
             <td>
-                { text }
-                if let Some(offset) = offset { <i class="wrong">{ offset }</i> }
+                { text.time }
+                if let Some(offset) = text.offset { <i class="wrong">{ offset }</i> }
             </td>
         }
     };

@@ -2,7 +2,8 @@
 
 use crate::app::describe::typeset;
 use crate::app::{
-    App, AttackFrame, Command, FrameOutcome, OpenLesson, Switch, TaskCommand, plain_text,
+    App, AttackFrame, Command, FrameOutcome, OpenLesson, Switch, SwitchButton, TaskCommand,
+    plain_text,
 };
 use crate::ui::lesson::targets::Shield;
 use crate::ui::report::answer_icon;
@@ -116,8 +117,9 @@ fn attack_line(frame: &AttackFrame) -> Html {
 pub(super) fn switches(lesson: &OpenLesson) -> impl Iterator<Item = Switch> {
     let controls = lesson.controls().iter().enumerate().filter(|(_, control)| control.is_switch());
     let switches = controls.map(|(index, control)| {
-        let options = control.options.iter().enumerate().map(|(option, choice)| {
-            (typeset(&choice.label), Command::Task(TaskCommand::Switch { control: index, option }))
+        let options = control.options.iter().enumerate().map(|(option, choice)| SwitchButton {
+            label: typeset(&choice.label),
+            command: Command::Task(TaskCommand::Switch { control: index, option }),
         });
         Switch {
             label: typeset(control.label.as_deref().unwrap_or_default()),
@@ -133,8 +135,9 @@ pub(super) fn switches(lesson: &OpenLesson) -> impl Iterator<Item = Switch> {
 fn answer_switch(lesson: &OpenLesson) -> Switch {
     let answers = lesson.ordered_answers();
     let chosen = lesson.progress.chosen_answers.last();
-    let options = answers.iter().map(|(index, answer)| {
-        (typeset(&plain_text(&answer.answer)), Command::Task(TaskCommand::Answer(*index)))
+    let options = answers.iter().map(|(index, answer)| SwitchButton {
+        label: typeset(&plain_text(&answer.answer)),
+        command: Command::Task(TaskCommand::Answer(*index)),
     });
     Switch {
         label: answer_label(lesson),

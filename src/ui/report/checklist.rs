@@ -22,10 +22,10 @@ fn items(SectionProps { shown, dispatch }: &SectionProps) -> Html {
     let entries = shown.checklist();
     let followed_count = entries.iter().filter(|entry| entry.followed).count();
     let item = |entry: &Advice| {
-        let onclick = entry.event.map(|(at, record)| {
+        let onclick = entry.event.map(|example| {
             // Go to the playground first, and then show the record there.
             let dispatch = dispatch.clone();
-            show_record(&dispatch, at, Some(record)).reform(move |event| {
+            show_record(&dispatch, example.at, Some(example.record)).reform(move |event| {
                 dispatch.emit(Command::GoTo(Place::Playground));
                 event
             })

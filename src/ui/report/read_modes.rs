@@ -2,8 +2,8 @@
 
 use super::SectionProps;
 use crate::app::{
-    Command, Run, ShownScenario, describe, describe_read_cost, describe_read_mode, read_mode_runs,
-    set_read_mode, summarize_reads,
+    Command, ReadSummary, Run, ShownScenario, describe, describe_read_cost, describe_read_mode,
+    read_mode_runs, set_read_mode, summarize_reads,
 };
 use crate::ui::widgets::{click, verdict_glyph};
 use leaseline::model::service::systems_using;
@@ -39,7 +39,7 @@ fn read_mode_rows(SectionProps { shown, dispatch }: &SectionProps) -> Html {
 /// Renders a read mode's outcome on one line that expands, with a button that selects the mode.
 fn read_mode_row(group: &Group, mode: ReadMode, run: &Run, dispatch: &Callback<Command>) -> Html {
     let keyword = mode.keyword();
-    let (verdict, outcome) = summarize_reads(run);
+    let ReadSummary { verdict, text: outcome } = summarize_reads(run);
     let is_current = mode == group.reads.unwrap_or_default();
     let action = if is_current { "In use" } else { "Use" };
     let onclick = (!is_current).then(|| click(dispatch, Command::Edit(set_read_mode(mode))));

@@ -27,7 +27,7 @@ pub(super) fn use_outlines(
         let (Some(other_run), Some(other_scene)) = (other_run, &*other_scene) else {
             return OriginalOverlay::default();
         };
-        let (_, theirs) = differing_writes(&shown.run().report, &other_run.report);
+        let theirs = differing_writes(&other_run.report, &shown.run().report);
         OriginalOverlay::new(scene, other_scene, &records(other_run, theirs))
     })
 }
@@ -63,7 +63,8 @@ fn lay_out_comparison(
     layout: &Layout,
     now: Option<Instant>,
 ) -> Comparison {
-    let (ours, theirs) = differing_writes(&run.report, &other.run.report);
+    let ours = differing_writes(&run.report, &other.run.report);
+    let theirs = differing_writes(&other.run.report, &run.report);
     let now = now.unwrap_or(other.run.plan.until());
     Comparison {
         other_scene: Rc::new(Scene::at(&other.run, now, layout, SceneOptions::default())),

@@ -41,7 +41,7 @@ impl Controls {
         let [Switch { lane: Some(lane), label, options, .. }] = self.switches.as_slice() else {
             return None;
         };
-        let texts = options.iter().map(|(text, _)| text).chain([label]);
+        let texts = options.iter().map(|option| &option.label).chain([label]);
         let width: usize = texts.map(|text| estimate_width(text)).sum();
         Some(SwitchSlot { lane, width: px(width as i32) })
     }

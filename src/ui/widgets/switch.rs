@@ -1,6 +1,6 @@
 //! Switches.
 
-use crate::app::{Command, Edit, Switch};
+use crate::app::{Command, Edit, Switch, SwitchButton};
 use crate::ui::widgets::click;
 use leaseline_draw::view::ViewMode;
 use yew::prelude::*;
@@ -36,7 +36,7 @@ pub(crate) fn view_switch(current: ViewMode, dispatch: &Callback<Command>) -> Ht
 
 /// Renders a switch as a row of buttons, with the selected option pressed.
 pub(crate) fn option_switch(switch: &Switch, dispatch: &Callback<Command>) -> Html {
-    let buttons = switch.options.iter().enumerate().map(|(index, (label, command))| {
+    let buttons = switch.options.iter().enumerate().map(|(index, SwitchButton { label, command })| {
         let pressed = if switch.selected == Some(index) { "true" } else { "false" };
         html! {
             <button type="button" aria-pressed={pressed} onclick={click(dispatch, command.clone())}>

@@ -75,7 +75,7 @@ fn slider(
     current_ppm: i32,
     dispatch: &Callback<Command>,
 ) -> Html {
-    let (min, max) = setting.bounds();
+    let (min, max) = setting.percent_range().into_inner();
     let percent = current_ppm / PPM_PER_PERCENT;
     let oninput = dispatch.reform(move |event: InputEvent| {
         Command::Preview(set_rate(setting, input_text(event).parse().unwrap_or_default()))
