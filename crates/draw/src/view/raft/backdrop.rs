@@ -1,4 +1,8 @@
 //! The shading behind the replicas: when only one of them can lead, and when two serve reads.
+//!
+//! A follower that hears from the leader *promises* not to vote for anyone else for an election
+//! timeout. A range is *exclusive* while enough of those promises hold to block every other
+//! candidate.
 
 use leaseline::sim::time::TimeRange;
 use leaseline::trace::describe;

@@ -1,4 +1,7 @@
 //! The clients' view of a Raft group: confirmed values and the result of each request.
+//!
+//! Each client has a *row*. A request is a line along it, from sending to the response, followed by
+//! a sign for the result and a label. The comparison of read modes reuses these rows.
 
 use leaseline::Run;
 use leaseline::report::Report;
@@ -58,42 +61,64 @@ pub(super) fn draw_requests(
     client: ProcessId,
     resources: &[ResourceTrack],
 ) {
-    let Canvas { run, frame, history, .. } = *canvas;
+    let Canvas { run, history, .. } = *canvas;
     let row = tracks.clients[client.index()];
     let mut requests = Vec::new();
 
     for op in group.history.operations.iter().filter(|op| op.client == client) {
         requests.push(Request::labeled_register_op(canvas, group, op));
-        if let Some(replica) = op.responder.and_then(|responder| tracks.replica(responder))
-            && let Some(at) = op.completed_at.filter(|at| frame.shows(*at))
-        {
-            let (from, to) = frame.line_at(at, Span::new(row.line, tracks.group.start));
-            canvas.placer.avoid_line(from, to);
-            let class = replica.appearance().stroke().with("m");
-            canvas.add(Depth::BackLines, Shape::lines([(from, to)], class));
-        }
+        draw_response_line(canvas, tracks, row, op);
     }
-
     for write in history.writes.iter().filter(|write| write.client == client) {
-        let Some(track) = resources.iter().find(|track| track.process == write.resource) else {
-            continue;
-        };
-        requests.push(Request::from_resource_write(&run.report, write));
-        let forwarded = write.sent_record.and_then(|sent| history.message(sent));
-        if let Some(leader) = forwarded.and_then(|message| tracks.replica(message.from))
-            && frame.shows(write.decided_at)
-        {
-            let across = Span::new(leader.role_bar.end, track.level(history, write));
-            let (from, to) = frame.line_at(write.decided_at, across);
-            canvas.placer.avoid_line(from, to);
-            let class = leader.appearance().stroke().with("m op");
-            canvas.add(Depth::Lines, Shape::lines([(from, to)], class));
+        if let Some(track) = resources.iter().find(|track| track.process == write.resource) {
+            requests.push(Request::from_resource_write(&run.report, write));
+            draw_forwarding_line(canvas, tracks, track, write);
         }
     }
 
     draw_row(canvas, row, requests);
     let edge_of = |replica| Some(tracks.replica(replica)?.role_bar.start);
     add_request_handles(canvas, client, row, edge_of);
+}
+
+/// Joins a client's row to the group at the time of a response, in the responder's color.
+fn draw_response_line(
+    canvas: &mut Canvas<'_>,
+    tracks: &Tracks<'_>,
+    row: Row,
+    op: &RegisterOperation,
+) {
+    let frame = canvas.frame;
+    let Some(replica) = op.responder.and_then(|responder| tracks.replica(responder)) else {
+        return;
+    };
+    let Some(at) = op.completed_at.filter(|at| frame.shows(*at)) else { return };
+
+    let (from, to) = frame.line_at(at, Span::new(row.line, tracks.group.start));
+    canvas.placer.avoid_line(from, to);
+    let class = replica.appearance().stroke().with("m");
+    canvas.add(Depth::BackLines, Shape::lines([(from, to)], class));
+}
+
+/// Joins the leader that forwarded a write to the write's sign in the resource's lane.
+fn draw_forwarding_line(
+    canvas: &mut Canvas<'_>,
+    tracks: &Tracks<'_>,
+    resource: &ResourceTrack,
+    write: &Operation,
+) {
+    let Canvas { frame, history, .. } = *canvas;
+    let forwarded = write.sent_record.and_then(|sent| history.message(sent));
+    let Some(leader) = forwarded.and_then(|message| tracks.replica(message.from)) else { return };
+    if !frame.shows(write.decided_at) {
+        return;
+    }
+
+    let across = Span::new(leader.role_bar.end, resource.level(history, write));
+    let (from, to) = frame.line_at(write.decided_at, across);
+    canvas.placer.avoid_line(from, to);
+    let class = leader.appearance().stroke().with("m op");
+    canvas.add(Depth::Lines, Shape::lines([(from, to)], class));
 }
 
 /// Adds the handles that move and delay a client's requests. `edge_of` returns the position at
@@ -114,6 +139,7 @@ pub(super) fn add_request_handles(
     for request in requests {
         let Some(edge) = edge_of(request.to) else { continue };
         let tail = frame.point(request.sent_at, row.line);
+        // There is no arrow to lie on, so the handle surrounds the start of the request.
         canvas.add_tail_handle(request, tail, tail);
 
         // A write that went on to a resource is grabbed at its mark there.
@@ -128,9 +154,9 @@ pub(super) fn add_request_handles(
     }
 }
 
-/// Draws one row of the comparison of read modes: the result that this run's key read
-/// (`LeaderChange::key_read`) gets in the `other` run.
-pub(super) fn draw_read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &Run, row: Row) {
+/// Draws one row of the comparison of read modes. `other_run` is the same scenario in that mode.
+/// The row shows what becomes there of the *key read*, which determines this run's verdict.
+pub(super) fn draw_read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other_run: &Run, row: Row) {
     const HIGHLIGHT_START: Px = px(6);
     /// The distance by which the highlight extends past the end of the axis.
     const HIGHLIGHT_OVERHANG: Px = px(22);
@@ -138,13 +164,14 @@ pub(super) fn draw_read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other: &
     /// Half the thickness of the shading in which two leaders would answer.
     const OVERLAP_REACH: Px = px(9);
 
-    let Some(other) = Group::from_run(other) else { return };
+    let Some(other) = Group::from_run(other_run) else { return };
     let frame = canvas.frame;
     let is_current = other.info.reads == group.info.reads;
     if is_current {
         let along = Span::new(HIGHLIGHT_START, frame.scale.end() + HIGHLIGHT_OVERHANG);
         let area = frame.orientation.area(along, row.lane);
         canvas.add(Depth::Backdrop, Shape::rect(area, "row-on"));
+        // Labels on the highlight get no outline.
         canvas.mark_shaded(area, "");
     }
 
@@ -233,7 +260,7 @@ fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
         }
     }
 
-    // Harmful and rejected requests get the first choice of space.
+    // Harmful and rejected requests get the first choice of space. (`false` sorts first.)
     requests.sort_compact_by_key(|request| request.tone() != Tone::Outcome);
     for request in &requests {
         request.label(canvas, row);
@@ -246,6 +273,7 @@ impl Request {
         let stale_read =
             group.change.stale_reads.iter().find(|read| read.request == op.sent_record);
         let stale_since = stale_read.map(|read| read.stale_since);
+        // A read that is not stale may still miss a write that completed while it was in progress.
         let supersedes_op = |other: &RegisterOperation| {
             other.completed_at.is_some()
                 && other.completed_at < op.completed_at
@@ -366,9 +394,13 @@ impl Request {
 
         let choices =
             [(after, long), (before, &long_with_staleness[..]), (after, short), (before, short)];
-        let chosen =
-            choices.into_iter().find(|&(site, texts)| self.try_label(canvas, row, site, texts));
-        let is_label_before = matches!(chosen, Some((Site::Request(_), _)));
+        let mut is_label_before = false;
+        for (site, texts) in choices {
+            if self.try_label(canvas, row, site, texts) {
+                is_label_before = matches!(site, Site::Request(_));
+                break;
+            }
+        }
         if !is_label_before && let Some(range) = staleness {
             draw_staleness(canvas, row, range);
         }

@@ -1,4 +1,8 @@
 //! The leader's lease and its followers' promises, each measured by its own clock.
+//!
+//! A follower that gets a heartbeat *promises* not to vote for anyone else for an election timeout.
+//! The leader's lease is safe only if it ends before those promises stop blocking an election.
+//! Relying on it beyond that point, or beyond its own end, is *misuse*, which is hatched.
 
 use leaseline::sim::protocol::ReadMode;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
@@ -19,6 +23,7 @@ pub(super) fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Rep
     let appearance = leader.appearance();
     let Some(range) = change.lease.map(|lease| lease.range) else { return };
     let name = canvas.info.name(leader.process);
+    // The earlier leases of the term form one pale bar.
     let earlier = TimeRange::new(change.old.range.from, range.from);
 
     if group.info.reads != ReadMode::Lease {
@@ -49,15 +54,16 @@ pub(super) fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Rep
         caption_range = if after.duration() > before.duration() { after } else { before };
     }
 
-    let span = duration(range.duration());
+    let length = duration(range.duration());
     let texts = texts![
-        "{name}'s lease: {span} from the start of the last round a majority acknowledged",
-        "{name}'s lease: {span} from the last answered round",
+        "{name}'s lease: {length} from the start of the last round a majority acknowledged",
+        "{name}'s lease: {length} from the last answered round",
         "{name}'s lease",
     ];
     let tone = Tone::Holder(appearance.hue);
     draw_caption(canvas, caption_range, bar.center() - px(1), &texts, &ending, tone);
 
+    // The end of a lease that ran its course gets the knob for the drift allowance.
     if !is_released && has_full_duration(leader, range, group.info.lease) {
         canvas.set_rate_rail(Target::Allowance, leader.process, range, bar);
     }
@@ -94,6 +100,7 @@ fn outlasts_promises(group: Group<'_>, lease: TimeRange) -> bool {
 
 /// Returns the time in which the leader relied on a lease that had expired or lost its majority.
 pub(super) fn misuse_range(group: Group<'_>, lease: TimeRange) -> Option<TimeRange> {
+    // `relied_until` is when the leader stopped serving reads without asking a quorum.
     let mut end = group.change.relied_until.unwrap_or(lease.to);
     // Without a successor, the leader may get a new lease after its late response. Relying on the
     // new lease is not misuse, so end the range at the response.
@@ -138,6 +145,7 @@ pub(super) fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: 
     let ending = [format!("until {}", canvas.frame.precise_time(range.to))];
     draw_caption(canvas, range, bar.end - CAPTION_RISE, &texts, &ending, Tone::Plain);
 
+    // The end of a promise that ran its course gets the knob for the follower's clock rate.
     if range == promise.range && has_full_duration(follower, range, timeout) {
         canvas.set_rate_rail(Target::ClockRate(follower.process), follower.process, range, bar);
     }
@@ -151,11 +159,13 @@ pub(super) fn true_duration(replica: &Replica, local: Duration) -> Duration {
 /// Returns whether `range` lasts for `local` on the replica's clock, to within 1 ms. If a lease or
 /// promise was cut short, its end does not depend on a clock rate and cannot be dragged.
 pub(super) fn has_full_duration(replica: &Replica, range: TimeRange, local: Duration) -> bool {
-    range.duration().micros().abs_diff(true_duration(replica, local).micros()) < 1000
+    const TOLERANCE_MICROS: u64 = 1000;
+
+    range.duration().micros().abs_diff(true_duration(replica, local).micros()) < TOLERANCE_MICROS
 }
 
-/// Draws a tick along `edge` for each heartbeat interval on the replica's clock, and a post at the
-/// end of `range`.
+/// Draws a tick along `edge` for each heartbeat interval on the replica's clock, and a line across
+/// the bar at the end of `range`. A fast clock has visibly closer ticks.
 fn draw_ruler(
     canvas: &mut Canvas<'_>,
     group: Group<'_>,
@@ -173,7 +183,8 @@ fn draw_ruler(
     let count = range.duration().micros() / interval;
     // Long ticks would touch the text on a thin bar.
     let is_thin = bar.length() < THIN_BAR;
-    let across = Span::new(edge, edge.lerp(bar.center(), if is_thin { 0.25 } else { 0.5 }));
+    let share_to_center = if is_thin { 0.25 } else { 0.5 };
+    let across = Span::new(edge, edge.lerp(bar.center(), share_to_center));
     if count <= MAX_TICKS {
         let times = (1..=count).map(|n| range.from + Duration::from_micros(interval * n));
         let ticks: Vec<_> =

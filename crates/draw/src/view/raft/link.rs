@@ -1,4 +1,6 @@
 //! Heartbeats and partitions between replicas.
+//!
+//! Both are drawn in the gap between two neighboring replicas, [`Replica::link`].
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Hop;
@@ -40,6 +42,7 @@ pub(super) fn draw_heartbeats(
             Some(arrival) if starts_lease(message.sent_at) => {
                 lease_round.push((tail, head(arrival.at)));
             }
+            // The round that starts the lease is drawn even if the others are too dense.
             _ if is_too_dense => {}
             Some(arrival) => delivered.push((tail, head(arrival.at))),
             None => lost.push((tail, frame.point(message.sent_at, link.center()))),
@@ -76,13 +79,13 @@ pub(super) fn draw_partitions(canvas: &mut Canvas<'_>, leader: ProcessId, follow
     const GRIP_CLEARANCE: Px = px(10);
 
     let Canvas { frame, info, .. } = *canvas;
-    let link = follower.link;
-    let across = (link.end - LINE_CLEARANCE).max(link.center());
-    let has_room_for_text = across - link.start >= Font::LABEL.size;
+    let gap = follower.link;
+    let across = (gap.end - LINE_CLEARANCE).max(gap.center());
+    let has_room_for_text = across - gap.start >= Font::LABEL.size;
     let texts = [format!("{} is cut off from {}", info.name(follower.process), info.name(leader))];
 
-    let link = Hop { from: leader, to: follower.process };
-    for fault in fault::find(canvas, |_, info| info.cuts.contains(&link)) {
+    let from_leader = Hop { from: leader, to: follower.process };
+    for fault in fault::find(canvas, |_, info| info.cuts.contains(&from_leader)) {
         let Some(area) = frame.area(fault.range, Span::at(across)) else { continue };
         canvas.add(Depth::Lines, Shape::lines([frame.line(fault.range, across)], "cut"));
         fault.add_handle(canvas, area);

@@ -3,6 +3,9 @@
 //! The leader's lease is drawn next to its followers' promises not to vote for anyone else. The
 //! background is green while a majority is bound by a promise, and yellow while two leaders would
 //! serve reads.
+//!
+//! A drawing explains one change of leader ([`LeaderChange`]). *The leader* is the outgoing one,
+//! even if it never loses its role. This module is the Detailed view; [`simple`] is the other.
 
 mod backdrop;
 mod client;
@@ -64,10 +67,11 @@ struct Replica {
     /// The drift of the replica's clock, in parts per million. A fast clock has a positive drift.
     rate_ppm: i32,
     lane: Span,
+    /// The bar that shows whether the replica leads, follows or is a candidate.
     role_bar: Span,
     /// The leader's lease or a follower's promise.
     lease_bar: Span,
-    /// The gap between the previous replica and this one.
+    /// The gap between the previous replica and this one, which holds the messages between them.
     link: Span,
 }
 
@@ -76,6 +80,7 @@ struct Replica {
 struct Group<'a> {
     info: &'a GroupInfo,
     history: &'a GroupHistory,
+    /// The change of leader that the drawing explains.
     change: &'a LeaderChange,
 }
 
@@ -189,6 +194,7 @@ fn arrange_replicas(
     sizes: &RaftMetrics,
 ) -> Vec<Replica> {
     let mut replicas = Vec::<Replica>::new();
+    // The end of the previous replica's bars.
     let mut bars_end = start;
     for (index, process) in drawing_order(run) {
         let slot_start =
@@ -228,6 +234,7 @@ fn drawing_order(run: &Run) -> Vec<(usize, ProcessId)> {
 }
 
 impl<'a> Group<'a> {
+    /// Returns `None` if the run has no Raft group, or if nobody was elected.
     fn from_run(run: &'a Run) -> Option<Self> {
         Some(Self {
             info: run.plan.run_info.group.as_ref()?,
@@ -303,6 +310,8 @@ impl Replica {
     /// the lease. Whichever of the two clocks has the larger error counts as the cause.
     fn exceeds_allowance(&self, group: Group<'_>, replicas: &[Self]) -> bool {
         let [leader, followers @ ..] = replicas else { return false };
+        // A follower is too fast if its speed exceeds the leader's times (1 + allowance). Both
+        // sides are multiplied by a million to stay in integers.
         let limit = leader.clock_speed() * (MILLION + u64::from(group.info.drift_allowance_ppm));
         followers.iter().any(|follower| {
             let is_too_fast = follower.clock_speed() * MILLION > limit;

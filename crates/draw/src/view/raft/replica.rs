@@ -1,4 +1,7 @@
 //! A replica's lane: its clock, roles, pauses and crashes.
+//!
+//! The *role bar* shows whether the replica leads, follows or asks for votes. A crash leaves a gap
+//! in it.
 
 use leaseline::sim::protocol::ReplicaRole;
 use leaseline::sim::time::TimeRange;
@@ -49,6 +52,7 @@ pub(super) fn draw_interruptions(canvas: &mut Canvas<'_>, replica: &Replica, ove
     let name = canvas.info.name(process);
     pause::draw(canvas, process, bar.grown(overhang));
 
+    // Any fault of this replica that cuts no link gets its handle here.
     let crashes = fault::find(canvas, |span, info| {
         span.process == process && info.cuts.is_empty() && frame.shows(info.at)
     });
@@ -73,6 +77,7 @@ pub(super) fn draw_roles(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Re
         match span.role {
             ReplicaRole::Leader => draw_leader_bar(canvas, group, replica, span),
             ReplicaRole::Candidate => {
+                // A candidacy is won if it turns directly into leadership.
                 let mut adjacent =
                     remaining.clone().take_while(|next| next.range.from == span.range.to);
                 let wins = adjacent.any(|next| next.role == ReplicaRole::Leader);
@@ -126,7 +131,7 @@ pub(super) fn draw_transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica:
 
         // A scenario has at most one transfer per replica.
         if let Some(index) = group.info.transfers.iter().position(|from| *from == replica.process) {
-            let name = format!("{name} transfers leadership to {target}");
+            let description = format!("{name} transfers leadership to {target}");
             canvas.add_handle(Handle {
                 ring: None,
                 stem: None,
@@ -136,8 +141,8 @@ pub(super) fn draw_transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica:
                 duration: None,
                 record: Some(transfer.record),
                 test_id: format!("transfer-{}", index + 1),
-                title: format!("{name} at {}. Drag it to another time", frame.time(at)),
-                name: Some(name),
+                title: format!("{description} at {}. Drag it to another time", frame.time(at)),
+                name: Some(description),
             });
         }
     }
@@ -159,6 +164,7 @@ pub(super) fn unpaused_range(
     range
 }
 
+/// Draws one period of leadership, with the replica's badge and term.
 fn draw_leader_bar(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSpan) {
     /// The distance from the start of the bar to the center of the badge.
     const BADGE_OFFSET: Px = px(14);
@@ -177,6 +183,7 @@ fn draw_leader_bar(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica,
         && group.change.old.record == span.record
     {
         let rest = TimeRange::new(until, span.range.to);
+        // Erase the solid color before tinting.
         canvas.draw_bar(rest, bar, "paper");
         canvas.draw_bar(rest, bar, appearance.tint());
         let texts = texts!["still leader, must ask a majority first", "must ask first"];

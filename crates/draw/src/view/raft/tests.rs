@@ -16,6 +16,7 @@ fn gallery(name: &str) -> Scene {
     wide_scene(&gallery_run(name))
 }
 
+/// Runs a gallery scenario after editing its JSON.
 pub(super) fn edited_run(name: &str, edit: impl FnOnce(&mut Value)) -> Run {
     let mut value = serde_json::from_str(gallery_entry(name).unwrap().json).unwrap();
     edit(&mut value);
@@ -26,6 +27,7 @@ pub(super) fn raft_runs() -> impl Iterator<Item = (String, Run)> {
     gallery_runs().into_iter().filter(|(_, run)| run.plan.run_info.group.is_some())
 }
 
+/// Returns the signs of all operations, lane by lane.
 pub(super) fn signs(scene: &Scene) -> Vec<Sign> {
     let sign =
         |shape: &Shape| if let Shape::Sign { sign, .. } = shape { Some(*sign) } else { None };
@@ -36,6 +38,7 @@ pub(super) fn signs(scene: &Scene) -> Vec<Sign> {
 fn late_write_is_marked_for_client_and_resource() {
     use Sign::{Accepted, Harmful, Rejected};
     let fenced = gallery("term-as-token");
+    // The two writers' rows come first, and then the resource, where the late write arrives last.
     assert_eq!(signs(&fenced), [Rejected, Accepted, Accepted, Rejected]);
     assert_eq!(points(&fenced, "step").len(), 4, "the fence rises once");
     let storage = fenced.lanes.last().unwrap();
@@ -72,6 +75,7 @@ fn leader_transfer_has_a_label_and_a_handle() {
 
 #[test]
 fn clock_is_red_only_if_it_exceeds_the_allowance() {
+    // Given the drift of each replica's clock, the leader's first, returns which notes are red.
     let red = |rates: [i32; 3]| {
         let scene = wide_scene(&edited_run("fast-follower-clock", |file| {
             for (index, rate) in rates.into_iter().enumerate() {
@@ -91,6 +95,7 @@ fn clock_is_red_only_if_it_exceeds_the_allowance() {
 #[test]
 fn partition_handles_are_in_the_followers_lanes() {
     let scene = gallery("fast-follower-clock");
+    // The replicas A, B and C have lanes 2 to 4. Fault 0 cuts off C, and fault 1 cuts off B.
     for (fault, lane) in [(0, 4), (1, 3)] {
         let area = scene.handle(TimelineItem::Fault(fault)).unwrap().area;
         assert!(scene.lanes[lane].area.covers(area));
@@ -159,6 +164,7 @@ fn failed_election_is_labeled_and_only_one_promise_ends() {
         file["faults"].as_array_mut().unwrap().retain(|fault| !fault.to_string().contains("\"C\""));
     }));
     assert!(has_text(&scene, "gets no majority"));
+    // A post is the line, with two points, that ends a promise. The leader's lease has none.
     assert_eq!(points(&scene, "post").len(), 2);
     assert_eq!(points(&scene, Appearance::nth(0).stroke().with("post")), []);
 }

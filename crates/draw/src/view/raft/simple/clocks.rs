@@ -1,4 +1,8 @@
 //! The leader's lease and its followers' promises, each measured by its owner's clock.
+//!
+//! A follower that gets a heartbeat *promises* not to vote for anyone else for an election timeout.
+//! A majority of those promises backs the leader's lease. Only the last lease and promises before
+//! the change of leader are drawn in full; the earlier ones merge into pale bars.
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::ReadMode;
@@ -21,6 +25,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
     if replica.lease_bar.is_empty() {
         return;
     }
+    // A clock that drifts is named in the column of headings.
     if replica.rate_ppm != 0 {
         let frame = canvas.frame;
         let texts = clock_rate_texts(replica.rate_ppm);
@@ -33,6 +38,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
     if replica.process != group.change.old.replica {
         return draw_promise(canvas, group, replica);
     }
+
+    // A leader without a lease gets an outline that says how it serves reads instead.
     let texts = match group.info.reads {
         ReadMode::Lease => return draw_lease(canvas, group, replica),
         ReadMode::ReadIndex | ReadMode::Log => {
@@ -47,6 +54,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
     draw_caption(canvas, replica, group.change.old.range, &texts);
 }
 
+/// Draws the old leader's leases, with the knob for the drift allowance at the end.
 fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     let Some(lease) = group.change.lease else { return };
     let range = lease.range;
@@ -116,10 +124,12 @@ fn draw_overrun(canvas: &mut Canvas<'_>, leader: &Replica, overrun: TimeRange) {
 
 /// Returns the time at which a follower acknowledged the round of heartbeats behind a lease.
 fn acknowledged_at(group: Group<'_>, lease: LeaseSpan, follower: ProcessId) -> Option<Instant> {
+    // The lease starts when the round is sent, and a promise starts when a heartbeat arrives.
     let mut times = group.promises(follower).map(|promise| promise.range.from);
     times.find(|at| lease.range.from < *at && *at <= lease.acked_at)
 }
 
+/// Draws a follower's promises to the old leader, with the knob for its clock rate at the end.
 fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let Some(&Promise { range, .. }) = group.last_promise(follower.process) else { return };
     let frame = canvas.frame;
@@ -131,19 +141,21 @@ fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let texts = texts!["{name}'s promise, renewed by each heartbeat", "{name}'s promise"];
     draw_renewals(canvas, follower, all_spans, range, &texts);
 
-    let (local_text, true_time_texts) = if timeout == Duration::from_seconds(1) {
-        ("one second".to_owned(), texts!["a true second", "true 1\u{a0}s"])
-    } else {
-        let time = duration(timeout);
-        (time.clone(), texts!["a true {time}"])
-    };
+    let is_one_second = timeout == Duration::from_seconds(1);
+    let timeout_text = if is_one_second { "one second".to_owned() } else { duration(timeout) };
     let is_full_length = has_full_duration(follower, range, timeout);
-    let true_end = range.from + timeout;
+
     // A fast clock ends the promise early. An outline shows how long it should have lasted.
+    let true_end = range.from + timeout;
     if is_full_length && range.to < true_end {
         draw_bar(canvas, TimeRange::new(range.from, true_end), across, "doubt");
         let at = Point::new(frame.along(true_end), across.center());
-        label_beside(canvas, Priority::State, &[at], Tone::Faint, true_time_texts);
+        let texts = if is_one_second {
+            texts!["a true second", "true 1\u{a0}s"]
+        } else {
+            texts!["a true {timeout_text}"]
+        };
+        label_beside(canvas, Priority::State, &[at], Tone::Faint, texts);
     }
 
     draw_bar(canvas, range, across, appearance.tint());
@@ -152,8 +164,8 @@ fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
         return draw_caption(canvas, follower, range, &[format!("{name}'s promise")]);
     }
     let texts = texts![
-        "{name}'s promise: “{local_text}” by its own clock",
-        "{name}'s promise: “{local_text}”",
+        "{name}'s promise: “{timeout_text}” by its own clock",
+        "{name}'s promise: “{timeout_text}”",
         "{name}'s promise"
     ];
     draw_caption(canvas, follower, range, &texts);

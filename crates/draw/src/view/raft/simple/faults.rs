@@ -9,7 +9,10 @@ use crate::view::fault::{self, Fault};
 use crate::view::raft::Replica;
 use crate::view::{Area, Canvas, Depth, Point, Priority, Px, Shape, Span, Tone, px};
 
+/// Draws each fault on the client that it involves, or else above each follower that it cuts off
+/// from the old leader, or else above one replica.
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
+    // The old leader comes first, unless its lane is hidden.
     let Some(leader) = tracks.replicas.first() else { return };
     let info = canvas.info;
     let name = info.name(leader.process);

@@ -81,23 +81,25 @@ impl Tracks {
 
         let group = Group::from_run(run);
         let is_short = metrics.scale.end() - metrics.scale.start() < SHORT_AXIS;
+
+        // The gap above a replica holds arrows and labels. Row 0 is the old leader's.
+        let gap_above = |row: usize| match row {
+            0 if clients.is_empty() => px(44),
+            0 if is_short && explains_reads => px(40),
+            0 => px(32),
+            _ if settings.writes_externally => px(46),
+            // Votes, fences and rejected messages need the most room.
+            _ if !explains_reads => px(78),
+            1 if is_short => px(62),
+            // A knob on the lease needs a row for its label.
+            1 if !metrics.steady && options.lease_bars == LeaseBars::All => px(58),
+            1 => px(44),
+            _ => px(34),
+        };
+
         let mut replicas = Vec::<Replica>::new();
         for (index, process) in drawing_order(run).into_iter().filter(|(_, id)| is_visible(id)) {
-            // The gap above a replica holds arrows and labels. The first replica is the old leader.
-            let gap = match replicas.len() {
-                0 if clients.is_empty() => px(44),
-                0 if is_short && explains_reads => px(40),
-                0 => px(32),
-                _ if settings.writes_externally => px(46),
-                // Votes, fences and rejected messages need the most room.
-                _ if !explains_reads => px(78),
-                1 if is_short => px(62),
-                // A knob on the lease needs a row for its label.
-                1 if !metrics.steady && options.lease_bars == LeaseBars::All => px(58),
-                1 => px(44),
-                _ => px(34),
-            };
-            let link = Span::with_length(end, gap);
+            let link = Span::with_length(end, gap_above(replicas.len()));
             let role_bar = Span::with_length(link.end, ROLE_BAR_HEIGHT);
             let shows_lease = explains_reads
                 && group.is_some_and(|group| has_lease_bar(group, process, metrics, options));
@@ -144,21 +146,9 @@ impl CoordinatorLanes for Tracks {
 
         let group = Group::from_run(canvas.run);
         for replica in &self.replicas {
-            let name = canvas.info.name(replica.process);
-            let line = replica.role_bar.center();
-            let heading = Heading {
-                appearance: Some(replica.appearance()),
-                ..canvas.heading(
-                    replica.process,
-                    replica.lane,
-                    line + CENTER_TO_BASELINE,
-                    Vec::new(),
-                )
-            };
-            canvas.begin_lane(replica.process, name, line, heading, name.to_owned());
-            replica::draw_interruptions(canvas, replica, Px::ZERO);
+            begin_replica_lane(canvas, replica);
             let Some(group) = group else {
-                canvas.draw_baseline(line);
+                canvas.draw_baseline(replica.role_bar.center());
                 continue;
             };
             roles::draw(canvas, group, replica);
@@ -186,6 +176,18 @@ impl CoordinatorLanes for Tracks {
     }
 }
 
+/// Begins a replica's lane, with its pauses and crashes.
+fn begin_replica_lane(canvas: &mut Canvas<'_>, replica: &Replica) {
+    let name = canvas.info.name(replica.process);
+    let line = replica.role_bar.center();
+    let heading = Heading {
+        appearance: Some(replica.appearance()),
+        ..canvas.heading(replica.process, replica.lane, line + CENTER_TO_BASELINE, Vec::new())
+    };
+    canvas.begin_lane(replica.process, name, line, heading, name.to_owned());
+    replica::draw_interruptions(canvas, replica, Px::ZERO);
+}
+
 /// Returns whether a replica gets a row for its lease or promise in a drawing that explains reads.
 fn has_lease_bar(
     group: Group<'_>,
@@ -197,6 +199,7 @@ fn has_lease_bar(
     match options.lease_bars {
         // A steady drawing keeps every row, so that an edit moves nothing.
         LeaseBars::All if metrics.steady || is_leader => true,
+        // Otherwise a follower needs a row only if it makes a promise during the run.
         LeaseBars::All => group.promises(replica).any(|promise| promise.range.from > Instant::ZERO),
         LeaseBars::Leader => is_leader,
         LeaseBars::None => false,

@@ -1,4 +1,8 @@
 //! The clients' reads and writes, and the value that the group stores.
+//!
+//! Each request is one vertical arrow between its client and a replica. If the leader asks a
+//! majority whether it still leads before it answers, that *question* is drawn between the
+//! replicas.
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::MessageName;
@@ -53,6 +57,7 @@ fn draw_request(
         return;
     }
 
+    // The client's line shows how long it waits.
     let wait = TimeRange::new(op.sent_at, op.completed_at.unwrap_or(frame.until));
     if canvas.reserve(wait, Span::around(row.line, px(1))).is_some() {
         canvas.add(Depth::Activity, Shape::lines([frame.line(wait, row.line)], "idle"));
@@ -92,14 +97,18 @@ impl RequestPath {
         replica: &Replica,
         caption: &Caption,
     ) {
+        // The distances in pixels by which the arrow stops short of the client's line.
+        const LINE_GAP: f64 = 3.0;
+        const SIGN_GAP: f64 = 10.0;
+
         let Self { name, on_client, on_replica } = *self;
         let is_completed = op.completed_at.is_some();
 
-        // The arrow stops short of the client's line, or of the sign on it.
-        let client_gap = if caption.is_harmful { 10.0 } else { 3.0 };
+        let client_gap = if caption.is_harmful { SIGN_GAP } else { LINE_GAP };
         let client_end = on_client.toward(on_replica, client_gap);
         let mut replica_end = on_replica;
         if op.is_write && is_completed && !caption.is_harmful {
+            // The sign touches the replica's bar, and the arrow ends at the sign's far edge.
             let mark = on_replica.toward(on_client, MARK_RADIUS.get());
             replica_end = mark.toward(on_client, MARK_RADIUS.get());
             canvas.placer.block(Area::around(mark, MARK_RADIUS));
@@ -113,6 +122,7 @@ impl RequestPath {
             if is_answer { (on_replica, client_end) } else { (client_end, replica_end) };
         let mut shapes = arrow(canvas, from, to, replica);
         if caption.is_harmful {
+            // Redraw the arrow in the color of harm.
             shapes = Shape::arrow(from, to, "m op bad".into(), "tip bad".into());
             canvas.placer.block(Area::around(on_client, MARK_RADIUS + px(1)));
             let sign = Shape::Sign { at: on_client, radius: MARK_RADIUS, sign: Sign::Harmful };
@@ -194,7 +204,8 @@ fn label_request(canvas: &mut Canvas<'_>, tracks: &Tracks, row: Row, x: Px, capt
     let priority = if caption.is_harmful { Priority::Outcome } else { Priority::Fault };
 
     // Only the last client's label can use the gap above the replicas without ambiguity.
-    let gap = tracks.replicas[0].link;
+    let Some(first_replica) = tracks.replicas.first() else { return };
+    let gap = first_replica.link;
     let is_last_client = row.lane.end == gap.start;
     let on_line = Point::new(x, row.line);
     let points = if is_last_client {
@@ -257,22 +268,22 @@ fn draw_confirmation(canvas: &mut Canvas<'_>, tracks: &Tracks, leader: &Replica,
 
     let mut label_points = Vec::new();
     for follower in &tracks.replicas {
-        let Some(out) = first_flight(leader, follower, wait.from) else { continue };
-        let Some(back) = first_flight(follower, leader, out.to) else { continue };
-        if !frame.shows(out.from) || frame.distance(out.from, back.to) < MIN_WIDTH {
+        let Some(asking) = first_flight(leader, follower, wait.from) else { continue };
+        let Some(answering) = first_flight(follower, leader, asking.to) else { continue };
+        if !frame.shows(asking.from) || frame.distance(asking.from, answering.to) < MIN_WIDTH {
             continue;
         }
 
         let gap = gap_between(leader, follower);
         let at_leader = |at| frame.point(at, gap.start);
         let at_follower = |at| frame.point(at, gap.end);
-        let question = arrow(canvas, at_leader(out.from), at_follower(out.to), leader);
-        let answer = arrow(canvas, at_follower(back.from), at_leader(back.to), follower);
+        let question = arrow(canvas, at_leader(asking.from), at_follower(asking.to), leader);
+        let answer = arrow(canvas, at_follower(answering.from), at_leader(answering.to), follower);
         canvas.extend(Depth::BackLines, question.into_iter().chain(answer));
 
         let toward_follower = if gap.end > gap.start { 1 } else { -1 };
         let beside_answer =
-            |offset: Px| at_leader(back.to).shifted(Px::ZERO, offset * toward_follower);
+            |offset: Px| at_leader(answering.to).shifted(Px::ZERO, offset * toward_follower);
         label_points.extend(LABEL_OFFSETS.map(beside_answer));
     }
 
@@ -316,6 +327,11 @@ fn draw_forwarded_write(
     track: &ResourceTrack,
     write: &Operation,
 ) {
+    /// The distance in pixels from the tail of the arrow to its label.
+    const LABEL_DISTANCE: f64 = 18.0;
+    /// The distance from the end of the group's lanes up to the row for the label.
+    const LABEL_ROW_RISE: Px = px(20);
+
     let Canvas { frame, history, .. } = *canvas;
     let Some(message) = write.sent_record.and_then(|sent| history.message(sent)) else { return };
     let Some(leader) = tracks.replica(message.from) else { return };
@@ -332,17 +348,8 @@ fn draw_forwarded_write(
     if request.is_some_and(|request| canvas.options.hidden_messages.contains(&request.name)) {
         return;
     }
-    if let Some(request) = request
-        && frame.shows(request.sent_at)
-        && let Some(ClientRow { row, .. }) =
-            tracks.clients.iter().find(|row| row.client == write.client)
-    {
-        canvas.select_lane(Some(write.client));
-        let (from, to) = frame.line_at(request.sent_at, Span::new(row.line, leader.role_bar.start));
-        let figure = Figure::new(arrow(canvas, from, to, leader).into());
-        canvas.add(Depth::BackLines, figure.subject(message_subject(request.name, from, to)));
-        let near_tail = from.toward(to, 12.0);
-        label_beside(canvas, Priority::Event, &[near_tail], tone, texts!["asks to write"]);
+    if let Some(request) = request {
+        draw_request_to_forward(canvas, tracks, leader, request);
     }
 
     if frame.shows(write.decided_at) {
@@ -354,15 +361,43 @@ fn draw_forwarded_write(
 
         let term = write.token.unwrap_or_default();
         let texts = texts!["writes, term {term}", "term {term}"];
-        let below_replicas = Point::new(to.x, tracks.end - px(20));
-        let near_tail = from.toward(to, 18.0);
+        let below_replicas = Point::new(to.x, tracks.end - LABEL_ROW_RISE);
+        let near_tail = from.toward(to, LABEL_DISTANCE);
         label_beside(canvas, Priority::State, &[below_replicas, near_tail], tone, texts);
     }
+}
+
+/// Draws the arrow with which a client asks a leader to write to a resource.
+fn draw_request_to_forward(
+    canvas: &mut Canvas<'_>,
+    tracks: &Tracks,
+    leader: &Replica,
+    request: &Message,
+) {
+    /// The distance in pixels from the tail of the arrow to its label.
+    const LABEL_DISTANCE: f64 = 12.0;
+
+    let frame = canvas.frame;
+    let sender = tracks.clients.iter().find(|row| row.client == request.from);
+    let Some(&ClientRow { client, row }) = sender else { return };
+    if !frame.shows(request.sent_at) {
+        return;
+    }
+
+    canvas.select_lane(Some(client));
+    let (from, to) = frame.line_at(request.sent_at, Span::new(row.line, leader.role_bar.start));
+    let figure = Figure::new(arrow(canvas, from, to, leader).into());
+    canvas.add(Depth::BackLines, figure.subject(message_subject(request.name, from, to)));
+
+    let near_tail = from.toward(to, LABEL_DISTANCE);
+    let tone = Tone::Holder(leader.appearance().hue);
+    label_beside(canvas, Priority::Event, &[near_tail], tone, texts!["asks to write"]);
 }
 
 /// Draws the newest value that any writer knows to be committed.
 fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, across: Span) {
     let frame = canvas.frame;
+    // The row is not a lane, but the options can rename it like one.
     let title = canvas.options.headings.iter().find(|(row, _)| row == "value");
     let names = vec![capitalized(title.map_or("value", |(_, title)| title))];
     let heading = Heading {

@@ -1,4 +1,7 @@
 //! The bar of a replica's roles.
+//!
+//! A leader's bar is solid, a candidate's is pale, and a follower's is neutral. Small notches below
+//! the bar mark the rounds of heartbeats that the replica sends.
 
 use leaseline::sim::protocol::{Payload, RaftMessage, ReplicaRole};
 use leaseline::sim::time::{Instant, TimeRange};
@@ -17,7 +20,10 @@ struct RoleStyle {
     texts: Vec<String>,
 }
 
+/// Draws a replica's roles and its leader transfers.
 pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
+    const LABEL_RISE: Px = px(13);
+
     let frame = canvas.frame;
     let bar = replica.role_bar;
     for span in visible_roles(canvas, group, replica) {
@@ -36,7 +42,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
         // bar instead of being abbreviated.
         let is_first_leader = span.record == group.change.old.record;
         if is_first_leader && !canvas.fits_on_bar(&texts[0], text_range, tone) {
-            let above_bar = Point::new(frame.along(start) - px(LABEL_GAP), bar.start - px(13));
+            // `label_beside` adds `LABEL_GAP` again, so the text lines up with the bar.
+            let above_bar = Point::new(frame.along(start) - px(LABEL_GAP), bar.start - LABEL_RISE);
             let tone = Tone::Holder(replica.appearance().hue);
             label_beside(canvas, Priority::Fault, &[above_bar], tone, texts);
         } else {
@@ -89,6 +96,7 @@ fn visible_roles(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica) -> Ve
     const MIN_WIDTH: Px = px(6);
 
     let mut roles: Vec<_> = group.roles(replica.process).copied().collect();
+    // `dedup_by` removes `span` if the closure returns true.
     roles.dedup_by(|span, previous| {
         // A candidacy without room for its label would be a blank box.
         let min_width =

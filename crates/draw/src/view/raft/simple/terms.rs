@@ -1,4 +1,8 @@
 //! Elections, and the term as a fencing token that each replica checks.
+//!
+//! A follower rejects messages from a term older than its own, just as a resource rejects an old
+//! token. So each follower gets a *fence* on top of its bar, which rises when it learns of a newer
+//! term. The old leader's first `AppendEntries` message after that, a *stale append*, runs into it.
 
 use leaseline::sim::protocol::{Payload, RaftMessage};
 use leaseline::sim::time::{Instant, TimeRange};
@@ -30,6 +34,8 @@ pub(super) fn votes(history: &History, term: u32) -> impl Iterator<Item = &Messa
     history.messages.iter().filter(move |message| message.payload == Payload::Raft(vote))
 }
 
+/// Draws each follower's fence and stale append, and the election of the new leader. Without
+/// fences, the first follower shows the silence that led to the election instead.
 pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     // If the leaders write to a resource, the resource's fence is the one that matters.
     let shows_appends = !group.info.writes_externally;
@@ -159,6 +165,9 @@ fn draw_stale_append(
     /// Simultaneous arrows fan out, so that none seems to pass through another follower's sign.
     const FAN_OUT: Px = px(30);
     const SIGN_RADIUS: Px = px(7);
+    const SIGN_LABEL_RISE: Px = px(14);
+    /// The distance in pixels from the tail of the arrow to its label.
+    const LABEL_DISTANCE: f64 = 18.0;
 
     let frame = canvas.frame;
     let StaleAppend { message, arrived_at, new_term } = *append;
@@ -180,15 +189,16 @@ fn draw_stale_append(
         canvas.placer.block(Area::around(at, SIGN_RADIUS));
 
         let texts = texts!["{old_term} < {new_term}: rejected", "rejected"];
-        let above_sign = at.shifted(Px::ZERO, px(-14));
+        let above_sign = at.shifted(Px::ZERO, -SIGN_LABEL_RISE);
         label_beside(canvas, Priority::Outcome, &[above_sign], Tone::FenceStrong, texts);
         to = at.toward(from, SIGN_RADIUS.get());
     }
 
     let shapes = arrow(canvas, from, to, leader);
     canvas.add(Depth::BackLines, Figure::new(shapes.into()).record(message.record));
+    // Only the first arrow is labeled.
     if position == 0 {
-        let near_tail = from.toward(to, 18.0);
+        let near_tail = from.toward(to, LABEL_DISTANCE);
         let tone = Tone::Holder(leader.appearance().hue);
         let texts = texts!["orders, term {old_term}", "term {old_term}"];
         label_beside(canvas, Priority::Event, &[near_tail], tone, texts);
@@ -197,6 +207,9 @@ fn draw_stale_append(
 
 /// Draws the votes that gave the new leader its majority.
 fn draw_election(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
+    /// The distance in pixels from the head of a vote's arrow to the label.
+    const LABEL_DISTANCE: f64 = 20.0;
+
     let Some(next) = group.change.next.filter(|next| canvas.frame.shows(next.range.from)) else {
         return;
     };
@@ -210,19 +223,19 @@ fn draw_election(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
         votes(canvas.history, next.term).filter(is_counted).map(|vote| vote.from).collect();
 
     let x = canvas.frame.along(next.range.from);
-    let mut sites = Vec::new();
+    let mut label_points = Vec::new();
     canvas.select_lane(Some(next.replica));
     for voter in voters.iter().filter_map(|voter| tracks.replica(*voter)) {
         let from = Point::new(x, facing_edge(voter.role_bar, winner.role_bar.center()));
         let to = Point::new(x, facing_edge(winner.role_bar, from.y));
         let shapes = arrow(canvas, from, to, voter);
         canvas.extend(Depth::BackLines, shapes);
-        sites.push(to.toward(from, 20.0));
+        label_points.push(to.toward(from, LABEL_DISTANCE));
     }
 
     // The winner also votes for itself.
     let count = voters.len() + 1;
     let total = canvas.info.node_count;
     let texts = texts!["elected by {count} of {total}", "{count} of {total} votes"];
-    label_beside(canvas, Priority::Event, &sites, Tone::Plain, texts);
+    label_beside(canvas, Priority::Event, &label_points, Tone::Plain, texts);
 }
