@@ -1,4 +1,7 @@
 //! Finds the event that each knob is attached to, such as a lease's expiry for the TTL.
+//!
+//! A *knob* is the draggable handle of a [`Slider`]. Its event gives it a position on the time
+//! axis, and the event's [`Motion`] converts a new position back into a value.
 
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::kernel::{Thread, readings_at};
@@ -8,7 +11,7 @@ use leaseline::sim::protocol::{
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::Grant;
 
-use super::{ENDLESS, Motion, Slider, Target, micros};
+use super::{ENDLESS, FENCE_ON_READS, Motion, Slider, Target, micros};
 use crate::view::gesture::TimelineItem;
 use crate::view::{Area, Canvas, Px};
 
@@ -78,20 +81,10 @@ pub(super) fn find(canvas: &Canvas<'_>, slider: &Slider) -> Option<Event> {
         }
         Target::WorkBefore(client, step) => step_start(canvas, client, step)?,
         Target::Ttl(client) => lease_end(canvas, client, value)?,
-        Target::Renewal(client) => {
-            let belief = history.clients.get(client.index())?.beliefs.first()?;
-            let start = belief.range.from;
-            if canvas.is_simple() {
-                // The notch on the lock's bar marks the arrival of the renewal.
-                let grant = history.grants.iter().find(|grant| grant.id == belief.grant)?;
-                let latency = start.since(grant.at);
-                Event::after(canvas.info.service(), start + latency, value)
-            } else {
-                Event::after(client, start, value)
-            }
-        }
+        Target::Renewal(client) => first_renewal(canvas, client, value)?,
         Target::Margin(client) => {
             let at = deadline(canvas, client)?;
+            // Without a margin, the deadline would be `duration` later.
             Event::new(client, at, Motion::Until(at + duration))
         }
         Target::ClockStep(client, at) => Event::after(client, at, value),
@@ -105,13 +98,14 @@ pub(super) fn find(canvas: &Canvas<'_>, slider: &Slider) -> Option<Event> {
             Event::after(resource, first_write.decided_at, value)
         }
         Target::Fence(resource) => {
-            let on_reads = value == 1;
+            let on_reads = value == FENCE_ON_READS;
             fence_rise(canvas, resource, on_reads)?
         }
     })
 }
 
-/// Returns the process that a pause or fault affects.
+/// Returns the process on whose lane a pause or fault belongs: the one that is paused, crashed or
+/// cut off, or else the lock service.
 fn affected_process(canvas: &Canvas<'_>, item: TimelineItem) -> Option<ProcessId> {
     if let TimelineItem::Pause { process, .. } = item {
         return Some(process);
@@ -136,7 +130,24 @@ fn step_start(canvas: &Canvas<'_>, client: ProcessId, step: StepId) -> Option<Ev
             pauses.push(TimeRange::new(from, pause.range.to));
         }
     }
-    Some(Event::new(client, at, Motion::RunningTime(at, pauses)))
+    Some(Event::new(client, at, Motion::RunningTime { origin: at, pauses }))
+}
+
+/// Returns the first renewal of the client's first lease, which is due `interval` microseconds
+/// after the client learns of its grant.
+fn first_renewal(canvas: &Canvas<'_>, client: ProcessId, interval: i64) -> Option<Event> {
+    let history = canvas.history;
+    let belief = history.clients.get(client.index())?.beliefs.first()?;
+    let learned_at = belief.range.from;
+    if !canvas.is_simple() {
+        return Some(Event::after(client, learned_at, interval));
+    }
+
+    // The Simple view marks the arrival of a renewal, with a notch on the lock's bar. Assume that
+    // the renewal travels as long as the grant did.
+    let grant = history.grants.iter().find(|grant| grant.id == belief.grant)?;
+    let latency = learned_at.since(grant.at);
+    Some(Event::after(canvas.info.service(), learned_at + latency, interval))
 }
 
 /// Returns the expiry of the client's first lease. For a lease that did not expire, returns the end
@@ -172,26 +183,35 @@ fn deadline(canvas: &Canvas<'_>, client: ProcessId) -> Option<Instant> {
         matches!(note.note, Note::LossDetected { signal: LossSignal::Deadline, .. })
             && history.pauses_of(client).all(|pause| pause.range.to != note.at)
     });
-    if let Some(note) = detection {
-        return Some(note.at);
+    match detection {
+        Some(note) => Some(note.at),
+        None => computed_deadline(canvas, client),
     }
+}
 
+/// Derives the client's deadline from the last expiry of its first lease. Returns `None` if the
+/// lease never expires or the client keeps no deadline.
+fn computed_deadline(canvas: &Canvas<'_>, client: ProcessId) -> Option<Instant> {
+    let history = canvas.history;
     let grant = history.grants.iter().find(|grant| grant.client == client)?;
     let settings = canvas.run.plan.clients.get(client.index())?.lease.deadline;
+    let grace_period = settings.grace_period?;
+    let deadline_for = |expiry: Instant| expiry + grace_period - settings.safety_margin;
+
+    // The first lock request stands for the latency of all messages.
     let mut requests = history.messages.iter().filter(|message| message.from == client);
     let request = requests.find(|message| message.name.kind == RequestKind::Acquire)?;
     let latency = request.arrives_at?.since(request.sent_at);
 
     // The lock service counts from the request's arrival, one latency after the request was sent
     // and one before the reply arrives.
-    let at = grant.expires_at? + settings.grace_period? - settings.safety_margin;
+    let by_service = deadline_for(grant.expires_at?);
     Some(match settings.counted_from {
-        CountedFrom::Request | CountedFrom::FirstRequest => at - latency,
-        CountedFrom::Reply | CountedFrom::Renewal => at + latency,
-        CountedFrom::Timestamp => match stamped_expiry(canvas, grant) {
-            Some(expiry) => expiry + settings.grace_period? - settings.safety_margin,
-            None => at - latency,
-        },
+        CountedFrom::Request | CountedFrom::FirstRequest => by_service - latency,
+        CountedFrom::Reply | CountedFrom::Renewal => by_service + latency,
+        CountedFrom::Timestamp => {
+            stamped_expiry(canvas, grant).map_or(by_service - latency, deadline_for)
+        }
     })
 }
 
@@ -202,10 +222,13 @@ fn stamped_expiry(canvas: &Canvas<'_>, grant: &Grant) -> Option<Instant> {
         matches!(message.payload, Payload::Granted { grant: id, .. }
             | Payload::Renewed { grant: id, .. } if id == grant.id)
     })?;
-    let now = readings_at(&run.plan.kernel, &run.trace.records, grant.client, response.sent_at);
-    let clock_difference = response.payload.stamped_at()?.micros() - now.wall.micros();
+
+    // A holder whose clock is behind the timestamp reaches the expiry that much later.
+    let holder_clocks =
+        readings_at(&run.plan.kernel, &run.trace.records, grant.client, response.sent_at);
+    let holder_lag = response.payload.stamped_at()?.micros() - holder_clocks.wall.micros();
     let ttl = run.plan.clients.get(grant.client.index())?.lease.ttl.duration()?;
-    let expiry = (response.sent_at + ttl).micros().saturating_add_signed(clock_difference);
+    let expiry = (response.sent_at + ttl).micros().saturating_add_signed(holder_lag);
     Some(Instant::from_micros(expiry))
 }
 

@@ -1,4 +1,8 @@
 //! The shapes and labels of knobs, and the space for switches.
+//!
+//! A knob has one of three looks. A *quiet* knob is a small pill that shows its value on hover. A
+//! large knob is either a *ring* around the thing that it moves, or a *solid* pill at the end of a
+//! bar.
 
 use leaseline::trace::Role;
 
@@ -46,6 +50,8 @@ pub(in crate::view) fn place_knobs(canvas: &mut Canvas<'_>) -> Vec<Knob> {
     knobs
 }
 
+/// Creates a slider's knob. Returns `None` if the knob has no event or lane, or is quiet and out of
+/// view.
 fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     const DISTANCE_FROM_BLOCK_END: Px = px(16);
 
@@ -53,14 +59,19 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     let orientation = frame.orientation;
     let Event { process, at, motion, area } = anchor::find(canvas, slider)?;
     let emphasis = match canvas.options.emphasis {
+        // An endless value has its knob at the end of the axis.
         Emphasis::Quiet if !frame.is_on_axis(at) && slider.value != ENDLESS => return None,
+        // Only the first knob invites a drag.
         Emphasis::Inviting if canvas.options.sliders.first() != Some(slider) => Emphasis::Strong,
         emphasis => emphasis,
     };
 
+    // The knob sits on the line that its lane chose for it (its rail), or else on its event's
+    // handle, or else on the lane's main line.
     let line = canvas.lanes().iter().find(|lane| lane.process == process)?.line;
     let rail = canvas.find_rail(slider.target).map(|rail| rail.across);
     let across = rail.or(area.map(|area| orientation.across(area.middle()))).unwrap_or(line);
+
     let mut along = frame.along(at);
     let mut shapes = Vec::new();
     if let Target::Start(item) = slider.target
@@ -73,24 +84,33 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
         shapes.push(Shape::rect(block, "knob-target"));
     }
 
+    // The knob may move away from this point to keep text readable.
     let symbol = orientation.point(along, across);
-    let mut center = symbol;
-    let mut tooltip = Vec::new();
-    if emphasis == Emphasis::Quiet {
-        center = move_off_text(canvas, symbol, SMALL_BODY);
-        shapes.extend(small_shapes(orientation, center));
-        tooltip.extend(tooltip_shapes(frame, center, &slider.text()));
-    } else if is_ring(slider.target) {
-        center = move_off_text(canvas, symbol, RING_BODY);
-        canvas.placer.block(area_around(orientation, center, RING_CLEARANCE));
-        shapes.extend(tether(center, symbol));
-        shapes.extend(large_backdrop(center, emphasis));
-        shapes.extend(ring_shapes(orientation, center));
-    } else {
-        canvas.placer.block(area_around(orientation, center, LARGE_CLEARANCE));
-        shapes.extend(large_backdrop(center, emphasis));
-        shapes.extend(solid_shapes(orientation, center));
-    }
+    let center = match Look::of(slider.target, emphasis) {
+        Look::Quiet => {
+            let center = move_off_text(canvas, symbol, SMALL_BODY);
+            shapes.extend(small_shapes(orientation, center));
+            center
+        }
+        Look::Ring => {
+            let center = move_off_text(canvas, symbol, RING_BODY);
+            canvas.placer.block(area_around(orientation, center, RING_CLEARANCE));
+            shapes.extend(tether(center, symbol));
+            shapes.extend(large_backdrop(center, emphasis));
+            shapes.extend(ring_shapes(orientation, center));
+            center
+        }
+        Look::Solid => {
+            canvas.placer.block(area_around(orientation, symbol, LARGE_CLEARANCE));
+            shapes.extend(large_backdrop(symbol, emphasis));
+            shapes.extend(solid_shapes(orientation, symbol));
+            symbol
+        }
+    };
+    let tooltip = match emphasis {
+        Emphasis::Quiet => tooltip_shapes(frame, center, &slider.text()).into(),
+        Emphasis::Strong | Emphasis::Inviting => Vec::new(),
+    };
 
     let visible = frame.scale.range();
     let at = at.clamp(visible.from, visible.to);
@@ -107,17 +127,28 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     })
 }
 
-/// Returns whether a target's large knob is a ring. A ring moves a whole symbol or block, whereas a
-/// solid knob moves the end of one.
-const fn is_ring(target: Target) -> bool {
-    matches!(
-        target,
-        Target::Start(_)
+enum Look {
+    Quiet,
+    /// A large knob that moves a whole symbol or block.
+    Ring,
+    /// A large knob that moves the end of a bar or block.
+    Solid,
+}
+
+impl Look {
+    fn of(target: Target, emphasis: Emphasis) -> Self {
+        if emphasis == Emphasis::Quiet {
+            return Self::Quiet;
+        }
+        match target {
+            Target::Start(_)
             | Target::Delay(_)
             | Target::WorkBefore(..)
             | Target::Margin(_)
-            | Target::Renewal(_)
-    )
+            | Target::Renewal(_) => Self::Ring,
+            _ => Self::Solid,
+        }
+    }
 }
 
 /// Moves a knob across the time axis by the shortest distance that uncovers all text and keeps the
@@ -137,6 +168,7 @@ fn move_off_text(canvas: &Canvas<'_>, center: Point, size: Size) -> Point {
         is_inside && !texts.iter().any(|text| text.overlaps(knob))
     };
 
+    // Try ever longer moves, each in both directions.
     let offsets = (0..=MAX_SHIFT).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
     let moved_across = offsets.clone().map(|offset| orientation.shift(center, Px::ZERO, offset));
     let moved_along = offsets.map(|offset| orientation.shift(center, offset, Px::ZERO));
@@ -226,6 +258,7 @@ fn tooltip_shapes(frame: &Frame, knob: Point, text: &str) -> [Shape; 2] {
 fn label_knob(canvas: &mut Canvas<'_>, knob: &Knob) {
     let text = knob.slider.text();
     let SliderValues { min, now, max } = knob.aria_values();
+    // An arrow on either side of the text shows that the knob can move that way in time.
     let mut can_move_back = now > min;
     let mut can_move_forward = now < max;
     if knob.direction() < 0 {
@@ -295,6 +328,7 @@ pub(in crate::view) fn reserve_switch_area(canvas: &mut Canvas<'_>) -> Option<Ar
         return None;
     }
 
+    // The top edges of the candidates. A resource prefers those below its line.
     let above = GAPS.map(|gap| lane.line - gap - HEIGHT);
     let below = GAPS.map(|gap| lane.line + gap);
     let is_resource = matches!(canvas.info.role(lane.process), Role::Resource(_));

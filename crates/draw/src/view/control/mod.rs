@@ -21,6 +21,11 @@ pub(super) use draw::{place_knobs, reserve_switch_area};
 /// The value of a lease that never expires, or of keys that are kept forever.
 pub const ENDLESS: i64 = i64::MAX;
 
+/// The value of a [`Target::Fence`] that only writes raise.
+const FENCE_ON_WRITES: i64 = 0;
+/// The value of a [`Target::Fence`] that reads raise too.
+const FENCE_ON_READS: i64 = 1;
+
 const MILLION: i64 = 1_000_000;
 
 /// The meaning of a slider's value. Values are in microseconds unless stated otherwise.
@@ -129,11 +134,12 @@ enum Motion {
     Since(i64),
     /// The value is the time that remains until an instant.
     Until(Instant),
-    /// The value changes by the distance from an instant, not counting the given disjoint pauses.
-    RunningTime(Instant, Vec<TimeRange>),
+    /// The value changes by the distance from `origin`, not counting the `pauses`, which are
+    /// disjoint.
+    RunningTime { origin: Instant, pauses: Vec<TimeRange> },
     /// The value is a clock rate. A higher rate shortens the range in proportion.
     Rate(TimeRange),
-    /// The value is 1 before an instant and 0 after that instant.
+    /// The value is [`FENCE_ON_READS`] before an instant and [`FENCE_ON_WRITES`] from then on.
     Threshold(Instant),
 }
 
@@ -166,7 +172,7 @@ impl Slider {
             (Target::Retention(_), ENDLESS) => return None,
             (_, ENDLESS) => "never".to_owned(),
             (Target::ClockRate(_) | Target::Allowance, ppm) => ppm.to_string(),
-            (Target::Fence(_), 0) => "writes".to_owned(),
+            (Target::Fence(_), FENCE_ON_WRITES) => "writes".to_owned(),
             (Target::Fence(_), _) => "reads-and-writes".to_owned(),
             (_, value) => Offset::from_micros(value).to_string(),
         })
@@ -194,7 +200,7 @@ impl Slider {
             (Target::Allowance, _) => format!("covers {percent}% drift"),
             (Target::Retention(_), ENDLESS) => "kept forever".to_owned(),
             (Target::Retention(_), _) => format!("kept {time}"),
-            (Target::Fence(_), 0) => "rises on writes".to_owned(),
+            (Target::Fence(_), FENCE_ON_WRITES) => "rises on writes".to_owned(),
             (Target::Fence(_), _) => "rises on reads too".to_owned(),
         }
     }
@@ -211,6 +217,7 @@ impl Slider {
         Self { value, ..self.clone() }
     }
 
+    /// Returns the snapping interval. A fence has only two values, so its interval never changes.
     fn step(&self, precision: Precision) -> i64 {
         match precision {
             _ if matches!(self.target, Target::Fence(_)) => 1,
@@ -225,7 +232,7 @@ impl Knob {
     /// Returns 1 if moving the knob to a later time raises the value, and -1 otherwise.
     pub const fn direction(&self) -> i64 {
         match self.motion {
-            Motion::Since(_) | Motion::RunningTime(..) => 1,
+            Motion::Since(_) | Motion::RunningTime { .. } => 1,
             Motion::Until(_) | Motion::Rate(_) | Motion::Threshold(_) => -1,
         }
     }
@@ -252,10 +259,12 @@ impl Knob {
             return slider.with_value(ENDLESS);
         }
         // The limits themselves need not be multiples of the step.
-        match value {
-            _ if value <= slider.min => slider.with_value(slider.min),
-            _ if value >= max => slider.with_value(max),
-            _ => slider.snapped(value, Precision::Normal),
+        if value <= slider.min {
+            slider.with_value(slider.min)
+        } else if value >= max {
+            slider.with_value(max)
+        } else {
+            slider.snapped(value, Precision::Normal)
         }
     }
 
@@ -300,20 +309,24 @@ impl Knob {
         match &self.motion {
             Motion::Since(origin) => micros(at) - origin,
             Motion::Until(end) => micros(*end) - micros(at),
-            Motion::RunningTime(from, pauses) => {
+            Motion::RunningTime { origin, pauses } => {
                 // The microseconds from the start of the run in which the client was not paused.
                 let running = |until: Instant| {
                     let paused = pauses.iter().map(|pause| until.min(pause.to).since(pause.from));
                     micros(paused.fold(until, |rest, pause| rest - pause))
                 };
-                self.slider.value + running(at) - running(*from)
+                self.slider.value + running(at) - running(*origin)
             }
             Motion::Rate(range) => {
-                let length = at.since(range.from).micros().max(1);
-                let ratio = range.duration().micros() as f64 / length as f64;
-                ((MILLION + self.slider.value) as f64 * ratio) as i64 - MILLION
+                // To end the range in half the time, a clock must run twice as fast. Its speed is
+                // a million plus its drift, in parts per million.
+                let new_length = at.since(range.from).micros().max(1);
+                let speedup = range.duration().micros() as f64 / new_length as f64;
+                let speed = MILLION + self.slider.value;
+                (speed as f64 * speedup) as i64 - MILLION
             }
-            Motion::Threshold(middle) => i64::from(at < *middle),
+            Motion::Threshold(middle) if at < *middle => FENCE_ON_READS,
+            Motion::Threshold(_) => FENCE_ON_WRITES,
         }
     }
 }

@@ -1,4 +1,9 @@
 //! Chooses the events that matter and writes their captions.
+//!
+//! A *beat* is a moment at which playback shows a caption. The [`Narrator`] first collects every
+//! event that could be told as a [`Candidate`] with a [`Rank`]. [`find`] then keeps the most
+//! important ones. The *causal chain* is the list of events with which the report explains its
+//! verdict.
 
 use leaseline::Run;
 use leaseline::sim::id::{FencingToken, ProcessId, RecordId};
@@ -18,6 +23,13 @@ use super::Beat;
 const MAX_BEATS: usize = 12;
 /// The number of sentences that fit into a caption.
 const MAX_SENTENCES: usize = 2;
+
+/// Whether captions speak of fencing tokens.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Tokens {
+    Mentioned,
+    Omitted,
+}
 
 /// The order in which events claim the available beats.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -51,9 +63,10 @@ struct Narrator<'a> {
 
 /// Returns the beats in `range`, in order. A story that continues an earlier one omits the events
 /// at its first instant, which have been told already.
-pub(super) fn find(run: &Run, range: TimeRange, mentions_tokens: bool) -> Vec<Beat> {
+pub(super) fn find(run: &Run, range: TimeRange, tokens: Tokens) -> Vec<Beat> {
     let info = &run.plan.run_info;
     let history = &run.report.history;
+    let mentions_tokens = tokens == Tokens::Mentioned;
     let mut narrator = Narrator { run, info, history, mentions_tokens, candidates: Vec::new() };
     narrator.tell_faults();
     narrator.tell_leases();
@@ -69,6 +82,7 @@ pub(super) fn find(run: &Run, range: TimeRange, mentions_tokens: bool) -> Vec<Be
     candidates.sort_compact_by_key(|candidate| (candidate.rank, candidate.at));
     candidates.truncate(MAX_BEATS);
     candidates.sort_compact_by_key(|candidate| (candidate.at, candidate.record));
+    // Drop a routine event that only repeats the previous sentence.
     candidates.dedup_by(|next, kept| next.rank == Rank::Routine && next.clause == kept.clause);
 
     // Simultaneous events share a beat. It keeps the last ones, which are the consequences.
@@ -82,13 +96,14 @@ pub(super) fn find(run: &Run, range: TimeRange, mentions_tokens: bool) -> Vec<Be
 }
 
 impl Rank {
-    /// Returns the rank of the `index`th event of its kind.
+    /// Returns the rank of the `index`th event of its kind. The first two set the scene.
     const fn nth(index: usize) -> Self {
         if index < 2 { Self::Context } else { Self::Routine }
     }
 }
 
 impl Narrator<'_> {
+    /// Adds a candidate at the time of `record`.
     fn tell(&mut self, record: RecordId, rank: Rank, clause: String) {
         let at = self.run.trace.get(record).at;
         self.candidates.push(Candidate { at, record: Some(record), rank, clause });
@@ -112,6 +127,7 @@ impl Narrator<'_> {
         token.filter(|_| self.mentions_tokens).map(|token| format!("{noun} {token}"))
     }
 
+    /// Returns whether a record is in the causal chain.
     fn is_cause(&self, record: RecordId) -> bool {
         self.run.report.chain.iter().any(|link| link.record == record)
     }
@@ -122,10 +138,11 @@ impl Narrator<'_> {
         belief.is_some_and(|belief| self.history.wrong_since(belief, at).is_some())
     }
 
+    /// Tells pauses, crashes, restarts, clock steps and the starts of other faults.
     fn tell_faults(&mut self) {
         let Self { run, history, .. } = *self;
         let mut faults_told = Vec::new();
-        let mut count = 0;
+        let mut event_count = 0;
         for record in &run.trace.records {
             let clause = match record.kind {
                 RecordKind::PauseStarted { .. } => {
@@ -154,14 +171,15 @@ impl Narrator<'_> {
                 }
                 _ => continue,
             };
-            // A fault's start and end are two events.
-            self.tell(record.number, Rank::nth(count / 2), clause);
-            count += 1;
+            // Faults tend to come as a start and an end, so rank the events in pairs.
+            self.tell(record.number, Rank::nth(event_count / 2), clause);
+            event_count += 1;
         }
     }
 
     fn fault_start(&self, fault: &FaultInfo) -> String {
         match fault.cuts[..] {
+            // Both directions of a single link.
             [link, back] if back == link.reversed() => {
                 format!(
                     "the link between {} and {} fails",
@@ -191,6 +209,7 @@ impl Narrator<'_> {
     }
 
     fn tell_leases(&mut self) {
+        // A token is worth mentioning only if some resource gets to see it.
         let is_checked = self.info.resources().any(|resource| self.info.sees_tokens(resource));
         for (index, grant) in self.history.grants.iter().enumerate() {
             let name = self.name(grant.client);
@@ -248,6 +267,7 @@ impl Narrator<'_> {
         }
     }
 
+    /// Describes what a resource did with a write.
     fn decision(&self, write: &Operation) -> String {
         let sender = self.name(write.sender);
         let target = match self.info.resources().count() {
@@ -292,9 +312,10 @@ impl Narrator<'_> {
             if let Some(next) = later_roles.find(|role| role.replica == leader.replica)
                 && next.range.from == leader.range.to
             {
-                let clause = match self.mentions_tokens && next.term > leader.term {
-                    true => format!("{name} hears of term {} and steps down", next.term),
-                    false => format!("{name} steps down"),
+                let clause = if self.mentions_tokens && next.term > leader.term {
+                    format!("{name} hears of term {} and steps down", next.term)
+                } else {
+                    format!("{name} steps down")
                 };
                 self.tell(next.record, Rank::nth(index), clause);
             }
@@ -339,6 +360,7 @@ impl Narrator<'_> {
         Some(format!("{} asks {} for the value", self.name(request.from), self.name(request.to)))
     }
 
+    /// Describes the response to a read or write. Returns `None` if no replica responded.
     fn answer(&self, operation: &RegisterOperation) -> Option<String> {
         let replica = self.name(operation.responder?);
         let client = self.name(operation.client);
@@ -354,7 +376,8 @@ impl Narrator<'_> {
         })
     }
 
-    /// Promotes the events of the causal chain, and adds those that have not been told.
+    /// Promotes the events of the causal chain, and adds those that have not been told. It must run
+    /// last. Events are matched by time, because not every candidate has a record.
     fn tell_causes(&mut self) {
         for link in &self.run.report.chain {
             let at = self.run.trace.get(link.record).at;

@@ -1,4 +1,7 @@
 //! A run told as a short film: the events that matter, their captions, and the pace between them.
+//!
+//! There are two kinds of time here. *Simulated* time is an [`Instant`] of the run, and *playing*
+//! time is the [`Duration`] for which the viewer has watched. Keyframes tie them together.
 
 mod beats;
 
@@ -8,6 +11,8 @@ mod tests;
 use leaseline::Run;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
+
+use beats::Tokens;
 
 /// The playing time that each beat adds, in seconds.
 const SECONDS_PER_BEAT: f64 = 1.5;
@@ -31,7 +36,7 @@ pub struct Beat {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Story {
     beats: Vec<Beat>,
-    /// The instants at which time slows down, from the start of the range to its end.
+    /// The instants at which time slows down, from the start of the range to its end. Never empty.
     keyframes: Vec<Keyframe>,
 }
 
@@ -45,16 +50,15 @@ struct Keyframe {
 impl Story {
     /// Tells the part of `run` that lies in `range`.
     pub fn new(run: &Run, range: TimeRange) -> Self {
-        Self::tell(run, range, true)
+        Self::paced(run, range, beats::find(run, range, Tokens::Mentioned))
     }
 
     /// Tells a run to someone who has not heard of fencing tokens yet.
     pub fn without_tokens(run: &Run, range: TimeRange) -> Self {
-        Self::tell(run, range, false)
+        Self::paced(run, range, beats::find(run, range, Tokens::Omitted))
     }
 
-    fn tell(run: &Run, range: TimeRange, mentions_tokens: bool) -> Self {
-        let beats = beats::find(run, range, mentions_tokens);
+    fn paced(run: &Run, range: TimeRange, beats: Vec<Beat>) -> Self {
         let keyframes = pace(run, range, &beats);
         Self { beats, keyframes }
     }
@@ -133,10 +137,12 @@ fn pace(run: &Run, range: TimeRange, beats: &[Beat]) -> Vec<Keyframe> {
     instants.sort_compact();
     instants.dedup();
 
+    // The playing time of the segment between two keyframes.
     let seconds = |[from, to]: &[Instant; 2]| {
         let dwell = if is_beat(*from) { SECONDS_PER_BEAT } else { FLIGHT_SECONDS };
         dwell + TRAVEL_SECONDS * ratio(to.since(*from), range.duration())
     };
+    // A story that would be too long is sped up evenly.
     let total: f64 = instants.array_windows().map(seconds).sum();
     let compression = (MAX_SECONDS / total).min(1.0);
 

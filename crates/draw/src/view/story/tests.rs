@@ -44,6 +44,7 @@ fn reach(shape: &Shape) -> Option<Px> {
     let farthest = |points: &[Point]| points.iter().map(|point| point.x).max();
     match shape {
         Shape::Rect { class, .. } | Shape::Lines { class, .. } if is_furniture(class) => None,
+        // A rectangle that is small or well rounded is a mark or a tag, not an interval.
         Shape::Rect { area, radius, .. } if area.w <= px(60) || *radius >= px(8) => Some(area.x),
         Shape::Rect { area, .. } => Some(area.right()),
         Shape::Lines { lines, .. } => lines.iter().map(|(from, to)| from.x.max(to.x)).max(),
@@ -149,7 +150,8 @@ fn a_lease_counts_down_and_a_rejected_write_bounces() {
     assert!(scene.labels().any(|label| label.text == "2.0\u{a0}s left"));
 
     let write = history.writes.last().unwrap();
-    let half = write.decided_at.since(write.sent_at).divided_by(2);
+    let half_flight = write.decided_at.since(write.sent_at).divided_by(2);
+    // Returns the height of the pill that shows the write on its way.
     let packet = |now| {
         let scene = scene_at(&run, now, ViewMode::Simple);
         let figure = scene.figures().find(|figure| figure.test_id.as_deref() == Some("packet"))?;
@@ -158,7 +160,8 @@ fn a_lease_counts_down_and_a_rejected_write_bounces() {
     };
     let departure = packet(write.sent_at).unwrap();
     let approach = packet(write.decided_at - Duration::from_micros(1)).unwrap();
-    let rebound = packet(write.decided_at + half).unwrap();
+    let rebound = packet(write.decided_at + half_flight).unwrap();
+    // A is above the resource, so y grows on the way there.
     assert!(departure < rebound && rebound < approach);
     assert_eq!(packet(write.decided_at + Duration::from_seconds(1)), None);
 }
