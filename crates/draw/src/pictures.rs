@@ -77,12 +77,15 @@ pub fn svg(picture: &Picture<'_>) -> String {
 /// Returns a prefix for element ids, so that several pictures can be inlined in one document.
 fn unique_id(picture: &Picture<'_>) -> String {
     // Use FNV-1a, because the standard library's hash may change between Rust releases.
-    let mut hash = 0xcbf2_9ce4_8422_2325_u64;
+    const FNV_OFFSET_BASIS: u64 = 0xcbf2_9ce4_8422_2325;
+    const FNV_PRIME: u64 = 0x0000_0100_0000_01b3;
+
+    let mut hash = FNV_OFFSET_BASIS;
     let playhead = picture.playhead.map_or(0, Instant::micros);
     let size = picture.scene.frame.size;
     let key = format!("{} {:?} {playhead} {} {}", picture.title, picture.theme, size.x, size.y);
     for byte in key.bytes().chain(picture.description.bytes()) {
-        hash = (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3);
+        hash = (hash ^ u64::from(byte)).wrapping_mul(FNV_PRIME);
     }
     format!("ll{:08x}", hash >> 32)
 }
@@ -112,7 +115,7 @@ pub fn style(theme: Theme) -> String {
     apply_theme(DRAWING_CSS, theme)
 }
 
-/// Replaces the CSS variables in `rules` with a theme's values.
+/// Replaces the CSS variables in `css` with a theme's values, and drops the rules for handles.
 fn apply_theme(css: &str, theme: Theme) -> String {
     let mut rules = split_rules(&css.replace("var(--sans)", FONTS));
     // A file has no handles.
@@ -167,6 +170,7 @@ fn declarations(block: &str) -> impl Iterator<Item = (&'static str, &'static str
 /// comments.
 fn split_rules(css: &str) -> Vec<String> {
     let rule = |text: &str| {
+        // Comments only ever precede a rule, which a test ensures.
         let code = text.rsplit("*/").next().unwrap_or(text);
         code.split_whitespace().collect::<Vec<_>>().join(" ")
     };
@@ -222,7 +226,7 @@ mod tests {
         }
         for (name, run) in gallery_runs().into_iter().chain(stress_runs()) {
             // One theme is enough here, because themes differ only in color.
-            for (width, layout) in [layouts[0], layouts[2]] {
+            for (width, layout) in [("1034", Layout::full(1034)), ("390", Layout::full(390))] {
                 check(format!("{name} {width}"), picture(&run, layout, Theme::Light));
             }
         }

@@ -128,6 +128,7 @@ impl Width {
     /// Returns a warning if `scene` is hard to read at this width.
     pub fn warning(self, scene: &Scene) -> Option<String> {
         let points = self.label_points(scene);
+        // Round down to a tenth, so that the number is never shown as reaching the limit.
         let shown = (points * 10.0).floor() / 10.0;
         match self.medium {
             Medium::Slide => (points < MIN_SLIDE_LABEL_POINTS).then(|| {
@@ -160,24 +161,27 @@ impl FromStr for Width {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
+        const SYNTAX_ERROR: &str =
+            "must be a number with the unit cm, mm, in, pt or px, such as 12cm, or the word slide";
+
         let text = text.trim().to_ascii_lowercase().replace(',', ".");
         if text == "slide" {
             return Ok(Self::SLIDE);
         }
 
-        let length =
-            UNITS.iter().find_map(|(unit, count)| Some((text.strip_suffix(unit)?, *count)));
-        let (number, per_inch) =
-            length.unwrap_or((text.strip_suffix("px").unwrap_or(&text), PIXELS_PER_INCH));
-        // `str::parse` would add its tables to the page's download, which already has this parser.
-        let number: f64 = serde_json::from_str(number.trim_end().trim_end_matches('.'))
-            .map_err(|_| "must be a number with the unit cm, mm, in, pt or px, such as 12cm, or the word slide")?;
+        let paper_unit = UNITS.iter().find(|(unit, _)| text.ends_with(unit));
+        let (unit, per_inch) = paper_unit.copied().unwrap_or(("px", PIXELS_PER_INCH));
+        let digits = text.strip_suffix(unit).unwrap_or(&text);
+        // `str::parse` would add its float tables to the page, which already has serde_json's.
+        let number: f64 = serde_json::from_str(digits.trim_end().trim_end_matches('.'))
+            .map_err(|_| SYNTAX_ERROR)?;
+
         // Round down, so that the figure never extends into the margin.
         let pixels = (number * PIXELS_PER_INCH / per_inch) as u32;
         if !PIXEL_RANGE.contains(&pixels) {
             return Err("must be from 240 to 8000 pixels, or from 6.4cm to 211cm");
         }
-        let medium = if length.is_some() { Medium::Paper } else { Medium::Screen };
+        let medium = if paper_unit.is_some() { Medium::Paper } else { Medium::Screen };
         Ok(Self { pixels, medium })
     }
 }

@@ -1,5 +1,7 @@
 //! SVG definitions of the hatched fills.
 
+use std::ops::Range;
+
 use yew::{Html, html};
 
 use super::shape::Renderer;
@@ -23,21 +25,24 @@ impl Hatch {
     }
 }
 
-/// Parallel stripes. `bands` holds the start and end of each stripe within one `period`, in pixels.
+/// The geometry of a hatch: parallel stripes that repeat.
 struct Stripes {
     hatch: Hatch,
+    /// The distance after which the stripes repeat, in pixels.
     period: f32,
-    bands: &'static [(f32, f32)],
+    /// The extent of each stripe within one period.
+    bands: &'static [Range<f32>],
+    /// The clockwise rotation in degrees. At 0, the stripes are vertical.
     angle: f32,
 }
 
 const STRIPES: [Stripes; 6] = [
-    Stripes { hatch: Hatch::Pause, period: 8.0, bands: &[(0.6, 1.4)], angle: 45.0 },
-    Stripes { hatch: Hatch::Throttle, period: 6.0, bands: &[(0.5, 1.5), (2.5, 3.5)], angle: 0.0 },
-    Stripes { hatch: Hatch::Late, period: 5.0, bands: &[(0.6, 1.4)], angle: 45.0 },
-    Stripes { hatch: Hatch::Overtime, period: 7.0, bands: &[(0.7, 1.3)], angle: 45.0 },
-    Stripes { hatch: Hatch::Fence, period: 6.0, bands: &[(2.4, 3.6)], angle: 0.0 },
-    Stripes { hatch: Hatch::FenceDown, period: 6.0, bands: &[(2.4, 3.6)], angle: 90.0 },
+    Stripes { hatch: Hatch::Pause, period: 8.0, bands: &[0.6..1.4], angle: 45.0 },
+    Stripes { hatch: Hatch::Throttle, period: 6.0, bands: &[0.5..1.5, 2.5..3.5], angle: 0.0 },
+    Stripes { hatch: Hatch::Late, period: 5.0, bands: &[0.6..1.4], angle: 45.0 },
+    Stripes { hatch: Hatch::Overtime, period: 7.0, bands: &[0.7..1.3], angle: 45.0 },
+    Stripes { hatch: Hatch::Fence, period: 6.0, bands: &[2.4..3.6], angle: 0.0 },
+    Stripes { hatch: Hatch::FenceDown, period: 6.0, bands: &[2.4..3.6], angle: 90.0 },
 ];
 
 /// The blur on each side of a stripe's edge, in pixels. Gradients are not antialiased.
@@ -53,44 +58,47 @@ pub(super) fn hatches(renderer: &Renderer) -> Html {
 }
 
 impl Stripes {
+    /// Renders a tile: a background of one period, with the stripes on top. `drawing` is the id
+    /// prefix of the timeline.
     fn pattern(&self, drawing: &str) -> Html {
         let name = self.hatch.name();
         let period = self.period;
-        let band = |(from, to): (f32, f32), suffix| {
-            html! {
-                <path class={format!("h-{name}{suffix}")} d={format!("M{from} 0H{to}V{period}H{from}Z")} />
-            }
+        let band = |&Range { start, end }: &Range<f32>, suffix| {
+            let outline = format!("M{start} 0H{end}V{period}H{start}Z");
+            html! { <path class={format!("h-{name}{suffix}")} d={outline} /> }
         };
         html! {
             <pattern id={format!("{drawing}-{name}")} patternUnits="userSpaceOnUse"
                 width={period.to_string()} height={period.to_string()}
                 patternTransform={format!("rotate({})", self.angle)}>
-                { band((0.0, period), "-between") }
-                { for self.bands.iter().map(|stripe| band(*stripe, "")) }
+                { band(&(0.0..period), "-between") }
+                { for self.bands.iter().map(|stripe| band(stripe, "")) }
             </pattern>
         }
     }
 
+    /// Renders the same stripes as a repeating gradient, with two stops at each edge of a stripe.
     fn gradient(&self, drawing: &str) -> Html {
         let name = self.hatch.name();
-        let stop = |(position, class): (f32, String)| {
-            html! { <stop class={class} offset={format!("{:.3}", position / self.period)} /> }
+        let stripe_class = format!("h-{name}");
+        let background_class = format!("h-{name}-between");
+        let stop = |position: f32, class: &String| {
+            let offset = format!("{:.3}", position / self.period);
+            html! { <stop class={class.clone()} {offset} /> }
         };
-        let stops = self.bands.iter().flat_map(|(from, to)| {
-            let line = format!("h-{name}");
-            let between = format!("h-{name}-between");
+        let stops = self.bands.iter().flat_map(|band| {
             [
-                (from - FEATHER, between.clone()),
-                (from + FEATHER, line.clone()),
-                (to - FEATHER, line),
-                (to + FEATHER, between),
+                stop(band.start - FEATHER, &background_class),
+                stop(band.start + FEATHER, &stripe_class),
+                stop(band.end - FEATHER, &stripe_class),
+                stop(band.end + FEATHER, &background_class),
             ]
         });
         html! {
             <linearGradient id={format!("{drawing}-{name}")} gradientUnits="userSpaceOnUse"
                 x2={self.period.to_string()} spreadMethod="repeat"
                 gradientTransform={format!("rotate({})", self.angle)}>
-                { for stops.map(stop) }
+                { for stops }
             </linearGradient>
         }
     }

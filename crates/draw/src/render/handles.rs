@@ -1,4 +1,9 @@
 //! Drag handles. Their `data-*` attributes tell the page's event handlers what is being dragged.
+//!
+//! `data-grip` names the part of an item that a drag moves: its `start`, `end` or `body`. For
+//! keyboards and screen readers, each handle is also an ARIA slider. In the CSS classes, `hit` is
+//! an invisible pointer target, `pill` a visible grip, and `ring` the outline for focus or
+//! selection.
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::RequestKind;
@@ -36,7 +41,7 @@ pub(super) fn lane(props: &LaneProps) -> Html {
 
     let LaneProps { name, frame, .. } = props;
     let process = props.process.0.to_string();
-    let track = props.line.map(|line| {
+    let line_area = props.line.map(|line| {
         let along = frame.axis_span();
         frame.orientation.area(along, Span::around(line, MIN_TARGET.half()))
     });
@@ -46,13 +51,15 @@ pub(super) fn lane(props: &LaneProps) -> Html {
             if let Some(area) = props.name_area {
                 <g class={classes!("lane-name", props.is_selected.then_some("is-selected"))}
                     data-lane={process.clone()} data-testid={format!("name-{name}")}
-                    role="button" tabindex="0" aria-haspopup="dialog" aria-label={format!("Settings of {name}")}>
+                    role="button" tabindex="0" aria-haspopup="dialog"
+                    aria-label={format!("Settings of {name}")}>
                     { rect(area, CORNER_RADIUS, "") }
                 </g>
             }
-            if let Some(area) = track {
+            if let Some(area) = line_area {
                 <g class="lane-line" data-line={process} data-testid={format!("line-{name}")}
-                    role="button" tabindex="0" aria-label={format!("Add to the timeline of {name}")}>
+                    role="button" tabindex="0"
+                    aria-label={format!("Add to the timeline of {name}")}>
                     { rect(area, CORNER_RADIUS, "") }
                 </g>
             }
@@ -74,6 +81,7 @@ pub(super) fn markers(handle: &Handle) -> Vec<Shape> {
     Vec::from_iter(ring)
 }
 
+/// Renders the handle of a step, a message, a fault or a leader transfer.
 fn non_pause_handle(handle: &Handle, frame: &Frame) -> Html {
     let mut group = item_group(handle.item, "handle", handle.test_id.clone());
     group.add_child(html! { <title>{ &handle.title }</title> });

@@ -1,4 +1,7 @@
 //! The key to a drawing's symbols.
+//!
+//! Each view has a table of entries. A swatch uses the same CSS classes as the drawing, so it
+//! follows the theme; `h0` and `h1` are the colors of the first two clients or replicas.
 
 use leaseline::trace::RunInfo;
 use yew::{Html, html};
@@ -124,16 +127,14 @@ const REGISTER: &[Entry] = &[
 
 /// Renders the legend for a run. It reuses the hatches of the drawing whose id prefix is `id`.
 pub fn legend(info: &RunInfo, view: ViewMode, id: &str) -> Html {
-    let sections = match &info.group {
-        None if view == ViewMode::Simple => {
-            [SIMPLE_LOCK, &[("lower tokens are rejected", FENCE)], &[]]
-        }
-        None => [LOCK, RESOURCE, &[("tokens rejected from here on", FENCE)]],
-        Some(_) if view == ViewMode::Simple => [SIMPLE_RAFT, &[], &[]],
+    let sections: &[&[Entry]] = match &info.group {
+        None if view == ViewMode::Simple => &[SIMPLE_LOCK, &[("lower tokens are rejected", FENCE)]],
+        None => &[LOCK, RESOURCE, &[("tokens rejected from here on", FENCE)]],
+        Some(_) if view == ViewMode::Simple => &[SIMPLE_RAFT],
         Some(group) if group.writes_externally => {
-            [RAFT, RESOURCE, &[("lower terms are rejected", FENCE)]]
+            &[RAFT, RESOURCE, &[("lower terms are rejected", FENCE)]]
         }
-        Some(_) => [RAFT, REGISTER, &[]],
+        Some(_) => &[RAFT, REGISTER],
     };
     let layer = |layer: &Layer| match *layer {
         Path(class, d) => html! { <path {class} {d} /> },
@@ -142,7 +143,7 @@ pub fn legend(info: &RunInfo, view: ViewMode, id: &str) -> Html {
     };
     html! {
         <ul class="legend" aria-label="Legend">
-            { for sections.into_iter().flatten().map(|(meaning, layers)| html! {
+            { for sections.iter().copied().flatten().map(|(meaning, layers)| html! {
                 <li>
                     <svg class="ll" width="26" height="14" viewBox="0 0 26 14" aria-hidden="true">
                         { for layers.iter().map(layer) }

@@ -116,6 +116,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
     };
     let chip = playhead.map(|at| ChipProps { frame: *frame, at, editable: *editable });
     let limit = props.limit.and_then(|limit| scene.harmful_extension(limit.pause, limit.duration));
+
     html! {
         <svg class={frame.svg_class()} data-testid="timeline" width={size.x} height={size.y}
             viewBox={view_box} role={if *editable { "group" } else { "img" }}
@@ -149,7 +150,8 @@ pub fn hatches(id: &'static str) -> Html {
     defs::hatches(&Renderer { id: id.into(), ..Renderer::default() })
 }
 
-/// The shapes of one lane, or of the background, at one depth.
+/// A *section*: the shapes of one lane, or of the background, at one depth. Each section is
+/// memoized, so a drag re-renders only those that changed.
 #[derive(PartialEq)]
 struct SectionProps {
     shapes: Shared<Vec<Shape>>,
@@ -183,9 +185,12 @@ fn markers(props: &TimelineProps) -> Html {
 /// Renders all handles. Their order never changes, because moving an element takes its focus away.
 fn all_handles(props: &TimelineProps) -> Html {
     let TimelineProps { scene, before_drag, selected, .. } = props;
+    // Knobs need only `props.editable`. This flag governs all other handles.
     let editable = props.editable && !props.knobs_only;
+
+    // A lane's handles are invisible and slow to update, so they stay as they were before a drag.
     let before_drag = before_drag.as_ref().unwrap_or(scene);
-    let others = before_drag.lanes.iter().filter(|_| editable).map(|lane| {
+    let lanes = before_drag.lanes.iter().filter(|_| editable).map(|lane| {
         let props = LaneProps {
             process: lane.process,
             name: lane.name.clone(),
@@ -197,20 +202,23 @@ fn all_handles(props: &TimelineProps) -> Html {
         };
         keyed(lane.process.0, props, handles::lane)
     });
+
     let axis = editable
         .then(|| part(AxisProps { frame: scene.frame, playhead: props.playhead }, playhead::axis));
+
     let pauses = scene.lanes.iter().flat_map(Lane::pauses).map(|pause| {
         let frame = scene.frame;
         let selected = *selected == Some(pause.item);
         let props = PauseProps { pause: pause.clone(), frame, selected, editable };
         keyed(pause.test_id.as_str(), props, handles::pause)
     });
+
     let knob_count = if props.editable { scene.knobs.len() } else { 0 };
     let knobs = (0..knob_count).filter_map(|index| knob(scene, index));
 
     html! {
         <>
-            <g>{ for others }</g>
+            <g>{ for lanes }</g>
             { for selected.and_then(|item| scene.handle(item)).map(handles::selection) }
             <g>{ for pauses }</g>
             <g>{ for knobs }</g>
@@ -223,6 +231,7 @@ fn all_handles(props: &TimelineProps) -> Html {
 fn knob(scene: &Scene, index: usize) -> Option<Html> {
     let knob = &scene.knobs[index];
     let pointer = &knob.slider.pointer;
+    // Several knobs can edit one value, but their keys must differ.
     let is_repeat = scene.knobs[..index].iter().any(|other| other.slider.pointer == *pointer);
     let key = if is_repeat { format!("{pointer}#{index}") } else { pointer.clone() };
     let lane = scene.lane(knob.process)?.name.clone();

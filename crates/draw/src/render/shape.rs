@@ -149,6 +149,7 @@ fn polyline_path(points: &[Point]) -> String {
 /// `paint-order` would otherwise paint the halo over the letters.
 fn portable_text(label: &Label) -> Html {
     let class = label.class.to_string();
+    // The classes `halo` and `on-…` outline the text in the color of its background.
     if !class.split(' ').any(|name| name == "halo" || name.starts_with("on-")) {
         return text(label, &class);
     }

@@ -63,8 +63,9 @@ fn test_ids_are_present_and_unique() {
 #[test]
 fn handles_are_sliders_with_names_and_values() {
     let svg = render_editable(Layout::full(1034));
-    let (_, end) = svg.split_once("data-testid=\"pause-A-1-end\"").unwrap();
-    let (end, _) = end.split_once('>').unwrap();
+    // Cut out the attributes of the handle at the end of the pause.
+    let (_, rest) = svg.split_once("data-testid=\"pause-A-1-end\"").unwrap();
+    let (tag, _) = rest.split_once('>').unwrap();
     for attribute in [
         "role=\"slider\"",
         "tabindex=\"0\"",
@@ -77,7 +78,7 @@ fn handles_are_sliders_with_names_and_values() {
         "data-process=\"0\"",
         "data-place=\"0\"",
     ] {
-        assert!(end.contains(attribute), "{attribute} in {end}");
+        assert!(tag.contains(attribute), "{attribute} in {tag}");
     }
 }
 
@@ -88,11 +89,13 @@ fn dragging_a_pause_keeps_the_other_handles() {
         let picture = TimelineProps::picture(scene("paused-holder"), "ll");
         render_to_string(TimelineProps { before_drag, editable: true, ..picture }, timeline)
     };
+    // Returns the tooltip of the handle on the response to A's write.
     let title = |svg: &str| {
         let (_, handle) = svg.split_once("data-testid=\"head-A.write#1.reply\"").unwrap();
         let (_, title) = handle.split_once("<title>").unwrap();
         title.split_once("</title>").unwrap().0.to_owned()
     };
+
     assert!(title(&draw(None)).contains("arrives at 15.4"));
     let svg = draw(Some(scene("paused-holder, no pause")));
     assert!(title(&svg).contains("arrives at 9.2"), "expected the old title: {}", title(&svg));
@@ -132,7 +135,7 @@ fn marks_differ_without_their_colors() {
         assert!(seen.insert(strip_classes(&svg)), "{mark:?}");
     }
 
-    // Clients that share a hue do not share a badge.
+    // Clients that share a hue do not share a badge. There are 6 hues and 6 badges.
     let clients: Vec<_> = (0..36).map(|n| Appearance::for_client(ProcessId(n))).collect();
     for (n, appearance) in clients.iter().enumerate() {
         assert!(!clients[..n].contains(appearance), "client {n}");
