@@ -24,6 +24,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
         }
     }
 
+    // The Simple view has no grid. It names its axis instead, unless that shows the time of day.
     if !canvas.is_simple() {
         canvas.add(Depth::Grid, Shape::lines(grid, "grid"));
     } else if frame.time_format.start.is_none() {
@@ -62,6 +63,7 @@ impl Frame {
             (across.end - NOTCH_OVERLAP, across.end + NOTCH_SIZE)
         };
         let (left, right) = orientation.line_along(Span::around(along, NOTCH_SIZE), base);
+        // A triangle, from one end of its base to the tip and on to the other end.
         let notch = Shape::polyline(vec![left, orientation.point(along, tip), right], "chip");
         let label =
             Label::centered(text, area.middle(), Tone::Number).with_class("chip-text quiet");

@@ -1,4 +1,9 @@
 //! Collects the shapes, handles and labels of a scene.
+//!
+//! Drawing code begins a lane and then adds shapes to it, each at a [`Depth`]. It also tells the
+//! [`Placer`] which areas are taken. Most labels are only queued, with a [`Priority`] and the
+//! [`Site`] that they annotate. They are placed later, when the obstacles are known, and dropped if
+//! there is no room.
 
 use std::collections::BTreeMap;
 use std::rc::Rc;
@@ -8,7 +13,7 @@ use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::TimeRange;
 use leaseline::trace::history::{History, Message, Operation, StepStart};
-use leaseline::trace::{Role, RunInfo, describe};
+use leaseline::trace::{Role, RunInfo, StepInfo, describe};
 
 use super::control::{Rail, RateBar, Target};
 use super::gesture::TimelineItem;
@@ -56,6 +61,7 @@ impl Priority {
     }
 }
 
+/// An area with a background color, such as an overlap.
 struct ShadedArea {
     area: Area,
     /// The CSS class that outlines text in the area's color.
@@ -73,6 +79,7 @@ struct QueuedLabel {
 ///
 /// Output goes to the current lane, or to the background if there is none.
 pub(super) struct Canvas<'a> {
+    /// The run as far as it is drawn. `info` and `history` are shortcuts into it.
     pub run: &'a Run,
     pub info: &'a RunInfo,
     pub history: &'a History,
@@ -80,8 +87,11 @@ pub(super) struct Canvas<'a> {
     pub options: &'a SceneOptions<'a>,
     pub frame: &'a Frame,
     pub metrics: &'a Metrics,
+    /// The rules for text in the drawing's orientation.
     pub strategy: &'static dyn Strategy,
+    /// The repeated requests that are hidden behind brackets.
     pub folds: Folds,
+    /// The space that labels must avoid.
     pub placer: Placer,
     /// The extent of the lock service's bars across the time axis, once its lane is drawn.
     pub lease_bar: Option<Span>,
@@ -89,11 +99,13 @@ pub(super) struct Canvas<'a> {
     operations: Vec<&'a Operation>,
     shaded_areas: Vec<ShadedArea>,
     queued_labels: Vec<QueuedLabel>,
+    /// The lines along which knobs slide, as far as the lanes have set any.
     rails: Vec<Rail>,
     /// The centers of the marks drawn so far, by the record of their operation.
     marks: BTreeMap<RecordId, Point>,
     background: Stack,
     lanes: Vec<Lane>,
+    /// An index into `lanes`, or `None` for the background.
     current_lane: Option<usize>,
 }
 
@@ -145,6 +157,7 @@ impl<'a> Canvas<'a> {
         self.operations.get(index).copied().filter(|op| op.sent_record == Some(request))
     }
 
+    /// Notes where an operation's mark is, so that a handle can be attached to it later.
     pub(super) fn register_mark(&mut self, operation: RecordId, at: Point) {
         self.marks.insert(operation, at);
     }
@@ -164,10 +177,12 @@ impl<'a> Canvas<'a> {
         self.layout.is_simple()
     }
 
+    /// Returns whether the tokens that `process` receives are drawn.
     pub(super) fn shows_tokens(&self, process: ProcessId) -> bool {
         self.layout.layers.tokens && self.info.sees_tokens(process)
     }
 
+    /// Returns the word for a token, such as "term" in a Raft group.
     pub(super) fn token_name(&self) -> &'a str {
         self.options.token_name.unwrap_or("token")
     }
@@ -188,7 +203,8 @@ impl<'a> Canvas<'a> {
         Heading { lane, baseline, names, notes, ..Heading::default() }
     }
 
-    /// Adds a lane and makes it current. `summary` describes the lane for screen readers.
+    /// Adds a lane and makes it current. `line` is the position of its main line across the time
+    /// axis, and `summary` describes the lane for screen readers.
     pub(super) fn begin_lane(
         &mut self,
         process: ProcessId,
@@ -228,6 +244,7 @@ impl<'a> Canvas<'a> {
         let custom = self.options.headings.iter().find(|(lane, _)| lane == name);
         let Some((_, title)) = custom else { return };
         let title = describe::capitalized(title);
+        // In a vertical layout, a long title gives up its indent to fit the lane.
         let spare_width = heading.lane.length() - MARGINS - Tone::Name.font().width(&title);
         heading.indent = heading.indent.min(spare_width);
 
@@ -292,6 +309,7 @@ impl<'a> Canvas<'a> {
         self.add(Depth::Grid, Shape::lines([line], "sep"));
     }
 
+    /// Adds a shape to the current lane, or to the background.
     pub(super) fn add(&mut self, depth: Depth, shape: impl Into<Shape>) {
         let stack = match self.current_lane {
             Some(index) => &mut self.lanes[index].stack,
@@ -304,6 +322,7 @@ impl<'a> Canvas<'a> {
         shapes.into_iter().for_each(|shape| self.add(depth, shape));
     }
 
+    /// Adds a handle to the current lane. The background has no handles.
     pub(super) fn add_handle(&mut self, handle: Handle) {
         if let Some(index) = self.current_lane {
             Rc::make_mut(&mut self.lanes[index].handles).push(handle);
@@ -348,6 +367,7 @@ impl<'a> Canvas<'a> {
         self.frame.area(range, across).inspect(|area| self.placer.block(*area))
     }
 
+    /// Draws the visible part of a bar and keeps labels off it.
     pub(super) fn draw_bar(&mut self, range: TimeRange, across: Span, class: impl Into<Class>) {
         let area = self.reserve(range, across);
         self.extend(Depth::Bars, area.map(|area| Shape::rect(area, class)));
@@ -378,7 +398,8 @@ impl<'a> Canvas<'a> {
         self.info.steps[client.index()].get(step.step.index()).map(|info| info.kind)
     }
 
-    /// Draws the start of a client's step. The first step gets the handle that moves the client.
+    /// Draws the start of a client's step on its `line`, with a tooltip that covers `range`. The
+    /// first step gets the handle that moves the client.
     pub(super) fn draw_step(
         &mut self,
         client: ProcessId,
@@ -421,20 +442,12 @@ impl<'a> Canvas<'a> {
             });
         }
 
-        let mut title = format!("{name}, step {number}: {}", info.kind.replace('_', " "));
-        if let Some(label) = &info.label {
-            let end = label.floor_char_boundary(MAX_STEP_LABEL_BYTES);
-            let ellipsis = if end < label.len() { "…" } else { "" };
-            title += &format!(" ({}{ellipsis})", &label[..end]);
-        }
-        title += &format!(", started at {}", frame.time(step.at));
-        if step.due_at < step.at {
-            title += &format!("; it was due at {}", frame.time(step.due_at));
-        }
+        let title = step_title(frame, name, step, info);
         let figure = Figure::new(shapes).test_id(format!("step-{name}-{number}"));
         self.add(Depth::Marks, figure.title(title).record(step.record));
     }
 
+    /// Returns a handle that changes when a step starts.
     fn step_handle(
         &self,
         client: ProcessId,
@@ -455,14 +468,7 @@ impl<'a> Canvas<'a> {
         const FALLBACK_HEIGHT: Px = px(16);
 
         let client = request.name.client;
-        let steps = &self.history.clients[client.index()].steps;
-        let started_count = steps.partition_point(|step| step.record < request.record);
-        let Some(step) = steps[..started_count].last() else { return };
-        // The first step already has a handle, and a restarted program only repeats its steps.
-        let is_first_run = steps.iter().find(|first| first.step == step.step) == Some(step);
-        if request.name.attempt > 1 || !is_first_run || steps.first() == Some(step) {
-            return;
-        }
+        let Some(step) = self.movable_step(request) else { return };
 
         let name = self.info.name(client);
         let kind = describe::request(request.name.kind);
@@ -471,6 +477,7 @@ impl<'a> Canvas<'a> {
 
         let orientation = self.frame.orientation;
         let target = tail_target(orientation, tail, head);
+        // The target keeps its distance from the client's line. A thin stem bridges that gap.
         let stem = target.map(|target| {
             let across = orientation.across(target.middle());
             let stem_end = orientation.point(orientation.along(tail), across);
@@ -481,14 +488,29 @@ impl<'a> Canvas<'a> {
         self.add_handle(Handle { stem, ..handle });
     }
 
+    /// Returns the step that sent a request, unless that step should get no handle here.
+    fn movable_step(&self, request: &Message) -> Option<&'a StepStart> {
+        let steps = &self.history.clients[request.name.client.index()].steps;
+        let started_count = steps.partition_point(|step| step.record < request.record);
+        let step = steps[..started_count].last()?;
+
+        // Each step gets one handle. The first step already has it, and both a retry and a
+        // restarted program repeat an earlier step.
+        let is_first_step = steps.first() == Some(step);
+        let is_retry = request.name.attempt > 1;
+        let is_rerun = steps.iter().find(|other| other.step == step.step) != Some(step);
+        (!is_first_step && !is_retry && !is_rerun).then_some(step)
+    }
+
     /// Adds the handle that delays a message, centered on `at`.
     pub(super) fn add_head_handle(&mut self, message: &Message, at: Point, radius: Px) {
         let name = message.name;
         let client = self.info.name(name.client);
         let kind = describe::request(name.kind);
-        let subject = match name.reply {
-            true => format!("The response to {client}'s {kind}"),
-            false => format!("{client}'s {kind}"),
+        let subject = if name.reply {
+            format!("The response to {client}'s {kind}")
+        } else {
+            format!("{client}'s {kind}")
         };
         let time = message.arrives_at.unwrap_or(message.sent_at);
         let title = match message.arrival.and_then(|arrival| arrival.loss) {
@@ -558,16 +580,32 @@ impl<'a> Canvas<'a> {
         let area = label.area();
 
         // The outline of the text matches its background. No color matches a mixed background.
-        let straddles = self.shaded_areas.iter().any(|shaded| shaded.area.overlaps(area));
-        let class = match self.shaded_areas.iter().find(|shaded| shaded.area.covers(area)) {
+        let touches_shading = self.shaded_areas.iter().any(|shaded| shaded.area.overlaps(area));
+        let outline_class = match self.shaded_areas.iter().find(|shaded| shaded.area.covers(area)) {
             Some(shaded) => shaded.text_class,
-            None if straddles && self.metrics.confines_labels => "",
+            None if touches_shading && self.metrics.confines_labels => "",
             None => "halo",
         };
         self.extend(Depth::Guides, placement.connector.map(|line| Shape::lines([line], "lead")));
-        self.extend(Depth::Text, label.with_class(class).lines());
+        self.extend(Depth::Text, label.with_class(outline_class).lines());
         Some(area)
     }
+}
+
+/// Returns the tooltip of a step of the client called `name`.
+fn step_title(frame: &Frame, name: &str, step: &StepStart, info: &StepInfo) -> String {
+    let number = step.step.0 + 1;
+    let mut title = format!("{name}, step {number}: {}", info.kind.replace('_', " "));
+    if let Some(label) = &info.label {
+        let end = label.floor_char_boundary(MAX_STEP_LABEL_BYTES);
+        let ellipsis = if end < label.len() { "…" } else { "" };
+        title += &format!(" ({}{ellipsis})", &label[..end]);
+    }
+    title += &format!(", started at {}", frame.time(step.at));
+    if step.due_at < step.at {
+        title += &format!("; it was due at {}", frame.time(step.due_at));
+    }
+    title
 }
 
 /// Returns the part of an arrow that moves its request, or `None` if the arrow is too short. The

@@ -47,22 +47,27 @@ pub(super) fn first_excess(run: &Run, layout: &Layout, from: Instant) -> Option<
     if run.trace.records.len() <= MAX_EVENTS {
         return None;
     }
+
     // The Simple view has no brackets, but it thins out the lock service's messages.
     let folding = if layout.is_simple() { Folding::Repeats } else { layout.layers.folds };
     let folds = Folds::new(&run.trace, &run.report, folding);
     let is_folded = |sent: &Record| {
         let message = run.report.history.message(sent.number);
+        // A response is folded together with its request.
         let request = message.and_then(|message| message.in_reply_to).unwrap_or(sent.number);
         let Some(found) = folds.find(run.trace.get(request)) else { return false };
         // The Simple view draws every write.
         !(layout.is_simple() && found.fold.bracket.result == FoldKind::Written)
     };
 
-    // The unit of cost is one event before the visible range.
+    // Count in fractions of an event. One that is skipped, because it lies before the visible
+    // range, costs 1.
+    let budget = MAX_EVENTS * SKIPPED_PER_EVENT;
     let mut cost = 0;
     for record in run.trace.records.iter().filter(|record| !is_routine(record, is_folded)) {
-        cost += if record.at < from { 1 } else { SKIPPED_PER_EVENT };
-        if cost > MAX_EVENTS * SKIPPED_PER_EVENT {
+        let is_skipped = record.at < from;
+        cost += if is_skipped { 1 } else { SKIPPED_PER_EVENT };
+        if cost > budget {
             return Some(record.number);
         }
     }

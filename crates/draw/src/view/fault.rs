@@ -15,6 +15,8 @@ pub(super) struct Fault<'a> {
     pub info: &'a FaultInfo,
     /// The process that recorded the fault.
     pub process: ProcessId,
+    /// The time in which the fault is active. A fault without a duration lasts to the end of the
+    /// run.
     pub range: TimeRange,
     record: RecordId,
 }
@@ -88,6 +90,7 @@ impl Fault<'_> {
         self.add_handle(canvas, area);
     }
 
+    /// Adds the handle that moves or resizes the fault, for a caller that draws the fault itself.
     pub(super) fn add_handle(&self, canvas: &mut Canvas<'_>, area: Area) {
         canvas.add_handle(Handle {
             item: TimelineItem::Fault(self.info.index),

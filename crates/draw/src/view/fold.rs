@@ -146,7 +146,7 @@ impl<'a> Classifier<'a> {
         Self { history, report, responses, writes, min_latency, cited_requests, folding }
     }
 
-    /// Returns whether a message arrived without extra delay.
+    /// Returns whether a message was as fast as the fastest one on its link.
     fn is_on_time(&self, message: &Message) -> bool {
         latency(message).as_ref() == self.min_latency.get(&(message.from, message.to))
     }
@@ -176,6 +176,19 @@ impl<'a> Classifier<'a> {
             .any(|write| Sign::from_operation(self.report, write) != Sign::Accepted)
     }
 
+    fn first_response(&self, request: &Message) -> Option<&'a Message> {
+        let index = self.responses.partition_point(|(id, _)| *id < request.record);
+        let &(id, response) = self.responses.get(index)?;
+        (id == request.record).then_some(response)
+    }
+
+    /// Returns whether a request caused a write that was neither harmful, stale nor late.
+    fn is_uneventful_write(&self, request: &Message) -> bool {
+        self.writes.get(&request.record).is_some_and(|write| {
+            self.report.harm(write.record).is_none() && !write.stale && !write.late
+        })
+    }
+
     /// Returns a request's result, or `None` if the request must be drawn individually.
     fn classify(&self, request: &'a Message) -> Option<Exchange<'a>> {
         if !request.duplicates.is_empty() || self.cited_requests.contains(&request.record) {
@@ -192,17 +205,18 @@ impl<'a> Classifier<'a> {
             return (is_cut && is_renewal).then_some(lost);
         }
 
-        let index = self.responses.partition_point(|(id, _)| *id < request.record);
-        let (_, response) = self.responses.get(index).filter(|(id, _)| *id == request.record)?;
+        // A request is folded only if its response arrived.
+        let response = self.first_response(request)?;
         let completed_at = response.arrival.filter(|arrival| arrival.loss.is_none())?.at;
         let result = match (&response.payload, request.name.kind) {
             (Payload::Denied { .. }, RequestKind::Acquire) => FoldKind::Denied,
+            // Any other refusal, such as that of a renewal, stays visible.
             (Payload::Denied { .. } | Payload::Vote { grant: None }, _) => return None,
             (_, RequestKind::Renew) if folds_all_kinds => FoldKind::Renewed,
-            (Payload::WriteResponse { outcome: Outcome::Accepted, .. }, _) if folds_all_kinds => {
-                let write = self.writes.get(&request.record)?;
-                let is_harmless = self.report.harm(write.record).is_none();
-                (is_harmless && !write.stale && !write.late).then_some(FoldKind::Written)?
+            (Payload::WriteResponse { outcome: Outcome::Accepted, .. }, _)
+                if folds_all_kinds && self.is_uneventful_write(request) =>
+            {
+                FoldKind::Written
             }
             _ => return None,
         };
@@ -256,6 +270,7 @@ impl Folds {
         folds
     }
 
+    /// Splits a client's requests into series and folds each of them.
     fn add_client(&mut self, classifier: &Classifier<'_>, client: ProcessId) {
         // Renewals interleave with writes, so track one series per kind and recipient.
         let mut open_series: Vec<Series<'_>> = Vec::new();
@@ -280,6 +295,7 @@ impl Folds {
                 self.add_series(exchanges);
                 exchanges.clear();
             }
+            // A request that cannot be folded starts no new series.
             exchanges.extend(exchange);
         }
         for series in &open_series {
@@ -291,11 +307,12 @@ impl Folds {
     fn add_series(&mut self, exchanges: &[Exchange<'_>]) {
         let [Exchange { request, result, .. }, rest @ ..] = exchanges else { return };
         let bracket = Bracket { client: request.from, to: request.to, result: *result };
+        // The first request stays visible, and so does the last of a series of writes.
         let hidden = match rest {
             [earlier @ .., _last_write] if *result == FoldKind::Written => earlier,
             _ => rest,
         };
-        // The first request stays visible, but counts toward the length.
+        // The first request counts toward the length.
         if self.expanded == Some(bracket) || hidden.len() + 1 < MIN_SERIES_LEN {
             return;
         }
@@ -319,6 +336,11 @@ impl Folds {
         Some(FoldMatch { index, fold: self.folds[index] })
     }
 
+    /// Iterates over all folds, client by client.
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Fold> {
+        self.folds.iter()
+    }
+
     /// Returns whether a request is folded, given its send record.
     pub(super) fn hides(&self, request: RecordId) -> bool {
         self.fold_index(request).is_some()
@@ -337,17 +359,22 @@ impl Folds {
     }
 }
 
-/// Draws the brackets for which `across` returns a position in the current lane.
-pub(super) fn draw(
-    canvas: &mut Canvas<'_>,
-    name: &str,
-    across: impl Fn(&Canvas<'_>, &Fold) -> Option<Px>,
-) {
+/// A fold and the position of its bracket across the time axis.
+pub(super) struct PlacedFold {
+    pub fold: Fold,
+    pub across: Px,
+}
+
+/// Draws the brackets of the current lane, whose `name` becomes part of their test id.
+pub(super) fn draw(canvas: &mut Canvas<'_>, name: &str, folds: &[PlacedFold]) {
+    let frame = canvas.frame;
     let lay_out = |wording| -> Vec<BracketLayout> {
-        let bracket = |fold| BracketLayout::new(canvas.frame, fold, across(canvas, fold)?, wording);
-        canvas.folds.folds.iter().filter_map(bracket).collect()
+        let bracket =
+            |placed: &PlacedFold| BracketLayout::new(frame, &placed.fold, placed.across, wording);
+        folds.iter().filter_map(bracket).collect()
     };
     let mut brackets = lay_out(if canvas.metrics.terse { Wording::Terse } else { Wording::Full });
+    // If any two neighboring buttons collide, all of them get the short text.
     if brackets.windows(2).any(|pair| pair[0].button.overlaps(pair[1].button)) {
         brackets = lay_out(Wording::Terse);
     }

@@ -1,4 +1,7 @@
 //! Collapses long idle intervals on the time axis.
+//!
+//! A laptop that sleeps for half an hour would squeeze the rest of its run into a few pixels. Such
+//! an interval becomes a *gap*, which takes only a small, fixed part of the axis.
 
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
@@ -27,6 +30,7 @@ impl Gaps {
         event_times.extend([Instant::ZERO, until]);
         event_times.sort_compact_by_key(|at| *at);
 
+        // Only the stretches between events that last over 1% of the run are candidates.
         let one_percent = until.micros() / 100;
         let mut idle: Vec<TimeRange> = event_times
             .windows(2)
@@ -49,6 +53,7 @@ impl Gaps {
         // Leave a margin, so that neighboring events do not touch the axis break.
         let margin = Duration::from_micros(remaining / MARGIN_DIVISOR);
         let collapsed_duration = Duration::from_micros(remaining / COLLAPSED_DIVISOR);
+        // Drop the intervals that collapsing would not shorten.
         long.retain(|range| range.duration() > margin + margin + collapsed_duration);
         long.sort_compact_by_key(|range| range.from);
 
@@ -72,6 +77,7 @@ impl Gaps {
     /// Converts true time to time on the collapsed axis, both in microseconds.
     pub(super) fn compress(&self, micros: f64) -> f64 {
         let collapsed_duration = self.collapsed_duration.micros() as f64;
+        // The time that the gaps before `micros` remove from the axis.
         let mut saved = 0.0;
         for gap in self.iter() {
             let from = gap.from.micros() as f64;
@@ -79,6 +85,7 @@ impl Gaps {
             if micros <= from {
                 break;
             }
+            // The part of the gap before `micros` shrinks in proportion to the whole gap.
             let inside = (micros - from).min(duration);
             saved += inside - inside / duration * collapsed_duration;
         }
@@ -91,6 +98,7 @@ impl Gaps {
         let mut added = 0.0;
         for gap in self.iter() {
             let duration = gap.duration().micros() as f64;
+            // The start of the gap on the collapsed axis.
             let from = gap.from.micros() as f64 - added;
             if micros <= from {
                 break;

@@ -146,18 +146,16 @@ impl Change {
     #[must_use]
     pub fn snapped_to(self, part: Part, instants: &[Instant]) -> Self {
         const SNAP_DISTANCE: Duration = Duration::from_millis(15);
+
         let distance = |at: &Instant| at.since(self.start).max(self.start.since(*at));
-        let nearest = instants
-            .iter()
-            .copied()
-            .min_by_key(distance)
-            .filter(|at| distance(at) <= SNAP_DISTANCE);
-        match (nearest, part) {
-            (Some(start), Part::Body) => Self { start, ..self },
-            (Some(start), Part::Start) if start < self.start + self.duration => {
-                Self { start, duration: (self.start + self.duration).since(start), ..self }
-            }
-            _ => self,
+        let nearest = instants.iter().copied().min_by_key(distance);
+        let Some(start) = nearest.filter(|at| distance(at) <= SNAP_DISTANCE) else { return self };
+
+        let end = self.start + self.duration;
+        match part {
+            Part::Body => Self { start, ..self },
+            Part::Start if start < end => Self { start, duration: end.since(start), ..self },
+            Part::Start | Part::End => self,
         }
     }
 }
@@ -223,7 +221,7 @@ impl Gesture {
 
     /// Handles a pointer move. Returns the item's new times if they changed.
     pub fn move_to(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Option<Change> {
-        let (grip, pressed_at, before) = match *self {
+        let (grip, pressed_at, previous) = match *self {
             Self::Idle => return None,
             Self::Pressed { at: pressed_at, .. } if (at - pressed_at).abs() < DRAG_THRESHOLD => {
                 return None;
@@ -233,7 +231,7 @@ impl Gesture {
         };
         let change = grip.moved(scale.micros_in(at - pressed_at), precision);
         *self = Self::Dragging { grip, at: pressed_at, change };
-        (change != before).then_some(change)
+        (change != previous).then_some(change)
     }
 
     /// Ends the gesture when the pointer is released.

@@ -193,6 +193,7 @@ impl Placement {
 /// Returns the bounding box of `text` when its first baseline starts at the origin.
 fn measure(text: &str, font: Font) -> Area {
     let w = text.lines().map(|line| font.width(line)).max().unwrap_or_default();
+    // Letters rise about 80% of the font size above the baseline, and drop 25% below it.
     let ascent = font.size * 8 / 10;
     let descent = font.size / 4;
     let extra_lines = LINE_HEIGHT * text.matches('\n').count() as i32;
@@ -210,6 +211,9 @@ fn anchored(text: Area, at: Point, anchor: Anchor) -> Area {
 }
 
 /// A spatial index of obstacles, used to find free space for labels.
+///
+/// The drawing is divided into square cells, so that a query looks only at nearby obstacles. A
+/// label never covers a blocked area, whereas crossing a line merely makes a position more costly.
 pub(super) struct Placer {
     bounds: Area,
     /// The number of cells in each row of the index.
@@ -335,6 +339,7 @@ impl Placer {
 
     /// Returns the number of lines that cross an area.
     pub(super) fn crossings(&self, area: Area) -> usize {
+        // A line is listed in every cell that it passes through, but must count only once.
         let mut seen: Vec<(Point, Point)> = Vec::new();
         for cell in self.cells(area) {
             for &(a, b) in &self.lines[cell] {
@@ -346,7 +351,8 @@ impl Placer {
         seen.len()
     }
 
-    /// Returns the indexes of the cells that an area touches.
+    /// Returns the indexes of the cells that an area touches. An area outside the drawing maps to
+    /// the nearest cells.
     fn cells(&self, area: Area) -> impl Iterator<Item = usize> + use<> {
         let column_count = self.columns;
         let row_count = self.occupied.len() as i32 / column_count;
@@ -370,6 +376,7 @@ mod tests {
         Point::new(px(x), px(y))
     }
 
+    /// Returns a request with the given alternative texts and (x, y) positions.
     fn request(texts: &[&str], placements: &[(i32, i32)]) -> LabelRequest {
         let texts = texts.iter().map(|&text| text.to_owned()).collect();
         let placements = placements

@@ -6,6 +6,20 @@
 //!
 //! Layout code works in coordinates *along* and *across* the time axis. Only [`Orientation`] knows
 //! which way time runs.
+//!
+//! # Vocabulary
+//!
+//! - A *lane* is the strip of the drawing that belongs to one process. A *track* holds a lane's
+//!   positions across the axis, which are computed before anything is drawn.
+//! - The *gutter* is the column of headings to the left of a horizontal axis.
+//! - A *sign* or *mark* is the symbol for the result of a read or write.
+//! - A *handle* drags an item such as a pause. A *knob* edits a value such as the TTL, and slides
+//!   along a *rail*.
+//! - A label is given as alternative texts, from longest to shortest, and the *site* that it
+//!   annotates. It is dropped if no text fits anywhere.
+//! - A *steady* drawing is edited in place, so its lanes keep their sizes.
+//!
+//! Strings such as `"m thin"` are CSS classes from `www/drawing.css`.
 
 /// Formats the alternative texts of a label, from longest to shortest.
 macro_rules! texts {

@@ -1,4 +1,7 @@
 //! The things that move while a run is in progress: countdowns and writes on their way.
+//!
+//! During playback the run is cut off at the present instant, [`Frame::now`]. Outside of playback
+//! there is no such instant, and this module draws nothing.
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{Outcome, Payload};
@@ -21,6 +24,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) {
     draw_bounces(canvas);
 }
 
+/// Draws the countdown of the lock's current holder, if its lease expires.
 fn draw_lease_countdown(canvas: &mut Canvas<'_>, now: Instant) {
     let Some(grant) = canvas.history.holder_at(now) else { return };
     let Some(expiry) = grant.expires_at else { return };
@@ -94,7 +98,8 @@ pub(super) fn progress(frame: &Frame, message: &Message) -> Option<f64> {
     flight.contains(now).then(|| covered / flight.duration().micros() as f64)
 }
 
-/// Returns the position of a message in flight between two points, and draws a write there.
+/// Returns how far a message in flight has come between two points, or `None` if it is not in
+/// flight. If the message is a write, also draws it there.
 pub(super) fn advance(
     canvas: &mut Canvas<'_>,
     message: &Message,

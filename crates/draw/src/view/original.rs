@@ -35,6 +35,7 @@ impl OriginalOverlay {
                 new_span.start.lerp(new_span.end, fraction)
             };
 
+            // Outline the pauses that the edited run no longer has at the same time.
             for pause in old.pauses() {
                 if lane.pauses().any(|new| new.range == pause.range) {
                     continue;
@@ -45,6 +46,7 @@ impl OriginalOverlay {
                 overlay.pauses.extend(area.map(|area| Shape::rounded(area, px(2), "")));
             }
 
+            // Repeat the signs of the operations that ended differently.
             for figure in old.figures() {
                 if let Subject::Operation { at, decided_at, sign, .. } = figure.subject
                     && figure.record.is_some_and(|record| differing.contains(&record))

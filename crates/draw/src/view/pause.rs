@@ -1,4 +1,8 @@
 //! Pauses of clients and replicas.
+//!
+//! A pause is a hatched *block* on its process's line, with a handle for dragging it. In the
+//! Detailed view, a line on the block marks each step that fell due while the process could not
+//! run.
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
@@ -8,8 +12,8 @@ use leaseline::trace::{PauseInfo, describe};
 
 use super::gesture::TimelineItem;
 use super::{
-    Anchor, Area, Canvas, Depth, Figure, Handle, Hatch, Label, Point, Priority, Px, Room, Scene,
-    Shape, Site, Span, Tone, px,
+    Anchor, Area, Canvas, Depth, Figure, Handle, Hatch, Label, Lane, Point, Priority, Px, Room,
+    Scene, Shape, Site, Span, Tone, px,
 };
 
 /// The thickness of the thinnest block that can hold text.
@@ -40,9 +44,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId, across: Span) {
             info_of(earlier).scope == info.scope && earlier.range.to > pause.range.from
         });
         if is_nested {
+            // Taking a sixth from each side leaves two thirds.
             block = block.shrunk(block.length() / 6);
         }
 
+        // Pauses are numbered only if the process has several.
         let number = if pauses.len() > 1 { format!(" {}", info.index + 1) } else { String::new() };
         let name = format!("{} pause{number}", run_info.name(process));
         draw_block(canvas, pause, info, block, name);
@@ -70,12 +76,12 @@ fn draw_block(
     let is_simple = canvas.is_simple();
     let delayed = if is_simple { Vec::new() } else { delayed_steps(canvas, process, range) };
     let inner = across.shrunk(px(1));
-    let due: Vec<_> = delayed.iter().map(|step| frame.line_at(step.due_at, inner)).collect();
+    let due_lines: Vec<_> = delayed.iter().map(|step| frame.line_at(step.due_at, inner)).collect();
     let hatch = Some(if info.slices.is_some() { Hatch::Throttle } else { Hatch::Pause });
     let rect = Shape::Rect { area, radius: px(2), class: "pause".into(), hatch };
     canvas.add(
         Depth::Pauses,
-        Figure::new(vec![rect, Shape::lines(due, "due")]).record(pause.start_record),
+        Figure::new(vec![rect, Shape::lines(due_lines, "due")]).record(pause.start_record),
     );
 
     // While the pause is going on, its label counts up instead of revealing its length.
@@ -110,6 +116,7 @@ fn draw_block(
 
 /// Returns the steps that a pause delayed, if they fell due in the visible range.
 fn delayed_steps(canvas: &Canvas<'_>, process: ProcessId, pause: TimeRange) -> Vec<DelayedStep> {
+    // A replica has no steps.
     let Some(client) = canvas.history.clients.get(process.index()) else { return Vec::new() };
     let mut delayed = Vec::new();
     for step in &client.steps {
@@ -165,6 +172,7 @@ fn label_simple_block(canvas: &mut Canvas<'_>, block: Area, mut texts: Vec<Strin
     {
         canvas.add(Depth::Text, label.with_class("on-pause"));
     } else if scope == Thread::Any {
+        // A block that is too short for its text gets only the shortest one beside it.
         let shortest = Vec::from_iter(texts.pop());
         canvas.queue_label(Priority::State, Site::Around(block), Tone::Faint, shortest);
     } else {
@@ -190,11 +198,14 @@ fn label_detailed_block(
     let time = describe::duration(duration);
     let texts = texts!["{thread}{cause}, {time}", "{cause}, {time}", "{time}"];
     let inner_text = write_on_block(canvas, block, &texts, delayed);
+    if canvas.metrics.room == Room::Tight {
+        return;
+    }
 
     let short_cause = if info.cause == "gc" { "GC" } else { cause };
     let outer_texts = match inner_text {
-        _ if canvas.metrics.room == Room::Tight => return,
         None => texts!["{cause}\n{time}", "{short_cause}\n{time}", "{time}"],
+        // Only the duration fit on the block, so the cause is still missing.
         Some(text) if text == time => texts!["{cause}", "{short_cause}"],
         Some(_) => return,
     };
@@ -233,22 +244,23 @@ fn write_on_block(
     // The pause's own text ends before the first due time if it can.
     let room = along.inset(TEXT_INDENT, END_MARGIN);
     let first_due = delayed.first().map_or(room.end, |step| frame.along(step.due_at) - DUE_GAP);
-    let mut last_label = fit(texts, Span::new(room.start, first_due), Tone::Pause)
+    let own_label = fit(texts, Span::new(room.start, first_due), Tone::Pause)
         .or_else(|| fit(texts, room, Tone::Pause))?;
-    let text = last_label.text.clone();
+    let own_text = own_label.text.clone();
+    let mut text_end = orientation.span_along(own_label.area()).end;
+    canvas.add(Depth::Text, own_label);
 
+    // A step's label follows its due time, unless the previous label reaches past that time.
     for step in delayed {
         let due = frame.along(step.due_at);
-        let is_clear = orientation.span_along(last_label.area()).end <= due;
-        if is_clear
+        if text_end <= due
             && let Some(label) = fit(&step.texts, Span::new(due + DUE_GAP, room.end), Tone::Plain)
         {
-            canvas.add(Depth::Text, last_label);
-            last_label = label;
+            text_end = orientation.span_along(label.area()).end;
+            canvas.add(Depth::Text, label);
         }
     }
-    canvas.add(Depth::Text, last_label);
-    Some(text)
+    Some(own_text)
 }
 
 /// Returns two upright bars, as on a pause button.
@@ -263,14 +275,13 @@ fn pause_symbol(center: Point) -> [Shape; 2] {
 }
 
 impl Scene {
-    /// Draws the extension that would bring a pause to `harmful_duration`.
+    /// Draws the extension that would bring a pause to `harmful_duration`. Returns `None` if the
+    /// pause is already that long, or if the extension would end out of view.
     pub(crate) fn harmful_extension(
         &self,
         item: TimelineItem,
         harmful_duration: Duration,
     ) -> Option<Shape> {
-        const MAX_CALLOUT_OVERHANG: Px = px(6);
-
         let TimelineItem::Pause { process, .. } = item else { return None };
         let frame = &self.frame;
         let lane = self.lane(process)?;
@@ -285,23 +296,35 @@ impl Scene {
         let extension = harmful_duration.saturating_sub(pause.duration?);
         let text = format!("{} longer does harm", describe::duration(extension));
 
+        let mut shapes = vec![Shape::rect(area, "more")];
+        shapes.extend(self.callout(lane, area, &text).into_iter().flatten());
+        Some(Figure::new(shapes).class("limit").test_id("limit").title(text).into())
+    }
+
+    /// Returns a line from `extension` to a free spot in its lane, and the `text` at that spot.
+    fn callout(&self, lane: &Lane, extension: Area, text: &str) -> Option<[Shape; 2]> {
+        /// The distance by which the text may leave its lane.
+        const MAX_OVERHANG: Px = px(6);
+
         // The scene is finished and has no placer, so check the callout against its labels.
         let background = self.background.iter().filter_map(Shape::as_label);
         let occupied: Vec<_> = lane.labels().chain(background).map(Label::area).collect();
-        let placements = frame.orientation.strategy().placements(frame, Site::Limit(area));
-        let callout = placements.into_iter().find_map(|placement| {
-            let label = Label::new(&text, placement.at, placement.anchor, Tone::Outcome);
-            let area = label.area();
-            let (from, to) = placement.connector?;
-            let connector = Shape::polyline(vec![from, Point::new(from.x, to.y), to], "lead");
-            let is_free = lane.area.grown(MAX_CALLOUT_OVERHANG).covers(area)
+        let is_free = |area: Area| {
+            lane.area.grown(MAX_OVERHANG).covers(area)
                 && area.y >= Px::ZERO
-                && !occupied.iter().any(|other| other.overlaps(area));
-            is_free.then(|| [connector, label.into()])
-        });
+                && !occupied.iter().any(|other| other.overlaps(area))
+        };
 
-        let mut shapes = vec![Shape::rect(area, "more")];
-        shapes.extend(callout.into_iter().flatten());
-        Some(Figure::new(shapes).class("limit").test_id("limit").title(text).into())
+        let frame = &self.frame;
+        for placement in frame.orientation.strategy().placements(frame, Site::Limit(extension)) {
+            let label = Label::new(text, placement.at, placement.anchor, Tone::Outcome);
+            if let Some((from, to)) = placement.connector
+                && is_free(label.area())
+            {
+                let elbow = Point::new(from.x, to.y);
+                return Some([Shape::polyline(vec![from, elbow, to], "lead"), label.into()]);
+            }
+        }
+        None
     }
 }

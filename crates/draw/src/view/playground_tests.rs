@@ -1,4 +1,7 @@
 //! The properties of a drawing that is edited in place.
+//!
+//! Such a drawing is *steady*: its lanes must not move when the user drags a pause or flips a
+//! switch.
 
 use leaseline::Run;
 use leaseline::course::gallery::{gallery, gallery_entry};
@@ -19,6 +22,7 @@ const fn layout(width: u32, view: ViewMode) -> Layout {
     Layout { steady: true, ..Layout::full(width) }.with_view(view)
 }
 
+/// Runs a gallery scenario after editing its JSON. Its variants and expectations are dropped.
 fn edited_run(name: &str, edit: impl FnOnce(&mut Value)) -> Run {
     let mut file: Value = serde_json::from_str(gallery_entry(name).unwrap().json).unwrap();
     file.as_object_mut().unwrap().retain(|key, _| key != "variants" && key != "expect");
@@ -30,6 +34,7 @@ fn handles(scene: &Scene) -> impl Iterator<Item = &Handle> {
     scene.lanes.iter().flat_map(|lane| lane.handles.iter())
 }
 
+/// Returns the lines of a lane's name.
 fn name_lines(lane: &Lane) -> Vec<&str> {
     let names = lane.labels().filter(|label| label.tone == Tone::Name);
     names.map(|label| label.text.as_str()).collect()
@@ -70,6 +75,7 @@ fn edits_of(name: &str, original: &Run) -> Vec<Run> {
     };
     let share_of_run =
         |percent: u64| format!("{}us", original.plan.until().micros() * percent / 100);
+    // A pause that starts `percent` of the way into the run, and lasts for 60% of it.
     let pause_at = |percent| json!([{ "at": share_of_run(percent), "for": share_of_run(60) }]);
 
     let has_tokens = original.report.history.grants.iter().any(|grant| grant.token.is_some());
@@ -173,13 +179,14 @@ fn the_tail_of_a_write_leaves_the_line_and_the_mark_free() {
     for layout in [LAPTOP, PHONE] {
         let scene = Scene::new(&paused_holder(), &layout);
         let handle = |id: &str| handles(&scene).find(|handle| handle.test_id == id).unwrap();
-        for (lane, tail, head) in
+        // `hold-A-5` moves A's fifth step, which is its write. `head-…` delays that write.
+        for (lane, tail_id, head_id) in
             [(0, "hold-A-5", "head-A.write#1"), (1, "hold-B-3", "head-B.write#1")]
         {
-            let tail = handle(tail);
+            let tail = handle(tail_id);
             let line = scene.lanes[lane].line;
             let near_line = Area { x: Px::ZERO, y: line - px(8), w: scene.frame.size.x, h: px(16) };
-            assert!(!tail.area.overlaps(near_line) && !tail.area.overlaps(handle(head).area));
+            assert!(!tail.area.overlaps(near_line) && !tail.area.overlaps(handle(head_id).area));
             assert!(tail.area.w >= Handle::MIN_TARGET && tail.area.h >= px(16));
             assert_eq!(tail.stem.unwrap().w, px(6));
         }
@@ -221,7 +228,8 @@ fn a_custom_heading_of_the_lock_wraps() {
     let headings = &[("service".to_owned(), "ロックサービス".to_owned())];
     let options = SceneOptions { headings, ..SceneOptions::default() };
     let scene = Scene::with_options(&paused_holder(), &PHONE, options);
-    assert_eq!(name_lines(&scene.lanes[2]).concat(), "ロックサービス");
+    let lock = scene.lanes.iter().find(|lane| lane.name == "service").unwrap();
+    assert_eq!(name_lines(lock).concat(), "ロックサービス");
 }
 
 #[test]

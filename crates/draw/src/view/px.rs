@@ -235,10 +235,13 @@ impl Area {
     pub(crate) fn clip_line(self, a: Point, b: Point) -> Option<(f64, f64)> {
         let mut entry = 0.0_f64;
         let mut exit = 1.0_f64;
+        // For each dimension: the segment's start and end, then the rectangle's two edges. The
+        // segment is inside the rectangle where it is between the edges in both dimensions.
         let sides = [(a.x, b.x, self.x, self.right()), (a.y, b.y, self.y, self.bottom())];
         for (from, to, low, high) in sides {
             let delta = (to - from).get();
             if delta == 0.0 {
+                // The segment is parallel to these edges.
                 if from < low || from > high {
                     return None;
                 }

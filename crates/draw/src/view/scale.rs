@@ -1,4 +1,6 @@
 //! Converts between instants and coordinates.
+//!
+//! `x` stands for the position along the time axis, even if that axis is vertical.
 
 use crate::view::{Gaps, Px};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
@@ -7,6 +9,7 @@ use leaseline::sim::time::{Duration, Instant, TimeRange};
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct TimeScale {
     range: TimeRange,
+    /// The position of `range.from` along the axis.
     start: Px,
     length: Px,
     gaps: Gaps,
@@ -18,6 +21,7 @@ const MIN_RANGE: Duration = Duration::from_micros(100);
 impl TimeScale {
     /// Creates a scale that maps `range` to `start..start + length`.
     pub fn new(range: TimeRange, start: Px, length: Px) -> Self {
+        // Conversions divide by the duration and by the length, so neither may be zero.
         let to = range.to.max(range.from + Duration::from_micros(1));
         let range = TimeRange::new(range.from, to);
         Self { range, start, length: Px(length.0.max(1)), gaps: Gaps::default() }

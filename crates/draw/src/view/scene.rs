@@ -1,4 +1,8 @@
 //! The finished layout of a run.
+//!
+//! [`Scene::with_options`] first cuts a run that is too long to draw down to its beginning. It then
+//! measures the content, stacks the lanes across the time axis, and lets each lane draw itself onto
+//! a [`Canvas`]. The *coordinator* is the lock service or the Raft group.
 
 use std::rc::Rc;
 
@@ -7,7 +11,7 @@ use leaseline::report::Report;
 use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::protocol::MessageName;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::{Trace, describe};
+use leaseline::trace::{RunInfo, Trace, describe};
 
 use super::canvas::distinctive_ending;
 use super::control::{self, Emphasis, Knob, Slider};
@@ -155,7 +159,8 @@ pub struct SwitchSlot<'a> {
     pub width: Px,
 }
 
-/// Shapes by [`Depth`].
+/// The shapes of a lane, indexed by [`Depth`]. Each list has its own `Rc`, so that scenes can share
+/// the lists that are equal.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Stack([Option<Rc<Vec<Shape>>>; Depth::Folds as usize + 1]);
 
@@ -179,7 +184,26 @@ pub(super) trait CoordinatorLanes {
         &[]
     }
 
+    /// Draws the lanes, and the messages that go to the `resources`, which are already drawn.
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]);
+}
+
+/// The part of a run that the time axis shows.
+struct Window {
+    range: TimeRange,
+    /// The notice that the run goes on, if the axis reaches the point at which it was cut.
+    notice: Option<Notice>,
+}
+
+impl Window {
+    /// Finds the window of a run. `beginning` is the part that is drawn if the run is too long.
+    fn new(run: &Run, beginning: Option<&Run>, layout: &Layout) -> Self {
+        let wanted = layout.range.unwrap_or_else(|| story_range(run));
+        let Some(beginning) = beginning else { return Self { range: wanted, notice: None } };
+        let reaches_cut = wanted.to >= beginning.plan.until();
+        let notice = reaches_cut.then(|| excerpt::notice(beginning));
+        Self { range: excerpt::clamp(wanted, beginning), notice }
+    }
 }
 
 impl Scene {
@@ -202,9 +226,8 @@ impl Scene {
             return Self::lay_out(run, layout, options, &summaries, None);
         };
 
-        let wanted = layout.range.unwrap_or_else(|| story_range(run));
-        let layout = Layout { range: Some(excerpt::clamp(wanted, &beginning)), ..*layout };
-        let notice = (wanted.to >= beginning.plan.until()).then(|| excerpt::notice(&beginning));
+        let Window { range, notice } = Window::new(run, Some(&beginning), layout);
+        let layout = Layout { range: Some(range), ..*layout };
         let options = SceneOptions { complete_run: None, ..options };
         Self::lay_out(&beginning, &layout, options, &summaries, notice.as_ref())
     }
@@ -212,29 +235,25 @@ impl Scene {
     /// Lays out a run as it stands at the instant `now`. Nothing later is drawn, except for the
     /// expiry of the current lease. The axis and the lanes are the same at every instant.
     pub fn at(run: &Run, now: Instant, layout: &Layout, options: SceneOptions<'_>) -> Self {
+        // If the run is too long to draw, its beginning stands in for it.
         let beginning = excerpt::beginning(run, layout);
         let complete = beginning.as_ref().unwrap_or(run);
         if now >= complete.plan.until() {
             return Self::with_options(run, layout, options);
         }
-        let wanted = layout.range.unwrap_or_else(|| story_range(run));
-        let range = beginning.as_ref().map_or(wanted, |part| excerpt::clamp(wanted, part));
-        let notice =
-            beginning.as_ref().filter(|part| wanted.to >= part.plan.until()).map(excerpt::notice);
+
+        // The axis and the lanes come from the complete run, and the events from the run so far.
+        let Window { range, notice } = Window::new(run, beginning.as_ref(), layout);
+        let layout = Layout { range: Some(range), ..*layout };
         let summaries =
             if options.shows_summary { Summary::all(run, Some(now)) } else { Vec::new() };
         let read_modes: Vec<_> = options.read_modes.iter().map(|run| run.so_far(now)).collect();
-        Self::lay_out(
-            &complete.so_far(now),
-            &Layout { range: Some(range), ..*layout },
-            SceneOptions {
-                complete_run: options.complete_run.or(Some(complete)),
-                read_modes: &read_modes,
-                ..options
-            },
-            &summaries,
-            notice.as_ref(),
-        )
+        let options = SceneOptions {
+            complete_run: options.complete_run.or(Some(complete)),
+            read_modes: &read_modes,
+            ..options
+        };
+        Self::lay_out(&complete.so_far(now), &layout, options, &summaries, notice.as_ref())
     }
 
     /// Returns whether a run has few enough events to be drawn in full.
@@ -242,6 +261,7 @@ impl Scene {
         excerpt::first_excess(run, layout, Instant::ZERO).is_none()
     }
 
+    /// Positions the lanes and draws them. `run` must be short enough to draw in full.
     fn lay_out(
         run: &Run,
         layout: &Layout,
@@ -269,15 +289,17 @@ impl Scene {
             }
         }
 
+        // Stack the lanes across the time axis. Some clients may follow the resources.
         let mut coordinator = coordinator_lanes(complete, layout, &metrics, &options);
         let resources_end = arrange_resources(&mut resources, coordinator.end(), layout, &metrics);
         let lanes = Span::new(metrics.origin, coordinator.arrange_after_resources(resources_end));
 
         let scale = metrics.scale;
-        let (size, axis) = orientation.strategy().size_and_axis(layout, &scale, lanes);
-        let summary_top = if footer > Px::ZERO { size.y } else { options.top_margin };
+        // The drawing grows downward to make room for a footer and the notice.
+        let (timeline_size, axis) = orientation.strategy().size_and_axis(layout, &scale, lanes);
+        let summary_top = if footer > Px::ZERO { timeline_size.y } else { options.top_margin };
         let notice_height = notice.map_or(Px::ZERO, |_| excerpt::NOTICE_HEIGHT);
-        let size = size.shifted(Px::ZERO, footer + notice_height);
+        let size = timeline_size.shifted(Px::ZERO, footer + notice_height);
         let frame = Frame {
             view: layout.view,
             zoom: layout.zoom(),
@@ -302,6 +324,7 @@ impl Scene {
         if let Some(notice) = notice {
             excerpt::draw_notice(&mut canvas, notice);
         }
+
         // Resources come first, because the handles of writes attach to their marks.
         for resource in &resources {
             resource.draw(&mut canvas, |client| coordinator.follows_resources(client));
@@ -442,6 +465,7 @@ impl Stack {
         Rc::make_mut(self.0[depth as usize].get_or_insert_default()).push(shape);
     }
 
+    /// Iterates over the shapes from back to front.
     pub(super) fn iter(&self) -> impl Iterator<Item = &Shape> {
         self.0.iter().flatten().flat_map(|shapes| shapes.iter())
     }
@@ -507,6 +531,7 @@ fn arrange_resources(
     end
 }
 
+/// Positions the lanes of the lock service or the Raft group for the layout's view.
 fn coordinator_lanes<'a>(
     run: &Run,
     layout: &Layout,
@@ -526,25 +551,7 @@ fn coordinator_lanes<'a>(
 
 /// Measures the content of a drawing, and chooses the dimensions that suit it.
 fn metrics(run: &Run, complete: &Run, layout: &Layout, tracks: &[ResourceTrack]) -> Metrics {
-    /// The room in a client's heading for the badge and the margins.
-    const CLIENT_HEADING_PADDING: Px = px(48);
-
     let info = &run.plan.run_info;
-    let name_width = |process| Font::NAME.width(&describe::heading(info, process));
-    let client_widths = info.clients().map(|client| name_width(client) + CLIENT_HEADING_PADDING);
-    let resource_widths = tracks.iter().map(|track| track.heading_width(complete));
-    let heading_width = client_widths.chain(resource_widths).max().unwrap_or_default();
-
-    let min_width = |process| {
-        let name = info.name(process);
-        Font::NAME.two_line_width(distinctive_ending(name, &info.names).unwrap_or(name))
-    };
-    // The clients of a Raft group have no badges.
-    let indent = if info.group.is_some() { Px::ZERO } else { Heading::BADGE_INDENT };
-    let min_client_widths = info.clients().map(|client| min_width(client) + indent);
-    let min_resource_widths = tracks.iter().map(|track| min_width(track.process));
-    let min_heading_width = min_client_widths.chain(min_resource_widths).max().unwrap_or_default();
-
     let gaps = if layout.collapse {
         idle_gaps(&complete.trace, &complete.report, complete.plan.until())
     } else {
@@ -564,16 +571,41 @@ fn metrics(run: &Run, complete: &Run, layout: &Layout, tracks: &[ResourceTrack])
         replica_count: if info.group.is_some() { info.node_count as i32 } else { 0 },
         resource_count: tracks.len() as i32,
         max_waiters,
-        heading_width,
-        min_heading_width,
+        heading_width: heading_width(info, complete, tracks),
+        min_heading_width: min_heading_width(info, tracks),
         trailing_width: trailing_widths.max().unwrap_or_default(),
     };
     layout.orientation.strategy().metrics(layout, &content)
 }
 
+/// Returns the width that the widest heading needs on one line.
+fn heading_width(info: &RunInfo, complete: &Run, tracks: &[ResourceTrack]) -> Px {
+    /// The room in a client's heading for the badge and the margins.
+    const CLIENT_PADDING: Px = px(48);
+
+    let name_width = |client| Font::NAME.width(&describe::heading(info, client));
+    let client_widths = info.clients().map(|client| name_width(client) + CLIENT_PADDING);
+    let resource_widths = tracks.iter().map(|track| track.heading_width(complete));
+    client_widths.chain(resource_widths).max().unwrap_or_default()
+}
+
+/// Returns the width that the headings need if names are shortened and wrapped onto two lines.
+fn min_heading_width(info: &RunInfo, tracks: &[ResourceTrack]) -> Px {
+    let name_width = |process| {
+        let name = info.name(process);
+        Font::NAME.two_line_width(distinctive_ending(name, &info.names).unwrap_or(name))
+    };
+    // The clients of a Raft group have no badges.
+    let indent = if info.group.is_some() { Px::ZERO } else { Heading::BADGE_INDENT };
+    let client_widths = info.clients().map(|client| name_width(client) + indent);
+    let resource_widths = tracks.iter().map(|track| name_width(track.process));
+    client_widths.chain(resource_widths).max().unwrap_or_default()
+}
+
 /// Finds the long intervals in which nothing happens.
 pub fn idle_gaps(trace: &Trace, report: &Report, until: Instant) -> Gaps {
     let mut event_times: Vec<Instant> = trace.records.iter().map(|record| record.at).collect();
+    // The ends of leases and beliefs count as events too.
     let held = report.history.grants.iter().flat_map(|grant| &grant.held);
     let beliefs = report.history.beliefs().map(|belief| &belief.range);
     event_times.extend(held.chain(beliefs).map(|range| range.to));

@@ -1,4 +1,7 @@
 //! The shapes that make up a scene.
+//!
+//! A shape has a position and CSS classes, but no colors: those come from `www/drawing.css`, so one
+//! scene serves every theme.
 
 use std::fmt;
 
@@ -204,22 +207,33 @@ pub enum Hatch {
 /// rectangles, lines and text at different depths also lets Yew update elements in place.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Depth {
+    /// Grid lines and the separators between lanes.
     Grid,
+    /// Background colors that span rows or lanes.
     Backdrop,
+    /// The names of the lanes.
     Heading,
+    /// Overlaps, and the area under a fence.
     Shading,
+    /// The clients' lines and beliefs.
     Activity,
     /// Lines that pass behind the bars.
     BackLines,
+    /// Leases, promises and roles.
     Bars,
+    /// Lines and arrows in front of the bars.
     Lines,
     /// Text that a pause may cover.
     BarText,
+    /// Pauses and faults.
     Pauses,
+    /// Steps, and the signs of operations.
     Marks,
     /// The axis, and the lines that connect labels to the things they annotate.
     Guides,
+    /// Labels.
     Text,
+    /// Brackets and tallies. `Stack` relies on this being the last variant.
     Folds,
 }
 
@@ -367,15 +381,18 @@ impl Appearance {
         Self::nth(client.0)
     }
 
+    /// Returns the `n`th appearance. There are as many badges as hues.
     pub(crate) const fn nth(n: u8) -> Self {
         // Each time the hues repeat, the badges shift by one.
         Self { hue: n % Self::HUES, badge: (n + n / Self::HUES) % Self::HUES }
     }
 
+    /// Returns the class of a fill in the full color.
     pub(crate) const fn solid(self) -> Class {
         self.variant("")
     }
 
+    /// Returns the class of a pale fill.
     pub(crate) const fn tint(self) -> Class {
         self.variant("-tint")
     }
@@ -388,6 +405,7 @@ impl Appearance {
         self.variant("-tip")
     }
 
+    /// Returns the class of colored text.
     pub(crate) const fn ink(self) -> Class {
         self.variant("-ink")
     }

@@ -1,4 +1,6 @@
 //! A run's story as a series of still images that line up.
+//!
+//! There is one slide for each *beat*, which is an event that the [`Story`] gives a caption.
 
 use std::rc::Rc;
 

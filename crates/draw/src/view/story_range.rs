@@ -13,9 +13,12 @@ const MARGIN_DIVISOR: u64 = 6;
 /// longer than its programs, which would leave most of the axis empty.
 pub fn story_range(run: &Run) -> TimeRange {
     let until = run.plan.until();
-    let last = last_event(run).filter(|last| run.plan.has_default_end && *last > Instant::ZERO);
-    let end =
-        last.map_or(until, |last| last + last.since(Instant::ZERO).divided_by(MARGIN_DIVISOR));
+    let end = match last_event(run) {
+        Some(last) if run.plan.has_default_end && last > Instant::ZERO => {
+            last + last.since(Instant::ZERO).divided_by(MARGIN_DIVISOR)
+        }
+        _ => until,
+    };
     TimeRange::new(Instant::ZERO, end.min(until))
 }
 
@@ -58,6 +61,8 @@ mod tests {
 
     use super::*;
 
+    /// Returns the length of the axis in whole seconds. `keys` are extra top-level keys of the
+    /// scenario, and `pauses` are client A's.
     fn axis_seconds(keys: &str, pauses: &str) -> u64 {
         let json = format!(
             r#"{{ "leaseline": 1, {keys} "resources": [{{ "name": "storage" }}], "clients": [

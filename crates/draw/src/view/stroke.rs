@@ -73,7 +73,7 @@ impl StrokeDrag {
 
 impl Scene {
     /// Returns the preview of a stroke that starts at `along` on a lane, with a `hint` next to it.
-    /// Without `has_length`, the preview marks an instant.
+    /// The preview is a block if `has_length` is true, and otherwise a thin mark for an instant.
     pub fn ghost(&self, lane: &Lane, along: Px, has_length: bool, hint: &str) -> Vec<Shape> {
         const INTERVAL_LENGTH: Px = px(44);
         const INSTANT_LENGTH: Px = px(3);
@@ -91,6 +91,7 @@ impl Scene {
         let after = Point::new(outline.right() + HINT_GAP, baseline);
         let before = Point::new(outline.x - HINT_GAP, baseline);
         let mut label = Label::new(hint, after, Anchor::Start, Tone::Strong);
+        // Near the right edge, the hint goes before the preview.
         if label.area().right() + HINT_PADDING > frame.size.x {
             label = Label::new(hint, before, Anchor::End, Tone::Strong);
         }

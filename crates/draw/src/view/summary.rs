@@ -1,4 +1,7 @@
 //! The state of a run's data in one line, such as "Final balance $150 should be $170".
+//!
+//! Each kind of data has its own wording: a balance, effects that should happen once, a register of
+//! text, a log, and the register of a Raft group.
 
 use std::collections::BTreeSet;
 
@@ -45,6 +48,7 @@ impl Summary {
         let info = &run.plan.run_info;
         let history = &run.report.history;
         let now = at.map_or(history.end, |at| at.min(history.end));
+        // A Raft group that keeps the data itself has a single summary.
         if let Some(group) = &history.group
             && info.group.as_ref().is_some_and(|settings| !settings.writes_externally)
         {
@@ -53,6 +57,7 @@ impl Summary {
             return Vec::from_iter(summary);
         }
 
+        // Next to a balance or effects, other data is mentioned only if it is damaged.
         let has_primary_resource = info.resources().any(|id| has_balance_or_effects(info, id));
         let mut summaries = Vec::new();
         for id in info.resources() {
@@ -102,6 +107,7 @@ impl Resource<'_> {
         Some(summary)
     }
 
+    /// Summarizes a number. The note gives the correct amount if it is wrong, or else explains it.
     fn balance(&self, numeric: &Numeric) -> Option<Summary> {
         let balance = self.run.report.history.balance_at(self.id, self.now)?;
         let cost = match balance.expected - balance.actual {
@@ -120,6 +126,7 @@ impl Resource<'_> {
 
     /// Returns "= $100 + $50 + $20", if a few additions explain `total`.
     fn format_sum(&self, numeric: &Numeric, total: i64) -> Option<String> {
+        // There is no sum if any accepted write was not an addition.
         let amounts = self.with_outcome(Outcome::Accepted).map(|op| Some(op.addition?.amount));
         let amounts: Vec<_> = amounts.collect::<Option<_>>()?;
         let adds_up = numeric.initial + amounts.iter().sum::<i64>() == total;
@@ -155,10 +162,10 @@ impl Resource<'_> {
         }
 
         let once_count = effects.iter().filter(|effect| effect.count == 1).count();
-        let all = effects.len();
+        let total = effects.len();
         Summary {
             prefix: format!("{} exactly once", capitalized(verb)),
-            value: format!("{once_count} of {all}"),
+            value: format!("{once_count} of {total}"),
             note: String::new(),
             cost,
         }
@@ -213,11 +220,15 @@ impl Resource<'_> {
         (2..=3).contains(&shares.len()).then(|| format!("({})", describe::list(&shares)))
     }
 
-    /// Returns the rejected writes, except for those that succeeded in another attempt.
+    /// Returns each rejected write once, unless it succeeded in another attempt.
     fn rejections(&self) -> impl Iterator<Item = &Operation> {
         let history = &self.run.report.history;
         // All attempts at one write have the same client and sequence number.
-        let identity = |op: &Operation| Some((op.client, history.message(op.sent_record?)?.name.n));
+        let identity = |op: &Operation| {
+            let request = history.message(op.sent_record?)?;
+            Some((op.client, request.name.n))
+        };
+        // `insert` returns false for a write that was accepted or has been yielded already.
         let mut seen = BTreeSet::new();
         seen.extend(self.with_outcome(Outcome::Accepted).map(identity));
         self.with_outcome(Outcome::Rejected).filter(move |op| seen.insert(identity(op)))
@@ -243,6 +254,7 @@ impl Resource<'_> {
         self.writes.iter().rev().find_map(|op| Some(self.run.report.harm(op.record)?.cost.clone()))
     }
 
+    /// Returns "Balance" while the run is in progress, and "Final balance" at its end.
     fn prefix(&self, noun: &str) -> String {
         if self.now < self.run.plan.until() { capitalized(noun) } else { format!("Final {noun}") }
     }
@@ -260,27 +272,33 @@ fn summarize_read(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summa
         || group.reads().filter(|read| read.completed_at.is_some_and(|at| at <= now));
     let stale = completed_reads().find(|read| report.harm(read.sent_record).is_some());
     let Some(read) = stale.or_else(|| completed_reads().next_back()) else {
-        let unanswered = group.reads().find(|read| read.sent_at <= now)?;
-        let prefix = format!("{} got", describe::heading(info, unanswered.client));
-        return Some(Summary {
-            prefix: capitalized(&prefix),
-            value: if now < run.plan.until() { "no answer yet" } else { "no answer" }.to_owned(),
-            ..Summary::default()
-        });
+        return summarize_unanswered_read(run, group, now);
     };
 
     // A stale read should have returned the newest value that was confirmed before it was sent.
     let earlier =
         group.operations.iter().filter(|op| op.completed_at.is_some_and(|at| at <= read.sent_at));
-    let note = match stale.and(earlier.max_by_key(|op| op.version)) {
-        Some(newest) => format!("should be {}", shortened(&newest.value)),
-        None => format!("in {}", describe::duration(read.completed_at?.since(read.sent_at))),
+    let note = match earlier.max_by_key(|op| op.version) {
+        Some(newest) if stale.is_some() => format!("should be {}", shortened(&newest.value)),
+        _ => format!("in {}", describe::duration(read.completed_at?.since(read.sent_at))),
     };
     Some(Summary {
         prefix: format!("{} answered", info.name(read.responder?)),
         value: shortened(&read.value),
         note,
         cost: report.harm(read.sent_record).map(|harm| harm.cost.clone()),
+    })
+}
+
+/// Summarizes the first read, for a group that has answered none by `now`.
+fn summarize_unanswered_read(run: &Run, group: &GroupHistory, now: Instant) -> Option<Summary> {
+    let read = group.reads().find(|read| read.sent_at <= now)?;
+    let reader = describe::heading(&run.plan.run_info, read.client);
+    let value = if now < run.plan.until() { "no answer yet" } else { "no answer" };
+    Some(Summary {
+        prefix: capitalized(&format!("{reader} got")),
+        value: value.to_owned(),
+        ..Summary::default()
     })
 }
 

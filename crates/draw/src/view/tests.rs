@@ -58,23 +58,25 @@ pub(crate) fn unfenced_paused_holder() -> Run {
     gallery_run("paused-holder, fencing off")
 }
 
-/// Returns named runs that are hard to lay out.
-pub(crate) fn stress_runs() -> Vec<(String, Run)> {
-    let many = |client_count: usize| {
-        let client = |n| {
-            format!(
-                r#"{{"name":"worker-{n}","starts":"{n}00ms","steps":[{{"acquire":{{}}}},{{"work":"1s"}},
-                {{"write":"value {n}"}},{{"release":{{}}}}],"pauses":[{{"at":"{n}s","for":"2s"}}]}}"#
-            )
-        };
-        let clients: Vec<_> = (1..=client_count).map(client).collect();
-        let clients = clients.join(",");
+/// Returns a scenario in which many clients contend for the lock and pause at staggered times.
+fn many_clients(count: usize) -> String {
+    let client = |n| {
         format!(
-            r#"{{"leaseline":1,"title":"many","until":"40s","service":{{"ttl":"3s"}},
-            "resources":[{{"name":"storage","check":"token"}}],
-            "network":{{"one_way":"50ms"}},"clients":[{clients}]}}"#
+            r#"{{"name":"worker-{n}","starts":"{n}00ms","steps":[{{"acquire":{{}}}},{{"work":"1s"}},
+            {{"write":"value {n}"}},{{"release":{{}}}}],"pauses":[{{"at":"{n}s","for":"2s"}}]}}"#
         )
     };
+    let clients = (1..=count).map(client).collect::<Vec<_>>().join(",");
+    format!(
+        r#"{{"leaseline":1,"title":"many","until":"40s","service":{{"ttl":"3s"}},
+        "resources":[{{"name":"storage","check":"token"}}],
+        "network":{{"one_way":"50ms"}},"clients":[{clients}]}}"#
+    )
+}
+
+/// Returns named runs that are hard to lay out.
+pub(crate) fn stress_runs() -> Vec<(String, Run)> {
+    // Names, values and tokens that are too long for their places.
     let long = r#"{"leaseline":1,"title":"long names","service":{"ttl":"4s","first_token":48219377},
         "resources":[{"name":"payments-database-primary-eu-west","check":"token"},
             {"name":"mail","check":"external","kind":"log"},{"name":"ledger","check":"version"}],
@@ -87,6 +89,8 @@ pub(crate) fn stress_runs() -> Vec<(String, Run)> {
           {"name":"Z","starts":"1s","steps":[{"acquire":{}},{"work":"100ms"},
             {"write":{"value":"charge","to":"mail"}},{"write":{"value":"z","to":"ledger"}},
             {"write":{"value":"w","to":"payments-database-primary-eu-west"}}]}]}"#;
+
+    // Overlapping pauses, and messages that are lost, duplicated and delayed.
     let faulty = r#"{"leaseline":1,"title":"faults","until":"30s","service":{"ttl":"5s"},
         "resources":[{"name":"storage","check":"token"}],"network":{"one_way":"200ms"},
         "clients":[{"name":"A","lease":{"request_timeout":"1s","retries":2},"steps":[{"acquire":{}},
@@ -96,18 +100,23 @@ pub(crate) fn stress_runs() -> Vec<(String, Run)> {
         "faults":[{"drop":{"message":"A.write#1"}},{"duplicate":{"message":"A.write#2","after":"2s"}},
           {"delay":{"message":"B.write#1","by":"5s"}},{"drop":{"message":"A.acquire#1.reply"}},
           {"partition":{"between":["A","service"]},"at":"4s","for":"3s"}]}"#;
+
+    // A run of less than a millisecond.
     let short = r#"{"leaseline":1,"title":"short","until":"900us","service":{"ttl":"200us"},
         "resources":[{"name":"s","check":"none"}],"network":{"one_way":"20us"},
         "clients":[{"name":"A","steps":[{"acquire":{}},{"write":"v"}],"pauses":[{"at":"45us","for":"300us"}]},
           {"name":"B","lease":{"retry_every":"50us"},"steps":[{"acquire":{}},{"write":"w"}]}]}"#;
+
+    // A laptop whose lid is closed for half an hour.
     let suspended = r#"{"leaseline":1,"title":"lid","service":{"ttl":"10s"},
         "resources":[{"name":"s","check":"token"}],
         "clients":[{"name":"A","steps":[{"acquire":{}},{"work":"5s"},{"write":"v"}],
           "pauses":[{"at":"2s","for":"30m","cause":"suspend"}]},
           {"name":"B","starts":"3s","steps":[{"acquire":{}},{"write":"w"},{"release":{}}]}]}"#;
+
     let named = [
-        ("10 clients", many(10)),
-        ("64 clients", many(64)),
+        ("10 clients", many_clients(10)),
+        ("64 clients", many_clients(64)),
         ("long names", long.to_owned()),
         ("faults", faulty.to_owned()),
         ("short", short.to_owned()),

@@ -80,16 +80,21 @@ impl Font {
     /// Splits `text` so that the first part fits `width`: after a word if possible, and otherwise
     /// between two characters, since some scripts have no spaces.
     pub(crate) fn split_in_two(self, text: &str, width: Px) -> [&str; 2] {
-        let offsets = text.char_indices().map(|(offset, _)| offset).skip(1);
-        let fitting: Vec<_> =
-            offsets.take_while(|offset| self.width(text[..*offset].trim_end()) <= width).collect();
+        let first_fits = |offset: &usize| self.width(text[..*offset].trim_end()) <= width;
         let rest_fits = |offset: usize| self.width(&text[offset..]) <= width;
         let ends_word = |offset: &usize| text[..*offset].ends_with(WORD_BREAKS);
-        let word_end = fitting.iter().copied().rfind(ends_word);
-        let last = fitting.last().copied().unwrap_or(0);
-        // Breaking a word is only worth it if that avoids an ellipsis.
-        let word_end = word_end.filter(|offset| rest_fits(*offset) || !rest_fits(last));
-        let (first, second) = text.split_at(word_end.unwrap_or(last));
+
+        // The byte offsets at which the text can be split so that the first part fits.
+        let offsets = text.char_indices().map(|(offset, _)| offset).skip(1);
+        let splits: Vec<_> = offsets.take_while(first_fits).collect();
+        let latest = splits.last().copied().unwrap_or(0);
+
+        // Breaking a word is only worth it if that avoids an ellipsis in the second part.
+        let split = match splits.into_iter().rfind(ends_word) {
+            Some(word_end) if rest_fits(word_end) || !rest_fits(latest) => word_end,
+            _ => latest,
+        };
+        let (first, second) = text.split_at(split);
         [first.trim_end(), second.trim_start()]
     }
 

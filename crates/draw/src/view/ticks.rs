@@ -1,4 +1,7 @@
 //! Chooses and formats the ticks of the time axis.
+//!
+//! Labeled (major) ticks are a round interval apart, such as 5 s or 15 min. All labels share one
+//! unit, which depends on the length of the visible range.
 
 use crate::view::TimeScale;
 use leaseline::sim::time::{Duration, Instant};
@@ -37,6 +40,7 @@ pub(super) fn ticks(scale: &TimeScale, time: TimeFormat, min_spacing: f64) -> Ve
     let span = Duration::from_micros(to - from);
 
     let mut ticks = Vec::new();
+    // `at` includes the shift, and is always a multiple of `minor_step`.
     let mut at = from.div_ceil(minor_step) * minor_step;
     while at <= to {
         let instant = Instant::from_micros(at - shift);
@@ -68,7 +72,7 @@ pub(super) fn without_unit(text: &str) -> &str {
     text.split_once('\u{a0}').map_or(text, |(number, _)| number)
 }
 
-/// Rounds `micros` up to the next tick interval.
+/// Rounds `micros` up to the next tick interval, or down to the longest one.
 fn round_step(micros: f64) -> u64 {
     let mut decade = 1;
     while decade < SECOND {
@@ -79,9 +83,10 @@ fn round_step(micros: f64) -> u64 {
         }
         decade *= 10;
     }
-    let steps = STEPS.iter().map(|seconds| seconds * SECOND);
-    let smallest_fit = steps.clone().find(|&step| step as f64 >= micros);
-    smallest_fit.or(steps.max()).unwrap_or(SECOND)
+
+    let [.., longest] = STEPS;
+    let fitting = STEPS.into_iter().find(|seconds| (seconds * SECOND) as f64 >= micros);
+    fitting.unwrap_or(longest) * SECOND
 }
 
 /// Returns the unit for an axis that covers `span`.
@@ -96,6 +101,7 @@ fn unit(span: Duration) -> &'static str {
     }
 }
 
+/// Formats the tick at `at` on an axis that covers `span` and has a label every `step`.
 fn format_tick(at: u64, step: u64, span: Duration) -> String {
     match unit(span) {
         "ms" => format_decimal(at, MILLISECOND, step),
@@ -106,23 +112,21 @@ fn format_tick(at: u64, step: u64, span: Duration) -> String {
     }
 }
 
-/// Formats `at` in multiples of `unit`, with enough decimals to resolve `step`.
+/// Formats `at` in multiples of `unit`, with enough decimals to resolve `step`. With a step of
+/// 500 ms, one second is "1.0".
 fn format_decimal(at: u64, unit: u64, step: u64) -> String {
-    let whole = at / unit;
+    // Long division: add digits until the last one's place value divides the step.
+    let mut decimals = String::new();
+    let mut place_value = unit;
     let mut rest = at % unit;
-    let mut text = whole.to_string();
-    let mut size = unit;
-    let mut has_point = false;
-    while !step.is_multiple_of(size) && size >= 10 {
-        if !has_point {
-            text.push('.');
-            has_point = true;
-        }
-        size /= 10;
-        text.push(char::from(b'0' + (rest / size) as u8));
-        rest %= size;
+    while !step.is_multiple_of(place_value) && place_value >= 10 {
+        place_value /= 10;
+        decimals.push(char::from(b'0' + (rest / place_value) as u8));
+        rest %= place_value;
     }
-    text
+
+    let whole = at / unit;
+    if decimals.is_empty() { whole.to_string() } else { format!("{whole}.{decimals}") }
 }
 
 /// Formats minutes and seconds, or hours and minutes: `1:30`.
@@ -138,6 +142,7 @@ mod tests {
     use crate::view::{Px, px};
     use leaseline::sim::time::TimeRange;
 
+    /// Returns the tick labels of an axis that covers `micros` and is `pixels` long.
     fn numbers(micros: u64, pixels: i32) -> Vec<String> {
         labels(TimeFormat::default(), micros, pixels)
     }

@@ -1,4 +1,8 @@
-//! A client's lane: its activity, steps, beliefs and session.
+//! A client's lane in the Detailed view of a lock.
+//!
+//! The client's *line* shows when it is idle, running or working, and carries its steps and pauses.
+//! A band next to the line shows its *beliefs*: the intervals in which the client thinks that it
+//! holds the lease, whether or not it really does.
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
@@ -9,14 +13,18 @@ use leaseline::trace::history::{Belief, BeliefPart, History, SessionState};
 
 use super::{ClientTrack, events};
 use crate::view::control::Target;
+use crate::view::fold::PlacedFold;
 use crate::view::{
     Appearance, Area, Canvas, Depth, Figure, FoldKind, Hatch, Heading, Priority, Px, Room, Shape,
     Site, Span, Subject, Tone, fault, fold, pause, px, resource,
 };
 
+/// Draws a client's lane. `lease_bar` is the extent of the lock service's bars across the time
+/// axis.
 pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span) {
     let Canvas { info, history, metrics, .. } = *canvas;
     let ClientTrack { process: client, lane, line, .. } = *track;
+
     let note = latency(history, client).map(|time| format!("{} one way", describe::duration(time)));
     let heading = canvas.heading(client, lane, line, Vec::from_iter(note));
     let heading = Heading { appearance: Some(Appearance::for_client(client)), ..heading };
@@ -37,6 +45,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span
             draw_belief_band(canvas, track, belief, lease_bar);
         }
     }
+    // A knob slides along a rail. Both of these knobs belong on the band of beliefs.
     canvas.set_rail(Target::Margin(client), track.belief.center());
     canvas.set_rail(Target::Renewal(client), track.belief.center());
     draw_session(canvas, track);
@@ -46,17 +55,21 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span
     }
 }
 
-/// Draws the client's folded requests to the lock service. A resource draws the folded writes.
+/// Draws the brackets that stand for the client's repeated requests to the lock service. The
+/// brackets of repeated writes belong to the resource's lane.
 fn draw_brackets(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let Canvas { info, metrics, .. } = *canvas;
-    fold::draw(canvas, info.name(track.process), |_, fold| {
+    let mut brackets = Vec::new();
+    for &fold in canvas.folds.iter().filter(|fold| fold.bracket.client == track.process) {
         let offset = match fold.bracket.result {
             FoldKind::Denied => metrics.denials_offset,
             FoldKind::Renewed | FoldKind::RenewalLost => metrics.renewals_offset,
-            FoldKind::Written => return None,
+            FoldKind::Written => continue,
         };
-        (fold.bracket.client == track.process).then(|| (track.line + offset).min(track.lane.end))
-    });
+        let across = (track.line + offset).min(track.lane.end);
+        brackets.push(PlacedFold { fold, across });
+    }
+    fold::draw(canvas, info.name(track.process), &brackets);
 }
 
 /// Draws a dot wherever the client sends a message that is not folded.
@@ -101,8 +114,8 @@ fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     }
 }
 
-/// Returns the latency to the client's first peer. Uses the fastest message, because faults can
-/// only add delay.
+/// Returns the one-way latency to the first process that the client contacts. The fastest message
+/// stands for the link, so that a delayed message does not distort the number.
 fn latency(history: &History, client: ProcessId) -> Option<Duration> {
     let sent_messages = history.messages.iter().filter(|message| message.from == client);
     let peer = sent_messages.clone().next()?.to;
@@ -127,6 +140,7 @@ fn draw_activity(canvas: &mut Canvas<'_>, track: &ClientTrack) {
         }
     }
 
+    // A pause of a single thread leaves the client running, so it makes no gap.
     let mut gaps: Vec<_> = history
         .pauses_of(client)
         .filter(|pause| info.pauses[usize::from(pause.pause)].scope == Thread::Any)
@@ -159,6 +173,7 @@ fn draw_line(
         }
         pieces.push(TimeRange::new(from, range.to));
     }
+    // Drop the pieces that are empty, inverted or out of view.
     pieces.retain(|piece| frame.distance(piece.from, piece.to) > Px::ZERO);
 
     let lines: Vec<_> = pieces.iter().map(|piece| frame.line(*piece, track.line)).collect();
@@ -227,6 +242,7 @@ fn draw_session(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let Canvas { frame, info, history, .. } = *canvas;
     let changes = history.session_changes(track.process);
     for (index, change) in changes.iter().enumerate() {
+        // Connecting is only worth a label if it ends a period of doubt.
         let is_new_session = index == 0 || changes[index - 1].state == SessionState::Lost;
         let state = match change.state {
             SessionState::Connected if is_new_session => continue,
@@ -240,7 +256,12 @@ fn draw_session(canvas: &mut Canvas<'_>, track: &ClientTrack) {
         }
         if frame.shows(change.at) {
             let at = frame.point(change.at, track.line);
-            let site = Site::Event { at, rows: 3, gap: 10, after: false };
+            let site = Site::Event {
+                at,
+                row_count: events::MAX_LABEL_ROWS,
+                gap_pixels: events::WIDE_LABEL_GAP,
+                must_follow: false,
+            };
             canvas.queue_label(Priority::Event, site, Tone::Plain, texts!["{state}"]);
         }
         if change.state == SessionState::InDoubt && canvas.layout.layers.beliefs {

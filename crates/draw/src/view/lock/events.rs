@@ -1,10 +1,13 @@
 //! Labels for the events on a client's line.
+//!
+//! The labels are queued with a priority and placed later, so some of them may not appear. Each has
+//! several alternative texts, from longest to shortest.
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{BeliefEnd, ExitCause, Note, Payload, RequestError, RequestKind};
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
-use leaseline::trace::history::Message;
+use leaseline::trace::history::{History, Message};
 
 use super::ClientTrack;
 use crate::view::{Canvas, Priority, Px, Room, Site, Tone, px};
@@ -13,6 +16,12 @@ use crate::view::{Canvas, Priority, Px, Room, Site, Tone, px};
 const MAX_LABELED_DENIALS: usize = 4;
 /// The distance after a pause within which an event counts as happening on resuming.
 const RESUME_DISTANCE: Px = px(40);
+/// The number of rows that labels may use above the line of a roomy lane.
+pub(super) const MAX_LABEL_ROWS: i32 = 3;
+/// The distance from an event to its label, in pixels.
+const LABEL_GAP: i32 = 6;
+/// The same distance for an event that needs more clearance, such as a crash with its cross.
+pub(super) const WIDE_LABEL_GAP: i32 = 10;
 
 /// A denial as the client sees it.
 struct Denial {
@@ -21,6 +30,7 @@ struct Denial {
     holder: Option<ProcessId>,
 }
 
+/// Queues the labels of all events on a client's line.
 pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let client = track.process;
     for step in &canvas.history.clients[client.index()].steps {
@@ -104,9 +114,9 @@ fn label(
         return;
     }
     let is_fault = priority == Priority::Fault;
-    let gap = if is_fault { 10 } else { 6 };
+    let gap_pixels = if is_fault { WIDE_LABEL_GAP } else { LABEL_GAP };
     let tone = if is_fault { Tone::Strong } else { Tone::Plain };
-    let rows = if canvas.metrics.room == Room::Ample { 3 } else { 1 };
+    let row_count = if canvas.metrics.room == Room::Ample { MAX_LABEL_ROWS } else { 1 };
 
     // If the client has just resumed or is in the wait queue, put the label after the event.
     // A label before the event would seem to describe the pause, or the time before queuing.
@@ -116,22 +126,21 @@ fn label(
     let is_queued = history.waiters.iter().any(|waiter| {
         waiter.in_queue && waiter.client == track.process && waiter.range.contains(at)
     });
-    let after = has_just_resumed || is_queued;
+    let must_follow = has_just_resumed || is_queued;
 
-    let at = frame.point(at, track.line);
-    canvas.queue_label(priority, Site::Event { at, rows, gap, after }, tone, texts);
+    let site = Site::Event { at: frame.point(at, track.line), row_count, gap_pixels, must_follow };
+    canvas.queue_label(priority, site, tone, texts);
 }
 
+/// Returns the time of a message's first successful delivery.
 fn received_at(message: &Message) -> Option<Instant> {
     message.arrivals().find(|arrival| arrival.loss.is_none()).map(|arrival| arrival.at)
 }
 
-/// Labels denied lock requests. A long series of denials gets at most one label, as long as the
-/// lock's holder stays the same.
-fn label_denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
-    let history = canvas.history;
+/// Returns the denials of a client's lock requests that reached the client, in order.
+fn denials_received(history: &History, client: ProcessId) -> Vec<Denial> {
     let mut denials = Vec::new();
-    for response in history.messages.iter().filter(|message| message.to == track.process) {
+    for response in history.messages.iter().filter(|message| message.to == client) {
         if response.name.kind == RequestKind::Acquire
             && matches!(response.payload, Payload::Denied { .. })
             && let Some(received_at) = received_at(response)
@@ -140,7 +149,13 @@ fn label_denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
             denials.push(Denial { received_at, holder });
         }
     }
+    denials
+}
 
+/// Labels denied lock requests. A long series of denials gets at most one label, as long as the
+/// lock's holder stays the same.
+fn label_denials(canvas: &mut Canvas<'_>, track: &ClientTrack) {
+    let denials = denials_received(canvas.history, track.process);
     for series in denials.chunk_by(|a, b| a.holder == b.holder) {
         let [first, later @ ..] = series else { continue };
         let is_long = series.len() > MAX_LABELED_DENIALS;
@@ -181,6 +196,7 @@ fn label_delayed_write(canvas: &mut Canvas<'_>, track: &ClientTrack, at: Instant
     let texts = texts!["wakes and writes{token_suffix}", "wakes, writes"];
     label(canvas, track, Priority::Fault, at, texts);
 
+    // A second label gives the times, but during playback only once the write has arrived.
     if let Some(&Message { sent_at: sent, arrives_at: Some(arrives), .. }) = write
         && canvas.layout.layers.remarks
         && frame.now().is_none_or(|now| arrives <= now)
@@ -202,9 +218,10 @@ fn note_texts(canvas: &Canvas<'_>, client: ProcessId, note: &Note) -> Vec<String
         },
         Note::BeliefStarted { grant, .. } => texts!["granted (grant {grant})", "granted"],
         Note::Checked { holds, at_service: false } if canvas.info.checks_clock(client) => {
-            match holds {
-                true => texts!["own clock: still valid", "valid"],
-                false => texts!["own clock: expired", "expired"],
+            if holds {
+                texts!["own clock: still valid", "valid"]
+            } else {
+                texts!["own clock: expired", "expired"]
             }
         }
         Note::Checked { holds: true, .. } => texts!["check: still the holder", "check: yes"],

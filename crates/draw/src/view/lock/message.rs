@@ -1,4 +1,7 @@
 //! Message arrows and the tokens they carry.
+//!
+//! An arrow runs from the sender's lane at the time of sending to the recipient's lane at the time
+//! of arrival. In the CSS classes, `m` is the shaft of any message, and `op` marks a read or write.
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{Outcome, Payload, RequestKind};
@@ -31,9 +34,11 @@ pub(super) struct ArrowClasses {
     pub head: Class,
 }
 
-/// Arrows at one depth. Their halos form one shape, which lies behind all of them.
+/// Arrows at one depth.
 #[derive(Default)]
 struct Batch {
+    /// A stroke in the background color under each shaft. All of them form one shape, which lies
+    /// behind the arrows.
     halos: Vec<(Point, Point)>,
     figures: Vec<Figure>,
 }
@@ -45,24 +50,33 @@ impl Batch {
     }
 }
 
-/// Draws a client's requests and their responses. Returns the first arrow of each message.
+/// A message and the arrow of its first delivery.
+pub(super) struct DrawnMessage<'a> {
+    pub message: &'a Message,
+    pub arrow: Arrow,
+}
+
+/// Draws a client's requests and their responses. Returns the messages that are visible.
 pub(super) fn draw<'a>(
     canvas: &mut Canvas<'a>,
     client: ProcessId,
     tracks: &Tracks,
     resources: &[ResourceTrack],
-) -> Vec<(&'a Message, Arrow)> {
+) -> Vec<DrawnMessage<'a>> {
     let Canvas { frame, info, history, .. } = *canvas;
     let visible = frame.scale.range();
-    let mut first_arrows = Vec::new();
+    let mut drawn = Vec::new();
     let mut lock_traffic = Batch::default();
     let mut resource_traffic = Batch::default();
 
     for message in history.messages.iter().filter(|message| message.name.client == client) {
+        // A response is folded away together with its request.
         let request = message.in_reply_to.unwrap_or(message.record);
         if canvas.folds.hides(request) || message.sent_at > visible.to {
             continue;
         }
+        // An arrow meets a resource at the level of its operation's token, or at the top level if
+        // the request was never decided.
         let endpoint = |process| match info.role(process) {
             Role::Client => tracks.clients[process.index()].line,
             Role::Service => tracks.lease_bar.start,
@@ -80,7 +94,7 @@ pub(super) fn draw<'a>(
             batch.halos.push((arrow.from, arrow.to.toward(arrow.from, Shape::HEAD_LENGTH)));
             batch.figures.push(figure(canvas, message, arrow, flight, classes(message, arrow)));
             if !flight.is_duplicate {
-                first_arrows.push((message, arrow));
+                drawn.push(DrawnMessage { message, arrow });
             }
             if canvas.metrics.room > Room::Tight {
                 canvas.placer.avoid_line(arrow.from, arrow.to);
@@ -91,21 +105,26 @@ pub(super) fn draw<'a>(
     lock_traffic.draw(canvas, Depth::Lines);
     // Arrows to and from resources pass behind the lease bars.
     resource_traffic.draw(canvas, Depth::BackLines);
-    first_arrows
+    drawn
 }
 
 /// Iterates over the deliveries of a message. A message that has not arrived yet has one.
 pub(super) fn flights(frame: &Frame, message: &Message) -> impl Iterator<Item = Flight> {
-    let ended = message.arrivals().map(|arrival| {
-        (arrival.at, if arrival.loss.is_some() { Delivery::Lost } else { Delivery::Arrived })
+    let ended = message.arrivals().enumerate().map(|(index, arrival)| Flight {
+        end: arrival.at,
+        delivery: if arrival.loss.is_some() { Delivery::Lost } else { Delivery::Arrived },
+        is_duplicate: index > 0,
     });
-    let expected_at = message.arrives_at.unwrap_or(frame.scale.range().to);
-    let pending = message.arrival.is_none().then_some((expected_at, Delivery::InFlight));
-    let all = ended.chain(pending).enumerate();
-    all.map(|(index, (end, delivery))| Flight { end, delivery, is_duplicate: index > 0 })
+    let pending = message.arrival.is_none().then(|| Flight {
+        end: message.arrives_at.unwrap_or(frame.scale.range().to),
+        delivery: Delivery::InFlight,
+        is_duplicate: message.arrivals().next().is_some(),
+    });
+    ended.chain(pending)
 }
 
-/// Returns the visible part of one delivery of a message.
+/// Returns the visible part of one delivery of a message. During playback, it also draws a write
+/// that is still on its way.
 fn flight_arrow(
     canvas: &mut Canvas<'_>,
     message: &Message,
@@ -146,18 +165,19 @@ pub(super) fn clip(frame: &Frame, arrow: Arrow, end: Instant) -> Option<Arrow> {
 
     let Arrow { from, to, delivery, .. } = arrow;
     let (entry, exit) = frame.plot().grown(TOLERANCE).clip_line(from, to)?;
+
+    // An arrow whose head is out of view gets no arrowhead.
+    let is_cut_off = delivery == Delivery::Arrived && !frame.shows(end);
     (entry < exit).then(|| Arrow {
         from: from.lerp(to, entry),
         to: from.lerp(to, exit),
-        delivery: if delivery == Delivery::Arrived && !frame.shows(end) {
-            Delivery::InFlight
-        } else {
-            delivery
-        },
+        delivery: if is_cut_off { Delivery::InFlight } else { delivery },
         ..arrow
     })
 }
 
+/// Returns the classes of an arrow. A rejection has the fence's color, and any other message its
+/// client's.
 fn classes(message: &Message, arrow: Arrow) -> ArrowClasses {
     let is_rejection = matches!(
         message.payload,
@@ -212,25 +232,37 @@ pub(super) fn figure(
 /// Adds the handle that delays a message and, for a read or write, the one that moves it.
 fn add_handles(canvas: &mut Canvas<'_>, message: &Message, arrow: Arrow) {
     const ARROWHEAD_REACH: Px = px(8);
+    // The distances in pixels from the tip of an arrow back to the center of its handle. A drag on
+    // a client's line draws a pause, so a response's handle stays off that line.
+    const REQUEST_SETBACK: f64 = 1.0;
+    const RESPONSE_SETBACK: f64 = 13.0;
+
     let is_operation = matches!(arrow.name.kind, RequestKind::Read | RequestKind::Write);
     if is_operation && !arrow.name.reply {
-        // The Simple view draws a fast read as its response, which points at the client.
-        let request = message.in_reply_to.and_then(|request| canvas.history.message(request));
-        let (tail, head) =
-            if request.is_some() { (arrow.to, arrow.from) } else { (arrow.from, arrow.to) };
-        let request = request.unwrap_or(message);
-        let mark = canvas.mark_of(request.record).unwrap_or(head);
-        if canvas.frame.shows(request.sent_at) {
-            canvas.add_tail_handle(request, tail, mark);
-        }
-        canvas.add_head_handle(request, mark, Handle::MARK_REACH);
+        add_operation_handles(canvas, message, arrow);
     } else if arrow.delivery != Delivery::InFlight {
-        // A drag on a client's line draws a pause, so a response's handle stays off that line.
-        let setback = if message.name.reply { ARROWHEAD_REACH.get() + 5.0 } else { 1.0 };
+        let setback = if message.name.reply { RESPONSE_SETBACK } else { REQUEST_SETBACK };
         canvas.add_head_handle(message, arrow.to.toward(arrow.from, setback), ARROWHEAD_REACH);
     }
 }
 
+/// Adds the handles at both ends of the arrow that stands for a read or write.
+fn add_operation_handles(canvas: &mut Canvas<'_>, message: &Message, arrow: Arrow) {
+    // The Simple view draws a fast read as its response, which points at the client. The handles
+    // still edit the request.
+    let answered = message.in_reply_to.and_then(|request| canvas.history.message(request));
+    let request = answered.unwrap_or(message);
+    let (client_end, resource_end) =
+        if answered.is_some() { (arrow.to, arrow.from) } else { (arrow.from, arrow.to) };
+
+    let mark = canvas.mark_of(request.record).unwrap_or(resource_end);
+    if canvas.frame.shows(request.sent_at) {
+        canvas.add_tail_handle(request, client_end, mark);
+    }
+    canvas.add_head_handle(request, mark, Handle::MARK_REACH);
+}
+
+/// Returns the tooltip of an arrow whose flight ends at `end`.
 fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, delivery: Delivery) -> String {
     let Canvas { frame, info, history, .. } = *canvas;
     let mut message = message.clone();
@@ -245,12 +277,12 @@ fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, delivery: Deliver
 
     let formatter = EventFormatter { run_info: info, history, time: describe::TimeFormat::instant };
     let event = formatter.describe_send(&message, describe::process(info, message.from));
-    let end = match delivery {
+    let fate = match delivery {
         Delivery::Arrived => format!("arrives {}", frame.time(end)),
         Delivery::Lost => format!("lost {}", frame.time(end)),
         Delivery::InFlight => "still in flight".to_owned(),
     };
-    format!("{} (sent {}, {end})", describe::capitalized(&event), frame.time(message.sent_at))
+    format!("{} (sent {}, {fate})", describe::capitalized(&event), frame.time(message.sent_at))
 }
 
 /// Draws the token of a grant or write in a box on its arrow.
@@ -260,12 +292,14 @@ pub(super) fn draw_token_tag(
     arrow: Arrow,
     lease_bar: Span,
 ) {
-    let is_shown = canvas.metrics.shows_extras
-        && canvas.metrics.room > Room::Tight
-        && motion::progress(canvas.frame, message).is_none()
-        && canvas.shows_tokens(message.to)
-        && !matches!(message.payload, Payload::LatestToken { .. });
-    let Some(token) = describe::token_of(&message.payload).filter(|_| is_shown) else { return };
+    let has_room = canvas.metrics.shows_extras && canvas.metrics.room > Room::Tight;
+    // During playback, a message gets its tag once it has arrived.
+    let is_moving = motion::progress(canvas.frame, message).is_some();
+    let reports_latest_token = matches!(message.payload, Payload::LatestToken { .. });
+    if !has_room || is_moving || reports_latest_token || !canvas.shows_tokens(message.to) {
+        return;
+    }
+    let Some(token) = describe::token_of(&message.payload) else { return };
 
     let text = token.to_string();
     let positions = tag_positions(canvas.frame, arrow, lease_bar);

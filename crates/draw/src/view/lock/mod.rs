@@ -1,4 +1,7 @@
-//! The lanes of a lock service and its clients.
+//! The lanes of a lock service and its clients in the Detailed view. [`simple`] has the other view.
+//!
+//! Drawing takes two steps. [`Tracks::new`] decides where each lane lies across the time axis; a
+//! *track* is that geometry. The submodules then draw the run's events onto the tracks.
 
 mod client;
 mod events;
@@ -17,11 +20,15 @@ use super::orientation::QueueMetrics;
 use super::resource::ResourceTrack;
 use super::scene::CoordinatorLanes;
 use super::{Canvas, Metrics, Priority, Px, Span, px};
+use message::DrawnMessage;
 
 /// The positions of the clients' and the lock service's lanes across the time axis.
 pub(super) struct Tracks {
+    /// The clients' tracks, indexed by process.
     clients: Vec<ClientTrack>,
+    /// The lock service's whole lane.
     service: Span,
+    /// The part of that lane in which grants are drawn as bars.
     lease_bar: Span,
     /// The rows of the wait queue, starting with its head.
     queue: Vec<Span>,
@@ -31,6 +38,7 @@ pub(super) struct Tracks {
 struct ClientTrack {
     process: ProcessId,
     lane: Span,
+    /// The line that carries the client's steps and messages.
     line: Px,
     /// The band that shows when the client believes it holds the lease.
     belief: Span,
@@ -86,7 +94,7 @@ impl CoordinatorLanes for Tracks {
         service::draw(canvas, self);
 
         // Tags take whatever space the bars and marks have left.
-        for (message, arrow) in arrows {
+        for DrawnMessage { message, arrow } in arrows {
             message::draw_token_tag(canvas, message, arrow, self.lease_bar);
         }
         // Overlaps place their labels immediately, so outcome labels must claim space first.

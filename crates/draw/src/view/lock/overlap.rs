@@ -1,4 +1,7 @@
 //! Intervals in which several clients believe they hold the lease.
+//!
+//! Each overlap is shaded from the first of those clients' bands to the last, and labeled with its
+//! duration like a dimension in a technical drawing.
 
 use leaseline::trace::describe;
 
@@ -8,6 +11,7 @@ use crate::view::{
     Subject, Tone, px,
 };
 
+/// Draws every overlap of the run. `tracks` is indexed by client.
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &[ClientTrack]) {
     let Canvas { frame, info, run, .. } = *canvas;
     canvas.select_lane(None);
@@ -31,7 +35,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &[ClientTrack]) {
     }
 }
 
-/// Labels an overlap on the inside if possible, or else beside it.
+/// Labels an overlap on the inside if possible, or else beside it. `subject` is "both" or
+/// "several".
 fn label(canvas: &mut Canvas<'_>, area: Area, subject: &str, time: &str) {
     let texts = texts![
         "{subject} believe: {time}",
@@ -67,10 +72,14 @@ fn placements_inside(area: Area) -> Vec<Placement> {
     const VERTICAL_MARGINS: i32 = 30;
     /// Fractions of the overlap's width, from the middle outward.
     const COLUMNS: [f64; 5] = [0.5, 0.33, 0.67, 0.2, 0.8];
+    /// The best rows lie between the labels of the first two clients.
+    const BEST_ROWS: [i32; 5] = [3, 4, 2, 5, 1];
+    const FIRST_LOWER_ROW: i32 = 6;
+    /// The rows at the top edge are the last resort.
+    const TOP_ROWS: [i32; 2] = [0, -1];
 
-    // The best rows lie between the labels of the first two clients. The top rows are the worst.
     let row_count = (area.h.whole_pixels() - VERTICAL_MARGINS) / ROW_PITCH;
-    let rows = [3, 4, 2, 5, 1].into_iter().chain(6..row_count).chain([0, -1]);
+    let rows = BEST_ROWS.into_iter().chain(FIRST_LOWER_ROW..row_count).chain(TOP_ROWS);
     let mut placements = Vec::new();
     for row in rows {
         let dy = ROW_ZERO_BASELINE + ROW_PITCH * row;

@@ -1,4 +1,8 @@
 //! The lock service's lane: grants, denials, lock-delays and the wait queue.
+//!
+//! Each grant is a bar in its holder's color. A grant is in *overtime* while the lock service still
+//! honors it after its TTL has run out. A *lock-delay* is a period after a grant in which the lock
+//! service gives the lock to nobody.
 
 use leaseline::sim::protocol::GrantEnd;
 use leaseline::sim::sort::SortCompact as _;
@@ -20,24 +24,13 @@ pub(super) fn names(info: &RunInfo) -> Vec<String> {
     vec![describe::service_heading(info), "Lock".to_owned()]
 }
 
+/// Draws the lock service's lane in the Detailed view.
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let Canvas { history, layout, .. } = *canvas;
     let service = canvas.info.service();
     let bar = tracks.lease_bar;
 
-    // The lock service may grant another TTL than the one that the clients ask for.
-    let requested = canvas.run.plan.ttl;
-    let granted = history.granted_ttl();
-    let ttl = |ttl| format!("TTL {}", describe::duration(ttl));
-    let mut notes = vec![granted.or(requested).map_or("leases never expire".to_owned(), ttl)];
-    notes.extend(granted.and(requested).map(|ttl| format!("asked: {}", describe::duration(ttl))));
-    let heading = canvas.heading(service, tracks.service, bar.center(), notes);
-    // The lane represents the whole service, even if that has several nodes.
-    let names = names(canvas.info);
-    let heading = Heading { names, short_note: granted.map(ttl), ..heading };
-    canvas.begin_lane(service, "service", bar.center(), heading, SUMMARY.to_owned());
-    canvas.draw_separator();
-
+    begin_lane(canvas, tracks);
     fault::draw(canvas, service);
     super::simple::faults::draw_service_clock_steps(canvas, bar);
     draw_lock_delays(canvas, bar);
@@ -57,24 +50,50 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     }
 }
 
-/// Draws one uninterrupted interval of a grant.
+/// Begins the lane, with the TTL below its name.
+fn begin_lane(canvas: &mut Canvas<'_>, tracks: &Tracks) {
+    let service = canvas.info.service();
+    let line = tracks.lease_bar.center();
+
+    // `overriding_ttl` is set only if the lock service grants another TTL than the requested one.
+    let requested_ttl = canvas.run.plan.ttl;
+    let overriding_ttl = canvas.history.granted_ttl();
+    let ttl_note = |ttl| format!("TTL {}", describe::duration(ttl));
+    let effective_ttl = overriding_ttl.or(requested_ttl);
+    let mut notes = vec![effective_ttl.map_or("leases never expire".to_owned(), ttl_note)];
+    if overriding_ttl.is_some()
+        && let Some(ttl) = requested_ttl
+    {
+        notes.push(format!("asked: {}", describe::duration(ttl)));
+    }
+
+    let heading = Heading {
+        // The lane represents the whole service, even if that has several nodes.
+        names: names(canvas.info),
+        short_note: overriding_ttl.map(ttl_note),
+        ..canvas.heading(service, tracks.service, line, notes)
+    };
+    canvas.begin_lane(service, "service", line, heading, SUMMARY.to_owned());
+    canvas.draw_separator();
+}
+
+/// Draws one uninterrupted interval of a grant. A grant has several only if it was revived.
 fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
     const LONG_OVERTIME: Px = px(60);
     const CORNER_RADIUS: Px = px(2);
 
     let frame = canvas.frame;
     let appearance = Appearance::for_client(grant.client);
-    let mut range = TimeRange::new(held.from, held.to.min(frame.until));
+    let range = TimeRange::new(held.from, held.to.min(frame.until));
     let Some(area) = canvas.reserve(range, bar) else { return };
     let mut shapes = vec![Shape::rounded(area, CORNER_RADIUS, appearance.solid())];
     let mut ending = describe_end(frame, grant, held.to);
     let mut title = title(canvas, grant, held);
 
-    // The part of the bar past the TTL is hatched and has its own caption.
-    if let Some(overtime) =
-        grant.overtime().filter(|overtime| overtime.to == held.to && overtime.from < frame.until)
-    {
-        range.to = overtime.from;
+    // Overtime counts only if it ends this interval and the run has reached it.
+    let overtime =
+        grant.overtime().filter(|overtime| overtime.to == held.to && overtime.from < frame.until);
+    if let Some(overtime) = overtime {
         let expiry = frame.time(overtime.from);
         let duration = describe::duration(overtime.duration());
         title += &format!(". Its TTL ran out {duration} earlier, at {expiry}");
@@ -82,22 +101,30 @@ fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span
             shapes.push(Shape::rect(area, appearance.tint().with("overtime")));
             shapes.push(Shape::hatched(area, Hatch::Overtime, ""));
         }
+        label_overtime(canvas, grant, overtime, bar);
 
         // The captions end where the overtime starts. If that is far from the end of the bar, they
         // give the end of the TTL instead.
         if frame.distance(overtime.from, overtime.to) > LONG_OVERTIME {
             ending = Some(format!("TTL ends {expiry}"));
         }
-        let ended_at = grant.ended_at().filter(|at| *at <= frame.until);
-        let until = ended_at.map_or(String::new(), |at| format!(" until {}", frame.time(at)));
-        let texts = texts!["past TTL, still held{until}", "still held{until}", "still held"];
-        write_centered(canvas, &texts, overtime, bar, Tone::Holder(appearance.hue));
     }
 
-    if let Some(within_ttl) = frame.area(range, bar) {
+    let captions_end = overtime.map_or(range.to, |overtime| overtime.from);
+    if let Some(within_ttl) = frame.area(TimeRange::new(range.from, captions_end), bar) {
         shapes.extend(lease_text(canvas, grant, within_ttl, ending));
     }
     canvas.add(Depth::Bars, figure(grant, area, shapes).title(title));
+}
+
+/// Writes on the part of a bar that lies past the TTL.
+fn label_overtime(canvas: &mut Canvas<'_>, grant: &Grant, overtime: TimeRange, bar: Span) {
+    let frame = canvas.frame;
+    let ended_at = grant.ended_at().filter(|at| *at <= frame.until);
+    let until = ended_at.map_or(String::new(), |at| format!(" until {}", frame.time(at)));
+    let texts = texts!["past TTL, still held{until}", "still held{until}", "still held"];
+    let tone = Tone::Holder(Appearance::for_client(grant.client).hue);
+    write_centered(canvas, &texts, overtime, bar, tone);
 }
 
 /// Groups the shapes of a grant's bar.
@@ -121,7 +148,8 @@ pub(super) fn title(canvas: &Canvas<'_>, grant: &Grant, held: TimeRange) -> Stri
     title
 }
 
-/// Describes the end of a bar that lasts until `end`.
+/// Describes the end of a bar that lasts until `end`, such as "released 4.0 s". If the grant does
+/// not end there, gives its scheduled expiry, if it has one.
 fn describe_end(frame: &Frame, grant: &Grant, end: Instant) -> Option<String> {
     let ended = grant.ended.filter(|ending| ending.at <= frame.until && ending.at == end);
     let expiry = grant.expires_at.map(|at| GrantEnding { at, cause: GrantEnd::Expiry });
@@ -129,6 +157,7 @@ fn describe_end(frame: &Frame, grant: &Grant, end: Instant) -> Option<String> {
     Some(format!("{} {}", end_cause(cause), frame.time(at)))
 }
 
+/// Returns the words for the end of a grant.
 pub(super) const fn end_cause(cause: GrantEnd) -> &'static str {
     match cause {
         GrantEnd::Expiry => "expires",
@@ -189,6 +218,7 @@ fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<Stri
         }
     }
 
+    // The ending goes at the end of the bar, but only if it leaves room for the holder's name.
     let holder = format!("held by {}", canvas.info.name(grant.client));
     let holder_width = Font::LABEL.width(&holder).min(MIN_HOLDER_WIDTH);
     let after_holder = room.inset(holder_width + GAP_BEFORE_ENDING, Px::ZERO);
@@ -205,6 +235,7 @@ fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<Stri
     shapes
 }
 
+/// Writes the first of `texts` that fits in the middle of a bar.
 fn write_centered(
     canvas: &mut Canvas<'_>,
     texts: &[String],
@@ -248,9 +279,10 @@ pub(super) fn draw_lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
     let delays = &canvas.history.lock_delays;
     for (index, delay) in delays.iter().enumerate() {
         // A restart can start the delay over.
-        let next = delays.get(index + 1).map_or(frame.until, |next| next.from);
-        let range = TimeRange::new(delay.from, delay.to.min(next));
+        let next_start = delays.get(index + 1).map_or(frame.until, |next| next.from);
+        let range = TimeRange::new(delay.from, delay.to.min(next_start));
         let Some(area) = canvas.reserve(range, bar) else { continue };
+
         let from = frame.time(range.from);
         let to = frame.time(range.to);
         let texts =
@@ -275,6 +307,7 @@ fn draw_queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
         let row = rows[slot.position];
         let Some(area) = canvas.reserve(range, row) else { continue };
         let names: Vec<_> = slot.waiters.iter().map(|waiter| info.name(waiter.client)).collect();
+
         // A shared row has no client's color.
         let is_shared = names.len() != 1;
         let appearance = (!is_shared).then(|| Appearance::for_client(slot.waiters[0].client));
@@ -298,18 +331,23 @@ fn draw_queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
             shapes.push(Shape::Badge { at, appearance, class: appearance.ink() });
         }
 
-        let clients = describe::list(&names);
-        let verb = if is_shared { "wait" } else { "waits" };
-        let position = match slot.position {
-            0 => "next to get the lock".to_owned(),
-            1 => "behind 1 other".to_owned(),
-            n => format!("behind {n} others"),
-        };
-        let from = frame.time(range.from);
-        let to = frame.time(range.to);
-        let title = format!("{clients} {verb} in line, {position}, from {from} to {to}");
+        let title = queue_title(frame, &names, slot.position, range);
         canvas.add(Depth::Bars, Figure::new(shapes).test_id("in-line").title(title));
     }
+}
+
+/// Returns the tooltip of the clients that wait in one row. `ahead` counts the clients before them.
+fn queue_title(frame: &Frame, names: &[&str], ahead: usize, range: TimeRange) -> String {
+    let clients = describe::list(names);
+    let verb = if names.len() == 1 { "waits" } else { "wait" };
+    let position = match ahead {
+        0 => "next to get the lock".to_owned(),
+        1 => "behind 1 other".to_owned(),
+        n => format!("behind {n} others"),
+    };
+    let from = frame.time(range.from);
+    let to = frame.time(range.to);
+    format!("{clients} {verb} in line, {position}, from {from} to {to}")
 }
 
 /// Labels the intervals between grants in which the lock is available.
@@ -318,12 +356,15 @@ fn label_vacancies(canvas: &mut Canvas<'_>, bar: Span) {
     let held = history.grants.iter().flat_map(|grant| &grant.held);
     let mut unavailable: Vec<_> = held.chain(&history.lock_delays).collect();
     unavailable.sort_compact_by_key(|range| range.from);
+
+    // The ranges may overlap, so track the latest end so far. The time before the first grant gets
+    // no label.
     let Some(mut free_from) = unavailable.first().map(|range| range.to) else { return };
     for next in unavailable {
         let along = Span::new(frame.along(free_from), frame.along(next.from));
         if frame.shows(free_from) && along.length() > px(1) {
             let time = describe::duration(next.from.since(free_from));
-            let site = Site::Vacancy(frame.orientation.area(along, bar));
+            let site = Site::Below(frame.orientation.area(along, bar));
             let texts = texts!["free for {time}", "free"];
             canvas.queue_label(Priority::Remark, site, Tone::Plain, texts);
         }

@@ -17,6 +17,11 @@ use crate::view::{
     SceneOptions, Sign, Subject, px,
 };
 
+// The lanes of the textbook scenario, `paused_holder`, whose doc comment gives its times.
+const LANE_A: usize = 0;
+const LANE_B: usize = 1;
+const LANE_SERVICE: usize = 2;
+
 fn wide_scene(run: &Run) -> Scene {
     Scene::new(run, &Layout::full(1034))
 }
@@ -37,11 +42,12 @@ fn count_labels(lane: &Lane, text: &str) -> usize {
 #[test]
 fn pause_is_positioned_by_its_times() {
     let scene = wide_scene(&paused_holder());
-    let pause = scene.lanes[0].pauses().next().unwrap();
+    let pause = scene.lanes[LANE_A].pauses().next().unwrap();
     assert_eq!(pause.range, TimeRange::new(tenths(42), tenths(152)));
     // The axis starts at 132 px and maps 22 s to 878 px.
     let along = |seconds: f64| Px::nearest(132.0 + seconds / 22.0 * 878.0);
     assert_eq!((pause.area.x, pause.area.right()), (along(4.2), along(15.2)));
+    // A's write falls due during the pause.
     assert_eq!(points(&scene, "due")[0].x, along(9.0));
 }
 
@@ -49,30 +55,32 @@ fn pause_is_positioned_by_its_times() {
 fn belief_is_split_at_the_true_expiry() {
     let scene = wide_scene(&paused_holder());
     let appearance = Appearance::nth(0);
+    // A learns of its grant at 0.6 s, and of its loss at 15.4 s.
     let start = scene.frame.along(tenths(6));
     let expiry = scene.frame.along(tenths(105));
     let end = scene.frame.along(tenths(154));
-    let correct = rects(&scene.lanes[0], appearance.tint())[0];
-    let late = rects(&scene.lanes[0], "late")[0];
+    let correct = rects(&scene.lanes[LANE_A], appearance.tint())[0];
+    let late = rects(&scene.lanes[LANE_A], "late")[0];
     assert_eq!([correct.x, correct.right(), late.x, late.right()], [start, expiry, expiry, end]);
     assert_eq!(points(&scene, "guide")[0].x, expiry);
-    assert_eq!(rects(&scene.lanes[2], appearance.solid())[0].right(), expiry);
+    assert_eq!(rects(&scene.lanes[LANE_SERVICE], appearance.solid())[0].right(), expiry);
 }
 
 #[test]
 fn overlap_spans_both_beliefs() {
     let scene = wide_scene(&paused_holder());
-    let belief_a = rects(&scene.lanes[0], "late")[0];
-    let belief_b = rects(&scene.lanes[1], Appearance::nth(1).tint())[0];
+    let belief_a = rects(&scene.lanes[LANE_A], "late")[0];
+    let belief_b = rects(&scene.lanes[LANE_B], Appearance::nth(1).tint())[0];
     let top_left = Point::new(belief_b.x, belief_a.y);
     let area = Area::between(top_left, Point::new(belief_a.right(), belief_b.bottom()));
     assert!(scene.figures().any(|figure| figure.subject == Subject::Overlap(area)));
-    assert!(!points(&scene, "dim").is_empty());
+    assert!(!points(&scene, "dim").is_empty(), "arrows mark the overlap's length");
 }
 
 #[test]
 fn late_write_lands_below_the_raised_fence() {
     let scene = wide_scene(&paused_holder());
+    // The fence's line has the class `step`. It rises with B's write at 12 s.
     let [_, low, high, _] = points(&scene, "step")[..] else { panic!("expected one rise") };
     let [(accepted, Sign::Accepted), (rejected, Sign::Rejected)] = signs(&scene)[..] else {
         panic!("expected an accepted write and then a rejected one")
@@ -82,7 +90,11 @@ fn late_write_lands_below_the_raised_fence() {
     assert_eq!(accepted, high);
     assert!(high.y < low.y && high.y < rejected.y);
     assert_eq!(points(&scene, "tip barred").len(), 3, "the rejection has the fence's color");
-    assert_eq!(count_labels(&scene.lanes[1], "34"), 2, "the grant and the write carry the token");
+    assert_eq!(
+        count_labels(&scene.lanes[LANE_B], "34"),
+        2,
+        "the grant and the write carry the token"
+    );
 }
 
 #[test]
@@ -125,9 +137,11 @@ fn fence_rises_with_a_fenced_read_and_drops_with_a_restart() {
     let restart = r#"{ "at": "12.5s", "forget_fence": { "resource": "account" } }"#;
     let scene = wide_scene(&interleaved_deposits("reads-and-writes", restart));
     let fence = points(&scene, "step");
+    // The y axis points down.
     let drop = fence.windows(2).find(|pair| pair[0].y < pair[1].y).expect("the fence drops");
     assert_eq!(drop[0].x, scene.frame.along(tenths(125)));
-    assert_eq!(rects(&scene.lanes[3], "fault").len(), 1);
+    let account = scene.lanes.last().unwrap();
+    assert_eq!(rects(account, "fault").len(), 1);
 }
 
 #[test]
@@ -141,10 +155,10 @@ fn every_double_charge_is_marked_and_none_is_folded() {
 #[test]
 fn vertical_layout_swaps_the_coordinates() {
     let scene = Scene::new(&paused_holder(), &Layout::full(390));
-    let pause = scene.lanes[0].pauses().next().unwrap().area;
+    let pause = scene.lanes[LANE_A].pauses().next().unwrap().area;
     assert_eq!((scene.frame.size.x, pause.y), (px(390), scene.frame.along(tenths(42))));
     assert!(has_text(&scene, "GC pause"));
-    assert!(pause.h > pause.w && scene.lanes[0].area.x < scene.lanes[1].area.x);
+    assert!(pause.h > pause.w && scene.lanes[LANE_A].area.x < scene.lanes[LANE_B].area.x);
 }
 
 #[test]
@@ -172,7 +186,10 @@ fn zooming_clips_to_the_visible_range() {
     let range = Some(TimeRange::new(tenths(100), tenths(130)));
     let scene = Scene::new(&paused_holder(), &Layout { range, ..Layout::full(1034) });
     let plot = scene.frame.plot();
-    assert_eq!(rects(&scene.lanes[2], Appearance::nth(1).solid())[0].right(), plot.right());
+    assert_eq!(
+        rects(&scene.lanes[LANE_SERVICE], Appearance::nth(1).solid())[0].right(),
+        plot.right()
+    );
     assert_eq!(signs(&scene).len(), 1);
     for figure in scene.figures() {
         if let Subject::Message(arrow) = figure.subject {
@@ -214,13 +231,15 @@ fn waiters_are_drawn_in_the_queue_without_timeout_labels() {
             assert_eq!(has_text(&scene, text), has_queue, "{}", system.keyword);
         }
         queues += usize::from(has_queue);
+
+        // B's slow responses must not be labeled as timeouts while it waits.
         if let Some(waiter) = waiters.iter().find(|waiter| waiter.client == ProcessId(1)) {
             let until = scene.frame.along(waiter.range.to);
-            let mut earlier = scene.lanes[1].labels().filter(|label| label.at.x < until);
+            let mut earlier = scene.lanes[LANE_B].labels().filter(|label| label.at.x < until);
             assert!(!earlier.any(|label| label.text.contains("no response")), "{}", system.keyword);
         }
     }
-    assert!(queues > 1);
+    assert!(queues > 1, "several lock services have a queue");
 }
 
 #[test]
@@ -231,11 +250,12 @@ fn overtime_and_lock_delay_are_distinct() {
         let run = three_clients(*system);
         let scene = wide_scene(&run);
         let history = &run.report.history;
-        let drawn = rects(&scene.lanes[3], Appearance::nth(0).tint().with("overtime"));
+        let service = scene.lane(run.plan.run_info.service()).unwrap();
+        let drawn = rects(service, Appearance::nth(0).tint().with("overtime"));
         let drawn_span = drawn.first().map(|area| scene.frame.orientation.span_along(*area));
         let expected = history.grants[0].overtime().map(|range| scene.frame.span(range));
         assert_eq!(drawn_span, expected, "{}", system.keyword);
-        assert_eq!(rects(&scene.lanes[3], "delay").len(), history.lock_delays.len());
+        assert_eq!(rects(service, "delay").len(), history.lock_delays.len());
         overtimes += drawn.len();
         delays += history.lock_delays.len();
     }
@@ -268,7 +288,7 @@ fn narrow_headings_drop_the_words_that_names_share() {
     run.plan.run_info.names.splice(..2, texts!["warehouse-worker-oslo", "warehouse-worker-rio"]);
     let lanes = Scene::new(&run, &Layout::full(390)).lanes;
     let heading = |lane: usize| lanes[lane].labels().next().unwrap().text.clone();
-    assert_eq!([0, 1].map(heading), ["oslo", "rio"]);
+    assert_eq!([LANE_A, LANE_B].map(heading), ["oslo", "rio"]);
 }
 
 #[test]
@@ -282,8 +302,8 @@ fn truncated_names_stay_distinct() {
     };
     assert_eq!(headings(1034)[..3], ["controller-1", "controller-2", "Some service"]);
     let narrow = headings(390);
-    assert!(narrow[0].ends_with("…1") && narrow[1].ends_with("…2"), "{narrow:?}");
-    assert_eq!(narrow[2], "Lock");
+    assert!(narrow[LANE_A].ends_with("…1") && narrow[LANE_B].ends_with("…2"), "{narrow:?}");
+    assert_eq!(narrow[LANE_SERVICE], "Lock");
 }
 
 #[test]
@@ -293,7 +313,9 @@ fn service_lane_is_not_named_after_its_first_node() {
              "clients": [{ "name": "A", "steps": [{ "acquire": {} }] }] }"#,
     );
     let scene = Scene::new(&run, &Layout::full(1034));
-    assert_eq!(scene.lanes[1].labels().next().unwrap().text, service_heading(&run.plan.run_info));
+    let info = &run.plan.run_info;
+    let heading = scene.lane(info.service()).unwrap().labels().next().unwrap();
+    assert_eq!(heading.text, service_heading(info));
 }
 
 /// The first write stays visible because the verdict's explanation refers to it.
@@ -314,7 +336,9 @@ fn only_uneventful_repeats_are_folded() {
     assert_eq!(folded(entry.json, Folding::Denials), [denials]);
     assert!(folded(entry.json, Folding::Nothing).is_empty());
 
-    let expanded = Bracket { client: ProcessId(1), to: ProcessId(2), result: FoldKind::Denied };
+    let waiting_client = ProcessId(1);
+    let service = ProcessId(2);
+    let expanded = Bracket { client: waiting_client, to: service, result: FoldKind::Denied };
     assert_eq!(Bracket::parse(&expanded.encode()), Some(expanded));
     assert_eq!(folded(entry.json, Folding::Except(expanded)), [renewals, writes]);
 

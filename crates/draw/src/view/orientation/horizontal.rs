@@ -1,4 +1,8 @@
 //! Time runs to the right, with headings on the left and the axis below.
+//!
+//! The headings share a column called the *gutter*. The first part of this file chooses dimensions,
+//! most of which come in three sizes ([`LaneSize`]). The second lists the positions that a label
+//! may take around each kind of [`Site`].
 
 use super::{
     BarMetrics, ChartMetrics, ClientMetrics, Content, Heading, Metrics, QueueMetrics, RaftMetrics,
@@ -17,6 +21,8 @@ const RIGHT_MARGIN: Px = px(24);
 const MIN_AXIS_LENGTH: Px = px(120);
 /// The least width of the Detailed view of a Raft group.
 const MIN_RAFT_WIDTH: Px = px(700);
+/// The width of the headings in that view.
+const RAFT_GUTTER: Px = px(150);
 
 const RAFT: RaftMetrics = RaftMetrics {
     strip: BarMetrics { before: px(10), thickness: px(22), after: px(5) },
@@ -66,29 +72,29 @@ impl Strategy for Horizontal {
         let has_replicas = content.replica_count > 0;
         let room = content.room();
 
+        // The drawing is laid out at a smaller width and then magnified. `zoom` is in percent.
         let mut width = px(layout.width as i32 * 100 / layout.zoom());
-        let gutter;
-        let chart;
-        if is_simple {
-            gutter = simple_gutter(width, content);
-            chart = size.token_chart();
-        } else if has_replicas {
+        let is_detailed_raft = has_replicas && !is_simple;
+        if is_detailed_raft {
             width = width.max(MIN_RAFT_WIDTH);
-            gutter = px(150);
-            chart = size.term_chart();
-        } else {
-            gutter = lock_gutter(width, layout.density, content);
-            chart = size.token_chart();
         }
-        let length =
-            (width - gutter - RIGHT_MARGIN.max(content.trailing_width)).max(MIN_AXIS_LENGTH);
+        let gutter = if is_simple {
+            simple_gutter(width, content)
+        } else if has_replicas {
+            RAFT_GUTTER
+        } else {
+            lock_gutter(width, layout.density, content)
+        };
+        let right_margin = RIGHT_MARGIN.max(content.trailing_width);
+        let axis_length = (width - gutter - right_margin).max(MIN_AXIS_LENGTH);
+        let chart = if is_detailed_raft { size.term_chart() } else { size.token_chart() };
 
         let shows_time_of_day = content.time_format.start.is_some();
         let is_wide_simple_lock = is_simple && width >= NARROW_WIDTH && !has_replicas;
         let max_queue_rows = if is_full_density { 3 } else { 1 };
         let paused_client = size.paused_client(room);
         Metrics {
-            scale: TimeScale::new(content.range, gutter, length).with_gaps(content.gaps),
+            scale: TimeScale::new(content.range, gutter, axis_length).with_gaps(content.gaps),
             origin: Px::ZERO,
             tick_spacing: if shows_time_of_day || is_wide_simple_lock { 80.0 } else { 56.0 },
             minor_tick: if is_simple { Px::ZERO } else { px(4) },
@@ -185,9 +191,10 @@ impl Strategy for Horizontal {
         let below =
             |area: Area, x, dx, dy, anchor| near(Point::new(x, area.bottom()), dx, dy, anchor);
         match site {
-            Site::Event { at, rows, gap, after } => {
-                let mut placements = placements_above(at, rows, gap);
-                placements.retain(|placement| !after || placement.anchor == Start);
+            Site::Event { at, row_count, gap_pixels, must_follow } => {
+                let mut placements = placements_above(at, row_count, gap_pixels);
+                // A label that starts at its anchor extends to the right, which is later in time.
+                placements.retain(|placement| !must_follow || placement.anchor == Start);
                 placements
             }
             Site::Detail(at) => Placement::either_side(at, 8, 16).into(),
@@ -201,6 +208,7 @@ impl Strategy for Horizontal {
                 placements.extend([near(right, 16, 4, Start), near(left, -16, 4, End)]);
                 placements
             }
+            // A horizontal pause has text only on its block.
             Site::Pause(_) => Vec::new(),
             Site::Limit(area) => {
                 // A callout rises from near the top right corner.
@@ -212,7 +220,7 @@ impl Strategy for Horizontal {
             Site::Fault(area) => {
                 vec![below(area, area.x, 0, 11, Start), below(area, area.right(), 0, 11, End)]
             }
-            Site::Vacancy(area) => vec![below(area, area.middle().x, 0, 14, Middle)],
+            Site::Below(area) => vec![below(area, area.middle().x, 0, 14, Middle)],
             Site::Outcome(at) => placements_beside(at, at, -3).collect(),
             Site::Values(first, last) => {
                 let under = (first != last).then(|| near(first.lerp(last, 0.5), 0, 26, Middle));
@@ -229,8 +237,11 @@ impl Strategy for Horizontal {
 
     fn label_bounds(&self, frame: &Frame, lane: Span) -> Area {
         // If the run ends before the axis does, keep labels out of the blank space after the run.
-        let end = frame.along(frame.until);
-        let end = if end < frame.scale.end() { end } else { end + px(20) };
+        // Otherwise they may reach a little into the right margin.
+        const OVERHANG: Px = px(20);
+
+        let run_end = frame.along(frame.until);
+        let end = if run_end < frame.scale.end() { run_end } else { run_end + OVERHANG };
         frame.orientation.area(Span::new(frame.scale.start(), end), lane.shrunk(px(1)))
     }
 
@@ -366,24 +377,35 @@ impl LaneSize {
 
 /// Returns the width of the headings in a Simple view that is `width` wide.
 fn simple_gutter(width: Px, content: &Content) -> Px {
-    /// The width that a narrow drawing prefers to keep for everything but the headings.
-    const NARROW_PLOT_WIDTH: Px = px(340);
-    /// The width that a narrow drawing saves on the margins of a heading.
-    const NARROW_SAVING: Px = px(18);
+    const MIN_WIDE_GUTTER: Px = px(120);
+    const WORD_MARGIN: Px = px(8);
 
     let gutter = if width < NARROW_WIDTH {
-        // A narrow drawing has smaller margins, and long names get what the axis can spare.
-        let needed = px(content.heading_width.whole_pixels()) - NARROW_SAVING;
-        let max = needed.min(width - NARROW_PLOT_WIDTH).max(px(78));
-        content.heading_width.max(px(70)).min(max)
+        narrow_simple_gutter(width, content.heading_width)
     } else {
-        let max = px(width.whole_pixels() / 4);
-        content.heading_width.max(px(120)).min(max)
+        let quarter = px(width.whole_pixels() / 4);
+        content.heading_width.max(MIN_WIDE_GUTTER).min(quarter)
     };
 
     // The axis gives up a little more, up to 30% of the drawing, to keep words whole.
-    let unbroken = content.min_heading_width + px(8);
+    let unbroken = content.min_heading_width + WORD_MARGIN;
     gutter.max(unbroken.min(px(width.whole_pixels() * 3 / 10)))
+}
+
+/// Returns the width of the headings on a phone, where long names get what the axis can spare.
+fn narrow_simple_gutter(width: Px, heading_width: Px) -> Px {
+    const MIN_GUTTER: Px = px(70);
+    /// The width that headings may have even if the axis cannot spare it.
+    const GUARANTEED_WIDTH: Px = px(78);
+    /// The width that the drawing prefers to keep for everything but the headings.
+    const PLOT_WIDTH: Px = px(340);
+    /// The width that the smaller margins of a heading save.
+    const MARGIN_SAVING: Px = px(18);
+
+    let needed = px(heading_width.whole_pixels()) - MARGIN_SAVING;
+    let spare = width - PLOT_WIDTH;
+    let max = needed.min(spare).max(GUARANTEED_WIDTH);
+    heading_width.max(MIN_GUTTER).min(max)
 }
 
 /// Returns the width of the headings in the Detailed view of a lock that is `width` wide.
@@ -450,7 +472,8 @@ fn placements_around(area: Area) -> Vec<Placement> {
     placements
 }
 
-/// Returns positions to the right of `last` and to the left of `first`.
+/// Returns positions to the right of `last` and to the left of `first`. The best row has its
+/// baseline `dy` pixels below them, and the others lie above and below that row.
 fn placements_beside(first: Point, last: Point, dy: i32) -> impl Iterator<Item = Placement> {
     let sides =
         move |dy| [Placement::near(last, 14, dy, Start), Placement::near(first, -14, dy, End)];

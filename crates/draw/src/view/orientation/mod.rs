@@ -112,13 +112,16 @@ impl Orientation {
 /// Sizes a drawing and positions its text for one orientation. Other shapes only need their x and y
 /// swapped, but text needs its own rules.
 pub(super) trait Strategy {
+    /// Chooses the dimensions of a drawing.
     fn metrics(&self, layout: &Layout, content: &Content) -> Metrics;
 
     /// Returns the size of the drawing and the position of the axis line.
     fn size_and_axis(&self, layout: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px);
 
+    /// Returns the name, the badge and the notes of a lane.
     fn heading(&self, frame: &Frame, heading: &Heading) -> Vec<Shape>;
 
+    /// Returns the label of the tick at `along` on the time axis.
     fn tick_label(&self, frame: &Frame, along: Px, text: &str) -> Label;
 
     /// Returns a label of a token chart's axis.
@@ -143,12 +146,19 @@ pub(super) trait Strategy {
     fn max_crossings(&self, priority: Priority) -> usize;
 }
 
-/// The thing that a label annotates.
+/// The thing that a label annotates. [`Strategy::placements`] turns it into candidate positions.
 #[derive(Clone, Copy)]
 pub(super) enum Site {
-    /// A point on a client's line. The label keeps a distance of `gap` pixels and may use one of
-    /// `rows` rows. If `after` is true, the label must come after `at` on the time axis.
-    Event { at: Point, rows: i32, gap: i32, after: bool },
+    /// A point on a client's line. A vertical layout uses only `at`.
+    Event {
+        at: Point,
+        /// The number of rows above the line that the label may use.
+        row_count: i32,
+        /// The distance from the point to the label, along the time axis.
+        gap_pixels: i32,
+        /// Whether the label must come after the point on the time axis.
+        must_follow: bool,
+    },
     /// A second label for an event.
     Detail(Point),
     /// A shape that may be labeled above or below.
@@ -163,8 +173,8 @@ pub(super) enum Site {
     Limit(Area),
     /// The thin bar of a fault at the edge of a lane.
     Fault(Area),
-    /// The interval between two grants.
-    Vacancy(Area),
+    /// A shape that is labeled below its middle, or across its middle in a vertical layout.
+    Below(Area),
     /// The sign of an operation on a token chart.
     Outcome(Point),
     /// The first and last sign in a series of writes.
@@ -260,10 +270,13 @@ impl Heading {
 
 /// The properties of a run that affect the [`Metrics`].
 pub(super) struct Content {
+    /// The time that the axis shows.
     pub range: TimeRange,
+    /// The idle intervals that the axis collapses.
     pub gaps: Gaps,
     pub time_format: TimeFormat,
     pub client_count: i32,
+    /// The size of the Raft group, or 0 for a lock service.
     pub replica_count: i32,
     pub resource_count: i32,
     /// The largest number of clients that wait for the lock at the same time.
@@ -299,6 +312,7 @@ pub(super) enum Room {
 
 /// The dimensions of a drawing. Distances run across the time axis unless stated otherwise.
 pub(super) struct Metrics {
+    /// The mapping from time to positions along the axis.
     pub scale: TimeScale,
     /// The start of the first lane.
     pub origin: Px,
@@ -308,6 +322,7 @@ pub(super) struct Metrics {
     pub minor_tick: Px,
     /// The length of a tick with a label.
     pub major_tick: Px,
+    /// The space that each client's lane has for labels.
     pub room: Room,
     pub client: ClientMetrics,
     /// The lane of a client that has a pause.
@@ -322,6 +337,7 @@ pub(super) struct Metrics {
     pub chart: ChartMetrics,
     /// Whether higher tokens have lower coordinates.
     pub chart_inverted: bool,
+    /// The stripes under a fence, which depend on the orientation.
     pub fence_hatch: Hatch,
     pub values: ValueMetrics,
     pub raft: RaftMetrics,
@@ -368,7 +384,8 @@ pub(super) struct QueueMetrics {
     pub after: Px,
 }
 
-/// The dimensions of a token chart.
+/// The dimensions of a token chart, in which each token has its own *level* across the time axis.
+/// `before` and `after` are the margins around the levels.
 #[derive(Clone, Copy)]
 pub(super) struct ChartMetrics {
     pub before: Px,

@@ -1,4 +1,7 @@
 //! Time runs down, with headings at the top and the axis on the left.
+//!
+//! This is the layout for phones, where width is scarce. The lock service or the replicas and the
+//! resources get columns of fixed widths, and the clients share the rest.
 
 use leaseline::sim::time::Instant;
 
@@ -17,7 +20,13 @@ use crate::view::{
 const HEADER: Px = px(36);
 /// The minimum distance between tick labels, in pixels.
 const TICK_SPACING: f64 = 36.0;
+/// The distance from one replica's column to the next.
 const REPLICA_PITCH: Px = px(50);
+const MAX_QUEUE_ROWS: i32 = 2;
+const MIN_CLIENT_WIDTH: Px = px(44);
+const MAX_CLIENT_WIDTH: Px = px(140);
+/// The width from which a client's column has room for all of its labels.
+const AMPLE_CLIENT_WIDTH: Px = px(80);
 
 pub(super) struct Vertical;
 
@@ -26,26 +35,22 @@ impl Strategy for Vertical {
         let scale = time_scale(layout, content);
         let origin = axis_width(&scale, content);
 
-        let queue_rows = content.max_waiters.min(2);
+        let queue_rows = content.max_waiters.min(MAX_QUEUE_ROWS);
         let service_width = if queue_rows > 1 { px(66) } else { px(54) };
-        let coordinator_width = match content.replica_count {
-            0 => service_width + px(8),
-            replicas if content.resource_count == 0 => px(40) + REPLICA_PITCH * replicas,
-            replicas => px(22) + REPLICA_PITCH * replicas,
-        };
-        let resource_width = match content.replica_count {
-            0 if content.resource_count <= 1 => px(100),
-            0 => px(76),
-            _ if content.resource_count == 0 => Px::ZERO,
-            _ => px(64),
-        };
+        let resource_width = resource_width(content);
 
         // The clients share the remaining width, in whole pixels.
-        let taken = origin + coordinator_width + resource_width * content.resource_count;
+        let taken = origin
+            + coordinator_width(content, service_width)
+            + resource_width * content.resource_count;
         let remaining = layout.width as i32 - taken.whole_pixels();
-        let client_width = px((remaining / content.client_count.max(1)).clamp(44, 140));
-        let room =
-            if client_width >= px(80) { Room::Ample } else { content.room().min(Room::Limited) };
+        let client_width =
+            px(remaining / content.client_count.max(1)).clamp(MIN_CLIENT_WIDTH, MAX_CLIENT_WIDTH);
+        let room = if client_width >= AMPLE_CLIENT_WIDTH {
+            Room::Ample
+        } else {
+            content.room().min(Room::Limited)
+        };
         let client = client_metrics(client_width, room);
 
         Metrics {
@@ -169,7 +174,7 @@ impl Strategy for Vertical {
             }
             Site::Around(area) | Site::Beside(area) | Site::Belief(area) => right_of(area, 5),
             Site::Pause(area) => right_of(area, 20),
-            Site::Vacancy(area) => vec![near(Point::new(area.x, area.middle().y), 0, 4, Start)],
+            Site::Below(area) => vec![near(Point::new(area.x, area.middle().y), 0, 4, Start)],
             Site::Outcome(at) => {
                 let edge = Point::new(frame.size.x, at.y);
                 let row = |dy| {
@@ -184,6 +189,7 @@ impl Strategy for Vertical {
             Site::Response(at) => [(12, 4), (-10, 21), (12, -10), (12, -24)]
                 .map(|(dx, dy)| near(at, dx, dy, Start))
                 .into(),
+            // A column has no room for these labels.
             Site::Detail(_)
             | Site::Limit(_)
             | Site::Fault(_)
@@ -202,6 +208,27 @@ impl Strategy for Vertical {
     /// almost parallel to the text, so a crossing looks like a strikethrough.
     fn max_crossings(&self, priority: Priority) -> usize {
         priority.strict_crossing_limit()
+    }
+}
+
+/// Returns the width to set aside for the lock service or the replicas, including their margins.
+fn coordinator_width(content: &Content, service_width: Px) -> Px {
+    if content.replica_count == 0 {
+        return service_width + px(8);
+    }
+    // A group without resources also has a strip for the values of its own register.
+    let margins = if content.resource_count == 0 { px(40) } else { px(22) };
+    margins + REPLICA_PITCH * content.replica_count
+}
+
+/// Returns the width of each resource's column.
+const fn resource_width(content: &Content) -> Px {
+    let is_raft = content.replica_count > 0;
+    match content.resource_count {
+        0 if is_raft => Px::ZERO,
+        _ if is_raft => px(64),
+        0 | 1 => px(100),
+        _ => px(76),
     }
 }
 

@@ -1,4 +1,7 @@
 //! A band of cells that shows a register's value over time, or a log's entries.
+//!
+//! Each accepted write starts a new *version*, and each version is one cell in its writer's color.
+//! Most of the code finds a way to fit a value into a cell that may be very short.
 
 use leaseline::model::resource::Check;
 use leaseline::sim::id::ProcessId;
@@ -48,6 +51,7 @@ pub(super) fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
         let mut value = write.map_or_else(String::new, |op| op.value.clone());
         let mut is_wrong = write.is_some_and(|op| run.report.harm(op.record).is_some());
         let mut notes = Vec::new();
+        // A numeric resource shows its balance instead of the written text.
         if let Some((numeric, balance)) = info.numeric(resource).zip(balances.get(version)) {
             value = numeric.format(balance.actual);
             is_wrong = balance.actual != balance.expected;
@@ -76,10 +80,13 @@ pub(super) fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
 
 /// Draws each value until it is overwritten.
 pub(super) fn draw(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
+    /// The length of the longest number that is written in a large font.
+    const MAX_LARGE_CHARS: usize = 8;
+
     for cell in cells {
         if let Some(area) = canvas.frame.area(cell.range, band) {
-            let is_short_number =
-                cell.value.chars().count() <= 8 && cell.value.contains(char::is_numeric);
+            let is_short_number = cell.value.chars().count() <= MAX_LARGE_CHARS
+                && cell.value.contains(char::is_numeric);
             let is_large = is_short_number && canvas.is_simple() && !canvas.frame.is_narrow();
             cell.draw(canvas, area, if is_large { Tone::Value } else { Tone::Strong });
         }
@@ -90,13 +97,15 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
 pub(super) fn draw_entries(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
     const MIN_LENGTH: Px = px(3);
     const TEXT_MARGINS: Px = px(22);
+    const MIN_SENTENCE_WORDS: usize = 4;
 
     let frame = canvas.frame;
     let background = frame.area(TimeRange::new(Instant::ZERO, frame.until), band);
     canvas.extend(Depth::Shading, background.map(|area| Shape::rounded(area, px(3), "shelf")));
+    // The initial value has no writer and is no entry.
     for cell in cells.iter().filter(|cell| cell.writer.is_some() && frame.shows(cell.range.from)) {
         // Without quotes, a sentence such as "A: write from expired lease" reads as a verdict.
-        let is_sentence = cell.value.split_whitespace().count() > 3;
+        let is_sentence = cell.value.split_whitespace().count() >= MIN_SENTENCE_WORDS;
         let value = if is_sentence { format!("“{}”", cell.value) } else { cell.value.clone() };
         let cell = Cell { value, ..cell.clone() };
 
@@ -141,11 +150,13 @@ impl Cell {
         const MIN_TRUNCATED_CHARS: usize = 7;
 
         let room = area.w - PADDING * 2;
+        // Fall back to ever narrower fonts.
         let fits = |tone: &Tone| tone.font().width(&self.value) <= room;
         let tone = [preferred_tone, Tone::Strong].into_iter().find(fits).unwrap_or(Tone::Plain);
         let width = tone.font().width(&self.value).min(room);
         // The value is centered in a short cell, and near the start of a long one.
         let x = area.x + (area.w - width).half().min(MAX_INDENT);
+        // The visual center of a line is about 35% of the font size above its baseline.
         let baseline = area.middle().y + tone.font().size * 35 / 100;
         let mut value = Label::truncated(&self.value, Point::new(x, baseline), tone, room);
 
@@ -161,8 +172,8 @@ impl Cell {
         }
 
         let note = self.place_note(area, &mut value, width);
-        let value = (!self.value.is_empty()).then_some(value);
-        value.into_iter().chain(note).collect()
+        let visible_value = (!self.value.is_empty()).then_some(value);
+        visible_value.into_iter().chain(note).collect()
     }
 
     /// Returns the longest note that fits after or below `value`, which is `value_width` wide.
@@ -217,6 +228,8 @@ impl Cell {
         const INDENT: Px = px(4);
         const FIRST_BASELINE: Px = px(14);
         const SIDE_MARGINS: Px = px(6);
+        /// The fewest characters, including the ellipsis, that are worth showing.
+        const MIN_TRUNCATED_CHARS: usize = 4;
 
         let at = Point::new(area.x + INDENT, area.y + FIRST_BASELINE);
         let width = area.w - SIDE_MARGINS;
@@ -227,7 +240,7 @@ impl Cell {
             self.notes.iter().map(|note| wrap(&format!("{} {note}", self.value))).collect();
         texts.push(wrap(&self.value));
         let truncated = Font::LABEL.truncate(&self.value, width);
-        if truncated.chars().count() > 3 {
+        if truncated.chars().count() >= MIN_TRUNCATED_CHARS {
             texts.push(truncated);
         }
         let mut labels = texts.iter().map(|text| Label::new(text, at, Anchor::Start, Tone::Plain));

@@ -1,4 +1,8 @@
 //! A row and a tally for each effect of a resource, such as each invoice of a payment provider.
+//!
+//! An *effect* is an action that should happen exactly once, and its *tally* counts how often it
+//! really has. If the resource checks idempotency keys, a *tail* after each applied write shows how
+//! long its key is remembered.
 
 use std::collections::BTreeMap;
 
@@ -34,6 +38,7 @@ impl Effect {
     pub(in crate::view) fn all(run: &Run, resource: ProcessId, now: Instant) -> Vec<Self> {
         let info = &run.plan.run_info;
         let mut effects = Vec::new();
+        // The position of each effect in `effects`, by name.
         let mut indices = BTreeMap::new();
         for op in run.plan.clients.iter().flat_map(|client| &client.program) {
             if let OpKind::Write(write) = &op.kind
@@ -70,12 +75,16 @@ pub(super) struct Rows {
 }
 
 impl Rows {
+    /// Returns `None` if the resource has no effects.
     pub(super) fn new(run: &Run, resource: ProcessId, orientation: Orientation) -> Option<Self> {
         if !run.plan.run_info.has_effects(resource) {
             return None;
         }
         let effects = Effect::all(run, resource, run.report.history.end);
-        let max_rows = if orientation == Orientation::Vertical { 3 } else { 6 };
+        let max_rows = match orientation {
+            Orientation::Horizontal => 6,
+            Orientation::Vertical => 3,
+        };
         let len = effects.len().min(max_rows);
         (len > 0).then_some(Self { effects, len })
     }
@@ -87,8 +96,12 @@ impl Rows {
 
     /// Returns the line of a write's row, or the edge of the band for a read.
     pub(super) fn across(&self, band: Span, op: &Operation) -> Px {
-        let row = self.effects[..self.len].iter().position(|effect| effect.name == op.effect);
-        if op.is_write { self.line(band, row.unwrap_or(self.len - 1)) } else { band.start }
+        if !op.is_write {
+            return band.start;
+        }
+        let last_row = self.len - 1;
+        let own_row = self.effects[..self.len].iter().position(|effect| effect.name == op.effect);
+        self.line(band, own_row.unwrap_or(last_row))
     }
 
     /// Returns the position of the middle of a row across the time axis.
@@ -96,6 +109,7 @@ impl Rows {
         band.start.lerp(band.end, (row as f64 + 0.5) / self.len as f64)
     }
 
+    /// Returns the effect of a row, or all remaining effects for the last row.
     fn effects(&self, row: usize) -> &[Effect] {
         if row + 1 < self.len { &self.effects[row..=row] } else { &self.effects[row..] }
     }
@@ -107,6 +121,7 @@ impl Rows {
         }
     }
 
+    /// Draws the rows with their names and tallies. The marks on them are drawn elsewhere.
     pub(super) fn draw(&self, canvas: &mut Canvas<'_>, resource: ProcessId, band: Span) {
         const TITLE_RISE: Px = px(6);
         const MAX_TITLE_WIDTH: Px = px(70);
@@ -193,13 +208,16 @@ impl Rows {
         let rate = 1.0 + f64::from(run.plan.kernel.processes[resource.index()].rate_ppm) / 1e6;
         let true_retention =
             retention.map(|time| Duration::from_micros((time.micros() as f64 / rate) as u64));
-        let period = retention
-            .map_or("forever".to_owned(), |time| format!("for {}", describe::duration(time)));
+        let period = match retention {
+            Some(time) => format!("for {}", describe::duration(time)),
+            None => "forever".to_owned(),
+        };
 
         let accepted = writes(history, resource).filter(|op| op.outcome == Outcome::Accepted);
         let keyed_writes = accepted.filter_map(|write| Some((write, write.key?)));
         for (index, (write, key)) in keyed_writes.enumerate() {
             let line = self.across(band, write);
+            // The first tail carries the knob for the retention period, and the only label.
             if index == 0 {
                 canvas.set_rail(Target::Retention(resource), line);
             }

@@ -1,7 +1,8 @@
 //! A chart of tokens over time.
 //!
 //! If the resource checks tokens, the chart shows its *fence*: the highest token seen so far.
-//! Writes with a lower token are rejected.
+//! Writes with a lower token are rejected. The fence is a line of steps, with one *level* for each
+//! token. The area between that line and the *floor* of the chart is hatched.
 
 use leaseline::sim::id::FencingToken;
 use leaseline::sim::protocol::Outcome;
@@ -32,12 +33,14 @@ impl ResourceTrack {
         let chart = Span::new(self.levels.top(), self.floor);
         canvas.set_rail(Target::Fence(self.process), chart.center());
 
+        // Each step adds two points, so `line` is empty only if `steps` is.
         let mut line = Vec::new();
         for (index, step) in steps.iter().enumerate() {
             let end = steps.get(index + 1).map_or(visible.to, |next| next.at);
             let level = self.levels.across(step.token);
             line.extend([step.at, end].map(|at| frame.orientation.point(frame.along(at), level)));
         }
+        // Keep labels off the line.
         if metrics.confines_labels {
             let clearance = if self.is_simple { px(1) } else { px(2) };
             for &[from, to] in line.array_windows() {
@@ -114,8 +117,10 @@ impl ResourceTrack {
         canvas.queue_label(Priority::State, Site::FenceStart(start), Tone::Fence, texts);
 
         // Label the last restart that lowered the fence, or else the last rise.
-        let decrease = steps.array_windows().rfind(|[before, after]| after.token < before.token);
-        let Some(&[before, Step { at, token }]) = decrease.or(steps.last_chunk()) else { return };
+        let last_drop = steps.array_windows().rfind(|[before, after]| after.token < before.token);
+        let last_change = steps.last_chunk::<2>();
+        let Some(&[before, after]) = last_drop.or(last_change) else { return };
+        let Step { at, token } = after;
         if !frame.shows(at) {
             return;
         }
@@ -159,7 +164,7 @@ impl ResourceTrack {
                 texts!["no write yet"]
             };
 
-            // Try two rows below the step's line, and then one above it.
+            // Try two rows below the step's line, and then one above it. Offsets are in pixels.
             let start = Point::new(within.x, self.levels.across(token));
             let row = |dy| [14, 5, 40, 80].map(|dx| Placement::near(start, dx, dy, Anchor::Start));
             let request = LabelRequest::new(texts, tone, [17, 12, -5].map(row).concat(), within);

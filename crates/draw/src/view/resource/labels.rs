@@ -1,4 +1,6 @@
 //! Labels for the outcomes and values of operations.
+//!
+//! These belong to the Detailed view, where each operation is a *sign* on the resource's chart.
 
 use leaseline::sim::protocol::Reason;
 use leaseline::trace::history::Operation;
@@ -16,12 +18,10 @@ pub(super) struct PlacedSign<'a> {
 /// Labels an operation unless it simply succeeded.
 pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
     let report = &canvas.run.report;
-    if let Some(harm) = report.harm(op.record).filter(|_| op.is_write) {
-        let token = op.token.filter(|_| op.stale && canvas.shows_tokens(op.resource));
-        let order = token.zip(highest_accepted(canvas.history, op));
-        let long = order.map(|(old, new)| format!("{old} after {new}: {}", harm.cost));
-        let short = op.timing().unwrap_or("harm");
-        let texts = long.into_iter().chain([harm.cost.clone(), short.to_owned()]).collect();
+    if op.is_write
+        && let Some(harm) = report.harm(op.record)
+    {
+        let texts = harm_texts(canvas, op, &harm.cost);
         return canvas.queue_label(Priority::Outcome, Site::Outcome(at), Tone::Outcome, texts);
     }
 
@@ -30,6 +30,7 @@ pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
         return;
     }
     let (tone, texts) = match Sign::from_operation(report, op) {
+        // Harmful writes are handled above.
         Sign::Harmful => (Tone::Outcome, texts!["a stale read", "stale"]),
         Sign::Rejected => {
             let long = match op.reason {
@@ -56,12 +57,29 @@ pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
     canvas.queue_label(Priority::Outcome, Site::Outcome(at), tone, texts);
 }
 
+/// Returns the alternative labels of a write that did harm, such as "33 after 34: $20 lost".
+fn harm_texts(canvas: &Canvas<'_>, write: &Operation, cost: &str) -> Vec<String> {
+    let mut texts = Vec::new();
+    if write.stale
+        && canvas.shows_tokens(write.resource)
+        && let Some(token) = write.token
+        && let Some(newer) = highest_accepted(canvas.history, write)
+    {
+        texts.push(format!("{token} after {newer}: {cost}"));
+    }
+    texts.push(cost.to_owned());
+    // The timing is "stale" or "late".
+    texts.push(write.timing().unwrap_or("harm").to_owned());
+    texts
+}
+
 /// Labels the written values. Adjacent writes share a label, because separate labels could not be
 /// matched to their signs.
 pub(super) fn draw_values(canvas: &mut Canvas<'_>, mut signs: Vec<PlacedSign<'_>>) {
     if canvas.layout.density == Density::Min || canvas.metrics.room == Room::Tight {
         return;
     }
+    // A client that repeats a value gets one label for it.
     signs.dedup_by(|a, b| a.op.client == b.op.client && a.op.value == b.op.value);
     signs.retain(|sign| sign.op.is_write && !sign.op.value.is_empty());
 

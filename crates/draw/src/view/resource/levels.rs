@@ -1,4 +1,7 @@
 //! The token axis of a resource's chart.
+//!
+//! Each distinct token has one *level*. Levels are spaced by rank, because real tokens can jump by
+//! thousands and only their order matters.
 
 use leaseline::Run;
 use leaseline::sim::id::{FencingToken, ProcessId};
@@ -59,6 +62,8 @@ impl Levels {
         self.tokens.len()
     }
 
+    /// Sets the positions of the lowest and the highest level, and the least distance between
+    /// labels.
     pub(super) fn arrange(&mut self, low: Px, high: Px, spacing: Px) {
         self.low = low;
         self.high = high;
@@ -86,6 +91,7 @@ impl Levels {
     }
 
     fn position(&self, rank: usize) -> Px {
+        // A single level lies in the middle.
         let fraction = if self.len() > 1 { rank as f64 / (self.len() - 1) as f64 } else { 0.5 };
         self.low.lerp(self.high, fraction)
     }
@@ -95,6 +101,7 @@ impl Levels {
         let digits = token.to_string();
         match digits.len().saturating_sub(MAX_DIGITS) {
             0 => format!("{}{digits}", self.prefix),
+            // The ellipsis takes the place of one more digit.
             excess => format!("…{}", &digits[excess + 1..]),
         }
     }
@@ -106,6 +113,7 @@ impl Levels {
 
     /// Returns the labeled tokens and their positions.
     pub(super) fn ticks(&self) -> impl Iterator<Item = (u64, Px)> {
+        // Label every `step`th level, so that the labels neither touch nor exceed `MAX_TICKS`.
         let fitting_count = (self.low - self.high).0.abs() / self.spacing.0.max(1) + 1;
         let step = self.len().div_ceil(MAX_TICKS.min(fitting_count as usize)).max(1);
         // Count down from the top, so that the highest token always gets a label.

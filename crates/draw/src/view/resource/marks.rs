@@ -1,6 +1,11 @@
 //! The marks that show the outcome of each read and write.
+//!
+//! In the Simple view, a mark stands where its arrow meets the resource's lane, and has a short
+//! label beside it. The Detailed view positions its marks itself and shares only [`draw_operation`]
+//! and [`dot`].
 
 use leaseline::check::FindingId;
+use leaseline::report::Harm;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{Outcome, Reason};
 use leaseline::trace::history::Operation;
@@ -8,8 +13,8 @@ use leaseline::trace::history::Operation;
 use super::{DataDisplay, ResourceTrack};
 use crate::view::Anchor::{End, Middle, Start};
 use crate::view::{
-    Appearance, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Px, Shape,
-    Sign, Span, Subject, Tone, px,
+    Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, LabelRequest, Placement, Point,
+    Priority, Px, Shape, Sign, Span, Subject, Tone, px,
 };
 
 /// The radius of a mark in the Simple view.
@@ -55,6 +60,7 @@ impl ResourceTrack {
         }
     }
 
+    /// Draws one mark and queues its label. `is_below` is whether the arrow comes from below.
     fn draw_simple_mark(
         &self,
         canvas: &mut Canvas<'_>,
@@ -92,49 +98,44 @@ impl ResourceTrack {
     /// Returns the alternative labels of a mark.
     fn mark_texts(&self, canvas: &Canvas<'_>, op: &Operation, sign: Sign) -> Vec<String> {
         let verb = canvas.info.effect_verb(self.process);
-        let timing = op.timing();
-        // Lessons introduce these words one at a time, in their own text.
-        let remark = timing.filter(|_| canvas.layout.layers.remarks);
-        // Puts the remark before each text, and keeps the shortest text as the last resort.
-        let with_remark = |texts: Vec<String>| match remark {
-            Some(remark) => {
-                let longer = texts.iter().map(|text| format!("{remark}, {text}"));
-                longer.chain(texts.last().cloned()).collect()
-            }
-            None => texts,
-        };
+        let remark = timing_remark(canvas, op);
 
         match (sign, canvas.run.report.harm(op.record)) {
-            (Sign::Harmful, Some(harm))
-                if harm.finding == FindingId::DuplicateEffect && op.addition.is_none() =>
-            {
-                texts!["{verb} again", "again"]
-            }
-            (Sign::Harmful, Some(_))
-                if let (Some(timing), DataDisplay::Entries) = (timing, &self.data) =>
-            {
-                if remark.is_some() {
-                    texts!["{timing}, but accepted", "{timing}"]
-                } else {
-                    texts!["{timing}"]
-                }
-            }
-            (Sign::Harmful, Some(harm)) => {
-                let mut texts = with_remark(vec![harm.cost.clone()]);
-                texts.extend(timing.map(str::to_owned));
-                texts
-            }
+            (Sign::Harmful, Some(harm)) => self.harm_texts(canvas, op, harm),
             (Sign::Harmful, None) => texts!["stale"],
             (Sign::Rejected, _) if matches!(self.data, DataDisplay::Dots) => {
                 let client = canvas.info.name(op.client);
                 texts!["{client} is rejected", "rejected"]
             }
-            (Sign::Rejected, _) => with_remark(rejection_texts(canvas, op)),
+            (Sign::Rejected, _) => with_remark(remark, rejection_texts(canvas, op)),
             (Sign::Deduplicated, _) => texts!["skipped"],
             _ if let Some(remark) = remark => texts!["{remark}, but accepted", "{remark}"],
             _ if matches!(self.data, DataDisplay::Effects(_)) => texts!["{verb}"],
             _ => Vec::new(),
         }
+    }
+
+    /// Returns the alternative labels of an operation that did `harm`.
+    fn harm_texts(&self, canvas: &Canvas<'_>, op: &Operation, harm: &Harm) -> Vec<String> {
+        if harm.finding == FindingId::DuplicateEffect && op.addition.is_none() {
+            let verb = canvas.info.effect_verb(self.process);
+            return texts!["{verb} again", "again"];
+        }
+
+        let remark = timing_remark(canvas, op);
+        // The entry of a log is labeled by its timing rather than by its cost.
+        if matches!(self.data, DataDisplay::Entries)
+            && let Some(timing) = op.timing()
+        {
+            return match remark {
+                Some(_) => texts!["{timing}, but accepted", "{timing}"],
+                None => texts!["{timing}"],
+            };
+        }
+
+        let mut texts = with_remark(remark, vec![harm.cost.clone()]);
+        texts.extend(op.timing().map(str::to_owned));
+        texts
     }
 
     /// Returns the candidate positions of the label of a mark at `at`.
@@ -144,10 +145,12 @@ impl ResourceTrack {
         let sides = |dy| Placement::either_side(at, 13, dy);
         if self.is_on_row(op) {
             // The side opposite the arrow is free even if other marks are close.
-            let opposite = Placement::near(at, 0, 4 - 17 * toward_client, Middle);
+            let dy = CENTER_TO_BASELINE.whole_pixels() - 17 * toward_client;
+            let opposite = Placement::near(at, 0, dy, Middle);
             return [-5, 14].into_iter().flat_map(sides).chain([opposite]).collect();
         }
 
+        // Start level with the mark, and then move toward the client.
         let rows = [0, 9, 22].map(|dy| 3 + dy * toward_client);
         // The far side of the lane is the last resort.
         let far_baseline = if is_below { self.lane.start - px(6) } else { self.lane.end + px(14) };
@@ -175,6 +178,19 @@ impl ResourceTrack {
             _ => self.band.start - gap,
         }
     }
+}
+
+/// Returns "stale" or "late" if that applies to an operation and the layout shows remarks. Lessons
+/// hide them, and introduce these words one at a time in their own text.
+fn timing_remark(canvas: &Canvas<'_>, op: &Operation) -> Option<&'static str> {
+    op.timing().filter(|_| canvas.layout.layers.remarks)
+}
+
+/// Puts `remark` before each text, and keeps the shortest text without it as the last resort.
+fn with_remark(remark: Option<&str>, texts: Vec<String>) -> Vec<String> {
+    let Some(remark) = remark else { return texts };
+    let longer = texts.iter().map(|text| format!("{remark}, {text}"));
+    longer.chain(texts.last().cloned()).collect()
 }
 
 /// Returns the alternative labels of a rejected operation.
@@ -248,6 +264,7 @@ fn operation_id(canvas: &Canvas<'_>, op: &Operation) -> String {
     if request.name.attempt > 1 {
         id += &format!(".try{}", request.name.attempt);
     }
+    // A duplicated request causes a second operation.
     if canvas.operation(request.record).is_some_and(|first| first.record < op.record) {
         id += ".again";
     }

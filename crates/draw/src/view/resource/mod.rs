@@ -1,4 +1,9 @@
 //! A resource's lane: its data over time, its fence, and a mark for each operation.
+//!
+//! The *fence* is the highest token that the resource has seen; it rejects lower ones. A *chart*
+//! plots tokens over time, with one *level* for each token, and the data is shown in a *band* next
+//! to the chart. A *steady* layout is one that is edited in place, so its lanes must keep their
+//! sizes whatever happens in the run.
 
 mod cells;
 mod effects;
@@ -17,6 +22,7 @@ use leaseline::sim::protocol::Outcome;
 use leaseline::trace::history::{History, Operation};
 use leaseline::trace::{RunInfo, describe};
 
+use super::fold::PlacedFold;
 use super::frame::NARROW_WIDTH;
 use super::orientation::ValueMetrics;
 use super::{
@@ -38,6 +44,7 @@ const BAND_MARGIN: Px = px(4);
 pub(super) struct ResourceTrack {
     pub process: ProcessId,
     pub lane: Span,
+    /// The token axis. Without a chart it has no tokens, and puts every sign on one line.
     pub levels: Levels,
     /// The position, below the lowest token, at which the shading under the fence ends.
     floor: Px,
@@ -50,7 +57,7 @@ pub(super) struct ResourceTrack {
     /// Whether the resource either checks tokens or checks nothing yet.
     can_have_fence: bool,
     is_simple: bool,
-    /// The number of gaps between the levels of a steady chart.
+    /// The number of gaps between levels that a steady chart has room for: one for each client.
     steady_steps: i32,
 }
 
@@ -64,6 +71,7 @@ enum DataDisplay {
     Entries,
     /// One line with a dot for each write. Used when another resource has a balance or tallies.
     Dots,
+    /// A row and a tally for each action that should happen once.
     Effects(Rows),
 }
 
@@ -77,6 +85,8 @@ impl ResourceTrack {
         let has_levels = levels.len() > 0;
         let is_fenced = has_levels && info.compares_tokens(process) && !levels.uses_ordinals;
 
+        // The Detailed view prefers a chart with labels, unless there are no tokens or the story
+        // depends on the stored balance or version.
         let has_cells = is_simple
             || !has_levels
             || info.numeric(process).is_some()
@@ -170,6 +180,7 @@ impl ResourceTrack {
         // A steady lane keeps the room for its fence, so that nothing moves with the switch.
         let has_fence_room = self.has_chart || (metrics.steady && self.can_have_fence);
         self.floor = if has_fence_room { start + FENCE_HEIGHT } else { start };
+        // The lowest token is just above the floor, and the highest just below the top of the lane.
         self.levels.arrange(self.floor - px(2), start + px(2), Px::ZERO);
 
         self.band = match self.data {
@@ -190,13 +201,17 @@ impl ResourceTrack {
 
         let ValueMetrics { before_signs, band } = metrics.values;
         let signs = start + before_signs;
+        // Without a chart, all levels coincide.
         self.levels.arrange(signs, signs, Px::ZERO);
         self.band = Span::with_length(signs + band.before, band.thickness);
         self.lane = Span::new(start, self.band.end + band.after);
 
+        if self.rows().is_none() {
+            return;
+        }
+
         // Effects have their signs on their rows. The rows fill a column, or set a lane's height.
         match orientation {
-            _ if self.rows().is_none() => {}
             Orientation::Vertical => self.band = self.lane.shrunk(BAND_MARGIN),
             Orientation::Horizontal => {
                 self.band = Span::with_length(start + ROWS_HEADING, ROW_HEIGHT * self.row_count());
@@ -208,8 +223,6 @@ impl ResourceTrack {
     /// Positions a detailed token chart and the band after the chart.
     fn arrange_chart(&mut self, start: Px, metrics: &Metrics, orientation: Orientation) {
         const VERTICAL_BAND_WIDTH: Px = px(40);
-        const LABEL_HEIGHT: Px = px(9);
-        const LABEL_GAP: Px = px(5);
 
         let chart = metrics.chart;
         let steps =
@@ -228,10 +241,27 @@ impl ResourceTrack {
         let lane_end = if self.band.end > end { self.band.end + BAND_MARGIN } else { end };
         self.lane = Span::new(start, lane_end);
 
-        // A chart that has lost space gets smaller margins, but its outer labels must still fit.
+        // A chart that has lost space to the band gets smaller margins.
         let is_squeezed = self.band.start < end;
         let before = if is_squeezed { px(6) } else { chart.before };
         let after = if is_squeezed { px(10) } else { chart.after };
+        self.arrange_levels(before, after, metrics, orientation);
+    }
+
+    /// Spreads the levels from the start of the lane to the band, within the margins `before` and
+    /// `after`. Puts the floor beyond the lowest token.
+    fn arrange_levels(
+        &mut self,
+        before: Px,
+        after: Px,
+        metrics: &Metrics,
+        orientation: Orientation,
+    ) {
+        const LABEL_HEIGHT: Px = px(9);
+        const LABEL_GAP: Px = px(5);
+
+        // The labels of the outer levels must fit, even if the margins are smaller.
+        let start = self.lane.start;
         let label_size = orientation.across(Point::new(self.levels.width(), LABEL_HEIGHT));
         let first_level = start + before.max(label_size.half());
         let last_level = (self.band.start - after.max(label_size.half())).max(first_level);
@@ -279,6 +309,7 @@ impl ResourceTrack {
         }
     }
 
+    /// Begins the lane, with the resource's checks below its name.
     fn begin_lane(&self, canvas: &mut Canvas<'_>) {
         let info = canvas.info;
         let history = canvas.history;
@@ -286,6 +317,7 @@ impl ResourceTrack {
         let checks = describe::resource_checks(info.checks(resource), canvas.token_name());
         let summary = format!("{}: {checks}", describe::heading(info, resource));
 
+        // The lane's line is where a knob sits if it has no position of its own.
         let line = match self.rows() {
             Some(rows) => rows.line(self.band, 0),
             None if self.is_simple => self.band.center(),
@@ -316,18 +348,8 @@ impl ResourceTrack {
     fn draw_signs<'a>(&self, canvas: &mut Canvas<'_>, ops: impl Iterator<Item = &'a Operation>) {
         const DOT_RADIUS: Px = px(5);
 
-        let Canvas { frame, info, history, .. } = *canvas;
-        fold::draw(canvas, info.name(self.process), |canvas, fold| {
-            let is_here =
-                fold.bracket.to == self.process && fold.bracket.result == FoldKind::Written;
-            let first_write = canvas.operation(fold.first_request).filter(|_| is_here)?;
-            Some(if self.rows().is_some() && !self.has_chart {
-                // The folded writes may belong to different rows, so the bracket precedes them all.
-                Span::new(self.lane.start, self.band.start).center()
-            } else {
-                self.level(history, first_write)
-            })
-        });
+        let Canvas { frame, history, .. } = *canvas;
+        self.draw_brackets(canvas);
 
         let mut signs = Vec::new();
         for op in ops {
@@ -356,10 +378,33 @@ impl ResourceTrack {
         }
     }
 
+    /// Draws the brackets that stand for repeated writes to this resource.
+    fn draw_brackets(&self, canvas: &mut Canvas<'_>) {
+        let Canvas { info, history, .. } = *canvas;
+        let mut brackets = Vec::new();
+        for &fold in canvas.folds.iter() {
+            if fold.bracket.to != self.process || fold.bracket.result != FoldKind::Written {
+                continue;
+            }
+            let Some(first_write) = canvas.operation(fold.first_request) else { continue };
+            let across = if self.rows().is_some() && !self.has_chart {
+                // The folded writes may belong to different rows, so the bracket precedes them all.
+                Span::new(self.lane.start, self.band.start).center()
+            } else {
+                self.level(history, first_write)
+            };
+            brackets.push(PlacedFold { fold, across });
+        }
+        fold::draw(canvas, info.name(self.process), &brackets);
+    }
+
+    /// Says that the resource applies every write, if it checks nothing.
     fn label_missing_fence(&self, canvas: &mut Canvas<'_>) {
-        let texts = match canvas.info.checks(self.process)[0] {
-            Check::None => texts!["no fence: every write is applied", "no fence"],
-            Check::External => texts!["no fence is possible: every write is applied", "no fence"],
+        let texts = match canvas.info.checks(self.process).first() {
+            Some(Check::None) => texts!["no fence: every write is applied", "no fence"],
+            Some(Check::External) => {
+                texts!["no fence is possible: every write is applied", "no fence"]
+            }
             _ => return,
         };
         let site = Site::Lane(Span::new(self.lane.start, self.band.start));
@@ -395,6 +440,7 @@ pub(super) fn has_balance_or_effects(info: &RunInfo, resource: ProcessId) -> boo
     info.numeric(resource).is_some() || info.has_effects(resource)
 }
 
+/// Iterates over the writes that reached a resource, whatever their outcome.
 pub(super) fn writes(
     history: &History,
     resource: ProcessId,

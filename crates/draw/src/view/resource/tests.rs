@@ -9,17 +9,23 @@ const SIMPLE: Layout = Layout::full(868).with_view(ViewMode::Simple);
 const LAYOUTS: [Layout; 4] =
     [SIMPLE, Layout::full(390).with_view(ViewMode::Simple), Layout::full(1034), Layout::full(390)];
 
-/// Returns a run in which A deposits $50 after a pause, and B deposits $20 at 13 s.
-fn bank_run(check: &str, pause: &str, on_loss: &str) -> Run {
+/// Returns a run in which A deposits $50 after a pause, and B deposits $20 at 13 s. `check` is the
+/// account's check, `pause` the length of A's pause, and `lease` holds A's lease settings.
+fn bank_run(check: &str, pause: &str, lease: &str) -> Run {
     run_json(&format!(
         r#"{{ "leaseline": 1, "until": "26s",
         "resources": [{{ "name": "account", "initial": 100, "unit": "$", "check": "{check}" }}],
         "clients": [
-          {{ "name": "A", "pauses": [{{ "at": "1s", "for": "{pause}" }}], "lease": {{ {on_loss} }},
+          {{ "name": "A", "pauses": [{{ "at": "1s", "for": "{pause}" }}], "lease": {{ {lease} }},
              "steps": [{{ "acquire": {{}} }}, {{ "read": {{}} }}, {{ "work": "2s" }}, {{ "write": {{ "add": 50 }} }}] }},
           {{ "name": "B", "starts": "11s",
              "steps": [{{ "acquire": {{}} }}, {{ "read": {{}} }}, {{ "work": "2s" }}, {{ "write": {{ "add": 20 }} }}, {{ "release": {{}} }}] }}] }}"#
     ))
+}
+
+/// Returns a run in which A overwrites B's deposit.
+fn lost_update() -> Run {
+    bank_run("none", "16s", "")
 }
 
 /// Returns a run in which A and, 20 s later, B charge one invoice for each letter of `keys`.
@@ -46,7 +52,7 @@ fn summary(run: &Run, at: Option<u64>) -> String {
 
 #[test]
 fn summary_explains_the_balance() {
-    let lost = bank_run("none", "16s", "");
+    let lost = lost_update();
     let restart = r#""on_loss": "restart""#;
     for (run, at, expected) in [
         (&bank_run("none", "1s", ""), None, "Final balance|$170|= $100 + $50 + $20|"),
@@ -68,7 +74,7 @@ fn summary_corrects_a_stale_read() {
 #[test]
 fn every_view_shows_the_balance_and_what_it_should_be() {
     for layout in LAYOUTS {
-        let scene = Scene::new(&bank_run("none", "16s", ""), &layout);
+        let scene = Scene::new(&lost_update(), &layout);
         let lane = scene.lanes.last().unwrap();
         for amount in ["$100", "$120", "$150", "$170"] {
             assert!(lane.labels().any(|label| label.text.contains(amount)), "{amount}: {layout:?}");
@@ -80,6 +86,8 @@ fn every_view_shows_the_balance_and_what_it_should_be() {
 
 #[test]
 fn every_view_tallies_each_effect() {
+    // With the keys "aba", the third invoice reuses the first one's key and is skipped. A retention
+    // of 5 s forgets the keys before B repeats the charges.
     for (keys, retention, tallies, expected) in [
         ("abc", "1h", "1×1×1×", "Charged exactly once|3 of 3||"),
         ("aba", "1h", "1×1×0×", "Invoice 3: charged|0×|should be once|never charged"),
@@ -127,7 +135,7 @@ fn stale_write_stops_at_the_fence() {
 fn picture_has_the_summary_outside_its_lanes() {
     let options = SceneOptions { shows_summary: true, ..SceneOptions::default() };
     for layout in LAYOUTS {
-        let scene = Scene::with_options(&bank_run("none", "16s", ""), &layout, options);
+        let scene = Scene::with_options(&lost_update(), &layout, options);
         let area = scene.labels().find(|label| label.text == "Final balance").unwrap().area();
         assert!(scene.frame.bounds().covers(area) && !scene.frame.plot().overlaps(area));
     }

@@ -1,4 +1,9 @@
 //! Reads and writes. Each gets one arrow, which points in the direction of the data flow.
+//!
+//! A write points at the resource, and a successful read points back at the client. The other half
+//! of the round trip is drawn only if it explains something: the request of a slow read, or a lost
+//! response. An arrow can have a *tag*, which is a pill on the arrow with the request's token,
+//! version or key, and a label beside it.
 
 use std::collections::BTreeMap;
 
@@ -170,16 +175,12 @@ impl Link<'_> {
 
     /// Draws a request, its response, or both. Returns the arrow to label, if any is visible.
     fn draw_exchange(&self, canvas: &mut Canvas<'_>, exchange: Exchange<'_>) -> Option<Arrow> {
-        let Canvas { frame, history, .. } = *canvas;
+        let frame = canvas.frame;
         let Exchange { request, response, .. } = exchange;
         let line = self.program.line;
-        let request_spec = |canvas: &Canvas<'_>, op: Option<&Operation>| {
-            let across = Span::new(line, self.resource.arrow_endpoint(history, op, line));
-            ArrowSpec::new(request, across, Style::new(canvas, request, op).arrow)
-        };
 
         let op = canvas.operation(request.record);
-        let outbound = request_spec(canvas, op);
+        let outbound = self.request_arrow(canvas, request, op);
         // A response stops just short of the client's line.
         let endpoint = outbound.across.end;
         let landing = if endpoint > line { line + px(2) } else { line - px(2) };
@@ -189,6 +190,7 @@ impl Link<'_> {
 
         let returns_data = op.is_some_and(|op| !op.is_write && op.outcome == Outcome::Accepted);
         let is_fast = op.is_some_and(|op| frame.distance(op.sent_at, op.decided_at) < MIN_SLANT);
+        // Both halves of a fast read would coincide.
         if returns_data
             && is_fast
             && let Some(inbound) = inbound
@@ -197,17 +199,12 @@ impl Link<'_> {
             return ArrowSpec { name: request.name, ..inbound }.draw(canvas);
         }
 
-        let request_arrow = outbound.draw(canvas);
-        for (index, duplicate) in request.duplicates.iter().enumerate() {
-            let op = history.writes.iter().rfind(|op| {
-                op.sent_record == Some(request.record) && op.decided_at == duplicate.at
-            });
-            ArrowSpec { flight_index: index + 1, ..request_spec(canvas, op) }.draw(canvas);
-        }
+        let drawn_request = outbound.draw(canvas);
+        self.draw_duplicates(canvas, request);
 
-        let Some(mut inbound) = inbound else { return request_arrow };
+        let Some(mut inbound) = inbound else { return drawn_request };
         if returns_data {
-            return inbound.draw(canvas).or(request_arrow);
+            return inbound.draw(canvas).or(drawn_request);
         }
         // Without the lost response, a retry would have no visible reason.
         if is_lost(inbound.message) {
@@ -215,10 +212,34 @@ impl Link<'_> {
                 Appearance::for_client(request.from).stroke().with("m thin reply");
             inbound.draw(canvas);
         }
-        request_arrow
+        drawn_request
     }
 
-    /// Returns the point of a line that is `offset` pixels beyond the row of labels in the lane.
+    /// Describes the arrow of a request. `op` is the resource's decision, if there is one.
+    fn request_arrow<'m>(
+        &self,
+        canvas: &Canvas<'_>,
+        request: &'m Message,
+        op: Option<&Operation>,
+    ) -> ArrowSpec<'m> {
+        let line = self.program.line;
+        let across = Span::new(line, self.resource.arrow_endpoint(canvas.history, op, line));
+        ArrowSpec::new(request, across, Style::new(canvas, request, op).arrow)
+    }
+
+    /// Draws the extra deliveries of a duplicated request, each in the color of its own outcome.
+    fn draw_duplicates(&self, canvas: &mut Canvas<'_>, request: &Message) {
+        for (duplicate, flight_index) in request.duplicates.iter().zip(1..) {
+            let op = canvas.history.writes.iter().rfind(|op| {
+                op.sent_record == Some(request.record) && op.decided_at == duplicate.at
+            });
+            ArrowSpec { flight_index, ..self.request_arrow(canvas, request, op) }.draw(canvas);
+        }
+    }
+
+    /// Returns the point at which the line from `from` to `to` crosses the row of labels, which
+    /// lies between the client's line and the resource. A positive `offset`, in pixels, moves the
+    /// row toward the resource.
     fn label_point(&self, from: Point, to: Point, offset: i32) -> Point {
         /// The share of the way from the client's line to the edge of its lane at which labels sit.
         const ROW_FRACTION: f64 = 0.52;
@@ -274,15 +295,10 @@ impl Link<'_> {
             return texts!["reply lost"];
         }
 
-        let numeric = info.numeric(request.to);
-        if let Some(Payload::ReadResponse { rejection: None, version }) =
-            response.map(|response| response.payload)
+        if let Some(response) = response
+            && let Payload::ReadResponse { rejection: None, version } = response.payload
         {
-            let Some((numeric, balance)) = numeric.zip(self.balance(version)) else {
-                return texts!["reads"];
-            };
-            let value = numeric.format(balance);
-            return texts!["reads {value}", "{value}"];
+            return self.read_texts(canvas, version);
         }
 
         let write = match request.payload {
@@ -294,7 +310,8 @@ impl Link<'_> {
         };
         let verb = if is_retry { "retries" } else { "writes" };
 
-        if let Some(numeric) = numeric
+        // A write that adds to a balance that the client has read shows the new total.
+        if let Some(numeric) = info.numeric(request.to)
             && let Some(base) = write.computed_from.and_then(|version| self.balance(version))
             && let Some(amount) = info.addition(request.from, request.name.n)
         {
@@ -310,12 +327,23 @@ impl Link<'_> {
             return texts;
         }
 
+        // Any other write quotes its value, unless that is too long or already visible.
         let value = info.value(write.value);
         if Font::LABEL.width(value) > MAX_VALUE_WIDTH || self.is_in_cell(canvas, request, value) {
             return texts!["{verb}"];
         }
-        let value = describe::quoted(value);
-        texts!["{verb} {value}", "{verb}"]
+        let quoted = describe::quoted(value);
+        texts!["{verb} {quoted}", "{verb}"]
+    }
+
+    /// Returns the alternative labels of a read that returned `version`. Only a balance is quoted.
+    fn read_texts(&self, canvas: &Canvas<'_>, version: u32) -> Vec<String> {
+        let numeric = canvas.info.numeric(self.resource.process);
+        let Some((numeric, balance)) = numeric.zip(self.balance(version)) else {
+            return texts!["reads"];
+        };
+        let value = numeric.format(balance);
+        texts!["reads {value}", "{value}"]
     }
 
     /// Returns the balance that the resource held at a version.
@@ -341,12 +369,10 @@ impl Link<'_> {
         let Canvas { frame, history, .. } = *canvas;
         let ProgramTrack { client, line, .. } = *self.program;
         for outage in history.outages_of(client) {
-            let due_at = self.next_write_time(canvas, outage.range.from);
-            let Some(due_at) =
-                due_at.filter(|due_at| outage.range.contains(*due_at) && frame.shows(*due_at))
-            else {
+            let Some(due_at) = self.next_write_time(canvas, outage.range.from) else { continue };
+            if !outage.range.contains(due_at) || !frame.shows(due_at) {
                 continue;
-            };
+            }
 
             let across = Span::new(line, self.resource.arrow_endpoint(history, None, line));
             let (from, to) = frame.line_at(due_at, across);
@@ -370,14 +396,22 @@ impl Link<'_> {
         let (OpKind::Work(work), OpKind::Write(write)) = (ops.next()?, ops.next()?) else {
             return None;
         };
-        let is_paused = history.pauses_of(client).any(|pause| pause.range.to > step.at);
-        (canvas.info.resource(write.to) == self.resource.process && !is_paused)
-            .then(|| step.at + *work)
+
+        let is_for_this_resource = canvas.info.resource(write.to) == self.resource.process;
+        // A pause could stretch the work, and then its end is not known.
+        let may_be_paused = history.pauses_of(client).any(|pause| pause.range.to > step.at);
+        (is_for_this_resource && !may_be_paused).then(|| step.at + *work)
     }
 }
 
-/// Says how long a write was in flight, if that took a large part of the axis.
+/// Says how long a write was in flight, if that took at least a quarter of the axis.
 fn label_delay(canvas: &mut Canvas<'_>, request: &Message, arrow: Arrow, tone: Tone) {
+    /// The shares of the arrow at which the label may stand, best first.
+    const FRACTIONS: [f64; 4] = [0.6, 0.75, 0.45, 0.9];
+    // The offsets in pixels from the arrow to the label's baseline.
+    const BELOW: i32 = 14;
+    const ABOVE: i32 = -7;
+
     let frame = canvas.frame;
     let Some(op) = canvas.operation(request.record).filter(|op| op.is_write) else { return };
     let is_slow = arrow.to.x - arrow.from.x >= frame.plot().w / 4;
@@ -387,10 +421,10 @@ fn label_delay(canvas: &mut Canvas<'_>, request: &Message, arrow: Arrow, tone: T
 
     let time = describe::short_duration(op.decided_at.since(request.sent_at));
     // The corner between the arrow and the resource is empty.
-    let dy = if arrow.to.y > arrow.from.y { 14 } else { -7 };
+    let dy = if arrow.to.y > arrow.from.y { BELOW } else { ABOVE };
     let beside =
         |fraction| Placement::near(arrow.from.lerp(arrow.to, fraction), 0, dy, Anchor::End);
-    let placements = [0.6, 0.75, 0.45, 0.9].map(beside).into();
+    let placements = FRACTIONS.map(beside).into();
     let texts = texts!["in flight for {time}", "{time}"];
     let label = LabelRequest::new(texts, tone, placements, frame.plot());
     canvas.queue_label_request(Priority::Event, label.uncrossed());
@@ -401,21 +435,24 @@ fn label_delay(canvas: &mut Canvas<'_>, request: &Message, arrow: Arrow, tone: T
 fn tag_text(canvas: &Canvas<'_>, request: &Message) -> Option<String> {
     let info = canvas.info;
     let resource = request.to;
-    let by_key = info.checks_keys(resource);
-    let by_version = info.has_check(resource, Check::Version);
-    let ignores_tokens =
-        !info.compares_tokens(resource) && (by_key || by_version || info.has_effects(resource));
+    let checks_key = info.checks_keys(resource);
+    let checks_version = info.has_check(resource, Check::Version);
+
+    // An unchecked token is left out if the story is about keys, versions or effects.
+    let ignores_tokens = !info.compares_tokens(resource)
+        && (checks_key || checks_version || info.has_effects(resource));
     let token = describe::token_of(&request.payload)
         .filter(|_| canvas.shows_tokens(resource) && !ignores_tokens);
+
     let mut parts = Vec::from_iter(token.map(|token| token.to_string()));
     if let Payload::Write(write) = request.payload {
-        parts.extend(by_version.then(|| format!("if v{}", write.version)));
-        parts.extend(write.key.filter(|_| by_key).map(|key| info.key(key).to_owned()));
+        parts.extend(checks_version.then(|| format!("if v{}", write.version)));
+        parts.extend(write.key.filter(|_| checks_key).map(|key| info.key(key).to_owned()));
     }
     (!parts.is_empty()).then(|| parts.join(", "))
 }
 
-/// Draws the arrow called `name` for the `index`th delivery of a message.
+/// Returns whether the first delivery of a message failed.
 fn is_lost(message: &Message) -> bool {
     message.arrival.is_some_and(|arrival| arrival.loss.is_some())
 }
@@ -443,6 +480,7 @@ impl<'a> ArrowSpec<'a> {
             let min_slant = if name.reply { LOST_RESPONSE_SLANT } else { Px::ZERO };
             to.x = to.x.max(from.x + min_slant);
         } else if let Some(position) = motion::advance(canvas, message, from, to) {
+            // During playback, the arrow ends where the message is now.
             to = position;
         } else if to.x - from.x < MIN_SLANT {
             // Move only the client's end of the arrow. The other end must line up with the data.

@@ -1,4 +1,7 @@
 //! Crashes, shutdowns, network outages and failures of the lock service.
+//!
+//! The Simple view always runs left to right, so most of this module uses x and y directly. The
+//! Detailed view borrows the two functions that draw clock steps.
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::{Duration, Instant};
@@ -18,6 +21,9 @@ pub(super) const LINE_OVERHANG: Px = px(3);
 
 /// Draws the lock service's faults across or above the lock's bar.
 pub(super) fn draw_for_service(canvas: &mut Canvas<'_>, bar: Span) {
+    const BLOCK_GAP: Px = px(9);
+    const BLOCK_THICKNESS: Px = px(15);
+
     let info = canvas.info;
     draw_service_clock_steps(canvas, bar);
     draw_clock_error(canvas, info.service(), bar.center());
@@ -27,7 +33,8 @@ pub(super) fn draw_for_service(canvas: &mut Canvas<'_>, bar: Span) {
         if fault.info.is_instantaneous || fault.range.is_empty() {
             draw_instantaneous(canvas, &fault, bar.grown(LINE_OVERHANG), texts);
         } else {
-            let above_bar = Span::new(bar.start - px(24), bar.start - px(9));
+            let above_bar =
+                Span::with_length(bar.start - BLOCK_GAP - BLOCK_THICKNESS, BLOCK_THICKNESS);
             draw_interval(canvas, &fault, above_bar, texts);
         }
     }
@@ -76,6 +83,7 @@ fn network_fault_texts(canvas: &Canvas<'_>, fault: &Fault<'_>, client: ProcessId
     let is_service = |process| info.role(process) == Role::Service;
     let cuts_only_service = cuts.iter().all(|link| is_service(link.from) || is_service(link.to));
 
+    // A fault that cuts no link only slows one.
     if cuts.is_empty() {
         texts!["{description}", "slow network", "slow"]
     } else if cuts_only_service && info.node_count == 1 {
@@ -104,12 +112,13 @@ fn draw_crash(canvas: &mut Canvas<'_>, fault: &Fault<'_>, track: &ProgramTrack) 
 
     let is_paused =
         canvas.history.pauses_of(track.client).any(|pause| pause.range.contains(fault.info.at));
-    let (shape, texts) = match fault.info.is_shutdown {
-        false => (Shape::cross(at, CROSS_RADIUS, "lost crash"), texts!["crashes"]),
-        true if is_paused => {
-            (fault::stop_sign(at, STOP_SIGN_RADIUS), texts!["told to shut down", "shutdown"])
-        }
-        true => (fault::stop_sign(at, STOP_SIGN_RADIUS), texts!["shuts down"]),
+    let (shape, texts) = if !fault.info.is_shutdown {
+        (Shape::cross(at, CROSS_RADIUS, "lost crash"), texts!["crashes"])
+    } else if is_paused {
+        // A paused client cannot act on the signal yet.
+        (fault::stop_sign(at, STOP_SIGN_RADIUS), texts!["told to shut down", "shutdown"])
+    } else {
+        (fault::stop_sign(at, STOP_SIGN_RADIUS), texts!["shuts down"])
     };
     fault.draw(canvas, shape, downtime.unwrap_or(mark));
     canvas.placer.block(mark);
@@ -151,6 +160,9 @@ fn draw_interval(canvas: &mut Canvas<'_>, fault: &Fault<'_>, across: Span, texts
 /// Draws a bracket from each step of the client's clock to the time that the clock shows afterward.
 pub(in crate::view) fn draw_clock_steps(canvas: &mut Canvas<'_>, client: ProcessId, line: Px) {
     const BRACKET_HEIGHT: Px = px(10);
+    /// The distance in pixels from the clock face down to the baseline of a label below it.
+    const BELOW_FACE: i32 = 26;
+    const MAX_CROSSINGS: usize = 3;
 
     let Canvas { frame, history, strategy, .. } = *canvas;
     let steps = history.clock_steps.iter().filter(|step| step.process == client);
@@ -170,13 +182,13 @@ pub(in crate::view) fn draw_clock_steps(canvas: &mut Canvas<'_>, client: Process
         let mut placements = strategy.placements(frame, Site::Beside(crossbar));
         let corner = Area::around(step_top, Px::ZERO);
         placements.extend(strategy.placements(frame, Site::Around(corner)));
-        placements.push(Placement::near(step_foot, 0, 26, Anchor::Middle));
+        placements.push(Placement::near(step_foot, 0, BELOW_FACE, Anchor::Middle));
         let request = LabelRequest {
             texts: vec![clock_step_text(step.by.micros())],
             tone: Tone::Strong,
             placements,
             within: strategy.label_bounds(frame, canvas.lane_span()),
-            max_crossings: 3,
+            max_crossings: MAX_CROSSINGS,
         };
         canvas.queue_label_request(Priority::Fault, request);
     }
@@ -223,7 +235,7 @@ fn draw_clock_error(canvas: &mut Canvas<'_>, process: ProcessId, line: Px) {
     } else {
         return;
     };
-    // A lesson's knob has its own caption.
+    // Lessons hide remarks. There, the knob that sets the clock has its own caption.
     if layout.layers.remarks && canvas.metrics.room > Room::Tight {
         let gutter = frame.gutter().inset(Px::ZERO, px(2));
         let label = frame.fit(&texts, gutter, line + NOTE_OFFSET, Anchor::Start, Tone::Bad);

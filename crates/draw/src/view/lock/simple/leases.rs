@@ -1,4 +1,7 @@
 //! The lock's lane: a bar for each grant, with a notch for each renewal.
+//!
+//! A *knob* is the handle that edits a setting such as the TTL. This module sets the *rails*, the
+//! lines along which those knobs slide.
 
 use leaseline::sim::protocol::{GrantEnd, RequestKind};
 use leaseline::sim::time::{Duration, TimeRange};
@@ -9,13 +12,14 @@ use super::faults::LINE_OVERHANG;
 use crate::view::control::{Target, longest_renewal_gap_start};
 use crate::view::lock::service;
 use crate::view::{
-    Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Heading, LabelRequest,
-    Placement, Point, Priority, Px, Shape, Site, Span, Tone, px,
+    Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Frame, Heading,
+    LabelRequest, Placement, Point, Priority, Px, Shape, Site, Span, Tone, px,
 };
 
 /// The smallest distance between two notches or crosses. Closer marks would blur together.
 const MARK_SPACING: Px = px(12);
 
+/// Draws the lock's lane. `bar` is the part of `lane` that the grants fill.
 pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
     let Canvas { info, history, .. } = *canvas;
     let process = info.service();
@@ -35,6 +39,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
         }
         label_foreign_end(canvas, grant, bar);
         let notches = draw_notches(canvas, grant, bar);
+        // One label is enough to explain all notches.
         if !notches.is_empty() && !has_renewal_label {
             label_notches(canvas, grant, &notches);
             has_renewal_label = true;
@@ -49,7 +54,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
     }
 }
 
-/// Draws one uninterrupted interval of a grant.
+/// Draws one uninterrupted interval of a grant, with its holder at the start and the cause of its
+/// end at the end. `next` is the following grant.
 fn draw_lease(
     canvas: &mut Canvas<'_>,
     grant: &Grant,
@@ -71,13 +77,7 @@ fn draw_lease(
     let Some(area) = canvas.reserve(range, bar) else { return };
     let mut shapes = vec![Shape::rounded(area, px(3), appearance.solid())];
 
-    let end = grant.ended.filter(|end| end.at == held.to && frame.shows(end.at));
-    let mut ending = match end.map(|end| end.cause) {
-        Some(GrantEnd::Release) => None,
-        Some(GrantEnd::WorkLimit) => Some("no poll in time"),
-        Some(cause) => Some(service::end_cause(cause)),
-        None => grant.expires_at.is_none().then_some("never expires →"),
-    };
+    let mut ending = ending_text(frame, grant, held);
     let mut room = Span::new(area.x + TEXT_INDENT, area.right() - END_MARGIN);
     // If the lock service grants the lock twice, the later bar covers the end of this bar.
     if let Some(next) = next.filter(|next| held.contains(next.at)) {
@@ -104,6 +104,17 @@ fn draw_lease(
     shapes.extend(labels.map(|label| Shape::Text(label.with_class(appearance.on_solid()))));
     let title = service::title(canvas, grant, held);
     canvas.add(Depth::Bars, service::figure(grant, area, shapes).title(title));
+}
+
+/// Returns the words at the end of a bar. A release is the normal end, so it gets none.
+fn ending_text(frame: &Frame, grant: &Grant, held: TimeRange) -> Option<&'static str> {
+    let visible_end = grant.ended.filter(|end| end.at == held.to && frame.shows(end.at));
+    match visible_end.map(|end| end.cause) {
+        Some(GrantEnd::Release) => None,
+        Some(GrantEnd::WorkLimit) => Some("no poll in time"),
+        Some(cause) => Some(service::end_cause(cause)),
+        None => grant.expires_at.is_none().then_some("never expires →"),
+    }
 }
 
 /// Cuts a notch into a bar at each renewal. Returns the positions of the visible notches.
@@ -144,6 +155,8 @@ fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     let Some(GrantEnding { at, cause }) = grant.ended.filter(|end| frame.shows(end.at)) else {
         return;
     };
+
+    // Follow the causes of the end back to the request that started them.
     let Some(end_record) = grant.end_record else { return };
     let Some(sent) = run.trace.originating_request(run.trace.get(end_record)) else { return };
     let Some(request) = history.message(sent.number) else { return };
@@ -163,7 +176,9 @@ fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     canvas.queue_label(Priority::Fault, Site::Around(Area::between(from, to)), Tone::Bad, texts);
 }
 
-/// Draws a bracket over the countdown in which a released lease came closest to expiring.
+/// Draws a bracket of the TTL's length over a lease that was released in time. Its bar does not
+/// show the TTL, so the bracket starts at the renewal after which the lease came closest to
+/// expiring.
 fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     let frame = canvas.frame;
     let appearance = Appearance::for_client(grant.client);
@@ -172,8 +187,9 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     }
     let Some(last_expiry) = grant.expires_at else { return };
     let last_renewal = grant.renewals.last().map_or(grant.at, |renewal| renewal.at);
+    let ttl = last_expiry.since(last_renewal);
     let start = longest_renewal_gap_start(grant, frame.until);
-    let expiry = start + last_expiry.since(last_renewal);
+    let expiry = start + ttl;
 
     let above_bar = Span::new(bar.start - px(8), bar.start - px(4));
     canvas.set_rail(Target::Ttl(grant.client), above_bar.center());
@@ -189,16 +205,19 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     canvas.placer.block(area.grown(px(2)));
 
     let name = canvas.info.name(grant.client);
-    let ttl = duration_adjective(expiry.since(start));
+    let length = duration_adjective(expiry.since(start));
     let site = Site::Beside(Area::around(Point::new(area.right(), area.y - px(1)), Px::ZERO));
-    let texts = texts!["{name}'s {ttl} limit", "{ttl} limit"];
+    let texts = texts!["{name}'s {length} limit", "{length} limit"];
     canvas.queue_label(Priority::State, site, Tone::Holder(appearance.hue), texts);
 }
 
 /// Formats a duration for use before a noun: "10-second", "2.5 s".
 fn duration_adjective(duration: Duration) -> String {
+    const TWO_MINUTES: Duration = Duration::from_seconds(120);
+
     let seconds = duration.micros() / 1_000_000;
-    if duration == Duration::from_seconds(seconds) && seconds < 120 {
+    let is_whole_seconds = duration == Duration::from_seconds(seconds);
+    if is_whole_seconds && duration < TWO_MINUTES {
         format!("{seconds}-second")
     } else {
         short_duration(duration)

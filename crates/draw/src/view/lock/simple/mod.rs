@@ -31,6 +31,7 @@ pub(in crate::view) struct Tracks {
     sizes: Sizes,
     /// The lock's lane, unless it is hidden.
     lock: Option<LockTrack>,
+    /// The clients that have their lanes so far.
     programs: Vec<ProgramTrack>,
     /// The clients that get their lanes once the resources are in place.
     lower_clients: Vec<ProcessId>,
@@ -80,6 +81,7 @@ impl Tracks {
         let is_shown = |process: &ProcessId| !options.hidden_lanes.contains(process);
         let resources: Vec<_> = info.resources().filter(is_shown).collect();
         let has_tall_data = resources.len() > 1 || resources.iter().any(|id| info.has_effects(*id));
+        // The most generous sizes are for a drawing whose height is not at a premium.
         let sizes = match metrics.room {
             Room::Ample if metrics.shows_extras && !metrics.steady && !has_tall_data => {
                 Sizes::SPACIOUS
@@ -94,6 +96,8 @@ impl Tracks {
         let lock = is_shown(&info.service()).then_some(LockTrack { lane, bar });
         let mut end = lock.map_or(metrics.origin, |lock| lock.lane.end);
 
+        // Half of the clients go above the resources. A steady drawing is one that is edited in
+        // place.
         let mut upper_clients: Vec<_> = info.clients().filter(is_shown).collect();
         let lower_clients = if metrics.steady {
             // Clients take turns, so that adding one moves no other to the opposite side.
@@ -101,6 +105,7 @@ impl Tracks {
         } else {
             upper_clients.split_off(upper_clients.len().div_ceil(2))
         };
+
         let mut programs = Vec::new();
         for client in upper_clients {
             let line = end + sizes.above_upper;

@@ -1,5 +1,9 @@
 //! A client's lane: a line that is dotted while the client waits and thick while it works.
+//!
+//! Consecutive steps that look alike merge into one *stretch* of the line. Checks of the lease,
+//! deadlines and exits are marks on top of it.
 
+use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{BeliefEnd, ExitCause, LossSignal, Note};
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::history::{BeliefPart, StepStart};
@@ -17,8 +21,10 @@ const MIN_LABELED_WIDTH: Px = px(24);
 /// The length of the shortest wait or unnoticed loss that is drawn.
 const MIN_DRAWN_WIDTH: Px = px(10);
 
+/// What a client is doing, as far as its line shows.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Phase {
+    /// Acquiring the lock.
     Waiting,
     Working,
     /// Sleeping, or blocked on a slow response.
@@ -32,6 +38,7 @@ struct Stretch {
     range: TimeRange,
 }
 
+/// Draws a client's lane, except for its faults and arrows.
 pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     let info = canvas.info;
     let ProgramTrack { client, lane, line, .. } = *track;
@@ -56,6 +63,7 @@ fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     let reads = history.reads.iter().filter(|read| {
         read.sent_record.is_none() && read.client == track.client && frame.shows(read.decided_at)
     });
+    // Whether the previous read was stale, or `None` before the first read.
     let mut was_stale = None;
     for read in reads {
         let at = frame.point(read.decided_at, track.line);
@@ -66,8 +74,8 @@ fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         was_stale = Some(read.stale);
 
         if read.stale {
-            let below = Site::Vacancy(Area::around(at, track.pause.end - track.line + px(2)));
-            canvas.queue_label(Priority::Outcome, below, Tone::BadStrong, texts!["stale read"]);
+            let site = Site::Below(Area::around(at, track.pause.end - track.line + px(2)));
+            canvas.queue_label(Priority::Outcome, site, Tone::BadStrong, texts!["stale read"]);
         } else {
             let after =
                 Site::Beside(Area::around(at.shifted(FRESH_LABEL_DX, FRESH_LABEL_DY), Px::ZERO));
@@ -85,14 +93,11 @@ fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<Stretch> {
     let mut stretches = Vec::<Stretch>::new();
     let mut last_answer = None;
     for (index, step) in client_history.steps.iter().enumerate() {
-        // A step lasts until the next one starts, the program ends, or the client crashes.
         let next = client_history.steps.get(index + 1);
-        let end = next.map(|next| next.at).or(client_history.program_end).unwrap_or(frame.until);
-        let crashes = history.outages_of(client).map(|outage| outage.range.from);
-        let end = crashes.filter(|at| *at > step.at).fold(end, Instant::min);
-        let range = TimeRange::new(step.at, end);
+        let range = step_range(canvas, client, step, next);
         canvas.draw_step(client, step, range, track.line);
 
+        // A step is slow if it takes more than a fifth of the axis.
         let is_slow = frame.distance(range.from, range.to) > frame.plot().w / 5;
         let phase = match canvas.step_kind(client, step) {
             Some("acquire" | "try_acquire") => Phase::Waiting,
@@ -101,8 +106,11 @@ fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<Stretch> {
             Some("release") => continue,
             Some("check") if frame.shows(step.at) => {
                 let answer = check_result(canvas, step, next);
-                let is_labeled = answer != last_answer;
-                draw_check(canvas, track, step, answer, is_labeled);
+                draw_check(canvas, track, step, answer);
+                // A check that repeats the previous answer needs no label.
+                if answer != last_answer {
+                    label_check(canvas, track, step, answer);
+                }
                 last_answer = answer;
                 Phase::Working
             }
@@ -117,6 +125,22 @@ fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<Stretch> {
         }
     }
     stretches
+}
+
+/// Returns the time from the start of a step until the `next` one starts, the program ends, or the
+/// client goes down.
+fn step_range(
+    canvas: &Canvas<'_>,
+    client: ProcessId,
+    step: &StepStart,
+    next: Option<&StepStart>,
+) -> TimeRange {
+    let Canvas { frame, history, .. } = *canvas;
+    let program_end = history.clients[client.index()].program_end.unwrap_or(frame.until);
+    let normal_end = next.map_or(program_end, |next| next.at);
+    let crashes = history.outages_of(client).map(|outage| outage.range.from);
+    let end = crashes.filter(|at| *at > step.at).fold(normal_end, Instant::min);
+    TimeRange::new(step.at, end)
 }
 
 /// Draws the client's line. Only the first long wait and the work after it are labeled.
@@ -151,11 +175,12 @@ fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, stretches: &[Str
             continue;
         };
         unlabeled.retain(|other| *other != phase);
-        canvas.queue_label(Priority::Remark, Site::Vacancy(area.grown(px(3))), Tone::Faint, texts);
+        canvas.queue_label(Priority::Remark, Site::Below(area.grown(px(3))), Tone::Faint, texts);
     }
 }
 
-/// Returns whether uninterrupted work takes so much of the axis that its length is the story.
+/// Returns whether uninterrupted work takes more than a third of the axis. Its length is then
+/// likely to be the point of the scenario.
 fn is_long_job(canvas: &Canvas<'_>, track: &ProgramTrack, range: TimeRange) -> bool {
     let Canvas { frame, history, layout, .. } = *canvas;
     let is_interrupted = history.pauses_of(track.client).next().is_some()
@@ -169,6 +194,7 @@ fn is_long_job(canvas: &Canvas<'_>, track: &ProgramTrack, range: TimeRange) -> b
 fn check_result(canvas: &Canvas<'_>, step: &StepStart, next: Option<&StepStart>) -> Option<bool> {
     let trace = &canvas.run.trace;
     let client = trace.get(step.record).process;
+    // The answer is a note among the records between this step and the next.
     let end = next.map_or(trace.records.len(), |next| next.record.index());
     trace.records[step.record.index()..end].iter().find_map(|record| match record.kind {
         RecordKind::Note { note: Note::Checked { holds, .. }, .. } if record.process == client => {
@@ -184,29 +210,48 @@ fn draw_check(
     track: &ProgramTrack,
     step: &StepStart,
     holds: Option<bool>,
-    is_labeled: bool,
 ) {
     const RADIUS: Px = px(8);
-    const LABEL_CLEARANCE: Px = px(5);
 
     let at = canvas.frame.point(step.at, track.line);
     let appearance = Appearance::for_client(track.client);
+    // Top, right, bottom, left, and back to the top.
     let directions = [(0, -1), (1, 0), (0, 1), (-1, 0), (0, -1)];
     let corners = directions.map(|(dx, dy)| at.shifted(RADIUS * dx, RADIUS * dy)).into();
-    let answer = holds.map_or("no answer", |holds| if holds { "yes" } else { "no" });
+    let answer = answer_text(holds);
     let time = canvas.frame.time(step.at);
     let name = canvas.info.name(track.client);
     let figure = Figure::new(vec![Shape::polyline(corners, appearance.stroke().with("diamond"))])
         .title(format!("{time}: {name} checks whether it still holds the lease: {answer}"));
     canvas.add(Depth::Marks, figure.record(step.record));
     canvas.placer.block(Area::around(at, RADIUS));
+}
 
-    if is_labeled {
-        let is_paused = canvas.history.pauses_of(track.client).next().is_some();
-        let clearance = if is_paused { track.pause.end - track.line } else { LABEL_CLEARANCE };
-        let site = Site::Around(Area::around(at, clearance));
-        let texts = texts!["still mine? {answer}", "{answer}"];
-        canvas.queue_label(Priority::State, site, Tone::Holder(appearance.hue), texts);
+/// Writes the answer of a check above or below its diamond.
+fn label_check(
+    canvas: &mut Canvas<'_>,
+    track: &ProgramTrack,
+    step: &StepStart,
+    holds: Option<bool>,
+) {
+    const CLEARANCE: Px = px(5);
+
+    // If the client has pauses, the label stays clear of their blocks.
+    let has_pauses = canvas.history.pauses_of(track.client).next().is_some();
+    let clearance = if has_pauses { track.pause.end - track.line } else { CLEARANCE };
+    let site = Site::Around(Area::around(canvas.frame.point(step.at, track.line), clearance));
+
+    let answer = answer_text(holds);
+    let texts = texts!["still mine? {answer}", "{answer}"];
+    let tone = Tone::Holder(Appearance::for_client(track.client).hue);
+    canvas.queue_label(Priority::State, site, tone, texts);
+}
+
+const fn answer_text(holds: Option<bool>) -> &'static str {
+    match holds {
+        Some(true) => "yes",
+        Some(false) => "no",
+        None => "no answer",
     }
 }
 
@@ -217,6 +262,7 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
 
     let Canvas { frame, history, .. } = *canvas;
     let appearance = Appearance::for_client(track.client);
+    // The knob that moves the deadline slides at the height of the deadline's flag.
     canvas.set_rail(Target::Margin(track.client), track.line - KNOB_RISE);
     let notes = &history.clients[track.client.index()].notes;
     for entry in notes.iter().filter(|entry| frame.shows(entry.at)) {
@@ -231,6 +277,7 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
                 let texts = if is_late { texts!["past its deadline"] } else { texts!["deadline"] };
                 (Site::Beside(flag), texts)
             }
+            // Only an exit that cuts the work short gets a mark. A shutdown is drawn as a fault.
             Note::Exited { reason: ExitCause::Step | ExitCause::Shutdown } => continue,
             Note::Exited { .. } if is_releasing(canvas, track, entry.at) => continue,
             Note::Exited { reason } => {

@@ -6,8 +6,23 @@ use leaseline::sim::id::ProcessId;
 use crate::view::tests::{has_text, points, run_json, tenths};
 use crate::view::{Arrow, Delivery, Layout, Scene, SceneOptions, Subject, ViewMode, px};
 
-/// Runs two deposits. `settings` are further keys of client A, and `step` precedes A's write.
-fn bank_run(settings: &str, step: &str, faults: &str) -> Run {
+/// Additions to the scenario of [`bank_run`], as fragments of JSON.
+#[derive(Clone, Copy)]
+struct Extras<'a> {
+    /// Further keys of client A, each with a trailing comma.
+    settings: &'a str,
+    /// A step before A's write, with a trailing comma.
+    step: &'a str,
+    faults: &'a str,
+}
+
+const PLAIN: Extras<'static> = Extras { settings: "", step: "", faults: "" };
+/// A pauses until its lease has expired and B has made its deposit.
+const PAUSED: Extras<'static> =
+    Extras { settings: r#""pauses":[{"at":"2s","for":"13s"}],"#, ..PLAIN };
+
+/// Runs a scenario in which A deposits $50 and B deposits $20 into a balance of $100.
+fn bank_run(Extras { settings, step, faults }: Extras<'_>) -> Run {
     run_json(&format!(
         r#"{{"leaseline":1,"until":"20s","service":{{"ttl":"10s"}},"network":{{"one_way":"100ms"}},
         "resources":[{{"name":"balance","check":"none","initial":100,"unit":"$"}}],
@@ -19,7 +34,6 @@ fn bank_run(settings: &str, step: &str, faults: &str) -> Run {
     ))
 }
 
-const PAUSED: &str = r#""pauses":[{"at":"2s","for":"13s"}],"#;
 const LAYOUT: Layout = Layout::full(868).with_view(ViewMode::Simple);
 
 fn arrows(scene: &Scene) -> Vec<Arrow> {
@@ -40,11 +54,13 @@ fn assert_has_labels(run: &Run, texts: &[&str]) {
 fn the_data_lies_between_the_clients_at_every_width() {
     for width in [868, 390] {
         let layout = Layout::full(width).with_view(ViewMode::Simple);
-        let mut scene = Scene::new(&bank_run(PAUSED, "", ""), &layout);
+        let mut scene = Scene::new(&bank_run(PAUSED), &layout);
         assert_eq!(scene.frame.pixel_size().x, px(width as i32));
         let points_down: Vec<_> =
             arrows(&scene).iter().map(|arrow| arrow.to.y > arrow.from.y).collect();
+        // A reads and writes from above the data, and B from below.
         assert_eq!(points_down, [false, true, true, false]);
+
         scene.lanes.sort_by_key(|lane| lane.area.y);
         let names: Vec<_> = scene.lanes.iter().map(|lane| &lane.name).collect();
         assert_eq!(names, ["service", "A", "balance", "B"]);
@@ -53,31 +69,36 @@ fn the_data_lies_between_the_clients_at_every_width() {
 
 #[test]
 fn key_events_are_labeled() {
-    assert_has_labels(&bank_run("", "", ""), &["reads $150", "writes $170", "10-second limit"]);
-    assert_has_labels(
-        &bank_run(PAUSED, "", ""),
-        &["expires", "A has no idea", "writes $100 + $50"],
-    );
+    assert_has_labels(&bank_run(PLAIN), &["reads $150", "writes $170", "10-second limit"]);
+    assert_has_labels(&bank_run(PAUSED), &["expires", "A has no idea", "writes $100 + $50"]);
+
     let check = r#"{"check":"service"},"#;
-    assert_has_labels(&bank_run("", check, ""), &["still mine? yes"]);
-    assert_has_labels(&bank_run(PAUSED, check, ""), &["still mine? no", "quits"]);
+    assert_has_labels(&bank_run(Extras { step: check, ..PLAIN }), &["still mine? yes"]);
+    assert_has_labels(&bank_run(Extras { step: check, ..PAUSED }), &["still mine? no", "quits"]);
+
     let crash = r#"{"at":"3s","crash":{"process":"A"}}"#;
-    assert_has_labels(&bank_run("", "", crash), &["crashes", "would have written"]);
+    assert_has_labels(
+        &bank_run(Extras { faults: crash, ..PLAIN }),
+        &["crashes", "would have written"],
+    );
 }
 
 #[test]
 fn a_delayed_write_slants() {
-    let run = bank_run("", "", r#"{"delay":{"message":"A.write#1","by":"2s"}}"#);
+    let delay = r#"{"delay":{"message":"A.write#1","by":"2s"}}"#;
+    let run = bank_run(Extras { faults: delay, ..PLAIN });
     let scene = Scene::new(&run, &LAYOUT);
     let [read, write, ..] = arrows(&scene)[..] else { panic!("arrows are missing") };
     assert_eq!(read.from.x, read.to.x);
+    // The write leaves at 3.9 s, and takes 2 s longer than the usual 100 ms.
     assert_eq!([write.from.x, write.to.x], [39, 60].map(|at| scene.frame.along(tenths(at))));
 }
 
 #[test]
 fn lost_messages_stay_visible() {
     for message in ["A.read#1", "A.read#1.reply", "A.write#1", "A.write#1.reply"] {
-        let run = bank_run("", "", &format!(r#"{{"drop":{{"message":"{message}"}}}}"#));
+        let fault = format!(r#"{{"drop":{{"message":"{message}"}}}}"#);
+        let run = bank_run(Extras { faults: &fault, ..PLAIN });
         let arrows = arrows(&Scene::new(&run, &LAYOUT));
         assert!(arrows.iter().any(|arrow| arrow.delivery == Delivery::Lost), "{message}");
     }
@@ -86,17 +107,20 @@ fn lost_messages_stay_visible() {
 #[test]
 fn renewals_are_notches() {
     let renews = r#""lease":{"renew_every":"3s"},"#;
-    let scene = Scene::new(&bank_run(renews, "", ""), &LAYOUT);
+    let scene = Scene::new(&bank_run(Extras { settings: renews, ..PLAIN }), &LAYOUT);
     assert_eq!(points(&scene, "notch").len(), 3, "one notch, which has three corners");
     assert_eq!(arrows(&scene).len(), 4, "only the reads and writes have arrows");
 
     let outage = r#"{"at":"2s","for":"5s","partition":{"between":["A","service"]}}"#;
-    assert_has_labels(&bank_run(renews, "", outage), &["network outage", "renewal lost"]);
+    assert_has_labels(
+        &bank_run(Extras { settings: renews, faults: outage, ..PLAIN }),
+        &["network outage", "renewal lost"],
+    );
 }
 
 #[test]
 fn lanes_and_messages_can_be_hidden() {
-    let run = bank_run("", "", "");
+    let run = bank_run(PLAIN);
     let all = arrows(&Scene::new(&run, &LAYOUT));
     let options = SceneOptions {
         hidden_lanes: &[ProcessId(1)],
