@@ -69,6 +69,7 @@ impl Metric {
 
     /// Returns whether the metric counts findings with [`Severity::Harm`].
     pub(crate) fn is_harm(self) -> bool {
+        // Only `increment` knows which metric counts which finding, so try it on empty metrics.
         let counts = |id: &FindingId| {
             let mut metrics = Metrics::default();
             metrics.increment(*id);

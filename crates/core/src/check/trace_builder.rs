@@ -1,4 +1,7 @@
 //! Handwritten traces for testing monitors and reports without the simulator.
+//!
+//! Times are plain numbers in tenths of a second, so `grant_to(105, A)` happens at 10.5 s. Grants
+//! are numbered from 1 in the order in which they are added.
 
 use crate::check::Monitors;
 use crate::model::resource::{Check, ResourceKind};
@@ -18,30 +21,53 @@ pub(crate) const C: ProcessId = ProcessId(2);
 pub(crate) const SERVICE: ProcessId = ProcessId(3);
 pub(crate) const STORAGE: ProcessId = ProcessId(4);
 
+// The pauses that every run declares, as indexes into `RunInfo::pauses`.
+pub(crate) const PROCESS_PAUSE: u16 = 0;
+pub(crate) const WORKER_PAUSE: u16 = 1;
+pub(crate) const RENEWER_PAUSE: u16 = 2;
+pub(crate) const THROTTLE: u16 = 3;
+
+/// The TTL of every lease, in tenths of a second.
+const TTL: u64 = 100;
+
 /// A builder for runs with clients A, B and C, one lock service and one storage resource. Times are
 /// in tenths of a second.
 pub(crate) struct TraceBuilder {
     pub(crate) run_info: RunInfo,
     pub(crate) config: MonitorConfig,
     pub(crate) trace: Trace,
+    /// The highest token that the storage has accepted.
     highest: FencingToken,
+    /// The number of writes that the storage has accepted.
     version: u32,
+    /// The number of grants that [`Self::grant_to`] has added.
     grant_count: u32,
 }
 
-pub(crate) fn grant(number: u32) -> GrantId {
-    GrantId::after(number - 1)
+fn instant(tenths: u64) -> Instant {
+    Instant::from_micros(tenths * 100_000)
 }
 
-/// Returns an accepted write under grant `number`, with token `32 + number`.
-pub(crate) fn write(client: ProcessId, number: u32) -> Decision {
+/// Returns the token of a grant. The first grant has token 33.
+fn token_of(grant_number: u32) -> FencingToken {
+    FencingToken(32 + u64::from(grant_number))
+}
+
+/// Returns the id of a grant, given its number.
+pub(crate) fn grant(grant_number: u32) -> GrantId {
+    GrantId::after(grant_number - 1)
+}
+
+/// Returns the acceptance of a client's first write, sent under a grant with that grant's token.
+/// Each client writes a value of its own, such as "by A".
+pub(crate) fn write(client: ProcessId, grant_number: u32) -> Decision {
     let kind = RequestKind::Write;
     Decision {
         request: MessageName { client, kind, n: 1, attempt: 1, reply: false },
         is_write: true,
         client,
-        grant: Some(grant(number)),
-        token: Some(FencingToken(32 + u64::from(number))),
+        grant: Some(grant(grant_number)),
+        token: Some(token_of(grant_number)),
         value: ValueId(client.0.into()),
         key: None,
         version: 0,
@@ -54,8 +80,8 @@ pub(crate) fn write(client: ProcessId, number: u32) -> Decision {
     }
 }
 
-pub(crate) fn read(client: ProcessId, number: u32) -> Decision {
-    Decision { is_write: false, ..write(client, number) }
+pub(crate) fn read(client: ProcessId, grant_number: u32) -> Decision {
+    Decision { is_write: false, ..write(client, grant_number) }
 }
 
 pub(crate) fn rejected(decision: Decision, reason: Reason) -> Decision {
@@ -78,13 +104,8 @@ impl TraceBuilder {
             run: Duration::from_millis(10),
             stall: Duration::from_millis(90),
         });
+
         let run_info = RunInfo {
-            aliases: Default::default(),
-            checks_membership: false,
-            checks_epoch: false,
-            compares_client_clocks: false,
-            leases: Vec::new(),
-            outages: Vec::new(),
             names: ["A", "B", "C", "service", "storage"].map(str::to_owned).to_vec(),
             client_count: 3,
             node_count: 1,
@@ -96,23 +117,17 @@ impl TraceBuilder {
                 pause("gc", Thread::Renewer, None),
                 pause("cpu-throttle", Thread::Any, slices),
             ],
-            faults: Vec::new(),
             steps: vec![Vec::new(); 3],
             checks: vec![vec![Check::Token]],
             kinds: vec![ResourceKind::Log],
-            numeric: Default::default(),
-            effect_verbs: Default::default(),
-            additions: Default::default(),
-            service: None,
             errors: ErrorNames::NONE,
-            time: Default::default(),
-            group: None,
+            ..RunInfo::default()
         };
-        let config = MonitorConfig {
-            ttl: Some(Duration::from_seconds(10)),
-            until: Instant::from_micros(until * 100_000),
-        };
-        let highest = FencingToken(32);
+
+        let config =
+            MonitorConfig { ttl: Some(instant(TTL).since(Instant::ZERO)), until: instant(until) };
+        // The storage has seen the token before that of the first grant.
+        let highest = token_of(0);
         Self { run_info, config, trace: Trace::default(), highest, version: 0, grant_count: 0 }
     }
 
@@ -124,7 +139,7 @@ impl TraceBuilder {
         kind: RecordKind,
     ) -> RecordId {
         let number = RecordId::after(self.trace.records.len() as u32);
-        let at = Instant::from_micros(at * 100_000);
+        let at = instant(at);
         self.trace.records.push(Record { number, cause, at, process, kind });
         number
     }
@@ -137,9 +152,10 @@ impl TraceBuilder {
         self.push(at, process, None, RecordKind::Note { note, refers_to: None })
     }
 
+    /// Adds the next grant, with the next token.
     pub(crate) fn grant_to(&mut self, at: u64, client: ProcessId) -> RecordId {
         self.grant_count += 1;
-        let token = Some(FencingToken(32 + u64::from(self.grant_count)));
+        let token = Some(token_of(self.grant_count));
         self.grant_with_token(at, client, token)
     }
 
@@ -149,30 +165,38 @@ impl TraceBuilder {
         client: ProcessId,
         token: Option<FencingToken>,
     ) -> RecordId {
-        let granted = (self.trace.records.iter())
-            .filter(|r| matches!(r.kind, RecordKind::Note { note: Note::Granted { .. }, .. }));
-        let grant = GrantId::after(granted.count() as u32);
-        let refers_to = Some(Instant::from_micros((at + 100) * 100_000));
+        let is_grant = |record: &&Record| {
+            matches!(record.kind, RecordKind::Note { note: Note::Granted { .. }, .. })
+        };
+        let earlier_grants = self.trace.records.iter().filter(is_grant).count();
+        let grant = GrantId::after(earlier_grants as u32);
+        let refers_to = Some(instant(at + TTL));
         let note = Note::Granted { grant, client, token };
         self.push(at, SERVICE, None, RecordKind::Note { note, refers_to })
     }
 
-    pub(crate) fn end_grant(&mut self, at: u64, number: u32, by: GrantEnd) -> RecordId {
-        self.note(at, SERVICE, Note::GrantEnded { grant: grant(number), by })
+    pub(crate) fn end_grant(&mut self, at: u64, grant_number: u32, by: GrantEnd) -> RecordId {
+        self.note(at, SERVICE, Note::GrantEnded { grant: grant(grant_number), by })
     }
 
-    pub(crate) fn start_belief(&mut self, at: u64, client: ProcessId, number: u32) -> RecordId {
-        let token = Some(FencingToken(32 + u64::from(number)));
-        self.note(at, client, Note::BeliefStarted { grant: grant(number), token })
+    pub(crate) fn start_belief(
+        &mut self,
+        at: u64,
+        client: ProcessId,
+        grant_number: u32,
+    ) -> RecordId {
+        let token = Some(token_of(grant_number));
+        self.note(at, client, Note::BeliefStarted { grant: grant(grant_number), token })
     }
 
-    pub(crate) fn end_belief(&mut self, at: u64, client: ProcessId, number: u32) -> RecordId {
+    pub(crate) fn end_belief(&mut self, at: u64, client: ProcessId, grant_number: u32) -> RecordId {
         let reason = BeliefEnd::Released;
-        self.note(at, client, Note::BeliefEnded { grant: grant(number), reason })
+        self.note(at, client, Note::BeliefEnded { grant: grant(grant_number), reason })
     }
 
+    /// Starts one of the declared pauses, such as [`PROCESS_PAUSE`]. Only [`Self::resume`] ends it.
     pub(crate) fn pause(&mut self, from: u64, client: ProcessId, pause: u16, to: u64) -> RecordId {
-        let until = Instant::from_micros(to * 100_000);
+        let until = instant(to);
         self.event(from, client, RecordKind::PauseStarted { pause, until })
     }
 
@@ -180,9 +204,9 @@ impl TraceBuilder {
         self.event(at, client, RecordKind::PauseEnded { pause })
     }
 
-    pub(crate) fn send_write(&mut self, at: u64, client: ProcessId, number: u32) -> RecordId {
+    pub(crate) fn send_write(&mut self, at: u64, client: ProcessId, grant_number: u32) -> RecordId {
         let request = WriteRequest {
-            grant: Some(grant(number)),
+            grant: Some(grant(grant_number)),
             token: None,
             value: ValueId(0),
             version: 0,
@@ -192,13 +216,14 @@ impl TraceBuilder {
             membership: Membership::Original,
         };
         let payload = Payload::Write(request);
-        let label = write(client, number).request.label();
+        let label = write(client, grant_number).request.label();
         let kind = RecordKind::Sent { to: STORAGE, label, payload, arrives_at: None };
         self.event(at, client, kind)
     }
 
     /// Adds a request and the storage's decision. An accepted operation raises the fence.
     pub(crate) fn decide(&mut self, at: u64, decision: Decision) -> RecordId {
+        // The monitors take the grant from the decision, so the request can name any grant.
         let message = self.send_write(at, decision.client, 1);
         self.decide_on(at, Some(message), decision)
     }
@@ -219,11 +244,13 @@ impl TraceBuilder {
                 RecordKind::Delivered { message, from, label: Label(0) },
             )
         });
+
         let highest_before = self.highest;
         if decision.outcome == Outcome::Accepted {
             self.highest = self.highest.max(decision.token.unwrap_or_default());
             self.version += u32::from(decision.is_write);
         }
+
         let highest_after = self.highest;
         let version = self.version;
         let decision = Decision { highest_before, highest_after, version, ..decision };
@@ -238,10 +265,12 @@ impl TraceBuilder {
     /// Delivers the response to the client's write.
     pub(crate) fn deliver_response(&mut self, at: u64, client: ProcessId) -> RecordId {
         let label = write(client, 1).request.response().label();
+        // The monitors match a response by its label, so the `Sent` record is a placeholder.
         let message = RecordId::after(0);
         self.event(at, client, RecordKind::Delivered { message, from: STORAGE, label })
     }
 
+    /// Adds an idempotency key to a write: 0 is "invoice-7" and 1 is "invoice-8".
     pub(crate) fn keyed(decision: Decision, key: u16) -> Decision {
         Decision { key: Some(KeyId(key)), ..decision }
     }
@@ -264,14 +293,14 @@ impl TraceBuilder {
         builder.start_belief(6, A, 1);
         builder.note(17, B, Note::WaitStarted);
         builder.note(42, A, Note::Checked { at_service: true, holds: true });
-        builder.pause(42, A, 0, 152);
+        builder.pause(42, A, PROCESS_PAUSE, 152);
         builder.end_grant(105, 1, GrantEnd::Expiry);
         builder.grant_to(110, B);
         builder.note(113, B, Note::WaitEnded);
         builder.start_belief(113, B, 2);
         let sent = builder.send_write(117, B, 2);
         builder.decide_on(120, Some(sent), write(B, 2));
-        builder.resume(152, A, 0);
+        builder.resume(152, A, PROCESS_PAUSE);
         let sent = builder.send_write(152, A, 1);
         builder.decide_on(153, Some(sent), last);
         builder.end_belief(154, A, 1);

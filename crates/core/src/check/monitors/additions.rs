@@ -2,6 +2,9 @@
 //!
 //! A write with `add` is one addition, however often it is retried, delivered, or run again through
 //! `else: again`. After a restart, the same step makes a new addition.
+//!
+//! Any write without `add` is a *set*. Each accepted write gives the register a new version, and an
+//! addition computes its sum from the version that its client last saw, its *base*.
 
 use crate::check::monitors::updates::AcceptedWrite;
 use crate::sim::copy::clone_in_place;
@@ -11,7 +14,7 @@ use crate::trace::{RunInfo, WriteStep};
 
 #[derive(Debug, Default)]
 pub(super) struct Additions {
-    /// The writes with `add`, sorted.
+    /// The program steps that write with `add`, sorted. If there are none, nothing is tracked.
     steps: Vec<WriteStep>,
     /// The number of times that each client's program has started over.
     restarts: Vec<u32>,
@@ -23,6 +26,8 @@ pub(super) struct Additions {
 
 clone_in_place!(Additions { steps, restarts, attempts, applied });
 
+/// A write request, and the number of times that its program had started over when it was sent. The
+/// name alone is ambiguous, because a restarted program reuses its message names.
 #[derive(Clone, Copy, Debug)]
 struct Attempt {
     name: MessageName,
@@ -114,10 +119,12 @@ impl Additions {
         if self.steps.is_empty() {
             return Application::Set;
         }
+
         let MessageName { client, n, .. } = decision.request;
         let execution = Execution { client, n, restarts: self.restarts_before(decision.request) };
         let is_addition = self.steps.binary_search(&WriteStep { client, n }).is_ok();
         let base = decision.computed_from.filter(|_| is_addition);
+
         let earlier = self.applied.iter().rev().filter(|applied| applied.resource == resource);
         let application = match base {
             Some(base) => classify_addition(execution, base, earlier),
@@ -142,11 +149,15 @@ fn classify_addition<'a>(
         if applied.execution != execution {
             continue;
         }
+
+        // `applied` is an earlier application of the same addition.
         if applied.base == Some(base) {
+            // Both have the same base, so they store the same sum.
             return Application::RepeatedAddition;
         }
         if !is_erased {
-            application = if applied.write.version <= base {
+            let base_includes_it = applied.write.version <= base;
+            application = if base_includes_it {
                 Application::CountedTwice(applied.write.record)
             } else {
                 Application::RepeatedAddition
@@ -163,13 +174,18 @@ fn classify_set<'a>(
     computed_from: Option<u32>,
     mut earlier: impl Iterator<Item = &'a AppliedWrite> + Clone,
 ) -> Application {
-    let Some(addition) = earlier.clone().next().filter(|applied| applied.base.is_some()) else {
+    // A set can erase an addition only if that addition is the newest write.
+    let newest = earlier.clone().next();
+    let Some(addition) = newest.filter(|applied| applied.base.is_some()) else {
         return Application::Set;
     };
-    let has_seen_addition = computed_from >= Some(addition.write.version);
+    let has_seen_addition = computed_from.is_some_and(|read| read >= addition.write.version);
     if has_seen_addition {
         return Application::Set;
     }
+
+    // The set is outdated if the same run of the program has already had this write, or a later
+    // one, applied.
     let is_outdated = earlier.any(|applied| {
         let other = applied.execution;
         other.client == execution.client

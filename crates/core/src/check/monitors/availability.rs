@@ -1,5 +1,9 @@
 //! Detects periods in which clients wait for a lock that is free, or whose holder is dead, paused
 //! or unaware that it holds the lock.
+//!
+//! The monitor keeps sets of clients, such as those that are waiting or paused. Before any set
+//! changes, it adds the time since the last change to the intervals of each condition that held in
+//! the meantime. At the end of the run, it reports the intervals that are too long.
 
 use crate::check::monitors::interval::{Cursor, Interval, Intervals};
 use crate::check::{ClientSet, FindingId, RawFinding};
@@ -16,7 +20,8 @@ pub(super) const MAX_WAIT_WITHOUT_TTL: Duration = Duration::from_seconds(10);
 #[derive(Debug, Default)]
 pub(crate) struct Availability {
     pub(crate) clients: Clients,
-    /// Whether each pause stops a worker. A throttled worker still makes progress.
+    /// For each of the run's pauses, whether it stops the worker, the thread that runs the client's
+    /// program. A throttled worker still makes progress.
     stops_worker: Vec<bool>,
     /// The number of pauses in effect for each client's worker.
     pause_counts: Vec<u16>,
@@ -49,13 +54,18 @@ clone_in_place!(Availability {
     unaware
 });
 
+/// The clients in each state. A client can be in several.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Clients {
+    /// Waiting to be granted the lock.
     pub(crate) waiting: ClientSet,
+    /// Holding a grant, according to the lock service.
     pub(crate) holding: ClientSet,
+    /// Holding a grant, according to the client itself.
     believing: ClientSet,
     /// Crashed, exited or finished, and so unable to release the lock.
     dead: ClientSet,
+    /// With a worker that a pause has stopped.
     paused: ClientSet,
     /// The clients whose `try_acquire` found the lock held but unused. They count as waiting for as
     /// long as the lock stays that way.
@@ -65,6 +75,7 @@ pub(crate) struct Clients {
 }
 
 impl Clients {
+    /// Returns whether the lock is held, but every holder is dead, paused or unaware of its grant.
     fn is_held_but_unused(&self) -> bool {
         let working = self.believing.difference(self.dead.union(self.paused));
         !self.holding.is_empty() && self.holding.intersection(working).is_empty()
@@ -77,17 +88,20 @@ impl Availability {
         self.must_release = ClientSet::EMPTY;
         self.last_used_at = Instant::ZERO;
         self.cursor = Cursor::default();
+
         for (client, lease) in run_info.clients().zip(&run_info.leases) {
-            if lease.ttl.or(lease.renew_every).is_none() {
+            if lease.ttl.is_none() && lease.renew_every.is_none() {
                 self.must_release.insert(client);
             }
         }
+
         let stops_worker =
             |pause: &PauseInfo| pause.slices.is_none() && pause.scope != Thread::Renewer;
         self.stops_worker.clear();
         self.stops_worker.extend(run_info.pauses.iter().map(stops_worker));
         self.pause_counts.clear();
         self.pause_counts.resize(run_info.client_count, 0);
+
         for list in [&mut self.unavailable, &mut self.dead, &mut self.stuck, &mut self.unaware] {
             list.clear();
         }
@@ -98,9 +112,12 @@ impl Availability {
         if let RecordKind::Sent { to, payload: Payload::StillHeld { .. }, .. } = record.kind {
             self.must_release.insert(to);
         }
+
+        // Only clients have a pause count, so this skips the records of all other processes.
         let client = record.process;
         let Some(pause_count) = self.pause_counts.get_mut(client.index()) else { return };
         let stops_worker = |pause: &u16| self.stops_worker.get(usize::from(*pause)) == Some(&true);
+
         match &record.kind {
             RecordKind::PauseStarted { pause, .. } if stops_worker(pause) => {
                 *pause_count += 1;
@@ -118,6 +135,8 @@ impl Availability {
                 self.clients.believing.remove(client);
             }
             RecordKind::Restarted => self.update(record).dead.remove(client),
+            // A `try_acquire`. A release can send the same payload, in order to read the lock
+            // record.
             RecordKind::Sent { payload: Payload::Acquire { waits: false, .. }, label, .. }
                 if MessageName::has_kind(*label, RequestKind::Acquire)
                     && self.clients.is_held_but_unused() =>
@@ -125,6 +144,7 @@ impl Availability {
                 self.update(record).refused.insert(client);
             }
             RecordKind::Note { note, .. } => match note {
+                // The client finished without the release that its lock needs.
                 Note::ProgramEnded
                     if self.must_release.intersection(self.clients.believing).contains(client) =>
                 {
@@ -147,76 +167,89 @@ impl Availability {
         &mut self.clients
     }
 
-    /// Reports the intervals that outlast the TTL. Without a TTL, a dead, paused or unaware holder
-    /// is also reported if it still holds the lock at the end of the run.
+    /// Ends the run, and reports the intervals that outlast the TTL. Without a TTL, a dead, paused
+    /// or unaware holder is also reported if it still holds the lock at the end.
     pub(crate) fn finish(
         &mut self,
-        at: Instant,
+        end: Instant,
         ttl: Option<Duration>,
         findings: &mut Vec<RawFinding>,
     ) {
-        self.advance(at, None);
-        let max_wait = ttl.unwrap_or(MAX_WAIT_WITHOUT_TTL);
-        let too_long = |interval: &Interval| interval.range.duration() > max_wait;
-        let mut report = |id, intervals: &Intervals, predicate: &dyn Fn(&Interval) -> bool| {
-            let matching = intervals.as_slice().iter().filter(|interval| predicate(interval));
-            findings.extend(matching.map(|interval| interval.finding(id)));
-        };
+        self.advance(end, None);
 
-        let without_ttl = ttl.is_none();
-        let still_held = self.clients.holding.intersection(self.clients.dead);
-        let is_abandoned = |interval: &Interval| {
-            too_long(interval)
-                || without_ttl && !interval.clients.intersection(still_held).is_empty()
-        };
+        let max_wait = ttl.unwrap_or(MAX_WAIT_WITHOUT_TTL);
+        let never_expires = ttl.is_none();
+        let dead_holders = self.clients.holding.intersection(self.clients.dead);
+        let is_too_long = |interval: &Interval| interval.range.duration() > max_wait;
         // Compare times instead of testing `end_record`: a record at the run's last instant sets
         // `end_record` even if the condition still holds.
-        let lasts_to_end = |interval: &Interval| interval.range.to == at;
-        let is_stuck =
-            |interval: &Interval| too_long(interval) || without_ttl && lasts_to_end(interval);
-        let is_never_used_again = |interval: &Interval| {
-            interval.range.from >= self.last_used_at
-                && still_held.is_empty()
-                && self.clients.is_held_but_unused()
-        };
-        // A grant whose response was lost lasts exactly one TTL, so the bound is inclusive.
-        let is_unaware = |interval: &Interval| {
-            interval.range.duration() >= max_wait
-                || without_ttl && (lasts_to_end(interval) || is_never_used_again(interval))
-        };
+        let lasts_to_end = |interval: &Interval| interval.range.to == end;
 
-        report(FindingId::Unavailability, &self.unavailable, &too_long);
-        report(FindingId::OrphanedLock, &self.dead, &is_abandoned);
-        report(FindingId::StuckHolder, &self.stuck, &is_stuck);
-        report(FindingId::UnawareHolder, &self.unaware, &is_unaware);
+        for interval in self.unavailable.as_slice() {
+            if is_too_long(interval) {
+                findings.push(interval.finding(FindingId::Unavailability));
+            }
+        }
+
+        for interval in self.dead.as_slice() {
+            let is_still_held = !interval.clients.intersection(dead_holders).is_empty();
+            if is_too_long(interval) || (never_expires && is_still_held) {
+                findings.push(interval.finding(FindingId::OrphanedLock));
+            }
+        }
+
+        for interval in self.stuck.as_slice() {
+            if is_too_long(interval) || (never_expires && lasts_to_end(interval)) {
+                findings.push(interval.finding(FindingId::StuckHolder));
+            }
+        }
+
+        for interval in self.unaware.as_slice() {
+            // A grant whose response was lost lasts exactly one TTL, so the bound is inclusive.
+            let lasts_whole_ttl = interval.range.duration() >= max_wait;
+            // An interval also ends when the waiters give up, although the lock stays unused.
+            let is_never_used_again = interval.range.from >= self.last_used_at
+                && dead_holders.is_empty()
+                && self.clients.is_held_but_unused();
+            let is_permanent = never_expires && (lasts_to_end(interval) || is_never_used_again);
+            if lasts_whole_ttl || is_permanent {
+                findings.push(interval.finding(FindingId::UnawareHolder));
+            }
+        }
     }
 
+    /// Adds the time up to `at` to each condition that holds. Must be called before the client sets
+    /// change. `record` is the cause of that change, or `None` at the end of the run.
     fn advance(&mut self, at: Instant, record: Option<RecordId>) {
         if !self.clients.is_held_but_unused() {
             self.clients.refused = ClientSet::EMPTY;
             self.last_used_at = at;
         }
+
         let Some(elapsed) = self.cursor.advance(at, record) else { return };
-        let waiting = self.clients.waiting.union(self.clients.refused).union(self.clients.blocked);
-        if waiting.is_empty() {
+        let Clients { waiting, holding, believing, dead, paused, refused, blocked } = self.clients;
+        let kept_waiting = waiting.union(refused).union(blocked);
+        if kept_waiting.is_empty() {
             return;
         }
-        let inactive = self.clients.dead.union(self.clients.paused);
-        if self.clients.holding.difference(inactive).is_empty() {
-            self.unavailable.add(Interval { clients: waiting, ..elapsed });
+
+        let running_holders = holding.difference(dead.union(paused));
+        if running_holders.is_empty() {
+            self.unavailable.add(Interval { clients: kept_waiting, ..elapsed });
         }
-        let dead = self.clients.holding.intersection(self.clients.dead);
-        if !dead.is_empty() {
-            self.dead.add_per_client_set(Interval { clients: dead, ..elapsed });
+
+        // The other three conditions name the holders that are to blame, not the waiters.
+        let dead_holders = holding.intersection(dead);
+        if !dead_holders.is_empty() {
+            self.dead.add_per_client_set(Interval { clients: dead_holders, ..elapsed });
         }
-        let stuck =
-            self.clients.holding.intersection(self.clients.paused).difference(self.clients.dead);
-        if !stuck.is_empty() {
-            self.stuck.add_per_client_set(Interval { clients: stuck, ..elapsed });
+        let paused_holders = holding.intersection(paused).difference(dead);
+        if !paused_holders.is_empty() {
+            self.stuck.add_per_client_set(Interval { clients: paused_holders, ..elapsed });
         }
-        let unaware = self.clients.holding.difference(self.clients.believing).difference(inactive);
-        if !unaware.is_empty() {
-            self.unaware.add_per_client_set(Interval { clients: unaware, ..elapsed });
+        let unaware_holders = running_holders.difference(believing);
+        if !unaware_holders.is_empty() {
+            self.unaware.add_per_client_set(Interval { clients: unaware_holders, ..elapsed });
         }
     }
 }

@@ -1,4 +1,7 @@
 //! Detects overlapping beliefs, belief after expiry, and clients that never step down.
+//!
+//! A *belief* is a client's own view that it holds a grant. It is mistaken once the lock service
+//! has ended that grant.
 
 use crate::check::monitors::grants::GrantTable;
 use crate::check::monitors::interval::{Cursor, Intervals};
@@ -10,13 +13,16 @@ use crate::trace::Record;
 
 #[derive(Debug, Default)]
 pub(crate) struct Beliefs {
+    /// Each client's current belief.
     by_client: Vec<Option<Belief>>,
+    /// The clients that have a belief.
     believing: ClientSet,
     /// The clients whose programs have finished.
     finished: ClientSet,
     /// The clients that believe they hold a grant that has ended.
     mistaken: ClientSet,
     cursor: Cursor,
+    /// The intervals in which two or more clients had a belief.
     pub(crate) overlaps: Intervals,
     /// The total time that clients spent in `mistaken`.
     pub(crate) after_expiry: Duration,
@@ -115,8 +121,11 @@ impl Beliefs {
         findings: &mut Vec<RawFinding>,
     ) {
         self.advance(at, None);
-        findings
-            .extend(self.overlaps.as_slice().iter().map(|span| span.finding(FindingId::Overlap)));
+        for overlap in self.overlaps.as_slice() {
+            findings.push(overlap.finding(FindingId::Overlap));
+        }
+
+        // Report each client that has been replaced, but still believes that it holds the lease.
         for client in self.mistaken.iter() {
             let Some(Belief { grant, start_record }) = self.by_client[client.index()] else {
                 continue;
@@ -147,7 +156,8 @@ impl Beliefs {
         let Some(mut elapsed) = self.cursor.advance(at, record) else { return };
         // A finished client cannot act on a mistaken belief, so it counts only while it really
         // holds the lease.
-        elapsed.clients = self.believing.difference(self.mistaken.intersection(self.finished));
+        let harmless = self.mistaken.intersection(self.finished);
+        elapsed.clients = self.believing.difference(harmless);
         if elapsed.clients.len() >= 2 {
             self.overlaps.add(elapsed);
         }

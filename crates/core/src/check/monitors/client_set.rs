@@ -2,7 +2,7 @@
 
 use crate::sim::id::ProcessId;
 
-/// A set of clients. A run has at most 64.
+/// A set of clients, in which bit `i` stands for client `i`. A run has at most 64 clients.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub(crate) struct ClientSet(u64);
 
@@ -12,7 +12,7 @@ impl ClientSet {
 
     /// Returns a set that contains only `client`.
     pub(crate) const fn only(client: ProcessId) -> Self {
-        Self(1 << (client.0 & 63))
+        Self(1 << (client.0 as u32 % u64::BITS))
     }
 
     /// Adds a client.
@@ -60,6 +60,7 @@ impl ClientSet {
         let mut remaining = self.0;
         std::iter::from_fn(move || {
             let first = (remaining != 0).then(|| ProcessId(remaining.trailing_zeros() as u8));
+            // Clear the lowest set bit.
             remaining &= remaining.wrapping_sub(1);
             first
         })

@@ -20,6 +20,7 @@ clone_in_place!(ConfirmedWrites { client_count, pending, last_confirmed });
 
 #[derive(Clone, Copy, Debug)]
 struct PendingWrite {
+    /// The label of the response that will confirm the write.
     response: Label,
     /// `None` until a resource accepts the write.
     accepted: Option<Acceptance>,
@@ -83,6 +84,7 @@ impl ConfirmedWrites {
         reader: ProcessId,
         version: u32,
     ) -> Option<RecordId> {
+        // The table has one row per resource and one column per client.
         let by_client = self.last_confirmed.chunks(self.client_count).nth(resource.index())?;
         let others = by_client.iter().enumerate().filter(|(writer, _)| *writer != reader.index());
         let newest = others.filter_map(|(_, write)| *write).max_by_key(|write| write.version);

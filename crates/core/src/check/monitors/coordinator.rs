@@ -76,6 +76,8 @@ impl CoordinatorMonitor {
             let grant = self.lock.grants.get(grant)?;
             return Some(EpochRecords { start: grant.record, end: grant.end_record });
         }
+
+        // A term ends when a later term elects a leader.
         let epoch = self.epoch(decision)?;
         let terms = &self.leaders.terms;
         let current = terms.iter().find(|term| Epoch::from(term.number) == epoch)?;

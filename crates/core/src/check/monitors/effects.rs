@@ -1,4 +1,9 @@
 //! Detects duplicate effects, and writes that were dropped because they reused an idempotency key.
+//!
+//! An *effect* is a write that must happen only once, such as a charge. Values that stand for the
+//! same operation are *aliases*, and one of them is *canonical*; see [`Aliases`].
+//!
+//! The tables have two dimensions but are stored flat, so that a reset does not allocate.
 
 use crate::check::{ClientSet, FindingId};
 use crate::model::resource::{Check, ResourceKind};
@@ -36,12 +41,15 @@ clone_in_place!(Effects {
     empty_value
 });
 
+/// The settings of a resource that decide what counts as a duplicate.
 #[derive(Clone, Copy, Debug)]
 struct Target {
     kind: ResourceKind,
+    /// Whether the resource is an external API, which cannot check anything.
     is_external: bool,
 }
 
+/// An accepted write with an idempotency key.
 #[derive(Clone, Copy, Debug)]
 struct KeyedWrite {
     record: RecordId,
@@ -67,8 +75,10 @@ impl Effects {
     pub(crate) fn reset(&mut self, run_info: &RunInfo) {
         self.key_count = run_info.keys.len();
         self.value_count = run_info.values.len();
+        self.client_count = run_info.client_count;
         let empty = run_info.values.iter().position(String::is_empty);
         self.empty_value = empty.map(|index| ValueId(index as u16));
+
         self.resources.clear();
         let kinds = run_info.resources().zip(&run_info.kinds);
         self.resources.extend(kinds.map(|(resource, kind)| Target {
@@ -76,11 +86,11 @@ impl Effects {
             is_external: run_info.has_check(resource, Check::External),
         }));
         self.aliases.clone_from(&run_info.aliases);
+
         self.by_key.clear();
         self.by_key.resize(self.resources.len() * self.key_count, None);
         self.by_value.clear();
         self.by_value.resize(self.resources.len() * self.value_count, ValueWrites::default());
-        self.client_count = run_info.client_count;
         self.by_step.clear();
     }
 
@@ -93,13 +103,16 @@ impl Effects {
     ) -> Option<Repetition> {
         let same_key = decision.key.and_then(|key| self.by_key[self.key_index(resource, key)]);
         let canonical = self.aliases.canonical(resource, decision.value);
+
         if decision.outcome == Outcome::Deduplicated {
+            // Dropping a write is wrong only if its key was first used for a different operation.
             let other = same_key.filter(|first| first.value != canonical)?;
             return Some(Repetition { finding: FindingId::KeyCollision, earlier: other.record });
         }
         if decision.outcome != Outcome::Accepted {
             return None;
         }
+
         let Target { kind, is_external } = self.resources[resource.index()];
         let earlier = match kind {
             // Writing the same value to a register again changes nothing.
@@ -107,10 +120,11 @@ impl Effects {
             ResourceKind::Effects => self.by_value[self.value_index(resource, decision.value)].last,
             ResourceKind::Log => {
                 let same_entry = same_key.filter(|first| first.value == canonical);
-                same_entry.map(|first| first.record).or(self.same_effect(resource, decision))
+                same_entry.map(|first| first.record).or(self.same_log_entry(resource, decision))
             }
         };
         self.record_write(record, resource, decision);
+
         // A log entry is also an effect if it has an idempotency key or goes to an external system.
         let is_harm = kind == ResourceKind::Effects || decision.key.is_some() || is_external;
         let finding = if is_harm { FindingId::DuplicateEffect } else { FindingId::RepeatedWrite };
@@ -120,7 +134,7 @@ impl Effects {
     /// Returns the earlier write that a log entry duplicates: one from the same step (a retry,
     /// redelivery or restart), or one with the same value from another client. If a client repeats
     /// its own value in a different step, that is assumed to be intentional.
-    fn same_effect(&self, resource: ResourceId, decision: &Decision) -> Option<RecordId> {
+    fn same_log_entry(&self, resource: ResourceId, decision: &Decision) -> Option<RecordId> {
         let same_step = self.by_step.get(self.step_index(decision)).copied().flatten();
         let ValueWrites { last, writers } =
             self.by_value[self.value_index(resource, decision.value)];
@@ -135,15 +149,21 @@ impl Effects {
             let value = self.aliases.canonical(resource, decision.value);
             self.by_key[index] = Some(KeyedWrite { record, value });
         }
-        let index = self.value_index(resource, decision.value);
-        let ValueWrites { last, writers } = &mut self.by_value[index];
+
+        let value_index = self.value_index(resource, decision.value);
+        let ValueWrites { last, writers } = &mut self.by_value[value_index];
         *last = Some(record);
         writers.insert(decision.client);
-        let index = self.step_index(decision);
-        self.by_step.resize(self.by_step.len().max(index + 1), None);
-        self.by_step[index] = Some(record);
+
+        let step_index = self.step_index(decision);
+        if step_index >= self.by_step.len() {
+            self.by_step.resize(step_index + 1, None);
+        }
+        self.by_step[step_index] = Some(record);
     }
 
+    /// Returns the index in `by_step`. The write's number selects the row, so the table can grow
+    /// without moving its entries.
     fn step_index(&self, decision: &Decision) -> usize {
         usize::from(decision.request.n) * self.client_count + decision.client.index()
     }

@@ -9,6 +9,7 @@ use crate::sim::id::{FencingToken, GrantId, ProcessId, RecordId};
 pub(crate) struct GrantState {
     pub(crate) client: ProcessId,
     pub(crate) is_active: bool,
+    /// The record that created the grant.
     pub(crate) record: RecordId,
     pub(crate) end_record: Option<RecordId>,
 }
@@ -26,6 +27,7 @@ pub(crate) struct GrantTable {
     grants: Vec<GrantState>,
     /// The number of active grants per client. It exceeds one if mutual exclusion fails.
     held_counts: Vec<u16>,
+    /// The clients with at least one active grant.
     pub(crate) holders: ClientSet,
     highest_token: Option<IssuedToken>,
 }
@@ -73,6 +75,7 @@ impl GrantTable {
     ) -> Option<RecordId> {
         self.grants.push(GrantState { client, is_active: true, record, end_record: None });
         self.add_holder(client);
+
         let token = token?;
         match self.highest_token {
             Some(highest) if token <= highest.token => Some(highest.record),
@@ -89,6 +92,7 @@ impl GrantTable {
         };
         state.is_active = false;
         state.end_record = Some(record);
+
         let client = state.client;
         self.held_counts[client.index()] -= 1;
         if self.held_counts[client.index()] == 0 {

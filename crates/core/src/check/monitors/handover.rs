@@ -1,4 +1,7 @@
 //! Detects problems in passing the lock on: late expiry, lock-delay and thundering herds.
+//!
+//! A *lock-delay* is a period after a grant ends in which the lock service grants the lock to
+//! nobody. A *thundering herd* is a group of clients that are all woken for one free lock.
 
 use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::sim::id::{GrantId, ProcessId, RecordId};
@@ -16,6 +19,7 @@ pub(crate) struct Handover {
     delay: Option<RawFinding>,
     /// The clients notified at the most recent instant.
     herd: Option<RawFinding>,
+    /// The number of notifications in `herd`. A client that is notified twice counts twice.
     herd_size: u32,
 }
 
@@ -24,6 +28,7 @@ struct Lease {
     grant: GrantId,
     /// The period from the grant or its last renewal to the expiry.
     validity: TimeRange,
+    /// The record of the grant or its last renewal.
     renewal_record: RecordId,
 }
 

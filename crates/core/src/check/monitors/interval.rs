@@ -85,6 +85,8 @@ impl Default for Cursor {
 
 impl Cursor {
     /// Advances to `at` and returns the elapsed time, if any, as an interval without clients.
+    /// `record` ends that interval and starts the next one. Without a `record`, the next interval
+    /// keeps the current start record.
     pub(crate) fn advance(&mut self, at: Instant, record: Option<RecordId>) -> Option<Interval> {
         let before = *self;
         self.record = record.unwrap_or(self.record);

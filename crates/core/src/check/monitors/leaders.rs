@@ -1,5 +1,9 @@
 //! Detects periods in which a Raft group has no leader with a quorum, or two leaders that would
 //! both act without contacting a quorum.
+//!
+//! Each heartbeat round that a quorum (a majority) acknowledges confirms the leader. A leader with
+//! a *read lease* serves reads on its own until the lease expires, so two leaders are dangerous if
+//! their leases overlap.
 
 use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::sim::copy::clone_in_place;
@@ -19,6 +23,7 @@ pub(super) struct Leaders {
     pauses: Vec<Pause>,
     /// The last time at which a quorum acknowledged a leader.
     last_quorum: Instant,
+    /// The longest reported period without a leader that has a quorum.
     pub(super) longest_gap: Duration,
 }
 
@@ -32,11 +37,13 @@ struct Settings {
     leases_by_wall_clock: bool,
 }
 
+/// A term that had a leader.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Term {
     pub(super) number: u32,
     pub(super) election_record: RecordId,
     leader: ProcessId,
+    /// From the election to the leader's crash or next role change.
     range: TimeRange,
     lease: Lease,
 }
@@ -74,20 +81,19 @@ impl Leaders {
         if let Some(term) = self.terms.iter_mut().rfind(|term| term.leader == process) {
             term.update(record, self.settings.leases_by_wall_clock);
         }
+
         match record.kind {
             RecordKind::PauseStarted { until, .. } => {
                 self.pauses.push(Pause { process, range: TimeRange::new(at, until) })
             }
             RecordKind::Note { note: Note::Raft(note), .. } => match note {
                 RaftNote::RoleChanged { role: ReplicaRole::Leader, term: number } => {
-                    let range = TimeRange::new(at, Instant::MAX);
-                    let lease = Lease::default();
                     self.terms.push(Term {
                         number,
                         election_record: record.number,
                         leader: process,
-                        range,
-                        lease,
+                        range: TimeRange::new(at, Instant::MAX),
+                        lease: Lease::default(),
                     });
                 }
                 RaftNote::RoundAcked { .. } => self.close_gap(at, findings),
@@ -99,39 +105,46 @@ impl Leaders {
 
     pub(super) fn finish(&mut self, end: Instant, findings: &mut Vec<RawFinding>) {
         self.close_gap(end, findings);
-        self.terms.iter_mut().for_each(|term| term.range.to = term.range.to.min(end));
+        for term in &mut self.terms {
+            term.range.to = term.range.to.min(end);
+        }
+
         for (index, new) in self.terms.iter().enumerate() {
             for old in self.terms[..index].iter().filter(|old| old.leader != new.leader) {
-                let until = self.lease_reliance_end(old).min(self.lease_reliance_end(new));
-                if let Some(until) = until.filter(|until| *until > new.range.from) {
-                    let range = TimeRange::new(new.range.from, until);
-                    let evidence = Evidence {
-                        earlier: Some(old.election_record),
-                        offending: Some(new.election_record),
-                    };
-                    findings.push(RawFinding::during(
-                        FindingId::TwoLeaders,
-                        range,
-                        ClientSet::EMPTY,
-                        evidence,
-                    ));
-                }
+                findings.extend(self.two_leaders(old, new));
             }
         }
+    }
+
+    /// Returns a finding if there was a time at which the leaders of both terms would have acted
+    /// without a quorum.
+    fn two_leaders(&self, old: &Term, new: &Term) -> Option<RawFinding> {
+        let until = self.lease_reliance_end(old)?.min(self.lease_reliance_end(new)?);
+        if until <= new.range.from {
+            return None;
+        }
+        let range = TimeRange::new(new.range.from, until);
+        let evidence =
+            Evidence { earlier: Some(old.election_record), offending: Some(new.election_record) };
+        Some(RawFinding::during(FindingId::TwoLeaders, range, ClientSet::EMPTY, evidence))
     }
 
     /// Reports the time since the last quorum if it is longer than a few heartbeats.
     fn close_gap(&mut self, at: Instant, findings: &mut Vec<RawFinding>) {
         let since = std::mem::replace(&mut self.last_quorum, at);
-        // A leader that the scenario starts with has had no chance to gather a quorum yet.
-        let is_initial = |term: &Term| since == Instant::ZERO && term.range.from == since;
-        if at.since(since) <= self.settings.heartbeat.times(TOLERATED_HEARTBEATS)
-            || self.terms.iter().any(is_initial)
-        {
+        if at.since(since) <= self.settings.heartbeat.times(TOLERATED_HEARTBEATS) {
             return;
         }
+        // A leader that the scenario starts with has had no chance to gather a quorum yet.
+        let is_initial = |term: &Term| term.range.from == Instant::ZERO;
+        if since == Instant::ZERO && self.terms.iter().any(is_initial) {
+            return;
+        }
+
+        // If a leader was elected in the meantime, the gap ends at its election.
         let next = self.terms.last().filter(|term| term.range.from >= since);
         let gap = TimeRange::new(since, next.map_or(at, |term| term.range.from));
+
         // A normal election takes up to two timeouts.
         let is_long = gap.duration() > self.settings.election_timeout.times(2);
         let id = if is_long { FindingId::Unavailability } else { FindingId::NoLeader };
@@ -160,7 +173,10 @@ impl Leaders {
                         end = pause.range.from;
                     }
                 }
-                Some(end.min(lease.released_at.unwrap_or(end)).max(lease.last_used))
+                if let Some(released_at) = lease.released_at {
+                    end = end.min(released_at);
+                }
+                Some(end.max(lease.last_used))
             }
         }
     }
@@ -180,11 +196,13 @@ impl Term {
                     *end = Instant::from_micros(moved).max(at);
                 }
             }
+            // The leader forwards a write to a resource because its last check passed.
             RecordKind::Sent { payload: Payload::Write(_), .. } if lease.passed_check => {
                 lease.last_used = at
             }
             RecordKind::Note { note: Note::Raft(note), refers_to } => match note {
                 RaftNote::RoleChanged { .. } => self.range.to = self.range.to.min(at),
+                // `refers_to` is the new expiry, or `None` if the round earned no lease.
                 RaftNote::RoundAcked { .. } => lease.expires_at = refers_to.or(lease.expires_at),
                 RaftNote::LeaseChecked { valid } => lease.passed_check = valid,
                 RaftNote::ReadServed { quorum_confirmed: false, .. } => lease.last_used = at,

@@ -34,6 +34,9 @@ pub(crate) fn counterexample(group: &GroupHistory) -> Vec<RegisterOperation> {
     violation.into_iter().map(|index| operations[index].clone()).collect()
 }
 
+/// The version of the register before any write.
+const INITIAL_VERSION: u32 = 0;
+
 /// One operation. Record ids serve as timestamps.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct RegisterCall {
@@ -41,7 +44,7 @@ struct RegisterCall {
     /// `None` if no response arrived, so the outcome is unknown.
     returned: Option<RecordId>,
     is_write: bool,
-    /// The version written or read; 0 is the initial value.
+    /// The version written or read.
     version: u32,
 }
 
@@ -73,26 +76,30 @@ fn minimal_violation(calls: &[RegisterCall]) -> Option<Vec<usize>> {
             if !are_in_conflict(cluster, other) {
                 continue;
             }
-            let ends = [
-                cluster.first_return,
-                cluster.last_invocation,
-                other.first_return,
-                other.last_invocation,
-            ];
-            let writes = calls.iter().enumerate().filter(|(_, call)| {
-                call.is_write && (call.version == cluster.version || call.version == other.version)
-            });
-            let mut subset: Vec<usize> = ends.iter().flatten().map(|end| end.call).collect();
-            subset.extend(writes.map(|(index, _)| index));
-            subset.sort_compact_by_key(|index| calls[*index].invoked);
-            subset.dedup();
-            let subset = minimize(calls, subset);
+            let subset = minimize(calls, witnesses(calls, cluster, other));
             if shortest.as_ref().is_none_or(|shortest| subset.len() < shortest.len()) {
                 shortest = Some(subset);
             }
         }
     }
     shortest
+}
+
+/// Returns the indices of the calls that prove a conflict between two clusters, in invocation
+/// order: their writes, and the calls with their first responses and their last requests.
+fn witnesses(calls: &[RegisterCall], cluster: &Cluster, other: &Cluster) -> Vec<usize> {
+    let events =
+        [cluster.first_return, cluster.last_invocation, other.first_return, other.last_invocation];
+    let mut indices: Vec<usize> = events.iter().flatten().map(|event| event.call).collect();
+    for (index, call) in calls.iter().enumerate() {
+        if call.is_write && (call.version == cluster.version || call.version == other.version) {
+            indices.push(index);
+        }
+    }
+
+    indices.sort_compact_by_key(|index| calls[*index].invoked);
+    indices.dedup();
+    indices
 }
 
 /// Removes the calls that the violation does not need, except writes that a read saw.
@@ -131,7 +138,7 @@ impl Cluster {
         match (self.first_return, other.last_invocation) {
             (Some(returned), Some(invoked)) => returned.at < invoked.at,
             // The initial value precedes every operation.
-            (None, Some(_)) => self.version == 0,
+            (None, Some(_)) => self.version == INITIAL_VERSION,
             _ => false,
         }
     }
@@ -139,12 +146,14 @@ impl Cluster {
 
 /// Groups the calls by version, starting with the initial value.
 fn clusters(calls: &[RegisterCall]) -> Vec<Cluster> {
-    let mut clusters = vec![Cluster { version: 0, first_return: None, last_invocation: None }];
+    let mut clusters =
+        vec![Cluster { version: INITIAL_VERSION, first_return: None, last_invocation: None }];
     for (index, call) in calls.iter().enumerate() {
         // A read without a response imposes no constraint.
         if !call.is_write && call.returned.is_none() {
             continue;
         }
+
         let position = clusters.iter().position(|cluster| cluster.version == call.version);
         let position = position.unwrap_or_else(|| {
             clusters.push(Cluster {
@@ -154,8 +163,9 @@ fn clusters(calls: &[RegisterCall]) -> Vec<Cluster> {
             });
             clusters.len() - 1
         });
+
         let cluster = &mut clusters[position];
-        if let Some(returned) = call.returned.filter(|_| call.version != 0)
+        if let Some(returned) = call.returned.filter(|_| call.version != INITIAL_VERSION)
             && cluster.first_return.is_none_or(|first| returned < first.at)
         {
             cluster.first_return = Some(CallEvent { at: returned, call: index });
@@ -173,6 +183,7 @@ mod tests {
 
     use super::*;
 
+    /// Returns a read of `version`, given the timestamps of its request and its response.
     fn read(invoked: u32, returned: Option<u32>, version: u32) -> RegisterCall {
         let invoked = RecordId::after(invoked);
         let returned = returned.map(RecordId::after);
@@ -204,25 +215,28 @@ mod tests {
         assert_eq!(minimal_violation(&calls), Some(vec![0, 1, 2]));
     }
 
-    /// Tries every order of the calls that is consistent with real time.
+    /// Tries every order of the calls that is consistent with real time. `done` has the indices of
+    /// the calls that are already ordered, which leave the register at version `current`.
     fn has_linearization(calls: &[RegisterCall], done: &mut Vec<usize>, current: u32) -> bool {
-        let is_pending = |index: usize, done: &[usize]| !done.contains(&index);
-        if (0..calls.len()).all(|index| !is_pending(index, done) || calls[index].returned.is_none())
-        {
+        let remaining: Vec<usize> =
+            (0..calls.len()).filter(|index| !done.contains(index)).collect();
+        // A call without a response need not take effect at all.
+        let Some(first_return) = remaining.iter().filter_map(|index| calls[*index].returned).min()
+        else {
             return true;
-        }
-        for index in 0..calls.len() {
+        };
+
+        for index in remaining {
             let call = calls[index];
-            let is_blocked = (0..calls.len()).any(|other| {
-                is_pending(other, done) && calls[other].returned.is_some_and(|at| at < call.invoked)
-            });
+            let must_follow_another = first_return < call.invoked;
             let is_legal = call.is_write || call.version == current;
-            if !is_pending(index, done) || is_blocked || !is_legal {
+            if must_follow_another || !is_legal {
                 continue;
             }
+
             done.push(index);
-            let current = if call.is_write { call.version } else { current };
-            let found = has_linearization(calls, done, current);
+            // A write leaves the register at its version, and a legal read has found it there.
+            let found = has_linearization(calls, done, call.version);
             done.pop();
             if found {
                 return true;
@@ -279,12 +293,13 @@ mod tests {
         ) {
             let calls = history(&drafts);
             // Skip histories in which a read returns a value before its write is invoked.
-            let writes = |write| calls.iter().find(move |op| op.is_write && op.version == write);
+            let write_of =
+                |version| calls.iter().find(move |op| op.is_write && op.version == version);
             let is_possible = |op: &RegisterCall| {
-                writes(op.version).is_none_or(|write| op.returned > Some(write.invoked))
+                write_of(op.version).is_none_or(|write| op.returned > Some(write.invoked))
             };
             prop_assume!(calls.iter().all(is_possible));
-            let fits = has_linearization(&calls, &mut Vec::new(), 0);
+            let fits = has_linearization(&calls, &mut Vec::new(), INITIAL_VERSION);
             prop_assert_eq!(minimal_violation(&calls).is_none(), fits, "{:?}", calls);
         }
     }

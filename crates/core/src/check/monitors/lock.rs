@@ -1,4 +1,7 @@
 //! The monitors of a lock service and its clients.
+//!
+//! [`LockMonitor`] passes each record on to the monitors that need it. It reports only defective
+//! tokens and revived grants itself.
 
 use crate::check::monitors::availability::{Availability, MAX_WAIT_WITHOUT_TTL};
 use crate::check::monitors::beliefs::Beliefs;
@@ -50,6 +53,7 @@ impl LockMonitor {
         self.availability.observe(record);
         match &record.kind {
             RecordKind::Note { note, refers_to } => {
+                // The order matters: each call reads the state that the previous one has updated.
                 self.on_note(record, note, *refers_to, findings);
                 self.step_downs.on_note(record, note, *refers_to, &self.grants, findings);
                 self.succession.on_note(record, note, &self.step_downs, findings);
@@ -92,6 +96,7 @@ impl LockMonitor {
             grant: Some(grant),
             ..RawFinding::new(id, at, ClientSet::only(client))
         };
+
         match *note {
             Note::WaitStarted => self.handover.on_wait_started(record),
             Note::BeliefStarted { grant, .. } => {

@@ -77,11 +77,13 @@ pub struct RawFinding {
 /// All monitors, reusable across runs.
 #[derive(Debug, Default)]
 pub struct Monitors {
+    /// The scheduled end of the run.
     until: Instant,
     resources: Resources,
     coordinator: CoordinatorMonitor,
     metrics: Metrics,
     findings: Vec<RawFinding>,
+    /// The time at which the run reached the record limit, if it did.
     truncated_at: Option<Instant>,
 }
 
@@ -98,10 +100,12 @@ impl RawFinding {
         Self { id, at, duration: None, clients, grant: None, request: None, evidence }
     }
 
+    /// Creates a finding that lasts for `range`.
     fn during(id: FindingId, range: TimeRange, clients: ClientSet, evidence: Evidence) -> Self {
         Self { duration: Some(range.duration()), evidence, ..Self::new(id, range.from, clients) }
     }
 
+    /// Creates a finding about the read or write that a resource has decided on.
     fn from_decision(id: FindingId, at: Instant, decision: &Decision, evidence: Evidence) -> Self {
         let grant = decision.grant;
         let request = Some(decision.request);
@@ -132,11 +136,12 @@ impl Monitors {
         self.until = until;
     }
 
-    /// Checks a stored run.
+    /// Checks a stored run, and sorts its findings by time.
     pub(crate) fn replay(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
         let mut monitors = Self::new(run_info, config);
         trace.records.iter().for_each(|record| monitors.observe(record));
         monitors.finish();
+
         monitors
             .findings
             .sort_compact_by_key(|finding| (finding.at, finding.id, finding.evidence.offending));
@@ -158,6 +163,7 @@ impl Monitors {
 
     /// Returns the verdict, which follows from the most severe finding.
     pub fn verdict(&self) -> Verdict {
+        // `Severity` is declared from most to least severe.
         match self.findings.iter().map(|finding| finding.id.severity()).min() {
             Some(Severity::Harm) => Verdict::Violated,
             Some(Severity::Hindrance) => Verdict::Degraded,
@@ -199,7 +205,8 @@ impl Monitors {
     /// or `None` if it always needed a quorum.
     pub(crate) fn lease_reliance_end(&self, term: u32) -> Option<Instant> {
         let leaders = &self.coordinator.leaders;
-        leaders.lease_reliance_end(leaders.terms.iter().find(|other| other.number == term)?)
+        let term = leaders.terms.iter().find(|other| other.number == term)?;
+        leaders.lease_reliance_end(term)
     }
 
     fn dispatch(&mut self, record: &Record) {

@@ -1,5 +1,7 @@
 //! Detects lost updates and stale reads in a Raft group's register. A read is stale if it misses a
 //! write that some client had observed before the read was sent.
+//!
+//! A *version* of the register is the log index of the write that produced it.
 
 use crate::check::monitors::updates::{AcceptedWrite, Update, Updates};
 use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
@@ -35,9 +37,12 @@ struct PendingRead {
 #[derive(Debug, Default)]
 pub(super) struct RegisterMonitor {
     node_count: usize,
+    /// Whether the leader forwards writes to a resource instead of applying them to the register.
     writes_externally: bool,
+    /// The newest version that has reached any client.
     newest: Observation,
     clients: Vec<ClientState>,
+    /// The responses sent so far. A delivery has no payload, so its version is looked up here.
     responses: Vec<Response>,
     /// The writes sent so far that depend on a read.
     dependent_writes: Vec<Update>,
@@ -58,6 +63,7 @@ clone_in_place!(RegisterMonitor {
 struct ClientState {
     /// The attempt in flight. The client ignores responses to earlier attempts.
     pending_request: Option<MessageName>,
+    /// The client's read, from its first attempt to its response.
     current_read: Option<PendingRead>,
     /// The number of the last write that the group applied.
     last_applied: u16,
@@ -86,10 +92,14 @@ impl RegisterMonitor {
         // Every replica reports every entry, including the outdated retries that it ignores.
         let state = self.clients.get_mut(client.index()).filter(|state| n > state.last_applied)?;
         state.last_applied = n;
+
+        // A write that depends on no read has no base, so it cannot lose an update.
         let sent = self.dependent_writes.iter().rfind(|sent| (sent.client, sent.n) == (client, n));
         let update = sent.copied().unwrap_or(Update { client, n, restarts: 0, base: None });
         let write = AcceptedWrite { record: record.number, version };
-        let lost = self.updates.apply(update, false, write)?;
+        // Only a resource can hold a number to add to.
+        let is_addition = false;
+        let lost = self.updates.apply(update, is_addition, write)?;
         Some(RawFinding {
             request: Some(MessageName::new(client, RequestKind::Write, n)),
             evidence: Evidence { earlier: Some(lost), offending: Some(record.number) },
@@ -108,11 +118,8 @@ impl RegisterMonitor {
                 self.on_request(record.process, MessageName::from_label(*label), payload);
             }
             RecordKind::Delivered { message, label, .. } if is_client => {
-                findings.extend(self.on_response(
-                    record,
-                    *message,
-                    MessageName::from_label(*label),
-                ));
+                let name = MessageName::from_label(*label);
+                findings.extend(self.on_response(record, *message, name));
             }
             RecordKind::Note { note: Note::RequestFailed { .. }, .. } if is_client => {
                 self.clients[process].pending_request = None;
@@ -163,11 +170,18 @@ impl RegisterMonitor {
     ) -> Option<RawFinding> {
         let version = self.responses.iter().rfind(|response| response.sent == sent)?.version;
         let client = &mut self.clients[record.process.index()];
-        client.pending_request.take_if(|request| request.response() == name)?;
+        // The client ignores the response to an earlier attempt, so it observes nothing.
+        let is_awaited = client.pending_request.is_some_and(|request| request.response() == name);
+        if !is_awaited {
+            return None;
+        }
+        client.pending_request = None;
+
         if version > self.newest.version {
             self.newest = Observation { version, delivery: Some(record.number) };
         }
 
+        // There is no current read if the response is to a write.
         let required = client.current_read.take()?.must_include;
         (version < required.version).then(|| RawFinding {
             request: Some(name),

@@ -1,5 +1,11 @@
 //! Detects stale and late writes, writes without the lock, lost updates, duplicates, stale reads of
 //! a local copy, and rejected writes by the current holder.
+//!
+//! An *epoch* is the authority under which an operation was sent: a grant's ordinal or a Raft
+//! leader's term. An operation is *stale* if the resource has already accepted a conflicting
+//! operation of a later epoch, and *late* if its own epoch has ended. Staleness is known when the
+//! resource decides. Lateness is known only once all records of that instant have been seen, so
+//! decisions wait in `pending` until then.
 
 use crate::check::monitors::additions::{Additions, Application};
 use crate::check::monitors::confirmed::ConfirmedWrites;
@@ -14,6 +20,7 @@ use crate::sim::protocol::{Decision, MessageName, Note, Outcome, Payload, Reques
 use crate::sim::time::Instant;
 use crate::trace::{Record, RecordKind, RunInfo};
 
+/// What the monitor found out about one read or write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Classification {
     /// The record of the decision or of the local read.
@@ -31,6 +38,7 @@ pub(crate) struct Classification {
 #[derive(Debug, Default)]
 pub(crate) struct Resources {
     resources: Vec<ResourceState>,
+    /// The accepted writes that have an epoch, in order.
     writes: Vec<EpochWrite>,
     confirmed: ConfirmedWrites,
     effects: Effects,
@@ -60,6 +68,7 @@ clone_in_place!(Resources {
 
 #[derive(Clone, Copy, Debug, Default)]
 struct ResourceState {
+    /// Whether each write is a side effect, such as a charge, that must happen only once.
     has_effects: bool,
     /// The latest epoch in which a write was accepted.
     write_epoch: Option<EpochMark>,
@@ -84,6 +93,7 @@ fn raise(mark: &mut Option<EpochMark>, epoch: Option<Epoch>, record: RecordId) {
     }
 }
 
+/// An accepted write, and the first version of the resource that contains it.
 #[derive(Clone, Copy, Debug)]
 struct EpochWrite {
     resource: ResourceId,
@@ -100,6 +110,37 @@ struct SentWrite {
     record: RecordId,
 }
 
+/// A resource's decision on a read or write, with the context that its record supplies.
+#[derive(Clone, Copy)]
+struct Access<'a> {
+    decision: &'a Decision,
+    resource: ResourceId,
+    /// `None` if the sender had neither a grant nor a term.
+    epoch: Option<Epoch>,
+    at: Instant,
+    record: RecordId,
+}
+
+impl Access<'_> {
+    /// Reports a finding about this access if there is an `earlier` operation that it conflicts
+    /// with.
+    fn report(&self, id: FindingId, earlier: Option<RecordId>, findings: &mut Vec<RawFinding>) {
+        if earlier.is_some() {
+            let evidence = Evidence { earlier, offending: Some(self.record) };
+            findings.push(RawFinding::from_decision(id, self.at, self.decision, evidence));
+        }
+    }
+}
+
+/// What an accepted write did to the data.
+struct WriteImpact {
+    /// Whether it should have left its register's number as it was.
+    is_redundant: bool,
+    /// Whether it was computed from a read and erased no update.
+    builds_on_current_data: bool,
+}
+
+/// A decision that has yet to be checked for lateness and for a missing lock.
 #[derive(Clone, Copy, Debug)]
 struct PendingDecision {
     at: Instant,
@@ -119,10 +160,12 @@ impl Resources {
             has_effects: *kind == ResourceKind::Effects,
             ..ResourceState::default()
         }));
+
         self.writes.clear();
         self.additions.reset(run_info);
         self.confirmed.reset(run_info.client_count, resource_count);
         self.effects.reset(run_info);
+
         self.client_count = run_info.client_count;
         self.node_count = run_info.node_count;
         self.newest.clear();
@@ -143,11 +186,13 @@ impl Resources {
         if self.pending.first().is_some_and(|pending| pending.at < record.at) {
             self.flush(coordinator, findings);
         }
+
         let client = record.process;
         match record.kind {
             RecordKind::Note { note: Note::Decided(ref decision), .. } => {
                 self.on_decision(record, decision, coordinator.epoch(decision), findings);
             }
+            // Clients are numbered first. The remaining arms apply only to them.
             _ if client.index() >= self.client_count => {}
             RecordKind::Sent { label, payload: Payload::Write(_), .. } => {
                 self.confirmed.on_sent(label);
@@ -161,22 +206,35 @@ impl Resources {
                     self.confirmed.abandon(client);
                 }
                 Note::CacheRead { resource, version } => {
-                    let missed = self.confirmed.missed_write(resource, client, version);
-                    let stale = missed.is_some();
-                    self.classifications.push(Classification {
-                        record: record.number,
-                        stale,
-                        late: false,
-                        is_redundant: false,
-                    });
-                    findings.extend(stale.then(|| RawFinding {
-                        evidence: Evidence { earlier: missed, offending: Some(record.number) },
-                        ..RawFinding::new(FindingId::StaleRead, record.at, ClientSet::only(client))
-                    }));
+                    self.on_cache_read(record, resource, version, findings);
                 }
                 _ => {}
             },
             _ => {}
+        }
+    }
+
+    /// Classifies a client's read of its own copy of `resource`, which has the given `version`.
+    fn on_cache_read(
+        &mut self,
+        record: &Record,
+        resource: ResourceId,
+        version: u32,
+        findings: &mut Vec<RawFinding>,
+    ) {
+        let reader = record.process;
+        let missed_write = self.confirmed.missed_write(resource, reader, version);
+        self.classifications.push(Classification {
+            record: record.number,
+            stale: missed_write.is_some(),
+            late: false,
+            is_redundant: false,
+        });
+        if missed_write.is_some() {
+            findings.push(RawFinding {
+                evidence: Evidence { earlier: missed_write, offending: Some(record.number) },
+                ..RawFinding::new(FindingId::StaleRead, record.at, ClientSet::only(reader))
+            });
         }
     }
 
@@ -189,83 +247,109 @@ impl Resources {
         epoch: Option<Epoch>,
         findings: &mut Vec<RawFinding>,
     ) {
-        let Record { at, number: record, process, .. } = *record;
-        let Decision { client, version, request, is_write, outcome, .. } = *decision;
         // Resources are numbered after the clients and the nodes.
-        let resource = ResourceId((process.index() - self.client_count - self.node_count) as u8);
-        // Each of these findings needs an earlier operation to conflict with.
-        let mut report = |id, earlier: Option<RecordId>| {
-            if earlier.is_some() {
-                let evidence = Evidence { earlier, offending: Some(record) };
-                findings.push(RawFinding::from_decision(id, at, decision, evidence));
-            }
-        };
+        let first_resource = self.client_count + self.node_count;
+        let resource = ResourceId((record.process.index() - first_resource) as u8);
+        let access = Access { decision, resource, epoch, at: record.at, record: record.number };
 
-        let repeat =
-            is_write.then(|| self.effects.on_decision(record, resource, decision)).flatten();
+        let repetition = if decision.is_write {
+            self.effects.on_decision(record.number, resource, decision)
+        } else {
+            None
+        };
         // An effect that happens for the first time is harmless, whoever holds the lock by then.
         let is_new_effect = self.resources[resource.index()].has_effects
-            && outcome == Outcome::Accepted
-            && repeat.is_none();
+            && decision.outcome == Outcome::Accepted
+            && repetition.is_none();
+        let superseded_by = match epoch {
+            Some(epoch) if !is_new_effect => self.superseded_by(resource, epoch, decision),
+            _ => None,
+        };
+
         let mut needs_lock = !is_new_effect;
-        let superseded_by = epoch
-            .filter(|_| needs_lock)
-            .and_then(|epoch| self.superseded_by(resource, epoch, decision));
-
-        let state = &mut self.resources[resource.index()];
-        let mut application = Application::Set;
-        match outcome {
-            Outcome::Accepted if is_write => {
-                report(FindingId::StaleWriteAccepted, superseded_by);
-                raise(&mut state.write_epoch, epoch, record);
-                raise(&mut state.fence_epoch, epoch, record);
-
-                let accepted_write = AcceptedWrite { record, version };
-                application = self.additions.on_accepted(resource, decision, accepted_write);
-                let is_addition = application.is_addition();
-                let restarts =
-                    if is_addition { self.additions.restarts_before(request) } else { 0 };
-                let update =
-                    Update { client, n: request.n, restarts, base: decision.computed_from };
-                let mut lost = state.updates.apply(update, is_addition, accepted_write);
-                match application {
-                    Application::CountedTwice(first) => {
-                        report(FindingId::DuplicateEffect, Some(first))
-                    }
-                    // A stale write is reported as such.
-                    Application::OutdatedSet(erased) if superseded_by.is_none() => {
-                        lost = Some(erased)
-                    }
-                    _ => {}
-                }
-                report(FindingId::LostUpdate, lost);
-
-                let version = state.updates.version();
-                needs_lock &= update.base.is_none() || lost.is_some();
-                self.confirmed.on_accepted(resource, decision, accepted_write);
-                if let Some(epoch) = epoch {
-                    self.writes.push(EpochWrite { resource, epoch, version });
-                    let later =
-                        self.later_own_write(resource, SentWrite { epoch, request, record });
-                    report(FindingId::OwnWritesReordered, later);
-                }
+        let mut is_redundant = false;
+        match decision.outcome {
+            Outcome::Accepted if decision.is_write => {
+                access.report(FindingId::StaleWriteAccepted, superseded_by, findings);
+                let impact = self.on_accepted_write(access, superseded_by.is_some(), findings);
+                needs_lock &= !impact.builds_on_current_data;
+                is_redundant = impact.is_redundant;
             }
             // A read that raised the fence.
             Outcome::Accepted if decision.highest_after > decision.highest_before => {
-                raise(&mut state.fence_epoch, epoch, record);
+                raise(&mut self.resources[resource.index()].fence_epoch, epoch, record.number);
             }
-            Outcome::Rejected if is_write => report(FindingId::StaleWriteRejected, superseded_by),
+            Outcome::Rejected if decision.is_write => {
+                access.report(FindingId::StaleWriteRejected, superseded_by, findings);
+            }
             _ => {}
         }
-        if let Some(repetition) = repeat {
-            report(repetition.finding, Some(repetition.earlier));
+        if let Some(repetition) = repetition {
+            access.report(repetition.finding, Some(repetition.earlier), findings);
         }
 
-        let index = self.classifications.len();
-        let stale = superseded_by.is_some();
-        self.pending.push(PendingDecision { at, decision: *decision, index, needs_lock });
-        let is_redundant = application.is_redundant();
-        self.classifications.push(Classification { record, stale, late: false, is_redundant });
+        // `flush` fills in `late`.
+        self.pending.push(PendingDecision {
+            at: record.at,
+            decision: *decision,
+            index: self.classifications.len(),
+            needs_lock,
+        });
+        self.classifications.push(Classification {
+            record: record.number,
+            stale: superseded_by.is_some(),
+            late: false,
+            is_redundant,
+        });
+    }
+
+    /// Tracks an accepted write. Reports it if it counts an addition twice, erases an update, or
+    /// was overtaken by a later write of its own client.
+    fn on_accepted_write(
+        &mut self,
+        access: Access<'_>,
+        is_stale: bool,
+        findings: &mut Vec<RawFinding>,
+    ) -> WriteImpact {
+        let Access { decision, resource, epoch, record, .. } = access;
+        let request = decision.request;
+        let write = AcceptedWrite { record, version: decision.version };
+
+        let state = &mut self.resources[resource.index()];
+        raise(&mut state.write_epoch, epoch, record);
+        raise(&mut state.fence_epoch, epoch, record);
+
+        let application = self.additions.on_accepted(resource, decision, write);
+        if let Application::CountedTwice(first) = application {
+            access.report(FindingId::DuplicateEffect, Some(first), findings);
+        }
+
+        let is_addition = application.is_addition();
+        let update = Update {
+            client: decision.client,
+            n: request.n,
+            restarts: if is_addition { self.additions.restarts_before(request) } else { 0 },
+            base: decision.computed_from,
+        };
+        let overwritten = state.updates.apply(update, is_addition, write);
+        let lost_update = match application {
+            // A stale write has already been reported as such.
+            Application::OutdatedSet(erased_addition) if !is_stale => Some(erased_addition),
+            _ => overwritten,
+        };
+        access.report(FindingId::LostUpdate, lost_update, findings);
+
+        self.confirmed.on_accepted(resource, decision, write);
+        if let Some(epoch) = epoch {
+            self.writes.push(EpochWrite { resource, epoch, version: state.updates.version() });
+            let later = self.later_own_write(resource, SentWrite { epoch, request, record });
+            access.report(FindingId::OwnWritesReordered, later, findings);
+        }
+
+        WriteImpact {
+            is_redundant: application.is_redundant(),
+            builds_on_current_data: update.base.is_some() && lost_update.is_none(),
+        }
     }
 
     /// Tracks `write`. Returns an already accepted write that the same client sent after `write`
@@ -308,10 +392,16 @@ impl Resources {
         };
         let latest = latest.filter(|mark| mark.epoch > epoch)?;
 
-        let mut later = self.writes.iter().filter(|op| op.resource == resource && op.epoch > epoch);
-        let read = decision.computed_from.filter(|_| decision.outcome == Outcome::Accepted);
-        let misses_later_write = read.is_none_or(|read| later.any(|write| write.version > read));
-        misses_later_write.then_some(latest.first_record)
+        if decision.outcome == Outcome::Accepted
+            && let Some(version_read) = decision.computed_from
+        {
+            let is_later = |write: &&EpochWrite| write.resource == resource && write.epoch > epoch;
+            let mut later_writes = self.writes.iter().filter(is_later);
+            if later_writes.all(|write| write.version <= version_read) {
+                return None;
+            }
+        }
+        Some(latest.first_record)
     }
 
     /// Classifies the pending decisions using the coordinator's state at the end of their instant.
@@ -327,6 +417,7 @@ impl Resources {
                     Evidence { earlier: Some(earlier), offending: Some(classification.record) };
                 findings.push(RawFinding::from_decision(id, at, &decision, evidence));
             };
+
             if decision.lock_denied
                 && needs_lock
                 && decision.outcome == Outcome::Accepted
@@ -334,15 +425,15 @@ impl Resources {
             {
                 report(FindingId::WrittenWithoutLock, holder.record);
             }
+
             let Some(epoch) = coordinator.epoch_records(&decision) else {
                 continue;
             };
             classification.late = epoch.end.is_some();
-            match (decision.is_write, decision.outcome, epoch.end) {
-                (true, Outcome::Accepted, Some(end)) => report(FindingId::LateWriteAccepted, end),
-                (true, Outcome::Rejected, None) => {
-                    report(FindingId::ValidWriteRejected, epoch.start)
-                }
+            match (decision.outcome, epoch.end) {
+                _ if !decision.is_write => {}
+                (Outcome::Accepted, Some(end)) => report(FindingId::LateWriteAccepted, end),
+                (Outcome::Rejected, None) => report(FindingId::ValidWriteRejected, epoch.start),
                 _ => {}
             }
         }

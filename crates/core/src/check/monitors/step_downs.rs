@@ -1,4 +1,9 @@
 //! Detects running holders that give up or lose a lease that they could have kept.
+//!
+//! A step-down is needless if the holder was not paused and could have reached the lock service
+//! before its lease expired. The periods in which a client cannot reach the service are known in
+//! advance, from the scenario's faults. Some step-downs can be judged only by later records, so
+//! [`State`] keeps their findings until then.
 
 use crate::check::monitors::grants::GrantTable;
 use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
@@ -10,6 +15,7 @@ use crate::trace::{LeaseInfo, Record, RunInfo, ServiceOutage};
 
 #[derive(Debug, Default)]
 pub(super) struct StepDowns {
+    /// One entry per client.
     holders: Vec<Holder>,
     outages: Vec<ServiceOutage>,
 }
@@ -22,16 +28,20 @@ struct Holder {
     lease: LeaseInfo,
     grant: Option<GrantId>,
     state: State,
+    /// The time of the grant or of its last renewal.
     renewed_at: Instant,
     /// The expiry without further renewals, or [`Instant::MAX`] if there is no TTL.
     expires_at: Instant,
+    /// The latest end of a pause so far, or zero if the client has never been paused.
     paused_until: Instant,
 }
 
+/// A client's hold on its latest grant.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 enum State {
     #[default]
     NotHolding,
+    /// The grant is active, and the client knows of it.
     Holding,
     /// The lease ran out needlessly. The finding counts once the holder stops or is replaced,
     /// because a late renewal may still restore the lease.
@@ -68,35 +78,17 @@ impl StepDowns {
     ) {
         let client = record.process;
         match *note {
-            Note::Granted { grant, client, .. } => {
-                let holder = &mut self.holders[client.index()];
-                holder.grant = Some(grant);
-                holder.state = State::NotHolding;
-                holder.extend(record.at, expiry);
-                for other in &mut self.holders {
-                    if let State::Lapsed(finding) = other.state {
-                        findings.push(finding);
-                        other.state = State::NotHolding;
-                    }
-                }
+            Note::Granted { grant, client: grantee, .. } => {
+                self.on_granted(grantee, grant, record.at, expiry, findings);
             }
             Note::Renewed { grant } | Note::GrantRevived { grant } | Note::TtlReset { grant } => {
-                let Some(client) = self.client_of(grant, grants) else { return };
-                let holder = &mut self.holders[client.index()];
+                let Some(owner) = self.client_of(grant, grants) else { return };
+                let holder = &mut self.holders[owner.index()];
                 // A retransmitted renewal can succeed long after a rival could have taken over.
                 let was_kept =
                     record.at <= holder.expires_at || matches!(note, Note::TtlReset { .. });
                 holder.extend(record.at, expiry);
-                let state = holder.state;
-                match state {
-                    State::Lapsed(_) => holder.state = State::Holding,
-                    State::GaveUp(_) if !was_kept => holder.state = State::NotHolding,
-                    State::GaveUp(finding) if self.is_reachable(client, record.at) => {
-                        findings.push(finding);
-                        self.holders[client.index()].state = State::NotHolding;
-                    }
-                    _ => {}
-                }
+                findings.extend(self.on_extended(owner, record.at, was_kept));
             }
             Note::BeliefStarted { grant, .. }
                 if grants.is_active(grant) && self.client_of(grant, grants) == Some(client) =>
@@ -104,16 +96,17 @@ impl StepDowns {
                 self.holders[client.index()].state = State::Holding;
             }
             Note::GrantEnded { grant, by } => {
-                if let Some(client) = self.client_of(grant, grants) {
-                    self.on_grant_ended(record, client, by);
+                if let Some(owner) = self.client_of(grant, grants) {
+                    self.on_grant_ended(record, owner, by);
                 }
             }
             // The client stepped down earlier, when its automatic release started.
             Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. }
                 if matches!(self.holders[client.index()].state, State::GaveUp(_)) => {}
             // The `Exited` note that follows has the cause.
-            Note::BeliefEnded { reason: BeliefEnd::Exited, .. }
-            | Note::Exited { reason: ExitCause::Loss } => {}
+            Note::BeliefEnded { reason: BeliefEnd::Exited, .. } => {}
+            // The step-down was judged when the client stopped believing in its lease.
+            Note::Exited { reason: ExitCause::Loss } => {}
             Note::BeliefEnded { reason: BeliefEnd::Lost(signal), .. }
                 if signal != LossSignal::WriteRejected =>
             {
@@ -122,11 +115,58 @@ impl StepDowns {
             Note::Exited { reason: ExitCause::CheckFailed } | Note::AutoReleaseStarted { .. } => {
                 findings.extend(self.on_step_down(record));
             }
+            // Any other end, such as a release or a rejected write, is not a needless step-down.
             Note::BeliefEnded { .. } | Note::Exited { .. } => {
                 self.holders[client.index()].state = State::NotHolding;
             }
             _ => {}
         }
+    }
+
+    fn on_granted(
+        &mut self,
+        client: ProcessId,
+        grant: GrantId,
+        at: Instant,
+        expiry: Option<Instant>,
+        findings: &mut Vec<RawFinding>,
+    ) {
+        // The client starts `Holding` only when it learns of the grant.
+        let holder = &mut self.holders[client.index()];
+        holder.grant = Some(grant);
+        holder.state = State::NotHolding;
+        holder.extend(at, expiry);
+
+        // Any holder whose lease had lapsed has now been replaced.
+        for other in &mut self.holders {
+            if let State::Lapsed(finding) = other.state {
+                findings.push(finding);
+                other.state = State::NotHolding;
+            }
+        }
+    }
+
+    /// Settles a deferred finding after the lock service has extended a client's lease. `was_kept`
+    /// is whether the lease lasted until this extension without a gap.
+    fn on_extended(
+        &mut self,
+        client: ProcessId,
+        at: Instant,
+        was_kept: bool,
+    ) -> Option<RawFinding> {
+        let index = client.index();
+        match self.holders[index].state {
+            State::Lapsed(_) => self.holders[index].state = State::Holding,
+            // The client was right to give up.
+            State::GaveUp(_) if !was_kept => self.holders[index].state = State::NotHolding,
+            // The lease has survived the outage.
+            State::GaveUp(finding) if self.is_reachable(client, at) => {
+                self.holders[index].state = State::NotHolding;
+                return Some(finding);
+            }
+            _ => {}
+        }
+        None
     }
 
     /// Returns whether a client that stops `now` does so because of trouble with the lock service,
@@ -153,10 +193,12 @@ impl StepDowns {
 
     fn on_grant_ended(&mut self, record: &Record, client: ProcessId, by: GrantEnd) {
         let holder = &self.holders[client.index()];
+        let has_run_out =
+            matches!(by, GrantEnd::Expiry | GrantEnd::IdleTimeout | GrantEnd::Takeover)
+                && record.at >= holder.expires_at;
         let is_needless = holder.state == State::Holding
             && holder.lease.renew_every.is_some()
-            && matches!(by, GrantEnd::Expiry | GrantEnd::IdleTimeout | GrantEnd::Takeover)
-            && record.at >= holder.expires_at
+            && has_run_out
             && !holder.was_paused(record.at)
             && self.is_reachable_before_expiry(client);
         self.holders[client.index()].state = if is_needless {
@@ -177,25 +219,28 @@ impl StepDowns {
             State::Holding if !holder.was_paused(at) => holder.finding(client, record),
             _ => return None,
         };
+
         // A holder that does not renew has to stop eventually, but not with most of its lease left.
-        if holder.lease.renew_every.is_none()
-            && holder.expires_at.since(at) <= at.since(holder.renewed_at)
-        {
+        let time_left = holder.expires_at.since(at);
+        let time_used = at.since(holder.renewed_at);
+        if holder.lease.renew_every.is_none() && time_left <= time_used {
             return None;
         }
-        if self.is_reachable_before_expiry(client)
-            || at < holder.expires_at && self.is_reachable(client, at)
-        {
+
+        let could_renew_now = at < holder.expires_at && self.is_reachable(client, at);
+        if could_renew_now || self.is_reachable_before_expiry(client) {
             return Some(finding);
         }
         self.holders[client.index()].state = State::GaveUp(finding);
         None
     }
 
+    /// Returns whether `client` can reach the lock service.
     fn is_reachable(&self, client: ProcessId, at: Instant) -> bool {
         !self.outages.iter().any(|outage| outage.client == client && outage.range.contains(at))
     }
 
+    /// Returns whether `client` can reach the lock service in the last microsecond of its lease.
     fn is_reachable_before_expiry(&self, client: ProcessId) -> bool {
         let expires_at = self.holders[client.index()].expires_at;
         self.is_reachable(client, expires_at - Duration::from_micros(1))

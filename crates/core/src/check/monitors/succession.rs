@@ -24,6 +24,7 @@ pub(super) struct Succession {
 struct Holder {
     client: ProcessId,
     grant: GrantId,
+    /// The cause, if the lock service has ended the grant.
     ended_by: Option<GrantEnd>,
     /// The record that ended its belief, if the program is exiting.
     belief_end: Option<RecordId>,
@@ -43,18 +44,12 @@ impl Succession {
         findings: &mut Vec<RawFinding>,
     ) {
         if let Note::BeliefStarted { grant, .. } = *note {
-            let client = record.process;
-            self.holder = Some(Holder { client, grant, ended_by: None, belief_end: None });
-            let stop = self.stop.take().filter(|stop| record.at.since(stop.at) > self.max_gap);
-            findings.extend(stop.map(|stop| RawFinding {
-                evidence: Evidence {
-                    earlier: stop.evidence.earlier,
-                    offending: Some(record.number),
-                },
-                ..stop
-            }));
+            self.on_new_holder(record, grant, findings);
             return;
         }
+
+        // An arm that does not return means that the holder has stopped. Its value is whether the
+        // loss of the lease was the cause.
         let Some(holder) = &mut self.holder else { return };
         let has_lost_lease = match *note {
             Note::GrantEnded { grant, by } if grant == holder.grant => {
@@ -77,6 +72,7 @@ impl Succession {
             Note::BeliefEnded { .. } | Note::Exited { .. } => false,
             _ => return,
         };
+
         if has_lost_lease && holder.is_victim_of_outage(record.at, step_downs) {
             let clients = ClientSet::only(holder.client);
             self.stop = Some(RawFinding {
@@ -91,7 +87,20 @@ impl Succession {
         self.holder = None;
     }
 
-    /// Reports a stop that nobody made up for, unless a waiter has had too little time to do so.
+    /// Tracks a client that has learned of a grant. Reports the last stop if it was too long ago.
+    fn on_new_holder(&mut self, record: &Record, grant: GrantId, findings: &mut Vec<RawFinding>) {
+        let client = record.process;
+        self.holder = Some(Holder { client, grant, ended_by: None, belief_end: None });
+
+        if let Some(mut stop) = self.stop.take()
+            && record.at.since(stop.at) > self.max_gap
+        {
+            stop.evidence.offending = Some(record.number);
+            findings.push(stop);
+        }
+    }
+
+    /// Reports a stop after which nobody took over, unless a waiter may still be about to.
     pub(super) fn finish(
         &mut self,
         end: Instant,
@@ -104,8 +113,10 @@ impl Succession {
 }
 
 impl Holder {
+    /// Returns whether the holder, which stops `now`, does so because of an outage.
     fn is_victim_of_outage(&self, now: Instant, step_downs: &StepDowns) -> bool {
         let has_service_lost_grant = match self.ended_by {
+            // The lock service ended the grant on purpose.
             Some(GrantEnd::AdminRelease | GrantEnd::Rebalance | GrantEnd::WorkLimit) => {
                 return false;
             }

@@ -1,20 +1,38 @@
 //! Tests the definition of each finding against handwritten traces.
+//!
+//! Times are in tenths of a second, and the TTL is 10 s. A number after a client is that of a
+//! grant: `write(A, 1)` is a write that A sent under the first grant. `TraceBuilder::new(200)`
+//! starts a run that ends at 20 s.
 
-use crate::check::trace_builder::{A, B, C, SERVICE, TraceBuilder, grant, read, rejected, write};
+use crate::check::trace_builder::{
+    A, B, C, PROCESS_PAUSE, RENEWER_PAUSE, SERVICE, THROTTLE, TraceBuilder, WORKER_PAUSE, grant,
+    read, rejected, write,
+};
 use crate::check::{FindingId, Metrics, Verdict};
 use crate::model::resource::{Check, ResourceKind};
 use crate::sim::id::{FencingToken, ProcessId, RecordId, ValueId};
-use crate::sim::protocol::{Decision, ExitCause, GrantEnd, MessageName, Note, Outcome, Reason};
-use crate::sim::time::{Duration, Instant};
+use crate::sim::kernel::Observer as _;
+use crate::sim::protocol::{
+    Decision, ExitCause, GrantEnd, MessageName, Note, Outcome, Reason, RequestError,
+};
+use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::RecordKind;
 
 fn tenths(tenths: u64) -> Duration {
     Duration::from_millis(tenths * 100)
 }
 
+const NO_FINDINGS: [&str; 0] = [];
+
+/// Turns `write` into the `n`th write of its client's program.
+fn nth(n: u16, write: Decision) -> Decision {
+    Decision { request: MessageName { n, ..write.request }, ..write }
+}
+
 /// Returns the sorted ids of all findings.
 fn ids(builder: &TraceBuilder) -> Vec<&'static str> {
-    let mut ids: Vec<FindingId> = builder.monitors().findings().iter().map(|f| f.id).collect();
+    let mut ids: Vec<FindingId> =
+        builder.monitors().findings().iter().map(|finding| finding.id).collect();
     ids.sort();
     ids.into_iter().map(FindingId::keyword).collect()
 }
@@ -28,19 +46,26 @@ fn the_fence_makes_the_late_write_harmless() {
     let builder = TraceBuilder::paused_holder(rejected(write(A, 1), Reason::StaleToken));
     let monitors = builder.monitors();
     assert_eq!(monitors.verdict(), Verdict::Safe);
+
     let expected = Metrics {
         stale_writes_rejected: 1,
+        // B learns of its grant at 11.3 s, and A keeps its belief until 15.4 s.
         overlap: tenths(154 - 113),
+        // B waits for the paused A from 4.2 s until its own grant at 11 s.
         longest_unavailable: tenths(110 - 42),
-        believed_after_expiry: tenths(154 - 105 + 10),
+        // A's lease ends at 10.5 s. B's ends at 21 s, one second before the run does.
+        believed_after_expiry: tenths(154 - 105) + tenths(220 - 210),
         ..Metrics::default()
     };
     assert_eq!(*monitors.metrics(), expected);
+
     let mut ids = ids(&builder);
     ids.retain(|id| *id != "never-stepped-down");
     assert_eq!(ids, ["overlap", "stale-write-rejected"]);
-    let flags: Vec<_> = monitors.classifications().iter().map(|op| (op.stale, op.late)).collect();
-    assert_eq!(flags, [(false, false), (true, true)]);
+
+    let [write_of_b, write_of_a] = monitors.classifications() else { panic!("two writes") };
+    assert!(!write_of_b.stale && !write_of_b.late);
+    assert!(write_of_a.stale && write_of_a.late);
 }
 
 #[test]
@@ -75,6 +100,10 @@ fn write_at_expiry_is_late_in_either_record_order() {
         }
         assert_eq!(metrics(&builder).late_writes_accepted, 1, "ends_first: {ends_first}");
     }
+}
+
+#[test]
+fn write_at_the_last_instant_of_the_run_can_be_late() {
     let mut builder = TraceBuilder::new(105);
     builder.grant_to(5, A);
     builder.decide(104, write(A, 1));
@@ -90,7 +119,7 @@ fn write_without_a_grant_is_neither_stale_nor_late() {
     builder.grant_to(5, A);
     builder.decide(6, write(A, 1));
     builder.decide(7, Decision { grant: None, ..write(B, 1) });
-    assert_eq!(ids(&builder), Vec::<&str>::new());
+    assert_eq!(ids(&builder), NO_FINDINGS);
 }
 
 #[test]
@@ -102,10 +131,12 @@ fn denied_client_must_not_write_while_another_holds_the_lock() {
         builder.end_grant(6, 1, GrantEnd::Release);
         builder.decide(8, after_denial(old_grant));
         assert_eq!(metrics(&builder).writes_without_lock, 0, "nobody holds it");
+
         builder.grant_to(10, A);
         builder.decide(11, rejected(after_denial(old_grant), Reason::NoToken));
         builder.decide(12, Decision { lock_denied: false, ..after_denial(old_grant) });
         assert_eq!(metrics(&builder).writes_without_lock, 0, "rejected, or never denied");
+
         builder.decide(13, after_denial(old_grant));
         builder.end_grant(14, 2, GrantEnd::Release);
         assert_eq!(metrics(&builder).writes_without_lock, 1);
@@ -129,10 +160,12 @@ fn later_read_does_not_make_a_write_stale() {
     builder.decide(10, read(B, 2));
     builder.decide(11, write(A, 1));
     assert_eq!(ids(&builder), ["late-write-accepted"]);
+
     builder.decide(12, write(B, 2));
     builder.decide(13, read(A, 1));
     builder.decide(14, write(A, 1));
     assert_eq!(metrics(&builder).stale_writes_accepted, 1);
+
     let flags: Vec<_> = builder.monitors().classifications().iter().map(|op| op.stale).collect();
     assert_eq!(flags, [false, false, false, false, true], "A's read saw everything");
 }
@@ -146,6 +179,7 @@ fn write_fenced_by_a_later_read_counts_as_stale() {
         metrics(&builder).stale_writes_rejected
     };
     assert_eq!(rejected_after(read(B, 2)), 1, "it raised the fence");
+
     let without_token = Decision { token: None, ..read(B, 2) };
     assert_eq!(rejected_after(without_token), 0);
 }
@@ -160,42 +194,49 @@ fn a_deduplicated_stale_write_is_neither_accepted_nor_rejected() {
     let duplicate = TraceBuilder::keyed(write(A, 1), 0);
     let value = write(B, 2).value;
     builder.decide(11, Decision { outcome: Outcome::Deduplicated, value, ..duplicate });
-    assert_eq!(ids(&builder), Vec::<&str>::new());
+    assert_eq!(ids(&builder), NO_FINDINGS);
     assert!(builder.monitors().classifications()[1].stale);
 }
 
 #[test]
 fn write_based_on_an_outdated_read_loses_an_update() {
-    let update = |client, read| Decision { computed_from: Some(read), ..write(client, 1) };
+    let update_from = |version| Decision { computed_from: Some(version), ..write(A, 1) };
     let mut builder = TraceBuilder::new(200);
     builder.grant_to(5, A);
-    builder.decide(10, update(A, 0));
+
+    builder.decide(10, update_from(0)); // Version 1.
     assert_eq!(metrics(&builder).lost_updates, 0, "nobody else wrote");
-    builder.decide(11, update(A, 0));
+
+    builder.decide(11, update_from(0)); // Version 2.
     assert_eq!(metrics(&builder).lost_updates, 0, "its own write does not count");
-    builder.decide(12, write(B, 1));
-    builder.decide(13, write(A, 1));
+
+    builder.decide(12, write(B, 1)); // Version 3.
+    builder.decide(13, write(A, 1)); // Version 4.
     builder.decide(14, read(A, 1));
-    builder.decide(15, update(A, 2));
+    builder.decide(15, update_from(2)); // Version 5, which misses B's write.
     assert_eq!(metrics(&builder).lost_updates, 1, "the new read was still in flight");
-    builder.decide(16, update(A, 5));
+
+    builder.decide(16, update_from(5));
     assert_eq!(metrics(&builder).lost_updates, 1, "based on the new read");
 }
 
 #[test]
 fn a_write_computed_from_what_the_later_holder_wrote_is_not_stale() {
-    let accepted = |read| {
+    // B writes versions 1 and 2, and then A writes under its older grant.
+    let findings_after_reading = |version| {
         let mut builder = two_grants();
         builder.decide(10, write(B, 2));
-        let request = MessageName { n: 2, ..write(B, 2).request };
-        builder.decide(11, Decision { request, ..write(B, 2) });
-        builder.decide(12, Decision { computed_from: read, ..write(A, 1) });
+        builder.decide(11, nth(2, write(B, 2)));
+        builder.decide(12, Decision { computed_from: version, ..write(A, 1) });
         ids(&builder)
     };
-    assert_eq!(accepted(Some(2)), ["late-write-accepted"]);
-    let lost = ["stale-write-accepted", "late-write-accepted", "lost-update"];
-    assert_eq!(accepted(Some(1)), lost, "it missed the second write");
-    assert_eq!(accepted(None), lost[..2]);
+    assert_eq!(findings_after_reading(Some(2)), ["late-write-accepted"]);
+    assert_eq!(
+        findings_after_reading(Some(1)),
+        ["stale-write-accepted", "late-write-accepted", "lost-update"],
+        "it missed the second write"
+    );
+    assert_eq!(findings_after_reading(None), ["stale-write-accepted", "late-write-accepted"]);
 }
 
 #[test]
@@ -209,8 +250,10 @@ fn an_effect_is_duplicated_by_the_second_accepted_write_of_its_value() {
     builder.decide(12, Decision { outcome: Outcome::Deduplicated, ..duplicate });
     builder.decide(13, rejected(duplicate, Reason::StaleToken));
     assert_eq!(metrics(&builder).duplicate_effects, 0);
+
     builder.decide(14, duplicate);
     assert_eq!(metrics(&builder).duplicate_effects, 1);
+
     builder.decide(15, duplicate);
     assert_eq!(metrics(&builder).duplicate_effects, 2);
 }
@@ -226,11 +269,9 @@ fn repeated_write_to_an_external_api_is_a_duplicate_effect() {
         builder.decide(11, second);
         ids(&builder)
     };
-    let step = |n, client| {
-        let request = MessageName { n, ..write(client, 1).request };
-        Decision { request, value: ValueId(0), ..write(client, 1) }
-    };
-    let nothing = Vec::<&str>::new();
+    // A client's `n`th write, with the same value for all clients.
+    let step = |n, client| Decision { value: ValueId(0), ..nth(n, write(client, 1)) };
+
     for (check, expected) in
         [(Check::External, "duplicate-effect"), (Check::None, "repeated-write")]
     {
@@ -246,17 +287,17 @@ fn repeated_write_to_an_external_api_is_a_duplicate_effect() {
         );
         assert_eq!(
             findings_for(check, ResourceKind::Log, step(1, A), step(2, A)),
-            nothing,
+            NO_FINDINGS,
             "intentional"
         );
         assert_eq!(
             findings_for(check, ResourceKind::Log, step(1, A), write(B, 1)),
-            nothing,
+            NO_FINDINGS,
             "another value"
         );
         assert_eq!(
             findings_for(check, ResourceKind::Register, step(1, A), step(1, A)),
-            nothing,
+            NO_FINDINGS,
             "nothing changed"
         );
         let first_use = TraceBuilder::keyed(step(1, B), 0);
@@ -269,14 +310,15 @@ fn repeated_write_to_an_external_api_is_a_duplicate_effect() {
 }
 
 #[test]
-fn a_write_whose_key_was_used_for_another_value_is_swallowed() {
+fn a_write_whose_key_was_used_for_another_value_is_a_key_collision() {
     let mut builder = TraceBuilder::new(200);
     builder.grant_to(5, A);
     builder.decide(10, TraceBuilder::keyed(write(A, 1), 0));
     let deduplicated =
         Decision { outcome: Outcome::Deduplicated, ..TraceBuilder::keyed(write(B, 1), 0) };
     builder.decide(11, Decision { value: write(A, 1).value, ..deduplicated });
-    assert_eq!(ids(&builder), Vec::<&str>::new());
+    assert_eq!(ids(&builder), NO_FINDINGS);
+
     builder.decide(12, deduplicated);
     assert_eq!(ids(&builder), ["key-collision"]);
     assert_eq!(builder.monitors().verdict(), Verdict::Degraded);
@@ -284,10 +326,7 @@ fn a_write_whose_key_was_used_for_another_value_is_swallowed() {
 
 #[test]
 fn a_holders_own_writes_may_overtake_each_other_without_harm() {
-    let nth = |n, number| {
-        let request = MessageName { n, ..write(A, number).request };
-        Decision { request, ..write(A, number) }
-    };
+    // A holds grant 1 and then grant 2. The storage accepts `first` before `second`.
     let reordered = |first: Decision, second: Decision, between: Option<Note>| {
         let mut builder = TraceBuilder::new(200);
         builder.run_info.kinds = vec![ResourceKind::Register];
@@ -302,15 +341,21 @@ fn a_holders_own_writes_may_overtake_each_other_without_harm() {
         assert_ne!(builder.monitors().verdict(), Verdict::Degraded);
         ids(&builder).contains(&"own-writes-reordered")
     };
-    assert!(reordered(nth(2, 2), nth(1, 2), None));
-    assert!(!reordered(nth(1, 2), nth(2, 2), None), "in order");
-    assert!(!reordered(nth(2, 2), nth(1, 1), None), "under an older grant: stale");
-    assert!(!reordered(nth(2, 1), nth(1, 2), None), "under a newer grant");
-    assert!(!reordered(nth(2, 2), nth(1, 2), Some(Note::ProgramRestarted)), "sent later");
+    let under_old_grant = |n| nth(n, write(A, 1));
+    let under_new_grant = |n| nth(n, write(A, 2));
+
+    assert!(reordered(under_new_grant(2), under_new_grant(1), None));
+    assert!(!reordered(under_new_grant(1), under_new_grant(2), None), "in order");
+    assert!(!reordered(under_new_grant(2), under_old_grant(1), None), "stale instead");
+    assert!(!reordered(under_old_grant(2), under_new_grant(1), None), "under a newer grant");
+
+    let restart = Some(Note::ProgramRestarted);
+    assert!(!reordered(under_new_grant(2), under_new_grant(1), restart), "sent later");
 }
 
 #[test]
 fn local_copy_is_stale_if_it_misses_a_confirmed_write() {
+    // The last argument of `read_cache` is the copy's version: 1 after A's write, 2 after B's.
     let mut builder = TraceBuilder::new(200);
     builder.decide(10, write(A, 1));
     builder.deliver_response(11, A);
@@ -318,10 +363,12 @@ fn local_copy_is_stale_if_it_misses_a_confirmed_write() {
     builder.decide(13, write(B, 1));
     builder.read_cache(14, A, 1);
     assert_eq!(metrics(&builder).stale_reads, 0, "B does not know yet that its write was accepted");
+
     builder.deliver_response(15, B);
     builder.read_cache(16, A, 1);
     builder.read_cache(17, B, 2);
     assert_eq!(metrics(&builder).stale_reads, 1, "only A's copy is stale");
+
     builder.read_cache(18, A, 2);
     assert_eq!(metrics(&builder).stale_reads, 1, "A has read again");
 }
@@ -338,8 +385,9 @@ fn abandoned_write_is_not_confirmed() {
     };
     let note = |note| RecordKind::Note { note, refers_to: None };
     assert_eq!(stale_reads(note(Note::ProgramEnded)), 1);
+
     let request = write(B, 1).request;
-    let error = crate::sim::protocol::RequestError::TimedOut;
+    let error = RequestError::TimedOut;
     assert_eq!(stale_reads(note(Note::RequestFailed { request, error, is_final: true })), 0);
     assert_eq!(stale_reads(note(Note::Exited { reason: ExitCause::Loss })), 0);
     assert_eq!(stale_reads(RecordKind::Crashed), 0);
@@ -374,10 +422,12 @@ fn overlaps_are_maximal_and_never_empty() {
     builder.end_belief(50, A, 1);
     builder.start_belief(60, A, 1);
     let monitors = builder.monitors();
-    let overlaps: Vec<_> = (monitors.overlaps().iter())
-        .map(|o| (o.range.from.micros() / 100_000, o.range.to.micros() / 100_000, o.clients.len()))
-        .collect();
-    assert_eq!(overlaps, [(30, 50, 3), (60, 200, 2)]);
+    let range = |from, to| TimeRange::new(Instant::ZERO + tenths(from), Instant::ZERO + tenths(to));
+    let [first, second] = monitors.overlaps() else { panic!("two overlaps") };
+    assert_eq!(first.range, range(30, 50));
+    assert_eq!(first.clients.len(), 3);
+    assert_eq!(second.range, range(60, 200));
+    assert_eq!(second.clients.len(), 2);
     assert_eq!(monitors.metrics().overlap, tenths(20 + 140));
     assert_eq!(monitors.verdict(), Verdict::Safe, "overlap alone is not a violation");
 }
@@ -404,7 +454,10 @@ fn belief_after_expiry_sums_over_clients_and_stops_at_revival() {
     builder.end_grant(120, 2, GrantEnd::Takeover);
     builder.end_belief(124, B, 2);
     builder.end_belief(130, A, 1);
-    assert_eq!(metrics(&builder).believed_after_expiry, tenths(10 + 4));
+
+    let until_revival_of_a = tenths(115 - 105);
+    let until_b_gives_up = tenths(124 - 120);
+    assert_eq!(metrics(&builder).believed_after_expiry, until_revival_of_a + until_b_gives_up);
 }
 
 #[test]
@@ -413,13 +466,16 @@ fn never_stepped_down_requires_a_successor() {
     builder.grant_to(5, A);
     builder.start_belief(6, A, 1);
     builder.end_grant(105, 1, GrantEnd::Expiry);
-    assert_eq!(ids(&builder), Vec::<&str>::new());
+    assert_eq!(ids(&builder), NO_FINDINGS);
+
     builder.grant_to(110, A);
-    assert_eq!(ids(&builder), Vec::<&str>::new(), "the later grant is its own");
+    assert_eq!(ids(&builder), NO_FINDINGS, "the later grant is its own");
+
     builder.grant_to(120, B);
     assert_eq!(ids(&builder), ["never-stepped-down"]);
+
     builder.end_belief(130, A, 1);
-    assert_eq!(ids(&builder), Vec::<&str>::new());
+    assert_eq!(ids(&builder), NO_FINDINGS);
 }
 
 #[test]
@@ -436,7 +492,8 @@ fn revived_grant_is_reported() {
     let mut builder = TraceBuilder::new(200);
     builder.grant_to(5, A);
     builder.note(20, SERVICE, Note::GrantRevived { grant: grant(1) });
-    assert_eq!(ids(&builder), Vec::<&str>::new(), "the grant had not ended");
+    assert_eq!(ids(&builder), NO_FINDINGS, "the grant had not ended");
+
     builder.end_grant(105, 1, GrantEnd::Expiry);
     builder.note(115, SERVICE, Note::GrantRevived { grant: grant(1) });
     assert_eq!(ids(&builder), ["lease-resurrected"]);
@@ -457,16 +514,19 @@ fn with_waiter(add_events: impl Fn(&mut TraceBuilder)) -> TraceBuilder {
 #[test]
 fn running_holder_counts_as_available() {
     assert_eq!(metrics(&with_waiter(|_| {})).longest_unavailable, Duration::ZERO);
+
     let ended = with_waiter(|builder| {
         builder.note(20, A, Note::ProgramEnded);
     });
     assert_eq!(metrics(&ended).longest_unavailable, Duration::ZERO, "still running");
+
     let renewer = with_waiter(|builder| {
-        builder.pause(20, A, 2, 180);
+        builder.pause(20, A, RENEWER_PAUSE, 180);
     });
     assert_eq!(metrics(&renewer).longest_unavailable, Duration::ZERO);
+
     let throttled = with_waiter(|builder| {
-        builder.pause(20, A, 3, 180);
+        builder.pause(20, A, THROTTLE, 180);
     });
     assert_eq!(metrics(&throttled).longest_unavailable, Duration::ZERO, "only throttled");
 }
@@ -494,47 +554,50 @@ fn exactly_one_ttl_is_not_too_long() {
 #[test]
 fn pauses_nest() {
     let builder = with_waiter(|builder| {
-        builder.pause(20, A, 0, 40);
-        builder.pause(30, A, 1, 60);
-        builder.resume(40, A, 0);
-        builder.resume(60, A, 1);
+        builder.pause(20, A, PROCESS_PAUSE, 40);
+        builder.pause(30, A, WORKER_PAUSE, 60);
+        builder.resume(40, A, PROCESS_PAUSE);
+        builder.resume(60, A, WORKER_PAUSE);
     });
     assert_eq!(metrics(&builder).longest_unavailable, tenths(40));
-    assert_eq!(ids(&builder), Vec::<&str>::new());
+    assert_eq!(ids(&builder), NO_FINDINGS);
 }
 
 #[test]
 fn holder_paused_longer_than_a_ttl_is_stuck() {
     let builder = with_waiter(|builder| {
-        builder.pause(20, A, 1, 140);
-        builder.resume(140, A, 1);
+        builder.pause(20, A, WORKER_PAUSE, 140);
+        builder.resume(140, A, WORKER_PAUSE);
     });
     assert_eq!(ids(&builder), ["unavailable", "stuck-holder"]);
+
     let short = with_waiter(|builder| {
-        builder.pause(20, A, 1, 140);
+        builder.pause(20, A, WORKER_PAUSE, 140);
         builder.end_grant(105, 1, GrantEnd::Expiry);
         builder.grant_to(106, B);
-        builder.resume(140, A, 1);
+        builder.resume(140, A, WORKER_PAUSE);
         builder.end_belief(140, A, 1);
     });
-    assert_eq!(ids(&short), Vec::<&str>::new());
+    assert_eq!(ids(&short), NO_FINDINGS);
 }
 
 #[test]
-fn a_lease_that_outlives_its_holder_by_a_ttl_is_held_by_the_dead() {
+fn a_lease_that_outlives_its_holder_by_a_ttl_is_orphaned() {
     let crashed = with_waiter(|builder| {
         builder.event(20, A, RecordKind::Crashed);
     });
     assert_eq!(ids(&crashed), ["unavailable", "orphaned-lock"]);
+
     let exited = with_waiter(|builder| {
         builder.note(20, A, Note::Exited { reason: ExitCause::Step });
     });
     assert_eq!(ids(&exited), ["unavailable", "orphaned-lock"]);
+
     let restarted = with_waiter(|builder| {
         builder.event(20, A, RecordKind::Crashed);
         builder.event(90, A, RecordKind::Restarted);
     });
-    assert_eq!(ids(&restarted), Vec::<&str>::new());
+    assert_eq!(ids(&restarted), NO_FINDINGS);
     assert_eq!(metrics(&restarted).longest_unavailable, tenths(70));
 }
 
@@ -548,22 +611,25 @@ fn lock_without_a_ttl_is_lost_when_its_holder_crashes() {
         builder.event(149, A, RecordKind::Crashed);
     }));
     assert_eq!(ids(&crashed), ["orphaned-lock"]);
+
     let passed_on = without_ttl(with_waiter(|builder| {
         builder.event(100, A, RecordKind::Crashed);
         builder.end_grant(101, 1, GrantEnd::Disconnected);
     }));
-    assert_eq!(ids(&passed_on), Vec::<&str>::new(), "the lock service noticed");
+    assert_eq!(ids(&passed_on), NO_FINDINGS, "the lock service noticed");
+
     let resumed = without_ttl(with_waiter(|builder| {
-        builder.pause(20, A, 0, 110);
-        builder.resume(110, A, 0);
+        builder.pause(20, A, PROCESS_PAUSE, 110);
+        builder.resume(110, A, PROCESS_PAUSE);
     }));
-    assert_eq!(ids(&resumed), Vec::<&str>::new(), "a worker that resumes soon is not stuck");
+    assert_eq!(ids(&resumed), NO_FINDINGS, "a worker that resumes soon is not stuck");
+
     let mut stuck = TraceBuilder::new(200);
     stuck.config.ttl = None;
     stuck.grant_to(5, A);
     stuck.start_belief(5, A, 1);
     stuck.note(10, B, Note::WaitStarted);
-    stuck.pause(20, A, 0, 500);
+    stuck.pause(20, A, PROCESS_PAUSE, 500);
     assert_eq!(ids(&stuck), ["unavailable", "stuck-holder"]);
 }
 
@@ -582,16 +648,22 @@ fn unaware_holder_blocks_other_clients() {
     };
     assert_eq!(ids(&unaware(5, 105)), ["unaware-holder"], "such a grant lasts one TTL");
     assert_eq!(unaware(5, 105).monitors().verdict(), Verdict::Degraded);
-    assert_eq!(ids(&unaware(5, 104)), Vec::<&str>::new());
+    assert_eq!(ids(&unaware(5, 104)), NO_FINDINGS);
+
     let gave_up = with_waiter(|builder| {
         builder.end_belief(20, A, 1);
     });
     assert_eq!(ids(&gave_up), ["unaware-holder"]);
+
     let aware = with_waiter(|builder| {
         builder.end_belief(20, A, 1);
         builder.start_belief(100, A, 1);
     });
-    assert_eq!(ids(&aware), Vec::<&str>::new());
+    assert_eq!(ids(&aware), NO_FINDINGS);
+}
+
+#[test]
+fn unaware_holder_without_a_ttl_is_reported_unless_it_lets_go() {
     let without_ttl = |add_events: fn(&mut TraceBuilder)| {
         let mut builder = TraceBuilder::new(200);
         builder.config.ttl = None;
@@ -601,13 +673,14 @@ fn unaware_holder_blocks_other_clients() {
         builder
     };
     assert_eq!(ids(&without_ttl(|_| {})), ["unaware-holder"]);
+
     let released = without_ttl(|builder| {
         builder.end_grant(100, 1, GrantEnd::Release);
         builder.grant_to(100, B);
         builder.note(100, B, Note::WaitEnded);
         builder.start_belief(100, B, 2);
     });
-    assert_eq!(ids(&released), Vec::<&str>::new());
+    assert_eq!(ids(&released), NO_FINDINGS);
 }
 
 #[test]
@@ -629,7 +702,6 @@ fn truncated_run_is_checked_up_to_the_truncation() {
 
 #[test]
 fn reset_clears_the_previous_run() {
-    use crate::sim::kernel::Observer as _;
     let first = TraceBuilder::paused_holder(write(A, 1));
     let second = with_waiter(|_| {});
     let mut monitors = first.monitors();
@@ -647,7 +719,8 @@ fn reset_clears_the_previous_run() {
 fn findings_name_the_records_that_prove_them() {
     let builder = TraceBuilder::paused_holder(write(A, 1));
     let monitors = builder.monitors();
-    let stale = monitors.findings().iter().find(|f| f.id == FindingId::StaleWriteAccepted);
+    let stale =
+        monitors.findings().iter().find(|finding| finding.id == FindingId::StaleWriteAccepted);
     let evidence = stale.expect("a stale write").evidence;
     let time_of = |record| builder.trace.get(record).at;
     assert_eq!(evidence.earlier.map(time_of), Some(Instant::ZERO + tenths(120)));
@@ -659,9 +732,7 @@ fn findings_name_the_records_that_prove_them() {
 
 #[test]
 fn harms_identify_the_write_and_its_time() {
-    let second_write =
-        Decision { request: MessageName { n: 2, ..write(A, 1).request }, ..write(A, 1) };
-    let mut builder = TraceBuilder::paused_holder(second_write);
+    let mut builder = TraceBuilder::paused_holder(nth(2, write(A, 1)));
     builder.decide(170, TraceBuilder::keyed(write(B, 2), 0));
     let monitors = builder.monitors();
     let harms = monitors.harms().map(|harm| {

@@ -1,4 +1,6 @@
 //! Detects lost updates, both at a resource and in a Raft group's register.
+//!
+//! An update is lost if a write was computed from a version that does not include it.
 
 use crate::sim::id::{ProcessId, RecordId};
 
@@ -52,12 +54,16 @@ impl Updates {
         if self.last.is_some_and(|last| last.update == update) {
             return None;
         }
+
         let previous = self.last.replace(AppliedUpdate { update, write })?;
         if previous.update.client != update.client {
             self.last_by_other = Some(previous.write);
         }
-        let newest = if is_addition { previous.write } else { self.last_by_other? };
-        (newest.version > update.base?).then_some(newest.record)
+
+        // A write that depends on no read overwrites the data on purpose.
+        let base = update.base?;
+        let at_risk = if is_addition { previous.write } else { self.last_by_other? };
+        (at_risk.version > base).then_some(at_risk.record)
     }
 
     /// Returns the first version that contains the last update.
