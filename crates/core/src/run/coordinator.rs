@@ -1,11 +1,11 @@
 //! The choice between a lock service and a Raft group.
 
+use crate::model::{raft, service};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{GrantId, ProcessId};
 use crate::sim::kernel::{Readings, Wake};
 use crate::sim::protocol::{Effects, Membership, Payload};
 use crate::sim::time::Duration;
-use crate::{model::raft, model::service};
 
 /// The system that decides which process may act.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,6 +41,7 @@ impl Coordinator {
             Self::Lock(service) => service.idle_timeout().or(ttl).map_or(Duration::ZERO, |ttl| {
                 (service.system.machine)().failover_time(service, ttl)
             }),
+            // A follower picks its timeout at random, up to twice the minimum.
             Self::Raft(group) => group.election_timeout.times(2),
         }
     }

@@ -1,4 +1,8 @@
 //! Simulates past the end of a run to find out whether any work was cut off.
+//!
+//! A run has *settled* once no more work can happen. Clients that wait for a lock make this hard to
+//! tell, so the simulation advances in growing strides until they have waited longer than any
+//! lease, retry or fault could explain.
 
 use crate::model::client::{ClientSettings, Op, OpKind};
 use crate::run::{Plan, Simulator};
@@ -20,10 +24,12 @@ const FIRST_STRIDE: Duration = Duration::from_millis(100);
 pub(super) fn last_activity(simulator: &mut Simulator, plan: &Plan) -> Instant {
     let mut progress = Progress::new(plan, Instant::ZERO);
     simulator.reset(plan, &mut progress);
+
     let step_count: usize = plan.clients.iter().map(|client| client.program.len()).sum();
     let is_looping = |progress: &Progress| progress.repeated_steps > MAX_ROUNDS * step_count;
     let any_op = |_: &Op| true;
     run_until_settled(simulator, plan, &mut progress, any_op, is_looping);
+
     if is_looping(&progress) { progress.last_new_step_at } else { progress.last_active_at }
 }
 
@@ -70,16 +76,25 @@ fn run_until_settled(
     let mut stride = FIRST_STRIDE;
     while !simulator.kernel.is_truncated() && !should_stop(progress) {
         let pending = PendingWork::new(simulator, plan, now, is_relevant);
-        let settles_at = match pending.clients[..] {
-            [] if plan.kernel.relayed.is_empty() => now,
+        let settles_at = if pending.clients.is_empty() {
             // A paused Raft leader can forward a write after the writer has given up.
-            [] => last_fault + plan.coordinator.failover_time(plan.ttl),
-            _ if pending.is_advancing => Instant::MAX,
+            let has_forwarded_writes = !plan.kernel.relayed.is_empty();
+            if has_forwarded_writes {
+                last_fault + plan.coordinator.failover_time(plan.ttl)
+            } else {
+                now
+            }
+        } else if pending.is_advancing {
+            Instant::MAX
+        } else {
             // The remaining clients are all waiting, perhaps forever.
-            _ => progress.last_active_at.max(last_fault) + longest_wait,
+            progress.last_active_at.max(last_fault) + longest_wait
         };
-        if now >= settles_at.min(horizon) {
-            return now >= settles_at;
+        if now >= settles_at {
+            return true;
+        }
+        if now >= horizon {
+            return false;
         }
 
         now = (now + stride).min(settles_at).min(horizon);
@@ -113,6 +128,7 @@ impl PendingWork {
             let will_restart = faults.any(|fault| restarts(fault, id) && fault_end(fault) > now);
             // A pause or a slow release can delay the restart after a shutdown.
             let may_restart = will_restart || simulator.kernel.is_restart_pending(id);
+            // A restart runs the whole program again.
             let ops = if may_restart { &settings.program } else { client.remaining_ops(settings) };
 
             let is_writing = writers.contains(&id);
@@ -156,13 +172,15 @@ impl Observer<Payload, Note> for Progress {
         match record.kind {
             RecordKind::Note { note: Note::StepStarted { step, .. }, .. } => {
                 let steps_reached = &mut self.steps_reached[record.process.index()];
-                self.repeated_steps += 1;
                 if step.index() >= *steps_reached {
                     *steps_reached = step.index() + 1;
                     self.last_new_step_at = record.at;
                     self.repeated_steps = 0;
+                } else {
+                    self.repeated_steps += 1;
                 }
             }
+            // These only update `last_active_at`, below.
             RecordKind::Note { note: Note::ProgramEnded | Note::Exited { .. }, .. } => {}
             RecordKind::Note { note: Note::CacheRead { .. }, .. } => {
                 self.last_served_client = Some(record.process);

@@ -75,6 +75,7 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
         });
         let reads = group.reads().map(|read| ExpectedRead {
             client: Some(name(read.client)),
+            // The inner `None` expects a read that gets no response.
             value: Some(read.completed_at.map(|_| read.value.clone())),
             latency: None,
             at: read.completed_at.map(Bounds::exactly),
@@ -84,12 +85,14 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
     } else {
         let grants = history.grants.iter().map(|grant| ExpectedGrant {
             client: Some(name(grant.client)),
+            // The inner `None` expects a grant without a token.
             token: Some(grant.token.map(|token| Bounds::exactly(token.0))),
             at: Some(Bounds::exactly(grant.at)),
         });
         expect.grants = Some(grants.collect());
     }
 
+    // A Raft group without resources has only its register, which `reads` covers.
     if history.group.is_none() || run_info.resource_count() > 0 {
         let writes = history.writes.iter().map(|write| ExpectedWrite {
             client: Some(name(write.client)),
@@ -113,7 +116,8 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
     expect
 }
 
-/// Returns the text edit that adds or updates `expect` in the object at `path`.
+/// Returns the text edit that adds or updates `expect` in `object`, which is at `path` in `text`.
+/// `position` locates the values in `text`.
 fn update_expect(
     text: &str,
     position: &Position,

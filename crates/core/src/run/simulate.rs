@@ -1,4 +1,7 @@
 //! The driver that connects the kernel to the state machines of a plan.
+//!
+//! The kernel decides which process wakes next. The driver passes that event to the process's state
+//! machine, and hands the effects that it emits, such as messages and timers, back to the kernel.
 
 use crate::model::client::{Client, Wiring};
 use crate::model::raft::Replicas;
@@ -6,8 +9,8 @@ use crate::model::resource::{Check, ResourceMachine};
 use crate::run::Plan;
 use crate::run::coordinator::Nodes;
 use crate::sim::copy::clone_in_place;
-use crate::sim::id::ProcessId;
-use crate::sim::kernel::{Effect, Kernel, Observer, Wake};
+use crate::sim::id::{ProcessId, ResourceId};
+use crate::sim::kernel::{Effect, Kernel, Observer, Readings, Wake};
 use crate::sim::protocol::{Effects, Membership, Note, Outcome, Payload};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{Role, Trace};
@@ -22,6 +25,7 @@ pub struct Simulator {
     pub(super) clients: Vec<Client>,
     nodes: Nodes,
     resources: Vec<ResourceMachine>,
+    /// The buffer in which the woken process leaves its effects.
     effects: Effects,
     /// The time since which every client has been finished or waiting for the lock, if they all are.
     idle_since: Option<Instant>,
@@ -99,25 +103,34 @@ impl Simulator {
         Some(self.kernel.now())
     }
 
-    fn is_quiescent(
-        &mut self,
-        plan: &Plan,
-        Quiescence { last_fault, timeout }: Quiescence,
-    ) -> bool {
+    /// Returns whether the run can stop early. Also keeps `idle_since` up to date.
+    fn is_quiescent(&mut self, plan: &Plan, quiescence: Quiescence) -> bool {
         let now = self.kernel.now();
         let clients = || self.clients.iter().zip(&plan.clients);
-        if !clients().all(|(client, settings)| client.is_finished(settings) || client.is_waiting())
-        {
+        let all_idle =
+            clients().all(|(client, settings)| client.is_finished(settings) || client.is_waiting());
+        if !all_idle {
             self.idle_since = None;
             return false;
         }
+        let idle_since = *self.idle_since.get_or_insert(now);
+
+        // A waiting client gets time to acquire the lock after the last fault or activity.
         let all_finished = clients().all(|(client, settings)| client.is_finished(settings));
-        let last_activity = last_fault.max(*self.idle_since.get_or_insert(now));
-        // Once all clients are done, a paused replica matters only if it writes to a resource.
+        let quiet_at = if all_finished {
+            quiescence.last_fault
+        } else {
+            quiescence.last_fault.max(idle_since) + quiescence.timeout
+        };
+        if now <= quiet_at {
+            return false;
+        }
+
+        // The kernel is idle if no message is in flight and every process is running. Once all
+        // clients are done, a paused replica matters only if it writes to a resource.
         let is_self_contained =
             plan.coordinator.raft().is_some_and(|group| group.writes_to.is_none());
-        now > if all_finished { last_fault } else { last_activity + timeout }
-            && (self.kernel.is_idle() || all_finished && is_self_contained)
+        self.kernel.is_idle() || (all_finished && is_self_contained)
     }
 
     /// Resets the simulator to the start of `plan`.
@@ -126,11 +139,13 @@ impl Simulator {
         self.idle_since = None;
         self.is_stopped = false;
         self.kernel.reset(&plan.kernel);
+
         for node in plan.run_info.nodes() {
             let now = self.kernel.readings(node);
             self.nodes.reset(&plan.coordinator, node, now, &mut self.effects);
             self.kernel.apply(&plan.kernel, node, &mut self.effects, observer);
         }
+
         // Never shrink these lists: a later plan can reuse the extra clients and resources.
         if self.clients.len() < plan.clients.len() {
             self.clients.resize_with(plan.clients.len(), Client::default);
@@ -138,6 +153,7 @@ impl Simulator {
         if self.resources.len() < resource_count {
             self.resources.resize_with(resource_count, ResourceMachine::default);
         }
+
         for (resource, settings) in self.resources.iter_mut().zip(&plan.resources) {
             resource.reset(settings);
         }
@@ -147,46 +163,56 @@ impl Simulator {
         }
     }
 
+    /// Passes an event to the state machine of `process`, which leaves its effects in the buffer.
     #[inline(always)]
     fn wake(&mut self, plan: &Plan, process: ProcessId, wake: Wake<Payload>) {
         let now = self.kernel.readings(process);
         let out = &mut self.effects;
         match plan.run_info.role(process) {
             Role::Client => {
+                let settings = &plan.clients[process.index()];
                 let wiring = Wiring {
                     me: process,
-                    service: plan.clients[process.index()].node,
-                    first_resource: ProcessId(
-                        (plan.run_info.client_count + plan.run_info.node_count) as u8,
-                    ),
+                    service: settings.node,
+                    first_resource: plan.run_info.resource(ResourceId(0)),
                     resource_count: plan.resources.len() as u8,
                 };
-                let index = process.index();
-                self.clients[index].wake(&plan.clients[index], wiring, now, wake, out);
+                self.clients[process.index()].wake(settings, wiring, now, wake, out);
             }
             Role::Service => self.nodes.wake(&plan.coordinator, process, now, wake, out),
-            Role::Resource(id) => {
-                let index = id.index();
-                let membership = match wake {
-                    Wake::Message { payload: Payload::Write(write), .. } => write.membership,
-                    _ => Membership::Original,
-                };
-                let holds = |grant| {
-                    let now = self.kernel.readings(plan.run_info.service());
-                    self.nodes.holds(&plan.coordinator, now, grant, membership)
-                };
-                let settings = &plan.resources[index];
-                self.resources[index].wake(settings, now, wake, holds, out);
-                let is_write = |effect: &Effect<Payload, Note>| match effect {
-                    Effect::Note(Note::Decided(decision)) => {
-                        decision.is_write && decision.outcome == Outcome::Accepted
-                    }
-                    _ => false,
-                };
-                if settings.checks.contains(Check::LockKey) && out.iter().any(is_write) {
-                    self.nodes.store_changed(self.kernel.readings(plan.run_info.service()));
-                }
-            }
+            Role::Resource(id) => self.wake_resource(plan, id, now, wake),
         }
+    }
+
+    /// Wakes a resource. One with the `lock-key` check lives in the lock service's own store, so it
+    /// consults and updates the service directly, without messages.
+    #[inline(always)]
+    fn wake_resource(&mut self, plan: &Plan, id: ResourceId, now: Readings, wake: Wake<Payload>) {
+        let settings = &plan.resources[id.index()];
+        let service = plan.run_info.service();
+
+        // The `lock-key` check of some systems compares the writer's group membership.
+        let membership = match wake {
+            Wake::Message { payload: Payload::Write(write), .. } => write.membership,
+            _ => Membership::Original,
+        };
+        let holds_lock = |grant| {
+            let service_now = self.kernel.readings(service);
+            self.nodes.holds(&plan.coordinator, service_now, grant, membership)
+        };
+        self.resources[id.index()].wake(settings, now, wake, holds_lock, &mut self.effects);
+
+        if settings.checks.contains(Check::LockKey) && self.effects.iter().any(is_accepted_write) {
+            self.nodes.store_changed(self.kernel.readings(service));
+        }
+    }
+}
+
+fn is_accepted_write(effect: &Effect<Payload, Note>) -> bool {
+    match effect {
+        Effect::Note(Note::Decided(decision)) => {
+            decision.is_write && decision.outcome == Outcome::Accepted
+        }
+        _ => false,
     }
 }

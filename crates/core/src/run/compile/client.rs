@@ -1,10 +1,14 @@
 //! Compiles client settings, programs and pauses.
+//!
+//! A client's steps become a flat *program* of operations, in which each repeat is unrolled into
+//! its rounds. Requests are numbered by kind, and that number `n` appears in message names: the
+//! second write of client A is `A.write#2`.
 
 use crate::model::client::{
     ClientSettings, Else, Op, OpKind, PinnedPause, TokenChoice, WriteElse, WriteOp,
 };
 use crate::model::service::Owner;
-use crate::run::compile::Compiler;
+use crate::run::compile::{Compiler, validated};
 use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
 use crate::scenario::{
     Action, CheckMethod, CheckStep, Client, Pause, PauseCause, PauseStart, ServedBy, Write,
@@ -20,26 +24,17 @@ impl<'a> Compiler<'a> {
     /// Compiles a client. Also adds its pauses to the kernel and its steps to the run's info.
     pub(super) fn compile_client(&mut self, client: &'a Client) -> ClientSettings {
         let flat = flatten(client);
-        let process = self.names.client(&client.name).unwrap_or(ProcessId(0));
+        let process = validated(self.names.client(&client.name));
         let program = self.compile_program(process, &flat);
 
-        let mut pinned_pauses = Vec::new();
-        for (index, pause) in client.pauses.iter().enumerate() {
-            if let PauseStart::After(step) = &pause.start
-                && let Some(step_index) = find_step(&flat, step)
-            {
-                pinned_pauses.push(PinnedPause {
-                    after_step: step_index as u16,
-                    pause: self.kernel.pauses.len() as u16,
-                });
-            }
-            self.add_pause(process, index, pause);
-        }
-        pinned_pauses.sort_compact_by_key(|pin| *pin);
+        let pinned_pauses = self.compile_pauses(process, &client.pauses, &flat);
 
         let system = self.scenario.service.system;
         let features = self.scenario.service.features();
         let lease = defaults::lease_settings(self.scenario, &client.lease);
+
+        // If the nodes are independent, as in Redlock, the client asks all of them, starting with
+        // the first. Otherwise it talks to one node.
         let uses_all_nodes = system.has_independent_nodes;
         let chosen_node = match &client.connects_to {
             Some(name) if !uses_all_nodes => self.names.node(name),
@@ -72,17 +67,41 @@ impl<'a> Compiler<'a> {
         }
     }
 
+    /// Compiles a client's unrolled steps, and describes them in the run's info.
     fn compile_program(&mut self, process: ProcessId, flat: &[FlatOp<'_>]) -> Vec<Op> {
         let mut program: Vec<Op> = Vec::with_capacity(flat.len());
         for op in flat {
             let kind = self.compile_op(op, &program);
             if let OpKind::Write(WriteOp { add: Some(amount), .. }) = kind {
-                self.run_info.additions.insert(WriteStep { client: process, n: op.n }, amount);
+                let write_step = WriteStep { client: process, n: op.n };
+                self.run_info.additions.insert(write_step, amount);
             }
             program.push(Op { kind, n: op.n, source: op.source });
         }
         self.run_info.steps.push(flat.iter().map(step_info).collect());
         program
+    }
+
+    /// Adds a client's pauses. Returns those that are pinned to a step rather than to a time, which
+    /// the client has to trigger itself, in program order.
+    fn compile_pauses(
+        &mut self,
+        process: ProcessId,
+        pauses: &[Pause],
+        flat: &[FlatOp<'_>],
+    ) -> Vec<PinnedPause> {
+        let mut pinned = Vec::new();
+        for (index, pause) in pauses.iter().enumerate() {
+            let kernel_index = self.kernel.pauses.len() as u16;
+            self.add_pause(process, index, pause);
+            if let PauseStart::After(step) = &pause.start
+                && let Some(step_index) = find_step(flat, step)
+            {
+                pinned.push(PinnedPause { after_step: step_index as u16, pause: kernel_index });
+            }
+        }
+        pinned.sort_compact_by_key(|pin| *pin);
+        pinned
     }
 
     /// Adds a pause. `index` is its position among the pauses of `process`.
@@ -136,7 +155,8 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    /// Returns the client's owner ID: the index of the first client with the same identity.
+    /// Returns the ID by which the lock service knows the client: the index of the first client
+    /// with the same identity.
     fn identity(&self, client: &'a Client) -> IdentityId {
         let ignores_identity = self.scenario.service.features().ignores_identity;
         let owner_name = |client: &'a Client| match &client.identity {
@@ -144,6 +164,7 @@ impl<'a> Compiler<'a> {
             _ => client.name.as_str(),
         };
         let mut clients = self.scenario.clients.iter();
+        // The search always succeeds, because `client` is itself in the list.
         let first = clients.position(|other| owner_name(other) == owner_name(client));
         IdentityId { name: first.unwrap_or(0) as u8, incarnation: 0 }
     }
@@ -179,31 +200,38 @@ impl<'a> Compiler<'a> {
             },
             Action::Write(write) => OpKind::Write(self.compile_write(write, preceding)),
             Action::FenceOut { client, from } => OpKind::FenceOut {
-                client: self.names.client(client).unwrap_or(ProcessId(0)),
+                client: validated(self.names.client(client)),
                 from: from.as_deref().map(|name| self.resource_id(Some(name))),
             },
             Action::Release => OpKind::Release,
-            // Repeats have already been unrolled.
-            Action::Exit | Action::Repeat { .. } => OpKind::Exit,
+            Action::Exit => OpKind::Exit,
+            Action::Repeat { .. } => unreachable!("`flatten` unrolls every repeat"),
         }
     }
 
-    /// Resolves a resource name. The default is the Raft group's register if there is a group, and
-    /// the first resource otherwise. The register's ID follows the IDs of all declared resources.
+    /// Resolves a resource name that validation has checked, or picks the default target.
     fn resource_id(&self, name: Option<&str>) -> ResourceId {
-        let register = self.scenario.resources.len() as u8;
-        let default = ResourceId(if self.scenario.group.is_some() { register } else { 0 });
-        name.and_then(|name| self.names.resource(name)).unwrap_or(default)
+        match name.and_then(|name| self.names.resource(name)) {
+            Some(resource) => resource,
+            // A Raft group's register has the ID after those of all declared resources.
+            None if self.scenario.group.is_some() => {
+                ResourceId(self.scenario.resources.len() as u8)
+            }
+            None => ResourceId(0),
+        }
     }
 
     fn compile_write(&mut self, write: &Write, preceding: &[Op]) -> WriteOp {
-        let to = self.resource_id(write.to.as_deref());
+        // The client sends the write to `recipient`, and `store` applies it. They differ only if
+        // the recipient is a Raft group whose leader forwards its writes to a resource.
+        let recipient = self.resource_id(write.to.as_deref());
         let forwards_to = self.scenario.group.as_ref().and_then(|group| group.writes_to.as_deref());
         let store = self.resource_id(write.to.as_deref().or(forwards_to));
 
         // A retry goes back to the last read of the store, or else repeats only the write.
+        let own_index = preceding.len();
         let reads_store = |op: &Op| matches!(op.kind, OpKind::Read { from, .. } if from == store);
-        let retry_from = preceding.iter().rposition(reads_store).unwrap_or(preceding.len());
+        let retry_from = preceding.iter().rposition(reads_store).unwrap_or(own_index);
 
         let keys = &mut self.run_info.keys;
         let key = write.idempotency_key.as_deref().map(|key| KeyId(intern(keys, key)));
@@ -212,16 +240,17 @@ impl<'a> Compiler<'a> {
             _ => write.value.clone(),
         };
 
-        // Every addition in a program is an operation of its own, even if it looks like an earlier
-        // one. A resource that drops it because of its key loses the amount.
+        // Equal texts normally share a value ID, and the monitors take the same value under the
+        // same key for a harmless retry. But if a program adds twice under one key, a resource that
+        // drops the second addition loses its amount. A separate ID makes that a key collision.
         let adds_under_same_key = |op: &Op| match &op.kind {
             OpKind::Write(other) => other.store == store && other.add.is_some() && other.key == key,
             _ => false,
         };
-        let needs_own_id =
+        let reuses_key_of_addition =
             write.add.is_some() && key.is_some() && preceding.iter().any(adds_under_same_key);
         let values = &mut self.run_info.values;
-        let value = if needs_own_id {
+        let value = if reuses_key_of_addition {
             values.push(text);
             values.len() as u16 - 1
         } else {
@@ -229,7 +258,7 @@ impl<'a> Compiler<'a> {
         };
 
         WriteOp {
-            to,
+            to: recipient,
             store,
             value: ValueId(value),
             add: write.add,

@@ -1,8 +1,12 @@
 //! Compiles faults and warns about those that can never take effect.
+//!
+//! A *message fault* affects one named message, whenever it is sent. Every other fault is *timed*.
+//! The kernel's list of timed faults and that of the run's info are parallel. They can be longer
+//! than the scenario's list, because one fault of a lock service can take two kernel faults.
 
 use crate::model::client::{ClientSettings, OpKind};
 use crate::model::service::{FaultEffect, ScheduledFault, ServiceFault};
-use crate::run::compile::Compiler;
+use crate::run::compile::{Compiler, validated};
 use crate::scenario::names::SERVICE;
 use crate::scenario::{Cut, Fault};
 use crate::sim::id::ProcessId;
@@ -63,9 +67,11 @@ impl Compiler<'_> {
                 self.add_timed_fault(index, setup, description);
             }
             Fault::Service { fault: keyword, node, at, duration, by } => {
+                // Validation has already rejected unknown keywords.
                 let Some(fault) = self.scenario.service.system.fault(keyword) else { return };
                 let node = self.process_id(node.as_deref().unwrap_or(SERVICE));
-                for setup in service_fault(fault, node, *at, *duration, by.unwrap_or_default()) {
+                let clock_step = by.unwrap_or_default();
+                for setup in service_fault(fault, node, *at, *duration, clock_step) {
                     self.add_service_fault(index, fault, setup);
                 }
             }
@@ -80,6 +86,7 @@ impl Compiler<'_> {
                 if let OpKind::Write(write) = &op.kind
                     && write.store != write.to
                 {
+                    // Labels sort by request first, so one range covers all messages of this write.
                     let request = MessageName::new(client, RequestKind::Write, op.n);
                     let first = MessageName { attempt: 0, reply: false, ..request };
                     let last = MessageName { attempt: u16::MAX, reply: true, ..request };
@@ -176,7 +183,9 @@ impl Compiler<'_> {
             self.warn(&format!("faults[{index}].at"), &message);
         }
 
+        // A `Custom` fault only notifies its process, which then applies the fault itself.
         let is_instantaneous = matches!(kind, FaultKind::Custom(_) | FaultKind::ClockStep(..));
+        // A crash carries its downtime in its kind rather than in `duration`.
         let reported_duration = match kind {
             FaultKind::Crash(_, restart_after) => restart_after,
             _ if is_instantaneous => None,
@@ -231,7 +240,7 @@ impl Compiler<'_> {
 
     /// Resolves a name that validation has already checked.
     fn process_id(&self, name: &str) -> ProcessId {
-        self.names.process(name).unwrap_or(ProcessId(0))
+        validated(self.names.process(name))
     }
 }
 

@@ -3,9 +3,8 @@
 use crate::model::client::{ClientSettings, Op, OpKind, TokenChoice};
 use crate::model::raft::{GroupSettings, ReplicaSettings, ScheduledTransfer};
 use crate::model::resource::{Check, ResourceSettings};
-use crate::run::compile::Compiler;
+use crate::run::compile::{Compiler, validated};
 use crate::scenario::{Group, defaults};
-use crate::sim::id::ProcessId;
 use crate::sim::protocol::SafetyRule;
 use crate::trace::GroupInfo;
 
@@ -35,10 +34,14 @@ impl Compiler<'_> {
         }
     }
 
+    /// Compiles the group's settings, and describes the group in the run's info.
     pub(super) fn compile_group(&mut self, group: &Group) -> GroupSettings {
         let leader = group.start.leader.as_deref().and_then(|name| self.names.node(name));
         let forwards_to = group.writes_to.as_deref().and_then(|name| self.names.resource(name));
         let heartbeat = group.heartbeat.unwrap_or(defaults::HEARTBEAT);
+        // An initial leader counts as having won the first election.
+        let default_term = if leader.is_some() { 1 } else { 0 };
+
         let settings = GroupSettings {
             first_replica: self.run_info.service(),
             election_timeout: group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT),
@@ -49,7 +52,7 @@ impl Compiler<'_> {
             disabled_rules: group.disabled_rules.clone(),
             writes_to: forwards_to.map(|resource| self.run_info.resource(resource)),
             leader,
-            term: group.start.term.unwrap_or(u32::from(leader.is_some())),
+            term: group.start.term.unwrap_or(default_term),
             seed: self.scenario.seed.unwrap_or_default(),
             replicas: group
                 .replicas
@@ -83,14 +86,15 @@ impl Compiler<'_> {
     fn replica_settings(&self, group: &Group, name: &str) -> ReplicaSettings {
         let start = group.start.followers.iter().find(|follower| follower.name == name);
         let transfer = group.transfers.iter().find(|transfer| transfer.from == name);
-        let node_id = |name: &str| self.names.node(name).unwrap_or(ProcessId(0));
         ReplicaSettings {
             since_heartbeat: start
                 .and_then(|start| start.since_heartbeat)
                 .unwrap_or(group.heartbeat.unwrap_or(defaults::HEARTBEAT)),
             first_timeout: start.and_then(|start| start.first_timeout),
-            transfer: transfer
-                .map(|transfer| ScheduledTransfer { at: transfer.at, to: node_id(&transfer.to) }),
+            transfer: transfer.map(|transfer| ScheduledTransfer {
+                at: transfer.at,
+                to: validated(self.names.node(&transfer.to)),
+            }),
         }
     }
 }

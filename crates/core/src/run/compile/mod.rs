@@ -1,4 +1,6 @@
 //! Compiles a scenario into a plan: resolves names, unrolls repeats and fills in defaults.
+//!
+//! The compiler runs only on a valid scenario, so every name in it refers to something that exists.
 
 mod aliases;
 mod client;
@@ -50,6 +52,7 @@ pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
     }
 
     let mut compiled = Compiler::new(scenario, until).compile();
+    // The estimate ignores waits for the lock, so a trial run may have to extend it.
     if scenario.until.is_none() {
         let mut simulator = Simulator::default();
         compiled.plan.kernel.until =
@@ -61,6 +64,7 @@ pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
 
 /// Returns a warning for each message fault that matched no message in `trace`.
 pub fn unmatched_faults(plan: &Plan, trace: &Trace) -> Vec<String> {
+    // Cross off each fault that a sent message triggered.
     let mut faults = plan.kernel.message_faults.clone();
     for record in &trace.records {
         if let RecordKind::Sent { label, to, .. } = record.kind {
@@ -122,6 +126,8 @@ impl<'a> Compiler<'a> {
         }
     }
 
+    /// Runs the passes. Their order matters, because later passes read the `kernel` and the
+    /// `run_info` that earlier ones fill in.
     fn compile(mut self) -> Compiled {
         self.compile_processes();
         self.compile_network();
@@ -169,6 +175,7 @@ impl<'a> Compiler<'a> {
         }
     }
 
+    /// Gives each process its clock, in the order of the process IDs: clients, nodes, resources.
     fn compile_processes(&mut self) {
         let service = self.run_info.service();
         let clients = self.scenario.clients.iter().map(|client| process_setup(&client.clock));
@@ -215,6 +222,13 @@ impl<'a> Compiler<'a> {
     fn warn(&mut self, path: &str, message: &str) {
         self.warnings.push(format!("{path}: {message}"));
     }
+}
+
+/// Unwraps the result of looking up a process by a name that validation has checked.
+///
+/// The lookup always succeeds. The fallback exists only so that no scenario can cause a panic.
+fn validated(process: Option<ProcessId>) -> ProcessId {
+    process.unwrap_or(ProcessId(0))
 }
 
 fn process_setup(clock: &Clock) -> ProcessSetup {

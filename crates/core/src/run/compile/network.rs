@@ -1,4 +1,7 @@
 //! Links and their delays.
+//!
+//! A resource is *hosted* if it lives in the lock service's own store, which is what lets it check
+//! the lock and write in one transaction. It shares the service's links and their faults.
 
 use crate::model::client::ClientSettings;
 use crate::model::resource::Check;
@@ -23,6 +26,7 @@ impl Compiler<'_> {
     pub(super) fn compile_network(&mut self) {
         let process_count = self.run_info.names.len();
         let network = &self.scenario.network;
+        // The delays form a square matrix, with one row for each sender.
         self.kernel.one_way = vec![network.default_one_way(); process_count * process_count];
 
         for Link { between: [a, b], one_way } in &network.links {
@@ -46,10 +50,14 @@ impl Compiler<'_> {
     pub(super) fn compile_connections(&mut self, clients: &[ClientSettings]) {
         for (id, client) in self.run_info.clients().zip(clients) {
             let LeaseSettings { retry, deadline, renew_every, .. } = client.lease;
-            // The silence began one renewal interval before the first renewal was lost.
-            let silence_left = deadline.doubt_timeout.map(|limit| {
-                limit.saturating_sub(renew_every.filter(|every| *every < limit).unwrap_or_default())
+
+            // A client gives up on a connection after `doubt_timeout` of silence. When the first
+            // renewal is lost, the silence has already lasted one renewal interval.
+            let silence_left = deadline.doubt_timeout.map(|limit| match renew_every {
+                Some(interval) if interval < limit => limit.saturating_sub(interval),
+                _ => limit,
             });
+            // Only persistent TCP sends all messages over one shared connection.
             let shared_timeout = match retry.transport {
                 Transport::Datagram => continue,
                 Transport::Tcp => None,
@@ -59,9 +67,10 @@ impl Compiler<'_> {
                 }
             };
 
+            let last_node = ProcessId(client.node.0 + client.fanout - 1);
             let event = |n| MessageName::new(id, RequestKind::Event, n).label();
             self.kernel.processes[id.index()].connections = Some(Connections {
-                servers: client.node..=ProcessId(client.node.0 + client.fanout - 1),
+                servers: client.node..=last_node,
                 timeout: retry.request_timeout.unwrap_or(Connections::KERNEL_TIMEOUT),
                 shared_timeout,
                 notifications: event(0)..=event(u16::MAX),

@@ -51,6 +51,7 @@ struct OutageEdge {
 
 /// Returns the periods in which a client cannot reach a majority of the nodes that it uses.
 fn quorum_outages(kernel: &Setup, client: ProcessId, settings: &ClientSettings) -> Vec<TimeRange> {
+    // The client uses `fanout` consecutive nodes, starting with `settings.node`.
     let mut edges = Vec::new();
     for node_index in 0..settings.fanout {
         let node = ProcessId(settings.node.0 + node_index);
@@ -87,6 +88,7 @@ fn node_outages(
     let link = Hop { from: client, to: node };
     let has_link = move |links: &[Hop]| links.contains(&link) || links.contains(&link.reversed());
     let outlasts_ttl = move |one_way: Duration| ttl.is_some_and(|ttl| one_way.times(2) >= ttl);
+
     let faults = kernel.faults.iter().filter_map(move |fault| {
         let duration = match &fault.kind {
             FaultKind::Partition(links) if has_link(links) => fault.duration,
@@ -97,8 +99,10 @@ fn node_outages(
             FaultKind::Crash(process, downtime) if *process == node => *downtime,
             _ => return None,
         };
-        Some(TimeRange::new(fault.at, duration.map_or(Instant::MAX, |length| fault.at + length)))
+        let end = duration.map_or(Instant::MAX, |duration| fault.at + duration);
+        Some(TimeRange::new(fault.at, end))
     });
+
     let pauses = kernel
         .pauses
         .iter()

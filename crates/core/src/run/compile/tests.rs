@@ -1,3 +1,5 @@
+//! Tests the plans and the warnings that scenarios compile to.
+
 use crate::model::client::{OpKind, PinnedPause};
 use crate::model::resource::Check;
 use crate::model::service::ScheduledFault;
@@ -106,11 +108,16 @@ fn pauses_refer_to_steps_by_label_or_kind() {
     );
     let plan = compiled(&text).plan;
 
-    let pin = |after_step, pause| PinnedPause { after_step, pause };
-    assert_eq!(
-        plan.clients[0].pinned_pauses,
-        [pin(1, 1), pin(1, 2), pin(4, 3), pin(6, 0), pin(6, 4)]
-    );
+    // The program is: 0 acquire, 1 check, 2 write, 3 start of the repeat, 4 write, 5 wait for the
+    // next round, 6 write. The pins are sorted by step.
+    let expected = [
+        PinnedPause { after_step: 1, pause: 1 }, // look
+        PinnedPause { after_step: 1, pause: 2 }, // check
+        PinnedPause { after_step: 4, pause: 3 }, // b
+        PinnedPause { after_step: 6, pause: 0 }, // write#3
+        PinnedPause { after_step: 6, pause: 4 }, // b#2
+    ];
+    assert_eq!(plan.clients[0].pinned_pauses, expected);
     assert!(plan.kernel.pauses[0].at.is_none());
     assert!(plan.run_info.pauses[0].pinned && !plan.run_info.pauses[5].pinned);
 }
@@ -141,6 +148,7 @@ fn run_ends_two_ttls_after_the_last_scheduled_event() {
     assert_eq!(until("", ""), seconds(20));
     assert_eq!(until(r#"{ "wait_until": "7s" }"#, ""), seconds(27));
 
+    // The program starts at 2 s, takes 4 s, and is paused for 5 s.
     let pauses = r#", "starts": "2s", "pauses": [ { "at": "1s", "for": "5s" } ]"#;
     assert_eq!(until(r#"{ "work": "3s" }, { "wait": "1s" }"#, pauses), seconds(31));
 
@@ -164,6 +172,8 @@ fn a_derived_end_beyond_the_horizon_is_an_error() {
     assert!(errors.to_string().starts_with("until: is required"), "{errors}");
 }
 
+/// A scenario with a placeholder for its faults. Its process IDs are: 0 A, 1 B, 2 service, 3
+/// storage and 4 row. The `lock-key` check puts `row` inside the lock service.
 const TEMPLATE: &str = r#"{ "leaseline": 1,
     "resources": [ { "name": "storage" }, { "name": "row", "check": "lock-key" } ],
     "network": { "one_way": "2ms", "links": [ { "between": ["service", "A"], "one_way": "7ms" } ] },

@@ -26,6 +26,7 @@ pub(super) fn estimate(scenario: &Scenario) -> Instant {
     if let Some(until) = scenario.until {
         return until;
     }
+
     let clients = scenario.clients.iter().flat_map(client_times);
     let faults = scenario.faults.iter().filter_map(fault_start);
     let resources =
@@ -34,6 +35,7 @@ pub(super) fn estimate(scenario: &Scenario) -> Instant {
         .chain(scenario.nodes().iter().flat_map(node_times));
     let transfers =
         scenario.group.iter().flat_map(|group| &group.transfers).map(|transfer| transfer.at);
+
     let instants = clients.chain(faults).chain(resources).chain(service).chain(transfers);
     instants.max().unwrap_or_default() + tail(scenario)
 }
@@ -43,11 +45,11 @@ const FALLBACK_TTL: Duration = Duration::from_seconds(10);
 
 /// Returns the time for which a run continues after its last event.
 fn tail(scenario: &Scenario) -> Duration {
-    ttl(scenario).times(2)
+    longest_ttl(scenario).times(2)
 }
 
 /// Returns the longest TTL, or the election timeout of a Raft group.
-fn ttl(scenario: &Scenario) -> Duration {
+fn longest_ttl(scenario: &Scenario) -> Duration {
     if let Some(group) = &scenario.group {
         return group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT);
     }
@@ -80,17 +82,20 @@ fn clock_step_times(clock: &Clock) -> impl Iterator<Item = Instant> {
 
 /// Sums a program's work and wait times, including the gaps between rounds of a timed repeat.
 fn total_duration(steps: &[Step]) -> Duration {
-    steps.iter().fold(Duration::ZERO, |sum, step| {
-        sum + match &step.action {
-            Action::Work(duration) | Action::Wait(duration) => *duration,
+    let mut total = Duration::ZERO;
+    for step in steps {
+        match &step.action {
+            Action::Work(duration) | Action::Wait(duration) => total += *duration,
             Action::Repeat { times, every, steps } => {
+                // Each round but the last also waits for the next one to be due.
                 let round = total_duration(steps);
                 let period = every.map_or(round, |every| every.max(round));
-                period.times(u64::from(times.saturating_sub(1))) + round
+                total += period.times(u64::from(times.saturating_sub(1))) + round;
             }
-            _ => Duration::ZERO,
+            _ => {}
         }
-    })
+    }
+    total
 }
 
 fn latest_wait_until(steps: &[Step]) -> Option<Instant> {

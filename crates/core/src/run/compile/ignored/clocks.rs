@@ -2,6 +2,9 @@
 //!
 //! An offset cancels out of every duration that a process measures. It matters only where a reading
 //! of one clock is compared with a reading of another.
+//!
+//! Some locks store a *timestamp*. One clock *stamps* the expiry when the lock is taken, and one
+//! clock is *compared* with it later. Each of them can be the server's or a client's.
 
 use crate::model::client::ClientSettings;
 use crate::model::service::{Features, KeywordSetting};
@@ -70,9 +73,9 @@ impl Compiler<'_> {
             }
         }
 
-        for &KeywordSetting { key, keyword: default } in
-            service.system.vocabulary.server_clock_settings
-        {
+        // These settings choose the clock that stamps or compares the expiry.
+        let clock_settings = service.system.vocabulary.server_clock_settings;
+        for &KeywordSetting { key, keyword: default } in clock_settings {
             let is_changed =
                 service.explicit(key).is_some_and(|value| value != SettingValue::Keyword(default));
             if is_changed && !usage.has_expiry() && !usage.holder_reads_timestamp() {
@@ -108,12 +111,17 @@ impl ClockUsage<'_> {
         holders.any(|client| client.lease.ttl.duration().is_some())
     }
 
+    /// Returns the reason that the start of a client's deadline does not matter, if there is one.
+    fn why_deadline_start_is_unused(&self, client: &ClientSettings) -> Option<&'static str> {
+        self.lease_usage(client).why_deadline_is_unused("counted_from")
+    }
+
     /// Returns whether the client checks a deadline that it computes from the lease's timestamp.
     fn reads_timestamp(&self, client: &ClientSettings) -> bool {
         let usage = self.lease_usage(client);
         // A holder whose next lock request times out also consults its deadline.
         let uses_deadline =
-            usage.why_deadline_is_unused("counted_from").is_none() || usage.acquires_twice();
+            self.why_deadline_start_is_unused(client).is_none() || usage.acquires_twice();
         client.lease.deadline.counted_from == CountedFrom::Timestamp
             && usage.acquires()
             && uses_deadline
@@ -123,6 +131,7 @@ impl ClockUsage<'_> {
         self.clients.iter().any(|client| self.reads_timestamp(client))
     }
 
+    /// Returns the reason that a client's offset has no effect, or `None` if it may have one.
     fn why_client_offset_is_unused(&self, client: &ClientSettings) -> Option<&'static str> {
         let features = self.features;
         let deadline = &client.lease.deadline;
@@ -138,41 +147,55 @@ impl ClockUsage<'_> {
             return Some(NO_TIMESTAMP);
         }
 
+        // The client compares its own clock with the lock's timestamp.
         if self.reads_timestamp(client) {
-            None
-        } else if !self.has_expiry() {
-            Some(NO_TTL)
-        } else if features.stores_client_clocks || features.compares_client_clocks {
-            None
-        } else if deadline.counted_from == CountedFrom::Timestamp {
-            self.lease_usage(client).why_deadline_is_unused("counted_from")
-        } else if self.lease_usage(client).why_deadline_is_unused("counted_from").is_none() {
+            return None;
+        }
+        if !self.has_expiry() {
+            return Some(NO_TTL);
+        }
+        // The lock service stamps or compares the expiry with the client's clock.
+        if features.stores_client_clocks || features.compares_client_clocks {
+            return None;
+        }
+
+        // The offset is unused. Name the setting that is closest to changing that.
+        let why_unused = self.why_deadline_start_is_unused(client);
+        if deadline.counted_from == CountedFrom::Timestamp {
+            why_unused
+        } else if why_unused.is_none() {
             Some("the client only measures durations; set counted_from to \"timestamp\"")
         } else {
             Some("only the lock service reads a clock; set its stamped_by to \"client\"")
         }
     }
 
+    /// Returns the reason that a server's offset has no effect, or `None` if it may have one.
     fn why_server_offset_is_unused(&self) -> Option<&'static str> {
         let features = self.features;
         if !features.has_timestamp {
-            Some(NO_TIMESTAMP)
-        } else if features.stores_client_clocks && features.compares_client_clocks {
-            Some("the clients stamp and compare the expiry with their own clocks")
-        } else if !features.stores_client_clocks && self.holder_reads_timestamp() {
-            None
-        } else if !self.has_expiry() {
-            Some(NO_TTL)
-        } else if features.stores_client_clocks
-            || features.compares_client_clocks
-            || (features.is_shared && self.node_count > 1)
-        {
-            None
-        } else {
-            Some(
-                "the same clock stamps and compares the expiry; set stamped_by or compared_by to \
-                 \"client\"",
-            )
+            return Some(NO_TIMESTAMP);
         }
+
+        let server_stamps = !features.stores_client_clocks;
+        let server_compares = !features.compares_client_clocks;
+        if !server_stamps && !server_compares {
+            return Some("the clients stamp and compare the expiry with their own clocks");
+        }
+        // A holder compares its own clock with the server's timestamp.
+        if server_stamps && self.holder_reads_timestamp() {
+            return None;
+        }
+        if !self.has_expiry() {
+            return Some(NO_TTL);
+        }
+
+        // If several nodes share the record, one can stamp it and another compare it.
+        let has_several_clocks = features.is_shared && self.node_count > 1;
+        let uses_one_clock = server_stamps && server_compares && !has_several_clocks;
+        uses_one_clock.then_some(
+            "the same clock stamps and compares the expiry; set stamped_by or compared_by to \
+             \"client\"",
+        )
     }
 }

@@ -1,4 +1,14 @@
 //! The conditions under which each lease setting takes effect.
+//!
+//! Each setting that a client sets explicitly gets at most one warning, from the first of three
+//! questions that has an answer:
+//!
+//! 1. Does the lock service lack it? See [`LeaseUsage::is_supported`].
+//! 2. Do the program or other settings make it irrelevant? See [`LeaseUsage::why_unused`].
+//! 3. Does it change something, but not what it is meant to? See [`LeaseUsage::caveat`].
+//!
+//! Settings are identified by their keys in the scenario file. The levels of `loss_detection` are
+//! ordered from least to most attentive: never, reply, deadline, event.
 
 use crate::model::client::{ClientSettings, OpKind};
 use crate::model::resource::Check;
@@ -69,6 +79,8 @@ impl Compiler<'_> {
         for &key in LeaseOverrides::KEYS {
             let Some(value) = client.lease.get(key) else { continue };
             let path = path.key(key);
+            // These settings also govern reads and writes, so even a client without a lock uses
+            // them.
             let applies_to_resources = match key {
                 "request_timeout" | "retries" | "retry_backoff" => true,
                 // A hosted resource is reached over the connection to the lock service.
@@ -125,6 +137,20 @@ impl<'a> LeaseUsage<'a> {
         self.has_step(is_acquire)
     }
 
+    fn renews(&self) -> bool {
+        self.lease.renew_every.is_some()
+    }
+
+    /// Returns whether each request goes to several nodes, of which a majority decides.
+    fn uses_quorum(&self) -> bool {
+        self.settings.fanout > 1
+    }
+
+    /// Returns whether the client sets a timer that detects a loss when its deadline passes.
+    fn has_deadline_timer(&self) -> bool {
+        self.lease.loss.loss_detection >= LossDetection::Deadline
+    }
+
     /// Returns whether the lock service ever compares this client's identity with the holder's.
     fn uses_identity(&self) -> bool {
         let LeaseSettings { renewal, ownership, .. } = self.lease;
@@ -164,7 +190,7 @@ impl<'a> LeaseUsage<'a> {
     fn retries(&self) -> bool {
         let LeaseSettings { retry, ownership, .. } = self.lease;
         retry.retries > 0
-            || (retry.connect_attempts > 1 && self.settings.fanout == 1)
+            || (retry.connect_attempts > 1 && !self.uses_quorum())
             || ownership.unknown_acquire == UnknownAcquire::Adopt
     }
 
@@ -172,10 +198,13 @@ impl<'a> LeaseUsage<'a> {
         self.settings.program.iter().filter(|op| is_acquire(&op.kind)).count() > 1
     }
 
+    /// Returns whether the client derives a deadline from its TTL. A `grace_period` of `never`,
+    /// which is stored as `None`, turns that off.
     fn ttl_sets_deadline(&self) -> bool {
         self.lease.ttl.duration().is_some() && self.lease.deadline.grace_period.is_some()
     }
 
+    /// Returns whether the client has a time after which it considers its lease expired.
     fn has_deadline(&self) -> bool {
         let deadline = &self.lease.deadline;
         let counts_from_renewal =
@@ -184,9 +213,7 @@ impl<'a> LeaseUsage<'a> {
     }
 
     fn stops_at_deadline(&self) -> bool {
-        self.lease.loss.loss_detection >= LossDetection::Deadline
-            && self.has_deadline()
-            && !self.gives_up_before_deadline()
+        self.has_deadline_timer() && self.has_deadline() && !self.gives_up_before_deadline()
     }
 
     /// Returns whether the lock service supports the client's value of the setting `key`.
@@ -211,37 +238,49 @@ impl<'a> LeaseUsage<'a> {
 
     /// Returns the reason that a supported setting cannot affect this client, if there is any.
     fn why_unused(&self, key: &str) -> Option<&'static str> {
-        let LeaseSettings { deadline, loss, retry, .. } = self.lease;
-        let renews = self.lease.renew_every.is_some();
-        let waits = self.has_step(|op| matches!(op, OpKind::Acquire { .. }));
-        let uses_interval = (renews && retry.renewal_timeout.is_none())
-            || self.has_step(|op| matches!(op, OpKind::Acquire { retry_every: None, .. }));
-        let lacks_time_limit = |op: &_| matches!(op, OpKind::Acquire { give_up_after: None, .. });
-        let rereads_record = self.features.has_client_side_expiry
-            && self.lease.renewal.renewal_mode == RenewalMode::Owner;
-        let detects_loss = loss.loss_detection != LossDetection::Never
-            || (deadline.doubt_timeout.is_some() && deadline.on_doubt == OnDoubt::Loss);
+        match key {
+            // These settings also control the takeover of a lock record.
+            "renewal_mode" | "deadline_clock" if self.features.has_client_side_expiry => None,
+            // This setting also decides whether a late response to a renewal counts.
+            "counted_from" if self.renews() && self.lease.retry.renewal_timeout.is_some() => None,
+            "after_loss" | "renewal_mode" | "renewal_timeout" | "renewal_window" | "renewed_by"
+            | "renews_until" | "on_denied_renewal"
+                if !self.renews() =>
+            {
+                Some(NEVER_RENEWS)
+            }
+            "renew_deadline" | "safety_margin" | "grace_period" | "poll_interval"
+            | "counted_from" | "deadline_clock" => self.why_deadline_is_unused(key),
+            // Each remaining key belongs to at most one of these groups.
+            _ => self
+                .why_request_setting_is_unused(key)
+                .or_else(|| self.why_step_setting_is_unused(key))
+                .or_else(|| self.why_loss_setting_is_unused(key)),
+        }
+    }
+
+    /// Like [`Self::why_unused`], for the settings that control how requests are sent and retried.
+    fn why_request_setting_is_unused(&self, key: &str) -> Option<&'static str> {
+        let retry = &self.lease.retry;
+        let waits_for_lock = self.has_step(|op| matches!(op, OpKind::Acquire { .. }));
+        // An acquire step's own keys override the client's settings.
+        let inherits_timeout =
+            self.has_step(|op| matches!(op, OpKind::Acquire { give_up_after: None, .. }));
+        let inherits_interval =
+            self.has_step(|op| matches!(op, OpKind::Acquire { retry_every: None, .. }));
+        let renewal_uses_interval = self.renews() && retry.renewal_timeout.is_none();
 
         // The first arm that matches wins, so a key's most basic reason comes first.
         Some(match key {
-            // These settings also control the takeover of a lock record.
-            "renewal_mode" | "deadline_clock" if self.features.has_client_side_expiry => {
-                return None;
+            "retry_every" if !inherits_interval && !renewal_uses_interval => {
+                "no acquire step or renewal uses this interval"
             }
-            // This setting also decides whether a late response to a renewal counts.
-            "counted_from" if renews && retry.renewal_timeout.is_some() => return None,
-            "after_loss" | "renewal_mode" | "renewal_timeout" | "renewal_window" | "renewed_by"
-            | "renews_until" | "on_denied_renewal"
-                if !renews =>
-            {
-                NEVER_RENEWS
-            }
-            "retry_every" if !uses_interval => "no acquire step or renewal uses this interval",
             "retry_jitter" | "on_unanswered_acquire" | "acquire_timeout" | "acquire_attempts"
-                if !waits =>
+                if !waits_for_lock =>
             {
                 "the client never waits for the lock"
             }
+            "acquire_timeout" if !inherits_timeout => "give_up_after overrides it",
             "connect_attempts" if retry.transport == Transport::Datagram => {
                 "the \"datagram\" transport has no connections"
             }
@@ -249,61 +288,75 @@ impl<'a> LeaseUsage<'a> {
                 "transport is not \"persistent-tcp\""
             }
             "retry_backoff" if !self.retries() => "no request is retried; set retries",
-            "acquire_timeout" if !self.has_step(lacks_time_limit) => "give_up_after overrides it",
-            "on_denied_renewal" if loss.loss_detection == LossDetection::Never => {
-                NEVER_DETECTS_LOSS
+            "waits_for" if !self.uses_quorum() => "each request goes to only one node",
+            _ => return None,
+        })
+    }
+
+    /// Like [`Self::why_unused`], for the settings that need a certain step in the program.
+    fn why_step_setting_is_unused(&self, key: &str) -> Option<&'static str> {
+        let local_check = self.lease.deadline.local_check;
+        let releases = self.has_step(|op| matches!(op, OpKind::Release))
+            || self.lease.ownership.auto_release != AutoRelease::Off;
+        // An operation "polls" if it only waits, for the lock or for time to pass.
+        let works = self.has_step(|op| !op.polls());
+
+        Some(match key {
+            "local_check" if !self.has_local_check(local_check) && !self.acquires_twice() => {
+                "the program has no local check"
             }
+            "on_reentry" if !self.acquires_twice() => "the program acquires the lock only once",
+            "on_reentry" if local_check == LocalCheck::HoldCount => {
+                "the client counts its holds instead; change local_check"
+            }
+            "release_checks" if !releases => "the client never releases the lock",
+            "work_limit" if !works => "the client only waits",
+            _ => return None,
+        })
+    }
+
+    /// Like [`Self::why_unused`], for the settings that control the reaction to a lost lease.
+    fn why_loss_setting_is_unused(&self, key: &str) -> Option<&'static str> {
+        let LeaseSettings { deadline, loss, renewal, .. } = self.lease;
+        let ignores_replies = loss.loss_detection == LossDetection::Never;
+        let treats_doubt_as_loss = deadline.on_doubt == OnDoubt::Loss;
+        let detects_silence = treats_doubt_as_loss && deadline.doubt_timeout.is_some();
+        let rereads_record =
+            self.features.has_client_side_expiry && renewal.renewal_mode == RenewalMode::Owner;
+        let uses_stop_delay =
+            loss.on_loss == OnLoss::Stop || self.has_local_check(LocalCheck::Flag);
+
+        // The first arm that matches wins, so a key's most basic reason comes first.
+        Some(match key {
+            "on_denied_renewal" | "on_rejection" if ignores_replies => NEVER_DETECTS_LOSS,
             "on_denied_renewal" if rereads_record => {
                 "the client reads the lock record again after a denial, until its deadline"
             }
-            "local_check"
-                if !self.has_local_check(deadline.local_check) && !self.acquires_twice() =>
-            {
-                "the program has no local check"
-            }
-            "waits_for" if self.settings.fanout == 1 => "each request goes to only one node",
-            "on_reentry" if !self.acquires_twice() => "the program acquires the lock only once",
-            "on_reentry" if deadline.local_check == LocalCheck::HoldCount => {
-                "the client counts its holds instead; change local_check"
-            }
-            "release_checks"
-                if !self.has_step(|op| matches!(op, OpKind::Release))
-                    && self.lease.ownership.auto_release == AutoRelease::Off =>
-            {
-                "the client never releases the lock"
-            }
-            "on_doubt"
-                if deadline.doubt_timeout.is_none() && deadline.on_doubt == OnDoubt::Loss =>
-            {
+            "on_rejection" if !self.has_fenced_resource => "no resource rejects a former holder",
+            "on_doubt" if treats_doubt_as_loss && deadline.doubt_timeout.is_none() => {
                 "the lease is never in doubt; set doubt_timeout"
             }
-            "on_loss" | "after_loss" | "stop_delay" | "in_flight" if !detects_loss => {
+            "on_loss" | "after_loss" | "stop_delay" | "in_flight"
+                if ignores_replies && !detects_silence =>
+            {
                 NEVER_DETECTS_LOSS
             }
-            "on_rejection" if loss.loss_detection == LossDetection::Never => NEVER_DETECTS_LOSS,
-            "on_rejection" if !self.has_fenced_resource => "no resource rejects a former holder",
-            "work_limit" if !self.has_step(|op| !op.polls()) => "the client only waits",
-            "stop_delay"
-                if loss.on_loss != OnLoss::Stop && !self.has_local_check(LocalCheck::Flag) =>
-            {
-                "on_loss is not \"stop\""
-            }
+            "stop_delay" if !uses_stop_delay => "on_loss is not \"stop\"",
             "after_loss" | "in_flight" if loss.on_loss == OnLoss::Ignore => "on_loss is \"ignore\"",
-            "renew_deadline" | "safety_margin" | "grace_period" | "poll_interval"
-            | "counted_from" | "deadline_clock" => return self.why_deadline_is_unused(key),
             _ => return None,
         })
     }
 
     /// Like [`Self::why_unused`], for the settings that determine the client's deadline.
     pub(super) fn why_deadline_is_unused(&self, key: &str) -> Option<&'static str> {
-        let LeaseSettings { loss, ttl, renew_every, .. } = self.lease;
-        let has_timer = loss.loss_detection >= LossDetection::Deadline;
-        let is_checked = has_timer
+        let LeaseSettings { loss, ttl, .. } = self.lease;
+        // A timer or a local check consults the deadline. So do a restart that restores the lease,
+        // a quorum lock, and the renewal of a lock whose expiry is up to the clients.
+        let is_checked = self.has_deadline_timer()
             || self.checks_clock()
             || loss.after_restart == AfterRestart::Believe
-            || self.settings.fanout > 1
-            || (self.features.has_client_side_expiry && renew_every.is_some());
+            || self.uses_quorum()
+            || (self.features.has_client_side_expiry && self.renews());
 
         Some(match key {
             "safety_margin" | "grace_period" if ttl.duration().is_none() => NO_TTL,
@@ -313,7 +366,9 @@ impl<'a> LeaseUsage<'a> {
             "poll_interval" | "counted_from" | "deadline_clock" if !self.has_deadline() => {
                 NO_DEADLINE
             }
-            "poll_interval" if !has_timer => "loss_detection is not \"deadline\" or \"event\"",
+            "poll_interval" if !self.has_deadline_timer() => {
+                "loss_detection is not \"deadline\" or \"event\""
+            }
             _ if !is_checked => {
                 "the client never checks its deadline; set loss_detection to \"deadline\" or add a \
                  local check"
@@ -324,70 +379,94 @@ impl<'a> LeaseUsage<'a> {
 
     /// Returns a warning about a setting that has side effects but does not serve its purpose.
     fn caveat(&self, key: &str) -> Option<&'static str> {
-        let LeaseSettings { deadline, loss, retry, ttl, renew_every, .. } = self.lease;
-        let from_renewal = deadline.counted_from == CountedFrom::Renewal;
-        let limit_precedes_ttl = match (deadline.renew_deadline, ttl.duration()) {
-            (Some(limit), Some(ttl)) => limit + deadline.safety_margin <= ttl,
-            _ => false,
-        };
-        let is_unchecked = loss.loss_detection < LossDetection::Deadline && !self.checks_clock();
+        match key {
+            "loss_detection" | "on_loss" | "in_flight" => self.loss_caveat(key),
+            "renew_deadline" | "safety_margin" | "grace_period" | "poll_interval"
+            | "counted_from" | "deadline_clock" => self.deadline_caveat(key),
+            "auto_release" if !self.stops_at_deadline() && !self.stops_cleanly() => Some(
+                "affects only the failover after a shutdown, because no deadline stops the client",
+            ),
+            "retry_every" | "retry_jitter" if retries_at_expiry(self.lease, self.features) => {
+                Some(RETRIES_AT_EXPIRY)
+            }
+            "renewal_window" if self.stops_before_retrying_renewal() => {
+                Some("the deadline passes before a renewal is retried")
+            }
+            "after_restart" if !self.has_deadline() => {
+                Some("only a lease with a deadline is restored; set renew_deadline")
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns whether a shutdown or an exit step stops the client.
+    fn stops_cleanly(&self) -> bool {
+        self.is_shut_down || self.has_step(|op| matches!(op, OpKind::Exit))
+    }
+
+    fn stops_before_retrying_renewal(&self) -> bool {
+        let LeaseSettings { deadline, loss, retry, .. } = self.lease;
         let retry_delay = retry.renewal_timeout.unwrap_or(retry.retry_every);
-        let retries_too_late = loss.loss_detection >= LossDetection::Deadline
+        self.has_deadline_timer()
             && loss.on_loss != OnLoss::Ignore
-            && deadline.renew_deadline.is_some_and(|limit| limit <= retry_delay);
-        // A passive client neither renews nor reacts to silence.
-        let is_passive = renew_every.is_none() && deadline.on_doubt == OnDoubt::Ignore;
-        let learns_between_steps = is_passive
-            && loss.loss_detection == LossDetection::Reply
-            && loss.stop_delay == Duration::ZERO;
+            && deadline.renew_deadline.is_some_and(|limit| limit <= retry_delay)
+    }
+
+    /// Like [`Self::caveat`], for the settings that control how a loss is detected and handled.
+    fn loss_caveat(&self, key: &str) -> Option<&'static str> {
+        let LeaseSettings { deadline, loss, .. } = self.lease;
+        let detection = loss.loss_detection;
+        // A passive client neither renews nor reacts to silence, so it learns of a loss only from
+        // the responses to the requests in its program.
+        let is_passive = !self.renews() && deadline.on_doubt == OnDoubt::Ignore;
+        let learns_between_steps =
+            is_passive && detection == LossDetection::Reply && loss.stop_delay == Duration::ZERO;
+        // It never asks the lock service, and even its release would report success.
         let is_never_told = is_passive
-            && self.features.confirms_stale_release
-            && loss.loss_detection <= LossDetection::Reply
-            && !self.has_step(|op| matches!(op, OpKind::CheckService { .. }));
-        let stops_cleanly = self.is_shut_down || self.has_step(|op| matches!(op, OpKind::Exit));
+            && detection <= LossDetection::Reply
+            && !self.has_step(|op| matches!(op, OpKind::CheckService { .. }))
+            && self.features.confirms_stale_release;
 
         Some(match key {
             "loss_detection" | "on_loss" if is_never_told => {
                 "only a renewal would reveal a loss; set renew_every"
             }
-            "auto_release" if !self.stops_at_deadline() && !stops_cleanly => {
-                "affects only the failover after a shutdown, because no deadline stops the client"
-            }
-            "retry_every" | "retry_jitter" if retries_at_expiry(self.lease, self.features) => {
-                RETRIES_AT_EXPIRY
-            }
-            "renewal_window" if retries_too_late => {
-                "the deadline passes before a renewal is retried"
-            }
             "in_flight" if learns_between_steps => {
                 "the client detects a loss only when a step ends"
             }
-            "loss_detection"
-                if loss.loss_detection == LossDetection::Reply
-                    && self.gives_up_before_deadline() =>
-            {
-                GIVES_UP_BEFORE_DEADLINE
-            }
+            "loss_detection" => match detection {
+                LossDetection::Reply if self.gives_up_before_deadline() => GIVES_UP_BEFORE_DEADLINE,
+                LossDetection::Deadline if !self.has_deadline() => NO_DEADLINE,
+                _ => return None,
+            },
+            _ => return None,
+        })
+    }
+
+    /// Like [`Self::caveat`], for the settings that determine the client's deadline.
+    fn deadline_caveat(&self, key: &str) -> Option<&'static str> {
+        let deadline = &self.lease.deadline;
+        let from_renewal = deadline.counted_from == CountedFrom::Renewal;
+        let limit_precedes_ttl = match (deadline.renew_deadline, self.lease.ttl.duration()) {
+            (Some(limit), Some(ttl)) => limit + deadline.safety_margin <= ttl,
+            _ => false,
+        };
+        let is_unchecked = !self.has_deadline_timer() && !self.checks_clock();
+
+        Some(match key {
             "renew_deadline" | "safety_margin" | "grace_period" | "poll_interval"
                 if self.gives_up_before_deadline() =>
             {
                 GIVES_UP_BEFORE_DEADLINE
             }
-            "loss_detection"
-                if loss.loss_detection == LossDetection::Deadline && !self.has_deadline() =>
-            {
-                NO_DEADLINE
-            }
-            "after_restart" if !self.has_deadline() => {
-                "only a lease with a deadline is restored; set renew_deadline"
-            }
-            "counted_from" if from_renewal && renew_every.is_none() => NEVER_RENEWS,
+            "counted_from" if from_renewal && !self.renews() => NEVER_RENEWS,
             "safety_margin" | "grace_period" if from_renewal && !self.checks_clock() => {
                 "does not stop a client that counts from \"renewal\"; set renew_deadline instead"
             }
             "safety_margin" | "grace_period" if !from_renewal && limit_precedes_ttl => {
                 "does not move the deadline, because renew_deadline comes first"
             }
+            // This setting also controls the takeover of a lock record.
             "deadline_clock" if self.features.has_client_side_expiry => return None,
             "renew_deadline" | "safety_margin" | "grace_period" | "counted_from"
             | "deadline_clock"

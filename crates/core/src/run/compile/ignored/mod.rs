@@ -79,6 +79,7 @@ impl Compiler<'_> {
             }
         }
 
+        // The server can limit one of its settings to an `effective` value.
         if let Some(CappedSetting { key, effective }) = features.capped_setting
             && service.explicit(key).is_some_and(|value| value != SettingValue::Duration(effective))
         {
@@ -91,6 +92,8 @@ impl Compiler<'_> {
         }
     }
 
+    /// Checks the settings of the client library, which act only through the general settings
+    /// (`keys`) that the preset derives from them.
     fn check_preset(&mut self, path: &Path<'_>, features: Features) {
         let service = &self.scenario.service;
         let clients = &self.scenario.clients;
@@ -115,7 +118,9 @@ impl Compiler<'_> {
             }
         }
 
-        if let Some(name) = service.setting_name("ttl").filter(|_| !is_overridden(&"ttl")) {
+        if let Some(name) = service.setting_name("ttl")
+            && !is_overridden(&"ttl")
+        {
             self.check_ttl(path.key(name), service.default_ttl(), features);
         }
     }
@@ -260,7 +265,8 @@ impl Compiler<'_> {
         }
     }
 
-    /// Checks the pauses of the process at `path`.
+    /// Checks the pauses of the process at `path`. `handles_renewals` is whether the process sends
+    /// or serves renewals, without which a pause of only its renewer does nothing.
     fn check_pauses(&mut self, path: &Path<'_>, pauses: &[Pause], handles_renewals: bool) {
         let list = path.key("pauses");
         for (index, pause) in pauses.iter().enumerate() {
