@@ -367,7 +367,8 @@ impl Trace {
         &self.records[id.index()]
     }
 
-    /// Follows a record's causes back to the nearest `Sent` record.
+    /// Follows a record's causes back to the nearest `Sent` record. For a resource's decision, that
+    /// is the request that it decided on.
     pub fn originating_request(&self, record: &Record) -> Option<&Record> {
         let mut cause = record.cause?;
         loop {

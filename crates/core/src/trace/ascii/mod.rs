@@ -1,4 +1,7 @@
 //! Renders a run as plain text, for terminals and golden tests.
+//!
+//! Time runs from left to right, one character per cell. Each process has a *lane* of one or more
+//! rows. [`LEGEND`] explains the characters.
 
 mod group;
 
@@ -38,47 +41,25 @@ pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
     let longest_name = run_info.names.iter().map(|name| name.width()).max().unwrap_or(0);
     let label_width = longest_name.clamp(MIN_NAME_WIDTH, MAX_NAME_WIDTH) + NAME_GAP;
     let scale = Scale { end: history.end, width: COLUMNS - label_width };
+    let lease = lease_row(run_info, &scale, history);
 
     let mut text = String::new();
-    // A lane's name is written next to its first row.
-    let mut lane = |name: &str, rows: &[Row]| {
-        for (index, row) in rows.iter().enumerate() {
-            let name = if index == 0 { name } else { "" };
-            let line = padded(lane_name(name), label_width) + &row.text();
-            text.push_str(line.trim_end());
-            text.push('\n');
-        }
-    };
-
-    lane("", &axis(&scale, run_info.time));
-    let lease = lease_row(run_info, &scale, history);
+    append_lane(&mut text, "", &axis(&scale, run_info.time), label_width);
     for process in run_info.clients().chain(run_info.nodes()).chain(run_info.resources()) {
-        let name = run_info.name(process);
-        let pause_marks = pause_row(run_info, &scale, history, process);
-        match (run_info.role(process), &history.group) {
-            (Role::Client, None) => lane(name, &client_rows(&scale, history, process, pause_marks)),
-            (Role::Client, Some(group)) => {
-                lane(name, &[group::client_row(&scale, history, group, process).over(pause_marks)]);
-            }
-            (Role::Service, Some(group)) => {
-                let role = group::role_row(&scale, group, process);
-                lane(name, &[pause_marks.over(role), group::lease_row(&scale, group, process)]);
-            }
-            // The lease is drawn once, whichever node granted it.
-            (Role::Service, None) if process == run_info.service() => {
-                lane(name, &[lease.clone().over(pause_marks)]);
-                for (index, row) in queue_rows(run_info, &scale, history).into_iter().enumerate() {
-                    lane(if index == 0 { " next" } else { " then" }, &[row]);
-                }
-            }
-            (Role::Service, None) => lane(name, &[pause_marks]),
-            (Role::Resource(_), _) => {
-                lane(name, &[resource_row(run_info, &scale, history, process).over(pause_marks)]);
+        let rows = process_rows(run_info, &scale, history, process, &lease);
+        append_lane(&mut text, run_info.name(process), &rows, label_width);
+
+        // The lock's queue goes below the lease.
+        if history.group.is_none() && process == run_info.service() {
+            for (position, row) in queue_rows(run_info, &scale, history).into_iter().enumerate() {
+                let name = if position == 0 { " next" } else { " then" };
+                append_lane(&mut text, name, &[row], label_width);
             }
         }
     }
 
     text.push_str(if history.group.is_some() { group::LEGEND } else { LEGEND });
+    // Explain the rare marks only if they occur.
     for (mark, meaning) in [(':', OVERTIME_LEGEND), ('%', LOCK_DELAY_LEGEND)] {
         if lease.cells.contains(&mark) {
             text.push_str(meaning);
@@ -87,6 +68,45 @@ pub fn ascii(run_info: &RunInfo, trace: &Trace, history: &History) -> String {
     text.push('\n');
     append_events(&mut text, run_info, trace, history, label_width);
     text
+}
+
+/// Appends the rows of a lane, with its name next to the first one.
+fn append_lane(text: &mut String, name: &str, rows: &[Row], label_width: usize) {
+    for (index, row) in rows.iter().enumerate() {
+        let label = if index == 0 { lane_name(name) } else { "" };
+        let line = padded(label, label_width) + &row.text();
+        text.push_str(line.trim_end());
+        text.push('\n');
+    }
+}
+
+/// Draws the lane of one process. `lease` is the row that shows the actual holders.
+fn process_rows(
+    run_info: &RunInfo,
+    scale: &Scale,
+    history: &History,
+    process: ProcessId,
+    lease: &Row,
+) -> Vec<Row> {
+    let pause_marks = pause_row(run_info, scale, history, process);
+    match (run_info.role(process), &history.group) {
+        (Role::Client, None) => client_rows(scale, history, process, pause_marks).into(),
+        (Role::Client, Some(group)) => {
+            vec![group::client_row(scale, history, group, process).over(pause_marks)]
+        }
+        (Role::Service, Some(group)) => {
+            let role = group::role_row(scale, group, process);
+            vec![pause_marks.over(role), group::lease_row(scale, group, process)]
+        }
+        // The lease is drawn once, whichever node granted it.
+        (Role::Service, None) if process == run_info.service() => {
+            vec![lease.clone().over(pause_marks)]
+        }
+        (Role::Service, None) => vec![pause_marks],
+        (Role::Resource(_), _) => {
+            vec![resource_row(run_info, scale, history, process).over(pause_marks)]
+        }
+    }
 }
 
 /// A mapping from instants to columns.
@@ -230,9 +250,9 @@ fn axis(scale: &Scale, time: TimeFormat) -> [Row; 2] {
     while at <= scale.end {
         let number = time.exact(at).replace('\u{a0}', "");
         let column = scale.column(at);
-        // Keep a blank column between labels.
-        let before = column.saturating_sub(1);
-        if numbers.has_room(before, column - before + number.chars().count()) {
+        // Keep a blank column before each label, unless it is at the left edge.
+        let margin = column.min(1);
+        if numbers.has_room(column - margin, margin + number.chars().count()) {
             numbers.write(column, &number);
         }
         ticks.cells[column] = '|';
@@ -339,6 +359,7 @@ fn lease_row(run_info: &RunInfo, scale: &Scale, history: &History) -> Row {
     for grant in &history.grants {
         let token = grant.token.map_or(String::new(), |token| token.to_string());
         let labels = [format!("[{token} {}", run_info.name(grant.client)), format!("[{token}")];
+        // A grant has several periods if it was revived. Only the last can still be open.
         for (index, &range) in grant.held.iter().enumerate() {
             let is_last = index + 1 == grant.held.len();
             let has_ended = !is_last || grant.ended.is_some();
@@ -387,6 +408,7 @@ fn resource_row(run_info: &RunInfo, scale: &Scale, history: &History, resource: 
         row.put(scale, operation.decided_at, mark);
     }
 
+    // Write the tokens in a second pass, so that they take only cells that no mark needs.
     let mut last_shown = None;
     for operation in operations {
         let token = operation.token.filter(|_| run_info.sees_tokens(resource));

@@ -1,4 +1,7 @@
 //! Descriptions of individual records.
+//!
+//! Each description is a clause in the present tense. Its `subject` is the name of the record's
+//! process, or is empty if the caller displays that name separately.
 
 use crate::sim::id::{FencingToken, GrantId, ProcessId, StepId};
 use crate::sim::kernel::Thread;
@@ -186,6 +189,8 @@ impl EventFormatter<'_> {
         let to = process(self.run_info, message.to);
         let again = if message.name.attempt > 1 { " again" } else { "" };
         match &message.payload {
+            // Some locks release in two steps, and the first reads the record as a lock request
+            // does.
             Payload::Acquire { .. } if message.name.kind == RequestKind::Release => {
                 format!("{subject} reads the lock record in order to release it")
             }
@@ -298,6 +303,7 @@ impl EventFormatter<'_> {
             Note::Checked { at_service: true, holds: false } => {
                 format!("{subject} learns that it does not hold the lease")
             }
+            // The remaining checks are local.
             Note::Checked { holds, .. } if !self.run_info.checks_clock(record.process) => {
                 format!("{subject} asks its library whether it holds the lease: {}", yes_no(*holds))
             }
@@ -348,17 +354,17 @@ impl EventFormatter<'_> {
         }
     }
 
-    /// Describes a note of a lock service node or Raft replica. `refers_to` is the end of the
-    /// lease, delay or promise that the note is about.
+    /// Describes a note of a lock service node or Raft replica. `ends_at` is the end of the lease,
+    /// delay or promise that the note is about.
     fn service_note(
         &self,
         record: &Record,
         subject: &str,
         note: &Note,
-        refers_to: Option<Instant>,
+        ends_at: Option<Instant>,
     ) -> String {
         let name = |client| self.run_info.name(client);
-        let until = match refers_to {
+        let until = match ends_at {
             Some(at) => format!("until {}", self.instant(at)),
             None => "with no expiry".to_owned(),
         };
@@ -386,7 +392,7 @@ impl EventFormatter<'_> {
             }
             Note::Renewed { grant } => {
                 let holder = self.holder(*grant);
-                match refers_to {
+                match ends_at {
                     Some(_) => format!("{subject} renews {holder}'s lease {until}"),
                     None => format!("{subject} renews {holder}'s lease"),
                 }
@@ -420,9 +426,10 @@ impl EventFormatter<'_> {
                 )
             }
             Note::Raft(note) => {
-                let has_end = refers_to.is_some();
+                let has_end = ends_at.is_some();
                 group::describe_note(self.run_info, subject, note, has_end, &until)
             }
+            // `Self::note` has described all other notes.
             _ => String::new(),
         }
     }

@@ -112,12 +112,13 @@ pub fn sentence(run_info: &RunInfo, clause: &str) -> String {
 
 /// Capitalizes a clause. A name at its start keeps its spelling, as in [`leading_name`].
 pub fn sentence_case(run_info: &RunInfo, clause: &str) -> String {
-    let is_leading = |name: &str| {
+    let starts_with_name = |name: &str| {
         clause.strip_prefix(name).is_some_and(|rest| rest.starts_with([' ', '\'', ',']))
     };
-    let mut names = run_info.names.iter().filter(|name| *name != DEFAULT_RESOURCE);
-    let is_product = is_leading(&service_heading(run_info));
-    if is_product || names.any(|name| is_leading(name)) {
+    let mut user_names = run_info.names.iter().filter(|name| *name != DEFAULT_RESOURCE);
+    // A product name, such as "etcd", keeps its spelling too.
+    let starts_with_product = starts_with_name(&service_heading(run_info));
+    if starts_with_product || user_names.any(|name| starts_with_name(name)) {
         clause.to_owned()
     } else {
         capitalized(clause)
@@ -199,6 +200,7 @@ pub fn activity(run_info: &RunInfo, client: ProcessId, activity: Activity) -> St
         ClientStatus::Step(step) => match step_kind(step) {
             "work" => "working".to_owned(),
             "wait" | "wait_until" => "waiting".to_owned(),
+            // Any other step goes by its keyword, as in "try acquire".
             kind => kind.replace('_', " "),
         },
     };

@@ -1,4 +1,7 @@
 //! Builds a [`History`] from the records.
+//!
+//! The builder makes one pass over the trace. A period, such as a wait or a belief, is first added
+//! as lasting to the end of the run, and is cut short when the record that ends it arrives.
 
 use std::collections::BTreeMap;
 
@@ -48,7 +51,7 @@ impl History {
             run_info,
             trace,
             history,
-            message_indices: vec![0; trace.records.len()],
+            message_indices: vec![None; trace.records.len()],
             requests: BTreeMap::new(),
             active_grants: Vec::new(),
             abandoned_grants: Vec::new(),
@@ -66,14 +69,15 @@ struct Builder<'a> {
     run_info: &'a RunInfo,
     trace: &'a Trace,
     history: History,
-    /// The index into `history.messages` for each `Sent` record.
-    message_indices: Vec<u32>,
+    /// For each record, its message's index in `history.messages`, if it is a `Sent` record.
+    message_indices: Vec<Option<u32>>,
     /// The latest request with each label to each recipient.
     requests: BTreeMap<(Label, ProcessId), RecordId>,
     /// The grants that have not ended. There are several only if mutual exclusion has failed.
     active_grants: Vec<GrantId>,
     /// The grants whose holders exceeded their work limit.
     abandoned_grants: Vec<GrantId>,
+    /// The token of the last grant, unless the lock service has lost its counter since.
     newest_token: Option<FencingToken>,
     /// One tracker per client.
     trackers: Vec<ActivityTracker>,
@@ -116,17 +120,6 @@ impl Builder<'_> {
             RecordKind::ClockStepped { by } => {
                 self.history.clock_steps.push(ClockJump { process, at, by, record: record_id });
             }
-            RecordKind::Note {
-                note: ref note @ Note::Exited { reason: ExitCause::Shutdown },
-                ..
-            } => {
-                self.start_outage(record);
-                self.on_client_note(record, note);
-            }
-            RecordKind::Note { note: ref note @ Note::WorkLimitExceeded { grant }, .. } => {
-                self.abandoned_grants.push(grant);
-                self.on_client_note(record, note);
-            }
             RecordKind::Note { ref note, refers_to } => match self.run_info.role(process) {
                 Role::Client => self.on_client_note(record, note),
                 Role::Service => self.on_service_note(record, note, refers_to),
@@ -156,7 +149,7 @@ impl Builder<'_> {
             None
         };
 
-        self.message_indices[record.number.index()] = self.history.messages.len() as u32;
+        self.message_indices[record.number.index()] = Some(self.history.messages.len() as u32);
         self.history.messages.push(Message {
             record: record.number,
             name,
@@ -210,12 +203,14 @@ impl Builder<'_> {
         }
     }
 
+    /// Handles the delivery or the `loss` of the message whose `Sent` record is `sent`.
     fn on_arrival(&mut self, sent: RecordId, record: &Record, loss: Option<LossCause>) {
         let arrival = Arrival { at: record.at, loss, record: record.number };
-        let index = self.message_indices[sent.index()] as usize;
-        let Some(message) = self.history.messages.get_mut(index) else { return };
+        let Some(index) = self.message_indices[sent.index()] else { return };
+        let message = &mut self.history.messages[index as usize];
         if message.arrival.is_some() {
-            return message.duplicates.push(arrival);
+            message.duplicates.push(arrival);
+            return;
         }
 
         message.arrival = Some(arrival);
@@ -225,45 +220,73 @@ impl Builder<'_> {
         }
     }
 
-    fn on_service_note(&mut self, record: &Record, note: &Note, refers_to: Option<Instant>) {
+    /// Handles a note of the lock service. `until` is the end of the period that the note starts: a
+    /// lease or a lock-delay.
+    fn on_service_note(&mut self, record: &Record, note: &Note, until: Option<Instant>) {
         let at = record.at;
-        let record_id = record.number;
-        // Intervals extend to the end of the run until a record closes them.
-        let end = self.history.end;
-        let grants = &mut self.history.grants;
         match *note {
-            Note::Granted { grant: grant_id, client, token } => {
-                grants.push(Grant {
-                    id: grant_id,
-                    client,
-                    token,
-                    at,
-                    first_expiry: refers_to,
-                    expires_at: refers_to,
-                    ended: None,
-                    end_record: None,
-                    held: vec![TimeRange::new(at, end)],
-                    renewals: Vec::new(),
-                    lapses: Vec::new(),
-                    record: record_id,
-                });
-                self.active_grants.push(grant_id);
-                self.newest_token = token;
-                self.dequeue(client, at);
+            Note::Granted { grant, client, token } => {
+                self.on_granted(record, grant, client, token, until);
             }
             Note::Renewed { grant } => {
-                let Some(grant) = grants.get_mut(grant.index()) else { return };
-                grant.expires_at = refers_to;
-                grant.renewals.push(GrantRenewal { at, record: record_id });
+                if let Some(grant) = self.history.grants.get_mut(grant.index()) {
+                    grant.renewals.push(GrantRenewal { at, record: record.number });
+                }
+                self.set_expiry(grant, at, until);
             }
-            Note::TtlReset { grant } => {
-                let Some(grant) = grants.get_mut(grant.index()) else { return };
-                grant.expires_at = refers_to;
+            Note::TtlReset { grant } => self.set_expiry(grant, at, until),
+            Note::GrantEnded { grant, by } => self.on_grant_ended(record, grant, by),
+            Note::GrantRevived { grant } => self.on_grant_revived(record, grant, until),
+            Note::Queued { client, token, is_fifo } => self.enqueue(record, client, token, is_fifo),
+            Note::Dequeued { client } => self.dequeue(client, at),
+            Note::LockDelayed => {
+                let delay = TimeRange::new(at, until.unwrap_or(self.history.end));
+                self.history.lock_delays.push(delay);
             }
-            Note::GrantEnded { grant, by } => return self.on_grant_ended(record, grant, by),
-            Note::GrantRevived { grant } => return self.on_grant_revived(record, grant, refers_to),
-            _ => return self.on_queue_note(record, note, refers_to),
+            Note::Denied { client, request, reason } => {
+                if request == RequestKind::Acquire {
+                    self.dequeue(client, at);
+                }
+                let denial = DeniedRequest { at, client, request, reason, record: record.number };
+                self.history.denials.push(denial);
+            }
+            _ => {}
         }
+    }
+
+    fn on_granted(
+        &mut self,
+        record: &Record,
+        id: GrantId,
+        client: ProcessId,
+        token: Option<FencingToken>,
+        expires_at: Option<Instant>,
+    ) {
+        let at = record.at;
+        self.history.grants.push(Grant {
+            id,
+            client,
+            token,
+            at,
+            first_expiry: expires_at,
+            expires_at,
+            ended: None,
+            end_record: None,
+            held: vec![TimeRange::new(at, self.history.end)],
+            renewals: Vec::new(),
+            lapses: Vec::new(),
+            record: record.number,
+        });
+
+        self.active_grants.push(id);
+        self.newest_token = token;
+        self.dequeue(client, at);
+        self.record_service_state(at);
+    }
+
+    fn set_expiry(&mut self, grant_id: GrantId, at: Instant, expires_at: Option<Instant>) {
+        let Some(grant) = self.history.grants.get_mut(grant_id.index()) else { return };
+        grant.expires_at = expires_at;
         self.record_service_state(at);
     }
 
@@ -315,35 +338,27 @@ impl Builder<'_> {
         self.record_service_state(record.at);
     }
 
-    /// Handles the service notes that change no grant: queueing, lock-delays and denials.
-    fn on_queue_note(&mut self, record: &Record, note: &Note, refers_to: Option<Instant>) {
-        let at = record.at;
-        let record = record.number;
-        let end = self.history.end;
-        match *note {
-            // A client that retries while awaiting a notification keeps its existing entry. A FIFO
-            // queue always gets a new entry, because a restarted client can be queued twice.
-            Note::Queued { client, token, is_fifo }
-                if is_fifo || self.history.waiters_at(at).all(|waiter| waiter.client != client) =>
-            {
-                let range = TimeRange::new(at, end);
-                let waiter =
-                    Waiter { client, in_queue: is_fifo, token, range, record, has_ended: false };
-                self.history.waiters.push(waiter);
-            }
-            Note::Dequeued { client } => self.dequeue(client, at),
-            Note::LockDelayed => {
-                let delay = TimeRange::new(at, refers_to.unwrap_or(end));
-                self.history.lock_delays.push(delay);
-            }
-            Note::Denied { client, request, reason } => {
-                if request == RequestKind::Acquire {
-                    self.dequeue(client, at);
-                }
-                self.history.denials.push(DeniedRequest { at, client, request, reason, record });
-            }
-            _ => {}
+    /// Adds a waiter, which is either in a first-in, first-out queue or awaits a notification.
+    fn enqueue(
+        &mut self,
+        record: &Record,
+        client: ProcessId,
+        token: Option<FencingToken>,
+        is_fifo: bool,
+    ) {
+        // A client that retries while awaiting a notification keeps its existing entry. A FIFO
+        // queue always gets a new entry, because a restarted client can be queued twice.
+        if !is_fifo && self.history.waiters_at(record.at).any(|waiter| waiter.client == client) {
+            return;
         }
+        self.history.waiters.push(Waiter {
+            client,
+            in_queue: is_fifo,
+            token,
+            range: TimeRange::new(record.at, self.history.end),
+            record: record.number,
+            has_ended: false,
+        });
     }
 
     fn dequeue(&mut self, client: ProcessId, at: Instant) {
@@ -354,6 +369,7 @@ impl Builder<'_> {
         }
     }
 
+    /// Appends the lock service's current state, after a change at `since`.
     fn record_service_state(&mut self, since: Instant) {
         let grant = self.active_grants.iter().copied().max();
         let expires_at = grant.and_then(|grant| self.history.grant(grant)?.expires_at);
@@ -400,11 +416,12 @@ impl Builder<'_> {
                 let read = cache_read(record, self.run_info.resource(resource));
                 self.history.reads.push(read);
             }
+            Note::WorkLimitExceeded { grant } => self.abandoned_grants.push(grant),
             Note::ProgramEnded => client.program_end = Some(at),
             Note::ProgramRestarted => client.program_end = None,
             Note::ShutdownStarted => client.program_end = client.program_end.or(Some(at)),
-            // The program ended when the shutdown started.
-            Note::Exited { reason: ExitCause::Shutdown } => {}
+            // The program ended when the shutdown started, but the process is down only now.
+            Note::Exited { reason: ExitCause::Shutdown } => self.start_outage(record),
             Note::Exited { .. } => {
                 client.program_end = Some(at);
                 self.stop_waiting(record);
@@ -437,6 +454,7 @@ impl Builder<'_> {
             Note::FenceForgotten => {
                 let index = self.run_info.resource_index(record.process);
                 let fences = &mut self.history.resources[index].fences;
+                // Before its first operation, a resource has no fence in the history to reset.
                 if !fences.is_empty() {
                     fences.push(Fence { since: record.at, highest: FencingToken::default() });
                 }
@@ -446,6 +464,7 @@ impl Builder<'_> {
     }
 
     fn on_decision(&mut self, record: &Record, decision: &Decision) {
+        // The request comes from the client, or from the Raft leader that forwarded it.
         let request = self.trace.originating_request(record);
         let at = record.at;
         let resource = record.process;
@@ -469,6 +488,7 @@ impl Builder<'_> {
             reason: decision.reason,
             highest_before: decision.highest_before,
             highest_after: decision.highest_after,
+            // The monitors set these three flags later.
             stale: false,
             is_redundant: false,
             late: false,

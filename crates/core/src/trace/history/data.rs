@@ -71,8 +71,10 @@ impl History {
                 if !write.is_redundant {
                     expected += addition.amount;
                 }
+                // The client added to the version that it had seen, which may be outdated.
                 balances[addition.base as usize].actual + addition.amount
             } else {
+                // A value that is not a number stores 0. Compiling the scenario warns about it.
                 let number = numeric.parse(&write.value).unwrap_or(0);
                 if !write.stale && !write.is_redundant {
                     expected = number;

@@ -1,4 +1,8 @@
 //! The history of a Raft group: roles, leases, promises and register operations.
+//!
+//! A leader sends its heartbeats in numbered *rounds*. A follower that hears one *promises* not to
+//! vote for a new leader for a while. Once a majority has acknowledged a round, the leader has a
+//! *lease* that counts from the start of that round.
 
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::Label;
@@ -203,6 +207,7 @@ struct Builder<'a> {
     end: Instant,
     /// The start time of each heartbeat round, indexed by process.
     rounds: Vec<Vec<RoundStart>>,
+    /// The values of the committed writes, which responses refer to by log index.
     values: Vec<CommittedValue>,
     /// Each client's attempt in flight. The client ignores responses to earlier attempts.
     pending: Vec<Option<MessageName>>,
@@ -280,9 +285,10 @@ impl Builder<'_> {
         }
     }
 
-    fn on_note(&mut self, record: &Record, note: &RaftNote, refers_to: Option<Instant>) {
-        let Record { process: replica, at, number: record, .. } = *record;
-        let until = refers_to.unwrap_or(at);
+    /// Handles a replica's note. `until` is the end of the promise or lease that the note starts.
+    fn on_note(&mut self, record: &Record, note: &RaftNote, until: Option<Instant>) {
+        let replica = record.process;
+        let at = record.at;
         match *note {
             RaftNote::RoleChanged { role, term } => {
                 self.end_role(replica, at);
@@ -291,52 +297,75 @@ impl Builder<'_> {
                     self.end_promises(replica, at);
                 }
                 let range = TimeRange::new(at, self.end);
-                self.group.roles.push(RoleSpan { replica, role, term, range, record });
+                let span = RoleSpan { replica, role, term, range, record: record.number };
+                self.group.roles.push(span);
             }
             RaftNote::Promised { leader } => {
-                let range = TimeRange::new(at, until);
+                let range = TimeRange::new(at, until.unwrap_or(at));
                 self.group.promises.push(Promise { replica, leader, range, is_canceled: false });
             }
-            // A round without an end time earned no lease.
-            RaftNote::RoundAcked { .. } if refers_to.is_none() => {}
             RaftNote::RoundAcked { term, round } => {
-                let mut rounds = self.rounds[replica.index()].iter().rev();
-                let start = rounds.find(|start| start.round == round).map_or(at, |start| start.at);
-                self.group.leases.push(LeaseSpan {
-                    leader: replica,
-                    term,
-                    range: TimeRange::new(start, until),
-                    acked_at: at,
-                    record,
-                });
+                // A round without an end time earned no lease.
+                if let Some(expires_at) = until {
+                    self.add_lease(record, term, round, expires_at);
+                }
             }
             RaftNote::LeaseChecked { valid } => {
                 self.group.lease_checks.push(LeaseCheck { replica, at, is_valid: valid })
             }
-            RaftNote::Applied { index, entry } => {
-                let Command::Write { client, n, value } = entry.command else { return };
-                // Keep only the first time a write is applied. Every replica applies it, and the
-                // log may contain it more than once.
-                if self.group.writes.iter().any(|write| (write.client, write.n) == (client, n)) {
-                    return;
-                }
-
-                self.group.writes.push(CommittedWrite { index, client, n, at, replica, record });
-                let value = self.run_info.value(value).to_owned();
-                self.values.push(CommittedValue { log_index: index, value });
-                if let Some(operation) = self.operation(client, RequestKind::Write, n) {
-                    operation.version = Some(index);
-                }
-            }
+            RaftNote::Applied { index, entry } => self.on_applied(record, index, entry.command),
             RaftNote::ReadServed { client, n, quorum_confirmed } => {
                 if let Some(operation) = self.operation(client, RequestKind::Read, n) {
                     operation.quorum_confirmed = quorum_confirmed;
                 }
             }
             RaftNote::TransferStarted { to, keeps_lease } => {
-                let transfer = LeaderTransfer { leader: replica, to, at, keeps_lease, record };
-                self.group.transfers.push(transfer);
+                self.group.transfers.push(LeaderTransfer {
+                    leader: replica,
+                    to,
+                    at,
+                    keeps_lease,
+                    record: record.number,
+                });
             }
+        }
+    }
+
+    /// Adds the lease that a leader gets when `round` reaches a quorum.
+    fn add_lease(&mut self, record: &Record, term: u32, round: u32, expires_at: Instant) {
+        let leader = record.process;
+        let start = self.rounds[leader.index()].iter().rfind(|start| start.round == round);
+        let started_at = start.map_or(record.at, |start| start.at);
+        self.group.leases.push(LeaseSpan {
+            leader,
+            term,
+            range: TimeRange::new(started_at, expires_at),
+            acked_at: record.at,
+            record: record.number,
+        });
+    }
+
+    /// Handles a replica's application of the log entry at `index`.
+    fn on_applied(&mut self, record: &Record, index: u32, command: Command) {
+        let Command::Write { client, n, value } = command else { return };
+        // Keep only the first time a write is applied. Every replica applies it, and the log may
+        // contain it more than once.
+        if self.group.writes.iter().any(|write| write.client == client && write.n == n) {
+            return;
+        }
+
+        self.group.writes.push(CommittedWrite {
+            index,
+            client,
+            n,
+            at: record.at,
+            replica: record.process,
+            record: record.number,
+        });
+        let value = self.run_info.value(value).to_owned();
+        self.values.push(CommittedValue { log_index: index, value });
+        if let Some(operation) = self.operation(client, RequestKind::Write, n) {
+            operation.version = Some(index);
         }
     }
 
@@ -404,6 +433,7 @@ impl Builder<'_> {
             return;
         }
 
+        // Nothing is found for the initial value, which a read already has.
         let committed = self.values.iter().find(|committed| committed.log_index == version);
         let value = committed.map(|committed| committed.value.clone());
         let Some(operation) = self.operation(name.client, name.kind, name.n) else { return };

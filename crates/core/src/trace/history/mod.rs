@@ -191,24 +191,25 @@ impl History {
         let TimeRange { mut from, to: end } = belief.range;
         let periods = self.grant(belief.grant).map_or(&[][..], |grant| &grant.held);
 
+        let wrong = |from, to| BeliefPart { range: TimeRange::new(from, to), is_correct: false };
+        let correct = |from, to| BeliefPart { range: TimeRange::new(from, to), is_correct: true };
+
         // `from` advances to the end of each part.
         let mut parts = Vec::new();
         for held in periods.iter().filter(|held| held.from < end) {
             // The belief is wrong before this period, and correct during it.
             if from < held.from {
-                parts
-                    .push(BeliefPart { range: TimeRange::new(from, held.from), is_correct: false });
+                parts.push(wrong(from, held.from));
                 from = held.from;
             }
             let held_until = held.to.min(end);
             if from < held_until {
-                parts
-                    .push(BeliefPart { range: TimeRange::new(from, held_until), is_correct: true });
+                parts.push(correct(from, held_until));
                 from = held_until;
             }
         }
         if from < end {
-            parts.push(BeliefPart { range: TimeRange::new(from, end), is_correct: false });
+            parts.push(wrong(from, end));
         }
         parts
     }

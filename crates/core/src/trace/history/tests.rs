@@ -1,6 +1,12 @@
 //! Tests history queries against handwritten traces.
+//!
+//! Times are in tenths of a second. In the paused-holder run, A believes that it holds the lease
+//! from 0.6 s to 15.4 s and is paused from 4.2 s to 15.2 s. B waits from 1.7 s to 11.3 s and writes
+//! at 12 s. A's write arrives at 15.3 s.
 
-use crate::check::trace_builder::{A, B, SERVICE, STORAGE, TraceBuilder, grant, rejected, write};
+use crate::check::trace_builder::{
+    A, B, PROCESS_PAUSE, SERVICE, STORAGE, TraceBuilder, grant, rejected, write,
+};
 use crate::sim::id::FencingToken;
 use crate::sim::protocol::{GrantEnd, Note, Outcome, Reason};
 use crate::sim::time::{Duration, Instant, TimeRange};
@@ -46,8 +52,9 @@ fn paused_client_keeps_its_belief_between_leases() {
     assert_eq!(history.holder_at(tenths(106)), None);
     let belief = history.belief_at(A, tenths(106)).expect("it cannot know");
     assert_eq!(history.wrong_since(belief, tenths(106)), Some(tenths(105)));
-    assert_eq!(history.activity_at(A, tenths(106)).pause, Some(0));
+    assert_eq!(history.activity_at(A, tenths(106)).pause, Some(PROCESS_PAUSE));
     assert_eq!(history.activity_at(A, tenths(152)).pause, None);
+
     let parts = history.belief_parts(belief);
     let range = |from, to| TimeRange::new(tenths(from), tenths(to));
     let correct = BeliefPart { range: range(6, 105), is_correct: true };

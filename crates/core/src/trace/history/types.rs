@@ -1,4 +1,7 @@
 //! The data types that make up a history.
+//!
+//! A grant is *revived* if it becomes active again after it has ended, for example because a late
+//! renewal overwrites the lock record. Each end that a revival undid is a *lapse*.
 
 use std::borrow::Cow;
 
@@ -40,6 +43,67 @@ pub struct Grant {
     pub record: RecordId,
     /// The earlier ends that a revival undid, in order.
     pub(crate) lapses: Vec<Lapse>,
+}
+
+impl Grant {
+    /// Returns the time of the grant's end, or `None` if it is active when the run ends.
+    pub fn ended_at(&self) -> Option<Instant> {
+        self.ended.map(|ending| ending.at)
+    }
+
+    /// Returns the cause of the grant's end, or `None` if it is active when the run ends.
+    pub fn end_cause(&self) -> Option<GrantEnd> {
+        self.ended.map(|ending| ending.cause)
+    }
+
+    /// Returns the grant as it was before any revival.
+    pub fn first_period(&self) -> Cow<'_, Self> {
+        self.before_revival(0)
+    }
+
+    /// Returns the grant as it was when it last ended before `record`. If it had not ended by then,
+    /// returns its first period.
+    pub(crate) fn period_before(&self, record: RecordId) -> Cow<'_, Self> {
+        let ends = self.lapses.iter().map(|lapse| lapse.end_record).chain(self.end_record);
+        let earlier_end_count = ends.filter(|end| *end < record).count();
+        self.before_revival(earlier_end_count.saturating_sub(1))
+    }
+
+    /// Returns the grant as it was before the revival at `index`, or as it is if there is none.
+    fn before_revival(&self, index: usize) -> Cow<'_, Self> {
+        let Some(lapse) = self.lapses.get(index) else { return Cow::Borrowed(self) };
+        let mut grant = self.clone();
+        grant.ended = Some(lapse.ended);
+        grant.end_record = Some(lapse.end_record);
+        grant.expires_at = lapse.expires_at;
+        grant.renewals.retain(|renewal| renewal.record < lapse.end_record);
+        grant.held.truncate(index + 1);
+        grant.lapses.truncate(index);
+        Cow::Owned(grant)
+    }
+
+    /// Returns the request with which another client released the grant.
+    pub(crate) fn foreign_release<'a>(&self, trace: &'a Trace) -> Option<&'a Record> {
+        if self.end_cause() != Some(GrantEnd::Release) {
+            return None;
+        }
+        let release = trace.originating_request(trace.get(self.end_record?))?;
+        (release.process != self.client).then_some(release)
+    }
+
+    /// Returns the period in which the grant remained active after its expiry, if any.
+    pub fn overtime(&self) -> Option<TimeRange> {
+        let last = self.held.last()?;
+        let since = self.expires_at?.max(last.from);
+        (since < last.to).then(|| TimeRange::new(since, last.to))
+    }
+
+    /// Returns whether the grant is active at `at`.
+    pub fn holds_at(&self, at: Instant) -> bool {
+        // Ranges are half-open, but a grant that never ended also covers the run's last instant.
+        let is_open = self.ended.is_none() && self.held.last().is_some_and(|last| last.from <= at);
+        is_open || self.held.iter().any(|range| range.contains(at))
+    }
 }
 
 /// The time and cause of a grant's end.
@@ -114,7 +178,8 @@ pub enum LockBlocker {
 pub struct Waiter {
     /// The waiting client.
     pub client: ProcessId,
-    /// Whether it is served in arrival order.
+    /// Whether it has a place in a first-in, first-out queue. Otherwise it only waits to be
+    /// notified that the lock is free.
     pub in_queue: bool,
     /// The token reserved for it, if any.
     pub(crate) token: Option<FencingToken>,
@@ -148,6 +213,7 @@ pub struct SessionChange {
     pub(crate) record: RecordId,
 }
 
+/// A resource's kind, and its fence over time. The fence is the highest token that it has seen.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct ResourceHistory {
     pub(super) process: ProcessId,
@@ -236,6 +302,16 @@ impl Operation {
             None
         }
     }
+
+    /// Returns the ordinal of the sender's grant or, for a forwarded write, the leader's term.
+    pub(crate) fn epoch(&self) -> Option<u64> {
+        match self.grant {
+            Some(grant) => Some(grant.0.get().into()),
+            // A leader forwards a write with its term as the token.
+            None if self.sender != self.client => self.token.map(|term| term.0),
+            None => None,
+        }
+    }
 }
 
 /// The history of one client. All lists are in chronological order.
@@ -253,6 +329,18 @@ pub struct ClientHistory {
     pub program_end: Option<Instant>,
     /// Its activity after each change.
     pub(super) activities: Vec<ActivityChange>,
+}
+
+impl ClientHistory {
+    /// Returns the client's notes in `from..=to`.
+    pub(crate) fn notes_between(
+        &self,
+        from: Instant,
+        to: Instant,
+    ) -> impl Iterator<Item = &ClientNote> {
+        let first = self.notes.partition_point(|note| note.at < from);
+        self.notes[first..].iter().take_while(move |note| note.at <= to)
+    }
 }
 
 /// The start of a client's next activity.
@@ -336,7 +424,8 @@ pub struct Message {
     pub payload: Payload,
     /// The time at which it was sent.
     pub sent_at: Instant,
-    /// The scheduled arrival time; `None` if it was lost when sent.
+    /// The time of its first arrival, or the scheduled time if it was still in flight when the run
+    /// ended. `None` if it was lost when sent.
     pub arrives_at: Option<Instant>,
     /// The request's `Sent` record, if this is a response.
     pub in_reply_to: Option<RecordId>,
@@ -344,6 +433,13 @@ pub struct Message {
     pub arrival: Option<Arrival>,
     /// The deliveries or losses of its duplicates.
     pub duplicates: Vec<Arrival>,
+}
+
+impl Message {
+    /// Returns every delivery or loss, including those of duplicates.
+    pub fn arrivals(&self) -> impl Iterator<Item = &Arrival> {
+        self.arrival.iter().chain(&self.duplicates)
+    }
 }
 
 /// The delivery or loss of a message.
@@ -387,7 +483,7 @@ pub struct PauseSpan {
     pub start_record: RecordId,
 }
 
-/// An occurrence of a timed fault.
+/// The start of a timed fault. Its duration is in the [`FaultInfo`](crate::trace::FaultInfo).
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct FaultSpan {
     /// The process in whose lane the fault is recorded.
@@ -426,96 +522,4 @@ pub struct ClockJump {
     pub by: Offset,
     /// The corresponding record.
     pub(crate) record: RecordId,
-}
-
-impl Operation {
-    /// Returns the ordinal of the sender's grant or, for a forwarded write, the leader's term.
-    pub(crate) fn epoch(&self) -> Option<u64> {
-        match self.grant {
-            Some(grant) => Some(grant.0.get().into()),
-            // A leader forwards a write with its term as the token.
-            None if self.sender != self.client => self.token.map(|term| term.0),
-            None => None,
-        }
-    }
-}
-
-impl Grant {
-    /// Returns the time of the grant's end, or `None` if it is active when the run ends.
-    pub fn ended_at(&self) -> Option<Instant> {
-        self.ended.map(|ending| ending.at)
-    }
-
-    /// Returns the cause of the grant's end, or `None` if it is active when the run ends.
-    pub fn end_cause(&self) -> Option<GrantEnd> {
-        self.ended.map(|ending| ending.cause)
-    }
-
-    /// Returns the grant as it was before any revival.
-    pub fn first_period(&self) -> Cow<'_, Self> {
-        self.before_revival(0)
-    }
-
-    /// Returns the grant as it was when it last ended before `record`. If it had not ended by then,
-    /// returns its first period.
-    pub(crate) fn period_before(&self, record: RecordId) -> Cow<'_, Self> {
-        let ends = self.lapses.iter().map(|lapse| lapse.end_record).chain(self.end_record);
-        let earlier_end_count = ends.filter(|end| *end < record).count();
-        self.before_revival(earlier_end_count.saturating_sub(1))
-    }
-
-    /// Returns the grant as it was before the revival at `index`, or as it is if there is none.
-    fn before_revival(&self, index: usize) -> Cow<'_, Self> {
-        let Some(lapse) = self.lapses.get(index) else { return Cow::Borrowed(self) };
-        let mut grant = self.clone();
-        grant.ended = Some(lapse.ended);
-        grant.end_record = Some(lapse.end_record);
-        grant.expires_at = lapse.expires_at;
-        grant.renewals.retain(|renewal| renewal.record < lapse.end_record);
-        grant.held.truncate(index + 1);
-        grant.lapses.truncate(index);
-        Cow::Owned(grant)
-    }
-
-    /// Returns the request with which another client released the grant.
-    pub(crate) fn foreign_release<'a>(&self, trace: &'a Trace) -> Option<&'a Record> {
-        if self.end_cause() != Some(GrantEnd::Release) {
-            return None;
-        }
-        let release = trace.originating_request(trace.get(self.end_record?))?;
-        (release.process != self.client).then_some(release)
-    }
-
-    /// Returns the period in which the grant remained active after its expiry, if any.
-    pub fn overtime(&self) -> Option<TimeRange> {
-        let last = self.held.last()?;
-        let since = self.expires_at?.max(last.from);
-        (since < last.to).then(|| TimeRange::new(since, last.to))
-    }
-
-    /// Returns whether the grant is active at `at`.
-    pub fn holds_at(&self, at: Instant) -> bool {
-        // Ranges are half-open, but a grant that never ended also covers the run's last instant.
-        let is_open = self.ended.is_none() && self.held.last().is_some_and(|last| last.from <= at);
-        is_open || self.held.iter().any(|range| range.contains(at))
-    }
-}
-
-impl ClientHistory {
-    /// Returns the client's notes in `from..=to`.
-    pub(crate) fn notes_between(
-        &self,
-        from: Instant,
-        to: Instant,
-    ) -> impl Iterator<Item = &ClientNote> {
-        let first = self.notes.partition_point(|note| note.at < from);
-        self.notes[first..].iter().take_while(move |note| note.at <= to)
-    }
-}
-
-impl Message {
-    /// Returns every delivery or loss, including those of duplicates.
-    pub fn arrivals(&self) -> impl Iterator<Item = &Arrival> {
-        self.arrival.iter().chain(&self.duplicates)
-    }
 }
