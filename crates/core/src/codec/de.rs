@@ -1,5 +1,13 @@
 //! The strict deserializer. All scenario types share it, so each derived `Deserialize`
 //! implementation is monomorphized only once.
+//!
+//! It differs from `serde_json` in three ways:
+//!
+//! - An error collects the path to the wrong value as it propagates.
+//! - A struct receives its declared fields first, in declaration order, so that one key can decide
+//!   how later keys are parsed.
+//! - A field named [`FLATTEN`] is read from the enclosing object itself. It sees the keys that its
+//!   *siblings*, the other fields of the enclosing struct, do not declare.
 
 use std::{fmt, iter, slice};
 
@@ -133,6 +141,7 @@ impl<'a> Deserializer<'a> {
             return Ok(Entries::new(self.value, vec![Entry { key, value: self }]));
         }
 
+        // Any other variant is an object with exactly one key, as in `{ "work": "1s" }`.
         let mut object = self.entries(&[])?;
         let keys: Vec<&str> = object.entries.iter().map(|entry| entry.key).collect();
         if let Some(key) = keys.iter().find(|key| !variants.contains(key)) {
@@ -161,6 +170,7 @@ impl<'de> de::Deserializer<'de> for Deserializer<'de> {
     }
 
     fn deserialize_u64<V: Visitor<'de>>(self, visitor: V) -> Result<V::Value> {
+        // serde_json parses an integer that is too large as a float.
         let error = || match self.value.as_f64() {
             Some(number) if number >= u64::MAX as f64 => {
                 self.expected(&format!("a whole number, at most {}", u64::MAX))
@@ -253,7 +263,8 @@ struct Entries<'a> {
     consumed: usize,
 }
 
-// `next_value_seed` is instantiated for every field of the format, so its work is done here.
+// `next_value_seed` is instantiated for every field of the format. Doing its work in these
+// non-generic methods keeps the WebAssembly module small.
 impl<'a> Entries<'a> {
     const fn new(parent: &'a Value, entries: Vec<Entry<'a>>) -> Self {
         Self { parent, entries, consumed: 0 }
@@ -266,7 +277,7 @@ impl<'a> Entries<'a> {
         value
     }
 
-    /// Completes an error in the value that was consumed last.
+    /// Adds the context of this object to an error in the value that was consumed last.
     fn locate_in_value(&self, error: Error) -> Error {
         let Entry { key, value: inner } = self.entries[self.consumed - 1];
         // Flattened fields and the variants of `ShortOrLong` have no key in the file.

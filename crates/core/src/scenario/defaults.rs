@@ -1,4 +1,7 @@
 //! Default values for omitted settings.
+//!
+//! A client's lease settings come in three layers. Its own settings override those of the preset (a
+//! client library), which override the defaults of the lock service.
 
 use crate::model::service::{Features, KeywordSetting, ServiceSettings, SystemSetting};
 use crate::scenario::{Network, Pause, PauseCause, Scenario, Service};
@@ -125,14 +128,18 @@ impl Service {
 
     /// Returns the settings with defaults filled in, for queries that do not depend on the nodes.
     pub(crate) fn resolved(&self) -> ServiceSettings {
-        service(self, ProcessId(0), 1)
+        let first_node = ProcessId(0);
+        let node_count = 1;
+        service(self, first_node, node_count)
     }
 
     /// Sets a system-specific setting. The settings stay in the order that parsing gives them.
     pub(crate) fn set_setting(&mut self, key: &'static str, value: SettingValue) {
+        self.settings.retain(|(other, _)| *other != key);
+
+        // Parsing sorts the settings by their position in the system's table.
         let declared = self.system.settings;
         let rank = |key: &str| declared.iter().position(|entry| entry.setting.key == key);
-        self.settings.retain(|(other, _)| *other != key);
         let index = self.settings.iter().take_while(|(other, _)| rank(other) < rank(key)).count();
         self.settings.insert(index, (key, value));
     }
@@ -173,5 +180,6 @@ pub(crate) fn lease_settings(scenario: &Scenario, overrides: &LeaseOverrides) ->
 /// Returns whether the client sets a local deadline explicitly.
 fn sets_deadline(overrides: &LeaseOverrides) -> bool {
     let margin = overrides.safety_margin.unwrap_or_default();
+    // `renew_deadline` is `Some(None)` if it is set to `never`.
     overrides.renew_deadline.flatten().is_some() || margin > Duration::ZERO
 }

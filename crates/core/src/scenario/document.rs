@@ -91,7 +91,8 @@ impl Document {
         let Some(file) = errors.ok_or_append(File::from_value(&value)) else { return Err(errors) };
         let File { scenario, variants, expect, lesson, .. } = file;
 
-        // Record an inferred start, so that a variant which moves an event does not move the start.
+        // Without `began`, the start is inferred from the earliest time of day. Record it, so that
+        // a variant which moves an event does not move the start.
         if let Some(start) = scenario.start_time
             && value.get("began").is_none()
         {
@@ -158,11 +159,11 @@ fn resolve_variants(
     file: &Value,
     errors: &mut Errors,
 ) -> Vec<Variant> {
-    let path = Path::Root.key("variants");
+    let list = Path::Root.key("variants");
     let mut variants = Vec::new();
     if declared.len() > MAX_VARIANTS {
         let count = declared.len();
-        errors.add(path, format!("must have at most {MAX_VARIANTS} variants (found {count})"));
+        errors.add(list, format!("must have at most {MAX_VARIANTS} variants (found {count})"));
         return variants;
     }
 
@@ -172,7 +173,7 @@ fn resolve_variants(
         if errors.is_full() {
             break;
         }
-        let path = path.key(&name);
+        let path = list.key(&name);
         validate::text(&path.key("title"), title.as_deref().unwrap_or_default(), errors);
         validate::text(&path, &name, errors);
         let Some(patched) = errors.ok_or_append(patch::apply(file, &patch, &path.key("patch")))
@@ -190,17 +191,9 @@ fn resolve_variants(
             break;
         }
 
-        let (variant_errors, scenario) = match File::from_value(&patched) {
-            Ok(patched_file) => {
-                (validate::check(&patched_file.scenario), Some(patched_file.scenario))
-            }
-            Err(decode_errors) => (decode_errors, None),
+        let Some(scenario) = decode_variant(&patched, &path, &base_errors, errors) else {
+            continue;
         };
-        // A variant inherits the base scenario's errors, which have already been reported.
-        for error in variant_errors.0.into_iter().filter(|error| !base_errors.0.contains(error)) {
-            errors.add(format!("{path}, patched: {}", error.path), error.message);
-        }
-        let Some(scenario) = scenario else { continue };
 
         let expect_path = path.key("expect");
         let expect = expect
@@ -211,6 +204,32 @@ fn resolve_variants(
         variants.push(Variant { name, title, patch, expect, scenario });
     }
     variants
+}
+
+/// Deserializes and validates the `patched` file of the variant at `path`. Returns `None` only if
+/// it cannot be deserialized.
+fn decode_variant(
+    patched: &Value,
+    path: &Path<'_>,
+    base_errors: &Errors,
+    errors: &mut Errors,
+) -> Option<Scenario> {
+    // A variant inherits the base scenario's errors, which have already been reported.
+    let mut report_new = |found: Errors| {
+        for error in found.0.into_iter().filter(|error| !base_errors.0.contains(error)) {
+            errors.add(format!("{path}, patched: {}", error.path), error.message);
+        }
+    };
+    match File::from_value(patched) {
+        Ok(file) => {
+            report_new(validate::check(&file.scenario));
+            Some(file.scenario)
+        }
+        Err(decode_errors) => {
+            report_new(decode_errors);
+            None
+        }
+    }
 }
 
 #[cfg(test)]

@@ -5,7 +5,8 @@ use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
 
-/// The number of errors after which [`Errors::add`] drops further ones.
+/// The number of errors after which [`Errors::add`] drops further ones. It bounds the work on a
+/// hostile file.
 const MAX_ERRORS: usize = 100;
 
 /// An error such as `clients[1].pauses[0].for: must be longer than 0s (found "0s")`.
@@ -66,12 +67,15 @@ impl Errors {
         if self.0.is_empty() { Ok(value) } else { Err(self) }
     }
 
-    /// Returns whether further errors are dropped. The cap bounds the work on a hostile file.
+    /// Returns whether [`Self::add`] drops further errors.
     pub(crate) const fn is_full(&self) -> bool {
         self.0.len() >= MAX_ERRORS
     }
 
     /// Returns the value of `result`, or appends its errors to `self` and returns `None`.
+    ///
+    /// Unlike [`Self::add`], this keeps errors even if the list is full. They have already been
+    /// computed, so dropping them would save no work.
     pub(crate) fn ok_or_append<T>(&mut self, result: Result<T, Self>) -> Option<T> {
         match result {
             Ok(value) => Some(value),
@@ -121,7 +125,8 @@ impl fmt::Display for Errors {
     }
 }
 
-/// The path of a value in a file. It is formatted only when an error is reported.
+/// The path of a value in a file. Each path borrows its parent, so building one does not allocate.
+/// It is formatted only when an error is reported.
 #[derive(Clone, Copy, Debug)]
 pub(crate) enum Path<'a> {
     /// The whole file.

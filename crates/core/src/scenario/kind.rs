@@ -31,32 +31,35 @@ impl Scenario {
             Some(ResourceKind::Log) | None => {}
         }
 
-        // For each client that writes to the resource, the values that it writes.
-        let mut value_sets = Vec::new();
-        let mut all_have_keys = true;
-        let mut repeats_value = false;
-        for client in &self.clients {
-            let mut values = BTreeSet::new();
-            visit_writes(&client.steps, 1, &mut |write, runs| {
-                if self.resource_written_by(write) == Some(index) {
-                    all_have_keys &= write.idempotency_key.is_some();
-                    repeats_value |= runs > 1 || !values.insert(&write.value);
-                }
-            });
-            if !values.is_empty() {
-                value_sets.push(values);
-            }
+        let writers = self.writers_of(index);
+        if writers.repeats_value {
+            return ResourceKind::Log;
         }
 
         let is_external =
             resource.check.as_ref().is_some_and(|checks| checks.contains(Check::External));
-        let largest_set = value_sets.iter().max_by_key(|values| values.len());
-        let one_client_writes_all = largest_set.is_some_and(|largest| {
-            value_sets.iter().flatten().all(|value| largest.contains(value))
-        });
-        let is_one_job = one_client_writes_all && (all_have_keys || is_external);
-        let has_effects = is_one_job || (is_external && resource.kind.is_none());
-        if has_effects && !repeats_value { ResourceKind::Effects } else { ResourceKind::Log }
+        let is_undeclared_external = is_external && resource.kind.is_none();
+        let is_one_job = writers.one_writes_all() && (writers.all_have_keys || is_external);
+        if is_undeclared_external || is_one_job { ResourceKind::Effects } else { ResourceKind::Log }
+    }
+
+    /// Summarizes what the clients write to the resource at `index`.
+    fn writers_of(&self, index: usize) -> Writers<'_> {
+        let mut writers = Writers { values: Vec::new(), all_have_keys: true, repeats_value: false };
+        for client in &self.clients {
+            let mut values = BTreeSet::new();
+            visit_writes(&client.steps, 1, &mut |write, runs| {
+                if self.resource_written_by(write) == Some(index) {
+                    let is_new_value = values.insert(write.value.as_str());
+                    writers.repeats_value |= runs > 1 || !is_new_value;
+                    writers.all_have_keys &= write.idempotency_key.is_some();
+                }
+            });
+            if !values.is_empty() {
+                writers.values.push(values);
+            }
+        }
+        writers
     }
 
     /// Returns the index of the resource that applies `write`. Returns `None` for a Raft group's
@@ -68,6 +71,24 @@ impl Scenario {
             (None, None) => &self.resources.first()?.name,
         };
         self.resources.iter().position(|resource| resource.name == *name)
+    }
+}
+
+/// The writes to one resource.
+struct Writers<'a> {
+    /// For each client that writes to the resource, the values that it writes.
+    values: Vec<BTreeSet<&'a str>>,
+    /// Whether every write has an idempotency key.
+    all_have_keys: bool,
+    /// Whether any one program writes the same value more than once.
+    repeats_value: bool,
+}
+
+impl Writers<'_> {
+    /// Returns whether one client writes every value that any client writes.
+    fn one_writes_all(&self) -> bool {
+        let largest = self.values.iter().max_by_key(|values| values.len());
+        largest.is_some_and(|all| self.values.iter().flatten().all(|value| all.contains(value)))
     }
 }
 

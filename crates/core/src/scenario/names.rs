@@ -1,4 +1,7 @@
 //! Process names, and their resolution to IDs.
+//!
+//! Process IDs follow the order of the scenario: the clients come first, then the lock service's
+//! nodes or the Raft replicas, then the resources.
 
 use std::fmt;
 use std::ops::Deref;
@@ -123,6 +126,7 @@ impl<'a> Names<'a> {
         // A client's name may contain dots, but a kind does not.
         let (client, kind) = request.rsplit_once('.').ok_or(SYNTAX_ERROR)?;
 
+        // The rest is the request's number, then an optional `tryN`, then an optional `reply`.
         let mut parts = rest.split('.').peekable();
         let n = parse_ordinal(parts.next().unwrap_or_default()).ok_or(SYNTAX_ERROR)?;
         let attempt = match parts.peek().and_then(|part| part.strip_prefix("try")) {

@@ -1,4 +1,8 @@
 //! Unrolls a client's repeats and resolves references to its steps.
+//!
+//! Unrolling turns the nested steps of a scenario into a flat list of *operations*. A repeat with
+//! `every` also gets *timing operations*, one before each round. For example, two rounds of a read
+//! and a write become `RepeatStart, read#1, write#1, AwaitIteration, read#2, write#2`.
 
 use crate::scenario::names::parse_ordinal;
 use crate::scenario::{Action, Client, Step};
@@ -97,7 +101,8 @@ pub(crate) fn flatten(client: &Client) -> Vec<FlatOp<'_>> {
         unroll_step(&mut flat, step, source as u16, 0);
     }
 
-    // Number the requests of each kind separately.
+    // Number the requests of each kind separately. The table is indexed by kind, and no step sends
+    // a kind that is declared after `Event`.
     let mut counts = [0_u16; RequestKind::Event as usize + 1];
     for op in &mut flat {
         if let FlatKind::Step(step) = op.kind
@@ -143,21 +148,22 @@ pub fn step_path(client: &Client, step: StepId) -> Option<Vec<usize>> {
 
 /// Skips `remaining` operations, counting it down, and returns the path of the next one.
 fn find_path(steps: &[Step], remaining: &mut usize) -> Option<Vec<usize>> {
-    for (n, step) in steps.iter().enumerate() {
-        let Action::Repeat { times, every, steps } = &step.action else {
+    for (index, step) in steps.iter().enumerate() {
+        let Action::Repeat { times, every, steps: round } = &step.action else {
             if *remaining == 0 {
-                return Some(vec![n]);
+                return Some(vec![index]);
             }
             *remaining -= 1;
             continue;
         };
         for _ in 0..*times {
             // With `every`, each round starts with a `RepeatStart` or `AwaitIteration` operation.
+            // If that is the operation to find, it has no path.
             if every.is_some() {
                 *remaining = remaining.checked_sub(1)?;
             }
-            if let Some(mut inner) = find_path(steps, remaining) {
-                inner.insert(0, n);
+            if let Some(mut inner) = find_path(round, remaining) {
+                inner.insert(0, index);
                 return Some(inner);
             }
         }
@@ -168,10 +174,6 @@ fn find_path(steps: &[Step], remaining: &mut usize) -> Option<Vec<usize>> {
 /// Returns the index of the step that `reference` names by label or kind, as in `write#2`. The
 /// number defaults to 1.
 pub(crate) fn find_step(program: &[FlatOp<'_>], reference: &str) -> Option<usize> {
-    let (name, n) = match reference.rsplit_once('#') {
-        Some((name, n)) => (name, parse_ordinal(n)),
-        None => (reference, Some(1)),
-    };
     let by_label =
         |label: &str, n| nth_matching_step(program, n, |step| step.label.as_deref() == Some(label));
 
@@ -179,8 +181,13 @@ pub(crate) fn find_step(program: &[FlatOp<'_>], reference: &str) -> Option<usize
     if let Some(index) = by_label(reference, 1) {
         return Some(index);
     }
-    let n = n?;
-    nth_matching_step(program, n, |step| is_kind(&step.action, name)).or_else(|| by_label(name, n))
+
+    let (name, n) = match reference.rsplit_once('#') {
+        Some((name, number)) => (name, parse_ordinal(number)?),
+        None => (reference, 1),
+    };
+    let by_kind = nth_matching_step(program, n, |step| is_kind(&step.action, name));
+    by_kind.or_else(|| by_label(name, n))
 }
 
 /// Returns the name that a pause's `after` can use for each unrolled step. An entry is `None` for
@@ -251,24 +258,47 @@ mod tests {
         Client { steps: steps.iter().map(step).collect(), ..Default::default() }
     }
 
-    #[test]
-    fn every_step_is_found_by_its_name() {
-        let mixed = ["acquire", "try_acquire", "acquire", "work", "work"];
-        let expected = ["acquire#1", "try_acquire#1", "acquire#3", "work#1", "work#2"];
-        let labels = ["a:work", "work", "a:work", "acquire:try_acquire", "acquire#1:acquire"];
-        let expected_labels = ["a", "work#2", "a#2", "acquire", "acquire#1"];
-        for (steps, expected) in [(mixed, expected), (labels, expected_labels)] {
-            let client = program(&steps);
-            let names: Vec<_> = step_names(&client).into_iter().flatten().collect();
-            assert_eq!(names, expected);
-            let program = flatten(&client);
-            for (index, name) in names.iter().enumerate() {
-                assert_eq!(find_step(&program, name), Some(index), "{name}");
-            }
-        }
+    /// Asserts that `steps` get the `expected` names, and that each name leads back to its step.
+    #[track_caller]
+    fn assert_names(steps: &[&str], expected: &[&str]) {
+        let client = program(steps);
+        let names: Vec<_> = step_names(&client).into_iter().flatten().collect();
+        assert_eq!(names, expected);
 
-        let hidden = step_names(&program(&["work", "work#1:release"]));
-        assert_eq!(hidden, [None, Some("work#1".to_owned())]);
+        let flat = flatten(&client);
+        for (index, name) in names.iter().enumerate() {
+            assert_eq!(find_step(&flat, name), Some(index), "{name}");
+        }
+    }
+
+    #[test]
+    fn steps_are_named_by_kind_and_number() {
+        // The `try_acquire` also counts as the second `acquire`.
+        assert_names(
+            &["acquire", "try_acquire", "acquire", "work", "work"],
+            &["acquire#1", "try_acquire#1", "acquire#3", "work#1", "work#2"],
+        );
+    }
+
+    #[test]
+    fn labels_take_precedence_over_kinds() {
+        assert_names(
+            &["a:work", "work", "a:work", "acquire:try_acquire", "acquire#1:acquire"],
+            &["a", "work#2", "a#2", "acquire", "acquire#1"],
+        );
+
+        // The second step's label takes the only name that the first step could have.
+        let names = step_names(&program(&["work", "work#1:release"]));
+        assert_eq!(names, [None, Some("work#1".to_owned())]);
+    }
+
+    /// Follows a path of indexes through nested repeats.
+    fn step_at<'a>(steps: &'a [Step], path: &[usize]) -> &'a Step {
+        let step = &steps[path[0]];
+        match &step.action {
+            Action::Repeat { steps: round, .. } if path.len() > 1 => step_at(round, &path[1..]),
+            _ => step,
+        }
     }
 
     #[test]
@@ -289,15 +319,7 @@ mod tests {
                 continue;
             };
             let path = path.expect("every step has a path");
-            let mut steps = &client.steps;
-            let mut actual = None;
-            for index in path {
-                actual = Some(&steps[index]);
-                if let Action::Repeat { steps: inner, .. } = &steps[index].action {
-                    steps = inner;
-                }
-            }
-            assert_eq!(actual, Some(step), "{n}");
+            assert_eq!(step_at(&client.steps, &path), step, "{n}");
         }
         assert_eq!(step_path(&client, StepId(99)), None);
     }

@@ -53,27 +53,32 @@ impl Scenario {
             return Ok(anchor);
         };
 
-        let after_anchor = timestamp.since(start.shifted(anchor_micros)).micros();
-        let after_start = anchor_micros + after_anchor;
-        if after_start.unsigned_abs() > HORIZON.micros() {
+        // Measure from the anchor rather than from the start: a timestamp without a date is taken
+        // to be within 12 hours of the one that it is compared with.
+        let micros_after_anchor = timestamp.since(start.shifted(anchor_micros)).micros();
+        let micros_after_start = anchor_micros + micros_after_anchor;
+        if micros_after_start.unsigned_abs() > HORIZON.micros() {
             let message = format!("The time must be within 30 days of the run's start, {start}.");
             return Err(Errors::single("", message));
         }
-        if after_start >= 0 {
-            return Ok(Instant::from_micros(after_start.unsigned_abs()));
+        if micros_after_start >= 0 {
+            return Ok(Instant::from_micros(micros_after_start.unsigned_abs()));
         }
 
         // The timestamp precedes the run. Start the run earlier, and delay every instant by the
         // same amount so that it keeps its time of day.
-        let delay = Duration::from_micros(after_anchor.unsigned_abs());
+        let delay = Duration::from_micros(micros_after_anchor.unsigned_abs());
         let mut delayed = self.with_delayed_instants(delay)?;
+
+        // An omitted `starts` has not been delayed, so set the start of every client here.
         let first = self.clients.iter().min_by_key(|client| client.starts.unwrap_or_default());
         for (new, old) in delayed.clients.iter_mut().zip(&self.clients) {
             let moves = first_client == FirstClient::MovesWithStart && Some(old) == first;
             new.starts =
                 if moves { old.starts } else { Some(old.starts.unwrap_or_default() + delay) };
         }
-        *self = Self { start_time: Some(start.shifted(after_anchor)), ..delayed };
+
+        *self = Self { start_time: Some(start.shifted(micros_after_anchor)), ..delayed };
         Ok(anchor)
     }
 
@@ -260,13 +265,17 @@ mod tests {
 
     #[test]
     fn the_earliest_timestamp_sets_the_start() {
-        for (starts, began) in [("23:59:59", "23:59:59"), ("0s", "00:00:00.25")] {
-            let times = Times { starts, ..TIMES };
+        let assert_began = |times: Times, began: &str| {
             let text = scenario(times).replace(r#""began": "2026-12-01T23:59:58.5Z","#, "");
             let document = Document::parse(&text).unwrap();
             assert_eq!(print(&document.scenario)["began"], began);
             assert_eq!(document.value["began"], began, "variants inherit the start");
-        }
+        };
+
+        // The run starts with the client.
+        assert_began(TIMES, "23:59:59");
+        // The earliest timestamp is now the clock step, which gets a lead-in of one second.
+        assert_began(Times { starts: "0s", ..TIMES }, "00:00:00.25");
     }
 
     #[test]

@@ -18,9 +18,9 @@ const DAY: i64 = 24 * HOUR;
 pub struct Timestamp {
     date: Option<Date>,
     /// Microseconds since local midnight.
-    time: i64,
+    micros: i64,
     /// Minutes ahead of UTC.
-    zone: Option<i64>,
+    zone_minutes: Option<i64>,
 }
 
 impl Timestamp {
@@ -30,28 +30,26 @@ impl Timestamp {
     /// are dropped. Returns `None` if there is no timestamp, or if the first one is invalid.
     pub fn parse(text: &str) -> Option<Self> {
         let ClockReading { before, hour, minute, second, after } = find_clock_reading(text)?;
-        let (micros, after_fraction) = fraction(after);
+        let (fraction_micros, after_fraction) = fraction(after);
         let (hour, after_time) = to_24_hours(hour, after_fraction);
-        let zone = zone(after_time);
-        let has_invalid_zone = zone.is_none() && after_time.starts_with(['+', '-']);
+        let zone_minutes = zone(after_time);
+        let has_invalid_zone = zone_minutes.is_none() && after_time.starts_with(['+', '-']);
         if hour > 23 || minute > 59 || second > 59 || has_invalid_zone {
             return None;
         }
 
+        // A missing date is fine, but one that does not exist makes the timestamp invalid.
         let date = match date_at_end(before) {
-            Some([year, month, day]) => {
-                let month = Month::try_from(month as u8).ok()?;
-                Some(Date::from_calendar_date(year as i32, month, day as u8).ok()?)
-            }
+            Some([year, month, day]) => Some(calendar_date(year, month, day)?),
             None => None,
         };
-        let time = hour * HOUR + minute * MINUTE + second * SECOND + micros;
-        Some(Self { date, time, zone })
+        let micros = hour * HOUR + minute * MINUTE + second * SECOND + fraction_micros;
+        Some(Self { date, micros, zone_minutes })
     }
 
     /// Returns the local time of day, as the time since midnight.
     pub(crate) const fn time_of_day(self) -> Duration {
-        Duration::from_micros(self.time as u64)
+        Duration::from_micros(self.micros as u64)
     }
 
     /// Returns the time from `other` to this timestamp.
@@ -59,10 +57,13 @@ impl Timestamp {
     /// Unless both have a date, they are taken to be at most 12 hours apart. Unless both have a
     /// zone, they are taken to be in the same zone.
     pub fn since(self, other: Self) -> Offset {
-        let zone_minutes = self.zone.zip(other.zone).map_or(0, |(own, other)| own - other);
-        let micros = self.time - other.time - zone_minutes * MINUTE;
+        let minutes_ahead = match (self.zone_minutes, other.zone_minutes) {
+            (Some(own_zone), Some(other_zone)) => own_zone - other_zone,
+            _ => 0,
+        };
+        let micros = self.micros - other.micros - minutes_ahead * MINUTE;
         Offset::from_micros(match self.date.zip(other.date) {
-            Some((own, other)) => micros + (own - other).whole_days() * DAY,
+            Some((own_date, other_date)) => micros + (own_date - other_date).whole_days() * DAY,
             // Wrap the difference into the range from -12 to 12 hours.
             None => (micros + DAY / 2).rem_euclid(DAY) - DAY / 2,
         })
@@ -70,10 +71,12 @@ impl Timestamp {
 
     /// Returns the timestamp `micros` microseconds later, or earlier if `micros` is negative.
     pub(super) fn shifted(self, micros: i64) -> Self {
-        let time = self.time + micros;
-        let days = time::Duration::days(time.div_euclid(DAY));
-        let date = self.date.and_then(|date| date.checked_add(days));
-        Self { date: date.filter(|date| date.year() >= 0), time: time.rem_euclid(DAY), ..self }
+        let since_midnight = self.micros + micros;
+        let days = time::Duration::days(since_midnight.div_euclid(DAY));
+        // Drop a date with a negative year, which could not be parsed again once it is printed.
+        let date =
+            self.date.and_then(|date| date.checked_add(days)).filter(|date| date.year() >= 0);
+        Self { date, micros: since_midnight.rem_euclid(DAY), ..self }
     }
 
     /// Returns the instant in a run that starts at `start`, or `None` if the run starts later.
@@ -85,7 +88,7 @@ impl Timestamp {
         // Without dates, `since` takes a time that is 12 or more hours later to be on the day
         // before.
         let lacks_date = self.date.is_none() || start.date.is_none();
-        let wrapped_to_previous_day = lacks_date && start.time + micros < 0;
+        let wrapped_to_previous_day = lacks_date && start.micros + micros < 0;
         let micros = if wrapped_to_previous_day { micros + DAY } else { micros };
         u64::try_from(micros).ok().map(Instant::from_micros)
     }
@@ -98,7 +101,7 @@ impl fmt::Display for Timestamp {
             write!(f, "{year:04}-{:02}-{day:02}T", u8::from(month))?;
         }
         f.write_str(&describe::time_of_day(self.time_of_day()))?;
-        match self.zone {
+        match self.zone_minutes {
             None => Ok(()),
             Some(0) => f.write_str("Z"),
             Some(zone) => {
@@ -107,6 +110,12 @@ impl fmt::Display for Timestamp {
             }
         }
     }
+}
+
+/// Returns the date, or `None` if the calendar has no such day.
+fn calendar_date(year: i64, month: i64, day: i64) -> Option<Date> {
+    let month = Month::try_from(month as u8).ok()?;
+    Date::from_calendar_date(year as i32, month, day as u8).ok()
 }
 
 /// The hour, minute and second of a timestamp, and the text around them.
@@ -146,6 +155,8 @@ fn to_24_hours(hour: i64, text: &str) -> (i64, &str) {
 
 /// Matches the start of `text` against `shape`, in which `0` stands for any digit. Returns `N`
 /// numbers, padded with zeros, and the remaining text, which must not start with a digit.
+///
+/// For example, `"02:30 x"` with the shape `"00:00"` gives `[2, 30]` and `" x"`.
 fn scan<'a, const N: usize>(text: &'a str, shape: &str) -> Option<([i64; N], &'a str)> {
     let (head, rest) = text.split_at_checked(shape.len())?;
     let is_digit = |c: char| c.is_ascii_digit();
@@ -182,6 +193,7 @@ fn zone(text: &str) -> Option<i64> {
         return after_utc.is_some().then_some(0);
     };
 
+    // An offset can be `02:30`, `02` or `0230`.
     let (hours, minutes) = match scan(digits, "00:00").or_else(|| scan(digits, "00")) {
         Some(([hours, minutes], _)) => (hours, minutes),
         None => {

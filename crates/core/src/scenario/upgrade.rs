@@ -47,7 +47,9 @@ fn visit(value: &mut Value, place: &str) {
     match value {
         Value::String(text) => {
             let upgraded = match key {
+                // The lists of findings in an expectation.
                 "has" | "lacks" => current(&FINDINGS, text).map(str::to_owned),
+                // The keys of patches, controls and lessons that hold JSON Pointers.
                 "path" | "from" | "keep" | "change" => upgraded_pointer(text),
                 _ => None,
             };
@@ -60,8 +62,10 @@ fn visit(value: &mut Value, place: &str) {
             rename_keys(map, |name| match key {
                 "lease" => current(&LEASE_KEYS, name).map(str::to_owned),
                 "expect" | "run" => current(&METRICS, name).map(str::to_owned),
+                // A lesson's changes use JSON Pointers as keys.
                 _ => upgraded_pointer(name),
             });
+
             // A patch or a control puts its values at its `path`, and so do a control's options.
             let path = map.get("path").and_then(Value::as_str).unwrap_or(place).to_owned();
             for (name, child) in map {

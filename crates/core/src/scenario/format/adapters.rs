@@ -69,7 +69,7 @@ impl RunsOrStops {
         stops: &Option<bool>,
         serializer: S,
     ) -> Result<S::Ok, S::Error> {
-        stops.map(|stops| Self::KEYWORDS[usize::from(stops)]).serialize(serializer)
+        stops.map(|stops| if stops { "stops" } else { "runs" }).serialize(serializer)
     }
 
     pub(crate) fn deserialize<'de, D: Deserializer<'de>>(

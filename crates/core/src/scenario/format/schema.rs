@@ -27,6 +27,7 @@ fn adjust(schema: &mut Schema) {
         *description = description.split_whitespace().collect::<Vec<_>>().join(" ");
     }
 
+    // Rebuild the properties, replacing each flattened field with the keys of its own schema.
     let Some(Value::Object(declared)) = schema.get_mut("properties").map(Value::take) else {
         return;
     };

@@ -122,9 +122,7 @@ impl<'de> FromMap<'de> for SystemSettings {
             } else if let Some(SystemSetting { setting, .. }) = system.setting(&key) {
                 let value = map.next_value_seed(Parse(&|value| setting.parse(value)))?;
                 settings.push((setting.key, value));
-            } else if let Some(other) =
-                System::ALL.iter().find(|other| other.setting(&key).is_some())
-            {
+            } else if let Some(other) = system_with_setting(&key) {
                 let message =
                     format!("is a setting of the {}, not of the {}", other.title, system.title);
                 // Fail while parsing the value, so that the error's path includes this key.
@@ -138,6 +136,11 @@ impl<'de> FromMap<'de> for SystemSettings {
         let entry_for = |key: &&str| settings.iter().find(|(name, _)| name == key).copied();
         Ok(Self(keys(system).iter().filter_map(entry_for).collect()))
     }
+}
+
+/// Returns the first system that has the setting `key`.
+fn system_with_setting(key: &str) -> Option<System> {
+    System::ALL.iter().copied().find(|system| system.setting(key).is_some())
 }
 
 /// Returns the keys of a system's settings, with the lifetime that serde's errors require.

@@ -46,14 +46,17 @@ pub fn locate(text: &str, path: &str) -> Option<std::ops::Range<usize>> {
 
 /// Converts an error in `json`, which starts at byte `start` of the file.
 fn syntax_error(json: &str, start: usize, error: &serde_json::Error) -> Errors {
-    // serde_json counts columns in bytes; editors count characters.
+    // serde_json reports a line, and the number of bytes that it has read in that line.
     let earlier_lines = json.split_inclusive('\n').take(error.line().saturating_sub(1));
     let line_start: usize = earlier_lines.map(str::len).sum();
-    // `at..end` is the offending character.
-    let end = json.ceil_char_boundary(line_start + error.column());
-    let at = json.floor_char_boundary(end.saturating_sub(1));
-    let line = json[..at].matches('\n').count() + 1;
-    let column = json[..at].chars().rev().take_while(|c| *c != '\n').count() + 1;
+    // The offending character is the last one that it has read.
+    let char_end = json.ceil_char_boundary(line_start + error.column());
+    let char_start = json.floor_char_boundary(char_end.saturating_sub(1));
+
+    // Editors count columns in characters rather than bytes.
+    let before = &json[..char_start];
+    let line = before.matches('\n').count() + 1;
+    let column = before.chars().rev().take_while(|c| *c != '\n').count() + 1;
 
     let message = error.to_string();
     // serde_json's message ends with its own position.
@@ -67,7 +70,7 @@ fn syntax_error(json: &str, start: usize, error: &serde_json::Error) -> Errors {
         kind: ErrorKind::Syntax,
         path: format!("line {line}, column {column}"),
         message: format!("invalid JSON: {reason}"),
-        range: Some(start + at..start + end),
+        range: Some(start + char_start..start + char_end),
     }])
 }
 

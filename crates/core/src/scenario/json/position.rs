@@ -32,6 +32,7 @@ impl Position {
     }
 }
 
+/// A minimal parser for text that serde_json has already accepted, so it checks no syntax.
 struct Scanner<'a> {
     text: &'a str,
     /// The index of the next byte to read.
@@ -87,7 +88,7 @@ impl Scanner<'_> {
 fn split_first_segment(path: &str) -> (&str, &str) {
     let path = path.strip_prefix('.').unwrap_or(path);
     let end = if path.starts_with("[\"") {
-        path.find("\"]").map(|end| end + 2)
+        path.find("\"]").map(|end| end + "\"]".len())
     } else if path.starts_with('[') {
         path.find(']').map(|end| end + 1)
     } else {

@@ -108,6 +108,7 @@ impl Changes {
                 values.iter().for_each(|(pointer, _)| validate_pointer(pointer, path, errors));
             }
             Self::Patch(patch) => {
+                // Compile the patch only for its errors.
                 errors.ok_or_append(patch::compile(patch, path));
             }
         }

@@ -1,4 +1,8 @@
 //! Controls, which bind a handle or a switch to values of a scenario.
+//!
+//! A *handle* is something in the drawing that the student drags, such as the end of a pause. It
+//! changes one time or number. A *switch* has a fixed list of options, each of which can change
+//! several values.
 
 use std::ops::RangeInclusive;
 
@@ -103,14 +107,17 @@ impl Control {
         if self.exceeded_limit(start, scenario).is_some() {
             return false;
         }
+
         let number_in = |scenario| self.value_in(scenario).as_ref().and_then(to_integer);
+        // A value that is unset or not numeric has no snap points to check.
         let Some(value) = number_in(scenario) else { return true };
 
         // A handle snaps to its limits and to multiples of its step, unless it has not been moved.
         let limits = self.limits();
         let step = self.step.as_ref().and_then(to_integer).unwrap_or(1).max(1);
         let is_snap_point = value % step == 0 || value == *limits.start() || value == *limits.end();
-        limits.contains(&value) && (is_snap_point || number_in(start) == Some(value))
+        let is_unmoved = number_in(start) == Some(value);
+        limits.contains(&value) && (is_snap_point || is_unmoved)
     }
 
     /// Returns the label, or else the JSON Pointer.

@@ -1,4 +1,8 @@
 //! Validates a lesson and resolves its references to variants, processes and messages.
+//!
+//! Each step shows a scenario: a variant of the file's base scenario, with the step's own changes.
+//! The names in a step's text and tasks are resolved against that scenario. After an error,
+//! resolving goes on with a placeholder, so that one pass reports as many errors as possible.
 
 use std::sync::Arc;
 
@@ -28,6 +32,17 @@ const MAX_CONTROL_BYTES: usize = 512 * 1024;
 
 /// A lesson as it is deserialized, with its markup still unparsed.
 type RawLesson = Lesson<String, String>;
+/// A step of a [`RawLesson`].
+type RawStep = LessonStep<String, String>;
+
+/// The keys that shape the drawing, which both a lesson and its steps have.
+#[derive(Clone, Copy)]
+struct DrawingKeys<'a> {
+    /// Pairs of a row's name and its label.
+    rows: &'a [(String, String)],
+    window: Option<[Instant; 2]>,
+    hide: Option<&'a [String]>,
+}
 
 /// Validates a lesson and parses its markup. The result is incomplete if this adds to `errors`.
 pub(in crate::scenario) fn resolve(
@@ -60,14 +75,11 @@ pub(in crate::scenario) fn resolve(
         errors,
     };
     let steps = resolver.resolve_steps(steps, &list);
+
+    let drawing =
+        DrawingKeys { rows: &lesson.rows, window: lesson.window, hide: lesson.hide.as_deref() };
     let step_scenarios: Vec<_> = steps.iter().map(|step| &step.scenario).collect();
-    resolver.check_drawing(
-        &lesson.rows,
-        lesson.window,
-        lesson.hide.as_deref(),
-        &step_scenarios,
-        &path,
-    );
+    resolver.check_drawing(drawing, &step_scenarios, &path);
 
     let Lesson { lang, show_me, rows, view, window, hide, .. } = lesson;
     Lesson { lang, show_me, rows, view, window, hide, steps }
@@ -83,6 +95,12 @@ fn is_language_tag(text: &str) -> bool {
     (2..=3).contains(&language.len())
         && language.bytes().all(|byte| byte.is_ascii_alphabetic())
         && text.split('-').all(is_subtag)
+}
+
+/// Returns whether the client or node called `owner` has an `n`th pause, counting from 1.
+fn has_pause(scenario: &Scenario, owner: &str, n: usize) -> bool {
+    scenario.clients.iter().any(|client| client.name == owner && n <= client.pauses.len())
+        || scenario.nodes().iter().any(|node| node.name == owner && n <= node.pauses.len())
 }
 
 /// The state that carries over from one step of a lesson to the next.
@@ -119,11 +137,7 @@ impl<'a> Resolver<'a> {
         }
     }
 
-    fn resolve_steps(
-        &mut self,
-        steps: Vec<LessonStep<String, String>>,
-        list: &Path<'_>,
-    ) -> Vec<LessonStep> {
+    fn resolve_steps(&mut self, steps: Vec<RawStep>, list: &Path<'_>) -> Vec<LessonStep> {
         let mut resolved = Vec::new();
         let mut copied_bytes = 0;
         for (i, step) in steps.into_iter().take(MAX_STEPS).enumerate() {
@@ -142,7 +156,7 @@ impl<'a> Resolver<'a> {
     }
 
     /// Makes `self.scenario` the scenario of `step`: its variant with its changes.
-    fn enter_step(&mut self, step: &LessonStep<String, String>, path: &Path<'_>) {
+    fn enter_step(&mut self, step: &RawStep, path: &Path<'_>) {
         if let Some(name) = &step.variant {
             self.current_variant = self.find_variant(name, path);
         }
@@ -163,37 +177,47 @@ impl<'a> Resolver<'a> {
         self.scenario = Arc::new(scenario);
     }
 
-    fn resolve_step(&mut self, step: LessonStep<String, String>, path: &Path<'_>) -> LessonStep {
-        self.enter_step(&step, path);
-        let scenario = Scenario::clone(&self.scenario);
-
+    /// Checks the keys of a step that need no resolving.
+    fn check_step(&mut self, step: &RawStep, scenario: &Scenario, path: &Path<'_>) {
         self.check_limit(step.keep.len(), MAX_NAMES, path.key("keep"));
         for pointer in &step.keep {
             validate_pointer(pointer, &path.key("keep"), self.errors);
         }
-        self.check_drawing(&step.rows, step.window, step.hide.as_deref(), &[&scenario], path);
-        let then_path = path.key("then");
-        self.check_length(step.then.len(), then_path);
+
+        let drawing =
+            DrawingKeys { rows: &step.rows, window: step.window, hide: step.hide.as_deref() };
+        self.check_drawing(drawing, &[scenario], path);
+
+        self.check_length(step.then.len(), path.key("then"));
         self.check_length(step.recap.len(), path.key("recap"));
         if step.task.is_none() && !step.then.is_empty() {
-            self.errors.add(then_path, "must follow a \"task\"");
+            self.errors.add(path.key("then"), "must follow a \"task\"");
         }
+    }
+
+    /// Returns the text that a step shows once it is solved.
+    fn resolve_done(&mut self, step: &RawStep, path: &Path<'_>) -> Vec<Paragraph> {
+        if !step.done.is_empty() {
+            return self.parse_text(&step.done, path.key("done"));
+        }
+        // Fall back on the text of the last task, without parsing its markup.
+        let last_task = step.then.last().or(step.task.as_ref());
+        let Some(text) = last_task.and_then(|task| task.done.clone()) else { return Vec::new() };
+        let paragraph = vec![Span::Text(text)];
+        vec![paragraph]
+    }
+
+    fn resolve_step(&mut self, step: RawStep, path: &Path<'_>) -> LessonStep {
+        self.enter_step(&step, path);
+        let scenario = Scenario::clone(&self.scenario);
+        self.check_step(&step, &scenario, path);
 
         let say = self.parse_text(&step.say, path.key("say"));
         // A task can add a pause, so its step's links are checked when the lesson is verified.
         if step.task.is_none() {
             self.check_pause_links(&say, path.key("say"));
         }
-        let done = if step.done.is_empty() {
-            // Fall back on the text of the last task, without parsing its markup.
-            let last_task = step.then.last().or(step.task.as_ref());
-            match last_task.and_then(|task| task.done.clone()) {
-                Some(text) => vec![vec![Span::Text(text)]],
-                None => Vec::new(),
-            }
-        } else {
-            self.parse_text(&step.done, path.key("done"))
-        };
+        let done = self.resolve_done(&step, path);
 
         // The step inherits the lesson's `rows` and `hide`. Lists that exceed the limit are errors,
         // and must not be copied into every step.
@@ -202,6 +226,7 @@ impl<'a> Resolver<'a> {
         rows.extend(step.rows);
         let lesson_hide = self.lesson.hide.as_ref().filter(|hide| hide.len() <= MAX_NAMES).cloned();
 
+        let then_path = path.key("then");
         let then = step.then.into_iter().enumerate();
         LessonStep {
             say,
@@ -232,9 +257,7 @@ impl<'a> Resolver<'a> {
     fn check_pause_links(&mut self, text: &[Paragraph], path: Path<'_>) {
         for (_, mark) in text.iter().flatten().flat_map(Span::marks) {
             let Mark::Pause(owner, n) = mark else { continue };
-            let clients = self.scenario.clients.iter().map(|client| (&client.name, &client.pauses));
-            let nodes = self.scenario.nodes().iter().map(|node| (&node.name, &node.pauses));
-            if !clients.chain(nodes).any(|(name, pauses)| name == owner && *n <= pauses.len()) {
+            if !has_pause(&self.scenario, owner, *n) {
                 self.errors.add(path, format!("unknown pause \"{owner}.pause#{n}\""));
             }
         }
@@ -244,12 +267,11 @@ impl<'a> Resolver<'a> {
     /// variant, because an answer can show a variant.
     fn check_drawing(
         &mut self,
-        rows: &[(String, String)],
-        window: Option<[Instant; 2]>,
-        hide: Option<&[String]>,
+        keys: DrawingKeys<'_>,
         step_scenarios: &[&Scenario],
         path: &Path<'_>,
     ) {
+        let DrawingKeys { rows, window, hide } = keys;
         self.check_limit(rows.len(), MAX_NAMES, path.key("rows"));
         self.check_limit(hide.map_or(0, <[String]>::len), MAX_NAMES, path.key("hide"));
         for (name, label) in rows {
@@ -315,6 +337,7 @@ impl<'a> Resolver<'a> {
             self.errors.add(path, "must have an answer marked \"right\"");
         }
 
+        // The answers of one question are offered in one way: as lanes, as instants or as buttons.
         let all_on_lanes =
             answers.iter().all(|answer| answer.lane.is_some() && answer.at.is_none());
         let all_on_axis = answers.iter().all(|answer| answer.lane.is_none() && answer.at.is_some());
@@ -408,19 +431,12 @@ impl<'a> Resolver<'a> {
             original: Arc::clone(&self.scenario),
         };
 
-        self.reject_availability(&task.expect, &path.key("expect"));
-        validate::expectation(&task.expect, &path.key("expect"), &self.scenario, self.errors);
-        if let Some(search) = &task.expect.protected
-            && (search.within.is_some() || search.moves.is_some())
-        {
-            let message = "may have only \"assumes\", because a task uses the playground's search";
-            self.errors.add(path.key("expect").key("protected"), message);
-        }
-
+        self.check_task_expectation(&task.expect, &path.key("expect"));
         self.check_length(task.goals.len(), path.key("goals"));
         for (i, goal) in task.goals.iter().enumerate() {
             self.check_goal(goal, &path.key("goals").item(i));
         }
+
         self.check_length(task.attack.as_ref().map_or(0, Vec::len), path.key("attack"));
         for (i, schedule) in task.attack.iter().flatten().enumerate() {
             self.check_changes(Some(schedule), path.key("attack").item(i));
@@ -429,24 +445,41 @@ impl<'a> Resolver<'a> {
 
         self.resolve_controls(&mut task, &path.key("controls"));
         self.check_size(&task, path);
+        self.check_task_kind(&task, path);
+        task
+    }
 
-        let needs_no_edit = task.has_attack() || task.playhead.is_some();
-        if !task.ask.is_empty() {
-            if task.has_goals() || needs_no_edit {
-                let message = "must not share a task with goals or an attack; move it to \"then\"";
-                self.errors.add(path.key("ask"), message);
-            }
-        } else if task.controls.is_empty() && !needs_no_edit {
+    fn check_task_expectation(&mut self, expect: &Expectation, path: &Path<'_>) {
+        self.reject_availability(expect, path);
+        validate::expectation(expect, path, &self.scenario, self.errors);
+        if let Some(search) = &expect.protected
+            && (search.within.is_some() || search.moves.is_some())
+        {
+            let message = "may have only \"assumes\", because a task uses the playground's search";
+            self.errors.add(path.key("protected"), message);
+        }
+    }
+
+    /// Checks that a task is either only a question, or gives the student something else to do:
+    /// edit the scenario, attack the design or move the playhead.
+    fn check_task_kind(&mut self, task: &Task, path: &Path<'_>) {
+        let is_question = !task.ask.is_empty();
+        let is_attack_or_playhead = task.has_attack() || task.playhead.is_some();
+        if is_question && (task.has_goals() || is_attack_or_playhead) {
+            let message = "must not share a task with goals or an attack; move it to \"then\"";
+            self.errors.add(path.key("ask"), message);
+        }
+        if !is_question && !is_attack_or_playhead && task.controls.is_empty() {
             let message =
                 "must have an \"answer\" or list the editable values in \"change\" or \"controls\"";
             self.errors.add(path, message);
         }
-        task
     }
 
     /// Checks that the page can draw a task's controls quickly.
     fn check_size(&mut self, task: &Task, path: &Path<'_>) {
         self.check_limit(task.change.len(), MAX_NAMES, path.key("change"));
+        // A handle has no options and counts as one.
         let count: usize = task.controls.iter().map(|control| control.options.len().max(1)).sum();
         let max = MAX_CONTROL_BYTES / self.scenario_bytes.max(1);
         if count > max {
@@ -471,6 +504,7 @@ impl<'a> Resolver<'a> {
         self.check_changes(goal.required_values.as_ref(), path.key("has"));
         if let Some(range) = &goal.sweep {
             validate_pointer(&range.path, &path.key("wherever").key("path"), self.errors);
+            // List the values only for the errors.
             self.errors.ok_or_append(range.values(&path.key("wherever")));
         }
     }
@@ -489,6 +523,7 @@ impl<'a> Resolver<'a> {
             }
         }
 
+        // By default, the student may edit the values that the answer changes.
         if task.change.is_empty() && task.controls.is_empty() {
             task.change = task.answer.iter().flat_map(Changes::paths).map(str::to_owned).collect();
         }

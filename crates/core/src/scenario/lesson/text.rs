@@ -146,11 +146,11 @@ fn parse_mark(text: &str, scenario: &Scenario) -> Result<Mark, String> {
     if let Some(n) = text.strip_prefix("grant#").and_then(parse_ordinal) {
         return Ok(Mark::Grant(n.into()));
     }
-    if let Some((client, n)) = text.split_once(".pause#")
-        && let Some(n) = parse_ordinal(n).map(usize::from)
-        && names.process(client).is_some()
+    if let Some((owner, number)) = text.split_once(".pause#")
+        && let Some(n) = parse_ordinal(number)
+        && names.process(owner).is_some()
     {
-        return Ok(Mark::Pause(client.to_owned(), n));
+        return Ok(Mark::Pause(owner.to_owned(), n.into()));
     }
     if let Ok(at) = parse_duration(text) {
         return Ok(Mark::Instant(Instant::ZERO + at));

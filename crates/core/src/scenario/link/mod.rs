@@ -182,7 +182,9 @@ fn inflate(bytes: &[u8]) -> Result<Vec<u8>, LinkError> {
     let mut output = vec![0; MAX_FILE_BYTES];
     let mut state = Box::<DecompressorOxide>::default();
     let flags = TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
-    let (status, bytes_read, bytes_written) = decompress(&mut state, bytes, &mut output, 0, flags);
+    let output_offset = 0;
+    let (status, bytes_read, bytes_written) =
+        decompress(&mut state, bytes, &mut output, output_offset, flags);
     match status {
         TINFLStatus::Done if bytes_read < bytes.len() => Err(LinkError::TrailingData),
         TINFLStatus::Done => {

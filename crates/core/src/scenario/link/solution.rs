@@ -12,8 +12,9 @@ use crate::sim::time::Instant;
 
 const KEY: &str = "solution";
 
-/// The maximum number of attempts in a link: 17 tasks in each of 100 steps.
-const MAX_ATTEMPTS: usize = 1_700;
+/// The maximum number of attempts in a link. A lesson has at most 100 steps, each with a `task` and
+/// up to 16 more in `then`.
+const MAX_ATTEMPTS: usize = 100 * (1 + 16);
 
 /// A student's attempts: one list for each step of the lesson, in the order of that step's tasks.
 pub type Solution = Vec<Vec<Attempt>>;
@@ -92,5 +93,6 @@ pub(super) fn split(json: &str) -> Result<(Document, Option<Value>), LinkError> 
     {
         return Ok((Document::from_value(keys.into())?, Some(solution)));
     }
+    // Parse the text itself, so that errors have positions and duplicate keys are reported.
     Ok((Document::parse(json)?, None))
 }

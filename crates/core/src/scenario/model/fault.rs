@@ -1,4 +1,7 @@
 //! Faults of messages, links, processes and the lock service.
+//!
+//! The file format groups a fault's keys differently from [`Fault`], so the private types
+//! `FaultKeys` and `Kind` mirror the file, and faults are converted to and from them.
 
 use schemars::JsonSchema;
 use serde::de::Error as _;

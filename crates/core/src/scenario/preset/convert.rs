@@ -1,4 +1,8 @@
 //! Moves values between a library's settings and the general settings of a scenario.
+//!
+//! A library has its *own* settings, such as client-go's `RenewDeadline`. Its preset derives
+//! Leaseline's *general* settings, such as `renew_deadline`, from them. A *holder* is a client
+//! whose program requests the lock.
 
 use super::Library;
 use crate::scenario::{Action, Client, Scenario, Service, Step};
@@ -32,19 +36,24 @@ impl Scenario {
         let Some(mut library) = self.service.preset.clone() else { return changes };
         for key in library.formulas().into_iter().map(|formula| formula.setting.key) {
             let Some(value) = self.shared_value(key) else { continue };
-            if before.shared_value(key).is_some() {
+            let predates_edit = before.shared_value(key).is_some();
+            if predates_edit {
                 continue;
             }
 
             if library.general_value(key) != Some(value) {
+                // If the library cannot express the value, it stays a general setting.
                 let Some((name, changed)) = library.solve(key, value) else { continue };
-                // One setting of a library can stand for several general settings.
+                // One setting of a library can stand for several general settings. Changing it a
+                // second time would undo the first change.
                 if changes.iter().any(|(other, _)| *other == name) {
                     continue;
                 }
                 changes.extend(changed.get(name).map(|value| (name, value)));
                 library = changed;
             }
+
+            // The library now gives this value, so the general setting is redundant.
             self.clear_shared_value(key);
         }
         self.service.preset = Some(library);

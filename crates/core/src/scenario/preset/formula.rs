@@ -22,6 +22,9 @@ type Lookup<'a> = &'a dyn Fn(&str) -> Option<SettingValue>;
 const NEVER: u64 = u64::MAX;
 
 /// Evaluates a formula. Operators with the lowest precedence are split off first.
+///
+/// Arithmetic works on *magnitudes*: plain numbers that stand for a count, for microseconds or, as
+/// [`NEVER`], for `never`.
 pub(super) fn evaluate(formula: &'static str, lookup: Lookup<'_>) -> SettingValue {
     let operand = |formula| magnitude(evaluate(formula, lookup));
 
@@ -45,8 +48,9 @@ pub(super) fn evaluate(formula: &'static str, lookup: Lookup<'_>) -> SettingValu
         return duration(match (operand(left), operator) {
             (NEVER, _) => NEVER,
             (left, "*") => left.saturating_mul(operand(right)),
+            (0, "/") => 0,
             // A positive interval must not round down to zero.
-            (left, "/") => (left / operand(right)).max(left.min(1)),
+            (left @ 1.., "/") => (left / operand(right)).max(1),
             _ => panic!("unknown operator in {formula}"),
         });
     }

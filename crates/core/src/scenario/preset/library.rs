@@ -1,4 +1,8 @@
 //! A preset together with the values that a scenario gives to its settings.
+//!
+//! The library's own settings have a `name`, such as client-go's `RenewDeadline`. Leaseline's
+//! general settings have a `key`, such as `renew_deadline`. The preset's formulas compute the
+//! general settings from the library's own.
 
 use super::{Preset, PresetRule, formula};
 use crate::codec::unknown;
@@ -144,11 +148,15 @@ impl Library {
     /// Returns the general settings that a setting affects, given the values of the other settings.
     pub(crate) fn keys_depending_on(&self, name: &str) -> Vec<&'static str> {
         let mentions = |text: &str| formula::words(text).any(|word| word == name);
-        let formulas = self.formulas().into_iter().filter(|formula| mentions(formula.text));
-        let direct = formulas.map(|formula| formula.setting.key);
-        let cases = self.preset.cases.iter().filter(|case| mentions(&case.when));
-        let conditional = cases.flat_map(|case| &case.sets).map(|(key, _)| key.as_str());
-        direct.chain(conditional).collect()
+        let mut keys = Vec::new();
+        for formula in self.formulas().into_iter().filter(|formula| mentions(formula.text)) {
+            keys.push(formula.setting.key);
+        }
+        // The setting can also decide which formulas apply.
+        for case in self.preset.cases.iter().filter(|case| mentions(&case.when)) {
+            keys.extend(case.sets.iter().map(|(key, _)| key.as_str()));
+        }
+        keys
     }
 
     /// Returns the first of the library's own rules that the settings break.

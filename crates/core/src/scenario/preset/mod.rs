@@ -233,8 +233,10 @@ impl PresetSetting {
                 .map(SettingValue::Number)
                 .map_err(|_| "must be a whole number, 0 or more".into())
         } else if matches!(text, "never" | "None" | "-1") && self.default == "never" {
+            // The libraries' own ways to say "no limit" are accepted too.
             Ok(SettingValue::Never)
         } else if let Some(iso_8601) = text.strip_prefix("PT") {
+            // An ISO 8601 duration such as `PT1M30S` is `1m30s` without its prefix.
             parse_duration(&iso_8601.to_ascii_lowercase()).map(SettingValue::Duration)
         } else if is_number(text) {
             let unit = self.unit.as_deref().unwrap_or("s");

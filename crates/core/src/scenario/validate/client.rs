@@ -20,6 +20,7 @@ impl Validator<'_> {
         self.check_steps(&path.key("steps"), &client.steps);
 
         let program = flatten(client);
+        // A client has a fixed number of slots for the start times of nested repeats.
         let is_too_deep = |op: &FlatOp<'_>| match op.kind {
             FlatKind::RepeatStart { slot } => usize::from(slot) >= MAX_REPEAT_DEPTH,
             _ => false,
@@ -36,21 +37,23 @@ impl Validator<'_> {
         self.check_throttling(&path.key("pauses"), &client.pauses);
     }
 
-    /// Reports settings that the real lock service or its client library would reject.
-    pub(super) fn check_system_constraints(&mut self, client: usize) {
+    /// Reports the settings of the client at `index` that the real lock service or its client
+    /// library would reject.
+    pub(super) fn check_system_constraints(&mut self, index: usize) {
         let scenario = self.scenario;
-        let Some(SettingsError { key, message }) = settings_error(scenario, client) else { return };
+        let Some(SettingsError { key, message }) = settings_error(scenario, index) else { return };
         if let Some(key) = key {
             let clients = Path::Root.key("clients");
-            self.errors.add(clients.item(client).key("lease").key(key), message);
+            self.errors.add(clients.item(index).key("lease").key(key), message);
             return;
         }
 
         // The cause is the inherited TTL. Report it only for the first client that inherits it.
-        if scenario.clients[..client].iter().any(|other| other.lease.ttl.is_none()) {
+        if scenario.clients[..index].iter().any(|other| other.lease.ttl.is_none()) {
             return;
         }
         let path = Path::Root.key("service");
+        // Blame the library's own TTL setting, unless the scenario overrides it.
         match scenario.service.setting_name("ttl") {
             Some(name) if scenario.service.ttl.is_none() => {
                 self.errors.add(path.key("preset").key(name), message);
@@ -81,6 +84,8 @@ impl Validator<'_> {
             }
             Action::WaitUntil(at) => self.check_instant(path, Some(*at)),
             Action::Read { from, served_by } => {
+                // In a Raft group, a read without `from` goes to the register, which allows no
+                // `own-copy`.
                 if *served_by == Some(ServedBy::OwnCopy) && from.is_none() {
                     self.require_lock_service(&path.key("served_by"));
                 }
@@ -178,6 +183,7 @@ impl Validator<'_> {
             pause_count += 1;
             slice_count = slice_count.saturating_add(pause.duration.micros() / period_micros + 1);
         }
+        // A single pause cannot overlap another.
         if pause_count <= 1 {
             return;
         }
@@ -215,18 +221,21 @@ pub fn settings_error(scenario: &Scenario, client: usize) -> Option<SettingsErro
 fn list_step_names(program: &[FlatOp<'_>]) -> String {
     const MAX_NAMES: usize = 12;
     let mut names: Vec<String> = Vec::new();
-    let mut kinds: Vec<&str> = Vec::new();
+    let mut kinds_so_far: Vec<&str> = Vec::new();
     for op in program {
-        if let FlatKind::Step(step) = op.kind {
-            let kind = step.action.keyword();
-            kinds.push(kind);
-            let n = kinds.iter().filter(|other| **other == kind).count();
-            names.push(step.label.as_deref().map_or_else(|| format!("{kind}#{n}"), quoted));
-        }
-        if names.len() > MAX_NAMES {
-            names[MAX_NAMES] = "…".into();
+        let FlatKind::Step(step) = op.kind else { continue };
+        if names.len() == MAX_NAMES {
+            names.push("…".into());
             break;
         }
+
+        let kind = step.action.keyword();
+        kinds_so_far.push(kind);
+        let n = kinds_so_far.iter().filter(|other| **other == kind).count();
+        names.push(match &step.label {
+            Some(label) => quoted(label),
+            None => format!("{kind}#{n}"),
+        });
     }
     if names.is_empty() { "it has none".into() } else { names.join(", ") }
 }

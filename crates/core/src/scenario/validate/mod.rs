@@ -1,5 +1,7 @@
 //! Validates limits, ranges and references to names. The checks run on a [`Scenario`] rather than
 //! on JSON, because the page edits scenarios directly.
+//!
+//! Most `check_` methods take an `Option`, and accept `None` because it stands for an omitted key.
 
 mod client;
 mod expect;
@@ -130,6 +132,7 @@ impl Validator<'_> {
         }
     }
 
+    /// Checks the sizes of the lists. A limit on a total is reported at `clients`.
     fn check_limits(&mut self) {
         let scenario = self.scenario;
         let steps = total_step_count(scenario);
