@@ -1,8 +1,11 @@
 //! The cost of each harmful operation.
+//!
+//! A drawing labels each such operation with what it did: an amount if the resource holds
+//! a number, and otherwise the kind of harm.
 
 use std::collections::BTreeMap;
 
-use crate::check::{FindingId, Monitors};
+use crate::check::{FindingId, Monitors, RawFinding};
 use crate::report::Report;
 use crate::sim::id::RecordId;
 use crate::sim::protocol::{MessageName, RequestKind};
@@ -31,33 +34,43 @@ impl Report {
 
 /// Returns one entry for each harmful operation, ordered by record.
 pub(super) fn harms(run_info: &RunInfo, history: &History, monitors: &Monitors) -> Vec<Harm> {
-    let mut findings = BTreeMap::new();
+    let mut findings: BTreeMap<RecordId, FindingId> = BTreeMap::new();
     for finding in monitors.harms() {
-        let Some(record) = finding.evidence.offending else { continue };
-        // A drawing shows an operation on a Raft group's register at its first request.
-        let is_on_register = history.operation(record).is_none();
-        let request = finding.request.filter(|_| is_on_register);
-        let record = request.and_then(|name| first_request(history, name)).unwrap_or(record);
+        let Some(record) = drawn_record(history, finding) else { continue };
         // Consequences come later in `FindingId` than their causes.
         let id = findings.entry(record).or_insert(finding.id);
         *id = finding.id.max(*id);
     }
 
     let mut amounts = balance_errors(run_info, history);
-    let harm = |(record, finding)| {
-        let label = match finding {
+    let mut harms = Vec::new();
+    for (record, finding) in findings {
+        let general_label = match finding {
             FindingId::LostUpdate => "update lost",
             FindingId::DuplicateEffect => "done twice",
             FindingId::StaleRead => "stale read",
             FindingId::WrittenWithoutLock => "written without the lock",
+            // The only other harm is a stale write.
             _ => match history.operation(record) {
                 Some(write) if run_info.keeps_one_value(write.resource) => "overwrites newer data",
                 _ => "out of order",
             },
         };
-        Harm { record, finding, cost: amounts.remove(&record).unwrap_or_else(|| label.to_owned()) }
-    };
-    findings.into_iter().map(harm).collect()
+        let cost = amounts.remove(&record).unwrap_or_else(|| general_label.to_owned());
+        harms.push(Harm { record, finding, cost });
+    }
+    harms
+}
+
+/// Returns the record at which a drawing shows the operation that `finding` is about.
+fn drawn_record(history: &History, finding: &RawFinding) -> Option<RecordId> {
+    let record = finding.evidence.offending?;
+    if history.operation(record).is_some() {
+        return Some(record);
+    }
+    // The operation is on a Raft group's register rather than at a resource.
+    let request = finding.request.and_then(|name| first_request(history, name));
+    Some(request.unwrap_or(record))
 }
 
 /// Returns the record of the first attempt of an operation on a Raft group's register.
@@ -76,6 +89,7 @@ fn balance_errors(run_info: &RunInfo, history: &History) -> BTreeMap<RecordId, S
     for (resource, numeric) in &run_info.numeric {
         for &[before, after] in history.balances(*resource).array_windows() {
             let Some(write) = after.write else { continue };
+            // The amount that this write lost. It is negative if the write added too much.
             let loss = shortfall(after) - shortfall(before);
             let repeat = history.operation(write).filter(|operation| operation.is_redundant);
             let label = match repeat.and_then(|operation| operation.addition) {

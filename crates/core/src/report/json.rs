@@ -1,4 +1,6 @@
 //! The output of `run --json`. Processes appear by name, and times in microseconds.
+//!
+//! The private structs below define the format: their fields are its keys, in order.
 
 use serde::Serialize;
 use serde_json::{Map, Value};

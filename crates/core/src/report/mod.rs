@@ -130,6 +130,8 @@ impl Report {
     pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
         let monitors = &Monitors::replay(run_info, config, trace);
         let mut history = History::new(run_info, config, trace);
+        // The history only indexes the trace. Copy in what the monitors decided about each
+        // operation.
         for operation in monitors.classifications() {
             if let Some(classified) = history.operation_mut(operation.record) {
                 classified.stale = operation.stale;

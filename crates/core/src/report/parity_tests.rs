@@ -33,7 +33,10 @@ fn run_both(check: &str, steps: Value, other_step: &Value, faults: &Value) -> [R
     let mut raft = lock.clone();
     let replicas = ["A", "B", "C"].map(|name| json!({ "name": name }));
     raft["group"] = json!({ "replicas": replicas, "writes_to": "api", "start": { "leader": "A" } });
-    lock["clients"][0]["steps"].as_array_mut().unwrap().insert(0, json!({ "acquire": {} }));
+
+    // Under a lock, `w` must first acquire it.
+    let writer_steps = lock["clients"][0]["steps"].as_array_mut().unwrap();
+    writer_steps.insert(0, json!({ "acquire": {} }));
     [run(&lock), run(&raft)]
 }
 
@@ -48,6 +51,8 @@ fn resource_findings_do_not_depend_on_the_coordinator() {
     let duplicate = json!([{ "duplicate": { "message": "w.write#1", "after": "100ms" } }]);
     let none = json!([]);
 
+    // Each case has the resource's check, the steps of `w`, the step of `v`, the faults, and the
+    // ids of the findings.
     for (check, steps, other_step, faults, expected_findings) in [
         ("token", json!([keyed("a")]), &wait, &duplicate, "duplicate-effect"),
         ("external", json!([write]), &wait, &duplicate, "duplicate-effect"),
@@ -82,6 +87,7 @@ fn a_fault_applies_once_to_a_forwarded_write() {
     };
 
     let delay = |message| json!({ "delay": { "message": message, "by": "100ms" } });
+    // The client sends its second write only after the response to its first.
     assert_eq!(write_times(delay("w.write#1")), [1, 1]);
     assert_eq!(write_times(delay("w.write#1.reply")), [0, 1]);
     assert_eq!(write_times(json!({ "drop": { "message": "w.write#2" } })), [0]);
@@ -96,6 +102,7 @@ fn gallery(name: &str) -> Value {
 #[test]
 fn a_deposed_leaders_write_is_stale_and_late() {
     let report = run(&gallery("term-as-token"));
+    // The new leader's write arrives first.
     let old_leaders_write = &report.history.writes[1];
     assert!(old_leaders_write.stale && old_leaders_write.late);
     assert!(report.findings.iter().any(|finding| finding.id == FindingId::StaleWriteRejected));
@@ -115,6 +122,7 @@ fn raft_sentences_use_the_time_of_day() {
     let mut scenario = gallery("leader-paused");
     scenario["began"] = json!("2026-02-28T03:00:00Z");
     let report = run(&scenario);
+    assert!(!report.chain.is_empty() && !report.findings.is_empty());
     assert!(report.chain.iter().all(|link| link.sentence.starts_with("At 03:00:0")));
     assert!(report.findings.iter().all(|finding| finding.sentence.contains(" 03:00:0")));
 }

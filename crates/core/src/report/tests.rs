@@ -1,6 +1,8 @@
 //! Tests the report's wording against handwritten traces.
 //!
-//! Times are in tenths of a second. `write(A, 1)` is a write by A under the first grant.
+//! The first argument of each [`TraceBuilder`] method is a time in tenths of a second, and that of
+//! `new` is the end of the run. Grants are numbered from 1, so `write(A, 1)` is a write by A under
+//! the first grant.
 
 use crate::check::trace_builder::{A, B, STORAGE, TraceBuilder, grant, rejected, write};
 use crate::model::resource::{Check, ResourceKind};
@@ -9,6 +11,9 @@ use crate::sim::id::{FencingToken, ValueId};
 use crate::sim::protocol::{Decision, ExitCause, GrantEnd, LossSignal, Note, Outcome, Reason};
 use crate::sim::time::Instant;
 use crate::trace::RecordKind;
+
+/// The index of a scenario's first pause.
+const FIRST_PAUSE: u16 = 0;
 
 /// Renders the headline, chain links, notes and findings, one per line.
 fn render(report: &Report) -> String {
@@ -79,6 +84,7 @@ fn describes_a_defective_token_and_a_truncated_run() {
 #[test]
 fn a_chain_has_at_most_seven_sentences_in_order() {
     let mut builder = TraceBuilder::new(2000);
+    // Nine grants, each with a write and an expiry, give far more than seven candidates.
     for number in 1..=9 {
         let start = u64::from(number - 1) * 110;
         builder.grant_to(start + 5, A);
@@ -117,6 +123,7 @@ fn late_write_by_the_holder_mentions_the_older_grant() {
 
 #[test]
 fn chain_mentions_that_the_client_learned_of_its_loss() {
+    /// When A learns of the loss, relative to the expiry of its lease and to a pause.
     #[derive(Clone, Copy, Debug, PartialEq)]
     enum Learns {
         BeforeExpiry,
@@ -134,8 +141,8 @@ fn chain_mentions_that_the_client_learned_of_its_loss() {
         builder.start_belief(6, A, 1);
 
         if learns == Learns::BetweenPauseAndExpiry {
-            builder.pause(60, A, 0, 70);
-            builder.resume(70, A, 0);
+            builder.pause(60, A, FIRST_PAUSE, 70);
+            builder.resume(70, A, FIRST_PAUSE);
         }
         if learns == Learns::BetweenExpiryAndPause {
             builder.end_grant(105, 1, GrantEnd::Expiry);
@@ -148,8 +155,8 @@ fn chain_mentions_that_the_client_learned_of_its_loss() {
         builder.grant_to(110, B);
         builder.decide(115, write(B, 2));
         if learns == Learns::BetweenExpiryAndPause {
-            builder.pause(120, A, 0, 140);
-            builder.resume(140, A, 0);
+            builder.pause(120, A, FIRST_PAUSE, 140);
+            builder.resume(140, A, FIRST_PAUSE);
         }
         let sent = builder.send_write(150, A, 1);
         builder.decide_on(153, Some(sent), write(A, 1));
@@ -165,9 +172,9 @@ fn paused_waiter_is_blamed_for_its_own_wait() {
     let mut builder = TraceBuilder::new(400);
     builder.grant_to(5, A);
     builder.note(10, B, Note::WaitStarted);
-    builder.pause(15, B, 0, 300);
+    builder.pause(15, B, FIRST_PAUSE, 300);
     builder.end_grant(20, 1, GrantEnd::Release);
-    builder.resume(300, B, 0);
+    builder.resume(300, B, FIRST_PAUSE);
     builder.grant_to(301, B);
     builder.note(302, B, Note::WaitEnded);
     insta::assert_snapshot!("frozen-waiter", render(&builder.report()));
@@ -208,6 +215,7 @@ fn text_about_an_external_api_omits_tokens() {
     builder.run_info.checks = vec![vec![Check::External]];
     let text = render(&builder.report());
     let relevant = text.lines().filter(|line| line.contains("storage") || line.contains("write"));
+    assert!(relevant.clone().count() > 0, "{text}");
     for line in relevant {
         assert!(!line.contains("with token") && !line.contains("does not check tokens"), "{line}");
     }

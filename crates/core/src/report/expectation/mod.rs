@@ -114,6 +114,7 @@ pub fn compare(expected: &Expectation, report: &Report, run_info: &RunInfo) -> V
     comparison.mismatches
 }
 
+/// Collects the mismatches. The `path` that its methods take becomes [`Mismatch::path`].
 struct Comparison<'a> {
     run_info: &'a RunInfo,
     mismatches: Vec<Mismatch>,
@@ -140,7 +141,7 @@ impl Comparison<'_> {
         self.check_bounds(path, bounds.map(Instant::micros), actual.micros(), Unit::Micros);
     }
 
-    /// Returns whether the lengths match, and records a mismatch if they do not.
+    /// Returns whether `actual` has `expected` items. If not, records a mismatch that lists them.
     fn check_len(&mut self, path: &str, expected: usize, actual: &[String]) -> bool {
         if expected != actual.len() {
             let list = if actual.is_empty() { "none".to_owned() } else { actual.join("; ") };
@@ -327,28 +328,24 @@ impl Comparison<'_> {
         let tolerance = Duration::from_micros(TOLERANCE_MICROS);
         let from = at - tolerance;
         let to = at + tolerance;
-        let mut holders: Vec<(TimeRange, ProcessId)> = report
-            .history
-            .grants
-            .iter()
-            .flat_map(|grant| grant.held.iter().map(|range| (*range, grant.client)))
-            .filter(|(range, _)| !range.is_empty() && range.from <= to && range.to >= from)
-            .collect();
-        holders.sort_compact_by_key(|holder| *holder);
+
+        let mut tenures = Vec::new();
+        for grant in &report.history.grants {
+            let is_near =
+                |held: &&TimeRange| !held.is_empty() && held.from <= to && held.to >= from;
+            let nearby = grant.held.iter().filter(is_near);
+            tenures.extend(nearby.map(|&held| Tenure { held, client: grant.client }));
+        }
+        tenures.sort_compact();
+        let names: Vec<&str> =
+            tenures.iter().map(|tenure| self.run_info.name(tenure.client)).collect();
 
         let matches = match expected {
-            Some(name) => holders.iter().any(|(_, client)| self.run_info.name(*client) == name),
-            None => {
-                // The lock was free at some point unless the grants cover the whole range.
-                let held_until = holders.iter().fold(from, |until, (range, _)| {
-                    if range.from <= until { until.max(range.to) } else { until }
-                });
-                held_until <= to
-            }
+            Some(name) => names.contains(&name),
+            // The lock was free at some point unless it was held throughout.
+            None => held_until(&tenures, from) <= to,
         };
         if !matches {
-            let names: Vec<&str> =
-                holders.iter().map(|(_, client)| self.run_info.name(*client)).collect();
             let actual = if names.is_empty() { "nobody".to_owned() } else { names.join(", ") };
             let expected = expected.unwrap_or("nobody").to_owned();
             self.add(&format!("holder_at[\"{at}\"]"), expected, actual);
@@ -369,6 +366,24 @@ impl Comparison<'_> {
             self.add("findings.lacks", format!("no {}", id.keyword()), id.keyword().to_owned());
         }
     }
+}
+
+/// A period in which one client held the lock.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Tenure {
+    held: TimeRange,
+    client: ProcessId,
+}
+
+/// Returns the first instant from `from` on at which the lock is free. `tenures` must be sorted.
+fn held_until(tenures: &[Tenure], from: Instant) -> Instant {
+    let mut until = from;
+    for Tenure { held, .. } in tenures {
+        if held.from <= until {
+            until = until.max(held.to);
+        }
+    }
+    until
 }
 
 fn describe_token(token: Option<FencingToken>) -> String {

@@ -274,6 +274,7 @@ impl<'de, T: Deserialize<'de> + Serialize + Copy + Ord> Deserialize<'de> for Bou
     }
 }
 
+/// Reads `protected`, which is `true` or an object.
 fn protection<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<Protection>, D::Error> {
     match ShortOrLong::deserialize(deserializer)? {
         ShortOrLong::Long(protection) => Ok(Some(protection)),
@@ -289,6 +290,7 @@ fn protection_schema(generator: &mut SchemaGenerator) -> Schema {
     json_schema!({ "anyOf": [{ "const": true }, generator.subschema_for::<Protection>()] })
 }
 
+/// Reads the number of moves, which is the number of faults that the search adds to a schedule.
 fn moves<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u8>, D::Error> {
     let parse = |value: &Value| match value.as_u64() {
         Some(moves @ 1..=2) => Ok(Some(moves as u8)),
@@ -297,16 +299,22 @@ fn moves<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Option<u8>, D::Er
     Parse(&parse).deserialize(deserializer)
 }
 
+/// Writes each metric as a key of its own. Durations get a unit, as in `"1.5s"`.
 fn serialize_metrics<S: Serializer>(
     metrics: &[(Metric, Bounds)],
     serializer: S,
 ) -> Result<S::Ok, S::Error> {
-    serializer.collect_map(metrics.iter().map(|(metric, bounds)| match metric.is_duration() {
-        true => (metric.keyword(), codec::to_value(&bounds.map(Duration::from_micros))),
-        false => (metric.keyword(), codec::to_value(bounds)),
+    serializer.collect_map(metrics.iter().map(|(metric, bounds)| {
+        let value = if metric.is_duration() {
+            codec::to_value(&bounds.map(Duration::from_micros))
+        } else {
+            codec::to_value(bounds)
+        };
+        (metric.keyword(), value)
     }))
 }
 
+/// Reads the keys of an `expect` block that no other field claims. Each must name a metric.
 fn deserialize_metrics<'de, D: Deserializer<'de>>(
     deserializer: D,
 ) -> Result<Vec<(Metric, Bounds)>, D::Error> {
@@ -320,10 +328,12 @@ fn deserialize_metrics<'de, D: Deserializer<'de>>(
             while let Some(key) = map.next_key::<String>()? {
                 let metric = Metric::from_keyword(&key)
                     .ok_or_else(|| A::Error::unknown_field(&key, &KEYS))?;
-                let bounds = match metric.is_duration() {
-                    true => map.next_value::<Bounds<Duration>>()?.map(Duration::micros),
-                    false => map.next_value()?,
+                let bounds = if metric.is_duration() {
+                    map.next_value::<Bounds<Duration>>()?.map(Duration::micros)
+                } else {
+                    map.next_value()?
                 };
+                // Keep the metrics sorted, so that the order of the keys does not matter.
                 let index = metrics.partition_point(|(other, _)| *other < metric);
                 metrics.insert(index, (metric, bounds));
             }
@@ -336,9 +346,10 @@ fn deserialize_metrics<'de, D: Deserializer<'de>>(
 
 fn metrics_schema(generator: &mut SchemaGenerator) -> Schema {
     let properties = Metric::ALL.map(|metric| {
-        let schema = match metric.is_duration() {
-            true => generator.subschema_for::<Bounds<Duration>>(),
-            false => generator.subschema_for::<Bounds>(),
+        let schema = if metric.is_duration() {
+            generator.subschema_for::<Bounds<Duration>>()
+        } else {
+            generator.subschema_for::<Bounds>()
         };
         (metric.keyword().to_owned(), schema.into())
     });

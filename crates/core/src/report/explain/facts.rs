@@ -1,10 +1,21 @@
 //! Lookups and phrases shared by the report's sentences.
+//!
+//! These terms recur:
+//!
+//! - A *grant* is a lease as the lock service sees it. A *belief* is the period in which a client
+//!   thinks that it holds that lease.
+//! - A write is *late* if its lease had ended, and *stale* if a newer holder got there first.
+//! - A resource's *fence* is the highest token that it has seen.
+//! - A finding's evidence is up to two records: the `offending` event, and an `earlier` one that it
+//!   conflicts with or follows from.
+//!
+//! Record ids increase through the trace, so comparing them orders events within one instant.
 
 use std::cell::OnceCell;
 
 use crate::check::{ClientSet, FindingId, Monitors, RawFinding};
 use crate::model::resource::Check;
-use crate::sim::id::{GrantId, ProcessId, RecordId};
+use crate::sim::id::{FencingToken, GrantId, ProcessId, RecordId};
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{
     BeliefEnd, Decision, ExitCause, LossSignal, Note, Outcome, Payload, Reason, RequestKind,
@@ -206,25 +217,14 @@ impl<'a> Facts<'a> {
             (Check::TokenEqual, Some(token)) => {
                 format!("{noun} {token} matches the first one it saw")
             }
-            (Check::Token | Check::TokenOneWriter, Some(token))
-                if self.borrows_token(operation) =>
-            {
-                format!("the client sent the newest token, {token}, instead of its own")
-            }
             (Check::Token | Check::TokenOneWriter, Some(token)) => {
-                match self.superseding_operation(operation) {
-                    Some(other) if other.highest_after > token => {
-                        format!("it no longer remembered {noun} {}", other.highest_after)
-                    }
-                    Some(read) if !read.is_write && read.token > operation.token => {
-                        format!("{}'s read had not raised the fence", self.name(read.client))
-                    }
-                    _ => format!("{noun} {token} was not lower than any it had seen"),
-                }
+                self.fence_passing_reason(operation, token)
             }
             (Check::Version, _) => {
                 "the version had not changed since the writer last saw it".to_owned()
             }
+            // The key is worth a mention if it can stop a repeated effect, or if another check
+            // already accounts for tokens.
             (Check::IdempotencyKey, _)
                 if self.run_info.checks(operation.resource).len() > 1
                     || self.run_info.has_effects(operation.resource) =>
@@ -247,6 +247,24 @@ impl<'a> Facts<'a> {
                 format!("{} listed the writer as {role}", describe::service(self.run_info))
             }
             _ => "its check passed".to_owned(),
+        }
+    }
+
+    /// Explains why a resource that compares tokens let an operation with `token` pass.
+    fn fence_passing_reason(&self, operation: &Operation, token: FencingToken) -> String {
+        if self.borrows_token(operation) {
+            return format!("the client sent the newest token, {token}, instead of its own");
+        }
+        let noun = self.token_noun();
+        match self.superseding_operation(operation) {
+            // The fence had been above this token, so the resource must have lost it since.
+            Some(newer) if newer.highest_after > token => {
+                format!("it no longer remembered {noun} {}", newer.highest_after)
+            }
+            Some(read) if !read.is_write && read.token > operation.token => {
+                format!("{}'s read had not raised the fence", self.name(read.client))
+            }
+            _ => format!("{noun} {token} was not lower than any it had seen"),
         }
     }
 
@@ -284,9 +302,11 @@ impl<'a> Facts<'a> {
     pub(crate) fn superseding_operation(&self, operation: &Operation) -> Option<&'a Operation> {
         let all = self.history.writes.iter().chain(&self.history.reads);
         let earlier = all.filter(|other| {
+            // A read of a client's own copy sends no request.
+            let reached_resource = other.sent_record.is_some();
             other.resource == operation.resource
                 && other.record < operation.record
-                && other.sent_record.is_some()
+                && reached_resource
                 && other.outcome == Outcome::Accepted
         });
         let fence = Some(operation.highest_before);
@@ -299,6 +319,7 @@ impl<'a> Facts<'a> {
                 .max_by_key(|other| other.record),
             Some(Reason::NoToken | Reason::FencedOut) => None,
             None => {
+                // An epoch is the ordinal of a grant, or a Raft term.
                 let epoch = operation.epoch()?;
                 // Prefer a write, even if a read came first.
                 earlier
@@ -308,6 +329,7 @@ impl<'a> Facts<'a> {
         }
     }
 
+    /// Returns the pauses of a process that began during the run.
     pub(crate) fn pauses(&self, process: ProcessId) -> impl Iterator<Item = Pause<'a>> + use<'a> {
         let run_info = self.run_info;
         let info = |span: &PauseSpan| run_info.pauses.get(usize::from(span.pause));
@@ -345,14 +367,17 @@ impl<'a> Facts<'a> {
     /// Finds the transaction that was open midway through `range`.
     pub(crate) fn open_transaction(&self, range: TimeRange) -> Option<OpenTransaction> {
         let middle = range.from + range.duration().divided_by(2);
-        let records = self.trace.records.iter().take_while(|record| record.at <= middle);
-        records.fold(None, |open, record| match record.kind {
-            RecordKind::Note { note: Note::Blocked { by, .. }, .. } => {
-                open.or(Some(OpenTransaction { owner: by, first_blocked: record.number }))
+        let mut open = None;
+        for record in self.trace.records.iter().take_while(|record| record.at <= middle) {
+            match record.kind {
+                RecordKind::Note { note: Note::Blocked { by, .. }, .. } if open.is_none() => {
+                    open = Some(OpenTransaction { owner: by, first_blocked: record.number });
+                }
+                RecordKind::Note { note: Note::Unblocked, .. } => open = None,
+                _ => {}
             }
-            RecordKind::Note { note: Note::Unblocked, .. } => None,
-            _ => open,
-        })
+        }
+        open
     }
 
     /// Returns whether a client that the finding does not name waited during the finding's range.
@@ -397,6 +422,15 @@ impl<'a> Facts<'a> {
         self.history.clients[client.index()].notes_between(from, to)
     }
 
+    /// Returns a client's notes from one instant.
+    pub(crate) fn notes_at(
+        &self,
+        client: ProcessId,
+        at: Instant,
+    ) -> impl Iterator<Item = &'a ClientNote> {
+        self.notes_between(client, at, at)
+    }
+
     /// Returns whether a belief ended because the client detected a loss or exited.
     pub(crate) fn ended_by_loss_or_exit(&self, belief: &Belief) -> bool {
         belief.end_record.is_some_and(|record| match self.trace.get(record).kind {
@@ -407,7 +441,8 @@ impl<'a> Facts<'a> {
         })
     }
 
-    /// Returns the step-down that ended a belief, if the client still held its lease.
+    /// Returns the step-down that ended a belief, if the client still held its lease and had not
+    /// finished its program.
     pub(crate) fn early_step_down(&self, belief: &Belief) -> Option<StepDown> {
         let end = self.trace.get(belief.end_record?);
         let RecordKind::Note {
@@ -435,13 +470,13 @@ impl<'a> Facts<'a> {
 
     /// Returns whether a needless step-down was the client's own decision rather than an expiry.
     pub(crate) fn gave_up(&self, finding: &RawFinding) -> bool {
-        finding
-            .evidence
-            .offending
-            .is_some_and(|record| finding.clients.contains(self.trace.get(record).process))
+        // The client records its own decision, but the lock service records an expiry.
+        let recorded_by = finding.evidence.offending.map(|record| self.trace.get(record).process);
+        recorded_by.is_some_and(|process| finding.clients.contains(process))
     }
 
-    /// Explains why the holder in a `work-stopped` finding stopped.
+    /// Explains why the holder in a `work-stopped` finding stopped. The earlier record of such a
+    /// finding is the end of the holder's belief.
     pub(crate) fn stop_reason(&self, finding: &RawFinding) -> String {
         let Some(record) = finding.evidence.earlier else { return String::new() };
         match self.trace.get(record).kind {
@@ -453,7 +488,8 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Returns the time from a `work-stopped` finding to the takeover, if there was one.
+    /// Returns the time from a `work-stopped` finding to the takeover, which is its offending
+    /// record. Returns `None` if nobody took over.
     pub(crate) fn time_to_takeover(&self, finding: &RawFinding) -> Option<Duration> {
         Some(self.trace.get(finding.evidence.offending?).at.since(finding.at))
     }
@@ -500,13 +536,14 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Describes the reason in a `BeliefEnded` record.
+    /// Describes why a belief ended with `record`.
     pub(crate) fn belief_end_reason(&self, record: RecordId) -> String {
         let end = self.trace.get(record);
         let RecordKind::Note { note: Note::BeliefEnded { reason, .. }, .. } = end.kind else {
+            // A crashed client writes no note, so its belief ends with the record of the crash.
             return describe::belief_end(BeliefEnd::Crashed).to_owned();
         };
-        let mut notes = self.notes_between(end.process, end.at, end.at);
+        let mut notes = self.notes_at(end.process, end.at);
         let detail = match reason {
             BeliefEnd::Lost(signal) => Some(self.loss_reason(end.process, signal)),
             BeliefEnd::Exited => notes.find_map(|entry| self.exit_reason(entry.record)),
@@ -517,14 +554,19 @@ impl<'a> Facts<'a> {
 
     /// Returns the read that a write is based on: the last to complete before the write was sent.
     pub(crate) fn last_read(&self, write: &Operation) -> Option<&'a Operation> {
-        let version = |record| self.decision(record).map(|decision| decision.version);
+        // The version that the write was computed from, if the write says so.
         let base_version = self.decision(write.record).and_then(|decision| decision.computed_from);
-        self.history.reads.iter().rev().find(|read| {
+        let returned_base_version = |read: &Operation| {
+            let version = self.decision(read.record).map(|decision| decision.version);
+            base_version.is_none() || version == base_version
+        };
+        self.history.reads.iter().rfind(|read| {
+            let was_rejected = read.reason.is_some();
             read.client == write.client
                 && read.resource == write.resource
                 && Some(read.record) < write.sent_record
-                && read.reason.is_none()
-                && (base_version.is_none() || version(read.record) == base_version)
+                && !was_rejected
+                && returned_base_version(read)
                 && self.was_answered(read, write.sent_record)
         })
     }
@@ -600,10 +642,11 @@ impl<'a> Facts<'a> {
 
     /// Returns the verb for how a finding's client last terminated, such as "crashed".
     pub(crate) fn last_termination(&self, finding: &RawFinding) -> &'static str {
-        let client = finding.clients.iter().take(1);
-        let terminations =
-            client.flat_map(|client| self.terminations(client, Instant::ZERO, finding.at));
-        let last = terminations.max_by_key(|termination| termination.record);
+        let client = finding.clients.iter().next();
+        let last = client.and_then(|client| {
+            let terminations = self.terminations(client, Instant::ZERO, finding.at);
+            terminations.max_by_key(|termination| termination.record)
+        });
         last.map_or("finished", |termination| termination.verb)
     }
 }
@@ -611,10 +654,12 @@ impl<'a> Facts<'a> {
 impl Pause<'_> {
     /// Returns whether the worker is completely stopped at `at`.
     pub(crate) fn stops_worker_at(&self, at: Instant) -> bool {
-        self.span.range.contains(at) && self.affects_worker() && self.info.slices.is_none()
+        let is_throttled = self.info.slices.is_some();
+        self.span.range.contains(at) && self.affects_worker() && !is_throttled
     }
 
-    /// Returns whether the pause stops or throttles the worker.
+    /// Returns whether the pause stops or throttles the worker, the thread that runs the client's
+    /// program. Other pauses affect only the thread that renews the lease.
     pub(crate) fn affects_worker(&self) -> bool {
         self.info.scope != Thread::Renewer
     }

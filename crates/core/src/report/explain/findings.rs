@@ -1,4 +1,8 @@
 //! One clause for each kind of finding. The notes omit times; the list of findings has them.
+//!
+//! A finding's evidence is up to two records: the `offending` event, and an `earlier` one that it
+//! conflicts with or follows from. For a finding about a read or write, `offending` is that
+//! operation.
 
 use std::collections::BTreeMap;
 
@@ -26,14 +30,14 @@ impl Facts<'_> {
     pub(crate) fn explain_findings(&self) -> Vec<Finding> {
         let mut counts: BTreeMap<FindingId, usize> = BTreeMap::new();
         let explain = |raw: &RawFinding| {
-            let ordinal = counts.entry(raw.id).or_default();
-            *ordinal += 1;
+            let count = counts.entry(raw.id).or_default();
+            *count += 1;
             Finding {
                 id: raw.id,
                 at: raw.at,
                 duration: raw.duration,
                 clients: raw.clients.iter().collect(),
-                sentence: self.explain_finding(raw, *ordinal),
+                sentence: self.explain_finding(raw, *count),
                 records: raw.evidence.records().collect(),
             }
         };
@@ -81,6 +85,7 @@ impl FindingFormatter<'_> {
         let facts = &self.facts;
         let earlier = facts.operation(finding.evidence.earlier);
         let operation = facts.operation(finding.evidence.offending);
+        // Findings about a Raft group's leaders and register have their own wording.
         if operation.is_none()
             && let Some(clause) = facts.raft().and_then(|raft| raft.clause(self, finding))
         {
@@ -163,11 +168,18 @@ impl FindingFormatter<'_> {
         })
     }
 
+    /// Says who made an operation, and when: "B at 12.0 s".
+    fn client_and_time(&self, operation: &Operation) -> String {
+        format!("{}{}", self.facts.name(operation.client), self.at(operation.decided_at))
+    }
+
     fn rejected_write(&self, write: &Operation) -> String {
-        let adjective = match (write.stale, write.late) {
-            (true, _) => "stale ",
-            (false, true) => "late ",
-            (false, false) => "",
+        let adjective = if write.stale {
+            "stale "
+        } else if write.late {
+            "late "
+        } else {
+            ""
         };
         let resource = self.facts.name(write.resource);
         let sender = self.facts.sender_name(write);
@@ -191,6 +203,8 @@ impl FindingFormatter<'_> {
     fn late_write(&self, write: &Operation, finding: &RawFinding) -> String {
         let facts = &self.facts;
         let client = facts.sender_name(write);
+        // A write without a grant came through a Raft leader. The earlier record is the end of the
+        // lease or the term.
         let tenure = if write.grant.is_some() { "lease" } else { "term" };
         let ended_at = finding.evidence.earlier.map(|end| facts.trace.get(end).at);
         let timing = match ended_at {
@@ -221,6 +235,7 @@ impl FindingFormatter<'_> {
         format!("{resource} accepted {client}'s write{at} although {denied}")
     }
 
+    /// Describes a write that overwrote the update `other`.
     fn lost_update(&self, write: &Operation, other: Option<&Operation>) -> String {
         let facts = &self.facts;
         let client = facts.name(write.client);
@@ -243,6 +258,7 @@ impl FindingFormatter<'_> {
         format!("{client}'s write to {resource}{at} overwrote {update}, because {reason}")
     }
 
+    /// Describes a write that repeated the effect of the write `first`.
     fn duplicate_effect(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
         if let Some(amount) = facts.added_amount(write) {
@@ -255,20 +271,19 @@ impl FindingFormatter<'_> {
             );
         }
         let effect = describe::quoted(&write.effect);
-        let client_and_time =
-            |op: &Operation| format!("{}{}", facts.name(op.client), self.at(op.decided_at));
+        let client_and_time = |operation| self.client_and_time(operation);
         let first = first.map_or("another client".to_owned(), client_and_time);
         let resource = facts.name(write.resource);
         let second = client_and_time(write);
         format!("the effect {effect} happened twice at {resource}: by {first}, then by {second}")
     }
 
+    /// Describes a write of the same value as the write `first`, which may or may not be harmful.
     fn repeated_write(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
         let resource = facts.name(write.resource);
         let value = describe::quoted(&write.value);
-        let client_and_time =
-            |op: &Operation| format!("{}{}", facts.name(op.client), self.at(op.decided_at));
+        let client_and_time = |operation| self.client_and_time(operation);
         let from = match first.filter(|first| first.client != write.client) {
             Some(first) => {
                 format!("from {} and from {}", client_and_time(first), client_and_time(write))
@@ -278,6 +293,7 @@ impl FindingFormatter<'_> {
         format!("{resource} accepted {value} {from}, which may be the same effect twice")
     }
 
+    /// Describes a write that was dropped because it had the idempotency key of the write `first`.
     fn key_collision(&self, write: &Operation, first: Option<&Operation>) -> String {
         let facts = &self.facts;
         let key = facts.key_of(write.record).map_or(String::new(), describe::quoted);
@@ -344,6 +360,7 @@ impl FindingFormatter<'_> {
         format!("{name} gave up{at} because {reason}, and nobody took the lock for {gap}")
     }
 
+    /// Describes the wait for a holder that had terminated.
     fn orphaned_lock(&self, finding: &RawFinding) -> String {
         let facts = &self.facts;
         let span = self.time_range(finding);
@@ -361,6 +378,7 @@ impl FindingFormatter<'_> {
         )
     }
 
+    /// Describes the wait for a holder that did not believe that it held the lease.
     fn unaware_holder(&self, finding: &RawFinding) -> String {
         let names = self.facts.names(finding.clients);
         let span = self.time_range(finding);

@@ -1,6 +1,10 @@
 //! The wording of the headline: an outcome, and at most one reason.
 //!
 //! A headline should fit on one line. Details belong in the chain and the notes.
+//!
+//! The reason given here comes from the trace alone. The search for causes may later replace it
+//! with a fault or a setting, if that cause has a more telling [`Topic`]. [`Draft::ranked_as`] sets
+//! the rank to beat, and nothing beats [`Topic::Flaw`].
 
 use std::collections::BTreeMap;
 
@@ -51,6 +55,7 @@ pub(super) fn quoted_value(value: &str) -> String {
 }
 
 impl Facts<'_> {
+    /// Returns the headline about `subject`.
     pub(super) fn draft_headline(&self, subject: Subject<'_>) -> Draft {
         match subject {
             Subject::Finding(finding) => match self.operation(finding.evidence.offending) {
@@ -79,6 +84,7 @@ impl Facts<'_> {
     /// Describes a finding about a read or write at a resource.
     fn operation_headline(&self, finding: &RawFinding, operation: &Operation) -> Draft {
         let earlier = self.operation(finding.evidence.earlier);
+        // The client of the operation that this one conflicts with, unless it is the same client.
         let rival = earlier.map(|earlier| earlier.client).filter(|id| *id != operation.client);
         let client = self.name(operation.client);
         let resource = self.name(operation.resource);
@@ -123,6 +129,7 @@ impl Facts<'_> {
         }
     }
 
+    /// Describes an accepted stale write. The reason says why no check stopped it.
     fn stale_write(&self, write: &Operation) -> Draft {
         let sender = self.sender_name(write);
         let resource = self.name(write.resource);
@@ -162,7 +169,7 @@ impl Facts<'_> {
         }
     }
 
-    /// Counts the effects that happened more than once at the resource of `write`.
+    /// Names the effect of `write`, and counts the other effects that its resource repeated.
     fn duplicates(&self, write: &Operation) -> String {
         let mut repeats = BTreeMap::<&str, usize>::new();
         let findings = self.monitors.findings().iter();
@@ -183,6 +190,8 @@ impl Facts<'_> {
         }
     }
 
+    /// Describes a rejected write. Its reasons are shorter than those of
+    /// [`Self::rejection_reason`].
     fn rejection(&self, write: &Operation) -> Draft {
         let resource = self.name(write.resource);
         let sender = self.sender_name(write);
@@ -256,15 +265,12 @@ impl Facts<'_> {
                         .because(format!("{clients} {verb} while holding it, and it has no TTL"))
                         .ranked_as(Topic::Flaw)
                 } else {
-                    let (draft, lease) = self.unused_lease(finding);
-                    draft
-                        .because(format!("{clients} {verb} without releasing {lease}"))
-                        .ranked_as(Topic::Pause)
+                    let reason = |lease| format!("{clients} {verb} without releasing {lease}");
+                    self.unused_lease(finding, reason).ranked_as(Topic::Pause)
                 }
             }
             FindingId::StuckHolder => {
-                let (draft, lease) = self.unused_lease(finding);
-                draft.because(format!("{clients} held {lease} while paused"))
+                self.unused_lease(finding, |lease| format!("{clients} held {lease} while paused"))
             }
             FindingId::UnawareHolder => {
                 let idle = format!("the lock sat unused for {duration}");
@@ -289,16 +295,17 @@ impl Facts<'_> {
         }
     }
 
-    /// Describes the wait for an idle holder. Also returns the words with which the reason can
-    /// refer to its lease.
-    fn unused_lease(&self, finding: &RawFinding) -> (Draft, &'static str) {
+    /// Describes the wait for an idle holder. `reason` is given the words that refer to the
+    /// holder's lease, which depend on whether the outcome has already mentioned it.
+    fn unused_lease(&self, finding: &RawFinding, reason: impl Fn(&'static str) -> String) -> Draft {
         let duration = short_duration(finding.range().duration());
         let wait = self.whole_wait(finding);
         // Compare the texts, because a difference that is rounded away does not matter.
         if short_duration(wait.duration()) == duration {
-            (Draft::new(format!("an unused lease blocked others for {duration}")), "it")
+            let outcome = format!("an unused lease blocked others for {duration}");
+            Draft::new(outcome).because(reason("it"))
         } else {
-            (self.no_work(wait), "the lock")
+            self.no_work(wait).because(reason("the lock"))
         }
     }
 
@@ -312,6 +319,7 @@ impl Facts<'_> {
         Draft::new(format!("no client could work for {}{delay}", short_duration(wait.duration())))
     }
 
+    /// Describes a wait that has no more specific finding.
     fn unavailability(&self, finding: &RawFinding, waiters: &str) -> Draft {
         let draft = self.no_work(finding.range());
         match self.wait_cause(finding) {

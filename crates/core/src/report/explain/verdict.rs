@@ -1,4 +1,7 @@
 //! Selects the event that explains the verdict, and tells its story.
+//!
+//! The verdict decides what that event can be: a *harm* in a violated run, a *hindrance* (something
+//! that kept a client from working) in a degraded run, and a close call in a safe run.
 
 use crate::check::{FindingId, RawFinding, Severity, Verdict};
 use crate::report::explain::findings::FindingFormatter;
@@ -28,6 +31,7 @@ pub(crate) struct Explanation {
 }
 
 impl Facts<'_> {
+    /// Returns the headline, the chain and the notes.
     pub(crate) fn explain_verdict(&self) -> Explanation {
         let subject = self.select_subject();
         let draft = self.draft_headline(subject);
@@ -146,35 +150,42 @@ impl<'a> Facts<'a> {
         ids.iter().find_map(|id| findings.iter().find(|finding| finding.id == *id))
     }
 
+    /// Returns the harm that the headline describes.
     fn main_harm(&self) -> Option<&'a RawFinding> {
         let findings = self.monitors.findings();
         let harms = || findings.iter().filter(|harm| harm.id.severity() == Severity::Harm);
 
-        // Prefer a writer whose lease another client released. Its causal chain shows both
-        // failures: the other client lost its own lease, and then released the writer's.
+        // Pick the first kind of harm in the order of `FindingId`. Within that kind, prefer a
+        // writer whose lease another client released. Its causal chain shows both failures: the
+        // other client lost its own lease, and then released the writer's.
         let is_victim = |harm: &RawFinding| {
             self.grant(harm.grant).is_some_and(|grant| grant.foreign_release(self.trace).is_some())
         };
-        let operation = harms().min_by_key(|harm| (harm.id, !is_victim(harm)))?.evidence.offending;
+        let first = harms().min_by_key(|harm| (harm.id, !is_victim(harm)))?;
+        let operation = first.evidence.offending;
 
         // One write can cause several findings. Prefer its consequence, such as a lost update, to
         // the fact that it was stale. Consequences come later in `FindingId`.
         harms().filter(|harm| harm.evidence.offending == operation).max_by_key(|harm| harm.id)
     }
 
-    /// Only a hindrance explains a degraded run. A check that stopped a late write did its job, so
-    /// it must not stand where the reader expects the cause.
+    /// Returns the hindrance that the headline describes.
+    ///
+    /// A rejected late write does not qualify. The check did its job, so it must not stand where
+    /// the reader expects the cause.
     fn main_hindrance(&self) -> Option<&'a RawFinding> {
         use FindingId::{
             ExpiredLate, KeyCollision, LockDelay, NeedlessStepDown, OrphanedLock, StuckHolder,
             Unavailability, UnawareHolder, ValidWriteRejected, WorkStopped,
         };
+
+        // A holder that gave up, and that nobody ever replaced.
         let final_stop =
             self.monitors.findings().iter().find(|finding| {
                 finding.id == WorkStopped && self.time_to_takeover(finding).is_none()
             });
 
-        // A step-down explains the wait that follows it.
+        // An orphaned lock comes first, unless a step-down precedes it and explains the wait.
         let step_down = self.first_finding(&[NeedlessStepDown]).or(final_stop);
         let orphaned_lock = self
             .first_finding(&[OrphanedLock])

@@ -1,4 +1,8 @@
 //! Chain links about a lease: how it was granted, how it ended, and why its holder did not notice.
+//!
+//! A *grant* is the lease as the lock service sees it, and a *belief* is the period in which its
+//! client thinks that it holds the lease. Trouble starts when the belief outlasts the grant. A
+//! *suffix* is appended to the link about the grant's end, and says why the client carried on.
 
 use crate::check::RawFinding;
 use crate::report::explain::chain::Priority::{self, Essential, Helpful, Optional};
@@ -31,7 +35,7 @@ impl<'a> Chain<'a> {
                 self.add_belief_end(Helpful, belief);
             }
             if grant.end_cause() != Some(GrantEnd::Reacquired) {
-                self.add_grant_end(Optional, grant, "");
+                self.add_grant_end(Optional, grant);
             }
         }
     }
@@ -56,43 +60,53 @@ impl<'a> Chain<'a> {
 
     /// Explains why several clients believed at the same time that they held the lease.
     pub(super) fn add_overlap(&mut self, finding: &RawFinding) {
-        let facts = self.facts;
-        let range = finding.range();
-        let beliefs = facts.history.beliefs().filter(|belief| belief.range.overlaps(range));
-        for belief in beliefs.filter(|belief| finding.clients.contains(belief.client)) {
-            let Some(grant) = facts.history.grant(belief.grant) else { continue };
-            self.add_grant(Essential, grant);
-
-            // A grant that was revived has several periods. The one before the overlap counts.
-            let grant = &*grant.period_before(finding.evidence.earlier.unwrap_or(grant.record));
-            let name = facts.name(belief.client);
-            let until = belief.range.to;
-            if let Some(ended_at) = grant.ended_at()
-                && ended_at < range.to.min(until)
-            {
-                let detected_loss =
-                    grant.end_record.and_then(|end| facts.loss_detected_before(grant, end));
-                let pause = self.add_decisive_pause(grant, ended_at, until);
-                let suffix = facts
-                    .unawareness_suffix(grant, ended_at, pause, detected_loss)
-                    .unwrap_or_else(|| format!("; {name} did not know"));
-                self.add_grant_end(Essential, grant, &suffix);
-            }
-
-            if belief.range.from == range.from {
-                let overlap = describe_overlap(&facts, finding);
-                let clause = format!("{name} learned of its grant; from then on, {overlap}");
-                self.add(Helpful, belief.start_record, clause);
-            }
-            let mut final_notes = facts.notes_between(belief.client, range.to, range.to);
-            if until == range.to {
-                self.add_belief_end(Helpful, belief);
-            } else if let Some(end) = final_notes.find(|entry| entry.note == Note::ProgramEnded) {
-                self.add(Helpful, end.record, format!("{name} finished its program"));
-            }
+        let beliefs = self.facts.history.beliefs();
+        let overlapping = beliefs.filter(|belief| belief.range.overlaps(finding.range()));
+        for belief in overlapping.filter(|belief| finding.clients.contains(belief.client)) {
+            self.add_overlapping_belief(belief, finding);
         }
     }
 
+    /// Adds one client's part in the overlap that `finding` reports.
+    fn add_overlapping_belief(&mut self, belief: &Belief, finding: &RawFinding) {
+        let facts = self.facts;
+        let overlap = finding.range();
+        let name = facts.name(belief.client);
+        let Some(grant) = facts.history.grant(belief.grant) else { return };
+        self.add_grant(Essential, grant);
+
+        // A grant that was revived has several periods. The one before the overlap counts.
+        let grant = &*grant.period_before(finding.evidence.earlier.unwrap_or(grant.record));
+        // If the belief outlasted the grant, say why the client missed the end.
+        if let Some(ended_at) = grant.ended_at()
+            && ended_at < overlap.to.min(belief.range.to)
+        {
+            let detected_loss =
+                grant.end_record.and_then(|end| facts.loss_detected_before(grant, end));
+            let pause = self.add_decisive_pause(grant, ended_at, belief.range.to);
+            let suffix = facts
+                .unawareness_suffix(grant, ended_at, pause, detected_loss)
+                .unwrap_or_else(|| format!("; {name} did not know"));
+            self.add_grant_end_with_suffix(Essential, grant, &suffix);
+        }
+
+        let starts_overlap = belief.range.from == overlap.from;
+        if starts_overlap {
+            let description = describe_overlap(&facts, finding);
+            let clause = format!("{name} learned of its grant; from then on, {description}");
+            self.add(Helpful, belief.start_record, clause);
+        }
+
+        let ends_overlap = belief.range.to == overlap.to;
+        let mut final_notes = facts.notes_at(belief.client, overlap.to);
+        if ends_overlap {
+            self.add_belief_end(Helpful, belief);
+        } else if let Some(end) = final_notes.find(|entry| entry.note == Note::ProgramEnded) {
+            self.add(Helpful, end.record, format!("{name} finished its program"));
+        }
+    }
+
+    /// Adds the moment at which a client stopped believing that it held the lease, if it did.
     pub(super) fn add_belief_end(&mut self, priority: Priority, belief: &Belief) {
         let Some(record) = belief.end_record else { return };
         let name = self.facts.name(belief.client);
@@ -127,14 +141,20 @@ impl<'a> Chain<'a> {
         self.add(priority, grant.record, clause);
     }
 
-    /// Adds "A's lease expired{suffix}", if the grant ended.
-    pub(super) fn add_grant_end(&mut self, priority: Priority, grant: &Grant, suffix: &str) {
+    /// Adds a link such as "A's lease expired", if the grant ended.
+    pub(super) fn add_grant_end(&mut self, priority: Priority, grant: &Grant) {
+        self.add_grant_end_with_suffix(priority, grant, "");
+    }
+
+    /// Like [`Self::add_grant_end`], but appends `suffix` to the clause.
+    fn add_grant_end_with_suffix(&mut self, priority: Priority, grant: &Grant, suffix: &str) {
         let Some(GrantEnding { at, cause }) = grant.ended else { return };
         let Some(record) = grant.end_record else { return };
         let facts = self.facts;
         let name = facts.name(grant.client);
         self.add_auto_release(grant, record);
 
+        // A takeover ends this grant at the instant at which the next one starts.
         let next = facts.history.grants.get(grant.id.index() + 1).filter(|next| next.at == at);
         let successor = next.map_or("another client", |next| facts.name(next.client));
         let clause = match cause {
@@ -181,56 +201,71 @@ impl<'a> Chain<'a> {
 
     /// Adds the grant behind an operation and, if the operation was late, how the lease was lost.
     pub(super) fn add_lease(&mut self, priority: Priority, operation: &Operation) {
-        let facts = self.facts;
-        let Some(grant) = facts.grant(operation.grant) else { return };
+        let Some(grant) = self.facts.grant(operation.grant) else { return };
         self.add_grant(priority, grant);
+
+        // A lapse is a gap between the end of a grant and its revival.
         let lapse = grant.lapses.iter().rfind(|lapse| lapse.revival_record < operation.record);
         if let Some(lapse) = lapse {
             self.add_revival(priority, grant, lapse.revival_record);
         }
+        if operation.late || lapse.is_some() {
+            // A grant that was revived has several periods. The one before the operation counts.
+            self.add_lease_loss(&grant.period_before(operation.record), operation);
+        }
+    }
 
-        // A grant that was revived has several periods. The one before the operation counts.
-        let grant = &*grant.period_before(operation.record);
-        let ended = grant.ended.filter(|_| operation.late || lapse.is_some());
-        let Some(GrantEnding { at: ended_at, cause }) = ended else { return };
-
+    /// Adds the end of `grant`, and the reasons that `operation` came after it anyway.
+    fn add_lease_loss(&mut self, grant: &Grant, operation: &Operation) {
+        let Some(GrantEnding { at: ended_at, cause }) = grant.ended else { return };
+        let facts = self.facts;
         let name = facts.name(grant.client);
         let sent_at = operation.sent_at;
         let detected_loss =
             facts.loss_detected_before(grant, operation.sent_record.unwrap_or(operation.record));
+
+        // Either the operation was already on its way, or the holder sent it after the end.
         let was_in_flight = sent_at < ended_at;
-        let pause =
-            if was_in_flight { None } else { self.add_decisive_pause(grant, ended_at, sent_at) };
+        let mut pause = None;
         let suffix = if was_in_flight {
             self.explain_in_flight(operation, ended_at)
         } else {
+            pause = self.add_decisive_pause(grant, ended_at, sent_at);
             facts
                 .unawareness_suffix(grant, ended_at, pause, detected_loss)
                 .unwrap_or_else(|| facts.describe_step_at(grant, ended_at))
         };
 
-        // A lost renewal is worth a link mainly if nothing else explains the late operation.
-        let mut is_explained = was_in_flight || pause.is_some() || detected_loss.is_some();
         if let Some(DetectedLoss { signal, record }) = detected_loss {
             let reason = facts.loss_reason(grant.client, signal);
             let clause =
                 format!("{name} learned that its lease was gone ({reason}), but continued");
             self.add(Helpful, record, clause);
         }
+
+        let mut clock_was_set = false;
         let steps = facts.history.clock_steps.iter().filter(|step| step.process == grant.client);
         for step in steps.filter(|step| (grant.at..=sent_at).contains(&step.at)) {
-            is_explained = true;
+            clock_was_set = true;
             let offset = describe::clock_step(step.by);
             self.add(Helpful, step.record, format!("{name}'s wall clock was set {offset}"));
         }
+
+        // A lost renewal is worth a link mainly if nothing else explains the late operation.
+        let is_explained =
+            was_in_flight || pause.is_some() || detected_loss.is_some() || clock_was_set;
         self.add_lost_renewal(if is_explained { Optional } else { Helpful }, grant, ended_at);
 
-        let release = grant.foreign_release(facts.trace);
-        if let Some(release) = release {
+        let release_by_other = grant.foreign_release(facts.trace);
+        if let Some(release) = release_by_other {
             self.add_late_release(release.process, release.at, release.number);
         }
-        let released_by_holder = cause == GrantEnd::Release && release.is_none();
-        self.add_grant_end(Essential, grant, if released_by_holder { "" } else { &suffix });
+        if cause == GrantEnd::Release && release_by_other.is_none() {
+            // The holder released the lease itself, so it cannot have missed the end.
+            self.add_grant_end(Essential, grant);
+        } else {
+            self.add_grant_end_with_suffix(Essential, grant, &suffix);
+        }
     }
 
     /// Adds the event that brought an ended grant back.
@@ -251,6 +286,7 @@ impl<'a> Chain<'a> {
     fn explain_in_flight(&mut self, operation: &Operation, ended_at: Instant) -> String {
         let facts = self.facts;
         let noun = facts.operation_noun(operation);
+        // The cause of the resource's decision is the delivery of the request.
         let delivery = facts.trace.get(operation.record).cause.map(|cause| facts.trace.get(cause));
         let stall = facts.pauses(operation.resource).find(|pause| {
             let range = pause.span.range;
@@ -258,7 +294,7 @@ impl<'a> Chain<'a> {
                 && range.to <= operation.decided_at
         });
         if let Some(pause) = stall {
-            self.add_pause(Essential, pause, "");
+            self.add_pause(Essential, pause);
             format!("; {} was paused, and the {noun} waited there", facts.name(operation.resource))
         } else if operation.decided_at == ended_at {
             format!("; the {noun} arrived at the same instant")
@@ -286,11 +322,11 @@ impl<'a> Chain<'a> {
 
         let at = pause.span.range.from;
         let start_record = pause.span.start_record;
-        let checked = facts.notes_between(grant.client, at, at).any(|entry| {
+        let follows_check = facts.notes_at(grant.client, at).any(|entry| {
             entry.record < start_record && matches!(entry.note, Note::Checked { holds: true, .. })
         });
         let suffix = ", just after a check confirmed that it held the lease";
-        self.add_pause(Essential, pause, if checked { suffix } else { "" });
+        self.add_pause_with_suffix(Essential, pause, if follows_check { suffix } else { "" });
         Some(pause)
     }
 
@@ -305,14 +341,18 @@ impl<'a> Chain<'a> {
         let renewal_messages = self.facts.history.messages.iter().filter(|message| {
             message.name.kind == RequestKind::Renew && message.name.client == grant.client
         });
-        let losses = renewal_messages
+        let first_loss = renewal_messages
             .flat_map(|message| message.arrivals())
             .filter(|arrival| arrival.record > last_renewal && arrival.at <= ended_at)
-            .filter_map(|arrival| Some((arrival.record, describe::loss_cause(arrival.loss?))));
-        if let Some((record, reason)) = losses.min() {
+            .filter(|arrival| arrival.loss.is_some())
+            .min_by_key(|arrival| arrival.record);
+        if let Some(arrival) = first_loss
+            && let Some(loss) = arrival.loss
+        {
             let name = self.facts.name(grant.client);
+            let reason = describe::loss_cause(loss);
             let clause = format!("one of {name}'s renewal messages was lost {reason}");
-            self.add(priority, record, clause);
+            self.add(priority, arrival.record, clause);
         }
     }
 
@@ -386,6 +426,7 @@ impl Facts<'_> {
     /// Returns whether the client behind a takeover found the lease expired by its own clock.
     fn is_expired_by_rival_clock(&self, takeover: RecordId) -> bool {
         let request = self.trace.originating_request(self.trace.get(takeover));
+        // A renewal that overwrites the lock takes it without looking at any clock.
         let is_overwrite = matches!(
             request.map(|request| request.kind),
             Some(RecordKind::Sent {

@@ -1,4 +1,7 @@
 //! The causal chain: the events that led to the verdict, in at most seven sentences ("links").
+//!
+//! The submodules add every link that might help, each with a [`Priority`]. The chain keeps the
+//! most important ones.
 
 mod lease;
 mod operation;
@@ -35,19 +38,28 @@ struct Candidate {
 /// The importance of a link, highest first.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Priority {
+    /// The story makes no sense without it.
     Essential,
+    /// It explains another link.
     Helpful,
+    /// It is background.
     Optional,
 }
 
 /// Returns the most important links, in chronological order.
 pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> {
     let mut chain = Chain { facts, candidates: Vec::new() };
-    let (finding, operation) = match subject {
-        Subject::Finding(finding) => (Some(finding), facts.operation(finding.evidence.offending)),
-        Subject::Write(write) => (None, Some(write)),
-        Subject::Nothing => (None, None),
+    let finding = match subject {
+        Subject::Finding(finding) => Some(finding),
+        Subject::Write(_) | Subject::Nothing => None,
     };
+    // The read or write at a resource that the subject is about, if any.
+    let operation = match subject {
+        Subject::Finding(finding) => facts.operation(finding.evidence.offending),
+        Subject::Write(write) => Some(write),
+        Subject::Nothing => None,
+    };
+
     if let Some(operation) = operation {
         chain.add_operation(finding, operation);
     }
@@ -108,8 +120,14 @@ impl Chain<'_> {
         }
     }
 
-    /// Adds "A was paused for 11.0 s (GC pause){suffix}".
-    fn add_pause(&mut self, priority: Priority, Pause { info, span }: Pause<'_>, suffix: &str) {
+    /// Adds "A was paused for 11.0 s (GC pause)".
+    fn add_pause(&mut self, priority: Priority, pause: Pause<'_>) {
+        self.add_pause_with_suffix(priority, pause, "");
+    }
+
+    /// Like [`Self::add_pause`], but appends `suffix` to the clause.
+    fn add_pause_with_suffix(&mut self, priority: Priority, pause: Pause<'_>, suffix: &str) {
+        let Pause { info, span } = pause;
         let subject = describe::pause_subject(info, self.facts.name(span.process));
         let effect = describe::pause_effect(info, span.ends_at.since(span.range.from));
         self.add(priority, span.start_record, format!("{subject} was {effect}{suffix}"));

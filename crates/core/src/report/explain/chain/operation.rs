@@ -1,10 +1,14 @@
 //! Chain links about one read or write at a resource, under a lock or through a Raft leader.
+//!
+//! A resource's *fence* is the highest token that it has seen. It rejects operations with a lower
+//! one.
 
 use crate::check::FindingId::{self, DuplicateEffect, KeyCollision, LostUpdate, StaleRead};
 use crate::check::RawFinding;
 use crate::model::resource::Check;
 use crate::report::explain::chain::Chain;
 use crate::report::explain::chain::Priority::{self, Essential, Helpful};
+use crate::sim::id::RecordId;
 use crate::sim::protocol::{Note, Outcome, RequestKind};
 use crate::sim::time::Instant;
 use crate::trace::history::Operation;
@@ -15,7 +19,10 @@ impl Chain<'_> {
     pub(super) fn add_operation(&mut self, finding: Option<&RawFinding>, operation: &Operation) {
         let facts = self.facts;
         let id = finding.map(|finding| finding.id);
+        // The record that the operation conflicts with. For a write without the lock, it is the
+        // grant of the rightful holder.
         let evidence = finding.and_then(|finding| finding.evidence.earlier);
+
         self.add_lease(Essential, operation);
         self.add_source(id, operation);
         if id == Some(FindingId::WrittenWithoutLock) {
@@ -37,6 +44,7 @@ impl Chain<'_> {
             }
             self.add_accepted(Essential, earlier);
         }
+        // A newer grant to the same client explains why an old write passed the resource's check.
         if let Some(grant) = facts.grant_with_same_owner(operation) {
             self.add_grant(Essential, grant);
         }
@@ -49,21 +57,24 @@ impl Chain<'_> {
     /// Adds the earlier operation from which the client knew the data, if that matters.
     fn add_source(&mut self, id: Option<FindingId>, operation: &Operation) {
         let facts = self.facts;
-        let (source, role) = match id {
-            Some(StaleRead) => (facts.copy_source(operation), "its copy dates from then"),
-            Some(LostUpdate) => {
-                (facts.last_read(operation), "its later write is based on this read")
-            }
+        let relevance = match id {
+            Some(StaleRead) => "its copy dates from then",
+            Some(LostUpdate) => "its later write is based on this read",
             Some(DuplicateEffect) if operation.addition.is_some() => {
-                (facts.last_read(operation), "the number already included its addition")
+                "the number already included its addition"
             }
             _ => return,
         };
+        let source = match id {
+            Some(StaleRead) => facts.copy_source(operation),
+            _ => facts.last_read(operation),
+        };
         let Some(source) = source else { return };
+
         let name = facts.name(operation.client);
         let resource = facts.name(operation.resource);
         let verb = if source.is_write { "wrote to" } else { "read" };
-        self.add(Essential, source.record, format!("{name} {verb} {resource}; {role}"));
+        self.add(Essential, source.record, format!("{name} {verb} {resource}; {relevance}"));
     }
 
     /// Adds the last time that the client was denied the lock before it sent `operation`.
@@ -118,45 +129,57 @@ impl Chain<'_> {
 
     /// Adds the request, and what its sender believed at the time.
     fn add_request(&mut self, operation: &Operation) {
-        let Operation { client, sender, sent_at, .. } = *operation;
         let Some(record) = operation.sent_record else { return };
         let facts = self.facts;
+        let sender = facts.name(operation.sender);
+        let verb = self.sending_phrase(operation, record);
+        // A Raft leader sends a write on behalf of a client.
+        let is_forwarded = operation.sender != operation.client;
+        let owner =
+            if is_forwarded { &format!("{}'s", facts.name(operation.client)) } else { "its" };
+        let noun = facts.operation_noun(operation);
+        let token = facts.with_token(operation);
+        self.add(Helpful, record, format!("{sender} {verb} {owner} {noun}{token}"));
+    }
 
+    /// Returns a verb phrase that ends in "sent". For a request that was sent after its lease had
+    /// ended, the phrase says why the client went ahead.
+    fn sending_phrase(&self, operation: &Operation, sent_record: RecordId) -> &'static str {
+        let Operation { client, sender, sent_at, .. } = *operation;
+        let facts = self.facts;
         let just_resumed = facts
             .pauses(sender)
             .any(|pause| pause.affects_worker() && pause.span.ends_at == sent_at);
+
+        let grant = facts.grant(operation.grant);
+        let ending = grant.and_then(|grant| grant.period_before(operation.record).ended);
+        let ended_at = ending.map_or(Instant::MAX, |ending| ending.at);
+        let was_sent_late = operation.late && sent_at >= ended_at;
+        if !was_sent_late {
+            return if just_resumed { "resumed and sent" } else { "sent" };
+        }
+
+        let local_pass = Note::Checked { at_service: false, holds: true };
+        let mut notes = facts.notes_between(client, ended_at, sent_at);
+        if notes.any(|entry| entry.record < sent_record && entry.note == local_pass) {
+            return if facts.run_info.checks_clock(client) {
+                "found its lease still valid by its own clock and sent"
+            } else {
+                "was told by its library that it still held the lease, and sent"
+            };
+        }
+
         let believed = facts.history.clients[client.index()].beliefs.iter().any(|belief| {
             Some(belief.grant) == operation.grant
-                && belief.start_record < record
-                && belief.end_record.is_none_or(|end_record| record < end_record)
+                && belief.start_record < sent_record
+                && belief.end_record.is_none_or(|end_record| sent_record < end_record)
         });
-        let ended = facts
-            .grant(operation.grant)
-            .and_then(|grant| grant.period_before(operation.record).ended);
-        let ended_at = ended.map_or(Instant::MAX, |ending| ending.at);
-        let passed_local_check = facts.notes_between(client, ended_at, sent_at).any(|entry| {
-            entry.record < record && entry.note == Note::Checked { at_service: false, holds: true }
-        });
-        let was_sent_late = operation.late && sent_at >= ended_at;
-
-        let verb = if !was_sent_late {
-            if just_resumed { "resumed and sent" } else { "sent" }
-        } else if passed_local_check && facts.run_info.checks_clock(client) {
-            "found its lease still valid by its own clock and sent"
-        } else if passed_local_check {
-            "was told by its library that it still held the lease, and sent"
-        } else {
-            match (just_resumed, believed) {
-                (true, true) => "resumed, still believing it held the lease, and sent",
-                (true, false) => "resumed and no longer believed it held the lease, but still sent",
-                (false, true) => "still believed that it held the lease and sent",
-                (false, false) => "no longer believed it held the lease, but still sent",
-            }
-        };
-        let owner = if sender == client { "its" } else { &format!("{}'s", facts.name(client)) };
-        let noun = facts.operation_noun(operation);
-        let token = facts.with_token(operation);
-        self.add(Helpful, record, format!("{} {verb} {owner} {noun}{token}", facts.name(sender)));
+        match (just_resumed, believed) {
+            (true, true) => "resumed, still believing it held the lease, and sent",
+            (true, false) => "resumed and no longer believed it held the lease, but still sent",
+            (false, true) => "still believed that it held the lease and sent",
+            (false, false) => "no longer believed it held the lease, but still sent",
+        }
     }
 
     /// Adds the resource's decision about `operation`, with its reason and any harm.

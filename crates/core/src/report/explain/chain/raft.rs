@@ -1,8 +1,12 @@
 //! Chain links about a Raft group: the change of leader, and the read that decides the verdict.
+//!
+//! The *register* is the one value that the group replicates. When a follower hears from the
+//! leader, it *promises* not to vote for anyone else for an election timeout. The leader's lease
+//! rests on those promises.
 
 use crate::report::explain::chain::Priority::{Essential, Helpful, Optional};
 use crate::report::explain::chain::{Chain, MAX_LINKS};
-use crate::report::explain::raft::{LostUpdate, RaftFacts};
+use crate::report::explain::raft::{LostUpdate, RaftFacts, Succession};
 use crate::sim::protocol::{Note, Outcome, Payload, RaftMessage, RaftNote, ReadMode};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::RecordKind;
@@ -18,7 +22,7 @@ impl Chain<'_> {
     pub(super) fn add_raft(&mut self, raft: RaftFacts<'_>, subject: Option<&Operation>) {
         let facts = self.facts;
         let read = raft.key_read();
-        let Some((old, next)) = raft.old_and_next_leader() else { return };
+        let Some(Succession { old, next }) = raft.succession() else { return };
         let served_at = subject.map(|op| op.sent_at).or_else(|| raft.response_sent_at(read?));
         // The story of the old leader ends with the next election, or else with the operation.
         let until = next.map(|next| next.range.from).or(served_at).unwrap_or(facts.history.end);
@@ -32,11 +36,14 @@ impl Chain<'_> {
             let article = if next.is_some() { "the last" } else { "a" };
             self.add_heartbeat(raft, old, lease, article);
         }
+
+        // The remaining links tell the story of a run whose headline is not about a resource.
         if subject.is_some() {
             return;
         }
 
         let accepted = facts.history.writes.iter().filter(|op| op.outcome == Outcome::Accepted);
+        // If there is room for only some of the writes, keep the latest.
         for write in accepted.rev().take(MAX_LINKS) {
             self.add_accepted(Optional, write);
         }
@@ -82,6 +89,8 @@ impl Chain<'_> {
     /// Adds an update to the register, the write that overwrote it, and the read behind that write.
     pub(super) fn add_lost_register_update(&mut self, raft: RaftFacts<'_>, update: LostUpdate<'_>) {
         let LostUpdate { lost, overwrite } = update;
+        // Find the overwriting client's last read before its write. `n` is the number of an
+        // operation among the client's operations of that kind.
         let own = raft.group.operations.iter().filter(|op| op.client == overwrite.client);
         let before_overwrite = own.take_while(|op| !(op.is_write && op.n == overwrite.n));
         if let Some(read) = before_overwrite.filter(|op| !op.is_write).last() {
@@ -101,12 +110,13 @@ impl Chain<'_> {
         let pauses = facts.run_info.nodes().flat_map(|replica| facts.pauses(replica));
         for pause in pauses.filter(|pause| pause.span.range.from <= until) {
             let from = pause.span.range.from;
-            let checked = raft.group.lease_checks.iter().any(|check| {
+            let follows_check = raft.group.lease_checks.iter().any(|check| {
                 let just_before = check.at <= from && from.since(check.at) < JUST_BEFORE;
                 check.is_valid && check.replica == pause.span.process && just_before
             });
-            let suffix = if checked { ", just after it had found its lease valid" } else { "" };
-            self.add_pause(Helpful, pause, suffix);
+            let suffix =
+                if follows_check { ", just after it had found its lease valid" } else { "" };
+            self.add_pause_with_suffix(Helpful, pause, suffix);
         }
 
         for transfer in raft.group.transfers.iter().filter(|transfer| transfer.at <= until) {
@@ -120,6 +130,8 @@ impl Chain<'_> {
             self.add(Helpful, transfer.record, format!("{from} {verb} {to} to take over"));
         }
 
+        // If the chain has no room for every fault, it keeps those that were added first, so start
+        // with the latest.
         for fault in facts.history.faults.iter().rev().filter(|fault| fault.at <= until) {
             let Some(info) = facts.run_info.faults.get(usize::from(fault.fault)) else { continue };
             let clause = match info.crashed {
@@ -195,6 +207,7 @@ impl Chain<'_> {
             return self.add(Essential, read.sent_record, clause);
         };
 
+        // Find the moment at which the replica served the read.
         let serve_record = facts.trace.records[..response.index()].iter().rfind(|record| {
             let RecordKind::Note { note: Note::Raft(note), .. } = record.kind else { return false };
             let RaftNote::ReadServed { client, n, .. } = note else { return false };
@@ -208,7 +221,7 @@ impl Chain<'_> {
             "without asking a majority"
         };
         let response_clause = format!("{} {quorum_phrase}", raft.describe_response(read));
-        // A prompt response shares a sentence with its request.
+        // A response within one heartbeat interval shares a link with its request.
         let clause = if serve_record.at.since(read.sent_at) >= raft.info.heartbeat {
             self.add(Essential, read.sent_record, request_clause);
             response_clause

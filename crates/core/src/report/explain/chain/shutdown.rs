@@ -19,9 +19,10 @@ impl Chain<'_> {
         }
     }
 
+    /// Adds the shutdown that begins with the note `start`, and what it did to the lease.
     fn add_shutdown(&mut self, client: ProcessId, start: &ClientNote) {
         let facts = self.facts;
-        let notes = || facts.notes_between(client, start.at, start.at);
+        let notes = || facts.notes_at(client, start.at);
         // Another link may already report the exit that the shutdown caused.
         let is_told = |entry: &ClientNote| {
             matches!(entry.note, Note::Exited { .. })

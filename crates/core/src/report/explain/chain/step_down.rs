@@ -20,11 +20,12 @@ impl Chain<'_> {
             self.add(Helpful, renewal.record, format!("{name}'s lease was last renewed"));
         }
         self.add_lost_renewal(Essential, grant, finding.at);
-        let since = last_renewal.map_or(grant.record, |renewal| renewal.record);
+
+        let extended_by = last_renewal.map_or(grant.record, |renewal| renewal.record);
         let next_renewal = history.messages.iter().find(|message| {
             message.from == grant.client
                 && message.name.kind == RequestKind::Renew
-                && message.record > since
+                && message.record > extended_by
         });
         if let Some(renewal) = next_renewal.filter(|renewal| renewal.sent_at >= finding.at) {
             self.add(Essential, renewal.record, format!("{name} sent its next renewal, too late"));
@@ -35,8 +36,10 @@ impl Chain<'_> {
         if let Some(belief) = beliefs.find(|belief| belief.range.to >= finding.at) {
             self.add_belief_end(Essential, belief);
         }
+
+        // The end of the grant matters less if the holder had already given up by itself.
         let has_expired = grant.end_record == finding.evidence.offending;
-        self.add_grant_end(if has_expired { Essential } else { Optional }, grant, "");
+        self.add_grant_end(if has_expired { Essential } else { Optional }, grant);
         if let Some(next) = history.grants.get(grant.id.index() + 1) {
             self.add_grant(Helpful, next);
         }

@@ -1,4 +1,6 @@
 //! Sentences about a Raft group's leaders and register.
+//!
+//! The *register* is the one value that the group replicates.
 
 use crate::check::monitors::counterexample;
 use crate::check::{FindingId, RawFinding};
@@ -19,6 +21,7 @@ impl RaftFacts<'_> {
     ) -> Option<String> {
         let leader_for = |record| self.group.leaders().find(|leader| Some(leader.record) == record);
         let name = |leader: &RoleSpan| self.facts.name(leader.replica);
+        // The evidence of a finding about leaders consists of their elections.
         let old = leader_for(finding.evidence.earlier);
         let new = leader_for(finding.evidence.offending);
         let span = formatter.time_range(finding);
@@ -49,21 +52,28 @@ impl RaftFacts<'_> {
                     "{client}'s write{at} overwrote {other}'s update, which {client} had not read"
                 )
             }
-            _ => {
-                let StaleRead { read, missed } = self.stale_read(finding)?;
-                let response = self.describe_response(read);
-                let newer = quoted(&missed.value);
-                let observation = match missed.is_write {
-                    true => format!("{newer} had been confirmed"),
-                    false => format!("{} had read {newer}", self.facts.name(missed.client)),
-                };
-                let gap = read.sent_at.since(missed.completed_at?);
-                let gap = if gap < Duration::from_millis(1) { "just" } else { &duration(gap) };
-                let proof =
-                    if formatter.with_times { &self.describe_counterexample(read) } else { "" };
-                format!("{response}, but {observation} {gap} before the read was sent{proof}")
-            }
+            _ => self.stale_read_clause(formatter, self.stale_read(finding)?)?,
         })
+    }
+
+    /// Describes a stale read, and the earlier operation that had revealed a newer value.
+    fn stale_read_clause(
+        self,
+        formatter: &FindingFormatter<'_>,
+        StaleRead { read, missed }: StaleRead<'_>,
+    ) -> Option<String> {
+        let response = self.describe_response(read);
+        let newer = quoted(&missed.value);
+        let observation = if missed.is_write {
+            format!("{newer} had been confirmed")
+        } else {
+            format!("{} had read {newer}", self.facts.name(missed.client))
+        };
+        let gap = read.sent_at.since(missed.completed_at?);
+        let gap = if gap < Duration::from_millis(1) { "just" } else { &duration(gap) };
+        // The proof consists of times, so a clause without times omits it.
+        let proof = if formatter.with_times { &self.describe_counterexample(read) } else { "" };
+        Some(format!("{response}, but {observation} {gap} before the read was sent{proof}"))
     }
 
     /// Describes the response to a read: "A answered “x = 1”".
@@ -136,6 +146,7 @@ impl RaftFacts<'_> {
 
     /// Explains why an answered read is not stale.
     fn freshness_reason(self, read: &RegisterOperation) -> String {
+        // A newer write that was confirmed while the read was in progress does not make it stale.
         let concurrent = self.group.operations.iter().find(|write| {
             let is_newer = write.is_write && write.version > read.version;
             is_newer

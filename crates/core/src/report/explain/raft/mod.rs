@@ -1,4 +1,9 @@
 //! Lookups in a Raft group's history, for sentences and for the drawing.
+//!
+//! The *register* is the one value that the group replicates. When a follower hears from the
+//! leader, it *promises* not to vote for anyone else for an election timeout. A leader's *lease* is
+//! the period in which it counts on a majority of those promises, and so may answer reads without
+//! asking a quorum.
 
 mod findings;
 
@@ -79,6 +84,13 @@ pub(super) struct LostUpdate<'a> {
     pub(super) overwrite: &'a CommittedWrite,
 }
 
+/// A leader and its successor, if it has one.
+#[derive(Clone, Copy)]
+pub(super) struct Succession<'a> {
+    pub(super) old: &'a RoleSpan,
+    pub(super) next: Option<&'a RoleSpan>,
+}
+
 impl<'a> Facts<'a> {
     /// Returns the facts about the run's Raft group, if it has one.
     pub(crate) fn raft(self) -> Option<RaftFacts<'a>> {
@@ -118,10 +130,17 @@ impl<'a> RaftFacts<'a> {
         self.facts.monitors.findings().iter().filter_map(move |finding| self.stale_read(finding))
     }
 
+    /// Returns whether the first request of a read reached its replica.
+    fn was_delivered(self, read: &RegisterOperation) -> bool {
+        let request = self.facts.history.message(read.sent_record);
+        request.and_then(|request| request.arrival).is_some_and(|arrival| arrival.loss.is_none())
+    }
+
     /// Returns the replica that a read was sent to, if every attempt was lost.
     pub(super) fn unreachable_replica(self, read: &RegisterOperation) -> Option<ProcessId> {
         let messages = || self.facts.history.messages.iter();
         let first = messages().find(|message| message.record == read.sent_record)?;
+        // Retries have the same name, apart from the number of the attempt.
         let is_attempt = |Message { name, .. }: &&Message| {
             name.client == first.name.client
                 && name.kind == first.name.kind
@@ -142,7 +161,9 @@ impl<'a> RaftFacts<'a> {
             .group
             .leaders()
             .any(|role| role.replica == to && role.range.contains(read.sent_at));
+        // A paused leader never gets to ask, so the quorum is not to blame.
         let paused = self.facts.history.pauses_of(to).any(|pause| pause.ends_at > read.sent_at);
+        // Each lease stands for a heartbeat that a majority acknowledged.
         let reached_quorum = self
             .group
             .leases
@@ -248,6 +269,7 @@ impl<'a> RaftFacts<'a> {
         let mut ranges: Vec<_> = leadership.into_iter().chain(promises).chain(outages).collect();
         ranges.sort_compact_by_key(|range| range.from);
 
+        // Merge overlapping ranges, so that the replica counts only once at any time.
         let mut merged: Vec<TimeRange> = Vec::new();
         for range in ranges {
             match merged.last_mut().filter(|last| range.from <= last.to) {
@@ -258,15 +280,17 @@ impl<'a> RaftFacts<'a> {
         merged
     }
 
-    /// Returns the read that determines the verdict: the first stale one, or the last answered.
+    /// Returns the read that determines the verdict: the first stale one, or else the last that was
+    /// answered, or else the last that was sent.
     pub(super) fn key_read(self) -> Option<&'a RegisterOperation> {
         let stale = self.stale_reads().next().map(|stale| stale.read);
         let last_completed = || self.group.reads().rfind(|read| read.completed_at.is_some());
         stale.or_else(last_completed).or_else(|| self.group.reads().next_back())
     }
 
-    /// Returns the old leader and its successor, if any, around [`Self::key_read`].
-    pub(super) fn old_and_next_leader(self) -> Option<(&'a RoleSpan, Option<&'a RoleSpan>)> {
+    /// Returns the change of leader around [`Self::key_read`], or `None` if nobody ever led. The
+    /// old leader is usually the one that answered that read.
+    pub(super) fn succession(self) -> Option<Succession<'a>> {
         let leaders: Vec<_> = self.group.leaders().collect();
         let responder_index = self.key_read().and_then(|read| {
             let at = self.response_sent_at(read)?;
@@ -274,19 +298,21 @@ impl<'a> RaftFacts<'a> {
                 |role: &&RoleSpan| Some(role.replica) == read.responder && role.range.from <= at;
             leaders.iter().rposition(is_responder)
         });
-        match responder_index.unwrap_or(0) {
-            0 => Some((leaders.first()?, leaders.get(1).copied())),
-            // The last leader served the read. It has no successor, so use its predecessor.
-            index if leaders.get(index + 1).is_none() => {
-                Some((leaders[index - 1], Some(leaders[index])))
-            }
-            index => Some((leaders[index], leaders.get(index + 1).copied())),
-        }
+
+        let old_index = match responder_index {
+            // The last leader has no successor, so show how it replaced its predecessor, if any.
+            Some(index) if index + 1 == leaders.len() => index.saturating_sub(1),
+            Some(index) => index,
+            None => 0,
+        };
+        let old = *leaders.get(old_index)?;
+        let next = leaders.get(old_index + 1).copied();
+        Some(Succession { old, next })
     }
 
     /// Returns the change of leader for the drawing, or `None` if nobody ever led.
     pub(crate) fn leader_change(self) -> Option<LeaderChange> {
-        let (old, next) = self.old_and_next_leader()?;
+        let Succession { old, next } = self.succession()?;
         let late_read_at = self.served_after_expiry(old);
         let elected_at = next.map(|next| next.range.from);
         let until = elected_at.or(late_read_at);
@@ -302,9 +328,8 @@ impl<'a> RaftFacts<'a> {
             Some(OutdatedRead { request: read.sent_record, stale_since: missed.completed_at? })
         });
         let reads_without_quorum = self.group.reads().filter(|read| {
-            let arrival = || self.facts.history.message(read.sent_record)?.arrival;
             read.completed_at.is_none()
-                && arrival().is_some_and(|arrival| arrival.loss.is_none())
+                && self.was_delivered(read)
                 && self.leader_without_quorum(read).is_some()
         });
 
