@@ -1,4 +1,14 @@
 //! Decides which design changes to simulate, and which of them to offer.
+//!
+//! The [`Adviser`] works in three steps:
+//!
+//! - [`Adviser::plan`] turns each of the design's problems into a [`Goal`]. It takes proposals for
+//!   that goal from the catalog of remedies, in which each remedy has a [`Role`].
+//! - The caller runs a [`Trial`] of each proposal, which searches the changed design for harm.
+//! - [`Adviser::advice`] offers the best changes that reached their goals.
+//!
+//! A design is rated *Broken* if it fails without any fault, *Lucky* if some schedule does harm,
+//! and *Protected* if none can.
 
 use crate::analysis::assessment::fix::{new_risk, sentences};
 use crate::analysis::assessment::{Advice, Detail, Fix, MAX_FIXES, READ_FIRST_ID};
@@ -54,7 +64,7 @@ struct Helpful {
 #[derive(Debug)]
 pub(super) struct Adviser {
     scenario: Scenario,
-    /// The answers that describe the design, if the three questions can.
+    /// The answers to the three questions of *Check my design*, if they can describe the design.
     answers: Option<Questionnaire>,
     rating: Rating,
     /// Whether some client never gets the lock, although nobody crashes.
@@ -97,11 +107,12 @@ impl Adviser {
             // Other timing would only hide that a check locks some client out.
             Rating::Broken if self.drops_writes => &[Role::Support],
             Rating::Broken => &[Role::Support, Role::Mitigation],
-            _ if self.overruns() => &[Role::Mitigation],
+            _ if self.loses_lease_without_fault() => &[Role::Mitigation],
             _ => &[],
         };
         self.try_all(Goal::Repair, planner.single_changes(repairs), options);
 
+        // Prefer settings that were tuned for the outage to the general remedies.
         if let Some(outage) = self.entered_outage() {
             let mut proposals = self.tuned_for_entered_faults();
             proposals.retain(|proposal| outage.improvement(&proposal.scenario).is_some());
@@ -146,7 +157,8 @@ impl Adviser {
         trials.filter(|trial| !trial.is_done()).collect()
     }
 
-    /// Sorts the results of the finished trials.
+    /// Sorts the changes into fixes, alternatives, insufficient changes and safeguards. All trials
+    /// must have finished.
     pub(super) fn advice(&self) -> Advice {
         let mut advice = Advice::default();
         let mut helpful = Vec::new();
@@ -165,12 +177,7 @@ impl Adviser {
             }
         }
 
-        let mut solved: Vec<_> = helpful.iter().map(|change| change.goal).collect();
-        // A change is tried only once, so one that ends an outage may also free the lock.
-        let mut recoveries = helpful.iter().filter(|change| change.goal == Goal::Recover);
-        if self.can_stick() && recoveries.any(|change| cannot_stick(&change.fix.scenario)) {
-            solved.push(Goal::Unstick);
-        }
+        let solved = self.solved_goals(&helpful);
         advice.limits = self.limits(&solved, &advice.insufficient);
         advice.is_optional = self.rating.is_safe()
             && advice.limits.is_empty()
@@ -188,6 +195,17 @@ impl Adviser {
             }
         }
         advice
+    }
+
+    /// Returns the goals that the `helpful` changes reach.
+    fn solved_goals(&self, helpful: &[Helpful]) -> Vec<Goal> {
+        let mut solved: Vec<_> = helpful.iter().map(|change| change.goal).collect();
+        // A change is tried for only one goal, but one that ends an outage may also free the lock.
+        let mut recoveries = helpful.iter().filter(|change| change.goal == Goal::Recover);
+        if self.can_stick() && recoveries.any(|change| cannot_stick(&change.fix.scenario)) {
+            solved.push(Goal::Unstick);
+        }
+        solved
     }
 
     /// Explains a slow failover after a shutdown, if a change would speed it up.
@@ -208,7 +226,7 @@ impl Adviser {
     }
 
     /// Returns whether the holder loses its lease without any fault.
-    fn overruns(&self) -> bool {
+    fn loses_lease_without_fault(&self) -> bool {
         self.availability.value(AvailabilityMetric::PauseTolerance) == FigureValue::Never
     }
 
@@ -234,41 +252,13 @@ impl Adviser {
         Outage::of(&self.scenario).filter(|outage| !outage.is_empty())
     }
 
-    /// Treats the scenario's own faults as needs: its holder must survive the longest outage, or
-    /// else failover after its crash or shutdown must take half as long.
+    /// Returns the change of a library's settings, if any, that copes best with the scenario's own
+    /// faults.
     fn tuned_for_entered_faults(&self) -> Vec<Proposal> {
         if self.preset().is_none() {
             return Vec::new();
         }
-        let is_client =
-            |name: &ProcessName| self.scenario.clients.iter().any(|client| client.name == *name);
-
-        let mut needs = AvailabilityLimits::default();
-        let mut failover_metric = None;
-        for fault in &self.scenario.faults {
-            let outage = match fault {
-                Fault::Crash { process, .. } if is_client(process) => {
-                    failover_metric = Some(AvailabilityMetric::Failover);
-                    None
-                }
-                Fault::Shutdown { .. } => {
-                    failover_metric = Some(AvailabilityMetric::CleanFailover);
-                    None
-                }
-                Fault::Crash { restart_after: duration, .. }
-                | Fault::Partition { duration, .. }
-                | Fault::Service { duration, .. } => *duration,
-                _ => None,
-            };
-            needs.outage_tolerance = needs.outage_tolerance.max(outage);
-        }
-        if let Some(metric) = failover_metric
-            && needs.is_empty()
-        {
-            let time = self.availability.value(metric).duration();
-            metric.set_need(&mut needs, time.map(|time| time.divided_by(2)));
-        }
-
+        let needs = self.needs_from_faults();
         let best = match self.scenario.tune(&needs, &self.availability) {
             Ok(Tuning::Found(option)) => Some(option),
             Ok(Tuning::Conflict { closest, .. }) => closest.into_iter().next(),
@@ -277,6 +267,41 @@ impl Adviser {
         Vec::from_iter(best.map(|best| Proposal::new("settings", best.title, best.scenario)))
     }
 
+    /// Treats the scenario's own faults as needs: its holder must survive the longest outage, or
+    /// else failover after its crash or shutdown must take half as long.
+    fn needs_from_faults(&self) -> AvailabilityLimits {
+        let is_client =
+            |name: &ProcessName| self.scenario.clients.iter().any(|client| client.name == *name);
+
+        let mut longest_outage = None;
+        let mut failover_metric = None;
+        for fault in &self.scenario.faults {
+            match fault {
+                Fault::Crash { process, .. } if is_client(process) => {
+                    failover_metric = Some(AvailabilityMetric::Failover);
+                }
+                Fault::Shutdown { .. } => failover_metric = Some(AvailabilityMetric::CleanFailover),
+                Fault::Crash { restart_after: duration, .. }
+                | Fault::Partition { duration, .. }
+                | Fault::Service { duration, .. } => longest_outage = longest_outage.max(*duration),
+                _ => {}
+            }
+        }
+
+        let mut needs = AvailabilityLimits {
+            outage_tolerance: longest_outage,
+            ..AvailabilityLimits::default()
+        };
+        if longest_outage.is_none()
+            && let Some(metric) = failover_metric
+        {
+            let time = self.availability.value(metric).duration();
+            metric.set_need(&mut needs, time.map(|time| time.divided_by(2)));
+        }
+        needs
+    }
+
+    /// Starts a trial for each of `proposals` that is worth one.
     fn try_all(&mut self, goal: Goal, proposals: Vec<Proposal>, options: Options) {
         for proposal in proposals {
             let attempt = self.attempt(goal, proposal, options);
@@ -287,6 +312,8 @@ impl Adviser {
     /// Starts a trial, unless the change is a repeat, is invalid, or was proposed only for an
     /// effect on availability that it does not have.
     fn attempt(&self, goal: Goal, mut proposal: Proposal, options: Options) -> Option<Attempt> {
+        // In a scenario from the three questions, the rival's start and job follow from the
+        // settings.
         if let Some(answers) = &self.answers {
             proposal.scenario = answers.refit(proposal.scenario).ok()?;
         }
@@ -297,7 +324,7 @@ impl Adviser {
         }
 
         let gain = match goal {
-            Goal::Repair if self.overruns() => {
+            Goal::Repair if self.loses_lease_without_fault() => {
                 keeps_lease(changed).then(|| "The lease then lasts for the whole job.".to_owned())
             }
             Goal::Repair if self.drops_writes => Some("Every client can then write.".to_owned()),
@@ -316,7 +343,8 @@ impl Adviser {
     /// Describes a change that keeps the lock from getting stuck, without newly costing the holder
     /// its lease.
     fn unstick_gain(&self, changed: &Scenario) -> Option<String> {
-        let is_fixed = cannot_stick(changed) && (self.overruns() || keeps_lease(changed));
+        let is_fixed =
+            cannot_stick(changed) && (self.loses_lease_without_fault() || keeps_lease(changed));
         if !is_fixed {
             return None;
         }
@@ -340,7 +368,9 @@ impl Adviser {
     /// the original never makes either.
     fn writes(&self, attempt: &Attempt) -> Writes {
         match attempt.trial.writes() {
-            Writes::AllFail if self.never_writes && !self.overruns() => Writes::Succeed,
+            Writes::AllFail if self.never_writes && !self.loses_lease_without_fault() => {
+                Writes::Succeed
+            }
             writes => writes,
         }
     }
@@ -365,11 +395,12 @@ impl Adviser {
             if !is_repaired {
                 return None;
             }
-            if protects && !self.overruns() {
+            if protects && !self.loses_lease_without_fault() {
                 return Some("Protects the data.".to_owned());
             }
         }
 
+        // The change was proposed for another gain, so also say what it means for the data.
         let data = match safety.rating {
             Rating::Protected if protects => Some("It also protects the data.".to_owned()),
             Rating::Protected | Rating::NoData => None,
@@ -384,12 +415,15 @@ impl Adviser {
 
     /// Returns a warning if a new guard rejects some client's write even without a fault.
     fn lost_work(&self, attempt: &Attempt) -> Option<String> {
-        let sentence = match self.overruns() {
-            true => "A job that outlasts its lease can still lose its work.",
-            false => "A client whose write is rejected must redo its work.",
+        if attempt.goal != Goal::Protect || self.writes(attempt) != Writes::SomeFail {
+            return None;
+        }
+        let warning = if self.loses_lease_without_fault() {
+            "A job that outlasts its lease can still lose its work."
+        } else {
+            "A client whose write is rejected must redo its work."
         };
-        let is_lost = attempt.goal == Goal::Protect && self.writes(attempt) == Writes::SomeFail;
-        is_lost.then(|| sentence.to_owned())
+        Some(warning.to_owned())
     }
 
     /// Explains why a change does not improve the answer.
@@ -402,7 +436,7 @@ impl Adviser {
                 "The design still breaks without any fault.".to_owned()
             }
             Rating::Broken => "The design then breaks without any fault.".to_owned(),
-            _ if attempt.goal == Goal::Repair && self.overruns() => {
+            _ if attempt.goal == Goal::Repair && self.loses_lease_without_fault() => {
                 "The holder still loses its lease without any fault.".to_owned()
             }
             Rating::Lucky => format!("Still Lucky: {reason}"),
@@ -424,6 +458,7 @@ impl Adviser {
         Some(self.fix(attempt, safety, format!("{condition}, {consequence}.")))
     }
 
+    /// Presents a change for the report, without its cost. `safety` is the result of its trial.
     fn fix(&self, attempt: &Attempt, safety: &Safety, effect: String) -> Fix {
         let Proposal { id, title, label, note, snippets, scenario } = attempt.proposal.clone();
         let settings = if snippets.is_empty() { self.new_checks(&scenario) } else { None };
@@ -473,6 +508,7 @@ impl Adviser {
 
     /// Returns the library's rule that limits the TTL, as a sentence.
     fn ttl_cap(&self) -> Option<String> {
+        // A rule is a formula, such as `VisibilityTimeout <= 12h`.
         let cap = format!("{} <", self.scenario.service.setting_name("ttl")?);
         let rule = self.preset()?.rules.iter().find(|rule| rule.requires.starts_with(&cap))?;
         Some(format!("The library requires `{}`.", rule.requires))
@@ -490,14 +526,19 @@ impl Adviser {
             limits.push(sentences([Some(general.to_owned()), preset_limit(role)]));
         };
 
-        if self.overruns() && !solved.contains(&Goal::Repair) {
+        if self.loses_lease_without_fault() && !solved.contains(&Goal::Repair) {
             let general = "No setting lets the holder keep its lease for the whole job.";
             explain(Role::Mitigation, &sentences([Some(general.to_owned()), self.ttl_cap()]));
         }
-        if !self.rating.is_safe() && !self.attempts.iter().any(|attempt| attempt.trial.protects()) {
-            explain(Role::Guard, "No change that we tried protects the data.");
-        } else if !self.rating.is_safe() && solved.is_empty() && !insufficient.is_empty() {
-            explain(Role::Guard, "Every change that protects the data also rejects all writes.");
+        if !self.rating.is_safe() {
+            if !self.attempts.iter().any(|attempt| attempt.trial.protects()) {
+                explain(Role::Guard, "No change that we tried protects the data.");
+            } else if solved.is_empty() && !insufficient.is_empty() {
+                explain(
+                    Role::Guard,
+                    "Every change that protects the data also rejects all writes.",
+                );
+            }
         }
         if self.can_stick() && !solved.contains(&Goal::Unstick) {
             explain(Role::Progress, "No setting keeps the lock from getting stuck.");
@@ -513,6 +554,7 @@ fn choose(helpful: &[Helpful]) -> Vec<usize> {
         let goal = helpful[*index].goal;
         let place = helpful[..*index].iter().filter(|other| other.goal == goal).count();
         let is_current_problem = matches!(goal, Goal::Repair | Goal::Recover);
+        // The first two changes for such a goal share the first place.
         if is_current_problem { place.saturating_sub(1) } else { place }
     };
     let mut indexes: Vec<_> = (0..helpful.len()).collect();
@@ -528,6 +570,7 @@ fn endurance_gain(changed: &Scenario) -> Option<String> {
         .then(|| format!("The holder then survives an outage of {}.", figure.text()))
 }
 
+/// Measures one figure of a changed design. Returns `None` if the change is invalid.
 fn measure(scenario: &Scenario, metric: AvailabilityMetric) -> Option<Figure> {
     Some(Design::of(scenario).ok()?.figure(metric))
 }

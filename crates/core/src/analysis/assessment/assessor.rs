@@ -1,4 +1,7 @@
 //! Builds a report in stages.
+//!
+//! An [`Assessor`] does its work in small slices, so that the page can show each [`Stage`] as soon
+//! as it has ended. *Needs* are the limits that the user sets on the availability figures.
 
 use crate::analysis::assessment::advice::Adviser;
 use crate::analysis::assessment::fix::{new_risk, sentences};
@@ -74,7 +77,7 @@ pub struct Assessor {
     /// The scenario without its needs, which can change independently.
     scenario: Scenario,
     needs: AvailabilityLimits,
-    /// The answers that describe the design, if the three questions can.
+    /// The answers to the three questions of *Check my design*, if they can describe the design.
     answers: Option<Questionnaire>,
     facts: Vec<Fact>,
     options: Options,
@@ -137,6 +140,7 @@ impl Assessor {
     /// Does a slice of work on this thread: about `records` simulated records of a search, or one
     /// measurement. Returns whether work remains.
     pub fn step(&mut self, records: u64) -> bool {
+        // `execute` is called only while at least one search is unfinished.
         self.step_with(|tasks| tasks[0].step(records))
     }
 
@@ -233,8 +237,8 @@ impl Assessor {
         self.advice = Some(adviser.advice());
         // The row of a figure mentions a switch that would improve it.
         let mut figures = self.availability.figures.iter_mut();
-        if let Some(figure) =
-            figures.find(|figure| figure.metric == AvailabilityMetric::CleanFailover)
+        let shutdown = figures.find(|figure| figure.metric == AvailabilityMetric::CleanFailover);
+        if let Some(figure) = shutdown
             && let Some(hint) = adviser.handover_hint()
         {
             figure.sentence = hint;
@@ -243,7 +247,8 @@ impl Assessor {
         if self.needs.is_empty() { Stage::Done } else { Stage::Needs }
     }
 
-    /// Searches for settings that meet the needs, if there are any needs.
+    /// Searches for settings that meet the needs. Returns `None` if there are no needs, or if the
+    /// changed scenario would be invalid.
     fn tune(&self) -> Option<Tuning> {
         if self.needs.is_empty() {
             return None;

@@ -56,37 +56,43 @@ impl DesignReport {
             cells.push(escaped(&figure.sentence));
             format!("| {} |", cells.join(" | "))
         };
-        let header = match has_needs {
-            true => "| Figure | Worst case | Needed | Why |\n|---|---|---|---|",
-            false => "| Figure | Worst case | Why |\n|---|---|---|",
+        let header = if has_needs {
+            "| Figure | Worst case | Needed | Why |\n|---|---|---|---|"
+        } else {
+            "| Figure | Worst case | Why |\n|---|---|---|"
         };
         let rows: Vec<_> = self.figures.iter().map(row).collect();
         format!("{header}\n{}", rows.join("\n"))
     }
 }
 
+/// Returns the numbered list of fixes, and a paragraph for each remark about the other changes.
 fn advice_blocks(advice: &Advice) -> Vec<String> {
-    let items: Vec<_> = (1..)
-        .zip(&advice.fixes)
-        .map(|(number, fix)| {
-            format!("{number}. **{}.** {}", escaped(&fix.title), escaped(&fix.explanation()))
-        })
-        .collect();
-    let list = (!items.is_empty()).then(|| items.join("\n"));
-    let remarks = advice.limits.iter().cloned().chain(advice.others_line());
-    list.into_iter().chain(remarks.map(|remark| escaped(&remark))).collect()
+    let mut items = Vec::new();
+    for (index, fix) in advice.fixes.iter().enumerate() {
+        let title = escaped(&fix.title);
+        items.push(format!("{}. **{title}.** {}", index + 1, escaped(&fix.explanation())));
+    }
+
+    let mut blocks = Vec::new();
+    if !items.is_empty() {
+        blocks.push(items.join("\n"));
+    }
+    blocks.extend(advice.limits.iter().map(|limit| escaped(limit)));
+    blocks.extend(advice.others_line().map(|line| escaped(&line)));
+    blocks
 }
 
 fn tuning_blocks(tuning: &Tuning) -> Vec<String> {
-    let option = |option: &Proposal| format!("{}. {}", option.title, option.effect);
+    let summary = |proposal: &Proposal| format!("{}. {}", proposal.title, proposal.effect);
     match tuning {
         Tuning::Met => vec!["These settings meet the needs.".to_owned()],
         Tuning::Found(proposal) => {
-            vec![format!("**To meet the needs:** {}", escaped(&option(proposal)))]
+            vec![format!("**To meet the needs:** {}", escaped(&summary(proposal)))]
         }
         Tuning::Conflict { sentence, closest } if closest.is_empty() => vec![escaped(sentence)],
         Tuning::Conflict { sentence, closest } => {
-            vec![escaped(sentence), bullets(closest.iter().map(option))]
+            vec![escaped(sentence), bullets(closest.iter().map(summary))]
         }
     }
 }

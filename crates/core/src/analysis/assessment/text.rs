@@ -28,6 +28,8 @@ impl DesignReport {
         if let Some(advice) = self.relevant_advice() {
             lines.extend(self.advice_lines(advice, detail));
         }
+
+        // The figures form a table with aligned columns.
         lines.push(String::new());
         let values: Vec<_> = self.figures.iter().map(Figure::short_text).collect();
         let width = values.iter().map(|value| value.chars().count()).max().unwrap_or(0);
@@ -35,6 +37,7 @@ impl DesignReport {
             let label = figure.metric.label();
             lines.push(format!("{label:LABEL_WIDTH$}  {value:width$}  {}", figure.sentence));
         }
+
         if detail == Detail::Full {
             lines.extend(self.evidence_lines());
         }
@@ -93,9 +96,13 @@ impl DesignReport {
     fn evidence_lines(&self) -> Vec<String> {
         let indented = |text: &String| format!("  {text}");
         let facts = self.facts.iter().map(|fact| format!("  {}: {}", fact.topic, fact.text));
-        let assumptions = self.safety.assumes.iter().map(|assumed| match assumed.is_simulated {
-            true => format!("  {} (--why {})", assumed.sentence, assumed.id),
-            false => format!("  {} ({}, not simulated)", assumed.sentence, assumed.id),
+        let assumptions = self.safety.assumes.iter().map(|assumed| {
+            // `leaseline explore --why ID` shows the counterexample of an assumption.
+            if assumed.is_simulated {
+                format!("  {} (--why {})", assumed.sentence, assumed.id)
+            } else {
+                format!("  {} ({}, not simulated)", assumed.sentence, assumed.id)
+            }
         });
         [
             section("How it breaks", self.safety.timing.iter().map(indented).collect()),

@@ -9,16 +9,29 @@ use crate::sim::id::ProcessId;
 use crate::sim::kernel::Thread;
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, Offset};
+use crate::trace::PauseInfo;
 use crate::trace::describe::{self, short_duration};
-use crate::trace::history::Message;
+use crate::trace::history::{Message, PauseSpan};
 
-/// Returns the faults that took effect. The items of each list in the scenario keep their order.
+/// Returns the faults that took effect.
+///
+/// The items of each list in the scenario keep their order. Each suspect removes its item by index,
+/// so several must be removed from last to first.
 pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
+    let mut suspects = process_suspects(scenario, run);
+    suspects.extend(fault_suspects(scenario, run));
+    suspects.extend(transfer_suspects(scenario));
+    suspects
+}
+
+/// Returns the pauses and clock errors of every process.
+fn process_suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
     let mut suspects = Vec::new();
     let service = describe::service(&run.plan.run_info);
     suspects.extend(clock_suspects(&scenario.service.clock, "service", service, |scenario| {
         &mut scenario.service.clock
     }));
+
     for (index, client) in scenario.clients.iter().enumerate() {
         let path = format!("clients[{index}]");
         suspects.extend(pause_suspects(run, index, &path));
@@ -26,22 +39,31 @@ pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
             &mut scenario.clients[index].clock
         }));
     }
+
     for (index, node) in scenario.nodes().iter().enumerate() {
         let list = if scenario.group.is_some() { "group.replicas" } else { "service.nodes" };
         let path = format!("{list}[{index}]");
-        suspects.extend(pause_suspects(run, scenario.clients.len() + index, &path));
+        // Processes are numbered with the clients first, and then the nodes.
+        let process = scenario.clients.len() + index;
+        suspects.extend(pause_suspects(run, process, &path));
         suspects.extend(clock_suspects(&node.clock, &path, &node.name, move |scenario| {
             let replicas = scenario.group.as_mut().map(|group| &mut group.replicas);
             &mut replicas.unwrap_or(&mut scenario.service.nodes)[index].clock
         }));
     }
+
     for (index, resource) in scenario.resources.iter().enumerate() {
         let path = format!("resources[{index}]");
         suspects.extend(clock_suspects(&resource.clock, &path, &resource.name, move |scenario| {
             &mut scenario.resources[index].clock
         }));
     }
+    suspects
+}
 
+/// Returns the entries of the scenario's `faults` that took effect.
+fn fault_suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
+    let mut suspects = Vec::new();
     for (index, fault) in scenario.faults.iter().enumerate() {
         let Some(Event { at, subject, predicate }) = describe_fault(scenario, run, fault) else {
             continue;
@@ -52,6 +74,12 @@ pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
             scenario.faults.remove(index);
         }));
     }
+    suspects
+}
+
+/// Returns the leadership transfers of a Raft group.
+fn transfer_suspects(scenario: &Scenario) -> Vec<Suspect> {
+    let mut suspects = Vec::new();
     for (index, transfer) in scenario.group.iter().flat_map(|group| &group.transfers).enumerate() {
         let path = format!("group.transfers[{index}]");
         let predicate = format!("transferred leadership to {}", transfer.to);
@@ -81,19 +109,27 @@ const fn topic(fault: &Fault) -> Topic {
     }
 }
 
-/// Returns a suspect for each pause of a process that began during the run.
+/// A pause's settings, and one period for which it lasted.
+struct Pause<'a> {
+    info: &'a PauseInfo,
+    span: &'a PauseSpan,
+}
+
+/// Returns a suspect for each pause of a process that began during the run. `path` is the place of
+/// that process in the scenario.
 fn pause_suspects(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
     let run_info = &run.plan.run_info;
     let id = ProcessId(process as u8);
-    let spans = run.report.history.pauses_of(id);
-    let mut pauses: Vec<_> = spans
-        .filter_map(|span| Some((run_info.pauses.get(usize::from(span.pause))?, span)))
-        .collect();
+    let mut pauses = Vec::new();
+    for span in run.report.history.pauses_of(id) {
+        pauses
+            .extend(run_info.pauses.get(usize::from(span.pause)).map(|info| Pause { info, span }));
+    }
     // A pause can have several spans, of which the first stands for the pause.
-    pauses.sort_compact_by_key(|(info, _)| info.index);
-    pauses.dedup_by_key(|(info, _)| info.index);
+    pauses.sort_compact_by_key(|pause| pause.info.index);
+    pauses.dedup_by_key(|pause| pause.info.index);
 
-    let suspects = pauses.into_iter().map(|(info, span)| {
+    let suspects = pauses.into_iter().map(|Pause { info, span }| {
         let index = info.index;
         let at = span.range.from;
         let verb = if info.slices.is_some() { "throttled" } else { "paused" };
@@ -143,6 +179,7 @@ fn clock_suspects(
             clock_mut(scenario).offset = Some(Offset::default());
         }));
     }
+
     for (index, step) in clock.steps.iter().enumerate() {
         let cause = cause(&format!("steps[{index}]"), clock_step_predicate(step.by));
         suspects.push(Suspect::new(cause, step.at, move |scenario| {

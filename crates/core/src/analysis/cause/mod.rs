@@ -6,7 +6,8 @@
 //! that could each produce it. Then each risky setting is replaced with a safer value, one at a
 //! time.
 //!
-//! An overlap that did no harm is explained only if wrong clocks caused it.
+//! The *problem* is the finding in the headline, and a *suspect* is a fault or setting that may
+//! have caused it. An overlap that did no harm is explained only if wrong clocks caused it.
 
 mod faults;
 mod program;
@@ -52,12 +53,14 @@ impl Run {
         // Removing a fault must not move the default end of the run.
         let scenario = &Scenario { until: Some(self.plan.until()), ..scenario.clone() };
         let mut reruns = Reruns::new(&self, problem.finding);
+
         let faults = faults::suspects(scenario, &self);
         // Ignore faults that apply from time zero, such as clock drift: readers do not see them as
         // events.
         let has_timed_faults = faults.iter().any(|fault| fault.at > Instant::ZERO);
         let is_overlap = problem.finding.id == FindingId::Overlap;
 
+        // Whether the problem is known to occur without any of the faults.
         let mut is_fault_free = false;
         let causes = if is_overlap {
             reruns.blame_clocks(scenario, faults)
@@ -71,21 +74,10 @@ impl Run {
             causes
         };
 
-        // The main cause replaces the headline's reason only if it is more telling, and fits.
-        let report = &mut self.report;
-        let mut headline_says_all = false;
-        if let Some(cause) = main_cause(&causes)
-            && Some(cause.topic) > problem.reason_topic
-        {
-            let reason = describe::sentence(&self.plan.run_info, &cause.to_string());
-            let headline =
-                Headline { outcome: report.headline.outcome.clone(), reason: Some(reason) };
-            if headline.word_count() <= Headline::MAX_WORDS {
-                report.headline = headline;
-                headline_says_all = necessary(&causes).count() == 1;
-            }
-        }
+        let is_in_headline = self.use_main_cause_as_reason(&causes, problem.reason_topic);
+        let headline_says_all = is_in_headline && necessary(&causes).count() == 1;
 
+        let report = &mut self.report;
         report.cause_clause = join_causes(&causes);
         if let Some(clause) = &report.cause_clause
             && !headline_says_all
@@ -98,9 +90,28 @@ impl Run {
         } else if is_fault_free && has_timed_faults {
             report.notes.push("This happens even without faults.".to_owned());
         }
+
         report.causes = causes;
         report.has_untested_causes = reruns.has_untested_suspects;
         self
+    }
+
+    /// Makes the main cause the headline's reason, if that cause fits and is more telling than the
+    /// current reason, whose rank is `reason_topic`. Returns whether it did.
+    fn use_main_cause_as_reason(&mut self, causes: &[Cause], reason_topic: Option<Topic>) -> bool {
+        let Some(cause) = main_cause(causes) else { return false };
+        if reason_topic.is_some_and(|topic| topic >= cause.topic) {
+            return false;
+        }
+
+        let reason = describe::sentence(&self.plan.run_info, &cause.to_string());
+        let outcome = self.report.headline.outcome.clone();
+        let headline = Headline { outcome, reason: Some(reason) };
+        let fits = headline.word_count() <= Headline::MAX_WORDS;
+        if fits {
+            self.report.headline = headline;
+        }
+        fits
     }
 }
 
@@ -127,6 +138,7 @@ struct Reduction {
 
 /// Reruns variations of a scenario within a budget, and measures the problem in each.
 struct Reruns {
+    /// The problem in the original run.
     finding: RawFinding,
     /// The size of the problem with the faults that remain: the number of findings, or the longest
     /// wait in microseconds.
@@ -189,11 +201,7 @@ impl Reruns {
     /// Returns whether a rerun's `size` means that the problem is gone. A wait counts as gone if it
     /// is at least a quarter shorter, because the headline explains the length of the wait.
     fn is_resolved(&self, size: u64) -> bool {
-        size == 0 || (self.is_wait() && size <= self.size / 4 * 3)
-    }
-
-    fn is_wait(&self) -> bool {
-        self.finding.duration.is_some()
+        size == 0 || (is_wait(&self.finding) && size <= self.size / 4 * 3)
     }
 
     /// Removes each fault that the problem does not depend on, latest first.
@@ -232,7 +240,9 @@ impl Reruns {
             return Vec::new();
         }
         let mut trial = scenario.clone();
-        faults.iter().rev().for_each(|fault| (fault.remove)(&mut trial));
+        for fault in faults.iter().rev() {
+            (fault.remove)(&mut trial);
+        }
         match self.measure(&trial) {
             Some(size) if size <= self.size / 2 => self.reduce_faults(scenario, faults).causes,
             _ => Vec::new(),
@@ -256,6 +266,11 @@ impl Reruns {
     }
 }
 
+/// Returns whether a finding lasts for some time. Harm happens at one instant instead.
+fn is_wait(finding: &RawFinding) -> bool {
+    finding.duration.is_some()
+}
+
 /// Returns whether the same kind of finding about another client is a different problem. A lost
 /// update or a duplicate is the same problem whichever client comes second.
 fn is_client_specific(finding: &RawFinding) -> bool {
@@ -265,7 +280,14 @@ fn is_client_specific(finding: &RawFinding) -> bool {
 /// Returns the longest of the findings' durations in microseconds, or the number of findings if
 /// they are instantaneous.
 fn problem_size(durations: impl Iterator<Item = Option<Duration>>) -> u64 {
-    durations.fold(0, |size, duration| duration.map_or(size + 1, |wait| size.max(wait.micros())))
+    let mut size = 0;
+    for duration in durations {
+        match duration {
+            Some(wait) => size = wait.micros().max(size),
+            None => size += 1,
+        }
+    }
+    size
 }
 
 /// Returns the causes without which the problem disappears.
@@ -292,6 +314,7 @@ fn join_causes(causes: &[Cause]) -> Option<String> {
         predicates: Vec<&'a str>,
     }
 
+    // Several partitions are summed up as one, because listing them would fill the clause.
     let partitions = causes.iter().filter(|cause| cause.topic == Topic::Partition).count();
     let mut groups: Vec<Group> = Vec::new();
     let mut length = 0;

@@ -1,5 +1,6 @@
 //! Flaws in a client's program. They are read from the trace, without a rerun.
 
+use crate::analysis::cause::necessary;
 use crate::analysis::cause::settings::NEVER_NOTICED;
 use crate::check::{FindingId, RawFinding};
 use crate::report::{Cause, CauseKind, Report, Topic};
@@ -34,6 +35,7 @@ pub(super) fn flaw(
         Some(Cause::new(CauseKind::Program, Topic::Flaw, path, name, predicate))
     };
 
+    // First look for a write that the lock did not cover at all.
     let Some(grant) = write.grant else {
         return cause(write, &format!("raced {} without a lock", run_info.name(rival?.client)));
     };
@@ -46,29 +48,32 @@ pub(super) fn flaw(
         return cause(write, "released the lock before it wrote");
     }
 
-    let last_read = history.reads.iter().rfind(|read| {
-        read.client == write.client
-            && read.resource == write.resource
-            && Some(read.record) < write.sent_record
-    });
-    let missed_lease_loss = write.late
-        && history.pauses_of(write.client).next().is_none()
-        && plan.clients[write.client.index()].lease.loss.loss_detection == LossDetection::Never;
-    let is_unexplained = confirmed_causes.iter().all(|cause| cause.kind == CauseKind::Aggravating);
-    let blames_loss_detection =
-        confirmed_causes.iter().any(|cause| cause.predicate == NEVER_NOTICED);
     match finding.id {
-        LostUpdate if last_read?.record < history.grant(grant)?.record => {
-            cause(write, "did not reread after acquiring the lock")
+        LostUpdate => {
+            let last_read = history.reads.iter().rfind(|read| {
+                read.client == write.client
+                    && read.resource == write.resource
+                    && Some(read.record) < write.sent_record
+            })?;
+            let read_before_grant = last_read.record < history.grant(grant)?.record;
+            cause(write, "did not reread after acquiring the lock").filter(|_| read_before_grant)
         }
-        DuplicateEffect if is_unexplained => {
+        // If no fault or setting is needed for the duplicate, the programs simply repeat the work.
+        DuplicateEffect if necessary(confirmed_causes).next().is_none() => {
             let rival = rival?;
-            let (first, second) =
-                if rival.grant < write.grant { (rival, write) } else { (write, rival) };
+            let rival_was_first = rival.grant < write.grant;
+            let first = if rival_was_first { rival } else { write };
+            let second = if rival_was_first { write } else { rival };
             cause(second, &format!("did the same work as {}", run_info.name(first.client)))
         }
-        StaleWriteAccepted if missed_lease_loss && !blames_loss_detection => {
-            cause(write, NEVER_NOTICED).map(|cause| Cause { topic: Topic::LeaseSetting, ..cause })
+        StaleWriteAccepted => {
+            // A paused client could not have noticed anyway.
+            let was_paused = history.pauses_of(write.client).next().is_some();
+            let detection = plan.clients[write.client.index()].lease.loss.loss_detection;
+            let missed_loss = write.late && !was_paused && detection == LossDetection::Never;
+            let is_known = confirmed_causes.iter().any(|cause| cause.predicate == NEVER_NOTICED);
+            let cause = cause(write, NEVER_NOTICED).filter(|_| missed_loss && !is_known)?;
+            Some(Cause { topic: Topic::LeaseSetting, ..cause })
         }
         _ => None,
     }

@@ -2,9 +2,13 @@
 //!
 //! Settings that only shift the timing, such as retry intervals, are left out. Changing them can
 //! avoid the harm by luck, which explains nothing.
+//!
+//! Each `add_` method lists the suspects of one area. A suspect consists of a path in the scenario,
+//! a clause that states the cause ("A", "relied on its wall clock"), and the edit that tries the
+//! safer value. It becomes a cause only if a rerun with that edit helps.
 
-use crate::analysis::cause::Suspect;
 use crate::analysis::cause::faults::process_name;
+use crate::analysis::cause::{Suspect, is_wait};
 use crate::check::{FindingId, RawFinding};
 use crate::model::service::Tokens;
 use crate::report::{Cause, CauseKind, Topic};
@@ -33,21 +37,17 @@ pub(super) fn suspects(
     is_fault_free: bool,
 ) -> Vec<Suspect> {
     let mut suspects = Suspects { scenario, run, topic: Topic::Flaw, list: Vec::new() };
+    let holder_topic = if is_wait(finding) { Topic::Flaw } else { Topic::LeaseSetting };
     for client in run.plan.run_info.clients() {
-        suspects.topic = if finding.duration.is_some() { Topic::Flaw } else { Topic::LeaseSetting };
-        suspects.add_holder_settings(client, finding, is_fault_free);
-        suspects.topic = Topic::Flaw;
-        suspects.add_ownership_settings(client);
+        suspects.ranked_as(holder_topic).add_holder_settings(client, finding, is_fault_free);
+        suspects.ranked_as(Topic::Flaw).add_ownership_settings(client);
     }
 
-    suspects.topic = Topic::ServiceSetting;
-    suspects.add_service_settings();
-    suspects.topic = Topic::Flaw;
-    suspects.add_group_settings(finding);
-    suspects.add_resource_settings(finding);
+    suspects.ranked_as(Topic::ServiceSetting).add_service_settings();
+    suspects.ranked_as(Topic::Flaw).add_group_settings(finding);
+    suspects.ranked_as(Topic::Flaw).add_resource_settings(finding);
     if is_fault_free {
-        suspects.topic = Topic::Disruption;
-        suspects.add_slow_links();
+        suspects.ranked_as(Topic::Disruption).add_slow_links();
     }
     suspects.list
 }
@@ -61,6 +61,7 @@ struct Limit {
     noun: String,
 }
 
+/// The list of suspects for one run, as it is being built.
 struct Suspects<'a> {
     scenario: &'a Scenario,
     run: &'a Run,
@@ -70,6 +71,14 @@ struct Suspects<'a> {
 }
 
 impl Suspects<'_> {
+    /// Sets the topic of the suspects that are added next. The topic decides which cause gets into
+    /// the headline.
+    fn ranked_as(&mut self, topic: Topic) -> &mut Self {
+        self.topic = topic;
+        self
+    }
+
+    /// Adds the setting at `path`, with the edit that replaces it with a safer value.
     fn add(
         &mut self,
         path: String,
@@ -128,73 +137,86 @@ impl Suspects<'_> {
         }
     }
 
-    /// Adds the settings that let a client lose its lease, or keep working after the loss.
+    /// Adds the settings that let a client lose its lease, or keep working after the loss. The
+    /// most important come first, because the headline shows the first one that is confirmed.
     fn add_lease_loss_settings(&mut self, client: ProcessId, is_fault_free: bool) {
         let history = &self.run.report.history;
         let grants = history.grants.iter().filter(|grant| grant.client == client);
-        let ends: Vec<_> = grants.filter_map(|grant| grant.first_period().ended).collect();
-        if ends.is_empty() {
+        let endings: Vec<_> = grants.filter_map(|grant| grant.first_period().ended).collect();
+        if endings.is_empty() {
             return;
         }
 
         // Renewals matter only if the lease ran out while the client was running its program.
-        let expired_while_running = ends.iter().any(|GrantEnding { at, cause }| {
-            let activity = history.activity_at(client, *at);
-            matches!(cause, GrantEnd::Expiry | GrantEnd::Takeover | GrantEnd::IdleTimeout)
-                && activity.pause.is_none()
-                && matches!(
-                    activity.status,
-                    ClientStatus::Step(_) | ClientStatus::AwaitingResponse(_)
-                )
-        });
-        let lease = self.lease(client);
-        let LeaseSettings { deadline, loss, .. } = lease;
-        let notes = || history.clients[client.index()].notes.iter().map(|entry| entry.note);
-
+        let expired_while_running =
+            endings.iter().any(|ending| self.is_expiry_while_running(client, *ending));
         if expired_while_running {
             self.add_renewal_interval(client, is_fault_free);
         }
         self.add_worker_renewal(client);
         self.add_work_limit(client);
+        self.add_loss_handling_settings(client);
 
+        // Each kind of detection includes the ones that sort before it.
+        let detection = self.lease(client).loss.loss_detection;
+        if detection >= LossDetection::Deadline {
+            self.add_deadline_settings(client);
+        } else if detection == LossDetection::Reply && expired_while_running && !is_fault_free {
+            let predicate = "had no deadline of its own";
+            self.add_lease_setting(client, "loss_detection", LossDetection::Deadline, predicate);
+        }
+        self.add_overconfident_settings(client);
+    }
+
+    /// Returns whether a lease ran out while its client was running a step, and was not paused.
+    fn is_expiry_while_running(&self, client: ProcessId, ending: GrantEnding) -> bool {
+        let ran_out =
+            matches!(ending.cause, GrantEnd::Expiry | GrantEnd::Takeover | GrantEnd::IdleTimeout);
+        let activity = self.run.report.history.activity_at(client, ending.at);
+        let is_in_step =
+            matches!(activity.status, ClientStatus::Step(_) | ClientStatus::AwaitingResponse(_));
+        ran_out && is_in_step && activity.pause.is_none()
+    }
+
+    /// Returns whether a client added a note to the trace for which `is_match` holds.
+    fn has_note(&self, client: ProcessId, is_match: fn(Note) -> bool) -> bool {
+        let notes = &self.run.report.history.clients[client.index()].notes;
+        notes.iter().any(|entry| is_match(entry.note))
+    }
+
+    /// Adds the settings that make a client miss or disregard the loss of its lease.
+    fn add_loss_handling_settings(&mut self, client: ProcessId) {
+        let LeaseSettings { ttl, loss, .. } = self.lease(client);
         if loss.loss_detection == LossDetection::Never {
-            let default_detection =
-                self.scenario.service.default_client(lease.ttl).loss.loss_detection;
+            // Try the lock service's usual detection, but at least react to a denied renewal.
+            let default_detection = self.scenario.service.default_client(ttl).loss.loss_detection;
             let safer_value = default_detection.max(LossDetection::Reply);
             self.add_lease_setting(client, "loss_detection", safer_value, NEVER_NOTICED);
-        }
-        if loss.loss_detection != LossDetection::Never
-            && loss.on_denied_renewal == OnDeniedRenewal::Ignore
-        {
+        } else if loss.on_denied_renewal == OnDeniedRenewal::Ignore {
             let predicate = "ignored a denied renewal";
             self.add_lease_setting(client, "on_denied_renewal", OnDeniedRenewal::Loss, predicate);
         }
-        if notes().any(|note| matches!(note, Note::LossDetected { .. })) {
+
+        if self.has_note(client, |note| matches!(note, Note::LossDetected { .. })) {
             self.add_stopping_settings(client);
         }
         if loss.after_restart == AfterRestart::Believe {
             let predicate = "restored its old lease";
             self.add_lease_setting(client, "after_restart", AfterRestart::Forget, predicate);
         }
+    }
 
-        if loss.loss_detection >= LossDetection::Deadline {
-            self.add_deadline_settings(client);
-        } else if loss.loss_detection == LossDetection::Reply
-            && expired_while_running
-            && !is_fault_free
-        {
-            let predicate = "had no deadline of its own";
-            self.add_lease_setting(client, "loss_detection", LossDetection::Deadline, predicate);
-        }
-        if !deadline.local_check.reads_clock()
-            && notes().any(|note| matches!(note, Note::Checked { at_service: false, holds: true }))
-        {
+    /// Adds the settings that made a client trust its lease without good reason during the run.
+    fn add_overconfident_settings(&mut self, client: ProcessId) {
+        let deadline = self.lease(client).deadline;
+        let is_local_pass = |note| note == Note::Checked { at_service: false, holds: true };
+        if !deadline.local_check.reads_clock() && self.has_note(client, is_local_pass) {
             let predicate = "checked its lease without reading a clock";
             self.add_lease_setting(client, "local_check", LocalCheck::Deadline, predicate);
         }
-        if deadline.on_doubt == OnDoubt::Ignore
-            && notes().any(|note| matches!(note, Note::InDoubt { .. }))
-        {
+
+        let is_doubt = |note| matches!(note, Note::InDoubt { .. });
+        if deadline.on_doubt == OnDoubt::Ignore && self.has_note(client, is_doubt) {
             let predicate = "kept working while in doubt";
             self.add_lease_setting(client, "on_doubt", OnDoubt::Loss, predicate);
         }
@@ -203,6 +225,7 @@ impl Suspects<'_> {
     /// Adds the renewal interval, if the client renews too rarely or not at all.
     fn add_renewal_interval(&mut self, client: ProcessId, is_fault_free: bool) {
         let lease = self.lease(client);
+        // If the server closes idle connections, that timeout takes the place of the TTL.
         let idle_timeout = self.run.plan.coordinator.lock().and_then(|lock| lock.idle_timeout());
         let Some(ttl) = idle_timeout.or(lease.ttl.duration()) else { return };
         let third_of_ttl = ttl.divided_by(3);
@@ -234,9 +257,8 @@ impl Suspects<'_> {
 
     /// Adds the work limit, if the client exceeded it.
     fn add_work_limit(&mut self, client: ProcessId) {
-        let mut notes = self.run.report.history.clients[client.index()].notes.iter();
         if let Some(value) = self.lease(client).renewal.work_limit
-            && notes.any(|entry| matches!(entry.note, Note::WorkLimitExceeded { .. }))
+            && self.has_note(client, |note| matches!(note, Note::WorkLimitExceeded { .. }))
         {
             let limit = Limit { key: "work_limit", value, noun: "the work limit".to_owned() };
             let is_alike = |other: &LeaseSettings| other.renewal.work_limit == Some(value);
@@ -256,6 +278,7 @@ impl Suspects<'_> {
     ) {
         let name = self.scenario.service.setting_name(limit.key).unwrap_or(&limit.noun);
         let predicate = format!("took longer than {name} ({})", short_duration(limit.value));
+        // An earlier client that is alike has already added this suspect.
         if self.list.iter().any(|suspect| suspect.cause.predicate == predicate) {
             return;
         }
@@ -270,7 +293,8 @@ impl Suspects<'_> {
         });
     }
 
-    /// Returns the place in the scenario that determines a client's setting.
+    /// Returns the place in the scenario that determines a client's setting. The client's own value
+    /// overrides the service's, which overrides the preset's.
     fn path_of(&self, client: ProcessId, key: &str) -> String {
         let service = &self.scenario.service;
         let client_path = format!("clients[{}].lease.{key}", client.index());
@@ -279,6 +303,7 @@ impl Suspects<'_> {
         match service.setting_name(key) {
             _ if self.scenario.clients[client.index()].lease.get(key).is_some() => client_path,
             Some(name) if !is_set_by_service => format!("service.preset.{name}"),
+            // The service has no such setting.
             _ if key == "work_limit" => client_path,
             _ => format!("service.{key}"),
         }
@@ -384,6 +409,7 @@ impl Suspects<'_> {
         self.add_early_deadline(client);
     }
 
+    /// Adds the setting that leaves renewals to the thread that does the work.
     fn add_worker_renewal(&mut self, client: ProcessId) {
         if self.lease(client).renewal.renewed_by == RenewedBy::Worker {
             let predicate = "renewed only between steps";
@@ -416,6 +442,7 @@ impl Suspects<'_> {
         self.add_early_deadline(client);
     }
 
+    /// Adds the setting that counts the wait for the lock against the holder's deadline.
     fn add_early_deadline(&mut self, client: ProcessId) {
         let lease = self.lease(client);
         if lease.deadline.counted_from == CountedFrom::FirstRequest {
@@ -449,15 +476,17 @@ impl Suspects<'_> {
         }
 
         let settings = &plan.clients[index];
-        if let Some(twin) =
-            plan.clients[..index].iter().position(|other| other.identity == settings.identity)
-        {
+        let mut earlier_clients = plan.clients[..index].iter();
+        if let Some(twin) = earlier_clients.position(|other| other.identity == settings.identity) {
             let predicate = format!("had the same identity as {}", plan.run_info.names[twin]);
             self.add(format!("clients[{index}].identity"), name, &predicate, move |scenario| {
                 scenario.clients[index].identity = None;
                 scenario.clients[twin].identity = None;
             });
         }
+
+        // Some systems keep a separate lock on each node. Try moving everyone to the first
+        // client's.
         if self.scenario.group.is_none() && settings.node != plan.clients[0].node {
             let predicate =
                 format!("took the lock on a different node than {}", plan.run_info.names[0]);
@@ -494,10 +523,11 @@ impl Suspects<'_> {
         has_tokens(&self.run.plan) && compile(&scenario).is_ok_and(|new| !has_tokens(&new.plan))
     }
 
+    /// Adds the safety rules that a Raft group has turned off, and its unconfirmed reads.
     fn add_group_settings(&mut self, finding: &RawFinding) {
         let Some(group) = &self.scenario.group else { return };
         // These settings bear on harm, not on the length of a wait.
-        if finding.duration.is_some() {
+        if is_wait(finding) {
             return;
         }
 
@@ -525,6 +555,7 @@ impl Suspects<'_> {
         }
     }
 
+    /// Adds the settings that weaken a resource's check.
     fn add_resource_settings(&mut self, finding: &RawFinding) {
         let run_info = &self.run.plan.run_info;
         for (resource, id) in self.scenario.resources.iter().zip(run_info.resources()) {
