@@ -23,6 +23,7 @@ macro_rules! entries {
     };
 }
 
+/// The gallery, as listed in `scenarios/gallery.in`, which calls `entries!`.
 const ENTRIES: &[Entry] = include!(concat!("../../", env!("SCENARIO_DIR"), "/gallery.in"));
 
 /// Defines the course from the numbers and names of the files in `scenarios/course/`.
@@ -102,6 +103,7 @@ mod tests {
 
     /// Asserts that `entries` name exactly the JSON files in the directory `prefix`.
     fn assert_lists(prefix: &str, entries: &[Entry]) {
+        // A lesson's file name starts with a number, such as `01-`, which its entry omits.
         let is_in_number = |c: char| c.is_ascii_digit() || c == '-';
         let directory =
             Path::new(env!("CARGO_MANIFEST_DIR")).join(env!("SCENARIO_DIR")).join(prefix);
@@ -142,7 +144,8 @@ mod tests {
             assert!(document.expect.is_some(), "{} has no expectation", entry.name);
             let scenarios = document.variants.iter().map(|variant| &variant.scenario);
             for scenario in scenarios.chain([&document.scenario]) {
-                assert_eq!(compile(scenario).unwrap().warnings, [""; 0], "{}", entry.name);
+                let warnings = compile(scenario).unwrap().warnings;
+                assert!(warnings.is_empty(), "{}: {warnings:?}", entry.name);
             }
             for variant in &document.variants {
                 assert!(variant.expect.is_some(), "{}: {}", entry.name, variant.name);

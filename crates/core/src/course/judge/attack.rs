@@ -1,4 +1,11 @@
 //! Attacks a student's attempt with a task's own schedules, and then with the search.
+//!
+//! An attack looks for a schedule of pauses and faults under which the attempt does harm. Its
+//! meaning depends on the task:
+//!
+//! - If the task asks for protection, harm fails the attempt, and only a Protected answer passes
+//!   it.
+//! - Otherwise, the task is to expose a weakness, and harm solves it.
 
 use crate::analysis::explore::{Answer, Conclusion, Options};
 use crate::check::{FindingId, Verdict};
@@ -116,6 +123,7 @@ pub(super) fn attack_with_budget(
         let run = match budget.run(&schedule) {
             Ok(run) => run,
             Err(unmet) if budget.is_exhausted() => return Some(failure(unmet.feedback)),
+            // A schedule that cannot run shows no harm.
             Err(_) => continue,
         };
         if let Some(feedback) = describe_harm(&run) {
@@ -124,6 +132,7 @@ pub(super) fn attack_with_budget(
             return Some(Attack { passed, feedback, replay: Some(schedule), next });
         }
     }
+
     if let Some(errors) = first_errors
         && task.wants_protection()
     {
@@ -170,6 +179,7 @@ fn describe_harm(run: &Run) -> Option<String> {
     if run.report.verdict != Verdict::Violated {
         return None;
     }
+    // A duplicate gets its own wording. The headline describes any other harm.
     let Some(repeat) = describe_repeat(run) else { return Some(run.report.headline.to_string()) };
     Some(match describe_loss(run) {
         Some(loss) => format!("{loss} {repeat}"),

@@ -23,6 +23,8 @@ pub fn suggest_direction(
     let mut budget = WorkBudget::task();
     let end = budget.run(attempt).ok()?.plan.until().since(Instant::ZERO);
     let json = print(attempt);
+
+    // A handle is a control that the student drags, as opposed to a switch.
     let mut handles = task.controls.iter().filter(|control| !control.is_switch());
     handles.find_map(|control| {
         let path = control.path.as_deref()?;
@@ -56,6 +58,7 @@ fn candidates(control: &Control, current: Duration, end: Duration) -> Vec<Durati
     values.into_iter().map(Duration::from_micros).collect()
 }
 
+/// Words the advice for the control at the JSON Pointer `path`, whose value must rise or fall.
 fn advice(control: &Control, path: &str, is_higher: bool) -> String {
     let key = path.rsplit('/').next().unwrap_or_default();
     let is_instant = matches!(key, "at" | "starts" | "wait_until");

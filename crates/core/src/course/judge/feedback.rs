@@ -1,4 +1,7 @@
 //! Puts a task's goals into words, and says how a run misses them.
+//!
+//! A goal's expectation is split into requirements, so that the feedback can name just the first
+//! one that is missed: "Right now, two writes arrive. The goal: one write arrives."
 
 use crate::check::{Metric, Verdict};
 use crate::report::{
@@ -48,6 +51,7 @@ pub(super) fn requirement_count(goal: &Goal, run: &Run) -> usize {
 
 /// Splits an expectation into single requirements, each with a clause that describes it.
 fn requirements(expect: &Expectation, time: TimeFormat) -> Vec<Requirement> {
+    // Naming every field makes a new one a compile error here. One run cannot check the last two.
     let Expectation {
         verdict,
         grants,
@@ -119,8 +123,8 @@ fn requirements(expect: &Expectation, time: TimeFormat) -> Vec<Requirement> {
     parts
 }
 
-/// Describes the part of a run that a single requirement is about. Returns `None` if the run's
-/// summary is the best description.
+/// Describes the part of a run that a single requirement is about, so `part` has only one key.
+/// Returns `None` if the run's headline is the best description.
 fn describe_actual(part: &Expectation, run: &Run) -> Option<String> {
     let history = &run.report.history;
     let run_info = &run.plan.run_info;
@@ -175,11 +179,13 @@ fn describe_actual(part: &Expectation, run: &Run) -> Option<String> {
     Some(metric_text(metric, Bounds::exactly(run.report.metrics.get(metric))))
 }
 
+/// Like [`join_with_then`], but ends with "and so on" after [`MAX_EVENTS`] clauses.
 fn join_first_events(mut clauses: impl Iterator<Item = String>, fallback: &str) -> String {
     let text = join_with_then(clauses.by_ref().take(MAX_EVENTS), fallback);
     if clauses.next().is_some() { format!("{text}, and so on") } else { text }
 }
 
+/// Joins clauses with ", then", or returns `fallback` if there are none.
 fn join_with_then(clauses: impl Iterator<Item = String>, fallback: &str) -> String {
     clauses
         .reduce(|text, clause| format!("{text}, then {clause}"))
@@ -280,6 +286,7 @@ fn time_phrase(at: Option<Bounds<Instant>>, time: TimeFormat) -> String {
 }
 
 fn metric_text(metric: Metric, bounds: Bounds) -> String {
+    // The words for a count, as in "two *stale writes* are *accepted*". Durations read differently.
     let (singular, plural, predicate) = match metric {
         Metric::StaleWritesAccepted => ("stale write", "stale writes", "accepted"),
         Metric::StaleWritesRejected => ("stale write", "stale writes", "rejected"),
@@ -297,6 +304,8 @@ fn metric_text(metric: Metric, bounds: Bounds) -> String {
             return duration_text("a client believes it holds an expired lease", bounds);
         }
     };
+
+    // Zero reads as "no stale write is".
     let quantity = |n: u64| match n {
         0 | 1 => format!("{} {singular} is", count(n as usize)),
         _ => format!("{} {plural} are", count(n as usize)),

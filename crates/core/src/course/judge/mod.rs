@@ -3,6 +3,10 @@
 //! The page and `leaseline check` call the same two functions: [`judge`] for a task's goals, and
 //! then `attack` if the task has an attack. Neither function searches, and each stays within a
 //! [`WorkBudget`], so both are fast enough for the page's main thread.
+//!
+//! An *attempt* is the scenario as the student has edited it. A *goal* is an expectation that the
+//! attempt's run must meet. An *attack* then tries other schedules of pauses and faults against the
+//! attempt.
 
 mod attack;
 mod budget;

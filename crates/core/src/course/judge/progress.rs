@@ -49,7 +49,10 @@ pub(super) fn without_faults_or_clock_steps(scenario: &Scenario) -> Scenario {
 /// standby that rightly waits or skips its turn would otherwise look stuck.
 pub(super) fn check(attempt: &Scenario, budget: &mut WorkBudget) -> Result<(), UnmetGoal> {
     let mut idle = Scenario { until: None, ..without_faults_or_clock_steps(attempt) };
-    idle.clients.iter_mut().for_each(|client| client.steps.clear());
+    for client in &mut idle.clients {
+        client.steps.clear();
+    }
+
     for (index, client) in attempt.clients.iter().enumerate() {
         let mut solo_scenario = idle.clone();
         solo_scenario.clients[index].steps.clone_from(&client.steps);
@@ -68,13 +71,13 @@ pub(super) fn check(attempt: &Scenario, budget: &mut WorkBudget) -> Result<(), U
 fn unfinished_work(run: &Run, client: ProcessId) -> Option<String> {
     let history = &run.report.history;
     let name = run.plan.run_info.name(client);
-    let mut notes = history.clients[client.index()].notes.iter().map(|entry| entry.note);
+    let notes = history.clients[client.index()].notes.iter().map(|entry| entry.note);
     // A client that skips a write or fails a check before its end has not done its work.
-    let finishes = notes.find_map(|note| match note {
-        Note::ProgramEnded | Note::Exited { reason: ExitCause::Step } => Some(true),
-        Note::WriteSkipped | Note::Checked { holds: false, .. } => Some(false),
-        _ => None,
-    });
+    let is_end =
+        |note| matches!(note, Note::ProgramEnded | Note::Exited { reason: ExitCause::Step });
+    let is_failure = |note| matches!(note, Note::WriteSkipped | Note::Checked { holds: false, .. });
+    let finishes = notes.take_while(|note| !is_failure(*note)).any(is_end);
+
     let mut requests = history.group.iter().flat_map(|group| &group.operations);
     if history.writes.iter().any(|write| write.outcome == Outcome::Rejected) {
         Some(format!("{name}'s write is rejected"))
@@ -85,6 +88,6 @@ fn unfinished_work(run: &Run, client: ProcessId) -> Option<String> {
     } else if requests.any(|request| request.completed_at.is_none()) {
         Some(format!("{name} gets no answer"))
     } else {
-        (finishes != Some(true)).then(|| format!("{name} does not finish"))
+        (!finishes).then(|| format!("{name} does not finish"))
     }
 }

@@ -1,4 +1,7 @@
 //! Finds the parts of a task that a student could not see or reach in the step's drawing.
+//!
+//! A *lane* is the row of one process on the timeline. A step can hide lanes, and can limit the
+//! time axis to a window.
 
 use crate::run::Run;
 use crate::scenario::{Control, LessonStep, Scenario, Task, ViewMode, print};

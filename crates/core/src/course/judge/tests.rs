@@ -1,3 +1,8 @@
+//! Tests the judge and the verifier against variations of one small lesson.
+//!
+//! In that lesson, A gets the lock and pauses from 1 s to 16 s. B takes over and writes, and then
+//! the storage accepts A's stale write. The default task lets the student change the pause.
+
 use serde_json::{Value, json};
 
 use super::*;
@@ -25,6 +30,7 @@ fn lesson(steps: impl std::fmt::Display) -> Result<Document, Errors> {
 
 /// Returns the errors from parsing or verifying a lesson with the given steps.
 fn problems(steps: impl std::fmt::Display) -> Vec<String> {
+    // The scenario is small, so a fraction of the usual search is enough.
     let errors = match lesson(steps) {
         Ok(document) => verify_lesson_with_budget(&document, Budget::QUICK.divided_by(50)),
         Err(Errors(errors)) => errors,
@@ -131,16 +137,21 @@ fn feedback_names_the_goal_and_what_happened() {
 fn avoiding_harm_by_doing_no_work_is_not_a_solution() {
     let mut task =
         task(json!({ "expect": { "stale_writes_accepted": 0 }, "answer": { PAUSE: "3s" } }));
+
+    // A gives up almost as soon as it has the lock.
     let timid =
         json!({ "/clients/0/lease": { "loss_detection": "deadline", "safety_margin": "9.9s" } });
     assert!(feedback(&task, timid.clone()).ends_with("A does not finish."));
+
+    // The storage rejects every write by A, stale or not.
     let tokenless =
         json!({ CHECK: "token", "/clients/0/steps/2/write": { "value": "a", "token": "none" } });
     assert!(feedback(&task, tokenless).ends_with("A's write is rejected."));
     assert_eq!(judge(&task, &attempt(json!({ CHECK: "token" })), None), Ok(()));
 
+    // A task whose own answer does no work cannot ask more of the student.
     task.answer = serde_json::from_value(timid.clone()).unwrap();
-    assert_eq!(judge(&task, &attempt(timid), None), Ok(()), "the task's own answer does no more");
+    assert_eq!(judge(&task, &attempt(timid), None), Ok(()));
 }
 
 #[test]
@@ -149,6 +160,8 @@ fn a_goal_can_cover_a_range_of_values() {
     let task =
         task(json!({ "goals": [{ "wherever": range, "expect": { "late_writes_accepted": 0 } }] }));
     let with = |ttl, pause| attempt(json!({ "/service/ttl": ttl, PAUSE: pause }));
+
+    // The attempt's own pause is harmless, but the longest in the range outlasts the lease.
     let unmet = judge(&task, &with("14s", "1s"), None).unwrap_err();
     assert_eq!(unmet.example.as_deref(), Some(&with("14s", "15s")));
     assert_eq!(judge(&task, &with("20s", "1s"), None), Ok(()));
@@ -167,18 +180,21 @@ fn a_healthy_goal_ignores_faults() {
 fn required_values_are_compared_by_meaning() {
     let task = task(json!({ "goals": [{ "has": { PAUSE: "1500ms" } }] }));
     let passes = |pause| judge(&task, &attempt(json!({ PAUSE: pause })), None).is_ok();
-    assert_eq!(["1.5s", "1.6s"].map(passes), [true, false]);
+    assert!(passes("1.5s"));
+    assert!(!passes("1.6s"));
 }
 
 #[test]
 fn the_playhead_must_be_within_its_bounds() {
     let task = task(json!({ "playhead": { "min": "2us", "max": "3us" } }));
     let passes = |at| judge(&task, &attempt(json!({})), Some(Instant::from_micros(at))).is_ok();
-    assert_eq!([1, 2, 3, 4].map(passes), [false, true, true, false]);
+    assert!(passes(2) && passes(3));
+    assert!(!passes(1) && !passes(4));
 }
 
 #[test]
 fn an_attack_replays_the_first_harmful_schedule_against_the_attempt() {
+    // With a TTL of 20 s, the second pause is the first that outlasts the lease.
     let task = task(json!({ "attack": [{ PAUSE: "16s" }, { PAUSE: "24s" }, { PAUSE: "26s" }] }));
     let result = attack(&task, &attempt(json!({ "/service/ttl": "20s" })), None).unwrap();
     assert_eq!(result.next, attempt(json!({ "/service/ttl": "20s", PAUSE: "24s" })));

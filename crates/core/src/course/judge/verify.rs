@@ -1,4 +1,11 @@
 //! Plays a lesson with its own answers, and checks its tasks, claims and links along the way.
+//!
+//! A lesson is a list of *steps*, each with a scenario and any number of *tasks*. A task has
+//! *controls*, with which the student edits the scenario, and an `answer` that solves it. A *claim*
+//! states what a run or a design does. A *mark* links a phrase of the text to an event in the
+//! drawing.
+//!
+//! Each `path` is a place in the lesson file, at which problems are reported.
 
 use std::fmt::Display;
 
@@ -50,7 +57,8 @@ pub(super) fn verify_within(document: &Document, budget: Budget, work: WorkBudge
     for (n, step) in document.lesson.iter().flat_map(|lesson| &lesson.steps).enumerate() {
         let path = format!("lesson.steps[{n}]");
         let start = step.start(solution.as_ref());
-        // A student who follows a link to the step has no values to keep.
+        // A step can keep values from the previous solution. A student who follows a link to the
+        // step has no such values, so the step must also work without them.
         if start != step.scenario {
             verifier.check_step(step, step.scenario.clone(), &path);
         }
@@ -89,6 +97,7 @@ impl Verifier<'_> {
         }
     }
 
+    /// Returns the result of editing or running a scenario, or reports its errors at `path`.
     fn ok_or_report<T>(&mut self, result: Result<T, Errors>, path: &str) -> Option<T> {
         if let Err(errors) = &result {
             self.report(path, format!("makes the scenario invalid: {errors}"));
@@ -122,27 +131,11 @@ impl Verifier<'_> {
         mut scenario: Scenario,
         path: &str,
     ) -> Option<Scenario> {
-        self.check_claim(step.claim.as_ref(), &scenario, path);
-        self.check_question(&step.ask, &scenario, path);
-        for (i, recap) in step.recap.iter().enumerate() {
-            if !recap_target_exists(recap) {
-                self.report(&format!("{path}.recap[{i}]"), "must name a step of a built-in lesson");
-            }
-        }
-        for (i, pointer) in step.keep.iter().enumerate() {
-            self.check_pointer(pointer, &scenario, &format!("{path}.keep[{i}]"));
-        }
-        if let (Some([from, _]), Some(end)) = (step.window, scenario.until)
-            && from >= end
-        {
-            self.report(
-                &format!("{path}.window"),
-                format!("must start before the run ends at {end}"),
-            );
-        }
+        self.check_start(step, &scenario, path);
 
         let mut shown = vec![scenario.clone()];
         for (i, task) in step.tasks().enumerate() {
+            // In the file, the first task is `task`, and the others are listed in `then`.
             let path =
                 if i == 0 { format!("{path}.task") } else { format!("{path}.then[{}]", i - 1) };
             let run = self.run(&scenario, &path)?;
@@ -158,10 +151,34 @@ impl Verifier<'_> {
         Some(scenario)
     }
 
+    /// Checks the parts of a step that do not depend on its tasks. The step starts with `scenario`.
+    fn check_start(&mut self, step: &LessonStep, scenario: &Scenario, path: &str) {
+        self.check_claim(step.claim.as_ref(), scenario, path);
+        self.check_question(&step.ask, scenario, path);
+
+        for (i, recap) in step.recap.iter().enumerate() {
+            if !recap_target_exists(recap) {
+                self.report(&format!("{path}.recap[{i}]"), "must name a step of a built-in lesson");
+            }
+        }
+        for (i, pointer) in step.keep.iter().enumerate() {
+            self.check_pointer(pointer, scenario, &format!("{path}.keep[{i}]"));
+        }
+        if let (Some([from, _]), Some(end)) = (step.window, scenario.until)
+            && from >= end
+        {
+            self.report(
+                &format!("{path}.window"),
+                format!("must start before the run ends at {end}"),
+            );
+        }
+    }
+
     /// Checks that each link's target appears in one of the scenarios that a step shows.
     fn check_links(&mut self, step: &LessonStep, shown: &[Scenario], path: &str) {
         let runs: Vec<_> = shown.iter().filter_map(|scenario| self.run(scenario, path)).collect();
         let Some(first_run) = runs.first() else { return };
+        // The last instant that the student can see.
         let mut end = step.window.map_or(Instant::MAX, |[_, to]| to);
         if step.task.is_none() {
             end = end.min(step.until.unwrap_or(first_run.plan.until()));
@@ -216,7 +233,8 @@ impl Verifier<'_> {
         // A task that is only an attack can be solved without touching its controls.
         let needs_edit = !task.controls.is_empty() && (task.has_goals() || !task.has_attack());
         let needs_action = needs_edit || task.playhead.is_some();
-        if needs_action && self.submit(task, start, Some(Instant::ZERO)).is_ok() {
+        let initial_playhead = Some(Instant::ZERO);
+        if needs_action && self.submit(task, start, initial_playhead).is_ok() {
             self.report(path, "is already solved");
         }
 
@@ -232,6 +250,8 @@ impl Verifier<'_> {
             None => start.clone(),
         };
         self.check_attack(task, &attempt, path);
+
+        // Put the playhead on one of the bounds that the task sets for it.
         let playhead = task.playhead.and_then(|target| target.min.or(target.max));
         if playhead.zip(attempt.until).is_some_and(|(at, end)| at > end) {
             self.report(&format!("{path}.playhead"), "is after the end of the run");
@@ -266,6 +286,7 @@ impl Verifier<'_> {
             self.report(&path, format!("has a value that controls[{i}] does not offer; {advice}"));
         }
 
+        // Unless the task lists what may change, its controls must cover the answer.
         if task.change.is_empty() {
             let before = print(start);
             let after = print(&solution);
@@ -283,6 +304,7 @@ impl Verifier<'_> {
         Some(solution)
     }
 
+    /// Checks that every option of a switch, or both limits of a handle, give a valid scenario.
     fn check_control(&mut self, control: &Control, start: &Scenario, path: &str) {
         for i in 0..control.options.len() {
             self.ok_or_report(control.select(i, start), &format!("{path}.options[{i}]"));
@@ -303,7 +325,9 @@ impl Verifier<'_> {
 
     /// Returns whether a scenario can have a value at a JSON Pointer, and adds a problem if not.
     fn check_pointer(&mut self, pointer: &str, scenario: &Scenario, path: &str) -> bool {
-        Changes::check_target(pointer, scenario).map_err(|errors| self.report(path, errors)).is_ok()
+        let Err(errors) = Changes::check_target(pointer, scenario) else { return true };
+        self.report(path, errors);
+        false
     }
 
     /// Checks a task's own attack schedules and the assumptions that the task allows.
@@ -360,6 +384,7 @@ impl Verifier<'_> {
         }
     }
 
+    /// Checks what a lesson claims about the run of `scenario`, and about its design.
     fn check_claim(&mut self, claim: Option<&Claim>, scenario: &Scenario, path: &str) {
         let Some(Claim { run: expected, design }) = claim else { return };
         if let Some(expected) = expected
@@ -413,7 +438,7 @@ pub(super) fn pointers_overlap(first: &str, second: &str) -> bool {
     first.split('/').zip(second.split('/')).all(|(one, other)| one == other)
 }
 
-/// Returns whether the course has the lesson step that a takeaway links to.
+/// Returns whether the course has the lesson step that a recap links to. Steps count from 1.
 fn recap_target_exists(recap: &Recap) -> bool {
     let lesson =
         course_lesson(&recap.lesson).and_then(|entry| Document::parse(entry.json).ok()?.lesson);
@@ -424,8 +449,10 @@ fn recap_target_exists(recap: &Recap) -> bool {
 fn first_appearance(run: &Run, mark: &Mark) -> Option<Instant> {
     let mut records = run.trace.records.iter();
     match mark {
+        // These are always on display.
         Mark::Process(_) | Mark::Beliefs | Mark::Tokens => Some(Instant::ZERO),
         Mark::Instant(at) => Some(*at),
+        // Marks number grants and pauses from 1.
         Mark::Grant(number) => run.report.history.grants.get(number - 1).map(|grant| grant.at),
         Mark::Message(name) => records.find_map(|record| match record.kind {
             RecordKind::Sent { label, .. } if label == name.label() => Some(record.at),

@@ -1,5 +1,9 @@
 //! Simulates and selects the schedules that a student sees during an attack.
 //!
+//! When a student's design is attacked, the page plays a *volley*: a quick series of schedules that
+//! the design survives, before it shows the outcome. The *window* is the part of the run that the
+//! lesson's step draws.
+//!
 //! Most attacks end at one of the task's own schedules and never search. The search also prefers
 //! the smallest faults, which are too small to see. A volley therefore injects its own faults,
 //! sized to fit the drawing. It only illustrates: [`attack`](super::attack) decides the task.
@@ -57,9 +61,13 @@ enum Kind {
     Attempt,
     /// One of the task's schedules.
     Task,
+    /// An injected pause of this process.
     Pause(ProcessId),
+    /// An injected delay of this client's request.
     Delay(ProcessId),
+    /// A lost request.
     Drop,
+    /// A client's crash just before its request.
     Crash,
 }
 
@@ -110,28 +118,40 @@ impl Volley {
         schedules.extend(task_schedules.map(|schedule| Candidate { kind: Kind::Task, schedule }));
         schedules.extend(single_faults(step, attempt, window, &mut budget));
 
-        let mut harmless: Vec<Candidate<Trial>> = Vec::new();
-        for Candidate { kind, schedule: scenario } in schedules {
-            if harmless.iter().any(|earlier| earlier.schedule.scenario == scenario) {
-                continue;
-            }
-            match budget.run(&scenario) {
-                Ok(run) if run.report.verdict != Verdict::Violated => {
-                    // A retry beyond the edge of the drawing would look like a lost write.
-                    let is_injected = !matches!(kind, Kind::Attempt | Kind::Task);
-                    let last_write = run.report.history.writes.last();
-                    if is_injected && last_write.is_some_and(|write| write.decided_at > window.to) {
-                        continue;
-                    }
-                    let stopped = stopped_write(&run, window);
-                    harmless.push(Candidate { kind, schedule: Trial { scenario, stopped } });
-                }
-                Err(_) if budget.is_exhausted() => break,
-                _ => {}
-            }
-        }
+        let harmless = harmless_trials(schedules, window, &mut budget);
         Self { survived: harmless.len() as u64, trials: select(harmless) }
     }
+}
+
+/// Simulates `schedules` until the budget ends, and returns the distinct ones that do no harm.
+fn harmless_trials(
+    schedules: Vec<Candidate<Scenario>>,
+    window: TimeRange,
+    budget: &mut WorkBudget,
+) -> Vec<Candidate<Trial>> {
+    let mut harmless: Vec<Candidate<Trial>> = Vec::new();
+    for Candidate { kind, schedule: scenario } in schedules {
+        if harmless.iter().any(|earlier| earlier.schedule.scenario == scenario) {
+            continue;
+        }
+        let run = match budget.run(&scenario) {
+            Ok(run) => run,
+            Err(_) if budget.is_exhausted() => break,
+            // The fault made the scenario invalid.
+            Err(_) => continue,
+        };
+
+        // A retry beyond the edge of the drawing would look like a lost write.
+        let is_injected = !matches!(kind, Kind::Attempt | Kind::Task);
+        let last_write = run.report.history.writes.last();
+        let hides_write =
+            is_injected && last_write.is_some_and(|write| write.decided_at > window.to);
+        if run.report.verdict != Verdict::Violated && !hides_write {
+            let stopped = stopped_write(&run, window);
+            harmless.push(Candidate { kind, schedule: Trial { scenario, stopped } });
+        }
+    }
+    harmless
 }
 
 /// Names the first change that `schedule` makes to `attempt`, such as "A pauses for 8.5 s".
@@ -153,6 +173,8 @@ pub fn describe_schedule(attempt: &Scenario, schedule: &Scenario) -> String {
             clauses.push(format!("{} starts at {time}", client.name));
         }
     }
+
+    // `Scenario::pauses` numbers the clients first, and then the nodes.
     let clients = schedule.clients.iter().map(|client| client.name.to_string());
     let nodes = schedule.nodes().iter().map(|node| node.name.to_string());
     for (index, name) in clients.chain(nodes).enumerate() {
@@ -161,6 +183,7 @@ pub fn describe_schedule(attempt: &Scenario, schedule: &Scenario) -> String {
             clauses.push(format!("{name} pauses for {}", describe::duration(pause.duration)));
         }
     }
+
     for fault in schedule.faults.iter().filter(|fault| !attempt.faults.contains(fault)) {
         clauses.push(match fault {
             Fault::Delay { message: name, by } => {
@@ -206,6 +229,7 @@ fn single_faults(
             && window.contains(message.sent_at)
     });
 
+    // Spread the sample evenly over the run.
     let stride = requests.len().div_ceil(MAX_REQUESTS).max(1);
     let sample = requests.into_iter().step_by(stride);
     let candidates = sample.flat_map(|request| faults_at(request, step, &design, &run, window));
@@ -241,24 +265,28 @@ fn faults_at(
         Candidate { kind: Kind::Pause(process), schedule }
     };
 
-    // The Simple view draws the way of a write to a resource, or that of a read to a replica.
+    // Inject only faults that the student can see. The Simple view draws the way of a write to a
+    // resource, or that of a read to a replica.
     let is_group = design.group.is_some();
     let drawn_kind = if is_group { RequestKind::Read } else { RequestKind::Write };
     let is_drawn = !step.hides(client) && request.name.kind == drawn_kind;
     let client_has_lane = if is_group { is_drawn } else { !step.hides(client) };
-    let pausable = [client_has_lane.then_some(request.from), is_group.then_some(request.to)];
+    let sender = client_has_lane.then_some(request.from);
+    let replica = is_group.then_some(request.to);
 
     let mut candidates = Vec::new();
-    for (percent, lead_ticks) in END_PERCENTS.into_iter().zip(PAUSE_LEAD_TICKS.into_iter().cycle())
-    {
+    for (index, percent) in END_PERCENTS.into_iter().enumerate() {
+        // Hold the request up until `end`, with a pause or with a delay.
         let end = grid.round_down(window.from + window.duration().times(percent).divided_by(100));
         if end <= request.sent_at {
             continue;
         }
+
+        let lead_ticks = PAUSE_LEAD_TICKS[index % PAUSE_LEAD_TICKS.len()];
         let start = grid.before(request.sent_at, lead_ticks);
         let pause =
             Pause { start: PauseStart::At(start), duration: end.since(start), ..Pause::default() };
-        for process in pausable.into_iter().flatten() {
+        for process in [sender, replica].into_iter().flatten() {
             candidates.push(with_pause(process, pause.clone()));
         }
         if is_drawn {
@@ -267,6 +295,7 @@ fn faults_at(
             candidates.push(with_fault(Kind::Delay(request.from), delay));
         }
     }
+
     if is_drawn {
         candidates.push(with_fault(Kind::Drop, Fault::Drop { message }));
         let at = grid.before(request.sent_at, CRASH_LEAD_TICKS);
@@ -286,7 +315,8 @@ fn select(mut candidates: Vec<Candidate<Trial>>) -> Vec<Trial> {
 
     let mut chosen: Vec<Candidate<Trial>> = Vec::new();
     while chosen.len() + usize::from(finale.is_some()) < MAX_TRIALS {
-        // The lowest rank wins. A penalty counts like that many earlier picks of the same kind.
+        // The lowest rank wins, so the task's schedules come first. Among the rest, a kind loses a
+        // place each time that it is picked, and a penalty counts like that many earlier picks.
         let rank = |candidate: &Candidate<Trial>| {
             let repeats = chosen.iter().filter(|other| other.kind == candidate.kind).count();
             let penalty = match candidate.kind {

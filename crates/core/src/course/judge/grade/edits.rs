@@ -1,4 +1,8 @@
 //! Compares a student's scenario with the scenario that the task started with.
+//!
+//! A task offers two kinds of *control*. A *handle* lets the student set one value freely, and a
+//! *switch* chooses among options that may each change several values. All other values are
+//! *locked*. The scenarios are compared as JSON, one JSON Pointer at a time.
 
 use serde_json::Value;
 
@@ -7,37 +11,48 @@ use crate::course::judge::verify::pointers_overlap;
 use crate::scenario::{Control, Scenario, Task, print};
 
 /// Checks that the task's controls account for every difference between `start` and `attempt`.
+/// The error explains the first difference that they do not account for.
 pub(super) fn check(task: &Task, start: &Scenario, attempt: &Scenario) -> Result<(), String> {
-    let (switches, handles): (Vec<_>, Vec<_>) =
-        task.controls.iter().partition(|control| control.is_switch());
+    let handles = task.controls.iter().filter(|control| !control.is_switch());
+    let editable = handles.flat_map(Control::paths).chain(["/title", "/summary"]);
+    let comparison = Comparison {
+        offered: offered_scenarios(task, start, attempt)?,
+        start: print(start),
+        attempt: print(attempt),
+        editable: editable.collect(),
+    };
+    // The empty pointer stands for the whole scenario.
+    comparison.check("")
+}
 
+/// Returns the scenarios that the options of the task's switches lead to. Fails if `attempt` has
+/// set a switch to something other than its options.
+fn offered_scenarios(
+    task: &Task,
+    start: &Scenario,
+    attempt: &Scenario,
+) -> Result<Vec<Value>, String> {
     let mut offered = Vec::new();
     // The start, with each switch so far set as in the attempt.
     let mut switched = start.clone();
-    for switch in switches {
+    for switch in task.controls.iter().filter(|control| control.is_switch()) {
         // An option may be valid only in combination with the options of other switches.
         for base in [start, &switched] {
             let options = (0..switch.options.len()).filter_map(|i| switch.select(i, base).ok());
             offered.extend(options.map(|scenario| print(&scenario)));
         }
-        match switch.selected_index(attempt) {
-            Some(index) => switched = switch.select(index, &switched).unwrap_or(switched),
-            None if shares_values(switch, task) || switch.selected_index(start).is_none() => {}
-            None => {
-                return Err(format!("{} is set to none of its options.", quoted(switch.name())));
-            }
+
+        if let Some(index) = switch.selected_index(attempt) {
+            switched = switch.select(index, &switched).unwrap_or(switched);
+            continue;
+        }
+        // A switch may match no option if it started that way, or another control changed it.
+        let is_excused = shares_values(switch, task) || switch.selected_index(start).is_none();
+        if !is_excused {
+            return Err(format!("{} is set to none of its options.", quoted(switch.name())));
         }
     }
-
-    let editable = handles.into_iter().flat_map(Control::paths).chain(["/title", "/summary"]);
-    let comparison = Comparison {
-        start: print(start),
-        attempt: print(attempt),
-        offered,
-        editable: editable.collect(),
-    };
-    // The empty pointer stands for the whole scenario.
-    comparison.check("")
+    Ok(offered)
 }
 
 /// Returns whether another control can overwrite a part of what a switch sets.
@@ -47,6 +62,7 @@ fn shares_values(switch: &Control, task: &Task) -> bool {
     other_paths.any(|other| switch.paths().iter().any(|path| pointers_overlap(path, other)))
 }
 
+/// The scenario that a task starts with and a student's attempt, as JSON.
 struct Comparison<'a> {
     start: Value,
     attempt: Value,
@@ -68,18 +84,22 @@ impl Comparison<'_> {
             return Ok(());
         }
 
-        // An object whose values are all defaults is not printed, so a missing value may be fine.
-        let has_children =
-            !child_keys(found.or(original)).is_empty() || found.is_some_and(Value::is_object);
+        // Compare a container item by item. An object whose values are all defaults is not printed,
+        // so a missing one may be fine.
+        let is_container = match found {
+            Some(Value::Object(_)) | None => true,
+            Some(Value::Array(items)) => !items.is_empty(),
+            Some(_) => false,
+        };
         let mut keys = [child_keys(found), child_keys(original)].concat();
         keys.sort_unstable();
         keys.dedup();
-        if has_children && !keys.is_empty() {
+        if is_container && !keys.is_empty() {
             let result = keys.iter().try_for_each(|key| self.check(&format!("{pointer}/{key}")));
-            return result.map_err(|reason| match found {
-                None => format!("The locked value {pointer} was removed."),
-                Some(_) => reason,
-            });
+            if result.is_err() && found.is_none() {
+                return Err(format!("The locked value {pointer} was removed."));
+            }
+            return result;
         }
 
         let text = |value: Option<&Value>| value.map_or("the default".to_owned(), describe_value);

@@ -57,6 +57,17 @@ struct Outcome {
     next: Result<Scenario, String>,
 }
 
+/// The results of the tasks that have been replayed so far.
+#[derive(Default)]
+struct Score {
+    /// The number of solved tasks.
+    solved: usize,
+    /// The student's values for each task, in words.
+    answers: Vec<String>,
+    /// The reason for each step that is not solved.
+    details: Vec<String>,
+}
+
 impl Grader {
     /// Creates a grader. The exercise does not need to include its answers.
     ///
@@ -118,7 +129,8 @@ impl Grader {
         Ok(aligned)
     }
 
-    /// Accepts a link from Share, whose one scenario is enough for a single task about edits.
+    /// Accepts a link from the page's Share button, which has a scenario but no answers. That is
+    /// enough if the exercise has a single task, and editing the scenario solves it.
     fn solution_from_scenario(&self, document: Document) -> Result<Solution, Rejection> {
         if document.lesson.is_some() && document.scenario == self.exercise.scenario {
             return Err(Rejection::missing("This is a link to the exercise itself."));
@@ -133,57 +145,77 @@ impl Grader {
         Ok(steps.iter().map(|step| vec![attempt.clone(); step.task_count()]).collect())
     }
 
-    /// Plays the exercise with a student's attempts.
+    /// Plays the exercise with a student's attempts, and fills in the `blank` grade.
     fn replay(&mut self, solution: &Solution, blank: &Grade) -> Result<Grade, Rejection> {
-        let mut solved = 0;
-        let mut answers = Vec::new();
-        let mut details = Vec::new();
+        let mut score = Score::default();
         let mut previous_solution = None;
         for (step_index, attempts) in solution.iter().enumerate() {
-            let step = self.steps()[step_index].clone();
-            let mut start = step.start(previous_solution.take());
-            // The step's own question comes last, if `task_count` includes one.
-            let question = Task { ask: step.ask.clone(), ..Task::default() };
-            let tasks = step.tasks().chain([&question]).take(step.task_count());
-            for (index, task) in tasks.enumerate() {
-                let label = match (blank.tasks, step.task_count()) {
-                    (1, _) => String::new(),
-                    (_, 1) => format!("Step {}: ", step_index + 1),
-                    _ => format!("Step {}, part {}: ", step_index + 1, index + 1),
-                };
-                let Some(attempt) = attempts.get(index) else {
-                    details.push(format!("{label}No attempt."));
-                    break;
-                };
-
-                let Outcome { answer, next } =
-                    self.play(task, &start, attempt).map_err(|reason| {
-                        Rejection::not_permitted(&start, attempt, format!("{label}{reason}"))
-                    })?;
-                if !answer.is_empty() {
-                    answers.push(format!("{label}{answer}"));
-                }
-                match next {
-                    Ok(next) => start = next,
-                    Err(reason) => {
-                        details.push(format!("{label}{reason}"));
-                        break;
-                    }
-                }
-                solved += 1;
-                let finishes_step = index + 1 == step.task_count();
-                previous_solution = finishes_step.then_some(&attempt.scenario);
-            }
+            previous_solution =
+                self.replay_step(step_index, attempts, previous_solution, &mut score)?;
         }
 
+        let solved = score.solved;
         let status = match solved {
             0 => GradeStatus::NotSolved,
             _ if solved < blank.tasks => GradeStatus::PartlySolved,
             _ => GradeStatus::Solved,
         };
-        let answer = answers.join("; ");
-        let details = details.join(" ");
+        let answer = score.answers.join("; ");
+        let details = score.details.join(" ");
         Ok(Grade { status, solved, answer, details, ..blank.clone() })
+    }
+
+    /// Plays a step's tasks until one is not solved. If all are solved, returns the last attempt,
+    /// from which the next step may keep some values.
+    fn replay_step<'a>(
+        &mut self,
+        step_index: usize,
+        attempts: &'a [Attempt],
+        previous_solution: Option<&Scenario>,
+        score: &mut Score,
+    ) -> Result<Option<&'a Scenario>, Rejection> {
+        let step = self.steps()[step_index].clone();
+        let mut start = step.start(previous_solution);
+        // The step's own question comes last, if `task_count` includes one.
+        let question = Task { ask: step.ask.clone(), ..Task::default() };
+        let tasks = step.tasks().chain([&question]).take(step.task_count());
+
+        let mut solution = None;
+        for (index, task) in tasks.enumerate() {
+            let label = self.task_label(step_index, index);
+            let Some(attempt) = attempts.get(index) else {
+                score.details.push(format!("{label}No attempt."));
+                return Ok(None);
+            };
+
+            let Outcome { answer, next } = self.play(task, &start, attempt).map_err(|reason| {
+                Rejection::not_permitted(&start, attempt, format!("{label}{reason}"))
+            })?;
+            if !answer.is_empty() {
+                score.answers.push(format!("{label}{answer}"));
+            }
+            start = match next {
+                Ok(next) => next,
+                Err(reason) => {
+                    score.details.push(format!("{label}{reason}"));
+                    return Ok(None);
+                }
+            };
+            score.solved += 1;
+            solution = Some(&attempt.scenario);
+        }
+        Ok(solution)
+    }
+
+    /// Returns a prefix such as "Step 2, part 1: ", with only as much detail as the exercise needs.
+    fn task_label(&self, step_index: usize, task_index: usize) -> String {
+        if self.exercise.task_count() == 1 {
+            String::new()
+        } else if self.steps()[step_index].task_count() == 1 {
+            format!("Step {}: ", step_index + 1)
+        } else {
+            format!("Step {}, part {}: ", step_index + 1, task_index + 1)
+        }
     }
 
     /// Judges one attempt. Fails with the reason if the task does not permit the attempt.
@@ -203,6 +235,8 @@ impl Grader {
         if !task.ask.is_empty() {
             let chosen = attempt.choice.and_then(|index| task.ask.get(index));
             let chosen = chosen.ok_or("The link has none of the question's answers.")?;
+            // An answer may change the scenario. The link must contain that scenario, even if the
+            // answer is wrong.
             let next = chosen.scenario(&self.exercise, start).map_err(|errors| errors.to_string());
             if let Ok(next) = &next {
                 edits::check(task, next, &scenario)?;
@@ -226,6 +260,7 @@ impl Grader {
         if !task.has_attack() {
             return Ok(attempt);
         }
+        // The search is expensive, so it runs only if the task's own schedules decide nothing.
         let result = attack(task, &attempt, None)
             .or_else(|| attack(task, &attempt, self.search(&attempt)))
             .ok_or("The search cannot run.")?;

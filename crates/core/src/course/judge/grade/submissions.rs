@@ -1,4 +1,7 @@
 //! Finds names and links in text that was pasted from a spreadsheet, a chat or an email.
+//!
+//! A link carries the whole solution in its *fragment*, the part after the `#`: a version, a period
+//! and base64 data, as in `#1.q1bK…`. The rest of the URL is dropped.
 
 use std::ops::Range;
 
@@ -53,6 +56,7 @@ pub fn parse_submissions(text: &str) -> Result<Vec<Submission>, Errors> {
         let Line { mut name, mut links } = split_line(line);
         if let Some(last_link) = links.last_mut() {
             if name.is_empty() {
+                // A name alone on the line above was recorded as a submission without a link.
                 name = match submissions.pop_if(|above| above.link.is_empty()) {
                     Some(above) => above.name,
                     None => format!("Line {lines_read}"),
@@ -74,12 +78,16 @@ pub fn parse_submissions(text: &str) -> Result<Vec<Submission>, Errors> {
         }
     }
 
+    mark_repeated_names(&mut submissions);
+    Ok(submissions)
+}
+
+fn mark_repeated_names(submissions: &mut [Submission]) {
     for index in 0..submissions.len() {
         let name = &submissions[index].name;
-        let mut namesakes = submissions.iter().filter(|other| other.name == *name);
-        submissions[index].is_repeated = namesakes.nth(1).is_some();
+        let count = submissions.iter().filter(|other| other.name == *name).count();
+        submissions[index].is_repeated = count > 1;
     }
-    Ok(submissions)
 }
 
 /// One line of the list.
@@ -125,6 +133,7 @@ fn split_word(word: &str) -> Option<(&str, String)> {
     // A link from a single-file exercise starts with the name of that file.
     let prefix = &word[..fragment.start];
     let is_path = prefix.contains(".htm") || prefix.contains(['/', '?']);
+    // A colon separates that path from a name, as in `Ada:exercise.html#1.…`.
     let path_start = is_path.then(|| prefix.find(':').unwrap_or(0));
     let start = url_start.or(path_start).unwrap_or(fragment.start);
     Some((&word[..start], format!("#{}", &word[fragment])))
@@ -138,12 +147,15 @@ fn find_fragment(word: &str) -> Option<Range<usize>> {
     } else if let Some(index) = word.find("%231.") {
         index + "%23".len()
     } else if is_long && let Some(index) = word.find('#') {
+        // The version is unknown or damaged, which decoding will report.
         index + "#".len()
     } else if is_long && word.starts_with("1.") {
+        // The fragment was pasted without its `#`.
         0
     } else {
         return None;
     };
+    // A mail filter may append parameters of its own.
     let end = word[start..].find('&').map_or(word.len(), |length| start + length);
     Some(start..end)
 }
@@ -200,6 +212,7 @@ fn rejoin(link: &mut String, following: &[&str]) -> usize {
                 *link = joined;
                 return index + 1;
             }
+            // A long line may be followed by more of the link. A short one would be the last.
             Err(LinkError::Truncated) if line.len() >= MIN_PAYLOAD_LEN => {}
             Err(_) => break,
         }
