@@ -87,6 +87,7 @@ impl AvailabilityMetric {
     /// Rounds a time for display, so that it never promises more than was measured.
     pub(super) const fn round(self, time: Duration) -> Duration {
         let micros = time.micros();
+        // Longer times get a coarser unit. A tolerance is rounded down, and a failover time up.
         let unit_millis = match micros / MICROS_PER_MILLI {
             0..100 => 1,
             100..1000 => 10,

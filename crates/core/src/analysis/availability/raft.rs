@@ -1,4 +1,8 @@
 //! The availability of a Raft group, whose leader plays the part of the holder.
+//!
+//! A follower starts an election after a timeout that it draws between one and two election
+//! timeouts. An experiment fixes these draws, so that one chosen follower, the *candidate*, goes
+//! first.
 
 use crate::analysis::availability::figure::Wording;
 use crate::analysis::availability::search::{
@@ -18,6 +22,8 @@ use crate::sim::time::{Duration, Instant};
 
 /// The term of a leader that wins the first election of an experiment.
 const SECOND_TERM: u32 = 2;
+/// The candidate for experiments in which the choice does not matter.
+const FIRST_FOLLOWER: usize = 0;
 /// The length of an experiment, in election timeouts.
 const EXPERIMENT_TIMEOUTS: u64 = 12;
 /// The longest outage or pause to try, in election timeouts.
@@ -43,6 +49,7 @@ struct Leadership<'a> {
 #[derive(Default)]
 struct Takeover {
     schedule: Scenario,
+    /// The time from which the new leader can work.
     at: Instant,
 }
 
@@ -75,7 +82,7 @@ impl RaftDesign {
     pub(super) fn with_election_timeout(&self, election_timeout: Duration) -> Option<Self> {
         let heartbeat = scaled(self.heartbeat, self.election_timeout, election_timeout);
         let design = Self { election_timeout, heartbeat, ..self.clone() };
-        let experiment = Leadership { design: &design, leader: 0 }.eager(0);
+        let experiment = Leadership { design: &design, leader: 0 }.early_election(FIRST_FOLLOWER);
         compile(&experiment).is_ok().then_some(design)
     }
 
@@ -86,6 +93,7 @@ impl RaftDesign {
         runner: &mut Runner,
     ) -> Result<Vec<Figure>> {
         let replicas = &self.group.replicas;
+        // Replicas differ only in their clocks and their links.
         let is_distinct = |leader: &usize| {
             !self.network.links.is_empty()
                 || replicas[..*leader].iter().all(|other| other.clock != replicas[*leader].clock)
@@ -116,7 +124,8 @@ impl Leadership<'_> {
         replicas.filter(|(index, _)| *index != self.leader).map(|(_, replica)| &replica.name)
     }
 
-    /// Returns the indexes of the followers that are worth trying as the first candidate.
+    /// Returns the positions in [`Self::followers`] that are worth trying as the candidate. If all
+    /// replicas are alike, one is enough.
     fn candidates(&self) -> std::ops::Range<usize> {
         let replicas = &self.design.group.replicas;
         let is_symmetric = self.design.network.links.is_empty()
@@ -125,8 +134,8 @@ impl Leadership<'_> {
         if is_symmetric { 0..1 } else { 0..followers }
     }
 
-    /// Returns an experiment in which one follower draws the shortest election timeout.
-    fn eager(&self, candidate: usize) -> Scenario {
+    /// Returns an experiment in which the follower `candidate` draws the shortest election timeout.
+    fn early_election(&self, candidate: usize) -> Scenario {
         self.experiment(candidate, self.design.election_timeout)
     }
 
@@ -159,7 +168,7 @@ impl Leadership<'_> {
     /// Runs the group without faults, beyond the leader's first quorum check.
     fn baseline(&self, runner: &mut Runner) -> Result<Watch> {
         let end = Instant::ZERO + self.design.election_timeout + self.design.heartbeat;
-        runner.run(&self.eager(0), &|watch| watch.is_settled(end))
+        runner.run(&self.early_election(FIRST_FOLLOWER), &|watch| watch.is_settled(end))
     }
 
     /// Ends an experiment shortly after `at`, for display.
@@ -167,7 +176,8 @@ impl Leadership<'_> {
         Scenario { until: Some(at + self.design.election_timeout.divided_by(2)), ..scenario }
     }
 
-    /// Returns the time just after the leader's third heartbeat.
+    /// Returns the time just after the leader's third heartbeat. The followers' timeouts have just
+    /// restarted then, so a crash takes longest to notice.
     fn after_heartbeat(&self) -> Instant {
         let rate_ppm = self.design.group.replicas[self.leader].clock.rate_ppm.unwrap_or(0);
         let second = Duration::from_seconds(1);
@@ -203,7 +213,8 @@ impl Leadership<'_> {
                 faults: vec![Fault::Crash { process: self.name(), restart_after: None, at }],
                 ..self.experiment(candidate, timeout + extra)
             };
-            // Votes can split any number of times, so only elections that succeed have a bound.
+            // Find the longest timeout with which the candidate still wins the first election.
+            // Votes can split any number of times, so only that election has a bound.
             let extra = peak(range, GRAIN, &mut |extra| {
                 let watch = runner.run(&crashed(extra), &|watch| watch.takeover_at.is_some())?;
                 let takeover_at = watch.takeover_at.filter(|_| watch.term == SECOND_TERM);
@@ -239,7 +250,7 @@ impl Leadership<'_> {
         let metric = AvailabilityMetric::CleanFailover;
         let at = self.after_heartbeat();
         let transfer_to = |to: &ProcessName| {
-            let mut scenario = self.eager(0);
+            let mut scenario = self.early_election(FIRST_FOLLOWER);
             if let Some(group) = &mut scenario.group {
                 group.transfers.push(Transfer { at, from: self.name(), to: to.clone() });
             }
@@ -266,7 +277,7 @@ impl Leadership<'_> {
         at: Instant,
         duration: Duration,
     ) -> Scenario {
-        let mut scenario = self.eager(candidate);
+        let mut scenario = self.early_election(candidate);
         if metric == AvailabilityMetric::OutageTolerance {
             scenario.faults.push(Fault::Partition {
                 cut: Cut::All(self.name()),
@@ -290,12 +301,13 @@ impl Leadership<'_> {
                     .to_owned(),
                 consequence: "The leader can lose its leadership even without a fault.".to_owned(),
             };
-            let schedule = self.ending(self.eager(0), loss.at);
+            let schedule = self.ending(self.early_election(FIRST_FOLLOWER), loss.at);
             return Ok(Figure::new(metric, FigureValue::Never, wording, schedule));
         }
 
-        // Followers treat all heartbeats alike, but the leader is closest to failing a quorum
-        // check if it misses the first responses after the previous check.
+        // Followers treat all heartbeats alike, but the leader checks for a quorum once per
+        // election timeout. It is closest to failing that check if it misses the first responses
+        // after the previous check, so the faults start around that heartbeat.
         let round = election_timeout.micros().div_ceil(heartbeat.micros()) as usize;
         let mut threshold = Threshold::new(election_timeout.times(MAX_FAULT_TIMEOUTS));
         let mut worst = None;

@@ -48,6 +48,7 @@ impl Runner {
         let records = self.simulator.run_until(&plan, watch.now, None, &mut watch);
 
         self.work += COMPILE_COST + u64::from(records);
+        // A run that hit the record limit is still valid if its outcome was known by then.
         let was_cut_short = watch.is_truncated && !is_done(&watch);
         if self.work > BUDGET || was_cut_short {
             return Err(Unknown("Measuring this design would take too many simulated events."));
@@ -67,6 +68,9 @@ impl Runner {
 }
 
 /// Finds the peak of a sawtooth: a `score` that rises with its argument, drops, and rises again.
+///
+/// Waits have this shape. The later a client asks, the later it gets the lock, until its request
+/// comes late enough to find the lock free.
 ///
 /// Returns the best argument from zero to `range`, as a multiple of `grain`.
 pub(super) fn peak(
@@ -141,6 +145,7 @@ impl Threshold {
         is_fatal: &mut dyn FnMut(Duration) -> Result<bool>,
     ) -> Result<bool> {
         let before = self.millis;
+        // Every duration below `low` is survived.
         let mut low = 0;
         // Most start times are no worse than the worst so far, or worse by only a message delay.
         // So try just below the threshold before bisecting.

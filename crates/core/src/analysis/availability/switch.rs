@@ -1,4 +1,7 @@
 //! The choices in a library that can improve a figure.
+//!
+//! A library has its own settings, which its preset maps onto the general ones. A *switch* is a
+//! value of a library's setting that gives a general setting a helpful value.
 
 use crate::analysis::availability::AvailabilityMetric;
 use crate::scenario::{Library, Scenario};
@@ -7,6 +10,7 @@ use crate::sim::setting::SettingValue;
 /// A value of a general setting that is good for some figures.
 struct Benefit {
     key: &'static str,
+    /// Returns whether a value of the general setting `key` is the good one.
     is_on: fn(Option<SettingValue>) -> bool,
     helps: &'static [AvailabilityMetric],
 }
@@ -58,6 +62,7 @@ impl Switch {
         let mut switches = Vec::new();
         for setting in &library.preset.settings {
             let choices = setting.choices.iter().map(|choice| SettingValue::Keyword(choice));
+            // An optional duration can also be turned off, if that is its default.
             let removal =
                 Some(setting.default_value()).filter(|value| *value == SettingValue::Never);
             for value in choices.chain(removal) {

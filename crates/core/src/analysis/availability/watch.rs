@@ -1,4 +1,7 @@
 //! Observes one experiment: when the holder gets, renews and loses its lease, and who is next.
+//!
+//! The holder's messages are grouped into *rounds*, one for each renewal. A round ends when the
+//! holder learns that the renewal succeeded. For a Raft leader, a heartbeat counts as a renewal.
 
 use crate::run::Plan;
 use crate::sim::id::ProcessId;
@@ -8,6 +11,11 @@ use crate::sim::protocol::{
 };
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::{Record, RecordKind};
+
+/// The round of the first renewal after the grant.
+pub(super) const FIRST_RENEWAL: usize = 0;
+/// The first round that follows another renewal, as all later rounds do.
+pub(super) const SECOND_RENEWAL: usize = 1;
 
 /// The way in which a holder lost its lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -83,6 +91,7 @@ impl Watch {
         Self {
             holder: leader.map_or(0, ProcessId::index),
             ignores_loss: plan.clients[0].lease.loss.on_loss == OnLoss::Ignore,
+            // A Raft experiment starts with its leader already elected.
             acquired_at: leader.map(|_| Instant::ZERO),
             ..Self::default()
         }
@@ -90,8 +99,10 @@ impl Watch {
 
     /// Returns whether the holder has lost its lease, finished, or recovered since `fault_end`.
     pub(super) fn is_settled(&self, fault_end: Instant) -> bool {
-        // The first confirmation after a pause may have been sent before the pause.
-        let has_recovered = self.confirmations.iter().nth_back(1).is_some_and(|at| *at > fault_end);
+        // Recovery takes two confirmations, because the first one after a pause may have been sent
+        // before the pause.
+        let second_to_last = self.confirmations.iter().nth_back(1);
+        let has_recovered = second_to_last.is_some_and(|at| *at > fault_end);
         self.loss.is_some() || self.stopped_at.is_some() || has_recovered
     }
 
@@ -131,8 +142,12 @@ impl Watch {
         }
     }
 
+    /// Updates the events with a note that a process added to the trace. `is_holder` says whether
+    /// that process is the holder.
     fn note(&mut self, at: Instant, is_holder: bool, note: Note) {
         match note {
+            // A belief starts when a client learns that it has the lock. A Raft leader can work
+            // once a majority has acknowledged its heartbeat.
             Note::BeliefStarted { .. } if is_holder && self.acquired_at.is_none() => {
                 self.acquired_at = Some(at);
                 // The grant may have ended before its response arrived.
@@ -161,6 +176,7 @@ impl Watch {
                 self.loss_detected_at.get_or_insert(at);
                 self.lose(at, Loss::StepDown(LossSignal::Deadline));
             }
+            // The lock service writes these notes, so `is_holder` does not apply to them.
             Note::Granted { client, .. } if client.index() != self.holder => {
                 self.lose(at, Loss::Takeover);
             }

@@ -1,4 +1,7 @@
 //! Reduces clients to the facts that affect availability.
+//!
+//! An experiment does not run the user's program. It runs a short program of its own, with the
+//! lease settings of a [`Contender`] and the few durations that [`Usage`] takes from the original.
 
 use crate::analysis::availability::MICROS_PER_SECOND;
 use crate::model::client::{Else, MAX_REPEAT_DEPTH, OpKind};
@@ -85,6 +88,7 @@ impl Contender {
         };
 
         // An experiment's clients never give up. `Usage::patience` remembers these two limits.
+        // `Some(None)` and `Some(0)` both override a limit with "no limit".
         let lease = &plan.clients[id.index()].lease;
         if lease.retry.acquire_timeout.is_some() {
             client.lease.acquire_timeout = Some(None);
@@ -111,7 +115,9 @@ impl Contender {
 
     /// Spaces out this holder's retries, if an outage would cause more than a run can hold.
     pub(super) fn with_fewer_retries(&self, base: &Scenario) -> Option<SlowedHolder> {
+        /// The most retries that an outage may cause at the holder's own interval.
         const MAX_RETRIES: u64 = 1200;
+        /// The most retries that it causes at the new interval.
         const FEWER_RETRIES: u64 = 300;
 
         let lease = lease_settings(base, &self.client.lease);
@@ -127,7 +133,8 @@ impl Contender {
 
         let seconds = retries_for.divided_by(FEWER_RETRIES).micros().div_ceil(MICROS_PER_SECOND);
         let interval = Duration::from_seconds(seconds);
-        // Such a client already waits for its timeout, even if its connection is refused.
+        // Some clients wait for the request timeout before each retry, even if the connection is
+        // refused. A long timeout already spaces out their retries.
         let waits_for_timeout = retry.renewal_timeout.is_none() && retry.connect_attempts == 0;
         if waits_for_timeout && retry.request_timeout.is_none_or(|timeout| timeout >= interval) {
             return None;
@@ -174,6 +181,7 @@ impl Usage {
 
         let mut usage = Self { patience: patience(plan, client), ..Self::default() };
         let mut clock = ProgramClock::new(settings.starts_at);
+        // The start of the current critical section, if any.
         let mut held_since = None;
         let mut unpolled_since = clock.now;
         for op in &settings.program {
@@ -207,6 +215,8 @@ impl Usage {
             }
             usage.unpolled_for = usage.unpolled_for.max(clock.now.since(unpolled_since));
 
+            // Find the start of the work that has had no chance to renew. A worker renews between
+            // its steps, and a separate thread renews at any time.
             let busy_since = match (lease.renew_every, lease.renewal.renewed_by) {
                 // A sleep needs the lock only if more work follows under the same grant.
                 (None, _) => held_since.filter(|_| !is_sleep(&op.kind)),
@@ -288,11 +298,14 @@ fn patience(plan: &Plan, client: ProcessId) -> Option<Duration> {
                 let max_retries = retry.acquire_attempts.checked_sub(1);
                 let retry_limit = max_retries.map(|count| period.times(count.into()));
                 let timeout = give_up_after.or(retry.acquire_timeout);
+                // The first limit ends the attempts. Without any, the client never stops.
                 let tries_for = timeout.into_iter().chain(retry_limit).min()?;
-                return Some(clock.now.since(first_attempt.unwrap_or(clock.now)) + tries_for);
+                let tried_before = clock.now.since(first_attempt.unwrap_or(clock.now));
+                return Some(tried_before + tries_for);
             }
             OpKind::TryAcquire { on_failure } => {
-                patience = clock.now.since(*first_attempt.get_or_insert(clock.now));
+                let first_at = *first_attempt.get_or_insert(clock.now);
+                patience = clock.now.since(first_at);
                 if on_failure == Else::Exit {
                     break;
                 }

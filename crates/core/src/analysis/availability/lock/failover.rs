@@ -1,10 +1,21 @@
 //! Experiments in which the holder stops: failover times and stuck locks.
+//!
+//! A *handover* is the time from the holder's stop until a successor has the lock. It depends on
+//! three timings, and [`Pair::failover`] finds the worst of each in turn:
+//!
+//! - how recently the holder renewed its lease;
+//! - when the lock service next scans for expired leases;
+//! - when the successor next asks for the lock.
+//!
+//! Each experiment first runs *alone*, without the successor, to learn when the lock becomes free.
+//! With *client-side expiry*, the lock service never frees a crashed holder's lock. The successor
+//! watches the lock instead, and takes it once it has seen no renewal for a TTL.
 
 use crate::analysis::availability::lock::pair::{
-    Finish, HOLDER, MAX_ATTEMPTS, Pair, open_ended, repeat,
+    Finish, HOLDER, MAX_ATTEMPTS, Pair, holder_mut, open_ended, repeat,
 };
 use crate::analysis::availability::search::{GRAIN, Result, Runner, peak, upper_bound};
-use crate::analysis::availability::watch::Watch;
+use crate::analysis::availability::watch::{SECOND_RENEWAL, Watch};
 use crate::analysis::availability::{AvailabilityMetric, Figure, FigureValue, MICROS_PER_MILLI};
 use crate::model::client::Else;
 use crate::scenario::{Action, Cut, Fault, Scenario};
@@ -24,14 +35,17 @@ enum Stop {
 /// A single fault that might leave the lock held for good.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Mishap {
+    /// The holder's process crashes.
     Crash,
     /// The holder's machine dies without closing its connection.
     DeadMachine,
     /// A client's machine dies before it commits its lock request.
     OpenTransaction,
+    /// The response that grants the lock is lost, and the client does not ask again.
     LostGrant,
     /// A client locks again after a lost response, but unlocks only once.
     RepeatedGrant,
+    /// The holder's release request is lost.
     LostRelease,
 }
 
@@ -44,8 +58,50 @@ struct Handover {
     time: Option<Duration>,
 }
 
-/// Runs a handover, given the successor's start time and the steps before its `acquire`.
-type RunHandover<'a> = dyn FnMut(Instant, Vec<Action>) -> Result<Handover> + 'a;
+/// Tries differently timed successors against one stop of the holder.
+struct Handovers<'a> {
+    pair: &'a Pair<'a>,
+    /// The experiment without a successor.
+    scenario: &'a Scenario,
+    /// The run of `scenario`.
+    alone: &'a Watch,
+    runner: &'a mut Runner,
+}
+
+impl Handovers<'_> {
+    /// Runs the handover to a successor that starts asking for the lock at `starts`.
+    fn run(&mut self, starts: Instant) -> Result<Handover> {
+        self.run_with_prelude(starts, Vec::new())
+    }
+
+    /// Runs the handover to a successor whose program has `prelude` before its `acquire` step.
+    fn run_with_prelude(&mut self, starts: Instant, mut prelude: Vec<Action>) -> Result<Handover> {
+        let Self { pair, alone, .. } = *self;
+        let interval = pair.slowest_retry();
+        if pair.successor.usage.makes_single_attempts && !pair.has_client_side_expiry {
+            // The service might queue an `acquire` and grant it as soon as the lock is free. The
+            // real program would be denied, and would wait for its next attempt.
+            let wait = interval.saturating_sub(pair.successor.round_trip()).max(GRAIN);
+            prelude.extend([SINGLE_ATTEMPT, Action::Wait(wait)]);
+        }
+        if pair.has_client_side_expiry && alone.freed.is_none() {
+            prelude.extend(pair.shortcut());
+        }
+
+        let scenario = pair.with_successor(self.scenario, starts, prelude, interval);
+        let takeover = self.runner.takeover(&scenario)?;
+        let time = takeover.map(|at| at.since(alone.stopped_at.unwrap_or(at)));
+        Ok(Handover { scenario, alone: alone.clone(), time })
+    }
+
+    /// Returns the successor's start time within `candidates` that makes the handover slowest.
+    fn worst_start(&mut self, candidates: TimeRange) -> Result<Instant> {
+        let delay = peak(candidates.duration(), GRAIN, &mut |delay| {
+            Ok(self.run(candidates.from + delay)?.score())
+        })?;
+        Ok(candidates.from + delay)
+    }
+}
 
 impl Handover {
     /// Ranks handovers for [`peak`]: the time in microseconds. No takeover at all ranks highest.
@@ -70,9 +126,11 @@ impl Pair<'_> {
         metric == AvailabilityMetric::CleanFailover && self.holder.releases(&self.lease)
     }
 
-    /// Returns the figure for successors that must time the lease themselves, but give up before
-    /// it has passed. Each of them starts counting again, so none replaces a holder that has
-    /// stopped.
+    /// Returns the figure for successors that give up before a stopped holder's lease has expired,
+    /// or `None` if one of them takes over.
+    ///
+    /// This happens only with client-side expiry, where each successor starts timing the lease from
+    /// zero.
     pub(super) fn abandoned(
         &self,
         metric: AvailabilityMetric,
@@ -97,8 +155,9 @@ impl Pair<'_> {
             }
         };
         let crashed = self.stopping(Duration::ZERO, self.margin(), Stop::Crash);
-        let first = self.acquired_at + self.margin().times(2);
-        let schedule = self.with_callers(&crashed, &acquire, first, ttl + patience);
+        // The first successor starts after the crash, and each gives up before the next starts.
+        let first_at = self.acquired_at + self.margin().times(2);
+        let schedule = self.with_callers(&crashed, &acquire, first_at, ttl + patience);
         if runner.takeover(&schedule)?.is_some() {
             return Ok(None);
         }
@@ -116,7 +175,8 @@ impl Pair<'_> {
         let uses_own = self.has_client_side_expiry
             && self.successor_lease.ownership.takeover_ttl == TakeoverTtl::Own;
         let requested = if uses_own { self.successor_lease.ttl } else { self.lease.ttl };
-        self.ttl.and(self.base.service.granted_ttl(requested).duration())
+        let granted = self.base.service.granted_ttl(requested).duration();
+        granted.filter(|_| self.ttl.is_some())
     }
 
     /// Measures the failover time after a crash or a clean shutdown.
@@ -129,8 +189,10 @@ impl Pair<'_> {
 
         // A lease has the most time left just after it was granted or renewed, so try both.
         let mut worst = self.slowest_handover(GRAIN, stop, runner)?;
-        let later_stop = match self.baseline.round_times(1).first() {
-            Some(renewed_at) => Some(renewed_at.since(self.acquired_at)),
+        let later_stop = match self.baseline.round_times(SECOND_RENEWAL).first() {
+            Some(sent_at) => Some(sent_at.since(self.acquired_at)),
+            // Without renewals, a later stop only shortens the wait for an expiry. It is worth
+            // trying only if the successor does not wait for one.
             None if stop == Stop::Release || self.ttl.is_none() => Some(self.margin()),
             None => None,
         };
@@ -151,6 +213,8 @@ impl Pair<'_> {
         let mut wording = self.explain_failover(metric, value, &worst.alone);
         if metric == AvailabilityMetric::Failover && self.base.service.system.releases_on_disconnect
         {
+            // Such a lock is freed quickly only if the crash closes the connection, so the sentence
+            // also covers a machine that dies silently.
             let dead = runner.run(&self.dying(GRAIN.times(2)), &|watch| watch.freed.is_some())?;
             let held_for = dead.freed.map(|freed| freed.at.since(self.acquired_at));
             wording.sentence = self.explain_disconnect(held_for);
@@ -158,7 +222,8 @@ impl Pair<'_> {
         Ok(Figure::new(metric, value, wording, open_ended(worst.scenario)))
     }
 
-    /// Returns an experiment in which the holder releases the lock or crashes after `held_for`.
+    /// Returns an experiment in which the holder starts after `offset`, and releases the lock or
+    /// crashes once it has held the lock for `held_for`.
     fn stopping(&self, offset: Duration, held_for: Duration, stop: Stop) -> Scenario {
         let at = self.acquired_at + offset + held_for;
         if stop == Stop::Crash {
@@ -182,6 +247,7 @@ impl Pair<'_> {
     /// Returns an experiment in which the holder crashes without closing its connection.
     fn dying(&self, held_for: Duration) -> Scenario {
         let mut scenario = self.stopping(Duration::ZERO, held_for, Stop::Crash);
+        // A partition just before the crash keeps the lock service from noticing the crash.
         let at = self.acquired_at + held_for - GRAIN;
         scenario.faults.push(Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None });
         scenario
@@ -196,28 +262,30 @@ impl Pair<'_> {
     ) -> Result<Handover> {
         let scenario = self.with_worst_scan_phase(held_for, stop, runner)?;
         let alone = runner.run_to_end(&scenario)?;
-        let mut run = |starts, prelude| self.handover(&scenario, &alone, starts, prelude, runner);
+        let mut handovers = Handovers { pair: self, scenario: &scenario, alone: &alone, runner };
 
         let candidates = self.successor_starts(&alone);
-        let earliest = run(candidates.from, Vec::new())?;
+        let earliest = handovers.run(candidates.from)?;
+        // No handover is worse than one that never happens.
         if earliest.time.is_none() {
             return Ok(earliest);
         }
-        let starts = worst_start(candidates, &mut run)?;
+        let starts = handovers.worst_start(candidates)?;
         // In this handover, the successor's attempts are evenly spaced.
-        let steady = run(starts, Vec::new())?;
+        let steady = handovers.run(starts)?;
 
         let has_jitter = self.jitter > Duration::ZERO;
         if has_jitter && self.has_client_side_expiry && alone.freed.is_none() {
-            return self.with_worst_jitter(steady, starts, &mut run);
+            return self.with_worst_jitter(steady, starts, &mut handovers);
         }
         if has_jitter && let Some(takeover_at) = steady.takeover_at() {
             // If the service denies requests for a while after the lock is free, jitter can put an
             // attempt just before the end of that period.
             let last_period =
                 TimeRange::new((takeover_at - self.retry_period()).max(starts), takeover_at);
-            let late_start = worst_start(last_period, &mut run)?;
-            let late = run(late_start, Vec::new())?;
+            let late_start = handovers.worst_start(last_period)?;
+            let late = handovers.run(late_start)?;
+            // Both searches are precise only to a grain.
             if late.score() > steady.score() + GRAIN.times(2).micros() {
                 return Ok(late);
             }
@@ -226,7 +294,7 @@ impl Pair<'_> {
         // Show the whole wait if starting whole intervals earlier gives the same result.
         let wait = starts.since(alone.stopped_at.unwrap_or(starts));
         let intervals = (wait.micros() / self.slowest_retry().micros()).min(MAX_ATTEMPTS);
-        let waiting = run(starts - self.slowest_retry().times(intervals), Vec::new())?;
+        let waiting = handovers.run(starts - self.slowest_retry().times(intervals))?;
         Ok(if waiting.score() >= steady.score() { waiting } else { steady })
     }
 
@@ -263,7 +331,9 @@ impl Pair<'_> {
                 let last = freed.at - self.successor.shortest_one_way() - GRAIN;
                 TimeRange::new((last - period).max(acquired), last)
             }
+            // The lock neither becomes free nor expires, so the timing makes no difference.
             None if self.ttl.is_none() => TimeRange::new(stopped, stopped),
+            // The successor must time the lease, starting when it sees the last renewal.
             None => {
                 // The last renewal may still be in flight when the holder stops.
                 let last = stopped + self.holder.one_way() - self.successor.one_way();
@@ -280,16 +350,18 @@ impl Pair<'_> {
         self.slowest_retry() + self.successor.round_trip()
     }
 
-    /// Shortens the successor's intervals so that one attempt comes just too early.
+    /// Returns the handover with the worst retry jitter, or `steady` if jitter cannot make it
+    /// slower. In `steady`, the successor starts at `starts` and always waits its longest interval.
     ///
     /// A successor that times the lease itself can lose a full interval twice: before it sees the
-    /// last renewal, and after the TTL. Almost no seed produces that jitter, so the attempts are
-    /// written out as steps.
+    /// last renewal, and after the TTL. For the second loss, some intervals must be shorter, so
+    /// that one attempt comes just before the TTL has passed. Almost no seed produces that jitter,
+    /// so the attempts are written out as steps.
     fn with_worst_jitter(
         &self,
         steady: Handover,
         starts: Instant,
-        run: &mut RunHandover,
+        handovers: &mut Handovers,
     ) -> Result<Handover> {
         let (Some(stopped), Some(takeover_at)) = (steady.alone.stopped_at, steady.takeover_at())
         else {
@@ -300,54 +372,32 @@ impl Pair<'_> {
 
         // The intervals stay at their longest until an attempt can see the last renewal.
         let sees_renewal = stopped + self.holder.one_way() - self.successor.one_way();
-        let unchanged = sees_renewal.since(starts).micros().div_ceil(period.micros());
-        let total = takeover_at.since(starts).micros() / period.micros();
+        let full_intervals = sees_renewal.since(starts).micros().div_ceil(period.micros());
+        let all_intervals = takeover_at.since(starts).micros() / period.micros();
         // Jitter in this many intervals adds up to a whole period, so it can reach any phase.
         let enough = period.micros().div_ceil(self.jitter.micros()).min(MAX_ATTEMPTS);
-        let shortened = total.saturating_sub(unchanged).min(enough);
-        if shortened == 0 {
+        let short_intervals = all_intervals.saturating_sub(full_intervals).min(enough);
+        if short_intervals == 0 {
             return Ok(steady);
         }
 
-        let range = self.jitter.min(period.divided_by(shortened));
+        // Search for the length of the short intervals. They all get the same length, so a change
+        // of that length moves the later attempts `short_intervals` times as far.
+        let range = self.jitter.min(period.divided_by(short_intervals));
         let shortest = slowest.saturating_sub(range);
         let prelude = |extra| {
             let mut steps = Vec::new();
-            if unchanged > 0 {
-                steps.push(attempts(unchanged, slowest));
+            if full_intervals > 0 {
+                steps.push(attempts(full_intervals, slowest));
             }
-            steps.push(attempts(shortened, shortest + extra));
+            steps.push(attempts(short_intervals, shortest + extra));
             steps
         };
-        let extra = peak(range, GRAIN.divided_by(shortened), &mut |extra| {
-            Ok(run(starts, prelude(extra))?.score())
+        let extra = peak(range, GRAIN.divided_by(short_intervals), &mut |extra| {
+            Ok(handovers.run_with_prelude(starts, prelude(extra))?.score())
         })?;
-        let jittered = run(starts, prelude(extra))?;
+        let jittered = handovers.run_with_prelude(starts, prelude(extra))?;
         Ok(if jittered.score() > steady.score() { jittered } else { steady })
-    }
-
-    /// Runs `scenario` with a successor that begins with `prelude`. `alone` is the run without it.
-    fn handover(
-        &self,
-        scenario: &Scenario,
-        alone: &Watch,
-        starts: Instant,
-        mut prelude: Vec<Action>,
-        runner: &mut Runner,
-    ) -> Result<Handover> {
-        if self.successor.usage.makes_single_attempts && !self.has_client_side_expiry {
-            // A blocking request might be granted as soon as the lock is free.
-            let wait = self.slowest_retry().saturating_sub(self.successor.round_trip()).max(GRAIN);
-            prelude.extend([SINGLE_ATTEMPT, Action::Wait(wait)]);
-        }
-        if self.has_client_side_expiry && alone.freed.is_none() {
-            prelude.extend(self.shortcut());
-        }
-
-        let scenario = self.with_successor(scenario, starts, prelude, self.slowest_retry());
-        let takeover = runner.takeover(&scenario)?;
-        let time = takeover.map(|at| at.since(alone.stopped_at.unwrap_or(at)));
-        Ok(Handover { scenario, alone: alone.clone(), time })
     }
 
     /// Returns steps that replace most attempts during a long TTL with one sleep. A successor that
@@ -372,9 +422,12 @@ impl Pair<'_> {
         let mut first_recovery = None;
         for (mishap, scenario) in self.single_faults() {
             let alone = runner.run_to_end(&scenario)?;
+            // Only whether the successor gets the lock matters, so one start time is enough.
             let earliest = self.acquired_at + self.margin();
             let starts = self.successor_starts(&alone).from.max(earliest);
-            let handover = self.handover(&scenario, &alone, starts, Vec::new(), runner)?;
+            let mut handovers =
+                Handovers { pair: self, scenario: &scenario, alone: &alone, runner };
+            let handover = handovers.run(starts)?;
             if handover.time.is_none() && !handover.is_unnecessary() {
                 let wording = self.explain_stuck(mishap);
                 return Ok(Figure::new(metric, FigureValue::Yes, wording, handover.scenario));
@@ -382,6 +435,7 @@ impl Pair<'_> {
             first_recovery.get_or_insert(handover.scenario);
         }
 
+        // The lock recovered from every fault. Show the first of them, a plain crash.
         let schedule = open_ended(first_recovery.unwrap_or_default());
         Ok(Figure::new(metric, FigureValue::No, self.explain_recovery(), schedule))
     }
@@ -414,6 +468,7 @@ impl Pair<'_> {
     fn dying_before_commit(&self) -> Scenario {
         let at = Instant::ZERO + self.holder.round_trip() + GRAIN;
         let faults = vec![
+            // The commit is the second request of the `acquire` step.
             Fault::Drop { message: format!("{HOLDER}.acquire#1.try2") },
             Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None },
             crash(at + GRAIN),
@@ -431,21 +486,16 @@ impl Pair<'_> {
             Action::Acquire { retry_every: Some(interval), give_up_after: None }
         };
         let mut scenario = self.holding(Duration::ZERO, self.margin(), Finish::Release);
-        let holder = &mut scenario.clients[0];
-        holder.steps[0].action = acquire;
+        for step in &mut holder_mut(&mut scenario).steps {
+            if matches!(step.action, Action::Acquire { .. }) {
+                step.action = acquire.clone();
+            }
+        }
         // The holder may have to wait for its own orphaned lease before it can work.
         scenario.until = scenario.until.map(|until| until + self.horizon);
         scenario.faults.push(Fault::Drop { message: format!("{HOLDER}.{message}") });
         scenario
     }
-}
-
-/// Returns the successor's start time within `candidates` that makes the handover slowest.
-fn worst_start(candidates: TimeRange, run: &mut RunHandover) -> Result<Instant> {
-    let later = peak(candidates.duration(), GRAIN, &mut |later| {
-        Ok(run(candidates.from + later, Vec::new())?.score())
-    })?;
-    Ok(candidates.from + later)
 }
 
 /// Returns a step that makes `count` single attempts, and waits after each of them.

@@ -1,4 +1,7 @@
 //! The availability of a lock service and its clients.
+//!
+//! Clients with the same settings count as one [`Contender`]. Each figure is measured for every
+//! [`Pair`] of contenders, one as the holder and one as its successor.
 
 mod contender;
 mod explain;
@@ -138,6 +141,8 @@ impl LockDesign {
         }
         let granted = self.leases().filter_map(|lease| service.granted_ttl(lease.ttl).duration());
         let ttl = granted.min()?;
+        // Some services keep a lease for twice its TTL, or block the lock for a while after it
+        // ends.
         let lifetime = if features.doubles_ttl { ttl.times(2) } else { ttl };
         let lock_delay = features.capped_setting.map_or(Duration::ZERO, |capped| capped.effective);
         Some(lifetime + lock_delay)
@@ -181,6 +186,7 @@ impl LockDesign {
             let new_granted = granted(new_ttl)?;
             let scale = |duration| scaled(duration, old_granted, new_granted);
 
+            // Make each setting explicit, so that it overrides the preset and the defaults.
             let lease = &mut client.lease;
             lease.ttl = Some(Ttl::After(new_ttl));
             lease.renew_every = Some(old.renew_every.map(scale));
@@ -197,6 +203,7 @@ impl LockDesign {
             // An explicit deadline would otherwise change the way the client detects a loss.
             lease.loss_detection = Some(old.loss.loss_detection);
 
+            // Compiling a scenario with only this client validates its new settings.
             let clients = vec![Client { name: pair::HOLDER.into(), ..client.clone() }];
             let until = Some(Instant::ZERO + ttl);
             if compile(&Scenario { clients, until, ..self.base.clone() }).is_err() {

@@ -11,6 +11,7 @@ use crate::scenario::{Action, Client, Clock, Link, MAX_STEPS, Scenario, Step};
 use crate::sim::protocol::LeaseSettings;
 use crate::sim::time::{Duration, HORIZON, Instant};
 
+/// The name of the holder in every experiment.
 pub(super) const HOLDER: &str = "holder";
 const SUCCESSOR: &str = "successor";
 
@@ -56,6 +57,7 @@ pub(super) struct Pair<'a> {
 }
 
 impl<'a> Pair<'a> {
+    /// Works out the time scales, and runs the baseline. Fails if the holder never gets the lock.
     pub(super) fn new(
         base: &'a Scenario,
         holder: &'a Contender,
@@ -86,6 +88,7 @@ impl<'a> Pair<'a> {
 
         let longest_step =
             if lease.renew_every.is_some() { holder.usage.busy_for } else { Duration::ZERO };
+        // No sequence of timeouts and messages takes longer than all of them together.
         let all_timeouts = sum(service.timeouts())
             + expiry
             + client_timeouts(&lease).max(client_timeouts(&successor_lease))
@@ -133,8 +136,10 @@ impl<'a> Pair<'a> {
     /// Returns an experiment in which the holder starts after `offset` and works for `length`.
     pub(super) fn holding(&self, offset: Duration, length: Duration, finish: Finish) -> Scenario {
         let busy_for = self.holder.usage.busy_for;
-        let work = if self.lease.renew_every.is_some() && busy_for > Duration::ZERO {
-            // A worker that runs out of steps keeps renewing.
+        let renews_between_steps = self.lease.renew_every.is_some() && busy_for > Duration::ZERO;
+        let work = if renews_between_steps {
+            // Repeat the program's longest step, which delays the renewals the most. The repeats
+            // may end before `length`, because a worker that runs out of steps keeps renewing.
             let times = length.micros().div_ceil(busy_for.micros()).clamp(1, MAX_STEPS / 4);
             repeat(times, vec![Action::Work(busy_for)])
         } else {
@@ -152,7 +157,8 @@ impl<'a> Pair<'a> {
         scenario
     }
 
-    /// Adds a successor that runs `prelude`, then asks for the lock at exact intervals.
+    /// Adds a successor that runs `prelude`, asks for the lock at exact intervals, works briefly,
+    /// and releases the lock. `scenario` must have the holder as its only client.
     pub(super) fn with_successor(
         &self,
         scenario: &Scenario,
@@ -165,7 +171,7 @@ impl<'a> Pair<'a> {
         prelude.extend([acquire, Action::Work(self.margin()), Action::Release]);
         add_client(&mut scenario, SUCCESSOR, self.successor, starts, prelude);
 
-        let successor = &mut scenario.clients[1];
+        let successor = successor_mut(&mut scenario);
         // Some systems keep a separate lock on each node.
         successor.connects_to.clone_from(&self.holder.client.connects_to);
         if self.jitter > Duration::ZERO {
@@ -217,6 +223,16 @@ impl<'a> Pair<'a> {
             None => margin,
         }
     }
+}
+
+/// Returns the holder of an experiment.
+pub(super) fn holder_mut(experiment: &mut Scenario) -> &mut Client {
+    &mut experiment.clients[0]
+}
+
+/// Returns the client that [`Pair::with_successor`] added to an experiment.
+pub(super) fn successor_mut(experiment: &mut Scenario) -> &mut Client {
+    &mut experiment.clients[1]
 }
 
 /// Returns the sum of a client's intervals and timeouts, apart from the TTL.

@@ -39,8 +39,11 @@ impl Pair<'_> {
         system.vocabulary.endpoint.or(system.server).unwrap_or("the lock service")
     }
 
-    /// Returns the library's name for the general setting `key` as code, if the library has that
-    /// setting and has given it `value`. `None` stands for "never".
+    /// Returns the library's name for the general setting `key`, in backticks. A `value` of `None`
+    /// stands for "never".
+    ///
+    /// Returns `None` unless the library has that setting and has given it `value`. If the scenario
+    /// overrides the value, the library's name would point the reader to the wrong place.
     pub(super) fn setting(&self, key: &str, value: Option<Duration>) -> Option<String> {
         let service = &self.base.service;
         let expected = value.map_or(SettingValue::Never, SettingValue::Duration);
@@ -70,6 +73,7 @@ impl Pair<'_> {
     /// Returns the name of the TTL without an article: "`SessionTTL`" or "session timeout".
     pub(super) fn ttl_name(&self) -> String {
         let general = self.base.service.system.vocabulary.ttl.unwrap_or("TTL");
+        // A term such as "session timeout" is prose, but one such as `SessionTTL` is code.
         let is_identifier = general != "TTL" && !general.contains(' ');
         let general = if is_identifier { format!("`{general}`") } else { general.to_owned() };
         self.setting("ttl", self.lease.ttl.duration()).unwrap_or(general)

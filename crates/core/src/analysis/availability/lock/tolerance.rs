@@ -1,10 +1,18 @@
 //! Experiments in which the holder tries to keep its lease through an outage or a pause.
+//!
+//! A tolerance is the longest fault that the holder survives *whenever* the fault starts. The
+//! search has three parts:
+//!
+//! - [`Pair::phases`] lists the start times that can be the worst, such as just before a renewal.
+//! - For each of them, a [`Threshold`] finds the shortest fatal duration by bisection.
+//! - [`Pair::failure`] decides whether one such [`Trial`] costs the holder its lease.
 
 use crate::analysis::availability::lock::pair::{
-    Finish, HOLDER, MAX_ATTEMPTS, MAX_HANDOVER_MESSAGES, Pair, open_ended,
+    Finish, HOLDER, MAX_ATTEMPTS, MAX_HANDOVER_MESSAGES, Pair, holder_mut, open_ended,
+    successor_mut,
 };
 use crate::analysis::availability::search::{GRAIN, Result, Runner, Threshold, around, peak};
-use crate::analysis::availability::watch::{Loss, Lost, Watch};
+use crate::analysis::availability::watch::{FIRST_RENEWAL, Loss, Lost, SECOND_RENEWAL, Watch};
 use crate::analysis::availability::{AvailabilityMetric, Figure, FigureValue};
 use crate::scenario::{Action, Cut, Fault, Pause, PauseStart, SERVICE, Scenario};
 use crate::sim::protocol::CountedFrom;
@@ -26,16 +34,18 @@ pub(super) enum Disruption {
 #[derive(Clone, Copy, Debug)]
 struct Trial {
     disruption: Disruption,
-    /// The start of the disruption on the baseline's timeline.
+    /// The start of the disruption in [`Pair::baseline`], the run without faults or `offset`.
     at: Instant,
     duration: Duration,
-    /// A shift of the whole experiment against periodic expiry and deadline checks.
+    /// A delay of the holder and the disruption alike. It shifts both against the periodic checks
+    /// for expired leases and deadlines.
     offset: Duration,
 }
 
 /// The outcome of an experiment in which the holder lost its lease.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Failure {
+    /// The time of the loss.
     at: Instant,
     pub(super) loss: Loss,
     /// Whether a renewal was denied after the disruption had ended.
@@ -62,6 +72,7 @@ impl Disruption {
 }
 
 impl Trial {
+    /// Returns the time at which the disruption ends.
     fn end(self) -> Instant {
         self.at + self.offset + self.duration
     }
@@ -79,17 +90,18 @@ impl Pair<'_> {
         }
         let mut figure = self.renewal_tolerance(metric, runner)?;
 
-        // The experiments ignore the work limit, which the holder may reach first.
-        let is_tighter = |slack: &Duration| match figure.value {
-            FigureValue::Time(time) => *slack <= time,
+        // The experiments ignore the work limit, which is the longest time that a library lets its
+        // holder work without polling. A fault may use up the rest of that limit first.
+        let Some(slack) = self.holder.usage.work_slack else { return Ok(figure) };
+        let slack_ends_first = match figure.value {
+            FigureValue::Time(time) => slack <= time,
             value => value == FigureValue::Unlimited,
         };
-        match self.holder.usage.work_slack.filter(is_tighter) {
-            Some(slack) if metric == AvailabilityMetric::PauseTolerance => {
-                figure = self.overlong_pause(slack)
+        if slack_ends_first {
+            if metric == AvailabilityMetric::PauseTolerance {
+                return Ok(self.overlong_pause(slack));
             }
-            Some(slack) => figure.sentence = self.explain_blocked_write(&figure.sentence, slack),
-            None => {}
+            figure.sentence = self.explain_blocked_write(&figure.sentence, slack);
         }
         Ok(figure)
     }
@@ -101,19 +113,16 @@ impl Pair<'_> {
         length: Duration,
         runner: &mut Runner,
     ) -> Result<bool> {
-        // A contender keeps its work limit only if its program exceeds that limit.
-        let is_overworked = self.lease.renewal.work_limit.is_some();
+        let slack = self.holder.usage.work_slack;
         let pause_exceeds_slack = metric == AvailabilityMetric::PauseTolerance
-            && self
-                .holder
-                .usage
-                .work_slack
-                .is_some_and(|slack| slack.saturating_sub(GRAIN) < length);
-        if is_overworked
-            || pause_exceeds_slack
-            || self.failure(self.calm(), runner)?.is_some()
-            || self.step_down_after_waiting(runner)?.is_some()
-        {
+            && slack.is_some_and(|slack| slack.saturating_sub(GRAIN) < length);
+        if self.exceeded_work_limit().is_some() || pause_exceeds_slack {
+            return Ok(false);
+        }
+
+        let fails_without_fault = self.failure(self.calm(), runner)?.is_some()
+            || self.step_down_after_waiting(runner)?.is_some();
+        if fails_without_fault {
             return Ok(false);
         }
         if length == Duration::ZERO {
@@ -131,6 +140,12 @@ impl Pair<'_> {
         Ok(true)
     }
 
+    /// Returns the holder's work limit if its program exceeds that limit even without a fault.
+    fn exceeded_work_limit(&self) -> Option<Duration> {
+        // A `Contender` drops a limit that its program stays within, and keeps only `work_slack`.
+        self.lease.renewal.work_limit
+    }
+
     /// Returns the trial without a disruption.
     fn calm(&self) -> Trial {
         Trial {
@@ -143,7 +158,9 @@ impl Pair<'_> {
 
     /// Returns a trial whose pause or partition outlasts every timeout.
     fn endless(&self, metric: AvailabilityMetric) -> Trial {
-        Trial { disruption: Disruption::of(metric)[0], duration: self.horizon, ..self.calm() }
+        let is_pause = metric == AvailabilityMetric::PauseTolerance;
+        let disruption = if is_pause { Disruption::Pause } else { Disruption::Partition };
+        Trial { disruption, duration: self.horizon, ..self.calm() }
     }
 
     /// Returns the pause tolerance of a holder whose work leaves only `slack` of its work limit.
@@ -152,8 +169,9 @@ impl Pair<'_> {
         let work = self.margin();
         let time = slack.saturating_sub(GRAIN);
 
+        // The schedule shows a short job with the same slack, and a pause that exceeds the slack.
         let mut schedule = self.holding(Duration::ZERO, work, Finish::Release);
-        let holder = &mut schedule.clients[0];
+        let holder = holder_mut(&mut schedule);
         holder.lease.work_limit = Some(Some(slack + work));
         let start = PauseStart::At(self.acquired_at + GRAIN);
         let duration = slack + work.divided_by(2);
@@ -172,31 +190,52 @@ impl Pair<'_> {
         let endless = self.endless(metric);
         let phases = self.phases(endless, runner)?;
         let mut threshold = Threshold::new(self.horizon);
-        let mut worst = endless;
-        let mut without_restart = None;
-        for &disruption in Disruption::of(metric) {
-            // Restarts come last, so this ends up as the tolerance of partitions, if it is finite.
-            let has_failed = worst.duration == threshold.fatal();
-            without_restart = has_failed.then_some(threshold.tolerance());
-            for &phase in &phases {
-                let trial = |duration| Trial { disruption, duration, ..phase };
-                let mut is_fatal = |duration| Ok(self.failure(trial(duration), runner)?.is_some());
-                if threshold.lower(&mut is_fatal)? {
-                    worst = trial(threshold.fatal());
-                }
-            }
+        let mut worst =
+            self.lower_threshold(&mut threshold, endless.disruption, &phases, runner)?;
+
+        // An outage is a partition, which has just been tried, or a restart of the lock service.
+        let mut partition_tolerance = None;
+        if metric == AvailabilityMetric::OutageTolerance {
+            partition_tolerance = worst.is_some().then_some(threshold.tolerance());
+            let restart =
+                self.lower_threshold(&mut threshold, Disruption::Restart, &phases, runner)?;
+            worst = restart.or(worst);
         }
 
+        // If no trial was fatal, show the holder surviving the longest one.
+        let worst = worst.unwrap_or(endless);
         let failure = self.failure(worst, runner)?;
         let schedule = self.schedule(worst, failure);
         let Some(failure) = failure else {
             let wording = self.explain_unlimited(metric);
             return Ok(Figure::new(metric, FigureValue::Unlimited, wording, schedule));
         };
+
         let time = threshold.tolerance();
-        let partition = without_restart.filter(|other| metric.round(*other) > metric.round(time));
+        let is_visibly_longer = |other: &Duration| metric.round(*other) > metric.round(time);
+        let partition = partition_tolerance.filter(is_visibly_longer);
         let wording = self.explain_tolerance(worst.disruption, failure, time, partition);
         Ok(Figure::new(metric, FigureValue::Time(time), wording, schedule))
+    }
+
+    /// Lowers `threshold` to the shortest fatal `disruption` in any of `phases`, and returns that
+    /// trial. Returns `None` if the holder survives everything below the threshold.
+    fn lower_threshold(
+        &self,
+        threshold: &mut Threshold,
+        disruption: Disruption,
+        phases: &[Trial],
+        runner: &mut Runner,
+    ) -> Result<Option<Trial>> {
+        let mut worst = None;
+        for &phase in phases {
+            let trial = |duration| Trial { disruption, duration, ..phase };
+            let mut is_fatal = |duration| Ok(self.failure(trial(duration), runner)?.is_some());
+            if threshold.lower(&mut is_fatal)? {
+                worst = Some(trial(threshold.fatal()));
+            }
+        }
+        Ok(worst)
     }
 
     /// Returns the figure of a holder that loses its lease without any disruption.
@@ -216,7 +255,7 @@ impl Pair<'_> {
 
     /// Returns the figure of a holder whose program exceeds its work limit.
     fn overwork(&self, metric: AvailabilityMetric) -> Option<Figure> {
-        let limit = self.lease.renewal.work_limit?;
+        let limit = self.exceeded_work_limit()?;
         let schedule = self.holding(Duration::ZERO, limit + self.margin(), Finish::KeepLock);
         let wording = self.explain_overwork(limit);
         Some(Figure::new(metric, FigureValue::Never, wording, open_ended(schedule)))
@@ -231,9 +270,11 @@ impl Pair<'_> {
         // The successor goes first, and keeps the lock for a full TTL.
         let waiting = self.working(self.acquired_at.since(Instant::ZERO), self.horizon);
         let mut scenario = self.with_successor(&waiting, Instant::ZERO, Vec::new(), ttl);
-        let successor = &mut scenario.clients[1];
-        let work = &mut successor.steps[1];
-        work.action = Action::Work(ttl);
+        for step in &mut successor_mut(&mut scenario).steps {
+            if let Action::Work(length) = &mut step.action {
+                *length = ttl;
+            }
+        }
 
         let watch = runner.run(&scenario, &|watch| watch.loss.is_some())?;
         let steps_down = matches!(watch.loss, Some(Lost { how: Loss::StepDown(_), .. }));
@@ -245,9 +286,13 @@ impl Pair<'_> {
     fn phases(&self, endless: Trial, runner: &mut Runner) -> Result<Vec<Trial>> {
         let mut rounds: Vec<Vec<Instant>> = Vec::new();
         if self.lease.renew_every.is_some() {
-            rounds.extend([1, 0].map(|round| around(self.baseline.round_times(round)).collect()));
+            // In a tie, the earlier candidate wins, so the schedule shows a typical renewal.
+            for round in [SECOND_RENEWAL, FIRST_RENEWAL] {
+                rounds.push(around(self.baseline.round_times(round)).collect());
+            }
             rounds.retain(|starts| !starts.is_empty());
         }
+        // Without renewals, the disruption starts right after the grant.
         if rounds.is_empty() {
             rounds.push(vec![endless.at]);
         }
@@ -299,7 +344,7 @@ impl Pair<'_> {
                     duration: trial.duration,
                     ..Pause::default()
                 };
-                scenario.clients[0].pauses.push(pause);
+                holder_mut(&mut scenario).pauses.push(pause);
             }
             Disruption::Partition => {
                 let cut = Cut::Between([HOLDER.into(), SERVICE.into()]);
@@ -321,7 +366,10 @@ impl Pair<'_> {
         Ok((scenario, watch))
     }
 
-    /// Runs `trial`, first without a successor and then with the best-timed successor.
+    /// Returns how the holder loses its lease in `trial`, or `None` if it keeps the lease.
+    ///
+    /// The trial first runs without a successor. Some leases end only when a rival asks for the
+    /// lock, so it then runs with the best-timed successor.
     fn failure(&self, trial: Trial, runner: &mut Runner) -> Result<Option<Failure>> {
         let (scenario, alone) = self.run_alone(trial, runner)?;
         let silence =
@@ -332,6 +380,7 @@ impl Pair<'_> {
             Some(Failure { at, loss: how, was_denied, successor })
         };
 
+        // If the lease is lost anyway, the successor is only needed for the schedule on display.
         if let Some(loss) = alone.loss {
             let mut successor = Attempts { first_at: loss.at, interval: self.slowest_retry() };
             if self.has_client_side_expiry {
@@ -343,7 +392,8 @@ impl Pair<'_> {
             return Ok(failure_in(&alone, successor));
         }
 
-        // No clock is fast enough to mistake half a TTL for a full TTL.
+        // Skip the second run if the lease cannot have seemed expired. No clock is fast enough to
+        // mistake half a TTL for a full TTL.
         if self.ttl.is_none_or(|ttl| silence.duration() + self.skew < ttl.divided_by(2)) {
             return Ok(None);
         }
@@ -361,38 +411,49 @@ impl Pair<'_> {
     /// Times the successor so that one attempt comes as late as possible within `silence`, in
     /// which the holder does not renew.
     fn best_timed_successor(&self, silence: TimeRange) -> Attempts {
+        if self.has_client_side_expiry {
+            return self.attempts_spanning(silence);
+        }
+
+        // The lock service times the lease, so one request that arrives at the end is enough.
+        // With transactions, the successor's commit must also arrive before the holder's release,
+        // which takes another round trip. A renewal would wait for the commit.
+        let commits_first =
+            self.base.service.features().has_transactions && self.lease.renew_every.is_none();
         let one_way = self.successor.one_way();
+        let lead = if commits_first { self.successor.round_trip() + one_way } else { one_way };
+        Attempts { first_at: silence.to - lead - GRAIN, interval: self.slowest_retry() }
+    }
+
+    /// Times a successor that decides by itself when the lease has expired. Its first attempt sees
+    /// the holder's last renewal, and a later one comes as close to the end of `silence` as it can.
+    fn attempts_spanning(&self, silence: TimeRange) -> Attempts {
         let round_trip = self.successor.round_trip();
-        let slowest = self.slowest_retry();
-        if !self.has_client_side_expiry {
-            // The successor's commit must arrive before the holder's release. A renewal would wait
-            // for the commit.
-            let commits_first =
-                self.base.service.features().has_transactions && self.lease.renew_every.is_none();
-            let lead = if commits_first { round_trip + one_way } else { one_way };
-            return Attempts { first_at: silence.to - lead - GRAIN, interval: slowest };
-        }
-
-        // The successor must see the last renewal first, and needs a round trip to take over.
+        let first_at = silence.from + GRAIN - self.successor.one_way();
+        // The time from the first attempt to the last, which needs a round trip to take over.
         let span = silence.duration().saturating_sub(round_trip + GRAIN.times(2));
-        let count = span.micros().div_ceil((slowest + round_trip).micros()).max(1);
-        // Jitter may be able to produce an interval that divides the span evenly.
-        let even_interval = span.divided_by(count).saturating_sub(round_trip);
-        let is_possible = even_interval >= self.successor.usage.retry_every;
-        let interval = if is_possible { even_interval } else { slowest };
 
-        // Of many attempts, only the first and the last matter.
-        let period = interval + round_trip;
-        let skipped = if count > MAX_ATTEMPTS { span.micros() / period.micros() - 1 } else { 0 };
-        Attempts {
-            first_at: silence.from + GRAIN - one_way,
-            interval: interval + period.times(skipped),
+        // Jitter may allow an interval that divides the span evenly. If attempts are 2 to 3 s
+        // apart, then 10 s take at least 4 periods, and periods of 2.5 s end exactly on time.
+        let fewest_periods = span.micros().div_ceil(self.retry_period().micros()).max(1);
+        let even_interval = span.divided_by(fewest_periods).saturating_sub(round_trip);
+        let is_possible = even_interval >= self.successor.usage.retry_every;
+        let interval = if is_possible { even_interval } else { self.slowest_retry() };
+        if fewest_periods <= MAX_ATTEMPTS {
+            return Attempts { first_at, interval };
         }
+
+        // Of many attempts, only the first and the last matter. If 500 periods fit into the span,
+        // one long wait replaces the 499 attempts in between.
+        let period = interval + round_trip;
+        let skipped = span.micros() / period.micros() - 1;
+        Attempts { first_at, interval: interval + period.times(skipped) }
     }
 
     /// Returns the experiment for display, in which the holder's work ends soon after the outcome.
     fn schedule(&self, trial: Trial, failure: Option<Failure>) -> Scenario {
         let end = failure.map_or(trial.end(), |failure| failure.at.max(trial.end()));
+        // Work makes no progress during a pause, so the pause does not count toward its length.
         let paused =
             if trial.disruption == Disruption::Pause { trial.duration } else { Duration::ZERO };
         let length = end.since(self.acquired_at + trial.offset + paused) + self.margin();

@@ -56,6 +56,7 @@ pub(super) fn first_passing(
     let mut low = 0;
     let mut high = count;
     let mut index = guess.min(count.checked_sub(1)?);
+    // The distance to the next index doubles with each test.
     let mut stride = 1;
     while low < high {
         if test(index) {

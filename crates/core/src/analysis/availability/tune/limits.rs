@@ -21,14 +21,15 @@ pub(super) enum Refusal {
     Invalid,
 }
 
-/// The design before any change, whose good properties a change must keep.
-pub(super) struct Limits {
+/// Checks a change against the original design, whose good properties the change must keep.
+pub(super) struct Rules {
+    /// The design before any change.
     design: Design,
     /// Whether the guarantee analysis finds a check for every read and write.
     is_covered: bool,
 }
 
-impl Limits {
+impl Rules {
     pub(super) fn new(scenario: &Scenario, design: &Design) -> Self {
         Self { design: design.clone(), is_covered: is_covered(scenario) }
     }
@@ -94,6 +95,7 @@ fn check_renewals(
     let required = before.leases().filter_map(renewals_per_ttl).fold(RENEWALS_PER_TTL, u64::min);
     let has_too_few =
         after.leases().filter_map(renewals_per_ttl).any(|count| count < required.max(1));
+    // The interval counts only if the library has a setting for it.
     let has_own_interval = service.setting_name("renew_every").is_some();
     if has_own_interval && has_too_few {
         let name = service.setting_name("ttl").unwrap_or("ttl");
@@ -108,6 +110,7 @@ pub(super) fn server_subject(service: &Service) -> String {
     name.strip_prefix("the ").map_or_else(|| name.to_owned(), |noun| format!("The {noun}"))
 }
 
+/// Returns whether the guarantee analysis finds a check for every read and write.
 fn is_covered(scenario: &Scenario) -> bool {
     with_explicit_end(scenario).guarantee().is_ok_and(|guarantee| guarantee.is_covered())
 }
@@ -117,6 +120,7 @@ fn steps_down_in_time(lease: LeaseSettings) -> bool {
     let (Some(deadline), Some(ttl)) = (lease.deadline.renew_deadline, lease.ttl.duration()) else {
         return true;
     };
+    // A deadline that counts from the next renewal starts one interval into the lease.
     let starts_after = match lease.deadline.counted_from {
         CountedFrom::Renewal => lease.renew_every.unwrap_or_default(),
         _ => Duration::ZERO,

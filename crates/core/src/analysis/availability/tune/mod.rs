@@ -1,4 +1,7 @@
 //! Answers "I need…": finds settings under which a design meets limits on its availability.
+//!
+//! A *need* is a maximum failover time or a minimum tolerance. The [`Solver`] searches for
+//! settings. This module confirms them by measuring, and explains a conflict if there are none.
 
 mod ladder;
 mod limits;
@@ -113,6 +116,7 @@ impl Tuner<'_> {
         if needs.iter().all(|need| need.is_met_by(self.figures)) {
             return Tuning::Met;
         }
+        // No setting helps with a figure that does not apply to this design.
         let is_moot = |figure: &&Figure| {
             matches!(figure.value, FigureValue::NotApplicable)
                 && needs.iter().any(|need| need.metric == figure.metric)
@@ -128,6 +132,7 @@ impl Tuner<'_> {
         let (tolerances, failovers): (Vec<Need>, Vec<Need>) =
             needs.iter().partition(|need| need.metric.is_tolerance());
         let mut closest = Vec::new();
+        // The reason that one side is out of reach even by itself.
         let mut obstacle = None;
         for side in [&failovers, &tolerances] {
             if side.iter().all(|need| need.is_met_by(self.figures)) {
@@ -144,7 +149,8 @@ impl Tuner<'_> {
             }
         }
 
-        // Round values may be all that stands between the two sides.
+        // Each side can be met alone. If some settings almost meet both, round values may be all
+        // that stands between them, so search again with finer ones.
         let is_near_miss =
             |figures: &Availability| needs.iter().all(|need| need.loosened().is_met_by(figures));
         let has_near_miss = is_near_miss(self.figures)
@@ -169,6 +175,7 @@ impl Tuner<'_> {
             figure.schedule = None;
         }
 
+        // A change must not meet the needs at the price of a figure that was fine before.
         let breaks = |figure: &Figure| {
             matches!(figure.value, FigureValue::Never | FigureValue::Yes | FigureValue::NotKnown)
                 && figure.value != self.figures.value(figure.metric)
@@ -192,10 +199,10 @@ impl Tuner<'_> {
     fn approach(&mut self, needs: &[Need]) -> Shortfall {
         let extreme = self.solver.extreme(needs);
         let is_changed = extreme.scenario != *self.original;
-        let extreme_design =
-            self.solver.limits.check(&extreme.scenario).ok().filter(|_| is_changed);
+        let extreme_design = self.solver.rules.check(&extreme.scenario).ok().filter(|_| is_changed);
 
-        // Lower each need to what the extreme settings achieve.
+        // Lower each need to what the extreme settings achieve. The first need that they miss gives
+        // the sentence, and reversing `needs` puts the failover times first.
         let mut reachable = Vec::new();
         let mut sentence = None;
         for &need in needs.iter().rev() {

@@ -70,19 +70,13 @@ impl Knob {
         let mut knobs: Vec<Self> = Vec::new();
         for (key, role) in ROLES {
             let Some(setting) = setting_for(library, key) else { continue };
+            // One of the library's settings can stand for several general ones. Its first role
+            // wins.
             if is_overridden(scenario, key) || knobs.iter().any(|knob| knob.name == setting.name) {
                 continue;
             }
             let original = library.general_value(key).and_then(duration);
-            // Many libraries accept a TTL or a bare number only in whole seconds.
-            let is_interval = matches!(role, Role::Renewal | Role::Wait);
-            let shortest = match original {
-                Some(value) if Duration::ZERO < value && value < SECOND => Duration::ZERO,
-                _ if is_interval && (!setting.is_number || setting.unit.is_some()) => {
-                    SECOND.divided_by(10)
-                }
-                _ => SECOND,
-            };
+            let shortest = shortest_value(setting, role, original);
             knobs.push(Self { name: &setting.name, role, original, shortest });
         }
         knobs
@@ -97,6 +91,7 @@ impl Knob {
         original: &Scenario,
     ) -> Scenario {
         let value = value.filter(|value| Some(*value) != self.original);
+        // Without a preset, this is the only knob, so `scenario` has no other change to keep.
         let Some(before) = &original.service.preset else {
             return value.map_or_else(|| original.clone(), |ttl| self.rescale(original, ttl));
         };
@@ -129,6 +124,7 @@ impl Knob {
             let lease = &mut client.lease;
             let old = lease_settings(original, lease);
             // A renew deadline does not follow the TTL by itself, and the retries must fit into it.
+            // Make these settings explicit, so that they are scaled too.
             if old.deadline.renew_deadline.is_some() {
                 lease.renew_deadline = Some(old.deadline.renew_deadline);
                 lease.loss_detection = Some(old.loss.loss_detection);
@@ -138,6 +134,7 @@ impl Knob {
                 lease.retry_every.iter_mut().chain(&mut lease.retry_jitter).for_each(scale);
             }
 
+            // Scale a client's own TTL. If it cannot be scaled, fall back to the service's new TTL.
             match &mut lease.ttl {
                 Some(Ttl::After(own)) if self.original.is_some() => scale(own),
                 own => *own = None,
@@ -157,6 +154,21 @@ impl Knob {
             lease.safety_margin.iter_mut().for_each(scale);
         }
         scenario
+    }
+}
+
+/// Returns the shortest value to propose for a library's setting, whose value is `original`.
+fn shortest_value(setting: &PresetSetting, role: Role, original: Option<Duration>) -> Duration {
+    // Many libraries accept a TTL or a bare number only in whole seconds.
+    let is_bare_number = setting.is_number && setting.unit.is_none();
+    let is_interval = matches!(role, Role::Renewal | Role::Wait);
+    let is_below_a_second = original.is_some_and(|value| Duration::ZERO < value && value < SECOND);
+    if is_below_a_second {
+        Duration::ZERO
+    } else if is_interval && !is_bare_number {
+        SECOND.divided_by(10)
+    } else {
+        SECOND
     }
 }
 

@@ -3,13 +3,17 @@
 //! The TTL and the other limits trade tolerance for failover time, so the search moves them only as
 //! far as a need demands. Switches and other durations are *aids*, which improve that trade. The
 //! search tries ever larger sets of aids, and then moves each setting back as far as it can.
+//!
+//! A *knob* is a duration that the search may change, and its [`Role`] says what it does. The
+//! *limits* are the knobs that bound how long a holder may stay silent: the TTL and any deadlines.
+//! A knob takes only round values, the *rungs* of a [`Ladder`].
 
 use std::ops::Range;
 
 use crate::analysis::availability::search::Runner;
 use crate::analysis::availability::switch::Switch;
 use crate::analysis::availability::tune::ladder::{Ladder, first_passing};
-use crate::analysis::availability::tune::limits::{Limits, RENEWALS_PER_TTL, Refusal};
+use crate::analysis::availability::tune::limits::{RENEWALS_PER_TTL, Refusal, Rules};
 use crate::analysis::availability::tune::settings::{Knob, Role, changes};
 use crate::analysis::availability::{AvailabilityMetric, Design, Kind};
 use crate::scenario::Scenario;
@@ -47,7 +51,9 @@ impl Need {
 /// A change that costs none of the figures much.
 #[derive(Clone, Copy, Debug)]
 enum Aid {
+    /// A helpful choice among a library's options.
     Switch(Switch),
+    /// A helpful value for a knob, such as a shorter retry interval.
     Set(Knob, Duration),
 }
 
@@ -61,16 +67,23 @@ struct Candidate {
 }
 
 impl Candidate {
+    /// Returns the index of the last knob that has `role`.
+    fn index(&self, role: Role) -> Option<usize> {
+        self.knobs.iter().rposition(|knob| knob.role == role)
+    }
+
     /// Returns the indexes of the knobs that have `role`.
     fn indexes(&self, role: Role) -> Vec<usize> {
         (0..self.knobs.len()).filter(|index| self.knobs[*index].role == role).collect()
     }
 }
 
-/// The allowed candidates in one direction, nearest first, and the reason that they end.
+/// The values to which the rules let the limits move in one direction.
 #[derive(Default)]
 struct Path {
+    /// The values, nearest first.
     steps: Vec<Duration>,
+    /// The reason that the next value is not allowed, if there is a next value.
     end: Option<Refusal>,
 }
 
@@ -93,8 +106,10 @@ struct Outcome {
 /// The state of the search for one scenario.
 pub(super) struct Solver<'a> {
     original: &'a Scenario,
+    /// The design of `original`.
     design: Design,
-    pub(super) limits: Limits,
+    /// The rules that changed settings must obey.
+    pub(super) rules: Rules,
     pub(super) ladder: Ladder,
     shortest_need: Duration,
     /// All tests share one budget.
@@ -106,7 +121,7 @@ impl<'a> Solver<'a> {
     pub(super) fn new(original: &'a Scenario, design: Design, needs: &[Need]) -> Self {
         Self {
             original,
-            limits: Limits::new(original, &design),
+            rules: Rules::new(original, &design),
             design,
             ladder: Ladder::Round,
             shortest_need: needs.iter().map(|need| need.time).min().unwrap_or_default(),
@@ -130,26 +145,23 @@ impl<'a> Solver<'a> {
         let aids = self.aids(needs);
         // A switch beats any other single change, because it leaves the timing alone.
         for aid in aids.iter().filter(|aid| matches!(aid, Aid::Switch(_))) {
-            let switched = self.start(&[*aid]);
-            if self.meets(&switched, needs) && self.limits.keeps_protection(&switched.scenario) {
+            let switched = self.with_aids(&[*aid]);
+            if self.meets(&switched, needs) && self.rules.keeps_protection(&switched.scenario) {
                 return Some(switched.scenario);
             }
         }
 
-        // Each subset of the aids is a bit mask. Smaller subsets come first.
-        let mut subsets: Vec<usize> = (0..1 << aids.len()).collect();
-        subsets.sort_by_key(|subset| subset.count_ones());
         let mut best = None;
         let mut fewest_changes = usize::MAX;
-        for subset in subsets {
-            let bits = (0..aids.len()).filter(|bit| (subset >> bit) & 1 == 1);
-            let chosen: Vec<_> = bits.map(|bit| aids[bit]).collect();
+        for chosen in subsets(&aids) {
+            // Each aid is a change, so neither this subset nor a larger one can beat the best.
             if chosen.len() >= fewest_changes {
                 break;
             }
 
-            let start = self.start(&chosen);
-            // Adjusting would change at least one more setting.
+            let start = self.with_aids(&chosen);
+            // Adjusting changes at least one more setting, so skip it if that would only tie with
+            // the best.
             let found = if chosen.len() + 1 == fewest_changes {
                 self.meets(&start, needs).then_some(start)
             } else {
@@ -159,7 +171,7 @@ impl<'a> Solver<'a> {
 
             let scenario = self.relax(found, needs).scenario;
             let count = changes(self.original, &scenario).len();
-            if count < fewest_changes && self.limits.keeps_protection(&scenario) {
+            if count < fewest_changes && self.rules.keeps_protection(&scenario) {
                 best = Some(scenario);
                 fewest_changes = count;
             }
@@ -172,13 +184,13 @@ impl<'a> Solver<'a> {
         let wants_tolerance = needs.iter().any(|need| need.metric.is_tolerance());
         let direction = if wants_tolerance { Direction::Longer } else { Direction::Shorter };
         let mut aids = self.aids(needs);
-        let mut start = self.start(&aids);
+        let mut start = self.with_aids(&aids);
         let mut path = self.path(&start, needs, direction);
 
         // A switch can come with a minimum TTL of its own, so the TTL may go lower without it.
         if direction == Direction::Shorter {
             aids.retain(|aid| !matches!(aid, Aid::Switch(_)));
-            let unswitched = self.start(&aids);
+            let unswitched = self.with_aids(&aids);
             let unswitched_path = self.path(&unswitched, needs, direction);
             if let (Some(with), Some(without)) = (path.steps.last(), unswitched_path.steps.last())
                 && without < with
@@ -206,6 +218,7 @@ impl<'a> Solver<'a> {
         let round_up =
             |time| Ladder::Round.rungs(knob.shortest).into_iter().find(|rung| *rung >= time);
         match knob.role {
+            // The successor's waits affect only the failover times.
             Role::Wait if needs.iter().all(|need| need.metric.is_tolerance()) => None,
             Role::Renewal | Role::Wait => {
                 let time = round_up(self.shortest_need.divided_by(MAX_SQUEEZE))?;
@@ -223,7 +236,7 @@ impl<'a> Solver<'a> {
     }
 
     /// Returns the original scenario with some aids.
-    fn start(&self, aids: &[Aid]) -> Candidate {
+    fn with_aids(&self, aids: &[Aid]) -> Candidate {
         let mut scenario = self.original.clone();
         for aid in aids {
             if let Aid::Switch(switch) = aid {
@@ -238,14 +251,19 @@ impl<'a> Solver<'a> {
             if let Aid::Set(knob, time) = aid
                 && let Some(index) = candidate.knobs.iter().position(|other| other == knob)
             {
-                candidate = self.with(&candidate, index, Some(*time));
+                candidate = self.with_value(&candidate, index, Some(*time));
             }
         }
         candidate
     }
 
     /// Returns `candidate` with another value for the knob at `index`.
-    fn with(&self, candidate: &Candidate, index: usize, value: Option<Duration>) -> Candidate {
+    fn with_value(
+        &self,
+        candidate: &Candidate,
+        index: usize,
+        value: Option<Duration>,
+    ) -> Candidate {
         let scenario = candidate.knobs[index].set(&candidate.scenario, value, self.original);
         let mut values = candidate.values.clone();
         values[index] = value;
@@ -262,6 +280,7 @@ impl<'a> Solver<'a> {
                 continue;
             }
 
+            // Each test runs experiments, so search for the nearest value from a good guess.
             let steps = self.path(&candidate, &side, direction).steps;
             let guess = match direction {
                 Direction::Longer => self.guess_longer(&steps, &side),
@@ -292,7 +311,7 @@ impl<'a> Solver<'a> {
         };
         steps.partition_point(|step| {
             let moved = self.moved(candidate, *step, Direction::Shorter);
-            moved.and_then(|moved| self.limits.check(&moved.scenario)).is_ok_and(expires_too_late)
+            moved.and_then(|moved| self.rules.check(&moved.scenario)).is_ok_and(expires_too_late)
         })
     }
 
@@ -321,16 +340,19 @@ impl<'a> Solver<'a> {
             return Path::default();
         }
 
+        // The allowed steps are contiguous, but the nearest steps need not be among them. Drop the
+        // refused steps at the front, and then find the end of the allowed ones by bisection.
         let mut steps = self.steps(candidate, needs, direction);
-        // The allowed steps are contiguous, but the nearest steps need not be among them.
         let refusal = |step: &Duration| self.moved(candidate, *step, direction).err();
-        let Some(first) = steps.iter().position(|step| refusal(step).is_none()) else {
+        let is_allowed = |step: &Duration| refusal(step).is_none();
+        let Some(first_allowed) = steps.iter().position(is_allowed) else {
             return Path { steps: Vec::new(), end: steps.first().and_then(refusal) };
         };
-        steps.drain(..first);
-        let count = steps.partition_point(|step| refusal(step).is_none());
-        let end = steps.get(count).and_then(refusal);
-        steps.truncate(count);
+        steps.drain(..first_allowed);
+
+        let allowed_count = steps.partition_point(is_allowed);
+        let end = steps.get(allowed_count).and_then(refusal);
+        steps.truncate(allowed_count);
         Path { steps, end }
     }
 
@@ -344,10 +366,12 @@ impl<'a> Solver<'a> {
         let Some(shortest) = lower_bounds.max() else { return Vec::new() };
         let current = movable.iter().filter_map(|index| candidate.values[*index]).min();
 
+        // Values far beyond the needs are not worth trying.
         let longest_need = needs.iter().map(|need| need.time).max().unwrap_or_default();
         let scale = longest_need + self.work() + current.unwrap_or_default();
         let longest = scale.max(MIN_SCALE).times(MAX_STRETCH);
 
+        // `current` is `None` if every limit is "never", which can only be shortened.
         let mut steps = self.ladder.rungs(shortest);
         steps.retain(|step| *step <= longest);
         match direction {
@@ -378,18 +402,20 @@ impl<'a> Solver<'a> {
                 Direction::Shorter => knob.role == Role::Ttl,
             };
             if moves {
-                moved = self.with(&moved, index, Some(time));
+                moved = self.with_value(&moved, index, Some(time));
             }
         }
 
-        let Err(refusal) = self.limits.check(&moved.scenario) else { return Ok(moved) };
+        // If the rules reject the move, another knob may make room for it.
+        let Err(refusal) = self.rules.check(&moved.scenario) else { return Ok(moved) };
         let repaired = match (direction, &refusal) {
-            // The server caps the TTL at a multiple of its own setting: ZooKeeper at 20 ticks.
+            // The server caps the TTL at a multiple of its own setting. ZooKeeper allows 20 ticks,
+            // so try values from half to twice that share.
             (Direction::Longer, Refusal::Limit(_)) => {
                 self.repair(&moved, Role::Ceiling, time.divided_by(40)..time.divided_by(10))
             }
             // The TTL may have to be longer than the limit that was just raised.
-            (Direction::Longer, _) if !moved.indexes(Role::Limit).is_empty() => {
+            (Direction::Longer, _) if moved.index(Role::Limit).is_some() => {
                 self.repair(&moved, Role::Ttl, time..time.times(4))
             }
             (Direction::Longer, _) | (Direction::Shorter, Refusal::Limit(_)) => None,
@@ -400,6 +426,7 @@ impl<'a> Solver<'a> {
 
     /// Makes a deadline and a renewal interval fit into the shortened TTL.
     fn repair_shorter(&self, mut candidate: Candidate, ttl: Duration) -> Option<Candidate> {
+        // The values to try for the deadline, which must pass before the lease expires.
         let deadlines = ttl.divided_by(8)..ttl;
         let repaired = self.repair(&candidate, Role::Limit, deadlines.clone());
         if repaired.is_some() {
@@ -407,11 +434,12 @@ impl<'a> Solver<'a> {
         }
 
         // A shorter deadline was not enough, so renew more often as well.
-        let index = candidate.indexes(Role::Renewal).pop()?;
+        let index = candidate.index(Role::Renewal)?;
         let rungs = self.ladder.rungs(candidate.knobs[index].shortest);
         let interval = rungs.into_iter().rfind(|rung| rung.times(RENEWALS_PER_TTL) <= ttl)?;
-        candidate = self.with(&candidate, index, Some(candidate.values[index]?.min(interval)));
-        if self.limits.check(&candidate.scenario).is_ok() {
+        let interval = interval.min(candidate.values[index]?);
+        candidate = self.with_value(&candidate, index, Some(interval));
+        if self.rules.check(&candidate.scenario).is_ok() {
             return Some(candidate);
         }
         self.repair(&candidate, Role::Limit, deadlines)
@@ -424,53 +452,57 @@ impl<'a> Solver<'a> {
         role: Role,
         range: Range<Duration>,
     ) -> Option<Candidate> {
-        let index = candidate.indexes(role).pop()?;
+        let index = candidate.index(role)?;
         let current = candidate.values[index]?;
         let mut rungs = self.ladder.rungs(candidate.knobs[index].shortest);
         rungs.retain(|rung| range.contains(rung));
         rungs.sort_by_key(|rung| rung.micros().abs_diff(current.micros()));
-        let mut repairs = rungs.into_iter().map(|rung| self.with(candidate, index, Some(rung)));
-        repairs.find(|repaired| self.limits.check(&repaired.scenario).is_ok())
+        let mut repairs =
+            rungs.into_iter().map(|rung| self.with_value(candidate, index, Some(rung)));
+        repairs.find(|repaired| self.rules.check(&repaired.scenario).is_ok())
     }
 
     /// Moves each changed setting back toward its original value while the needs stay met.
     fn relax(&mut self, mut candidate: Candidate, needs: &[Need]) -> Candidate {
         for index in 0..candidate.knobs.len() {
-            let knob = candidate.knobs[index];
-            let changed_value =
-                candidate.values[index].filter(|value| Some(*value) != knob.original);
-            let Some(value) = changed_value else { continue };
-            // A setting that was "never" moves toward the TTL instead.
-            let ttl = candidate.indexes(Role::Ttl).pop().and_then(|ttl| candidate.values[ttl]);
-            let Some(target) = knob.original.or(ttl) else { continue };
-
-            // The options lead from the original value to the current one.
-            let mut between = self.ladder.rungs(knob.shortest);
-            between.retain(|step| target.min(value) < *step && *step < target.max(value));
-            if value < target {
-                between.reverse();
-            }
-            let options: Vec<_> = knob.original.into_iter().chain(between).chain([value]).collect();
-
+            let Some(options) = self.way_back(&candidate, index) else { continue };
+            let current = options.len() - 1;
             let mut passes = |option: usize| {
-                let relaxed = self.with(&candidate, index, Some(options[option]));
+                let relaxed = self.with_value(&candidate, index, Some(options[option]));
                 self.meets(&relaxed, needs)
             };
-            // A setting tends to be either unnecessary or close to its final value.
-            let nearest = if passes(0) {
-                Some(0)
+            // A setting tends to be either unnecessary or close to its current value, so try the
+            // first option, and then search from the last.
+            let chosen = if passes(0) {
+                0
             } else {
-                first_passing(options.len(), options.len(), &mut passes)
+                first_passing(options.len(), current, &mut passes).unwrap_or(current)
             };
-            let relaxed_value = nearest.map_or(value, |option| options[option]);
-            candidate = self.with(&candidate, index, Some(relaxed_value));
+            candidate = self.with_value(&candidate, index, Some(options[chosen]));
         }
         candidate
     }
 
+    /// Returns the values that lead from the original value of the knob at `index` to its current
+    /// value, which is always the last. Returns `None` if the knob has nowhere to go back to.
+    fn way_back(&self, candidate: &Candidate, index: usize) -> Option<Vec<Duration>> {
+        let knob = candidate.knobs[index];
+        let current = candidate.values[index].filter(|value| Some(*value) != knob.original)?;
+        // A setting that was "never" moves toward the TTL instead.
+        let ttl = candidate.index(Role::Ttl).and_then(|ttl| candidate.values[ttl]);
+        let target = knob.original.or(ttl)?;
+
+        let mut between = self.ladder.rungs(knob.shortest);
+        between.retain(|step| target.min(current) < *step && *step < target.max(current));
+        if current < target {
+            between.reverse();
+        }
+        Some(knob.original.into_iter().chain(between).chain([current]).collect())
+    }
+
     /// Returns whether the candidate is allowed and meets all `needs`.
     fn meets(&mut self, candidate: &Candidate, needs: &[Need]) -> bool {
-        let Ok(design) = self.limits.check(&candidate.scenario) else { return false };
+        let Ok(design) = self.rules.check(&candidate.scenario) else { return false };
         // A known failure saves the tests of the other needs.
         if needs.iter().any(|need| self.known_result(&design, *need) == Some(false)) {
             return false;
@@ -494,4 +526,15 @@ impl<'a> Solver<'a> {
         let outcome = outcomes.find(|outcome| outcome.need == need && outcome.design == *design)?;
         Some(outcome.is_met == Some(true))
     }
+}
+
+/// Returns every subset of `aids`, smallest first.
+fn subsets(aids: &[Aid]) -> impl Iterator<Item = Vec<Aid>> {
+    // Bit `i` of a mask says whether the subset contains `aids[i]`.
+    let mut masks: Vec<usize> = (0..1 << aids.len()).collect();
+    masks.sort_by_key(|mask| mask.count_ones());
+    masks.into_iter().map(move |mask| {
+        let bits = (0..aids.len()).filter(|bit| (mask >> bit) & 1 == 1);
+        bits.map(|bit| aids[bit]).collect()
+    })
 }

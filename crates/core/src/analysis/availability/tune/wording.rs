@@ -99,6 +99,7 @@ fn goal(needs: &[Need]) -> String {
     list(&needs.iter().rev().map(phrase).collect::<Vec<_>>())
 }
 
+/// Explains that the `failovers` and the `tolerances` can each be met, but not together.
 pub(super) fn conflict(scenario: &Scenario, failovers: &[Need], tolerances: &[Need]) -> String {
     let general = if scenario.group.is_some() { "election_timeout" } else { "ttl" };
     format!(
@@ -113,6 +114,7 @@ pub(super) fn not_measurable(need: Need) -> String {
     format!("Settings that {} are beyond what Leaseline can simulate.", goal(&[need]))
 }
 
+/// Explains needs that only settings with some other defect would meet.
 pub(super) fn harmful(needs: &[Need]) -> String {
     format!("No settings {} without breaking the lock in another way.", goal(needs))
 }

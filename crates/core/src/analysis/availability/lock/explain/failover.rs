@@ -83,12 +83,16 @@ impl Pair<'_> {
 
     /// Returns the library's name for the interval between the successor's requests.
     fn retry_setting(&self) -> Option<String> {
-        let heartbeat =
-            self.successor_lease.renew_every.filter(|_| self.base.service.features().has_sessions);
-        let retry = self.setting("retry_every", Some(self.successor.usage.retry_every));
-        retry.or_else(|| self.setting("renew_every", Some(heartbeat?)))
+        if let Some(name) = self.setting("retry_every", Some(self.successor.usage.retry_every)) {
+            return Some(name);
+        }
+        // A client with a session also hears from the server at each heartbeat.
+        let has_sessions = self.base.service.features().has_sessions;
+        let heartbeat = self.successor_lease.renew_every.filter(|_| has_sessions)?;
+        self.setting("renew_every", Some(heartbeat))
     }
 
+    /// Explains a failover that takes `time` after the holder has released the lock.
     fn explain_release(&self, time: Duration) -> String {
         let start = format!(
             "The {} releases the lock, and a {}",
@@ -101,14 +105,15 @@ impl Pair<'_> {
         format!("{start} notices at its next request{}.", aside(self.retry_setting()))
     }
 
-    /// Splits the displayed failover time into the settings that it consists of and a remainder.
+    /// Splits the displayed failover time into the settings that it consists of and a remainder:
+    /// "15 s of `LeaseDuration`, plus up to 4 s until a standby notices."
     fn explain_expiry(&self, time: Duration, alone: &Watch) -> String {
         let total = AvailabilityMetric::Failover.round(time);
         let features = self.base.service.features();
         let ttl = self.awaited_ttl().unwrap_or_default();
         let lifetime = if features.doubles_ttl { ttl.times(2) } else { ttl };
+        // The lock delay, for which some services keep an expired lock unavailable.
         let delay = features.capped_setting.map_or(Duration::ZERO, |capped| capped.effective);
-        let delay_name = self.lock_delay_name();
         let fixed = lifetime + delay;
         let rest = total.saturating_sub(fixed);
 
@@ -117,28 +122,20 @@ impl Pair<'_> {
             && self.has_true_clocks()
             && [ttl, delay, rest].into_iter().all(is_exact);
         if !adds_up {
-            let then = delay_name.map(|name| format!(", and then for the {name}"));
-            let clocks = if self.has_true_clocks() { "" } else { ", on clocks that disagree" };
-            return format!(
-                "A {} waits for {}{}{clocks}.",
-                self.successor_noun(),
-                self.lifetime(),
-                then.unwrap_or_default()
-            );
+            return self.explain_expiry_without_sum();
         }
 
+        let factor = if features.doubles_ttl { "Twice the " } else { "" };
         let is_adjusted = self.base.service.granted_ttl(self.lease.ttl) != self.lease.ttl;
-        let mut text = format!(
-            "{}{} of {}{}",
-            if features.doubles_ttl { "Twice the " } else { "" },
-            amount(ttl),
-            self.ttl_name(),
-            if is_adjusted { " as granted" } else { "" }
-        );
-        if let Some(name) = delay_name {
+        let remark = if is_adjusted { " as granted" } else { "" };
+        let mut text = format!("{factor}{} of {}{remark}", amount(ttl), self.ttl_name());
+        if let Some(name) = self.lock_delay_name() {
             text += &format!(", plus {} of {name}", amount(delay));
         }
+
         if rest > Duration::ZERO {
+            // The server accounts for the time from the end of the lease until it frees the lock.
+            // The successor accounts for the remainder.
             let scan = match (alone.stopped_at, alone.freed) {
                 (Some(stopped_at), Some(freed)) if freed.by == GrantEnd::Expiry => {
                     freed.at.since(stopped_at).saturating_sub(lifetime)
@@ -151,9 +148,18 @@ impl Pair<'_> {
         text + "."
     }
 
+    /// Names what a successor waits for, without claiming that the parts add up.
+    fn explain_expiry_without_sum(&self) -> String {
+        let successor = self.successor_noun();
+        let delay = self.lock_delay_name().map(|name| format!(", and then for the {name}"));
+        let clocks = if self.has_true_clocks() { "" } else { ", on clocks that disagree" };
+        format!("A {successor} waits for {}{}{clocks}.", self.lifetime(), delay.unwrap_or_default())
+    }
+
     /// Returns the name of the setting that keeps an expired lock unavailable, unless it is zero.
     fn lock_delay_name(&self) -> Option<String> {
         let service = &self.base.service;
+        // The only setting that a lock service caps is its lock delay.
         let CappedSetting { key, effective: delay } = service.features().capped_setting?;
         (delay > Duration::ZERO).then(|| match service.setting_name(key) {
             Some(name) => format!("`{name}`"),
@@ -208,6 +214,7 @@ impl Pair<'_> {
         }
     }
 
+    /// Explains why waiting does not free the lock.
     fn explain_no_expiry(&self) -> String {
         if self.holder_lease_expires() {
             return "The lock is not freed when its lease ends.".to_owned();
@@ -234,6 +241,7 @@ impl Pair<'_> {
         )
     }
 
+    /// Explains that each successor gives up after `patience`, before the lease has expired.
     pub(in crate::analysis::availability::lock) fn explain_abandoned(
         &self,
         metric: AvailabilityMetric,
@@ -253,8 +261,10 @@ impl Pair<'_> {
         }
     }
 
+    /// Explains why the lock stays held for good after `mishap`.
     pub(in crate::analysis::availability::lock) fn explain_stuck(&self, mishap: Mishap) -> Wording {
         let holder = self.holder_noun();
+        // A lock with a TTL can also get stuck, if a client keeps renewing it by mistake.
         let renews = self.ttl.is_some() && self.lease.renew_every.is_some();
         let condition = match mishap {
             Mishap::Crash => format!("the {holder} crashes"),
@@ -307,6 +317,7 @@ impl Pair<'_> {
         Wording { sentence, consequence: format!("If {condition}, {UNTIL_AN_OPERATOR}.") }
     }
 
+    /// Explains why no single fault leaves the lock stuck.
     pub(in crate::analysis::availability::lock) fn explain_recovery(&self) -> Wording {
         let sentence = if self.ttl.is_some() || self.idle_timeout().is_some() {
             format!("An abandoned lock can be taken after {}.", self.lifetime())

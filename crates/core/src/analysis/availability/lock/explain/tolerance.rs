@@ -10,7 +10,8 @@ use crate::sim::protocol::{CountedFrom, GrantEnd, LossSignal};
 use crate::sim::time::Duration;
 
 impl Pair<'_> {
-    /// Explains a finite tolerance. `partition` is the tolerance without restarts, if it is longer.
+    /// Explains a finite tolerance of `time`, beyond which `disruption` leads to `failure`.
+    /// `partition` is the tolerance without restarts, if it is longer.
     pub(in crate::analysis::availability::lock) fn explain_tolerance(
         &self,
         disruption: Disruption,
@@ -19,57 +20,61 @@ impl Pair<'_> {
         partition: Option<Duration>,
     ) -> Wording {
         let Failure { loss, was_denied, .. } = failure;
-        let holder = self.holder_noun();
         let server = self.server();
         let rounded = |time| AvailabilityMetric::OutageTolerance.format(time);
+        let fails_at_any_restart = disruption == Disruption::Restart && time == Duration::ZERO;
 
         let length = match time {
             Duration::ZERO => "even briefly".to_owned(),
             _ => format!("for more than {}", rounded(time)),
         };
         let condition = match disruption {
-            Disruption::Restart if time == Duration::ZERO => {
+            Disruption::Restart if fails_at_any_restart => {
                 format!("{server} restarts, however briefly")
             }
             Disruption::Restart => format!("{server} is down {length}"),
             Disruption::Partition => format!("{server} is unreachable {length}"),
             Disruption::Pause | Disruption::None => format!("it pauses {length}"),
         };
-
-        let fails_at_any_restart = disruption == Disruption::Restart && time == Duration::ZERO;
-        let mut sentence = match loss {
-            Loss::StepDown(
-                LossSignal::Silence | LossSignal::WatchFailed | LossSignal::Disconnected,
-            ) if fails_at_any_restart => {
-                format!(
-                    "The {holder} gives up when its connection closes{}.",
-                    aside(self.switch("on_doubt"))
-                )
-            }
-            Loss::Ended(GrantEnd::Disconnected | GrantEnd::StateLost) if fails_at_any_restart => {
-                format!("A restart of {server} releases the lock.")
-            }
-            Loss::StepDown(LossSignal::RenewalDenied) | Loss::Takeover
-                if was_denied
-                    && self.has_client_side_expiry
-                    && disruption == Disruption::Partition =>
-            {
-                let timeout =
-                    aside(self.setting("request_timeout", self.lease.retry.request_timeout));
-                format!("If a renewal takes effect but times out{timeout}, the next one is denied.")
-            }
-            Loss::Ended(_) | Loss::Takeover if fails_at_any_restart => {
-                format!("A refused renewal is retried too late for {}.", self.lifetime())
-            }
-            _ => self.explain_loss(disruption, loss),
-        };
-        if let Some(partition) = partition.filter(|_| fails_at_any_restart) {
-            sentence += &format!(" If the server stays up, the limit is {}.", rounded(partition));
-        }
-
         let verb =
             if matches!(loss, Loss::StepDown(_)) { "steps down" } else { "can lose the lock" };
-        Wording { sentence, consequence: format!("The {holder} {verb} if {condition}.") }
+        let consequence = format!("The {} {verb} if {condition}.", self.holder_noun());
+
+        let missed_own_renewal = was_denied
+            && self.has_client_side_expiry
+            && disruption == Disruption::Partition
+            && matches!(loss, Loss::StepDown(LossSignal::RenewalDenied) | Loss::Takeover);
+        let mut sentence = if fails_at_any_restart {
+            self.explain_loss_at_restart(loss)
+        } else if missed_own_renewal {
+            let timeout = aside(self.setting("request_timeout", self.lease.retry.request_timeout));
+            format!("If a renewal takes effect but times out{timeout}, the next one is denied.")
+        } else {
+            self.explain_loss(disruption, loss)
+        };
+        if fails_at_any_restart && let Some(partition) = partition {
+            sentence += &format!(" If the server stays up, the limit is {}.", rounded(partition));
+        }
+        Wording { sentence, consequence }
+    }
+
+    /// Explains why even the briefest restart of the lock service costs the lease.
+    fn explain_loss_at_restart(&self, loss: Loss) -> String {
+        match loss {
+            Loss::StepDown(
+                LossSignal::Silence | LossSignal::WatchFailed | LossSignal::Disconnected,
+            ) => {
+                let switch = aside(self.switch("on_doubt"));
+                format!("The {} gives up when its connection closes{switch}.", self.holder_noun())
+            }
+            Loss::StepDown(_) => self.explain_loss(Disruption::Restart, loss),
+            Loss::Ended(GrantEnd::Disconnected | GrantEnd::StateLost) => {
+                format!("A restart of {} releases the lock.", self.server())
+            }
+            Loss::Ended(_) | Loss::Takeover => {
+                format!("A refused renewal is retried too late for {}.", self.lifetime())
+            }
+        }
     }
 
     /// Names the limit that a disruption runs into.
@@ -131,6 +136,7 @@ impl Pair<'_> {
     pub(in crate::analysis::availability::lock) fn explain_calm_loss(&self, loss: Loss) -> Wording {
         let work = self.holder.usage.busy_for;
         let lifetime = self.idle_timeout().or(self.ttl);
+        // Whether `time` and the messages around it outlast the lease.
         let exceeds = |time: Duration| {
             let messages = self.holder.round_trip().times(2);
             lifetime.is_some_and(|lifetime| time + messages >= lifetime)
@@ -156,6 +162,7 @@ impl Pair<'_> {
         self.without_fault(sentence)
     }
 
+    /// Explains that the job exceeds the work limit, which is the longest time without polling.
     pub(in crate::analysis::availability::lock) fn explain_overwork(
         &self,
         limit: Duration,
@@ -170,6 +177,8 @@ impl Pair<'_> {
         )
     }
 
+    /// Returns the wording for a lease that is lost without any fault, for the reason in
+    /// `sentence`.
     fn without_fault(&self, sentence: String) -> Wording {
         let consequence =
             format!("The {} can lose the lock even without a fault.", self.holder_noun());
@@ -211,6 +220,7 @@ impl Pair<'_> {
         format!("{sentence} A write that waits for {} exceeds {name}.", amount(slack))
     }
 
+    /// Explains why the holder survives an outage or a pause of any length.
     pub(in crate::analysis::availability::lock) fn explain_unlimited(
         &self,
         metric: AvailabilityMetric,
