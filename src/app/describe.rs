@@ -3,7 +3,7 @@
 use crate::app::edit::{MessageEdit, PauseEdit};
 use leaseline::Run;
 use leaseline::model::resource::Check;
-use leaseline::scenario::PauseCause;
+use leaseline::scenario::{PauseCause, parse_duration};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
 use leaseline::sim::protocol::{MessageName, RequestKind};
@@ -31,10 +31,13 @@ pub(crate) fn clock_reading(local: LocalTime, at: Instant) -> ClockText {
     let sign = if micros < 0 { "−" } else { "" };
     let time = format!("{sign}{}", duration(Duration::from_micros(micros.unsigned_abs())));
 
-    let ahead = micros - LocalTime::from_micros(at.micros() as i64).micros();
+    let ahead = micros - at.micros() as i64;
     let distance = duration(Duration::from_micros(ahead.unsigned_abs()));
-    let offset =
-        (ahead != 0).then(|| format!("{distance} {}", if ahead > 0 { "ahead" } else { "behind" }));
+    let offset = match ahead {
+        0 => None,
+        1.. => Some(format!("{distance} ahead")),
+        ..0 => Some(format!("{distance} behind")),
+    };
     ClockText { time, offset }
 }
 
@@ -53,6 +56,16 @@ pub(crate) fn default_value(value: SettingValue) -> String {
     match value {
         SettingValue::Duration(duration) => format!("default {} s", format_seconds(duration)),
         value => format!("default {value}"),
+    }
+}
+
+/// Parses what the user typed into a field for a duration: a bare number of seconds, such as "4,2",
+/// or a duration with units, such as "1m 30s". The error is the file format's message.
+pub(crate) fn parse_duration_input(text: &str) -> Result<Duration, String> {
+    match parse_seconds(text) {
+        Some(duration) => Ok(duration),
+        // The file format allows no spaces.
+        None => parse_duration(&text.replace(' ', "")),
     }
 }
 
@@ -124,7 +137,8 @@ pub(crate) fn checks(checks: &[Check]) -> String {
     list(&names)
 }
 
-/// Formats a resource's contents: its number if it holds one, and otherwise a list literal.
+/// Formats a resource's contents: its number if it holds one, and otherwise a list literal. A
+/// number that differs from the expected balance is followed by that balance.
 pub(crate) fn contents(run: &Run, resource: ProcessId, at: Instant) -> String {
     const MAX_VALUES: usize = 50;
     let history = &run.report.history;
@@ -167,11 +181,6 @@ pub(crate) fn pause_edit(edit: &PauseEdit, time: TimeFormat) -> String {
         PauseEdit::StopsClock(Some(true)) => "stops the clock".to_owned(),
         PauseEdit::StopsClock(Some(false)) => "lets the clock run".to_owned(),
     }
-}
-
-/// Parses a number of seconds, or a duration in the file format's syntax, such as "1m30s".
-pub(crate) fn parse_typed_duration(text: &str) -> Option<Duration> {
-    parse_seconds(text).or_else(|| leaseline::scenario::parse_duration(&text.replace(' ', "")).ok())
 }
 
 #[cfg(test)]

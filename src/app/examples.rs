@@ -1,8 +1,9 @@
 //! The entries of the Examples page: the gallery, and the incidents that the site lists.
 
 use crate::app::Command;
-use leaseline::course::gallery::gallery;
-use leaseline::scenario::{Document, Scenario, link};
+use leaseline::course::gallery::{Entry, gallery};
+use leaseline::scenario::link::{self, LinkError};
+use leaseline::scenario::{Document, Scenario};
 use leaseline::sim::sort::SortCompact as _;
 use serde_json::Value;
 use std::rc::Rc;
@@ -25,42 +26,51 @@ pub(crate) struct Example {
 
 impl Example {
     /// Returns the gallery's scenarios in their order.
+    ///
+    /// Panics if one is invalid. They are compiled into the program, and a test parses them all.
     pub(crate) fn gallery() -> Vec<Rc<Self>> {
-        let examples = gallery().iter().filter_map(|entry| {
-            // A test checks that every entry is valid.
-            let document = Document::parse(entry.json).ok()?;
-            Some(Rc::new(Self {
-                group: entry.group.to_owned(),
-                id: entry.name.to_owned(),
-                url: format!("?scenario={}", entry.name),
-                command: Command::SelectScenario(entry.name.to_owned()),
-                text: searchable_text(&document, &[entry.group, entry.name]),
-                scenario: Rc::new(document.scenario),
-            }))
-        });
-        examples.collect()
+        gallery().iter().map(|entry| Rc::new(Self::from_gallery(entry))).collect()
     }
 
-    /// Parses a JSON array of scenario files, and groups them by lock service. Returns `None` if
-    /// any of them is invalid.
-    pub(crate) fn incidents(json: &str) -> Option<Vec<Rc<Self>>> {
-        let files: Vec<Value> = serde_json::from_str(json).ok()?;
-        let examples = files.into_iter().zip(1..).map(|(file, number): (Value, usize)| {
-            let command = Command::Load(file.to_string());
-            let document = Document::from_value(file).ok()?;
-            let group = format!("Incidents with {}", system_name(&document.scenario));
-            Some(Rc::new(Self {
-                id: format!("incident-{number}"),
-                url: format!("./#{}", link::encode(&document.scenario).ok()?),
-                command,
-                text: searchable_text(&document, &[&group]),
-                group,
-                scenario: Rc::new(document.scenario),
-            }))
-        });
-        let mut examples: Vec<_> = examples.collect::<Option<_>>()?;
+    fn from_gallery(entry: &Entry) -> Self {
+        let document = Document::parse(entry.json).expect("gallery scenarios are valid");
+        Self {
+            group: entry.group.to_owned(),
+            id: entry.name.to_owned(),
+            url: format!("?scenario={}", entry.name),
+            command: Command::SelectScenario(entry.name.to_owned()),
+            text: searchable_text(&document, &[entry.group, entry.name]),
+            scenario: Rc::new(document.scenario),
+        }
+    }
+
+    /// Parses a JSON array of scenario files, and groups them by lock service. Fails if any of
+    /// them is invalid or too large for a link.
+    pub(crate) fn incidents(json: &str) -> Result<Vec<Rc<Self>>, String> {
+        let files: Vec<Value> = serde_json::from_str(json).map_err(|error| error.to_string())?;
+        let mut examples = Vec::new();
+        for (index, file) in files.into_iter().enumerate() {
+            let number = index + 1;
+            let example = Self::from_incident(file, number)
+                .map_err(|error| format!("incident {number}: {error}"))?;
+            examples.push(Rc::new(example));
+        }
         examples.sort_compact_by_key(|example| example.group.to_lowercase());
-        Some(examples)
+        Ok(examples)
+    }
+
+    fn from_incident(file: Value, number: usize) -> Result<Self, LinkError> {
+        let command = Command::Load(file.to_string());
+        let document = Document::from_value(file)?;
+        let group = format!("Incidents with {}", system_name(&document.scenario));
+        Ok(Self {
+            id: format!("incident-{number}"),
+            url: format!("./#{}", link::encode(&document.scenario)?),
+            command,
+            text: searchable_text(&document, &[&group]),
+            group,
+            scenario: Rc::new(document.scenario),
+        })
     }
 
     /// Returns whether the example mentions every word of `query`, in any case.
@@ -85,7 +95,6 @@ fn searchable_text(document: &Document, keywords: &[&str]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::model::service::System;
 
     #[test]
     fn a_search_needs_every_word_in_any_case() {
@@ -104,11 +113,17 @@ mod tests {
                     "clients":[{{"name":"A","steps":[]}}]}}"#
             )
         };
-        let one = System::ALL[1];
-        let other = System::ALL[2];
-        let json = format!("[{}]", [one.keyword, other.keyword, one.keyword].map(file).join(","));
+        let json = format!("[{}]", ["redis", "database", "redis"].map(file).join(","));
         let incidents = Example::incidents(&json).unwrap();
-        assert_eq!(incidents.chunk_by(|first, next| first.group == next.group).count(), 2);
-        assert_eq!(Example::incidents("<html>"), None);
+        assert_eq!(incidents.len(), 3);
+        let groups = incidents.chunk_by(|first, next| first.group == next.group);
+        assert_eq!(groups.count(), 2, "the two Redis incidents are adjacent");
+    }
+
+    #[test]
+    fn an_invalid_list_of_incidents_is_an_error() {
+        assert!(Example::incidents("<html>").is_err());
+        let error = Example::incidents("[7]").unwrap_err();
+        assert!(error.starts_with("incident 1: "), "{error}");
     }
 }

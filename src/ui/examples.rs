@@ -98,8 +98,9 @@ fn use_incidents() -> UseStateHandle<Incidents> {
         }
         let pending = Pending::start();
         spawn_local(async move {
-            let loaded =
-                web::fetch_text(INCIDENTS_URL).await.and_then(|json| Example::incidents(&json));
+            let loaded = web::fetch_text(INCIDENTS_URL).await.and_then(|json| {
+                web::ok_or_log("read the incidents", Example::incidents(&json).map_err(Into::into))
+            });
             setter.set(loaded.map_or(Incidents::Failed, Incidents::Loaded));
             drop(pending);
         });

@@ -1,5 +1,8 @@
 //! Controls: handles and switches that are bound to values of the scenario.
 //!
+//! A *slider* is a value that can be dragged, with its limits and the JSON Pointer that locates it
+//! in the scenario. The drawing shows it as a *knob*. Times are in microseconds.
+//!
 //! A lesson's task declares its controls. The playground offers those that belong to what
 //! is drawn or selected.
 
@@ -11,7 +14,6 @@ use crate::app::edit::EditError;
 use crate::app::{Command, Edit, Path, Selection, ShownScenario, ValueEdit};
 use leaseline::model::resource::Check;
 use leaseline::scenario::{Changes, Control, Keyword, Scenario, parse_duration};
-use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{ClockKind, GrantEnd, InFlight, LossDetection, Note, OnLoss};
 use leaseline::sim::time::{HORIZON, Offset};
 use leaseline_draw::view::control::{Complement, ENDLESS, Slider, Target};
@@ -52,18 +54,24 @@ pub(crate) fn has_handle(control: &Control, shown: &ShownScenario) -> bool {
 pub(crate) fn sliders(controls: &[Control], shown: &ShownScenario) -> Vec<Slider> {
     let mut sliders = Vec::<Slider>::new();
     for slider in controls.iter().filter_map(|control| declared_slider(control, shown)) {
-        match sliders.last_mut().filter(|last| surround_a_step(last, &slider)) {
-            Some(first) => {
-                // The sum stays the same, so the limits of the second value also limit the first.
-                let sum = first.value + slider.value;
-                first.min = first.min.max(sum - slider.max.unwrap_or(sum));
-                first.max = Some(first.max.unwrap_or(sum).min(sum - slider.min));
-                first.complement = Some(Complement { pointer: slider.pointer, sum });
-            }
-            None => sliders.push(slider),
+        match sliders.last_mut() {
+            Some(previous) if surround_a_step(previous, &slider) => couple(previous, slider),
+            _ => sliders.push(slider),
         }
     }
     sliders
+}
+
+/// Makes `first` shrink the value of `second` by as much as its own value grows.
+fn couple(first: &mut Slider, second: Slider) {
+    // The sum stays the same, so the limits of the second value also limit the first.
+    let sum = first.value + second.value;
+    let value_at_second_max = sum - second.max.unwrap_or(sum);
+    let value_at_second_min = sum - second.min;
+
+    first.min = first.min.max(value_at_second_max);
+    first.max = Some(first.max.unwrap_or(sum).min(value_at_second_min));
+    first.complement = Some(Complement { pointer: second.pointer, sum });
 }
 
 /// Returns `true` if two sliders set the work right before and right after the same step.
@@ -118,13 +126,13 @@ pub(crate) fn playground_sliders(
     let pointers = playground_pointers(shown, selected);
     let mut sliders: Vec<_> =
         pointers.iter().filter_map(|pointer| slider(pointer, shown)).collect();
-    if let Some(shared_ttl) = sliders.first().filter(|slider| slider.pointer == "/service/ttl") {
+    if let Some(shared_ttl) = sliders.iter().find(|slider| slider.pointer == "/service/ttl") {
         sliders.extend(other_lease_ends(shown, shared_ttl));
     }
     sliders
 }
 
-/// Returns the JSON Pointers of the values that can have a slider. The service's TTL comes first.
+/// Returns the JSON Pointers of the values that can have a slider.
 fn playground_pointers(shown: &ShownScenario, selected: Option<Selection>) -> Vec<String> {
     let scenario = &shown.scenario;
     let mut pointers = Vec::new();
@@ -180,6 +188,7 @@ fn lease_keys_in_use(shown: &ShownScenario, client: usize) -> Vec<&'static str> 
     let overrides = &shown.scenario.clients[client].lease;
     let history = &shown.run().report.history.clients[client];
 
+    // An inherited renewal interval matters only if the first lease is held long enough to renew.
     let hold_time = history.beliefs.first().map(|belief| belief.range.duration());
     let renews = overrides.renew_every.is_some() || lease.renew_every < hold_time;
 
@@ -202,18 +211,23 @@ fn lease_keys_in_use(shown: &ShownScenario, client: usize) -> Vec<&'static str> 
 }
 
 /// Returns a copy of the shared TTL's slider for each other client whose first lease expires.
-fn other_lease_ends(shown: &ShownScenario, first: &Slider) -> Vec<Slider> {
+fn other_lease_ends(shown: &ShownScenario, shared_ttl: &Slider) -> Vec<Slider> {
     let grants = &shown.run().report.history.grants;
-    let expires = |client: &ProcessId| {
-        let grant = grants.iter().find(|grant| grant.client == *client);
-        let inherits_ttl = shown.scenario.clients[client.index()].lease.ttl.is_none();
-        inherits_ttl && grant.is_some_and(|grant| grant.end_cause() == Some(GrantEnd::Expiry))
-    };
-    let clients = shown.plan().run_info.clients().filter(expires);
-    let targets = clients.map(Target::Ttl).filter(|target| *target != first.target);
-    // These ends are often near the end of the axis, which must not mean "never expires" here.
+    // A slider without a maximum takes the end of the axis to mean "never expires". These knobs
+    // often sit near there, so they need a maximum.
     let max = Some(HORIZON.micros() as i64);
-    targets.map(|target| Slider { target, max, ..first.clone() }).collect()
+
+    let mut copies = Vec::new();
+    for client in shown.plan().run_info.clients() {
+        let inherits_ttl = shown.scenario.clients[client.index()].lease.ttl.is_none();
+        let first_grant = grants.iter().find(|grant| grant.client == client);
+        let expires = first_grant.is_some_and(|grant| grant.end_cause() == Some(GrantEnd::Expiry));
+        let target = Target::Ttl(client);
+        if inherits_ttl && expires && target != shared_ttl.target {
+            copies.push(Slider { target, max, ..shared_ttl.clone() });
+        }
+    }
+    copies
 }
 
 /// Returns the edit that moves the controls' handles a `fraction` of the way, from 0 to 1, between
@@ -229,13 +243,22 @@ pub(crate) fn interpolate_controls(
     let until = from.plan().until().micros() as i64;
     let position = |slider: &Slider| if slider.value == ENDLESS { until } else { slider.value };
 
-    let moved = sliders(controls, to).into_iter().filter_map(|end| {
-        let start = starts.iter().find(|start| start.pointer == end.pointer)?;
-        let covered = ((position(&end) - position(start)) as f64 * fraction) as i64;
-        let partway = end.snapped(position(start) + covered, Precision::Normal);
-        (start.value != end.value).then_some(if fraction < 1.0 { partway } else { end })
-    });
-    Edit::Sliders(moved.collect())
+    let mut moved = Vec::new();
+    for end in sliders(controls, to) {
+        let Some(start) = starts.iter().find(|start| start.pointer == end.pointer) else {
+            continue;
+        };
+        if start.value == end.value {
+            continue;
+        }
+        if fraction < 1.0 {
+            let covered = ((position(&end) - position(start)) as f64 * fraction) as i64;
+            moved.push(end.snapped(position(start) + covered, Precision::Normal));
+        } else {
+            moved.push(end);
+        }
+    }
+    Edit::Sliders(moved)
 }
 
 /// Writes a slider's value into the scenario.
@@ -245,12 +268,15 @@ pub(super) fn apply(slider: &Slider, scenario: &mut Scenario) -> Result<(), Edit
         set_value(scenario, pointer, remainder.to_string().into())?;
     }
     let value = match slider.target {
+        // The file holds rates as numbers, and every other value as a string.
         Target::ClockRate(_) | Target::Allowance => Value::from(slider.value),
         _ => slider.file_value().into(),
     };
     set_value(scenario, &slider.pointer, value)
 }
 
+/// Sets the value at `pointer`. If the scenario's preset has its own setting for that value, the
+/// preset's setting changes instead.
 fn set_value(scenario: &mut Scenario, pointer: &str, value: Value) -> Result<(), EditError> {
     let mut changed = Changes::single(pointer, value).apply(scenario)?;
     changed.fold_into_preset(scenario);
@@ -260,8 +286,13 @@ fn set_value(scenario: &mut Scenario, pointer: &str, value: Value) -> Result<(),
 
 /// Returns the playground's switches for the way a client handles the end of its lease.
 pub(crate) fn client_switches(shown: &ShownScenario, client: usize) -> Vec<Switch> {
-    let settings = shown.plan().clients.get(client).filter(|_| shown.scenario.group.is_none());
-    let Some(lease) = settings.map(|settings| settings.lease) else { return Vec::new() };
+    // The clients of a Raft group hold no lease.
+    if shown.scenario.group.is_some() {
+        return Vec::new();
+    }
+    let Some(settings) = shown.plan().clients.get(client) else { return Vec::new() };
+    let lease = settings.lease;
+
     let path = Path::default().key("clients").item(client).key("lease");
     let clocks = [("time of day", ClockKind::Wall), ("monotonic", ClockKind::Monotonic)];
     let reactions =

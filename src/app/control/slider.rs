@@ -1,8 +1,12 @@
-//! Resolves a JSON Pointer to a value that has a handle in the drawing.
+//! Resolves a JSON Pointer to a slider: a value of the scenario that has a knob in the drawing.
+//!
+//! The pointer is split into keys, and each level of the scenario matches its own. For example,
+//! `/clients/0/pauses/1/for` goes through [`Resolver::client`] and then [`Resolver::pause`].
+//! `None` always means that the value has no knob, because it does not exist or is not drawn.
 
 use crate::app::edit::{FaultTime, fault_time, is_same_message};
 use crate::app::{PPM_PER_PERCENT, RateSetting, ShownScenario};
-use leaseline::scenario::{Action, Fault, step_path};
+use leaseline::scenario::{Action, Client, Fault, step_path};
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::capitalized;
@@ -23,8 +27,9 @@ pub(super) fn slider(pointer: &str, shown: &ShownScenario) -> Option<Slider> {
             let name = shown.scenario.service.setting_name("ttl").unwrap_or("Lease end");
             Some(resolver.duration_slider(name.to_owned(), target, shown.ttl().duration()))
         }
-        ["clients", client, rest @ ..] => {
-            resolver.client(info.clients().nth(parse_index(client)?)?, rest)
+        ["clients", index, rest @ ..] => {
+            let client = info.clients().nth(parse_index(index)?)?;
+            resolver.client(client, rest)
         }
         ["group", "drift_allowance_ppm"] => {
             let ppm = info.group.as_ref()?.drift_allowance_ppm.into();
@@ -66,26 +71,34 @@ struct Resolver<'a> {
 }
 
 impl Resolver<'_> {
-    /// Creates a slider for an instant, or for a duration that may be zero.
-    fn time_slider(&self, name: String, target: Target, micros: u64) -> Slider {
+    /// Creates a slider that runs from zero to the end of the drawing, in steps that suit the
+    /// length of the run. The other kinds of slider adjust its limits.
+    fn base_slider(&self, name: String, target: Target, value: i64) -> Slider {
         let pointer = self.pointer.to_owned();
-        let value = micros as i64;
         let step = default_tick(self.shown.plan().until()).micros() as i64;
         Slider { pointer, name, target, value, min: 0, max: None, step, complement: None }
     }
 
-    /// Creates a slider for a duration that cannot be zero. `None` means forever.
-    fn duration_slider(&self, name: String, target: Target, value: Option<Duration>) -> Slider {
-        let slider = self.time_slider(name, target, value.map_or(ENDLESS as u64, Duration::micros));
-        Slider { min: slider.step.min(slider.value), ..slider }
+    /// Creates a slider for an instant, or for a duration that may be zero.
+    fn time_slider(&self, name: String, target: Target, micros: u64) -> Slider {
+        self.base_slider(name, target, micros as i64)
     }
 
+    /// Creates a slider for a duration that cannot be zero. `None` means forever.
+    fn duration_slider(&self, name: String, target: Target, duration: Option<Duration>) -> Slider {
+        let value = duration.map_or(ENDLESS, |duration| duration.micros() as i64);
+        let slider = self.base_slider(name, target, value);
+        // The minimum is one step, unless the value is already shorter.
+        Slider { min: slider.step.min(value), ..slider }
+    }
+
+    /// Creates a slider for a rate in parts per million, which moves in whole percents.
     fn rate_slider(&self, name: String, target: Target, setting: RateSetting, ppm: i64) -> Slider {
         let percents = setting.percent_range();
         let step = i64::from(PPM_PER_PERCENT);
         let min = i64::from(*percents.start()) * step;
         let max = Some(i64::from(*percents.end()) * step);
-        Slider { value: ppm, min, max, step, ..self.time_slider(name, target, 0) }
+        Slider { min, max, step, ..self.base_slider(name, target, ppm) }
     }
 
     fn client(&self, id: ProcessId, keys: &[&str]) -> Option<Slider> {
@@ -98,38 +111,46 @@ impl Resolver<'_> {
             ["lease", "ttl"] => {
                 self.duration_slider(name("Lease end"), Target::Ttl(id), lease.ttl.duration())
             }
-            ["lease", "renew_every"] => self.duration_slider(
-                name(self.shown.scenario.service.setting_name("renew_every").unwrap_or("Renewals")),
-                Target::Renewal(id),
-                Some(lease.renew_every?),
-            ),
+            ["lease", "renew_every"] => {
+                let service = &self.shown.scenario.service;
+                let noun = service.setting_name("renew_every").unwrap_or("Renewals");
+                let interval = lease.renew_every?;
+                self.duration_slider(name(noun), Target::Renewal(id), Some(interval))
+            }
             ["lease", "safety_margin"] => {
                 let margin = lease.deadline.safety_margin.micros();
                 let slider = self.time_slider(name("Deadline"), Target::Margin(id), margin);
-                let max = (lease.ttl.duration()?.micros() as i64 - slider.step).max(0);
-                Slider { max: Some(max), ..slider }
+                // The margin must leave at least one step of the lease to work in.
+                let ttl = lease.ttl.duration()?.micros() as i64;
+                Slider { max: Some((ttl - slider.step).max(0)), ..slider }
             }
             ["clock", "steps", index, "by"] => {
-                let step = client.clock.steps.get(parse_index(index)?)?;
-                let slider =
-                    self.time_slider(name("Clock step"), Target::ClockStep(id, step.at), 0);
-                let value = step.by.micros();
+                let jump = client.clock.steps.get(parse_index(index)?)?;
+                let target = Target::ClockStep(id, jump.at);
+                let slider = self.base_slider(name("Clock step"), target, jump.by.micros());
                 // A drag can set the clock back as far as the start of the run.
-                Slider { value, min: value.min(-(step.at.micros() as i64)), ..slider }
+                let back_to_start = -(jump.at.micros() as i64);
+                Slider { min: slider.value.min(back_to_start), ..slider }
             }
-            ["steps", index, "work"] => {
-                let index = parse_index(index)?;
-                let Action::Work(work) = client.steps.get(index)?.action else { return None };
-                // The knob sits on the first step after the work, and is named after it.
-                let mut steps = plan.run_info.steps[id.index()].iter().zip((0..).map(StepId));
-                let (info, next) = steps.find(|(_, step)| {
-                    step_path(client, *step).is_some_and(|path| path[0] > index)
-                })?;
-                let name = name(&capitalized(&info.kind.replace('_', " ")));
-                self.time_slider(name, Target::WorkBefore(id, next), work.micros())
-            }
+            ["steps", index, "work"] => self.work(id, client, parse_index(index)?)?,
             _ => return None,
         })
+    }
+
+    /// Returns the slider for the `work` step at `index` in a client's top-level steps. The knob
+    /// sits on the first step after the work, and is named after that step.
+    fn work(&self, id: ProcessId, client: &Client, index: usize) -> Option<Slider> {
+        let Action::Work(work) = client.steps.get(index)?.action else { return None };
+
+        // A `StepId` counts steps with loops unrolled. Its path starts with the top-level index.
+        let follows_work =
+            |step: &StepId| step_path(client, *step).is_some_and(|path| path[0] > index);
+        let unrolled = &self.shown.plan().run_info.steps[id.index()];
+        let next = (0..).map(StepId).take(unrolled.len()).find(follows_work)?;
+
+        let noun = capitalized(&unrolled[next.index()].kind.replace('_', " "));
+        let name = format!("{noun} of {}", client.name);
+        Some(self.time_slider(name, Target::WorkBefore(id, next), work.micros()))
     }
 
     fn pause(&self, process: ProcessId, index: usize, key: &str) -> Option<Slider> {
@@ -151,14 +172,7 @@ impl Resolver<'_> {
         let info = &self.shown.plan().run_info;
         let fault = self.shown.scenario.faults.get(index)?;
         if let (Fault::Delay { message, by }, ["delay", "by"]) = (fault, keys) {
-            let mut names = self.shown.run().report.history.messages.iter().map(|sent| sent.name);
-            let name = names
-                .find(|name| is_same_message(&name.format(info.name(name.client)), message))?;
-            return Some(self.time_slider(
-                format!("Arrival of {message}"),
-                Target::Delay(name),
-                by.micros(),
-            ));
+            return self.delay(message, *by);
         }
 
         let FaultTime { start, duration } = fault_time(fault)?;
@@ -174,6 +188,17 @@ impl Resolver<'_> {
         }
     }
 
+    /// Returns the slider for the delay of `message`, if the run sends that message.
+    fn delay(&self, message: &str, by: Duration) -> Option<Slider> {
+        let info = &self.shown.plan().run_info;
+        let sent = self.shown.run().report.history.messages.iter().find(|sent| {
+            let client = info.name(sent.name.client);
+            is_same_message(&sent.name.format(client), message)
+        })?;
+        let name = format!("Arrival of {message}");
+        Some(self.time_slider(name, Target::Delay(sent.name), by.micros()))
+    }
+
     fn resource(&self, index: usize, key: &str) -> Option<Slider> {
         let plan = self.shown.plan();
         let id = plan.run_info.resources().nth(index)?;
@@ -185,11 +210,8 @@ impl Resolver<'_> {
             }
             // A slider with two positions: 0 if only writes raise the fence, and 1 if reads do too.
             "fence_on" if plan.run_info.compares_tokens(id) => {
-                let slider = self.time_slider(
-                    name("Fence"),
-                    Target::Fence(id),
-                    settings.fence_on_reads.into(),
-                );
+                let position = i64::from(settings.fence_on_reads);
+                let slider = self.base_slider(name("Fence"), Target::Fence(id), position);
                 Some(Slider { max: Some(1), step: 1, ..slider })
             }
             _ => None,

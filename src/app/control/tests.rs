@@ -9,11 +9,15 @@ use leaseline_draw::view::{Layout, Scene, SceneOptions, SwitchSlot, ViewMode, px
 use serde_json::json;
 use std::rc::Rc;
 
+/// A drag, in seconds, that goes past the end of the drawing.
+const PAST_THE_END: f64 = 99.0;
+
 fn show(scenario: Scenario) -> ShownScenario {
     ShownScenario::new(Rc::new(scenario)).unwrap()
 }
 
 /// A reads, checks at 2.8 s and is paused from 4 s to 16 s. B reads at 11 s and writes at 14 s.
+/// The TTL is 10 s, and the run lasts 24 s. Each of the `changes` is a JSON Pointer and its value.
 fn bank(changes: &[(&str, Value)]) -> ShownScenario {
     let file = json!({
         "leaseline": 1, "until": "24s", "service": { "ttl": "10s" },
@@ -29,10 +33,11 @@ fn bank(changes: &[(&str, Value)]) -> ShownScenario {
                    { "delay": { "message": "B.write#1", "by": "0s" } },
                    { "at": "1s", "for": "2s", "partition": "B" }],
     });
-    let scenario = Document::from_value(file).unwrap().scenario;
-    show(changes.iter().fold(scenario, |scenario, (pointer, value)| {
-        Changes::single(*pointer, value.clone()).apply(&scenario).unwrap()
-    }))
+    let mut scenario = Document::from_value(file).unwrap().scenario;
+    for (pointer, value) in changes {
+        scenario = Changes::single(*pointer, value.clone()).apply(&scenario).unwrap();
+    }
+    show(scenario)
 }
 
 fn control(pointer: &str) -> Control {
@@ -44,6 +49,7 @@ fn scene(shown: &ShownScenario, sliders: &[Slider], emphasis: Emphasis) -> Scene
     Scene::with_options(shown.run(), &Layout::full(1000), options)
 }
 
+/// Returns the knob of the first control.
 fn knob(shown: &ShownScenario, controls: &[Control]) -> Knob {
     scene(shown, &sliders(controls, shown), Emphasis::Strong).knobs.remove(0)
 }
@@ -57,9 +63,10 @@ fn edited(shown: &ShownScenario, edit: &Edit) -> ShownScenario {
 /// Drags the first knob by a signed number of seconds.
 fn drag(shown: &ShownScenario, controls: &[Control], seconds: f64) -> ShownScenario {
     let frame = scene(shown, &[], Emphasis::Quiet).frame;
-    let second = frame.along(Instant::from_micros(1_000_000)) - frame.scale.start();
+    let pixels_per_second = frame.along(Instant::from_micros(1_000_000)) - frame.scale.start();
     let mut drag = KnobDrag::new(knob(shown, controls), 0.0);
-    let slider = drag.move_to(seconds * second.get(), Precision::Normal, &frame.scale).unwrap();
+    let pixels = seconds * pixels_per_second.get();
+    let slider = drag.move_to(pixels, Precision::Normal, &frame.scale).unwrap();
     edited(shown, &Edit::Sliders(vec![slider]))
 }
 
@@ -100,20 +107,23 @@ fn a_drag_sets_the_value_and_the_knob_follows_the_pointer() {
 #[test]
 fn the_far_end_is_endless_unless_there_is_a_maximum() {
     let shown = bank(&[("/resources/0/retention", json!("5s"))]);
-    for (pointer, endless, trimmed) in
+    // An endless knob sits at the end of the run, so dragging it back 4 s takes it to 20 s.
+    for (pointer, endless, dragged_back) in
         [("/service/ttl", json!("never"), "19.9s"), ("/resources/0/retention", Value::Null, "6s")]
     {
         let controls = [control(pointer)];
-        let after = drag(&shown, &controls, 99.0);
+        let after = drag(&shown, &controls, PAST_THE_END);
         assert_eq!(value(&after, pointer), endless);
-        assert_eq!(value(&drag(&after, &controls, -4.0), pointer), trimmed);
+        assert_eq!(value(&drag(&after, &controls, -4.0), pointer), dragged_back);
 
-        let longest = edited(&after, &Edit::Sliders(vec![knob(&after, &controls).stepped(-1)]));
+        // One press of an arrow key leaves the endless value, and one press returns to it.
+        let one_step_back = knob(&after, &controls).stepped(-1);
+        let longest = edited(&after, &Edit::Sliders(vec![one_step_back]));
         assert_ne!(value(&longest, pointer), endless);
         assert_eq!(knob(&longest, &controls).stepped(1).value, ENDLESS);
 
         let limited = [Control { max: Some(json!("8s")), ..control(pointer) }];
-        assert_eq!(value(&drag(&shown, &limited, 99.0), pointer), "8s");
+        assert_eq!(value(&drag(&shown, &limited, PAST_THE_END), pointer), "8s");
     }
 }
 
@@ -123,17 +133,22 @@ fn declared_steps_apply_to_drags_and_keys() {
     let pointer = "/clients/0/lease/safety_margin";
     let controls = [Control { step: Some(json!("1s")), ..control(pointer) }];
     assert_eq!(value(&drag(&shown, &controls, -1.7), pointer), "2s");
-    let values = [i64::MIN, 1, i64::MAX].map(|steps| knob(&shown, &controls).stepped(steps).value);
-    assert_eq!(values, [0, 1_000_000, 9_000_000]);
+
+    let micros_after = |steps| knob(&shown, &controls).stepped(steps).value;
+    assert_eq!(micros_after(1), 1_000_000);
+    assert_eq!(micros_after(i64::MIN), 0);
+    assert_eq!(micros_after(i64::MAX), 9_000_000, "the last whole second below the TTL");
 }
 
 #[test]
 fn a_step_slides_between_the_work_around_it() {
     let pointers = ["/clients/0/steps/2/work", "/clients/0/steps/4/work"];
-    let after = drag(&bank(&[]), &pointers.map(control), 99.0);
+    let after = drag(&bank(&[]), &pointers.map(control), PAST_THE_END);
     assert_eq!(pointers.map(|pointer| value(&after, pointer)), ["4.4s", "0s"]);
 }
 
+/// A rate's knob sits at the end of a bar that shows a timeout. A clock that is 30% fast finishes
+/// 1 s in 1 / 1.3 s, which is 0.231 s early.
 #[test]
 fn a_shorter_bar_means_a_higher_rate() {
     let shown = show(Scenario::clone(crate::app::page("leader-paused").scenario()));

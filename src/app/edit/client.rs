@@ -1,4 +1,6 @@
 //! Adds and removes clients.
+//!
+//! A new client is a copy of an existing one, its *model*, with a new name and a later start.
 
 use leaseline::scenario::{
     Action, Client, Clock, Cut, Fault, Link, ProcessName, Scenario, Step, Write,
@@ -6,7 +8,6 @@ use leaseline::scenario::{
 use leaseline::sim::time::{Duration, Instant};
 
 use crate::app::edit::operation::{for_each_write, writes};
-use crate::app::edit::program::message_mut;
 use crate::app::edit::{EditError, not_found};
 use crate::app::form::process_names;
 
@@ -23,26 +24,7 @@ pub(crate) fn new_client(scenario: &Scenario) -> Client {
     };
     let mut steps = model.steps.clone();
     steps.retain(|step| !matches!(step.action, Action::FenceOut { .. }));
-
-    // Clients that write the same thing do the same job. Otherwise each has data of its own.
-    let others = scenario.clients.iter().filter(|client| client.name != model.name);
-    let other_writes: Vec<&Write> = others.flat_map(|client| writes(&client.steps)).collect();
-    let personalize = |text: &mut String, is_shared: bool| {
-        let was_renamed = replace_name(text, &model.name, &name);
-        if !was_renamed && !is_shared && !text.is_empty() {
-            *text = format!("{text} ({name})");
-        }
-    };
-    let is_only_writer = other_writes.is_empty();
-    for_each_write(&mut steps, &mut |write| {
-        let shares_value = other_writes.iter().any(|other| other.value == write.value);
-        let shares_key =
-            other_writes.iter().any(|other| other.idempotency_key == write.idempotency_key);
-        personalize(&mut write.value, is_only_writer || shares_value);
-        if let Some(key) = &mut write.idempotency_key {
-            personalize(key, is_only_writer || shares_key);
-        }
-    });
+    personalize_writes(&mut steps, scenario, model, &name);
 
     let last_start = scenario.clients.iter().filter_map(|client| client.starts).max();
     let gap = if scenario.group.is_some() { RAFT_START_GAP } else { LOCK_START_GAP };
@@ -56,6 +38,33 @@ pub(crate) fn new_client(scenario: &Scenario) -> Client {
         steps,
         pauses: Vec::new(),
     }
+}
+
+/// Adapts the values and idempotency keys in `steps`, copied from `model`, to the client `name`.
+///
+/// A text that names the model is renamed: "B's data" becomes "C's data". A text that only the
+/// model writes, while others write their own, gets the name appended: "data (C)". Any other text
+/// stands for a job that the clients share, and stays as it is.
+fn personalize_writes(steps: &mut [Step], scenario: &Scenario, model: &Client, name: &str) {
+    let others = scenario.clients.iter().filter(|client| client.name != model.name);
+    let other_writes: Vec<&Write> = others.flat_map(|client| writes(&client.steps)).collect();
+    let is_only_writer = other_writes.is_empty();
+
+    let personalize = |text: &mut String, is_shared: bool| {
+        let was_renamed = replace_name(text, &model.name, name);
+        if !was_renamed && !is_shared && !text.is_empty() {
+            *text = format!("{text} ({name})");
+        }
+    };
+    for_each_write(steps, &mut |write| {
+        let shares_value = other_writes.iter().any(|other| other.value == write.value);
+        let shares_key =
+            other_writes.iter().any(|other| other.idempotency_key == write.idempotency_key);
+        personalize(&mut write.value, is_only_writer || shares_value);
+        if let Some(key) = &mut write.idempotency_key {
+            personalize(key, is_only_writer || shares_key);
+        }
+    });
 }
 
 /// Returns the client that a new one is modeled on.
@@ -73,17 +82,20 @@ fn model(scenario: &Scenario) -> Option<&Client> {
 /// Adds [`new_client`], with the same network links as its model.
 pub(super) fn add(scenario: &mut Scenario) {
     let client = new_client(scenario);
-    let model = model(scenario).map(|model| model.name.clone());
-    let is_model = |name: &ProcessName| Some(name) == model.as_ref();
-    let links = scenario.network.links.iter().filter(|link| link.between.iter().any(is_model));
+    if let Some(model) = model(scenario) {
+        let copies = copy_links(&scenario.network.links, &model.name, &client.name);
+        scenario.network.links.extend(copies);
+    }
+    scenario.clients.push(client);
+}
+
+/// Returns a copy of each link that ends at `old`, with `new` in its place.
+fn copy_links(links: &[Link], old: &ProcessName, new: &ProcessName) -> Vec<Link> {
     let copy = |link: &Link| {
-        let between =
-            link.between.clone().map(|end| if is_model(&end) { client.name.clone() } else { end });
+        let between = link.between.clone().map(|end| if end == *old { new.clone() } else { end });
         Link { between, ..*link }
     };
-    let copies: Vec<_> = links.map(copy).collect();
-    scenario.network.links.extend(copies);
-    scenario.clients.push(client);
+    links.iter().filter(|link| link.between.contains(old)).map(copy).collect()
 }
 
 /// Continues the clients' naming scheme: "worker-3" after "worker-2", and "C" for any third client.
@@ -99,7 +111,7 @@ fn next_name(scenario: &Scenario) -> String {
     let letters = ('A'..='Z').skip(scenario.clients.len()).map(String::from);
     let generic = (scenario.clients.len() + 1..).map(|number| format!("client-{number}"));
     let mut candidates = continued.chain(letters).chain(generic);
-    candidates.find(|name| !taken.contains(name)).unwrap_or_default()
+    candidates.find(|name| !taken.contains(name)).expect("`generic` never ends")
 }
 
 /// Replaces `old` with `new` if `text` starts or ends with that name, as "A's data" and "from A"
@@ -130,18 +142,8 @@ pub(super) fn remove(scenario: &mut Scenario, index: usize) -> Result<(), EditEr
     }
 
     let name = scenario.clients.remove(index).name;
-    let message_prefix = format!("{name}.");
     scenario.network.links.retain(|link| !link.between.contains(&name));
-    scenario.faults.retain_mut(|fault| match fault {
-        Fault::Partition { cut: Cut::Between(ends), .. } | Fault::Slow { between: ends, .. } => {
-            !ends.contains(&name)
-        }
-        Fault::Partition { cut: Cut::OneWay { from, to }, .. } => *from != name && *to != name,
-        Fault::Partition { cut: Cut::All(process), .. }
-        | Fault::Crash { process, .. }
-        | Fault::Shutdown { process, .. } => *process != name,
-        _ => message_mut(fault).is_none_or(|message| !message.starts_with(&message_prefix)),
-    });
+    scenario.faults.retain(|fault| !involves(fault, &name));
     for client in &mut scenario.clients {
         client.steps.retain(|step| match &step.action {
             Action::FenceOut { client: target, .. } => *target != name,
@@ -149,4 +151,22 @@ pub(super) fn remove(scenario: &mut Scenario, index: usize) -> Result<(), EditEr
         });
     }
     Ok(())
+}
+
+/// Returns whether a fault affects a client, one of its links or one of its messages.
+fn involves(fault: &Fault, client: &ProcessName) -> bool {
+    match fault {
+        Fault::Partition { cut: Cut::Between(ends), .. } | Fault::Slow { between: ends, .. } => {
+            ends.contains(client)
+        }
+        Fault::Partition { cut: Cut::OneWay { from, to }, .. } => from == client || to == client,
+        Fault::Partition { cut: Cut::All(process), .. }
+        | Fault::Crash { process, .. }
+        | Fault::Shutdown { process, .. } => process == client,
+        // A message's name starts with its client, as in `A.write#1`.
+        Fault::Delay { message, .. }
+        | Fault::Drop { message }
+        | Fault::Duplicate { message, .. } => message.starts_with(&format!("{client}.")),
+        Fault::Service { .. } | Fault::ForgetFence { .. } => false,
+    }
 }

@@ -42,6 +42,7 @@ pub(crate) fn fault_time(fault: &Fault) -> Option<FaultTime> {
 }
 
 impl FaultEdit {
+    /// Changes the fault at `index`. A message fault has no timing, so it stays as it is.
     pub(crate) fn apply(self, scenario: &mut Scenario, index: usize) -> Result<(), EditError> {
         let fault = scenario.faults.get_mut(index).ok_or_else(|| not_found("fault"))?;
         let (at, duration) = match fault {
@@ -72,9 +73,10 @@ fn set_clean(fault: &mut Fault, is_clean: bool) {
     if let Fault::Crash { process, restart_after, at }
     | Fault::Shutdown { process, restart_after, at } = fault.clone()
     {
-        *fault = match is_clean {
-            true => Fault::Shutdown { process, restart_after, at },
-            false => Fault::Crash { process, restart_after, at },
+        *fault = if is_clean {
+            Fault::Shutdown { process, restart_after, at }
+        } else {
+            Fault::Crash { process, restart_after, at }
         };
     }
 }

@@ -2,6 +2,9 @@
 //!
 //! A token check alone often rejects every write, or still loses updates. Turning fencing on
 //! therefore also sets up what the check relies on, or says why nothing can.
+//!
+//! A resource's *fence* is the highest token that it has seen; it rejects lower ones. The `targets`
+//! in this file are the indices of the resources that are to get a token check.
 
 use std::rc::Rc;
 
@@ -31,6 +34,7 @@ pub(crate) struct Alternative {
     pub scenario: Rc<Scenario>,
 }
 
+/// Returns a resource's checks. An omitted `check` counts as [`Check::None`].
 fn checks(resource: &Resource) -> &[Check] {
     resource.check.as_ref().map_or(&[Check::None], Checks::as_slice)
 }
@@ -61,17 +65,10 @@ pub(in crate::app) fn turn_off(scenario: &mut Scenario) {
 
 /// Returns the scenario with fencing on.
 pub(crate) fn turned_on(scenario: &Scenario) -> Result<Scenario, Refusal> {
-    let resources = &scenario.resources;
-    let mut targets: Vec<_> =
-        (0..resources.len()).filter(|index| is_unchecked(&resources[*index])).collect();
-    if targets.is_empty() && resources.iter().any(compares_tokens) {
+    if is_fenced(scenario) {
         return Ok(scenario.clone());
     }
-    // Every resource has some other check, so add the token check to all of them.
-    if targets.is_empty() && !resources.iter().any(|resource| is_external(scenario, resource)) {
-        targets.extend(0..resources.len());
-    }
-
+    let targets = targets(scenario);
     let fenced = if targets.is_empty() {
         Err(why_no_target(scenario))
     } else {
@@ -80,13 +77,23 @@ pub(crate) fn turned_on(scenario: &Scenario) -> Result<Scenario, Refusal> {
     fenced.map_err(|reason| Refusal { reason, alternative: alternative(scenario, &targets) })
 }
 
+/// Chooses the resources that get a token check: those without any check. If every resource has
+/// some other check, they all get the token check too, unless one of them is an external API.
+fn targets(scenario: &Scenario) -> Vec<usize> {
+    let resources = &scenario.resources;
+    let all = 0..resources.len();
+    let unchecked: Vec<_> = all.clone().filter(|index| is_unchecked(&resources[*index])).collect();
+    let has_external = resources.iter().any(|resource| is_external(scenario, resource));
+    if unchecked.is_empty() && !has_external { all.collect() } else { unchecked }
+}
+
 /// Returns whether a resource is an API that cannot compare tokens, though it may recognize keys.
 fn is_external(scenario: &Scenario, resource: &Resource) -> bool {
     let index = scenario.resources.iter().position(|other| other.name == resource.name);
     let has_effects =
         index.is_some_and(|index| scenario.resource_kind(index) == ResourceKind::Effects);
-    checks(resource).contains(&Check::External)
-        || has_effects && checks(resource) == [Check::IdempotencyKey]
+    let only_deduplicates = has_effects && checks(resource) == [Check::IdempotencyKey];
+    checks(resource).contains(&Check::External) || only_deduplicates
 }
 
 /// Explains why no resource can be given a token check.
@@ -143,8 +150,10 @@ fn with_fences(scenario: &Scenario, targets: &[usize]) -> Result<Scenario, Strin
     }
 
     if rejects_every_write(&fenced) {
-        // The fence may start above the tokens of a lock service that was chosen later.
-        targets.iter().for_each(|index| fenced.resources[*index].highest_token = None);
+        // The scenario may set an initial fence for another lock service, whose tokens are higher.
+        for &index in targets {
+            fenced.resources[index].highest_token = None;
+        }
     }
     if rejects_every_write(&fenced) {
         return Err(
@@ -177,7 +186,10 @@ fn add_check(scenario: &mut Scenario, index: usize, check: Check) {
     replace_checks(scenario, index, all.into());
 }
 
-/// Replaces a resource's checks. If the old check implied the kind, the kind is made explicit.
+/// Replaces a resource's checks, and keeps its kind.
+///
+/// An omitted kind is inferred, in part from the checks, so the old kind may have to be written
+/// down. An external API is the exception: it takes the kind that its check implies.
 fn replace_checks(scenario: &mut Scenario, index: usize, checks: Checks) {
     let kind = scenario.resource_kind(index);
     let is_external = checks.contains(Check::External);
@@ -200,6 +212,8 @@ pub(super) fn set_check(
     if check == Check::IdempotencyKey {
         send_keys(scenario, index);
     } else if check.compares_tokens() && scenario.group.is_none() && rejects_every_write(scenario) {
+        // The clients have no usable tokens yet. `with_fences` sets them up, but also adds the
+        // plain token check, which `check` must replace again.
         let mut fenced = with_fences(scenario, &[index]).map_err(EditError)?;
         replace_checks(&mut fenced, index, check.into());
         *scenario = fenced;
@@ -236,10 +250,12 @@ fn alternative(scenario: &Scenario, targets: &[usize]) -> Option<Alternative> {
         return Some(protecting.clone());
     }
     // A change that protects nothing is worth offering only if there is harm to stop.
-    working.into_iter().next().filter(|_| !is_harmless(scenario))
+    let smallest = working.into_iter().next()?;
+    (!is_harmless(scenario)).then_some(smallest)
 }
 
 /// Returns the changes that could take the place of a token check at `targets`, smallest first.
+/// A change that does not apply yields the same scenario, which [`alternative`] filters out.
 fn candidates(scenario: &Scenario, targets: &[usize]) -> Vec<Alternative> {
     let mut with_keys = scenario.clone();
     for index in 0..with_keys.resources.len() {
@@ -288,8 +304,9 @@ pub(crate) fn side_effects(before: &Scenario, after: &Scenario) -> Option<String
     let mut sentences = Vec::new();
     if before.service != after.service {
         // Repeat the change on a copy to learn the token's name.
-        let token = before.service.clone().use_best_token();
-        sentences.extend(token.map(|token| format!("The token is now {token}.")));
+        if let Some(token) = before.service.clone().use_best_token() {
+            sentences.push(format!("The token is now {token}."));
+        }
     }
 
     let fences_reads = |resource: &Resource| resource.fence_on == Some(FenceOn::ReadsAndWrites);

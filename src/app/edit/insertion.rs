@@ -1,4 +1,7 @@
-//! Adds what a [`Tool`] draws on a lane.
+//! Adds what a [`Tool`] draws on a lane, which is the line of one process in the timeline.
+//!
+//! The gesture is a [`Stroke`] from the instant where the pointer went down to the instant where it
+//! came up, in either direction. For a click, both instants are the same.
 
 use leaseline::model::service::FaultEffect;
 use leaseline::scenario::{
@@ -25,7 +28,8 @@ pub(crate) struct Insertion {
     pub stroke: Stroke,
     /// The length that a click gives to a pause or fault.
     default_duration: Duration,
-    /// The resource whose lane was hit if it has a fence, or else the first one that does.
+    /// The target of [`Tool::ForgetFence`]: the resource whose lane was hit if it checks tokens, or
+    /// else the first one that does.
     resource: Option<ProcessName>,
     /// The tool's name, for the description.
     label: String,
@@ -57,34 +61,23 @@ impl Insertion {
         let name = ProcessName::from(process_name(scenario, process));
         let at = clamp_instant(self.stroke.range().from);
         let duration = self.drawn_duration().unwrap_or(self.default_duration);
+        // A process that is only clicked stays down.
+        let restart_after = self.drawn_duration();
 
         let fault = match self.tool {
-            Tool::Pause => {
-                let start = PauseStart::At(at);
-                let pause =
-                    Pause { start, duration, cause: Some(PauseCause::Gc), ..Pause::default() };
-                scenario.pauses_mut(process).ok_or_else(|| not_found("process"))?.push(pause);
-                return Ok(());
-            }
+            // These tools add something other than a fault.
+            Tool::Pause => return add_pause(scenario, process, at, duration),
             Tool::Write => {
                 return operation::add(scenario, process, RequestKind::Write, self.stroke.to);
             }
             Tool::Read => {
                 return operation::add(scenario, process, RequestKind::Read, self.stroke.to);
             }
-            Tool::ClockJump => {
-                let client =
-                    scenario.clients.get_mut(process).ok_or_else(|| not_found("client"))?;
-                client.clock.steps.push(ClockStep { at: self.stroke.from, by: self.clock_jump() });
-                client.clock.steps.sort_compact_by_key(|step| step.at);
-                return Ok(());
-            }
+            Tool::ClockJump => return self.add_clock_jump(scenario),
             Tool::Transfer => return add_transfer(scenario, process, self.stroke.to),
-            // A client that is only clicked stays down.
-            Tool::Crash => Fault::Crash { process: name, restart_after: self.drawn_duration(), at },
-            Tool::Shutdown => {
-                Fault::Shutdown { process: name, restart_after: self.drawn_duration(), at }
-            }
+
+            Tool::Crash => Fault::Crash { process: name, restart_after, at },
+            Tool::Shutdown => Fault::Shutdown { process: name, restart_after, at },
             Tool::Partition => {
                 let cut = match scenario.group {
                     Some(_) => Cut::All(name),
@@ -98,6 +91,7 @@ impl Insertion {
             }
             Tool::SlowLink => {
                 let between = [name, usual_peer(scenario, process)];
+                // A round trip then takes half as long as a default pause.
                 let one_way = self.default_duration.divided_by(4);
                 Fault::Slow { between, one_way, at, duration: Some(duration) }
             }
@@ -111,6 +105,15 @@ impl Insertion {
         Ok(())
     }
 
+    fn add_clock_jump(&self, scenario: &mut Scenario) -> Result<(), EditError> {
+        let client = scenario.clients.get_mut(self.process.index());
+        let steps = &mut client.ok_or_else(|| not_found("client"))?.clock.steps;
+        steps.push(ClockStep { at: self.stroke.from, by: self.clock_jump() });
+        steps.sort_compact_by_key(|step| step.at);
+        Ok(())
+    }
+
+    /// Creates one of the lock service's own faults. Its effect decides what the stroke means.
     fn service_fault(&self, scenario: &Scenario, keyword: &str) -> Result<Fault, EditError> {
         let kind = scenario.service.system.fault(keyword).ok_or_else(|| not_found("fault"))?;
         let mut at = self.stroke.range().from;
@@ -134,7 +137,8 @@ impl Insertion {
         (!range.is_empty()).then(|| clamp_duration(range.duration()))
     }
 
-    /// Returns the jump that takes a clock from the start of the stroke to its end.
+    /// Returns the jump that takes a clock from the start of the stroke to its end. A click
+    /// jumps ahead by half the default duration.
     fn clock_jump(&self) -> Offset {
         let size = self.drawn_duration().unwrap_or(self.default_duration.divided_by(2));
         let sign = if self.stroke.to < self.stroke.from { -1 } else { 1 };
@@ -165,7 +169,8 @@ impl Insertion {
         })
     }
 
-    /// Returns the added item, given the edited scenario.
+    /// Returns the added item, given the edited scenario. A pause, transfer or fault is the last of
+    /// its list. A read or write is the request that is sent nearest to the end of the stroke.
     pub(crate) fn selection(&self, shown: &ShownScenario) -> Option<Selection> {
         let scenario = &shown.scenario;
         let process = self.process.index();
@@ -205,9 +210,10 @@ impl Insertion {
 fn useful_duration(shown: &ShownScenario) -> Duration {
     let plan = shown.plan();
     let axis_length = shown.axis_end().since(Instant::ZERO);
-    let limit = axis_length.times(3).divided_by(5);
+    let limit = axis_length.times(3).divided_by(5); // 60% of the axis
     let wanted = match (plan.coordinator.raft(), plan.ttl) {
         (Some(group), _) => group.election_timeout.times(2),
+        // 20% longer than the lease.
         (None, Some(ttl)) => ttl + ttl.divided_by(5),
         // No duration outlasts a lease that never expires.
         (None, None) => limit.divided_by(2),
@@ -220,7 +226,10 @@ fn useful_duration(shown: &ShownScenario) -> Duration {
 fn leader_other_than(scenario: &Scenario, process: usize) -> Result<ProcessName, EditError> {
     let leader = scenario.group.as_ref().and_then(|group| group.start.leader.clone());
     let leader = leader.ok_or_else(|| not_found("leader"))?;
-    if process < scenario.clients.len() || *leader == *process_name(scenario, process) {
+    // Processes are numbered with the clients first.
+    let is_client = process < scenario.clients.len();
+    let is_leader = *leader == *process_name(scenario, process);
+    if is_client || is_leader {
         return Err(EditError(format!("Draw this on one of {leader}'s followers.")));
     }
     Ok(leader)
@@ -241,6 +250,18 @@ fn usual_peer(scenario: &Scenario, process: usize) -> ProcessName {
         let other = replicas.find(|replica| *replica != process).unwrap_or(process);
         process_name(scenario, other).into()
     })
+}
+
+fn add_pause(
+    scenario: &mut Scenario,
+    process: usize,
+    at: Instant,
+    duration: Duration,
+) -> Result<(), EditError> {
+    let pauses = scenario.pauses_mut(process).ok_or_else(|| not_found("process"))?;
+    let start = PauseStart::At(at);
+    pauses.push(Pause { start, duration, cause: Some(PauseCause::Gc), ..Pause::default() });
+    Ok(())
 }
 
 fn add_transfer(scenario: &mut Scenario, follower: usize, at: Instant) -> Result<(), EditError> {

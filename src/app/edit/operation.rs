@@ -1,4 +1,11 @@
 //! Adds a read or write at a given time, and moves a step to a given time.
+//!
+//! A program has no times, only durations. These edits therefore run the scenario to see when each
+//! step starts, and then split or resize the `work` and `wait` steps. A pause stops work, so work
+//! is measured in *running time*, which leaves the pauses out.
+//!
+//! A [`StepId`] numbers the steps as they run, with loops unrolled. A [`StepPath`] locates a step
+//! as it is written in the file.
 
 use leaseline::Run;
 use leaseline::model::resource::ResourceKind;
@@ -34,9 +41,10 @@ pub(super) fn add(
     let run = scenario.run()?;
     let operation = new_operation(scenario, client, kind);
     let Slot { path, before, after } = make_room(scenario, &run, client, at)?;
+
+    // From `path` on, the program will read: `before`, the operation, `after`, the old steps.
     let operation_start = later_sibling(&path, usize::from(before.is_some()));
     let after_operation = later_sibling(&operation_start, operation.len());
-
     let actions = before.into_iter().chain(operation).chain(after).collect();
     program::insert(scenario, client, &path, actions)?;
     make_up_for(scenario, client, &operation_start, &after_operation)
@@ -68,11 +76,12 @@ fn make_up_for(
         start.map(|start| start.at)
     };
 
+    // If either step never runs, there is no timing to keep.
     let (Some(from), Some(to)) = (start_of(first), start_of(next)) else { return Ok(()) };
     let spent = running_time(&run, ProcessId(client as u8), TimeRange::new(from, to));
     let (steps, index) = siblings_mut(&mut scenario.clients[client], next)?;
     if let Action::Work(duration) | Action::Wait(duration) = &mut steps[index].action {
-        take(duration, spent);
+        shorten(duration, spent);
     }
     Ok(())
 }
@@ -87,10 +96,19 @@ struct Slot {
 }
 
 impl Slot {
-    /// Creates a slot in front of the step at `path`. `lead` is the time to spend first, in a step
-    /// that `spend` creates.
-    fn new(path: StepPath, lead: Duration, spend: fn(Duration) -> Action) -> Self {
-        Self { path, before: (lead > Duration::ZERO).then(|| spend(lead)), after: None }
+    /// Creates a slot directly in front of the step at `path`.
+    fn at(path: StepPath) -> Self {
+        Self { path, before: None, after: None }
+    }
+
+    /// Creates a slot in front of the step at `path`, in which the client first works for `lead`.
+    fn after_work(path: StepPath, lead: Duration) -> Self {
+        Self { before: (lead > Duration::ZERO).then_some(Action::Work(lead)), ..Self::at(path) }
+    }
+
+    /// Like [`Self::after_work`], but the client waits.
+    fn after_wait(path: StepPath, lead: Duration) -> Self {
+        Self { before: (lead > Duration::ZERO).then_some(Action::Wait(lead)), ..Self::at(path) }
     }
 }
 
@@ -98,19 +116,20 @@ impl Slot {
 fn make_room(
     scenario: &mut Scenario,
     run: &Run,
-    client: usize,
+    client_index: usize,
     at: Instant,
 ) -> Result<Slot, EditError> {
-    let id = ProcessId(client as u8);
-    let history = &run.report.history.clients[client];
-    let client = &mut scenario.clients[client];
+    let id = ProcessId(client_index as u8);
+    let history = &run.report.history.clients[client_index];
+    let client = &mut scenario.clients[client_index];
     let Some(current) = history.steps.iter().rfind(|step| step.at <= at) else {
         return Ok(slot_before_start(client, at));
     };
 
+    // A program that ran to its last step can be extended, but one that quit earlier cannot.
     let ended_at = history.program_end.filter(|end| *end <= at);
-    let program_length = run.plan.clients[id.index()].program.len();
-    let has_quit = ended_at.is_some() && current.step.index() + 1 < program_length;
+    let is_last_step = current.step.index() + 1 >= run.plan.clients[client_index].program.len();
+    let has_quit = ended_at.is_some() && !is_last_step;
     let is_down = run.report.history.outages_of(id).any(|outage| outage.range.contains(at));
     if has_quit || is_down {
         let time = run.plan.run_info.time.instant(at);
@@ -121,45 +140,47 @@ fn make_room(
     }
 
     // The wait between two rounds of a repeat is not a step of the file, so use the step before it.
-    let path = (0..=current.step.0).rev().find_map(|step| step_path(client, StepId(step)));
+    let mut steps_backward = (0..=current.step.0).rev().map(StepId);
+    let path = steps_backward.find_map(|step| step_path(client, step));
     let path = path.ok_or_else(|| not_found("step"))?;
-    let worked = running_time(run, id, TimeRange::new(current.at, at));
+
+    let worked_since = |start| running_time(run, id, TimeRange::new(start, at));
     let (steps, index) = siblings_mut(client, &path)?;
     Ok(match (&mut steps[index].action, ended_at) {
-        // Split the work or wait that is in progress.
-        (Action::Work(work), None) => Slot::new(path, take(work, worked), Action::Work),
-        (Action::Wait(wait), None) => {
-            Slot::new(path, take(wait, at.since(current.at)), Action::Wait)
+        // Split the work or wait that is in progress. Its elapsed part moves in front of the slot.
+        (Action::Work(work), None) => {
+            Slot::after_work(path, shorten(work, worked_since(current.at)))
         }
+        (Action::Wait(wait), None) => Slot::after_wait(path, shorten(wait, at.since(current.at))),
         (Action::WaitUntil(_), None) => {
-            Slot { path, before: Some(Action::WaitUntil(at)), after: None }
+            Slot { before: Some(Action::WaitUntil(at)), ..Slot::at(path) }
         }
         // Postpone the release or exit until after the operation.
-        (Action::Release | Action::Exit, _) => Slot::new(path, worked, Action::Work),
+        (Action::Release | Action::Exit, _) => Slot::after_work(path, worked_since(current.at)),
         // Extend a program that has already ended.
-        (_, Some(end)) => {
-            let worked = running_time(run, id, TimeRange::new(end, at));
-            Slot::new(vec![client.steps.len()], worked, Action::Work)
-        }
+        (_, Some(end)) => Slot::after_work(vec![client.steps.len()], worked_since(end)),
         // Any other step cannot be split, so the operation follows it.
-        (_, None) => Slot::new(later_sibling(&path, 1), Duration::ZERO, Action::Work),
+        (_, None) => Slot::at(later_sibling(&path, 1)),
     })
 }
 
 /// Returns the slot for an operation at `at`, which is before the client starts.
 fn slot_before_start(client: &mut Client, at: Instant) -> Slot {
+    let first_step = vec![0];
     let first_action = client.steps.first().map(|step| &step.action);
     // If the program begins by taking the lock, the operation comes right after that.
     if matches!(first_action, Some(Action::Acquire { .. } | Action::TryAcquire { .. })) {
-        return Slot { path: vec![1], before: None, after: None };
+        return Slot::at(later_sibling(&first_step, 1));
     }
-    // Otherwise the client starts earlier, and the rest of its program waits for the old start.
-    let old_start = client.starts.replace(at).filter(|_| first_action.is_some());
-    Slot { path: vec![0], before: None, after: old_start.map(Action::WaitUntil) }
+
+    // Otherwise the client starts earlier, and its steps, if it has any, wait for the old start.
+    let old_start = client.starts.replace(at);
+    let after = if first_action.is_some() { old_start.map(Action::WaitUntil) } else { None };
+    Slot { after, ..Slot::at(first_step) }
 }
 
 /// Shortens `duration` by up to `wanted`, and returns the amount taken.
-fn take(duration: &mut Duration, wanted: Duration) -> Duration {
+fn shorten(duration: &mut Duration, wanted: Duration) -> Duration {
     let taken = wanted.min(*duration);
     *duration = duration.saturating_sub(taken);
     taken
@@ -176,6 +197,7 @@ fn new_operation(scenario: &Scenario, client: usize, kind: RequestKind) -> Vec<A
         return vec![read];
     }
 
+    // A write without a target goes to the first resource. One with an initial value is a number.
     let is_target =
         |resource: &Resource| write.to.as_ref().is_none_or(|name| *name == resource.name);
     let target = scenario.resources.iter().position(is_target);
@@ -189,14 +211,17 @@ fn new_operation(scenario: &Scenario, client: usize, kind: RequestKind) -> Vec<A
         0 => format!("{name}'s {noun}"),
         count => format!("{name}'s {noun} {}", count + 1),
     };
-    write.idempotency_key = write.idempotency_key.map(|_| write.value.clone());
+    // With the model's key, the new write would be deduplicated.
+    if write.idempotency_key.is_some() {
+        write.idempotency_key = Some(write.value.clone());
+    }
     if is_number {
         write.value.clear();
         write.add = write.add.or(Some(DEFAULT_AMOUNT));
     }
 
     let needs_read = is_number || write.depends_on_read == Some(true);
-    needs_read.then_some(read).into_iter().chain([Action::Write(write)]).collect()
+    if needs_read { vec![read, Action::Write(write)] } else { vec![Action::Write(write)] }
 }
 
 /// Lists the writes of a program, including those in repeats.
@@ -241,9 +266,8 @@ pub(super) fn move_step(
     let run = scenario.run()?;
     let id = ProcessId(client as u8);
     let starts = &run.report.history.clients[client].steps;
-    let Some(position @ 1..) = starts.iter().position(|start| start.step == step) else {
-        return Err(not_found("step"));
-    };
+    let position = starts.iter().position(|start| start.step == step);
+    let position = position.filter(|position| *position > 0).ok_or_else(|| not_found("step"))?;
     let current_start = starts[position].at;
     let previous = starts[position - 1];
 
@@ -284,9 +308,11 @@ fn delay_step(
 fn pauses(run: &Run, client: ProcessId) -> Vec<TimeRange> {
     let mut ranges = Vec::<TimeRange>::new();
     for pause in run.report.history.pauses_of(client) {
+        // A pause of only the renewal thread lets the program run.
         if run.plan.run_info.pauses[usize::from(pause.pause)].scope == Thread::Renewer {
             continue;
         }
+        // Merge pauses that overlap. Unlike `range.to`, `ends_at` is not clipped to the run.
         match ranges.last_mut().filter(|last| pause.range.from <= last.to) {
             Some(last) => last.to = last.to.max(pause.ends_at),
             None => ranges.push(TimeRange::new(pause.range.from, pause.ends_at)),

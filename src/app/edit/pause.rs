@@ -1,4 +1,7 @@
 //! Edits to one pause.
+//!
+//! A pause either starts at a fixed instant, or is *pinned* to a step and starts when that step
+//! ends.
 
 use crate::app::edit::{EditError, not_found};
 use leaseline::scenario::{Pause, PauseCause, PauseStart, Scenario};

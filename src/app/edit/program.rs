@@ -4,7 +4,7 @@
 //! so that each stays with its step.
 
 use leaseline::scenario::{
-    Action, Client, Fault, PauseStart, Scenario, ServedBy, Step, step_names, step_path,
+    Action, Client, Fault, Pause, PauseStart, Scenario, ServedBy, Step, step_names, step_path,
 };
 use leaseline::sim::id::StepId;
 
@@ -113,12 +113,14 @@ pub(crate) fn unroll(client: &Client) -> Vec<UnrolledStep> {
     let mut read_count = 0;
     let mut steps = Vec::new();
     for (name, id) in step_names(client).into_iter().zip((0..).map(StepId)) {
+        // The wait between two rounds of a repeat has an id, but is not a step of the file.
         let Some(path) = step_path(client, id) else { continue };
         let request = match step_at(client, &path).map(|step| &step.action) {
             Some(Action::Write(_)) => {
                 write_count += 1;
                 Some(format!("write#{write_count}"))
             }
+            // A read from the client's own cache sends no request.
             Some(Action::Read { served_by: None | Some(ServedBy::Resource), .. }) => {
                 read_count += 1;
                 Some(format!("read#{read_count}"))
@@ -141,50 +143,67 @@ fn renumber(
     is_removed: impl Fn(&[usize]) -> bool,
     is_new: impl Fn(&[usize]) -> bool,
 ) {
-    let old_steps = unroll(before);
     let new_steps = unroll(&scenario.clients[client]);
+    let mut kept_steps = new_steps.into_iter().filter(|step| !is_new(&step.path));
 
     // Without the removed and the new steps, both programs have the same steps in the same order.
-    let old_kept = old_steps.iter().filter(|step| !is_removed(&step.path));
-    let new_kept = new_steps.iter().filter(|step| !is_new(&step.path));
-    let pairs: Vec<_> = old_kept.zip(new_kept).collect();
-    let counterpart =
-        |old: &UnrolledStep| pairs.iter().find(|(kept, _)| kept.id == old.id).map(|(_, new)| *new);
+    let mut changes = Vec::new();
+    for old in unroll(before) {
+        let new = if is_removed(&old.path) { None } else { kept_steps.next() };
+        changes.push(StepChange { old, new });
+    }
 
-    scenario.clients[client].pauses.retain_mut(|pause| {
-        let PauseStart::After(name) = &mut pause.start else { return true };
-        // A name without a number refers to the first step of its kind.
-        let numbered = format!("{name}#1");
-        let is_named = |step: &&UnrolledStep| {
-            step.name.as_ref().is_some_and(|own| own == name || *own == numbered)
-        };
-        let Some(old) = old_steps.iter().find(is_named) else { return true };
-        let Some(new) = counterpart(old) else { return false };
-        if let Some(new_name) = new.name.as_ref().filter(|_| new.name != old.name) {
-            name.clone_from(new_name);
-        }
-        true
-    });
+    scenario.clients[client].pauses.retain_mut(|pause| update_pause(pause, &changes));
+    scenario.faults.retain_mut(|fault| update_fault(fault, &before.name, &changes));
+}
 
+/// What became of one step of the old program.
+struct StepChange {
+    old: UnrolledStep,
+    /// The same step in the new program, or `None` if it was removed.
+    new: Option<UnrolledStep>,
+}
+
+/// Renames the step that a pause follows. Returns whether to keep the pause, which is `false` only
+/// if that step was removed.
+fn update_pause(pause: &mut Pause, changes: &[StepChange]) -> bool {
+    let PauseStart::After(name) = &mut pause.start else { return true };
+    // A name without a number refers to the first step of its kind.
+    let numbered = format!("{name}#1");
+    let change = changes
+        .iter()
+        .find(|change| change.old.name.as_ref().is_some_and(|own| own == name || *own == numbered));
+    let Some(StepChange { old, new }) = change else { return true };
+    let Some(new) = new else { return false };
+
+    if new.name != old.name
+        && let Some(new_name) = &new.name
+    {
+        name.clone_from(new_name);
+    }
+    true
+}
+
+/// Renumbers the request of `client` that a fault targets. Returns whether to keep the fault, which
+/// is `false` only if the step that sent the request was removed.
+fn update_fault(fault: &mut Fault, client: &str, changes: &[StepChange]) -> bool {
     // In a message name such as `A.write#2.reply`, only the request `write#2` changes.
-    let prefix = format!("{}.", before.name);
-    scenario.faults.retain_mut(|fault| {
-        let Some(message) = message_mut(fault) else { return true };
-        let Some(rest) = message.strip_prefix(&prefix) else { return true };
-        let request = rest.split('.').next().unwrap_or(rest);
-        let is_sender = |step: &&UnrolledStep| step.request.as_deref() == Some(request);
-        let Some(old) = old_steps.iter().find(is_sender) else { return true };
-        let Some(new_request) = counterpart(old).and_then(|new| new.request.as_ref()) else {
-            return false;
-        };
-        let range = prefix.len()..prefix.len() + request.len();
-        message.replace_range(range, new_request);
-        true
-    });
+    let prefix = format!("{client}.");
+    let Some(message) = message_mut(fault) else { return true };
+    let Some(rest) = message.strip_prefix(&prefix) else { return true };
+    let request = rest.split('.').next().unwrap_or(rest);
+
+    let sender = changes.iter().find(|change| change.old.request.as_deref() == Some(request));
+    let Some(StepChange { new, .. }) = sender else { return true };
+    let Some(new_request) = new.as_ref().and_then(|new| new.request.as_ref()) else { return false };
+
+    let range = prefix.len()..prefix.len() + request.len();
+    message.replace_range(range, new_request);
+    true
 }
 
 /// Returns the name of the message that a fault targets.
-pub(super) fn message_mut(fault: &mut Fault) -> Option<&mut String> {
+fn message_mut(fault: &mut Fault) -> Option<&mut String> {
     match fault {
         Fault::Delay { message, .. }
         | Fault::Drop { message }

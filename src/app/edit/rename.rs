@@ -44,9 +44,12 @@ fn replace(value: &mut Value, field: Field, old: &str, new: &str) {
             }
         }
         Value::String(text) => {
+            // The string may abbreviate a list or an object, as in `"partition": "A"`.
             let field = field.short_form().unwrap_or(field);
             let has_name = field.type_name() == "ProcessName" || field.kind() == FieldKind::Message;
-            if has_name && message_client(text).unwrap_or(text) == old {
+            // Either way, the string starts with the process: `A`, or `A.write#1`.
+            let process = message_client(text).unwrap_or(text);
+            if has_name && process == old {
                 text.replace_range(..old.len(), new);
             }
         }
@@ -85,6 +88,7 @@ mod tests {
         ]
     }"#;
 
+    /// Renames the first item of `list`, and returns the app and its scenario as JSON.
     fn renamed(list: &str, name: &str) -> (App, String) {
         let mut app = App::new(&Route::default());
         app.apply(Command::Load(SCENARIO.to_owned()));

@@ -1,6 +1,9 @@
 //! Moves a step by resizing the work or wait before it.
+//!
+//! A [`StepId`] numbers the steps as they run, with loops unrolled. A step's *path* locates it in
+//! the file: its top-level index, then its index in each enclosing repeat.
 
-use crate::app::edit::program::siblings_mut;
+use crate::app::edit::program::{siblings_mut, step_at};
 use crate::app::edit::{EditError, not_found};
 use leaseline::scenario::{Action, Client, MAX_STEPS, Scenario, Step, step_path};
 use leaseline::sim::id::StepId;
@@ -30,19 +33,17 @@ impl WorkBefore {
 /// Returns the predecessor of a step. Steps are numbered as in the run, with loops unrolled.
 pub(crate) fn work_before(client: &Client, step: StepId) -> Option<WorkBefore> {
     let path = step_path(client, step)?;
-    if path == [0] {
+    let is_first_step = path == [0];
+    if is_first_step {
         return Some(WorkBefore::Start(client.starts.unwrap_or_default().since(Instant::ZERO)));
     }
 
-    let (last, parents) = path.split_last()?;
-    let mut steps = &client.steps;
-    for outer in parents {
-        let Action::Repeat { steps: inner, .. } = &steps.get(*outer)?.action else { return None };
-        steps = inner;
-    }
-    let before = last.checked_sub(1).and_then(|before| steps.get(before));
-    Some(match before.map(|step| &step.action) {
-        Some(Action::Work(duration) | Action::Wait(duration)) => WorkBefore::Work(*duration),
+    // The first step of a repeat has no predecessor in its own list.
+    let (index, parents) = path.split_last()?;
+    let Some(previous_index) = index.checked_sub(1) else { return Some(WorkBefore::Nothing) };
+    let previous = step_at(client, &[parents, &[previous_index]].concat())?;
+    Some(match previous.action {
+        Action::Work(duration) | Action::Wait(duration) => WorkBefore::Work(duration),
         _ => WorkBefore::Nothing,
     })
 }
@@ -64,16 +65,16 @@ pub(super) fn set_work_before(
 
     let path = step_path(client, step).ok_or_else(|| not_found("step"))?;
     let (steps, index) = siblings_mut(client, &path)?;
-    match current {
-        WorkBefore::Work(_) => match &mut steps[index - 1].action {
-            Action::Work(old) | Action::Wait(old) => *old = duration,
-            _ => return Err(not_found("step")),
-        },
-        _ if duration == Duration::ZERO => {}
-        _ if steps.len() as u64 >= MAX_STEPS => {
+    if let WorkBefore::Work(_) = current {
+        // `work_before` has found the work or wait in the same list, right before the step.
+        if let Action::Work(old) | Action::Wait(old) = &mut steps[index - 1].action {
+            *old = duration;
+        }
+    } else if duration > Duration::ZERO {
+        if steps.len() as u64 >= MAX_STEPS {
             return Err(EditError(format!("at most {MAX_STEPS} steps are allowed")));
         }
-        _ => steps.insert(index, Step { action: Action::Work(duration), label: None }),
+        steps.insert(index, Step { action: Action::Work(duration), label: None });
     }
     Ok(())
 }
@@ -86,11 +87,15 @@ pub(crate) fn moved_step(before: &Client, after: &Client, step: StepId) -> StepI
     }
     let path = step_path(before, step);
     // Changing the `wait_until` before a top-level step inserts nothing.
-    if matches!(path.as_deref(), Some([_])) && before.steps.len() == after.steps.len() {
+    let is_top_level = matches!(path.as_deref(), Some([_]));
+    if is_top_level && before.steps.len() == after.steps.len() {
         return step;
     }
-    // Work that is inserted into a loop also adds a step to each earlier iteration.
-    let inserted = (0..=step.0).filter(|&other| step_path(before, StepId(other)) == path).count();
+
+    // Work that is inserted into a loop also adds a step to each earlier iteration, so count how
+    // often the step has run so far.
+    let steps_so_far = (0..=step.0).map(StepId);
+    let inserted = steps_so_far.filter(|other| step_path(before, *other) == path).count();
     StepId(step.0 + inserted as u16)
 }
 

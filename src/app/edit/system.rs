@@ -1,4 +1,7 @@
-//! Switches a scenario to another lock service.
+//! Switches a scenario to another lock service (a `System`), or to a client library's preset.
+//!
+//! Lock services differ in their settings, faults and limits. Whatever the new one does not support
+//! is dropped, so that the scenario stays valid.
 
 use crate::app::edit::fencing;
 use crate::app::run::Run;
@@ -45,6 +48,7 @@ pub(in crate::app) fn set(scenario: &mut Scenario, system: System) {
 /// Resets one setting after another until the lock service accepts the client's lease settings.
 fn drop_invalid_lease_settings(scenario: &mut Scenario, client: usize) {
     while let Some(error) = settings_error(scenario, client) {
+        // An error without a key is about the TTL that the client inherits from the service.
         if let Some(key) = error.key {
             scenario.clients[client].lease.clear(key);
         } else if scenario.service.ttl.is_some() {
@@ -74,11 +78,13 @@ fn drop_invalid_faults(scenario: &mut Scenario) {
     }
     // If the scenario is invalid even without faults, they are not to blame.
     let base = Scenario { faults: Vec::new(), ..scenario.clone() };
-    if compile(&base).is_ok() {
-        scenario.faults.retain(|fault| {
-            compile(&Scenario { faults: vec![fault.clone()], ..base.clone() }).is_ok()
-        });
+    if compile(&base).is_err() {
+        return;
     }
+    scenario.faults.retain(|fault| {
+        let with_only_this_fault = Scenario { faults: vec![fault.clone()], ..base.clone() };
+        compile(&with_only_this_fault).is_ok()
+    });
 }
 
 fn remove_lock_key_check(resource: &mut Resource) {
@@ -143,7 +149,9 @@ mod tests {
         apply(Edit::Value(path, ValueEdit::Put("1".into())));
         let service = apply(Edit::Ttl(serde_json::from_value(json!("20s")).unwrap()));
         let preset = json!({ "name": "client-go", "LeaseDuration": "20s", "RetryPeriod": "1s" });
-        assert_eq!((&service["preset"], service.get("ttl")), (&preset, None));
+        assert_eq!(service["preset"], preset);
+        assert_eq!(service.get("ttl"), None);
+
         assert_eq!(apply(Edit::System(System::default())), json!({ "ttl": "20s" }));
     }
 }

@@ -62,7 +62,11 @@ impl Path {
 
     /// Returns `true` if the path points into the lesson, which is not part of the scenario.
     pub(crate) fn is_in_lesson(&self) -> bool {
-        self.0.first() == Some(&Key::Name("lesson".to_owned()))
+        self.starts_with_key("lesson")
+    }
+
+    fn starts_with_key(&self, key: &str) -> bool {
+        matches!(self.0.first(), Some(Key::Name(first)) if first == key)
     }
 
     /// Returns the value at this path.
@@ -96,7 +100,8 @@ impl Path {
             ([], "faults") => Period::Fault(*index),
             // The owner is `clients[client]`.
             ([_, Key::Item(client)], "pauses") => pause(*client),
-            // The owner is `group.replicas[node]` or `service.nodes[node]`.
+            // The owner is `group.replicas[node]` or `service.nodes[node]`. Nodes are numbered
+            // after the clients.
             ([_, _, Key::Item(node)], "pauses") => pause(scenario.clients.len() + node),
             _ => return None,
         };
@@ -133,27 +138,7 @@ impl ValueEdit {
             return put_timestamp(path, timestamp, scenario);
         }
 
-        let mut value = print(scenario);
-        if path.field().kind() == FieldKind::Name
-            && let Self::Put(Value::String(new)) = self
-            && let Some(Value::String(old)) = path.get(&value)
-        {
-            if new != old && process_names(scenario).contains(new) {
-                return Err(EditError(format!("The name “{new}” is taken. Choose another one.")));
-            }
-            value = rename(scenario, old, new);
-        }
-        if path.0.first() == Some(&Key::Name("began".to_owned())) {
-            // Without `began`, times are serialized as offsets instead of times of day. Events
-            // then shift along with the new start time.
-            value = print(&Scenario { start_time: None, ..scenario.clone() });
-        }
-        let service = Path::default().key("service");
-        if *path == service.key("system") {
-            // A preset belongs to one system.
-            Self::Remove.apply_unchecked(&service.key("preset"), &mut value)?;
-        }
-
+        let mut value = self.prepared_json(path, scenario)?;
         self.apply_unchecked(path, &mut value)?;
         let document = Document::from_value(value).map_err(|errors| match &errors.0[..] {
             // The error appears next to its field, which makes the path redundant.
@@ -166,9 +151,39 @@ impl ValueEdit {
         Ok(())
     }
 
+    /// Serializes the scenario with the other changes that this edit at `path` entails.
+    fn prepared_json(&self, path: &Path, scenario: &Scenario) -> Result<Value, EditError> {
+        // `began` is the file's key for `start_time`. Without it, times are serialized as offsets
+        // instead of times of day, so the events shift along with the new start time.
+        if path.starts_with_key("began") {
+            return Ok(print(&Scenario { start_time: None, ..scenario.clone() }));
+        }
+
+        // A new name for a process also changes every reference to it.
+        let mut value = print(scenario);
+        if path.field().kind() == FieldKind::Name
+            && let Self::Put(Value::String(new)) = self
+            && let Some(Value::String(old)) = path.get(&value)
+        {
+            if new != old && process_names(scenario).contains(new) {
+                return Err(EditError(format!("The name “{new}” is taken. Choose another one.")));
+            }
+            return Ok(rename(scenario, old, new));
+        }
+
+        // A preset belongs to one system, so it goes when the system changes.
+        let service = Path::default().key("service");
+        if *path == service.key("system") {
+            Self::Remove.apply_unchecked(&service.key("preset"), &mut value)?;
+        }
+        Ok(value)
+    }
+
     /// Applies the edit to JSON without validating the result.
     pub(crate) fn apply_unchecked(&self, path: &Path, value: &mut Value) -> Result<(), EditError> {
         let (last, parents) = path.0.split_last().ok_or_else(|| not_found("value"))?;
+
+        // Walk down the JSON and its schema together, to the parent of the edited value.
         let mut node = value;
         let mut field = Field::root();
         for key in parents {
@@ -176,6 +191,7 @@ impl ValueEdit {
             field = child(field, key);
         }
 
+        // Some keys exclude each other, such as a pause's `at` and `after`.
         if matches!(self, Self::Put(_))
             && let Some(object) = node.as_object_mut()
             && let Some(alternative) = alternative_key(field, path.last_key())
@@ -190,6 +206,7 @@ impl ValueEdit {
                     object.shift_remove(key);
                 }
             }
+            // Inserting and swapping apply only to the items of a list.
             (_, Key::Name(_)) => return Err(not_found("item")),
             (Self::Remove, Key::Item(index)) => {
                 list_with_index(node, *index)?.remove(*index);
@@ -221,12 +238,13 @@ fn put_timestamp(
 
     // Without a start time, the instant is serialized as an offset from the start of the run.
     let value = print(&Scenario { start_time: None, ..scenario.clone() });
-    let anchor = match path.get(&value).and_then(|text| parse_duration(text.as_str()?).ok()) {
+    let offset = path.get(&value).and_then(Value::as_str);
+    let current = match offset.and_then(|text| parse_duration(text).ok()) {
         Some(elapsed) => Instant::ZERO + elapsed,
         // The only other instant that may be omitted is the end of the run.
         None => scenario.run()?.plan.until(),
     };
-    let at = scenario.place_timestamp(timestamp, anchor, FirstClient::MovesWithStart)?;
+    let at = scenario.place_timestamp(timestamp, current, FirstClient::MovesWithStart)?;
     ValueEdit::Put(at.to_string().into()).apply(path, scenario)
 }
 
@@ -240,6 +258,7 @@ fn alternative_key(object: Field, key: &str) -> Option<&'static str> {
     }
 }
 
+/// Returns the schema of the value at `key` in `parent`.
 fn child(parent: Field, key: &Key) -> Field {
     match key {
         Key::Name(name) => parent.property(name),
@@ -268,7 +287,7 @@ fn get_or_insert<'a>(
 }
 
 /// Returns `node` as an object. `null` first becomes an empty object, and a string that abbreviates
-/// an object is expanded.
+/// an object is expanded: the write `"x"` becomes `{ "value": "x" }`.
 fn make_object(node: &mut Value, field: Field) -> Option<&mut Map<String, Value>> {
     match (node.as_str(), field.short_key()) {
         (Some(text), Some(key)) => {

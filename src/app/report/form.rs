@@ -1,12 +1,15 @@
 //! The answers in the form of "Check my design", as the user typed them.
+//!
+//! The form asks three questions: what the user locks with, what work the holder does, and which
+//! check (the *guard*) protects the target of that work. [`DesignForm::design`] turns the answers
+//! into a scenario, and [`DesignForm::describing`] goes the other way.
 
-use crate::app::describe::parse_seconds;
+use crate::app::describe::parse_duration_input;
 use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::model::service::System;
-use leaseline::scenario::{Library, Preset, Scenario, Service, parse_duration};
+use leaseline::scenario::{Library, Preset, Scenario, Service};
 use leaseline::sim::protocol::Ttl;
 use leaseline::sim::setting::{SettingType as _, SettingValue};
-use leaseline::sim::time::Duration;
 
 /// The answer to "What do you lock with?".
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -64,7 +67,8 @@ pub(crate) struct DesignForm {
     pub duration: String,
     /// The check that was chosen last. [`DesignForm::guard`] returns the check in effect.
     pub chosen_guard: TargetCheck,
-    /// The settings of the lock service that a fix has added to the check of the lock.
+    /// Settings of the lock service that the form has no fields for. A fix adds them along with
+    /// [`TargetCheck::LockKey`], and they apply only while that check is in effect.
     pub lock_check_settings: Vec<(&'static str, SettingValue)>,
 }
 
@@ -86,6 +90,7 @@ impl InvalidAnswer {
 
 impl Default for DesignForm {
     fn default() -> Self {
+        // The form starts at the first entry of the menu.
         let lock = Lock::Library(&Preset::all()[0]);
         Self {
             lock,
@@ -158,7 +163,7 @@ impl DesignForm {
         }
         let duration = match self.duration.trim() {
             "" => Questionnaire::DEFAULT_DURATION,
-            text => parse_time(text).map_err(InvalidAnswer::at(Self::DURATION))?,
+            text => parse_duration_input(text).map_err(InvalidAnswer::at(Self::DURATION))?,
         };
 
         let answers = Questionnaire { service, work: self.work, duration, guard: self.guard() };
@@ -185,6 +190,7 @@ impl DesignForm {
         }
     }
 
+    /// Parses the answer to the first question: the lock and its settings.
     fn service(&self) -> Result<Service, InvalidAnswer> {
         match self.lock {
             Lock::Library(preset) => {
@@ -204,19 +210,14 @@ impl DesignForm {
                 let ttl = match self.settings[0].trim() {
                     "" => None,
                     "never" => Some(Ttl::Never),
-                    text => {
-                        Some(Ttl::After(parse_time(text).map_err(InvalidAnswer::at(Self::TTL))?))
-                    }
+                    text => Some(Ttl::After(
+                        parse_duration_input(text).map_err(InvalidAnswer::at(Self::TTL))?,
+                    )),
                 };
                 Ok(Service { system, ttl, ..Service::default() })
             }
         }
     }
-}
-
-/// Parses a number of seconds, or a duration with units.
-fn parse_time(text: &str) -> Result<Duration, String> {
-    parse_seconds(text).map_or_else(|| parse_duration(&text.replace(' ', "")), Ok)
 }
 
 #[cfg(test)]
@@ -236,11 +237,13 @@ mod tests {
     fn an_error_names_its_field() {
         let mut form = DesignForm::default();
         form.choose(Lock::Library(Preset::named("client-go").unwrap()));
-        form.settings[0] = "5".to_owned();
+        let lease_duration = 0; // The index of the preset's first setting.
+        form.settings[lease_duration] = "5".to_owned();
         let error = form.design().unwrap_err();
         assert!(error.message.contains("must be greater than renewDeadline"), "{error:?}");
         assert_eq!(error.field, Some("LeaseDuration"));
-        form.settings[0] = "137 s".to_owned();
+
+        form.settings[lease_duration] = "137 s".to_owned();
         form.duration = "soon".to_owned();
         assert_eq!(form.design().unwrap_err().field, Some(DesignForm::DURATION));
     }

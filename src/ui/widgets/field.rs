@@ -1,6 +1,6 @@
 //! Input fields for durations.
 
-use crate::app::describe::{format_seconds, parse_typed_duration};
+use crate::app::describe::{format_seconds, parse_duration_input};
 use crate::app::{Command, Edit};
 use crate::web;
 use leaseline::sim::time::{Duration, HORIZON};
@@ -60,8 +60,9 @@ pub(crate) fn time_field(
     dispatch: &Callback<Command>,
 ) -> Html {
     let TimeField { label, testid, value, placeholder, min, step, on_clear, clears_live } = field;
-    let parse_valid =
-        move |text: &str| parse_typed_duration(text).filter(|time| (min..=HORIZON).contains(time));
+    let parse_valid = move |text: &str| {
+        parse_duration_input(text).ok().filter(|time| (min..=HORIZON).contains(time))
+    };
     // A field without a value may stay empty.
     let can_clear = on_clear.is_some() || value.is_none();
     let is_cleared = move |text: &str| can_clear && text.trim().is_empty();

@@ -1,4 +1,8 @@
 //! Edits that set the time of an event, typically to a time from a log.
+//!
+//! Some times, such as the start of a pause, are written in the scenario and are simply set. Others
+//! are results of the simulation. A message's arrival is moved by delaying the message. For a step
+//! or a takeover, [`solve`] searches for a scenario in which it happens at the given time.
 
 mod solve;
 #[cfg(test)]
@@ -31,9 +35,9 @@ pub(crate) enum TypedTime {
 impl TypedTime {
     /// Parses a number of seconds, a duration with units, or a timestamp.
     pub(crate) fn parse(text: &str) -> Option<Self> {
-        match describe::parse_typed_duration(text) {
-            Some(elapsed) => (elapsed <= HORIZON).then(|| Self::Elapsed(Instant::ZERO + elapsed)),
-            None => Timestamp::parse(text.trim()).map(Self::Timestamp),
+        match describe::parse_duration_input(text) {
+            Ok(elapsed) => (elapsed <= HORIZON).then(|| Self::Elapsed(Instant::ZERO + elapsed)),
+            Err(_) => Timestamp::parse(text.trim()).map(Self::Timestamp),
         }
     }
 }
@@ -71,11 +75,12 @@ impl Moment {
         let history = &run.report.history;
         let client = name.client.index();
         let sent = history.messages.iter().find(|message| message.name == name)?;
-        let steps = &history.clients.get(client)?.steps;
-        let start = steps.iter().rfind(|start| start.record < sent.record)?;
+        let starts = &history.clients.get(client)?.steps;
+        // The sender is the last step that started before the request was sent.
+        let sender = starts.iter().rfind(|start| start.record < sent.record)?;
         // A restarted program repeats its steps, and only their first execution can be moved.
-        let first = steps.iter().find(|first| first.step == start.step)?;
-        (first == start).then_some(Self::Step(client, start.step))
+        let first_execution = starts.iter().find(|start| start.step == sender.step)?;
+        (first_execution == sender).then_some(Self::Step(client, sender.step))
     }
 
     /// Returns the time of the event in the scenario's run, or `None` if it never happens.
@@ -110,6 +115,8 @@ impl Moment {
         let at = match time {
             TypedTime::Elapsed(at) => at,
             TypedTime::Timestamp(timestamp) => {
+                // If the scenario has no start time yet, the event stays where it is and gets this
+                // time of day.
                 let anchor = self.time(scenario, &run).unwrap_or(run.plan.until());
                 let first_client = match self {
                     Self::ClientStart(_) => FirstClient::KeepsTimeOfDay,
@@ -133,10 +140,12 @@ impl Moment {
 
         match self {
             Self::Start(period) => {
-                // A log gives both ends of a period, and they may be typed in either order.
-                let keeps_end = matches!(time, TypedTime::Timestamp(_));
+                // A log gives both ends of a period, and the end may have been typed first. A
+                // timestamp therefore keeps the end, whereas an elapsed time keeps the duration.
+                let is_from_log = matches!(time, TypedTime::Timestamp(_));
                 let end = Self::End(period).time(scenario, &run);
-                period.set(scenario, at, end.filter(|end| keeps_end && at < *end))?;
+                let kept_end = end.filter(|end| is_from_log && at < *end);
+                period.set(scenario, at, kept_end)?;
             }
             Self::End(period) => period.set_end(scenario, &run, at)?,
             Self::ClientStart(client) => {
@@ -148,14 +157,7 @@ impl Moment {
             Self::Takeover(client) => solve::takeover(scenario, client, at)?,
             Self::Arrival(name) => {
                 let arrival = current.ok_or_else(|| not_found("message"))?;
-                let earliest = arrival - message_faults(scenario, name).delay;
-                if at < earliest {
-                    let earliest = scenario.time_format().exact(earliest);
-                    return Err(EditError(format!(
-                        "The message cannot arrive before {earliest}, unless it is sent earlier."
-                    )));
-                }
-                MessageEdit::Delay(at.since(earliest)).apply(scenario, name)?;
+                move_arrival(scenario, name, arrival, at)?;
             }
         }
         Ok(())
@@ -184,13 +186,44 @@ impl Moment {
     }
 }
 
-/// Keeps the consequences of an event in the run when the event moves from `old` to `new`. If the
-/// move uses up more than half of the remaining time, the end of the run moves along.
-fn extend_run(scenario: &mut Scenario, until: Instant, old: Option<Instant>, new: Instant) {
-    let tail = old.filter(|old| *old < until).map_or(MIN_TAIL, |old| until.since(old));
-    if new + tail.divided_by(2) > until {
-        scenario.until = Some((new + tail.max(MIN_TAIL)).min(Instant::ZERO + HORIZON));
+/// Changes a message's delay, so that it arrives at `new` instead of `old`.
+fn move_arrival(
+    scenario: &mut Scenario,
+    name: MessageName,
+    old: Instant,
+    new: Instant,
+) -> Result<(), EditError> {
+    let undelayed = old - message_faults(scenario, name).delay;
+    if new < undelayed {
+        let earliest = scenario.time_format().exact(undelayed);
+        return Err(EditError(format!(
+            "The message cannot arrive before {earliest}, unless it is sent earlier."
+        )));
     }
+    MessageEdit::Delay(new.since(undelayed)).apply(scenario, name)
+}
+
+/// Keeps the consequences of an event in the run when the event moves from `old` to `new`. If the
+/// move uses up more than half of the remaining time, the end of the run, `until`, moves along.
+fn extend_run(scenario: &mut Scenario, until: Instant, old: Option<Instant>, new: Instant) {
+    // The part of the run that follows the event.
+    let tail = match old {
+        Some(old) if old < until => until.since(old),
+        _ => MIN_TAIL,
+    };
+    if new + tail.divided_by(2) > until {
+        let new_until = new + tail.max(MIN_TAIL);
+        scenario.until = Some(new_until.min(Instant::ZERO + HORIZON));
+    }
+}
+
+/// Returns when a pause first starts in a run.
+fn pause_start_in(run: &Run, pause: PauseRef) -> Option<Instant> {
+    let first = run.report.history.pauses.iter().find(|span| {
+        let info = &run.plan.run_info.pauses[usize::from(span.pause)];
+        info.process.index() == pause.process && info.index == pause.index
+    });
+    first.map(|span| span.range.from)
 }
 
 impl Period {
@@ -198,13 +231,9 @@ impl Period {
         match self {
             Self::Fault(index) => Some(fault_time(scenario.faults.get(index)?)?.start),
             // A pause that is pinned to a step has a start time only in the run.
-            Self::Pause(pause) => pause.get(scenario)?.start.at().or_else(|| {
-                run.report.history.pauses.iter().find_map(|span| {
-                    let info = &run.plan.run_info.pauses[usize::from(span.pause)];
-                    let found = PauseRef { process: info.process.index(), index: info.index };
-                    (found == pause).then_some(span.range.from)
-                })
-            }),
+            Self::Pause(pause) => {
+                pause.get(scenario)?.start.at().or_else(|| pause_start_in(run, pause))
+            }
         }
     }
 
@@ -229,22 +258,24 @@ impl Period {
             }
             Self::Pause(pause) => {
                 let edit = range.map_or(PauseEdit::Move(start), PauseEdit::Range);
-                pause.get_mut(scenario).map(|pause| edit.apply(pause))
+                edit.apply(pause.get_mut(scenario)?);
+                Ok(())
             }
         }
     }
 
     /// Sets the end. If that is not after the start, the whole period moves.
     fn set_end(self, scenario: &mut Scenario, run: &Run, end: Instant) -> Result<(), EditError> {
-        match (self, self.start(scenario, run).filter(|start| *start < end)) {
+        let Some(start) = self.start(scenario, run).filter(|start| *start < end) else {
+            let duration = self.duration(scenario).unwrap_or_default();
+            return self.set(scenario, end - duration, Some(end));
+        };
+        match self {
+            Self::Fault(_) => self.set(scenario, start, Some(end)),
             // Setting only the duration keeps a pause pinned to its step.
-            (Self::Pause(pause), Some(start)) => {
-                let edit = PauseEdit::Duration(end.since(start));
-                pause.get_mut(scenario).map(|pause| edit.apply(pause))
-            }
-            (_, start) => {
-                let duration = self.duration(scenario).unwrap_or_default();
-                self.set(scenario, start.unwrap_or(end - duration), Some(end))
+            Self::Pause(pause) => {
+                PauseEdit::Duration(end.since(start)).apply(pause.get_mut(scenario)?);
+                Ok(())
             }
         }
     }

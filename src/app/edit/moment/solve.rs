@@ -1,6 +1,7 @@
 //! Searches for a scenario in which a step or a takeover happens at a given time.
 //!
-//! Both times are results of the simulation, so every candidate is verified by running it.
+//! Both times are results of the simulation, so every candidate is verified by running it. A
+//! *takeover* is a grant of the lock that follows a grant to another client.
 
 use crate::app::edit::moment::{Moment, Period};
 use crate::app::edit::step::set_work_before;
@@ -54,13 +55,34 @@ impl Search {
         if self.is_over() {
             return None;
         }
-        let run = candidate.run().ok()?;
+        let Ok(run) = candidate.run() else { return None };
         self.records += run.trace.records.len();
         let at = moment.time(&candidate, &run)?;
         if distance(at, self.target) < self.best_distance() {
             self.nearest = Some(Candidate { scenario: candidate, at });
         }
         Some(at)
+    }
+
+    /// Tries `duration` for the work or wait before a step, and returns when the step then starts.
+    fn attempt_work(
+        &mut self,
+        original: &Scenario,
+        client: usize,
+        step: StepId,
+        duration: Duration,
+    ) -> Option<Instant> {
+        let mut candidate = original.clone();
+        if let Some(until) = wait_until_before(&mut candidate, client, step) {
+            *until = Instant::ZERO + duration;
+            return self.attempt(candidate, Moment::Step(client, step));
+        }
+
+        // A program that has no room for another step is an invalid candidate.
+        set_work_before(&mut candidate, client, step, duration).ok()?;
+        // Inserting work renumbers the step.
+        let step = moved_step(&original.clients[client], &candidate.clients[client], step);
+        self.attempt(candidate, Moment::Step(client, step))
     }
 
     /// Returns how far the best candidate is from the target, in microseconds.
@@ -132,46 +154,24 @@ pub(super) fn step(
     let work = scenario.clients.get(client).and_then(|client| work_before(client, step));
     let work = work.ok_or_else(|| not_found("step"))?;
     let current = Moment::Step(client, step).time(scenario, &run);
-    let previous = Moment::Step(client, StepId(step.0.saturating_sub(1))).time(scenario, &run);
-
-    // A pause that is pinned to the resized work would move along, so give it a fixed time.
-    for index in 0..scenario.pauses(client).len() {
-        let pause = Period::Pause(PauseRef { process: client, index });
-        if matches!(work, WorkBefore::Work(_))
-            && let Some(start) = pause.start(scenario, &run)
-            && previous < Some(start)
-            && Some(start) <= current
-        {
-            pause.set(scenario, start, None)?;
-        }
+    if matches!(work, WorkBefore::Work(_)) {
+        unpin_pauses_before(scenario, &run, client, step)?;
     }
-
-    // Tries one duration for the work or wait, and returns when the step then starts.
-    let attempt = |search: &mut Search, micros| {
-        let mut candidate = scenario.clone();
-        let duration = Duration::from_micros(micros);
-        if let Some(until) = wait_until_before(&mut candidate, client, step) {
-            *until = Instant::ZERO + duration;
-            return search.attempt(candidate, Moment::Step(client, step));
-        }
-        set_work_before(&mut candidate, client, step, duration).ok()?;
-        let step = moved_step(&scenario.clients[client], &candidate.clients[client], step);
-        search.attempt(candidate, Moment::Step(client, step))
-    };
 
     // Unless a pause or a loop interferes, the step moves by as much as the work grows.
     let mut search = Search::new(target);
     let first_guess = (target + work.duration()).since(current.unwrap_or(target));
-    attempt(&mut search, first_guess.micros());
+    search.attempt_work(scenario, client, step, first_guess);
 
     // Otherwise, bisect. The upper bound leaves room for a wait on a fast clock.
-    let mut low = 0;
-    let mut high = 2 * target.micros() + 1;
-    while low < high && !search.is_over() {
-        let middle = low.midpoint(high);
-        match attempt(&mut search, middle) {
-            Some(at) if at < target => low = middle + 1,
-            _ => high = middle,
+    let mut low_micros = 0;
+    let mut high_micros = 2 * target.micros() + 1;
+    while low_micros < high_micros && !search.is_over() {
+        let middle = low_micros.midpoint(high_micros);
+        match search.attempt_work(scenario, client, step, Duration::from_micros(middle)) {
+            Some(at) if at < target => low_micros = middle + 1,
+            // The step starts too late, or not at all.
+            _ => high_micros = middle,
         }
     }
 
@@ -180,6 +180,30 @@ pub(super) fn step(
         _ => "Its program stops before then, for example because it gives up the lease.",
     };
     *scenario = search.finish(&run, client, "start this step", reason)?;
+    Ok(())
+}
+
+/// Gives a fixed start to each pause that starts during the work before `step`, or at its end. A
+/// pause that is pinned to that work would otherwise move when the work is resized.
+fn unpin_pauses_before(
+    scenario: &mut Scenario,
+    run: &Run,
+    client: usize,
+    step: StepId,
+) -> Result<(), EditError> {
+    let Some(work_end) = Moment::Step(client, step).time(scenario, run) else { return Ok(()) };
+    let work = StepId(step.0.saturating_sub(1));
+    let work_start = Moment::Step(client, work).time(scenario, run);
+
+    for index in 0..scenario.pauses(client).len() {
+        let pause = Period::Pause(PauseRef { process: client, index });
+        if let Some(start) = pause.start(scenario, run)
+            && work_start.is_none_or(|work_start| work_start < start)
+            && start <= work_end
+        {
+            pause.set(scenario, start, None)?;
+        }
+    }
     Ok(())
 }
 
@@ -218,6 +242,8 @@ pub(super) fn takeover(
     starts.extend(
         (0..=START_INTERVALS).map(|n| first_grant + span.times(n).divided_by(START_INTERVALS)),
     );
+
+    // Likewise, try the current seed first. Flipping its low bits gives seeds that all differ.
     let other_seeds = (1..SEEDS).map(|n| Some(scenario.seed.unwrap_or(0) ^ n));
 
     let mut search = Search::new(target);
@@ -228,10 +254,10 @@ pub(super) fn takeover(
             search.attempt(candidate, Moment::Takeover(client))
         };
         for &start in &starts {
+            let Some(takeover) = attempt(start) else { continue };
             // Shift all of the client's requests, so that the successful one falls on the target.
-            if let Some(at) = attempt(start) {
-                attempt(target - at.since(start));
-            }
+            let time_to_take_over = takeover.since(start);
+            attempt(target - time_to_take_over);
         }
     }
     *scenario = search.finish(&run, client, "take over", &obstacle(&run, client, target))?;
@@ -269,7 +295,8 @@ fn obstacle(run: &Run, client: usize, at: Instant) -> String {
     }
 }
 
-/// Tells the user what was changed to pin a client's takeover. `run` is the run of `after`.
+/// Tells the user what was changed to move a client's takeover, or returns `None` if the client
+/// starts when it did before. `run` is the run of `after`.
 pub(crate) fn takeover_notice(
     before: &Scenario,
     after: &Scenario,
@@ -278,8 +305,10 @@ pub(crate) fn takeover_notice(
 ) -> Option<String> {
     let Handover { old, new } = handover(run, client)?;
     let info = &run.plan.run_info;
-    let starts = after.clients[client].starts;
-    let start = starts.filter(|_| starts != before.clients[client].starts)?;
+    let start = after.clients[client].starts?;
+    if before.clients[client].starts == Some(start) {
+        return None;
+    }
 
     let name = info.name(new.client);
     let time = |at| info.time.exact(at);

@@ -1,3 +1,6 @@
+//! Types times from a log into `kubernetes-split-brain`. In that scenario, client 0 is paused for
+//! 25 s, client 1 takes over, and then client 0 writes.
+
 use super::*;
 use crate::app::{App, Command, Edit, Path, ValueEdit, page};
 use leaseline::model::service::System;
@@ -6,6 +9,7 @@ const PAUSE: Period = Period::Pause(PauseRef { process: 0, index: 0 });
 const START: Moment = Moment::Start(PAUSE);
 const END: Moment = Moment::End(PAUSE);
 const TAKEOVER: Moment = Moment::Takeover(1);
+/// The write of the paused client.
 const WRITE: Moment = Moment::Step(0, StepId(2));
 
 /// Types a time and returns the notice, which is empty if there is none.
