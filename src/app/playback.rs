@@ -1,4 +1,7 @@
 //! Playback of a run.
+//!
+//! A [`Story`] maps playing time to simulated time. It slows down at each *beat*, an event that has
+//! a caption.
 
 use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::view::Story;

@@ -136,10 +136,10 @@ impl Route {
         let settings = Settings { playground, ..self.settings };
 
         // The playhead and the step always come from the URL, and do not count as a target here.
-        let at = self.at;
-        let step = self.step;
+        let Self { at, step, .. } = self;
         let url = Self { at: None, ..self };
-        let target = if saved.settings.playground && url.has_target() { url } else { saved };
+        let is_limited_to_lesson = !saved.settings.playground;
+        let target = if url.has_target() && !is_limited_to_lesson { url } else { saved };
         Self { at, step, settings, ..target }
     }
 

@@ -1,4 +1,7 @@
 //! The user's view of a run: playhead, zoom and selection.
+//!
+//! The playhead has two states. While it is visible, the events after it are hidden. *At rest*, it
+//! is hidden and the whole run is visible.
 
 use crate::app::command::Direction;
 use crate::app::explanation::event::Events;

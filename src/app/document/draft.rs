@@ -1,4 +1,8 @@
 //! Drafts: the part of the state that survives a reload.
+//!
+//! The browser keeps a draft with each entry of a tab's history, and the latest draft of any tab
+//! in its storage. A draft names the original document, and holds the edited scenario next to it,
+//! so that "Reset" still works after a reload.
 
 use crate::app::command::Command;
 use crate::app::document::version::Version;
@@ -65,6 +69,7 @@ impl Draft {
         Self::with_edits(app, version.edited.then_some(&version.scenario))
     }
 
+    /// Captures the place and the document, with `edited` as its edited scenario, if any.
     fn with_edits(app: &App, edited: Option<&Scenario>) -> Self {
         let step = app.lesson().map(|lesson| lesson.index() + 1);
         let page = app.place().parameter().map(str::to_owned);
@@ -79,12 +84,14 @@ impl Draft {
             let draft = Self::of_version(&case.origin, None, edits);
             Box::new(Origin { caption: case.caption.clone(), draft })
         });
+        // A lesson's step determines its own variant.
+        let is_lesson = step.is_some();
         Self {
             format_version: 1,
-            gallery: source.name.clone().filter(|_| step.is_none()),
-            lesson: source.lesson_name().map(str::to_owned).filter(|_| step.is_some()),
+            gallery: if is_lesson { None } else { source.name.clone() },
+            lesson: if is_lesson { source.lesson_name().map(str::to_owned) } else { None },
             base: source.name.is_none().then(|| source.document.value.clone()),
-            variant: variant.clone().filter(|_| step.is_none()),
+            variant: if is_lesson { None } else { variant.clone() },
             step,
             scenario: edited.map(scenario::print),
             page: None,
@@ -138,7 +145,8 @@ impl Draft {
             if self.lesson.is_none() {
                 app.open(version);
             }
-            app.apply(Command::Lesson(LessonCommand::Open(self.lesson.clone(), index)));
+            let name = self.lesson.clone();
+            app.apply(Command::Lesson(LessonCommand::Open { name, step_index: index }));
         }
 
         // If the lesson has restored its own copy of the user's attempt at the task, keep that
@@ -165,11 +173,8 @@ impl Draft {
         };
         let base = if let Some(origin) = &self.origin {
             let schedule = base_document()?.scenario;
-            origin
-                .draft
-                .version()?
-                .worst_case(&schedule, origin.caption.clone())
-                .map_err(message)?
+            let users_own = origin.draft.version()?;
+            users_own.worst_case(&schedule, origin.caption.clone()).map_err(message)?
         } else if let Some(name) = &self.gallery {
             Version::gallery(name)?
         } else if let Some(name) = &self.lesson {
@@ -189,6 +194,7 @@ impl Draft {
 
     /// Returns `true` if the draft holds the scenario that `app` opened from a link.
     fn matches_link(&self, app: &App) -> bool {
+        // Right after a page load, a notice can only be about the URL.
         let is_link_valid = app.panels.notice.is_none();
         is_link_valid
             && self.step.is_none()
@@ -210,39 +216,66 @@ impl App {
         latest: Option<&Draft>,
     ) -> Self {
         let mut app = Self::new(route);
-        let resumes_document = matches!(route.place, Some(Place::Playground | Place::Examples))
-            && !route.names_document();
-        let draft = match (entry, latest) {
-            _ if route.settings.is_embedded() => None,
-            // Skip the draft if the URL describes the same state. Opening the draft would reset
-            // the playhead and clear any error about the URL.
-            (Some(entry), _) => Some(entry).filter(|entry| **entry != Draft::new(&app)),
-            // Prefer a draft of the linked scenario, because only the draft includes the original
-            // that "Reset" returns to.
-            _ if route.link.is_some() => latest.filter(|latest| latest.matches_link(&app)),
-            // The playground and the examples show the document of the last visit.
-            (None, Some(latest)) if resumes_document && latest.step.is_none() => {
-                Draft { page: Draft::new(&app).page, ..latest.clone() }.open(&mut app);
-                app.document.clear_history();
-                None
-            }
-            _ if route.has_target() => None,
-            (None, Some(latest)) => Some(latest),
-            (None, None) => {
-                app.apply(Command::Lesson(LessonCommand::Open(Some(LESSONS[0].to_owned()), 0)));
-                None
-            }
-        };
-
-        if let Some(draft) = draft {
-            draft.open(&mut app);
-            app.mark_lesson_resumed();
-            app.document.clear_history();
+        if !route.settings.is_embedded() {
+            app.resume_work(route, entry, latest);
         }
         if route.link.is_none() {
             app.forget_unseen_document();
         }
         app
+    }
+
+    /// Replaces what the URL has opened with a draft or the first lesson, in the order of
+    /// precedence that [`Self::from_page_load`] lists.
+    fn resume_work(&mut self, route: &Route, entry: Option<&Draft>, latest: Option<&Draft>) {
+        if let Some(entry) = entry {
+            // Skip the draft if the URL describes the same state. Opening the draft would reset
+            // the playhead and clear any error about the URL.
+            if *entry != Draft::new(self) {
+                self.resume_draft(entry);
+            }
+            return;
+        }
+
+        if route.link.is_some() {
+            // Prefer a draft of the linked scenario, because only the draft includes the original
+            // that "Reset" returns to.
+            if let Some(latest) = latest
+                && latest.matches_link(self)
+            {
+                self.resume_draft(latest);
+            }
+            return;
+        }
+
+        // A URL that names only the playground or the examples gets the document of the last visit,
+        // unless that was a lesson.
+        let needs_document = matches!(route.place, Some(Place::Playground | Place::Examples))
+            && !route.names_document();
+        if needs_document
+            && let Some(latest) = latest
+            && latest.step.is_none()
+        {
+            let page = self.place().parameter().map(str::to_owned);
+            Draft { page, ..latest.clone() }.open(self);
+            self.document.clear_history();
+            return;
+        }
+
+        if route.has_target() {
+            return;
+        }
+        match latest {
+            Some(latest) => self.resume_draft(latest),
+            None => self.apply(Command::Lesson(LessonCommand::start(LESSONS[0]))),
+        }
+    }
+
+    /// Opens a draft during a page load, so that there is nothing to undo.
+    fn resume_draft(&mut self, draft: &Draft) {
+        draft.open(self);
+        self.mark_lesson_resumed();
+        self.document.clear_history();
     }
 }
 
@@ -295,9 +328,11 @@ mod tests {
         app
     }
 
+    /// Loads the page in a new tab, with `json` as the latest draft.
     fn load(json: &str) -> App {
         let draft = serde_json::from_str(json).expect("valid draft");
-        App::from_page_load(&Route::default(), None, Some(&draft))
+        let no_history_entry = None;
+        App::from_page_load(&Route::default(), no_history_entry, Some(&draft))
     }
 
     fn round_trip(draft: &Draft) -> App {

@@ -80,15 +80,16 @@ mod tests {
     fn keeps_the_last_thousand_steps() {
         let mut history = History::default();
         let mut current = 0;
-        for next in 1..=1050 {
+        let change_count = MAX_UNDO + 50;
+        for next in 1..=change_count {
             history.record(current);
             current = next;
         }
         while history.undo(&mut current) {}
-        assert_eq!(current, 50);
+        assert_eq!(current, change_count - MAX_UNDO);
         assert!(history.is_truncated());
         while history.redo(&mut current) {}
-        assert_eq!(current, 1050);
+        assert_eq!(current, change_count);
     }
 
     #[test]

@@ -1,4 +1,7 @@
 //! The scenario being edited: its versions, its undo history, and the drafts that save it.
+//!
+//! An edit goes through two stages. While its gesture lasts, it is a *preview*: it is on display,
+//! but the committed version is unchanged. Committing it then makes one undo step.
 
 pub(super) mod draft;
 pub(super) mod history;
@@ -52,7 +55,7 @@ pub(in crate::app) enum Gesture {
 pub(in crate::app) enum RunEnd {
     /// It stays where it is, as a lesson's task requires.
     Fixed,
-    /// It moves if the edit would cut the story short.
+    /// It moves if the edit would push a read, a write, a pause or a fault past it.
     FollowsStory,
 }
 
@@ -145,7 +148,13 @@ impl OpenDocument {
         gesture: Gesture,
         end: RunEnd,
     ) -> Result<(), Errors> {
-        let before = self.preview.as_ref().map_or(&self.shown, |preview| &preview.before).clone();
+        // During a gesture, `self.shown` is the previous preview rather than the committed
+        // scenario.
+        let before = match &self.preview {
+            Some(preview) => preview.before.clone(),
+            None => self.shown.clone(),
+        };
+
         let mut shown = ShownScenario::new(Rc::new(scenario))?;
         if end == RunEnd::FollowsStory
             && let Some(longer) = shown.extended_after_edit(&before)

@@ -1,4 +1,7 @@
 //! Versions of a scenario: the original, a variant or an edited copy.
+//!
+//! A document is a whole file: a scenario, its variants and possibly a lesson. It comes from the
+//! built-in gallery, or else it is *custom*: the user loaded it from a file, a link or the editor.
 
 use crate::app::edit::{Path, ValueEdit};
 use crate::app::report::WorstCase;
@@ -32,6 +35,8 @@ impl Source {
     /// Returns the name that opens the document as a lesson, if it is part of the course.
     pub(crate) fn lesson_name(&self) -> Option<&'static str> {
         let name = self.name.as_deref()?;
+        // `LESSONS` lists the short names in the order of the course: "two-holders" for the entry
+        // "course/two-holders".
         let index = gallery::course().iter().position(|entry| entry.name == name)?;
         Some(gallery::LESSONS[index])
     }
@@ -106,7 +111,9 @@ impl Version {
 
     /// Formats [`Self::to_json`], wrapping only the lists and objects that do not fit on a line.
     pub(in crate::app) fn compact_text(&self) -> String {
-        pretty_print(&self.to_json(), 0, 0)
+        let indent = 0;
+        let first_column = 0;
+        pretty_print(&self.to_json(), indent, first_column)
     }
 
     /// Returns the scenario's lesson as JSON.
@@ -167,7 +174,8 @@ impl Version {
     }
 }
 
-/// Returns the title of a built-in scenario or lesson without validating its file.
+/// Returns the title of a built-in scenario or lesson without validating its file. The title is
+/// empty if the file has none.
 pub(crate) fn entry_title(entry: &Entry) -> String {
     #[derive(serde::Deserialize)]
     struct Titled {

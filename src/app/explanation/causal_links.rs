@@ -1,4 +1,7 @@
-//! Causes and effects of a record.
+//! Finds the causes and effects of a record, which the timeline highlights along with it.
+//!
+//! The trace gives each record at most one cause. That leaves out two links that a reader expects,
+//! which [`DirectCauses::implicit`] adds.
 
 use leaseline::sim::id::{GrantId, RecordId};
 use leaseline::sim::protocol::{Note, Payload};

@@ -1,5 +1,8 @@
 //! Pseudocode for the lock service, a client and the resources. The lines that execute at the
 //! playhead are annotated with their values.
+//!
+//! The playhead usually sits between events, so the *current event* is the latest one at or before
+//! it.
 
 use crate::app::describe;
 use crate::app::run::Run;
@@ -60,54 +63,84 @@ fn plain_lines(texts: &[&str]) -> Vec<Line> {
 
 /// Returns the lock service's code for acquiring and, if any client renews, for renewing.
 fn service(run: &Run, at: Instant) -> Code {
-    let run_info = &run.plan.run_info;
     let system = run.plan.coordinator.lock().map(|service| service.system).unwrap_or_default();
+    let event = ServiceEvent::at(run, at);
 
-    // Collect the values of the current event, each with the annotation that displays it.
-    let mut values: Vec<(CodeValue, String)> = Vec::new();
-    let mut is_renewal = false;
-    let records =
-        current_records(run, at).filter(|record| run_info.role(record.process) == Role::Service);
-    for record in records {
-        let RecordKind::Note { note, refers_to } = record.kind else { continue };
-        let expires = refers_to.map(|expiry| {
-            (CodeValue::Expires, format!("expires {}", run_info.time.instant(expiry)))
-        });
-        match note {
-            Note::Granted { client, token, .. } => {
-                let token = token.map_or_else(String::new, |token| format!("token {token}, "));
-                let holder = format!("{token}holder {}", run_info.name(client));
-                values.push((CodeValue::Granted, holder));
-                values.extend(expires);
+    // Both routines can display the same kind of value, so only the one that is running gets any.
+    let values = event.values.as_slice();
+    let acquire_values = if event.is_renewal { &[] } else { values };
+    let renew_values = if event.is_renewal { values } else { &[] };
+
+    let mut lines = annotate(system.acquire_code, acquire_values);
+    if run.plan.clients.iter().any(|client| client.lease.renew_every.is_some()) {
+        lines.extend(annotate(system.renew_code, renew_values));
+    }
+    Code { title: describe::service_heading(&run.plan.run_info), lines }
+}
+
+/// What the lock service did in the current event.
+#[derive(Default)]
+struct ServiceEvent {
+    /// Whether it handled a renewal, rather than a request for the lock.
+    is_renewal: bool,
+    values: Vec<Annotation>,
+}
+
+/// A value for the lines of the lock service's code that ask for this `kind`.
+struct Annotation {
+    kind: CodeValue,
+    text: String,
+}
+
+impl ServiceEvent {
+    /// Collects the lock service's notes of the latest event at or before `at`.
+    fn at(run: &Run, at: Instant) -> Self {
+        let run_info = &run.plan.run_info;
+        let mut event = Self::default();
+        let records = current_records(run, at);
+        for record in records.filter(|record| run_info.role(record.process) == Role::Service) {
+            // For a grant or a renewal, the time that the note refers to is the expiry.
+            let RecordKind::Note { note, refers_to: expiry } = record.kind else { continue };
+            let expires = expiry.map(|expiry| format!("expires {}", run_info.time.instant(expiry)));
+            match note {
+                Note::Granted { client, token, .. } => {
+                    let token = token.map_or_else(String::new, |token| format!("token {token}, "));
+                    let holder = format!("{token}holder {}", run_info.name(client));
+                    event.add(CodeValue::Granted, Some(holder));
+                    event.add(CodeValue::Expires, expires);
+                }
+                Note::Renewed { .. } => {
+                    event.is_renewal = true;
+                    event.add(CodeValue::Expires, expires);
+                }
+                Note::Denied { client, request: RequestKind::Renew, .. } => {
+                    event.is_renewal = true;
+                    let requester = format!("requested by {}", run_info.name(client));
+                    event.add(CodeValue::RenewalDenied, Some(requester));
+                }
+                Note::Denied { request: RequestKind::Acquire, .. } => {
+                    event.add(CodeValue::HeldBy, held_by(run, at));
+                }
+                _ => {}
             }
-            Note::Renewed { .. } => {
-                is_renewal = true;
-                values.extend(expires);
-            }
-            Note::Denied { client, request: RequestKind::Renew, .. } => {
-                is_renewal = true;
-                let requester = format!("requested by {}", run_info.name(client));
-                values.push((CodeValue::RenewalDenied, requester));
-            }
-            Note::Denied { request: RequestKind::Acquire, .. } => {
-                values.extend(held_by(run, at).map(|held| (CodeValue::HeldBy, held)));
-            }
-            _ => {}
+        }
+        event
+    }
+
+    fn add(&mut self, kind: CodeValue, text: Option<String>) {
+        if let Some(text) = text {
+            self.values.push(Annotation { kind, text });
         }
     }
+}
 
-    let annotate = |code: &[CodeLine], is_active: bool| -> Vec<Line> {
-        let line = |&CodeLine { text, value: annotation }: &CodeLine| {
-            let value = values.iter().find(|(kind, _)| is_active && Some(*kind) == annotation);
-            Line { text: text.to_owned(), values: value.map(|(_, text)| text.clone()) }
-        };
-        code.iter().map(line).collect()
+/// Gives each line of `code` the first of the `values` that it asks for.
+fn annotate(code: &[CodeLine], values: &[Annotation]) -> Vec<Line> {
+    let annotate_line = |line: &CodeLine| {
+        let value = values.iter().find(|value| line.value == Some(value.kind));
+        Line { text: line.text.to_owned(), values: value.map(|value| value.text.clone()) }
     };
-    let mut lines = annotate(system.acquire_code, !is_renewal);
-    if run.plan.clients.iter().any(|client| client.lease.renew_every.is_some()) {
-        lines.extend(annotate(system.renew_code, is_renewal));
-    }
-    Code { title: describe::service_heading(run_info), lines }
+    code.iter().map(annotate_line).collect()
 }
 
 /// Says who holds the lock at an instant, and until when.
@@ -224,10 +257,12 @@ fn statement(run: &Run, client: ProcessId, op: &Op) -> String {
 /// line that decided is annotated.
 fn resource(run: &Run, process: ProcessId, at: Instant) -> Code {
     let run_info = &run.plan.run_info;
+    // Processes are numbered with the clients first, then the nodes, then the resources.
     let index = process.index() - run_info.client_count - run_info.node_count;
     let checks =
         run.plan.resources.get(index).map_or(&[][..], |settings| settings.checks.as_slice());
 
+    // The function has one guard per check, then one update per check, and then it accepts.
     let mut texts = vec!["fn write(request) {"];
     let first_guard_line = texts.len();
     texts.extend(checks.iter().filter_map(|check| guard_line(*check)));
@@ -240,6 +275,7 @@ fn resource(run: &Run, process: ProcessId, at: Instant) -> Code {
     if let Some(operation) = history.last_operation_at(process, at)
         && Some(operation.decided_at) == current_event_time(run, at)
     {
+        // These are the checks that have a guard line, in the same order.
         let mut guarded_checks = checks.iter().filter(|check| !check.is_noop());
         let line = match guarded_checks.position(|check| is_stopped_by(*check, operation)) {
             Some(guard) if operation.outcome != Outcome::Accepted => first_guard_line + guard,
@@ -298,6 +334,7 @@ const fn update_line(check: Check) -> Option<&'static str> {
 /// Returns `true` if `check` rejected or deduplicated the operation.
 fn is_stopped_by(check: Check, operation: &Operation) -> bool {
     match operation.reason {
+        // A write that was stopped without a reason for rejection was deduplicated.
         None => check == Check::IdempotencyKey,
         Some(Reason::VersionChanged) => check == Check::Version,
         Some(Reason::NotTheHolder) => matches!(check, Check::LockKey | Check::TokenOneWriter),
@@ -321,7 +358,8 @@ mod tests {
         Highlight { code: code.to_owned(), values: values.to_owned() }
     }
 
-    /// Returns the lines that are executing in the default scenario.
+    /// Returns the lines that are executing in the default scenario. In it, A gets the lock at
+    /// 0.5 s, B is denied at 2 s, and A's stale write arrives at 15.3 s.
     fn highlighted(millis: u64) -> Vec<Highlight> {
         highlighted_in(&App::new(&Route::default()), Instant::from_micros(millis * 1000))
     }
@@ -384,8 +422,8 @@ mod tests {
         let mut app = page("external-api");
         let check = Edit::Check { resource: 0, check: Check::IdempotencyKey };
         app.apply(Command::Edit(check));
-        let at = app.shown().run().report.history.writes[1].decided_at;
-        let lines = highlighted_in(&app, at);
+        let repeated_write = &app.shown().run().report.history.writes[1];
+        let lines = highlighted_in(&app, repeated_write.decided_at);
         let lookup = lines.iter().find(|line| line.code.contains("results.get"));
         assert_eq!(lookup.expect("the lookup is highlighted").values, "key already seen");
     }

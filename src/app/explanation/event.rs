@@ -1,4 +1,11 @@
-//! Groups trace records into event table rows and playhead steps.
+//! Groups trace records into the rows of the event table and the steps of the playhead.
+//!
+//! The trace is too detailed to read, so the records of one process at one instant become one
+//! [`Row`], which describes only the most important of them. All rows of one instant make one
+//! [`Event`], which is one step of the playhead.
+//!
+//! A *fold* is a series of repeated requests, such as renewals, that the timeline draws as one
+//! bracket. [`Events::folded`] lists each fold as one row.
 
 use crate::app::describe;
 use leaseline::report::Report;
@@ -95,11 +102,17 @@ impl Events {
             history: &report.history,
             time: describe::TimeFormat::instant,
         };
-        let groups =
-            trace.records.chunk_by(|one, next| one.at == next.at && one.process == next.process);
-        let skips_heartbeats = run_info.group.is_some();
-        let groups = groups.filter(|group| !skips_heartbeats || !group.iter().all(is_heartbeat));
-        let rows: Vec<Row> = groups.flat_map(|group| rows(&formatter, group)).collect();
+        let is_raft = run_info.group.is_some();
+
+        let mut rows = Vec::new();
+        let belong_together =
+            |one: &Record, next: &Record| one.at == next.at && one.process == next.process;
+        for records in trace.records.chunk_by(belong_together) {
+            let is_routine = is_raft && records.iter().all(is_heartbeat);
+            if !is_routine {
+                rows.extend(build_rows(&formatter, records));
+            }
+        }
         Self::from_rows(rows)
     }
 
@@ -126,9 +139,7 @@ impl Events {
             };
             // The first row of a fold stands for all of them.
             if listed_folds.insert(index) {
-                let (text, decision) = describe_repeats(run_info, &fold);
-                let decision = decision.or(row.decision);
-                rows.push(Row { text: describe::typeset(&text), decision, ..row.clone() });
+                rows.push(fold_row(run_info, &fold, row));
             }
         }
         Self::from_rows(rows)
@@ -190,22 +201,25 @@ fn fold_of(row: &Row, trace: &Trace, folds: &Folds) -> Option<FoldMatch> {
     is_hidden.then_some(found)
 }
 
-/// Returns the description and outcome of a series of folded requests.
-fn describe_repeats(run_info: &RunInfo, fold: &Fold) -> (String, Option<EventOutcome>) {
+/// Returns the row that stands for a whole fold, given the first row that the fold hides.
+fn fold_row(run_info: &RunInfo, fold: &Fold, first: &Row) -> Row {
     let name = describe::process(run_info, fold.bracket.client);
     let count = fold.hidden_count;
-    match fold.bracket.result {
-        FoldKind::Denied => (
-            format!("{name} requests the lock {count} more times and is denied"),
-            Some(EventOutcome::Denied),
-        ),
-        FoldKind::Renewed => (format!("{name} renews its lease {count} more times"), None),
-        FoldKind::RenewalLost => (format!("{count} more renewals from {name} are lost"), None),
+    let text = match fold.bracket.result {
+        FoldKind::Denied => format!("{name} requests the lock {count} more times and is denied"),
+        FoldKind::Renewed => format!("{name} renews its lease {count} more times"),
+        FoldKind::RenewalLost => format!("{count} more renewals from {name} are lost"),
         FoldKind::Written => {
             let to = describe::process(run_info, fold.bracket.to);
-            (format!("{to} accepts {count} more writes from {name}"), Some(EventOutcome::Accepted))
+            format!("{to} accepts {count} more writes from {name}")
         }
-    }
+    };
+    let decision = match fold.bracket.result {
+        FoldKind::Denied => Some(EventOutcome::Denied),
+        FoldKind::Written => Some(EventOutcome::Accepted),
+        FoldKind::Renewed | FoldKind::RenewalLost => first.decision,
+    };
+    Row { text: describe::typeset(&text), decision, ..first.clone() }
 }
 
 /// Returns the `Sent` record of the request that `record` belongs to.
@@ -271,28 +285,34 @@ fn importance(record: &Record) -> Importance {
 
 /// Builds the rows for one process at one instant. Each row has at most one decision, which is a
 /// record with an [`EventOutcome`].
-fn rows<'a>(
-    formatter: &'a EventFormatter<'a>,
-    group: &'a [Record],
-) -> impl Iterator<Item = Row> + 'a {
-    // Only the group's most important records are described.
-    let highest = group.iter().map(importance).max().unwrap_or(Importance::Redundant);
-    let is_visible =
-        move |record: &Record| highest > Importance::Redundant && importance(record) == highest;
-    let is_decision = move |record: &Record| is_visible(record) && decision(record).is_some();
+fn build_rows(formatter: &EventFormatter<'_>, records: &[Record]) -> Vec<Row> {
+    // Only the most important records are described.
+    let highest = records.iter().map(importance).max().unwrap_or(Importance::Redundant);
+    if highest == Importance::Redundant {
+        return Vec::new();
+    }
+    let is_visible = |record: &Record| importance(record) == highest;
 
-    let mut has_decision = is_decision(&group[0]);
     // Each decision after the first starts a new row.
-    let parts = group.chunk_by(move |_, next| {
-        let splits = has_decision && is_decision(next);
-        has_decision |= is_decision(next);
-        !splits
-    });
-    parts.filter_map(move |part| row(formatter, part, is_visible))
+    let mut rows = Vec::new();
+    let mut row_start = 0;
+    let mut has_decision = false;
+    for (index, record) in records.iter().enumerate() {
+        if !is_visible(record) || decision(record).is_none() {
+            continue;
+        }
+        if has_decision {
+            rows.extend(build_row(formatter, &records[row_start..index], is_visible));
+            row_start = index;
+        }
+        has_decision = true;
+    }
+    rows.extend(build_row(formatter, &records[row_start..], is_visible));
+    rows
 }
 
-/// Builds the row for consecutive records, or returns `None` if none of them is visible.
-fn row(
+/// Builds the row for one or more consecutive records, or returns `None` if none is visible.
+fn build_row(
     formatter: &EventFormatter<'_>,
     part: &[Record],
     is_visible: impl Fn(&Record) -> bool,
@@ -428,9 +448,10 @@ mod tests {
     fn filters_by_process_and_text() {
         let app = App::new(&Route::default());
         let by_text = Filter { text: "LEASE".to_owned(), ..Filter::default() };
-        assert!(
-            matching_rows(&app, &by_text).iter().all(|text| text.to_lowercase().contains("lease"))
-        );
+        let texts = matching_rows(&app, &by_text);
+        assert!(!texts.is_empty());
+        assert!(texts.iter().all(|text| text.to_lowercase().contains("lease")), "{texts:?}");
+
         let by_process = Filter { process: Some(ProcessId(1)), ..Filter::default() };
         let rows = app.shown().run().events().rows.iter();
         let expected = rows.filter(|row| row.process == ProcessId(1)).count();
@@ -470,11 +491,9 @@ mod tests {
         let folded = run.visible_events(unfold);
         let is_fold = |row: &&Row| row.text.contains(" more times and is denied");
         let rows: Vec<_> = folded.rows.iter().filter(is_fold).collect();
-        assert!(
-            !rows.is_empty() && folded.rows.len() + 50 < all.rows.len(),
-            "{}",
-            folded.rows.len()
-        );
+        assert!(!rows.is_empty());
+        let hidden_rows = all.rows.len() - folded.rows.len();
+        assert!(hidden_rows > 50, "only {hidden_rows} rows were folded");
         assert!(
             folded.rows.iter().any(|row| row.decision == Some(EventOutcome::Accepted)),
             "other rows are kept"
@@ -483,15 +502,18 @@ mod tests {
         // Counts the commands that take the playhead from the first event to the last.
         let count_steps = |app: &mut App, step: fn(Direction) -> Command| {
             app.apply(Command::SetPlayhead(folded.steps[0].at));
-            (1..).find(|_| {
+            let last_event = folded.steps.last().expect("the run has events").at;
+            let mut count = 0;
+            while app.viewport.playhead < last_event {
                 app.apply(step(Direction::Forward));
-                app.viewport.playhead >= folded.steps[folded.steps.len() - 1].at
-            })
+                count += 1;
+            }
+            count
         };
-        assert_eq!(count_steps(&mut app, Command::StepEvent), Some(folded.steps.len() - 1));
-        assert_eq!(count_steps(&mut app, Command::StepUnfolded), Some(all.steps.len() - 1));
+        assert_eq!(count_steps(&mut app, Command::StepEvent), folded.steps.len() - 1);
+        assert_eq!(count_steps(&mut app, Command::StepUnfolded), all.steps.len() - 1);
         app.apply(Command::Fold(Folding::Nothing));
-        assert_eq!(count_steps(&mut app, Command::StepEvent), Some(all.steps.len() - 1));
+        assert_eq!(count_steps(&mut app, Command::StepEvent), all.steps.len() - 1);
     }
 
     #[test]

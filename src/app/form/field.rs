@@ -1,4 +1,10 @@
 //! A view of the scenario format's JSON Schema.
+//!
+//! Many lists and objects have a *short form*: `"write": "x"` stands for
+//! `"write": { "value": "x" }`. The schema describes such a value as `"anyOf": [short, long]`.
+//!
+//! Indexing JSON with a missing key yields `null`, so an unknown key has an empty schema instead of
+//! causing an error.
 
 use std::sync::LazyLock;
 
@@ -84,7 +90,10 @@ impl Field {
     /// Returns the key that this object's short form stands for: its required key, or else a
     /// leading string, such as the value of a write.
     pub(crate) fn short_key(self) -> Option<&'static str> {
-        self.short_form()?;
+        let has_short_form = self.short_form().is_some();
+        if !has_short_form {
+            return None;
+        }
         if let Some(required) = self.long_form().get("required")[0].as_str() {
             return Some(required);
         }
@@ -113,7 +122,8 @@ impl Field {
         self.get("enum").as_array().into_iter().flatten().filter_map(Value::as_str).collect()
     }
 
-    /// Returns the keys of which an object must have exactly one.
+    /// Returns the keys of which an object must have exactly one, such as the actions of a step.
+    /// The schema lists them as `"oneOf": [{ "required": ["work"] }, …]`.
     pub(crate) fn variants(self) -> Vec<&'static str> {
         let variants = self.get("oneOf").as_array().into_iter().flatten();
         variants.filter_map(|variant| variant["required"][0].as_str()).collect()
@@ -121,6 +131,7 @@ impl Field {
 
     /// Returns the kind of input control for the value.
     pub(crate) fn kind(self) -> FieldKind {
+        // A missing keyword, or a JSON type that has no control of its own, names no kind.
         let parse = |value: &Value| value.as_str().and_then(|_| FieldKind::deserialize(value).ok());
         match parse(self.get("x-kind")) {
             Some(kind) => kind,

@@ -1,4 +1,7 @@
 //! Creates, copies and labels list items in the setup form.
+//!
+//! Items are JSON values in the file format. A `kind` is the name of the item's type in the JSON
+//! Schema, such as `Client` or `Pause`.
 
 use crate::app::describe;
 use crate::app::edit::new_client;
@@ -74,13 +77,14 @@ fn excerpt(text: &str) -> String {
 /// Returns the initial value of an object that needs several keys to be valid.
 pub(crate) fn new_object(kind: &str) -> Option<Value> {
     let task = r#"{"expect":{"verdict":"safe"},"change":["/clients/0/pauses/0/for"]}"#;
-    (kind == "Task").then(|| from_template(task, ""))
+    (kind == "Task").then(|| parse_literal(task))
 }
 
 /// Returns the names of all processes: clients, then replicas or `service`, then resources.
 pub(crate) fn process_names(scenario: &Scenario) -> Vec<String> {
     let clients = scenario.clients.iter().map(|client| client.name.as_str());
     let service = scenario.group.is_none().then_some("service");
+    // A lock service may have a node that is itself called `service`. List that name once.
     let nodes =
         scenario.nodes().iter().map(|node| node.name.as_str()).filter(|name| *name != "service");
     let resources = scenario.resources.iter().map(|resource| resource.name.as_str());
@@ -97,8 +101,8 @@ pub(crate) fn new_item(kind: &str, scenario: &Scenario) -> Value {
     let last_replica = replicas.next_back();
 
     match kind {
-        "Step" => from_template(r#"{"work":"1s"}"#, ""),
-        "Pause" => from_template(r#"{"at":"1s","for":"2s","cause":"gc"}"#, ""),
+        "Step" => parse_literal(r#"{"work":"1s"}"#),
+        "Pause" => parse_literal(r#"{"at":"1s","for":"2s","cause":"gc"}"#),
         "Fault" if scenario.group.is_some() => new_fault("isolation", client),
         "Fault" => new_fault("partition", client),
         "Link" => {
@@ -106,14 +110,15 @@ pub(crate) fn new_item(kind: &str, scenario: &Scenario) -> Value {
         }
         "Transfer" => json!({ "at": "1s", "from": first_replica, "to": last_replica }),
         "FollowerStart" => json!({ "name": last_replica }),
-        "ClockStep" => from_template(r#"{"at":"1s","by":"1s"}"#, ""),
-        "LessonStep" => from_template(r#"{"say":"What happens here?"}"#, ""),
-        "TaskAnswer" => from_template(r#"{"answer":"This","right":true}"#, ""),
+        "ClockStep" => parse_literal(r#"{"at":"1s","by":"1s"}"#),
+        "LessonStep" => parse_literal(r#"{"say":"What happens here?"}"#),
+        "TaskAnswer" => parse_literal(r#"{"answer":"This","right":true}"#),
         "Resource" => {
-            from_template(r#"{"name":"$","check":"token"}"#, &unused_name(&names, "storage"))
+            from_template(r#"{"name":"$","check":"token"}"#, &unused_resource_name(&names))
         }
-        "Node" => from_template(r#"{"name":"$"}"#, &unused_name(&names, "")),
+        "Node" => from_template(r#"{"name":"$"}"#, &unused_letter(&names)),
         "Client" => {
+            // Serialize the client as part of a scenario, exactly as a file would hold it.
             let alone = Scenario { clients: vec![new_client(scenario)], ..Scenario::default() };
             leaseline::scenario::print(&alone)["clients"][0].take()
         }
@@ -121,34 +126,44 @@ pub(crate) fn new_item(kind: &str, scenario: &Scenario) -> Value {
     }
 }
 
-/// Parses a template, with `name` in place of `$`. Templates compile to less code than `json!`.
+/// Parses a JSON literal of this file. Literals compile to less code than `json!`.
+///
+/// Invalid JSON becomes `null`, which fails validation when the item is added to the scenario.
+fn parse_literal(json: &str) -> Value {
+    json.parse().unwrap_or_default()
+}
+
+/// Parses a JSON literal, with `name` in place of `$`.
 fn from_template(template: &str, name: &str) -> Value {
-    template.replace('$', name).parse().unwrap_or_default()
+    parse_literal(&template.replace('$', name))
 }
 
 /// Copies an item. A copy of a process gets an unused name.
 pub(crate) fn copy_item(kind: &str, item: &Value, processes: &[String]) -> Value {
     let mut copy = item.clone();
-    let stem = match kind {
-        "Client" | "Node" => "",
-        "Resource" => "storage",
-        _ => return copy,
-    };
-    copy["name"] = unused_name(processes, stem).into();
+    match kind {
+        "Client" | "Node" => copy["name"] = unused_letter(processes).into(),
+        "Resource" => copy["name"] = unused_resource_name(processes).into(),
+        _ => {}
+    }
     copy
 }
 
-/// Returns an unused process name. An empty `stem` yields the first unused letter. Any other `stem`
-/// is returned as is, or with a number appended if it is taken.
-fn unused_name(processes: &[String], stem: &str) -> String {
-    let is_free = |name: &String| !processes.contains(name);
-    let numbered = |prefix: &str| (2..).map(|number| format!("{prefix}{number}")).find(is_free);
-    let name = if stem.is_empty() {
-        ('A'..='Z').map(String::from).find(is_free).or_else(|| numbered("client-"))
-    } else {
-        Some(stem.to_owned()).filter(is_free).or_else(|| numbered(stem))
-    };
-    name.unwrap_or_default()
+/// Returns the first letter that is not a process's name, or else a name such as "client-2".
+fn unused_letter(processes: &[String]) -> String {
+    let letter = ('A'..='Z').map(String::from).find(|name| !processes.contains(name));
+    letter.unwrap_or_else(|| unused_numbered_name(processes, "client-"))
+}
+
+/// Returns "storage", with a number appended if that name is taken.
+fn unused_resource_name(processes: &[String]) -> String {
+    let name = "storage".to_owned();
+    if processes.contains(&name) { unused_numbered_name(processes, &name) } else { name }
+}
+
+fn unused_numbered_name(processes: &[String], prefix: &str) -> String {
+    let mut names = (2..).map(|number| format!("{prefix}{number}"));
+    names.find(|name| !processes.contains(name)).expect("the numbers never end")
 }
 
 /// Returns a new step with default values.
@@ -166,7 +181,8 @@ pub(crate) fn new_step(action: &str, client: &str) -> Value {
 }
 
 /// Returns a new fault with default values. `process` names a resource for `forget_fence`, and a
-/// client or replica for the other faults.
+/// client or replica for the other faults. `fault` is the fault's key in the file, or "isolation"
+/// for a partition that cuts a process off from all others.
 pub(crate) fn new_fault(fault: &str, process: &str) -> Value {
     let template = match fault {
         "delay" => r#"{"delay":{"message":"$.write#1","by":"1s"}}"#,

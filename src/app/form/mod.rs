@@ -17,11 +17,13 @@ pub(crate) use item::{
 
 /// Returns the keys of an object, omitting settings that belong only to other lock services.
 pub(crate) fn keys(object: Field, system: System) -> impl Iterator<Item = (&'static str, Field)> {
-    object.properties().filter(move |(key, _)| {
-        let has_key = |system: &System| system.setting(key).is_some();
-        let is_system_setting = object.type_name() == "Service" && System::ALL.iter().any(has_key);
-        !is_system_setting || has_key(&system)
-    })
+    let is_service = object.type_name() == "Service";
+    // The schema of `Service` lists the settings of all lock services together.
+    let belongs_only_to_others = move |key: &str| {
+        system.setting(key).is_none()
+            && System::ALL.iter().any(|other| other.setting(key).is_some())
+    };
+    object.properties().filter(move |(key, _)| !(is_service && belongs_only_to_others(key)))
 }
 
 /// Returns `true` if `system` supports `check`. Only some lock services support the lock key check.

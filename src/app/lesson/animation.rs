@@ -15,7 +15,7 @@ pub(crate) enum Animation {
     Solution { to: Shared<ShownScenario>, playhead: Instant },
     /// Shows the schedules of an attack. The attack's outcome is applied at the end.
     Attack(Box<AttackReel>),
-    /// Shows each of the runs that a solution has survived.
+    /// Shows the runs that a solution has survived, one for each value that the task's goal tries.
     Sweep(Vec<Scenario>),
 }
 
@@ -38,7 +38,8 @@ impl Animation {
         }
     }
 
-    /// Returns the scenario at `fraction` (0 to 1) of the way, or `None` if it is invalid.
+    /// Returns the scenario at `fraction` (0 to 1) of the way, starting at `from`. Returns `None`
+    /// if that scenario is invalid, or if a sweep has no more runs.
     pub(in crate::app) fn frame(
         &self,
         from: &ShownScenario,

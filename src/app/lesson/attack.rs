@@ -1,4 +1,8 @@
 //! An attack as the student watches it: one simulated schedule after another.
+//!
+//! An *attack* tests the student's design against *schedules*, which are combinations of pauses and
+//! faults. The judge decides the outcome. A *volley* is a handful of harmless schedules that only
+//! illustrate the attack, and the *reel* plays them as frames before the outcome is revealed.
 
 use crate::app::describe::typeset;
 use crate::app::run::ShownScenario;
@@ -48,6 +52,8 @@ pub(crate) enum FrameOutcome {
 impl AttackReel {
     /// Lines up the harmless schedules of `volley` and then the harmful schedule, if there is one.
     /// Returns `None` if there is nothing to show.
+    ///
+    /// `survived_in_search` is the number of harmless schedules that the explorer has tried.
     pub(in crate::app) fn new(
         attempt: &Scenario,
         attack: Attack,
@@ -57,6 +63,7 @@ impl AttackReel {
         let mut frames = Vec::new();
         let mut add = |scenario: Scenario, result: &str, outcome| {
             let fault = typeset(&describe_schedule(attempt, &scenario));
+            // Each of these scenarios has been simulated before, so it compiles.
             if let Ok(shown) = ShownScenario::new(Rc::new(scenario)) {
                 let caption = format!("Attack {}: {result}", frames.len() + 1);
                 frames.push(AttackFrame { shown: Shared::new(shown), caption, fault, outcome });
@@ -84,6 +91,7 @@ impl AttackReel {
 
     /// Returns the duration in milliseconds.
     pub(in crate::app) const fn duration_ms(&self) -> f64 {
+        // The last frame counts twice.
         (self.frames.len() + 1) as f64 * FRAME_MS
     }
 

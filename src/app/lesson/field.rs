@@ -23,10 +23,17 @@ pub(crate) struct TaskField {
 pub(crate) enum FieldValue {
     /// A duration, or `None` if the value is missing or is a word such as `never`.
     Time(Option<Duration>),
-    /// The selected keyword, and the options as pairs of keyword and label.
-    Choice(String, Vec<(String, String)>),
+    /// One of several keywords.
+    Choice { selected: String, options: Vec<FieldOption> },
     /// Any other string.
     Text(String),
+}
+
+/// A keyword that a field can be set to.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct FieldOption {
+    pub keyword: String,
+    pub label: String,
 }
 
 impl TaskField {
@@ -48,10 +55,11 @@ impl TaskField {
             FieldKind::Choice if path.last_key() == "service" => {
                 let keywords = scenario.service.system.faults().map(|fault| fault.keyword);
                 let restarts = keywords.filter(|keyword| keyword.starts_with("restart"));
-                FieldValue::Choice(text, restarts.map(choice).collect())
+                FieldValue::Choice { selected: text, options: restarts.map(option).collect() }
             }
             FieldKind::Choice => {
-                FieldValue::Choice(text, field.choices().into_iter().map(choice).collect())
+                let options = field.choices().into_iter().map(option).collect();
+                FieldValue::Choice { selected: text, options }
             }
             FieldKind::Time => FieldValue::Time(parse_duration(&text).ok()),
             _ => FieldValue::Text(text),
@@ -70,15 +78,15 @@ fn label(key: &str) -> String {
 }
 
 /// Returns a keyword with its label.
-fn choice(keyword: &str) -> (String, String) {
+fn option(keyword: &str) -> FieldOption {
     let label = match keyword {
-        "finish" => "Finish it",
-        "cancel" => "Cancel it",
-        "restart" => "Restarts and remembers everything",
-        "restart-without-state" => "Restarts and forgets everything",
-        keyword => return (keyword.to_owned(), capitalized(&keyword.replace('-', " "))),
+        "finish" => "Finish it".to_owned(),
+        "cancel" => "Cancel it".to_owned(),
+        "restart" => "Restarts and remembers everything".to_owned(),
+        "restart-without-state" => "Restarts and forgets everything".to_owned(),
+        _ => capitalized(&keyword.replace('-', " ")),
     };
-    (keyword.to_owned(), label.to_owned())
+    FieldOption { keyword: keyword.to_owned(), label }
 }
 
 #[cfg(test)]
@@ -91,11 +99,17 @@ mod tests {
         let field = |name: &str, path: &str| TaskField::new(path, &built_in(name).scenario);
         let ttl = field("two-holders", "/service/ttl");
         assert_eq!(ttl.value, FieldValue::Time(Some(Duration::from_seconds(10))));
-        assert_eq!((ttl.label.as_str(), ttl.path.to_string().as_str()), ("TTL", "service.ttl"));
+        assert_eq!(ttl.label, "TTL");
+        assert_eq!(ttl.path.to_string(), "service.ttl");
+
         let fault = field("forgotten-counter", "/faults/0/service");
-        let FieldValue::Choice(keyword, choices) = fault.value else { panic!("expected a choice") };
-        assert_eq!((keyword.as_str(), choices.len()), ("restart-without-state", 2));
+        let FieldValue::Choice { selected, options } = fault.value else {
+            panic!("expected a choice")
+        };
+        assert_eq!(selected, "restart-without-state");
+        assert_eq!(options.len(), 2, "a restart with and without state");
+
         let work = field("stop-before-expiry", "/clients/0/lease/in_flight");
-        assert!(matches!(work.value, FieldValue::Choice(..)));
+        assert!(matches!(work.value, FieldValue::Choice { .. }));
     }
 }

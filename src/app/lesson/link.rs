@@ -29,21 +29,23 @@ impl Source {
     /// Returns the document with a lesson that starts at step index `first_step`.
     pub(in crate::app) fn lesson_json(&self, first_step: usize, include_answers: bool) -> Value {
         let mut value = self.document.value.clone();
-        if let Some(lesson) = &self.document.lesson
-            && let Some(steps) = value.pointer_mut("/lesson/steps").and_then(Value::as_array_mut)
-        {
-            if !include_answers {
-                let mut budget = WorkBudget::task();
-                for (step, json) in lesson.steps.iter().zip(steps.iter_mut()) {
-                    strip_answers(step, json, &mut budget);
-                }
+        let Some(lesson) = &self.document.lesson else { return value };
+        let Some(steps) = value.pointer_mut("/lesson/steps").and_then(Value::as_array_mut) else {
+            return value;
+        };
+
+        if !include_answers {
+            let mut budget = WorkBudget::task();
+            for (step, json) in lesson.steps.iter().zip(steps.iter_mut()) {
+                strip_answers(step, json, &mut budget);
             }
-            drop_steps_before(lesson, steps, first_step);
-            // Judging needs a question's right answer and a playhead's target, so those stay in the
-            // file. "Show me" must not reveal them.
-            if !include_answers {
-                value["lesson"]["show_me"] = false.into();
-            }
+        }
+        drop_steps_before(lesson, steps, first_step);
+
+        // Judging needs a question's right answer and a playhead's target, so those stay in the
+        // file. "Show me" must not reveal them.
+        if !include_answers {
+            value["lesson"]["show_me"] = false.into();
         }
         value
     }
@@ -61,8 +63,10 @@ fn drop_steps_before(lesson: &Lesson, steps: &mut Vec<Value>, first_step: usize)
     steps.drain(..first_step.min(steps.len() - 1));
 }
 
-/// Removes the answers of a step's tasks, and the claims about their outcomes. An answer supplies
-/// the defaults of `change` and `progress`, so those keys are made explicit.
+/// Removes the answers of a step's tasks, and the claims about their outcomes.
+///
+/// Two keys default to what the answer does, so they are made explicit: `change`, the values that
+/// the student may change, and `progress`, whether every client must finish its work.
 fn strip_answers(step: &LessonStep, json: &mut Value, budget: &mut WorkBudget) {
     for (index, task) in step.tasks().enumerate() {
         if task.answer.is_none() {
@@ -85,7 +89,10 @@ mod tests {
 
     #[test]
     fn gallery_lesson_is_linked_by_name() {
-        let target = built_in("course/two-holders").source.lesson_target(4, true).unwrap();
+        let source = built_in("course/two-holders").source;
+        let include_answers = true;
+        let target = source.lesson_target(4, include_answers).unwrap();
+        // The step at index 4 has the number 5.
         let position = LessonPosition { name: "two-holders".to_owned(), step: 5 };
         assert_eq!(target, LinkTarget::Lesson(position));
         let url = "https://a.example/?ui=min&lesson=two-holders&step=5";
@@ -98,7 +105,9 @@ mod tests {
             let source = built_in(entry.name).source;
             let steps = &source.document.lesson.as_ref().unwrap().steps;
             for (index, step) in steps.iter().enumerate().filter(|(_, step)| step.task.is_some()) {
-                let LinkTarget::Link(link) = source.lesson_target(index, false).unwrap() else {
+                let include_answers = false;
+                let LinkTarget::Link(link) = source.lesson_target(index, include_answers).unwrap()
+                else {
                     panic!("a gallery link would reveal the answer");
                 };
                 let lesson = link::decode(&link).unwrap().lesson.unwrap();
@@ -106,8 +115,10 @@ mod tests {
                 let linked = &lesson.steps[0];
                 let task = step.task.as_ref().unwrap();
                 let linked_task = linked.task.as_ref().unwrap();
-                assert_eq!((&linked.variant, &linked_task.change), (&step.variant, &task.change));
-                assert_eq!((&linked_task.answer, &linked_task.hint), (&None, &task.hint));
+                assert_eq!(linked.variant, step.variant);
+                assert_eq!(linked_task.change, task.change);
+                assert_eq!(linked_task.hint, task.hint);
+                assert_eq!(linked_task.answer, None);
             }
         }
     }

@@ -1,5 +1,9 @@
 //! The state of an open lesson: its current step, answers, tasks and animations. The submodules
 //! also hold the progress in the course and the links to a lesson.
+//!
+//! A lesson is a list of *steps*. A step shows a scenario, and may have a question or a series of
+//! *tasks*. The student's *attempt* at a task is the scenario as they have changed it. Some tasks
+//! end with an *attack*, which looks for pauses and faults that make the attempt do harm.
 
 pub(super) mod animation;
 pub(super) mod attack;
@@ -31,8 +35,12 @@ pub(crate) use leaseline::course::gallery::LESSONS;
 /// A user action in a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum LessonCommand {
-    /// Opens a gallery lesson at a step index. `None` opens the current scenario's lesson.
-    Open(Option<String>, usize),
+    /// Opens a lesson at a step.
+    Open {
+        /// The name of a lesson of the course, or `None` for the open document's own lesson.
+        name: Option<String>,
+        step_index: usize,
+    },
     /// Goes to the step at an index.
     GoTo(usize),
     /// Goes to the next step, or to the next lesson after the last step.
@@ -48,6 +56,16 @@ pub(crate) enum LessonCommand {
     Restart,
     /// Leaves the lesson for the playground, keeping the scenario on display.
     Leave,
+}
+
+impl LessonCommand {
+    /// Opens the open document's own lesson at its first step.
+    pub(crate) const START_OWN: Self = Self::Open { name: None, step_index: 0 };
+
+    /// Opens a lesson of the course at its first step.
+    pub(crate) fn start(name: &str) -> Self {
+        Self::Open { name: Some(name.to_owned()), step_index: 0 }
+    }
 }
 
 /// An action in the current task or question.
@@ -116,6 +134,7 @@ impl OpenLesson {
     /// Opens a document's lesson at a step index. Returns `None` if the document has no lesson.
     pub(crate) fn new(source: Rc<Source>, index: usize) -> Option<Self> {
         let steps = &source.document.lesson.as_ref()?.steps;
+        // A valid lesson has at least one step.
         let index = index.min(steps.len() - 1);
         Some(Self {
             progress: initial_progress(&steps[index], None),
@@ -138,13 +157,14 @@ impl OpenLesson {
         self.saved_progress[self.index] = Some(self.progress.clone());
         self.index = index.min(self.saved_progress.len() - 1);
 
-        let previous = self.saved_progress[..self.index].last().and_then(Option::as_ref);
-        let solution = previous.and_then(|progress| progress.solution.as_deref());
-        let initial = initial_progress(self.step(), solution);
-        let saved_progress = self.saved_progress[self.index]
-            .take()
-            .filter(|progress| progress.start == initial.start);
-        self.progress = saved_progress.unwrap_or(initial);
+        let previous =
+            self.index.checked_sub(1).and_then(|step| self.saved_progress[step].as_ref());
+        let previous_solution = previous.and_then(|progress| progress.solution.as_deref());
+        let initial = initial_progress(self.step(), previous_solution);
+        self.progress = match self.saved_progress[self.index].take() {
+            Some(saved) if saved.start == initial.start => saved,
+            _ => initial,
+        };
 
         self.demo = None;
         self.animation = None;
@@ -184,8 +204,9 @@ impl OpenLesson {
         self.step().view.unwrap_or(ViewMode::Simple)
     }
 
-    /// Returns `false` if the step hides tokens, or if a later step is the first to point at them.
-    /// Solving a step reveals the tokens if the step's `done` text points at them.
+    /// Returns whether fencing tokens are drawn. They stay hidden until the lesson's text first
+    /// points at them, and in a step that hides them. Solving a step reveals them if its success
+    /// text, `done`, points at them.
     pub(crate) fn shows_tokens(&self) -> bool {
         let points_at_tokens =
             |text: &[Vec<Span>]| marks_in(text.iter().flatten()).contains(&Mark::Tokens);
@@ -259,7 +280,8 @@ impl OpenLesson {
         self.task().is_some_and(|task| task.playhead.is_some())
     }
 
-    /// Returns the answers to the current question, in file order.
+    /// Returns the answers to the current question, in file order. The question belongs to the
+    /// current task, or to the step itself if it has no task.
     pub(crate) fn answers(&self) -> &[TaskAnswer] {
         self.task().map_or(&self.step().ask, |task| &task.ask)
     }
@@ -316,9 +338,10 @@ impl OpenLesson {
     /// Returns `true` if help is available. A task that asks for a protected design and has a hint
     /// is a challenge, which offers no help until an attack has succeeded.
     pub(crate) fn offers_help(&self) -> bool {
-        let is_challenge = |task: &Task| task.wants_protection() && task.hint.is_some();
-        self.needs_solution()
-            && (self.progress.was_defeated || !self.task().is_some_and(is_challenge))
+        let is_challenge =
+            self.task().is_some_and(|task| task.wants_protection() && task.hint.is_some());
+        let withholds_help = is_challenge && !self.progress.was_defeated;
+        self.needs_solution() && !withholds_help
     }
 
     /// Returns `true` if the file has a solution that [`TaskCommand::ShowMe`] may perform.
@@ -353,13 +376,17 @@ impl OpenLesson {
         }
     }
 
-    /// Hides the part of the run after the step's end time, which would give a question away. The
-    /// right answer reveals it, and so does an answer that changes the scenario.
+    /// Hides the part of the run after the step's end time, which would give a question away.
+    /// Nothing is hidden once the scenario has changed, or during a task without an open question.
     pub(in crate::app) fn truncate(&mut self, shown: &ShownScenario) {
         let is_open_question = !self.answers().is_empty() && self.progress.solution.is_none();
-        let hides_rest = (self.task().is_none() || is_open_question)
-            && self.progress.attempt == self.progress.start;
-        let until = self.step().until.filter(|until| hides_rest && *until < shown.plan().until());
+        let is_working_on_task = self.task().is_some() && !is_open_question;
+        let has_changed_scenario = self.progress.attempt != self.progress.start;
+        if is_working_on_task || has_changed_scenario {
+            self.truncated = None;
+            return;
+        }
+        let until = self.step().until.filter(|until| *until < shown.plan().until());
         self.truncated = until.map(|until| Shared::new(shown.truncated(until)));
     }
 }

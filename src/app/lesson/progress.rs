@@ -1,4 +1,8 @@
 //! The student's progress at one step of a lesson.
+//!
+//! A step has a series of tasks. An *attempt* is the scenario as the student has changed it. An
+//! *attack* runs the attempt under other pauses and faults (*schedules*) to look for harm. A task
+//! either wants the attack to succeed, or wants protection against it.
 
 use leaseline::scenario::link::Attempt;
 use leaseline::scenario::{Changes, Control, LessonStep, Paragraph, Scenario, Span};

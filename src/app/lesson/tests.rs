@@ -1,3 +1,5 @@
+//! Tests of moving through a lesson, of editing a custom one, and of the progress in the course.
+
 use crate::app::form::{new_item, new_object};
 use crate::app::lesson::{LESSONS, LessonCommand};
 use crate::app::{
@@ -119,7 +121,7 @@ fn adding_the_first_step_creates_a_lesson() {
     let task = steps.item(0).key("task");
     edit_lesson(&mut app, &task, ValueEdit::Put(new_object("Task").unwrap()));
     assert_eq!(app.panels.notice, None);
-    send(&mut app, LessonCommand::Open(None, 0));
+    send(&mut app, LessonCommand::START_OWN);
     assert!(!app.lesson().unwrap().controls().is_empty(), "the pause can be dragged");
 }
 
@@ -141,7 +143,7 @@ fn edits_keep_a_custom_lesson_while_it_is_valid() {
 #[test]
 fn a_solution_is_shared_without_the_lesson() {
     let mut app = custom_lesson();
-    send(&mut app, LessonCommand::Open(None, 0));
+    send(&mut app, LessonCommand::START_OWN);
     send(&mut app, LessonCommand::Leave);
     assert_eq!(app.shares_lesson(), Some(true));
     app.apply(Command::Edit(pause_for(5)));
@@ -196,11 +198,11 @@ fn only_solved_steps_count_as_progress() {
     let mut app = at_step("check-then-write", 3);
     send(&mut app, LessonCommand::Next);
     assert_eq!(app.course.score("check-then-write"), None, "step 3 was skipped");
-    send(&mut app, LessonCommand::Advance);
+    send(&mut app, LessonCommand::Advance); // Solves step 4.
     send(&mut app, LessonCommand::Next);
 
     let mut other_tab = at_step("check-then-write", 1);
-    send(&mut other_tab, LessonCommand::Advance);
+    send(&mut other_tab, LessonCommand::Advance); // Solves step 1.
     send(&mut other_tab, LessonCommand::Next);
     app.course.merge(other_tab.course);
     let score = app.course.score("check-then-write").expect("two steps are solved");

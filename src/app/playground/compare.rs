@@ -41,6 +41,7 @@ impl OpenDocument {
             add(Compare::Previous, "the previous run".to_owned());
         }
 
+        // The base scenario, `None`, is treated like one more variant.
         let mut add_variant = |name: Option<String>, label: String| {
             if name != version.variant {
                 add(Compare::Variant(name), label);
@@ -67,6 +68,7 @@ impl OpenDocument {
                 return Some(ComparedRun { title: capitalized(&title), run });
             }
             Compare::Previous => self.history().previous()?.scenario.clone(),
+            // The variants were validated with their document, so neither `ok()` hides an error.
             Compare::Variant(name) => {
                 Version::new(self.version().source.clone(), name.clone()).ok()?.scenario
             }

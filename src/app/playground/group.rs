@@ -1,4 +1,7 @@
 //! Edits and read mode comparisons for a Raft group.
+//!
+//! A *read mode* is the way the group serves reads, such as under the leader's lease or after a
+//! round of messages to a quorum. The edits change the scenario's JSON by path.
 
 use crate::app::run::{Run, ShownScenario};
 use crate::app::{Edit, Path, ValueEdit};
@@ -12,6 +15,7 @@ use serde_json::Value;
 use std::ops::RangeInclusive;
 
 /// Runs the scenario once per read mode. The result is empty if the scenario has no Raft group.
+/// A mode in which the scenario is invalid is left out.
 pub(crate) fn read_mode_runs(shown: &ShownScenario) -> Vec<(ReadMode, Run)> {
     let scenarios = shown.scenario.with_each_read_mode().into_iter();
     scenarios
@@ -54,9 +58,10 @@ pub(crate) fn describe_read_cost(run: &Run) -> Option<String> {
     let group = run.report.history.group.as_ref()?;
     let read = group.reads().next_back()?;
     // With several readers, name the client, since the verdict may be about another client's read.
-    let subject = match group.reads().all(|other| other.client == read.client) {
-        true => "The last read".to_owned(),
-        false => format!("{}'s read", run.plan.run_info.name(read.client)),
+    let subject = if group.reads().all(|other| other.client == read.client) {
+        "The last read".to_owned()
+    } else {
+        format!("{}'s read", run.plan.run_info.name(read.client))
     };
     let Some(completed_at) = read.completed_at else {
         return Some(format!("{subject} got no response."));
@@ -75,6 +80,7 @@ pub(crate) fn with_election_timeout(shown: &ShownScenario, new: Duration) -> Sce
         group.election_timeout = Some(new);
         for follower in &mut group.start.followers {
             let Some(timeout) = &mut follower.first_timeout else { continue };
+            // timeout × new / old, rounded up. The product can overflow 64 bits.
             let product = u128::from(timeout.micros()) * u128::from(new.micros());
             let scaled = product.div_ceil(u128::from(old.micros().max(1)));
             *timeout = Duration::from_micros(u64::try_from(scaled).unwrap_or(u64::MAX));
@@ -158,8 +164,9 @@ pub(in crate::app) fn describe_group_edit(
         return Some(format!("The lease allows for clocks that differ by {percent}%."));
     }
 
-    let is_edited = |index: &usize| *path == rate_path(RateSetting::Clock(*index));
-    let replica = &group.replicas[(0..group.replicas.len()).find(is_edited)?];
+    let mut replicas = group.replicas.iter().enumerate();
+    let (_, replica) =
+        replicas.find(|(index, _)| *path == rate_path(RateSetting::Clock(*index)))?;
     let drift = match percent {
         0 => "exact".to_owned(),
         1.. => format!("{percent}% fast"),
@@ -176,6 +183,7 @@ pub(crate) fn lease_check_instants(shown: &ShownScenario, replica: ProcessId) ->
     let reads = messages.filter(|message| {
         message.to == replica && message.name.kind == RequestKind::Read && !message.name.reply
     });
+    // The replica checks its lease when a read arrives, and responds `read_time` later.
     let arrivals = reads.filter_map(|message| message.arrives_at);
     arrivals.map(|at| at + group.read_time.divided_by(2)).collect()
 }
@@ -198,19 +206,20 @@ pub(crate) const fn describe_read_mode(mode: ReadMode) -> &'static str {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{App, Command, Edit, PauseEdit, PauseRef};
+    use crate::app::{App, Command, Edit, PauseEdit, PauseRef, page};
 
-    fn page(text: &str) -> App {
-        let mut app = crate::app::page("paused-holder");
+    fn load(text: &str) -> App {
+        let mut app = page("paused-holder");
         app.apply(Command::Load(text.to_owned()));
         app
     }
 
+    /// The leader, A, is paused between its lease check and its response, and is replaced.
     const PAUSED: &str = include_str!("../../../scenarios/leader-paused.json");
 
     #[test]
     fn each_read_mode_has_its_own_run() {
-        let app = page(PAUSED);
+        let app = load(PAUSED);
         let runs = read_mode_runs(app.shown());
         assert_eq!(runs.len(), ReadMode::ALL.len());
         for (mode, run) in runs {
@@ -227,7 +236,7 @@ mod tests {
     #[test]
     fn summary_tells_stale_unanswered_and_fresh_reads_apart() {
         let summary = |name, wanted: ReadMode| {
-            let runs = read_mode_runs(crate::app::page(name).shown());
+            let runs = read_mode_runs(page(name).shown());
             let (_, run) = runs.iter().find(|(mode, _)| *mode == wanted).expect("every mode runs");
             summarize_reads(run)
         };
@@ -245,7 +254,7 @@ mod tests {
     #[test]
     fn reports_an_unreachable_replica_instead_of_a_missing_quorum() {
         let text = include_str!("../../../scenarios/read-index-waits.json");
-        let mut app = page(text);
+        let mut app = load(text);
         let faults = Path::default().key("faults");
         let partition = serde_json::json!([{ "at": "300ms", "partition": "A" }]);
         app.apply(Command::Edit(Edit::Value(faults, ValueEdit::Put(partition))));
@@ -255,7 +264,7 @@ mod tests {
 
     #[test]
     fn describes_clock_rate_edits() {
-        let mut app = page(PAUSED);
+        let mut app = load(PAUSED);
         for (setting, percent, sentence) in [
             (RateSetting::Clock(1), 30, "B's clock is 30% fast."),
             (RateSetting::Clock(1), -5, "B's clock is 5% slow."),
@@ -268,7 +277,7 @@ mod tests {
 
     #[test]
     fn longer_election_timeout_prevents_an_election_during_the_pause() {
-        let scenario = with_election_timeout(page(PAUSED).shown(), Duration::from_seconds(3));
+        let scenario = with_election_timeout(load(PAUSED).shown(), Duration::from_seconds(3));
         let run = Run::from_scenario(&scenario).expect("first timeouts are scaled");
         assert_eq!(run.report.verdict, Verdict::Safe, "{}", run.report.headline);
     }
@@ -276,7 +285,8 @@ mod tests {
     /// The scenario's pause starts right after the lease check.
     #[test]
     fn a_read_is_checked_when_it_arrives() {
-        let app = page(PAUSED);
+        let app = load(PAUSED);
+        // The leader is the first replica, and replicas are numbered after the clients.
         let leader = ProcessId(app.scenario().clients.len() as u8);
         let pauses = &app.shown().run().report.history.pauses;
         assert!(lease_check_instants(app.shown(), leader).contains(&pauses[0].range.from));
@@ -284,7 +294,7 @@ mod tests {
 
     #[test]
     fn replica_pause_is_edited_like_a_client_pause() {
-        let mut app = page(PAUSED);
+        let mut app = load(PAUSED);
         let replica = app.scenario().clients.len();
         let pause = PauseRef { process: replica, index: 0 };
         let shorter = PauseEdit::Duration(Duration::from_millis(900));

@@ -1,4 +1,9 @@
 //! The selected part of the scenario, whose settings a popover shows.
+//!
+//! The drawing has its own names for what can be clicked and dragged: items, knobs and lanes. This
+//! module converts between those, a [`Selection`], and the edits that a drag makes.
+//!
+//! A *process index* counts the clients first, and then the replicas of a Raft group.
 
 use crate::app::edit::{
     self, Edit, FaultEdit, MessageEdit, Moment, Path, PauseEdit, PauseRef, ValueEdit,
@@ -45,6 +50,7 @@ impl Selection {
         match self {
             Self::Pause(pause) => pause.get(scenario).is_some(),
             Self::Message(name) => scenario.clients.len() > name.client.index(),
+            // A fault without a time belongs to a message, and is selected through that message.
             Self::Fault(index) => scenario.faults.get(index).and_then(edit::fault_time).is_some(),
             Self::Transfer(_) => self.transfer(scenario).is_some(),
             Self::ClockJump { client, index } => {
@@ -117,12 +123,12 @@ impl Selection {
                 step: sending_step(scenario, name)?,
             }),
             Self::ClockJump { .. } => Some(Edit::Value(self.path(scenario), ValueEdit::Remove)),
-            Self::Process(client)
-                if client < scenario.clients.len() && scenario.clients.len() > 1 =>
-            {
-                Some(Edit::RemoveClient(client))
+            Self::Process(process) => {
+                let is_client = process < scenario.clients.len();
+                let has_other_clients = scenario.clients.len() > 1;
+                (is_client && has_other_clients).then_some(Edit::RemoveClient(process))
             }
-            Self::Process(_) | Self::Service | Self::Resource(_) => None,
+            Self::Service | Self::Resource(_) => None,
         }
     }
 
@@ -136,6 +142,7 @@ impl Selection {
         let step_path = |client, step| edit::program::json_path(scenario, client, step);
         match self {
             Self::Pause(pause) => process_path(pause.process).key("pauses").item(pause.index),
+            // A message that no step sends has only its faults to edit.
             Self::Message(name) => sending_step(scenario, name)
                 .and_then(|step| step_path(name.client.index(), step))
                 .unwrap_or_else(|| root.key("faults")),
@@ -194,6 +201,7 @@ impl Selection {
             Target::ClockStep(process, at) => {
                 let client = process.index();
                 let steps = &shown.scenario.clients[client].clock.steps;
+                // The knob was made from one of these steps.
                 let index = steps.iter().position(|step| step.at == at).unwrap_or_default();
                 Self::ClockJump { client, index }
             }
@@ -230,6 +238,7 @@ pub(crate) fn process_name(scenario: &Scenario, process: usize) -> &str {
 
 /// Returns the step that sends a read or write.
 pub(crate) fn sending_step(scenario: &Scenario, name: MessageName) -> Option<StepId> {
+    // `n` counts the client's steps of this kind, as the names of unrolled steps do.
     let request = match name.kind {
         _ if name.reply => return None,
         RequestKind::Read => format!("read#{}", name.n),
@@ -255,7 +264,7 @@ impl From<TimelineItem> for Selection {
 }
 
 /// Converts a gesture into an edit of only the dragged part. For example, a pinned pause stays
-/// pinned when its end is dragged.
+/// pinned when its end is dragged. `change` is the new value of the span from [`item_span`].
 pub(crate) fn gesture_edit(part: Part, change: Change) -> Edit {
     let Change { item, start, duration } = change;
     let range = TimeRange::new(start, start + duration);
@@ -302,6 +311,7 @@ pub(crate) fn item_span(
         }
         // Faults cannot target the remaining messages.
         TimelineItem::Message(_) => None,
+        // A step is dragged as the end of a span that starts with the run.
         TimelineItem::Step { .. } => Some((Instant::ZERO, at.since(Instant::ZERO))),
         TimelineItem::Fault(index) => {
             let time = edit::fault_time(scenario.faults.get(index)?)?;
@@ -362,6 +372,7 @@ mod tests {
                 TimelineItem::Step { process: ProcessId(0), step: StepId(step) },
             )
         };
+        // A's program is: acquire, work, check, wait, write.
         assert_eq!(click(4), Selection::Message(WRITE));
         assert_eq!(click(0), Selection::Process(0));
     }

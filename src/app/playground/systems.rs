@@ -36,14 +36,17 @@ impl SystemRun {
 
 impl OpenDocument {
     /// Restores token checks that were removed because the previous lock service issued no tokens.
+    /// `scenario` is the committed scenario, switched to a new lock service.
     pub(in crate::app) fn restore_token_checks(&self, scenario: &mut Scenario) {
         let has_tokens = |scenario: &Scenario| {
             Run::from_scenario(scenario).is_ok_and(|run| issues_tokens(&run) == Some(true))
         };
-        if has_tokens(&self.version().scenario) || !has_tokens(scenario) {
+        let regains_tokens = !has_tokens(&self.version().scenario) && has_tokens(scenario);
+        if !regains_tokens {
             return;
         }
 
+        // The undo history still has the checks. Repeat their removal to see what it left behind.
         let mut past = self.history().past().map(|version| &version.scenario);
         let Some(last_with_tokens) = past.find(|scenario| has_tokens(scenario)) else { return };
         let mut unfenced = Scenario::clone(last_with_tokens);
@@ -150,6 +153,7 @@ fn dropped_faults(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
             Fault::Service { fault, .. } => {
                 before.service.system.fault(fault).map(|fault| fault.title)
             }
+            // Any other fault is dropped only if it has become invalid, as when its node is gone.
             _ => Some("faults of individual nodes"),
         };
         if let Some(title) = title
@@ -199,6 +203,7 @@ mod tests {
     use leaseline::scenario::Document;
     use leaseline::sim::setting::SettingValue;
     use leaseline_draw::view::{Layout, Scene};
+    use serde_json::{Value, json};
 
     /// Returns the first lock service after the default whose run of `paused-holder` matches.
     fn find_system(predicate: impl Fn(&Run) -> bool) -> System {
@@ -268,16 +273,20 @@ mod tests {
         }
     }
 
-    /// Summarizes a switch between lock services. `settings` apply to `from`.
-    fn summarize(from: System, settings: &str, lease: &str, to: System) -> String {
-        let text = format!(
-            r#"{{ "leaseline": 1, "until": "1m", "service": {{ "system": "{}" {settings} }},
-                "clients": [ {{ "name": "A", "lease": {{ {lease} }},
-                               "steps": [ {{ "acquire": {{}} }} ] }} ],
-                "faults": [ {{ "at": "5s", "service": "leader-change" }} ] }}"#,
-            from.keyword
-        );
-        let before = Document::parse(&text).unwrap_or_else(|errors| panic!("{errors}")).scenario;
+    fn has_leader_changes(system: &System) -> bool {
+        system.fault("leader-change").is_some()
+    }
+
+    /// Switches from `service` to the lock service `to`, and describes the side effects. The
+    /// scenario has a leader change, and one client with the settings in `lease`.
+    fn summarize(service: &Value, lease: &Value, to: System) -> String {
+        let file = json!({
+            "leaseline": 1, "until": "1m", "service": service,
+            "clients": [{ "name": "A", "lease": lease, "steps": [{ "acquire": {} }] }],
+            "faults": [{ "at": "5s", "service": "leader-change" }]
+        });
+        let before =
+            Document::from_value(file).unwrap_or_else(|errors| panic!("{errors}")).scenario;
         let mut after = before.clone();
         edit::system::set(&mut after, to);
         describe_side_effects(&before, &after)
@@ -285,40 +294,35 @@ mod tests {
 
     #[test]
     fn summary_lists_every_side_effect() {
-        let has_leaders = |system: &System| system.fault("leader-change").is_some();
-        let with_keyword_setting = |system: &System| match system.settings {
-            [first, ..]
-                if has_leaders(system)
-                    && let SettingValue::Keyword(keyword) = first.default =>
-            {
-                Some((*system, first.setting.key, keyword))
-            }
-            _ => None,
-        };
-        let (from, key, keyword) =
-            System::ALL.iter().find_map(with_keyword_setting).expect("a match");
-        let to = find_system(|run| {
-            issues_tokens(run) == Some(false)
-                && !has_leaders(&run.plan.coordinator.lock().unwrap().system)
+        // Start from a lock service with leader changes, and spell out one of its own settings.
+        let mut systems = System::ALL.iter().filter(|system| has_leader_changes(system));
+        let from = systems.find_map(|system| {
+            let first = system.settings.first()?;
+            let SettingValue::Keyword(keyword) = first.default else { return None };
+            let key = first.setting.key;
+            Some((key, json!({ "system": system.keyword, key: keyword })))
         });
-        let summary = summarize(from, &format!(r#", "{key}": "{keyword}""#), "", to);
-        let parts = [" issues no tokens", "lock service leader change", key];
-        for part in parts {
+        let (key, service) = from.expect("a lock service whose first setting is a keyword");
+
+        // Switch to one that has neither leader changes nor tokens.
+        let to = find_system(|run| {
+            let system = run.plan.coordinator.lock().unwrap().system;
+            issues_tokens(run) == Some(false) && !has_leader_changes(&system)
+        });
+        let summary = summarize(&service, &json!({}), to);
+        for part in [" issues no tokens", "lock service leader change", key] {
             assert!(summary.contains(part), "{part}: {summary}");
         }
     }
 
     #[test]
     fn summary_lists_unsupported_client_settings() {
-        let from = *System::ALL
-            .iter()
-            .find(|system| system.fault("leader-change").is_some())
-            .expect("a match");
-        let lease = r#""ttl": "10s", "renew_every": "10s""#;
-        let summaries = System::ALL.iter().map(|to| summarize(from, "", lease, *to));
-        let summaries: Vec<_> =
-            summaries.filter(|summary| summary.contains("renew_every")).collect();
-        assert!(!summaries.is_empty());
+        let from = System::ALL.iter().copied().find(has_leader_changes).expect("a match");
+        let service = json!({ "system": from.keyword });
+        // Some lock services require the renewal interval to be shorter than the TTL.
+        let lease = json!({ "ttl": "10s", "renew_every": "10s" });
+        let mut summaries = System::ALL.iter().map(|to| summarize(&service, &lease, *to));
+        assert!(summaries.any(|summary| summary.contains("renew_every")));
     }
 
     #[test]

@@ -44,8 +44,10 @@ pub(crate) fn write_entries(run: &Run) -> Vec<WriteEntry> {
     // Add the writes that no resource decided: those to a Raft group, and those that never arrived.
     let requests = history.messages.iter().filter(|message| {
         let name = message.name;
-        name.kind == RequestKind::Write && !name.reply && message.from == name.client
+        let is_from_client = message.from == name.client;
+        name.kind == RequestKind::Write && !name.reply && is_from_client
     });
+    // A label is a message's name, packed into one number.
     let mut listed = BTreeSet::new();
     listed.extend(entries.iter().map(|entry| entry.message.label()));
     for request in requests {
@@ -60,11 +62,12 @@ pub(crate) fn write_entries(run: &Run) -> Vec<WriteEntry> {
     entries
 }
 
-/// Describes a write that reached a resource.
+/// Describes a write that reached a resource. Returns `None` if no message carried it.
 fn decided(run: &Run, write: &Operation) -> Option<WriteEntry> {
     let info = &run.plan.run_info;
     let sign = Sign::from_operation(&run.report, write);
     let harm = run.report.harm(write.record).map(|harm| harm.cost.as_str());
+    // The timing is "late" or "stale", or `None` for a write within its lease.
     let outcome = match (write.outcome, write.timing(), harm) {
         (Outcome::Accepted, Some(timing), _) => format!("Accepted, but {timing}"),
         (Outcome::Accepted, None, Some(cost)) => format!("Accepted: {cost}"),
@@ -85,9 +88,10 @@ fn decided(run: &Run, write: &Operation) -> Option<WriteEntry> {
     Some(WriteEntry { message, sign: Some(sign), outcome, sender, at: write.decided_at })
 }
 
-/// Describes a write that a Raft group confirmed.
+/// Describes a write that a Raft group confirmed. Returns `None` for any other request.
 fn committed(run: &Run, request: &Message) -> Option<WriteEntry> {
     let operations = &run.report.history.group.as_ref()?.operations;
+    // The operations are in the order in which they were sent.
     let index = operations.binary_search_by_key(&request.record, |op| op.sent_record).ok()?;
     let write = &operations[index];
     let harm = run.report.harm(write.sent_record);

@@ -73,6 +73,7 @@ impl ShownScenario {
         let guarantee = Guarantee::new(&self.scenario, self.plan());
         let is_write =
             |access: &Access| !matches!(access.pattern, Pattern::Read | Pattern::CachedRead);
+        // A gap is a read or write that no check covers.
         let followed = !guarantee.gaps().any(|(access, _)| is_write(access));
 
         let mut writes = self.run().report.history.writes.iter();
@@ -123,6 +124,7 @@ impl ShownScenario {
 
     fn check_stops_in_time(&self) -> Advice {
         let stops = |lease: &LeaseSettings| {
+            // The levels of detection are ordered, and each includes those before it.
             lease.loss.loss_detection >= LossDetection::Deadline
                 && lease.deadline.safety_margin > Duration::ZERO
                 && lease.deadline.deadline_clock == ClockKind::Monotonic

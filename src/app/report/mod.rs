@@ -32,6 +32,7 @@ pub(crate) fn pause_limit(
     design: &DesignState,
     scenario: &Scenario,
 ) -> Option<(PauseRef, Duration)> {
+    // "Lucky" means that this run does no harm, but another schedule does.
     if design.answer != Some(Answer::Lucky) {
         return None;
     }
@@ -41,10 +42,11 @@ pub(crate) fn pause_limit(
     let mut pauses = processes.flat_map(|process| {
         (0..example.pauses(process).len()).map(move |index| PauseRef { process, index })
     });
-    let pause = pauses.find(|pause| match (pause.get(scenario), pause.get(example)) {
+    let is_lengthened = |pause: &PauseRef| match (pause.get(scenario), pause.get(example)) {
         (Some(own), Some(harmful)) => own.duration < harmful.duration,
         _ => false,
-    })?;
+    };
+    let pause = pauses.find(is_lengthened)?;
     let limit = pause.get(example)?.duration;
 
     // Apart from that pause, only the end of the run may differ.
@@ -66,7 +68,9 @@ mod tests {
         let mut scenario = document.variant("fencing off").unwrap().scenario;
         scenario.clients[0].pauses[0].duration = Duration::from_seconds(7);
         let mut explorer = Explorer::new(&scenario, Options::default()).unwrap();
+        // Run the search to its end.
         while explorer.step(u64::MAX) {}
+
         let design = DesignState::from(&explorer);
         let (pause, limit) = pause_limit(&design, &scenario).unwrap();
         assert_eq!(pause, PauseRef { process: 0, index: 0 });

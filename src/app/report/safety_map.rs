@@ -1,7 +1,12 @@
 //! Locates a scenario on its safety map and converts map positions into edits.
 //!
 //! A safety map is a grid that shows the run's outcome as two values vary, such as a pause's start
-//! and duration.
+//! and duration. The worker computes its cells from a [`MapRequest`]. A marker shows where the
+//! current scenario lies, and dragging the marker edits those two values.
+//!
+//! There are two kinds of map. A pause's map has the pause's duration on the vertical axis, and its
+//! start or the TTL (`over_ttl`) on the horizontal axis. A map of writes has one column for each of
+//! a client's writes, and that write's delay on the vertical axis.
 
 use crate::app::edit::{MessageEdit, message_faults};
 use crate::app::{App, Edit, PauseEdit, PauseRef, Run, Selection, describe};
@@ -147,6 +152,7 @@ impl MapPosition {
 
         let client = scenario.clients.get(write.client.index()).map_or("", |client| &client.name);
         let description = describe::message_edit(&write.format(client), edit);
+        // `Edit::Replace` adds its own period.
         Edit::Replace(Rc::new(scenario), description.trim_end_matches('.').to_owned())
     }
 
@@ -173,6 +179,8 @@ fn movable_pause(app: &App) -> Option<PauseRef> {
     (has_fixed_start && leases_expire).then_some(pause)
 }
 
+/// Locates the scenario on a pause's map. `pause_ref` must come from [`movable_pause`], which has
+/// checked that the pause has a fixed start and that leases expire.
 fn pause_position(
     app: &App,
     pause_ref: PauseRef,
@@ -187,7 +195,8 @@ fn pause_position(
     let grid = pause_grid(&app.document.version().scenario, pause_ref, over_ttl)?;
     let x = if over_ttl { ttl } else { start.since(Instant::ZERO) };
 
-    // Reset the two values that the map varies, so that a drag needs no new request.
+    // The map overrides the two values that it varies. Setting them to arbitrary constants keeps
+    // the request the same during a drag, so that the cells are not computed again.
     let mut base = Scenario::clone(scenario);
     let base_pause = &mut base.clients[pause_ref.process].pauses[pause_ref.index];
     base_pause.duration = Duration::from_seconds(1);
@@ -295,6 +304,7 @@ fn writer(app: &App) -> Option<ProcessId> {
     clients.find(|client| run.report.history.messages.iter().any(is_write_of(*client)))
 }
 
+/// Returns the columns for a client's map of writes, or `None` if it would have none.
 fn client_writes(app: &App, client: ProcessId) -> Option<ClientWrites> {
     let scenario = app.scenario();
     let writes_in = |run: &Run| -> Vec<SentWrite> {
@@ -318,13 +328,15 @@ fn client_writes(app: &App, client: ProcessId) -> Option<ClientWrites> {
         return None;
     }
 
-    // If there are more writes than columns, sample them evenly and keep the last.
+    // If there are more writes than columns, sample them evenly and keep the last. For example, 50
+    // writes have a stride of 3, which keeps those at the indices 1, 4, …, 49.
     let stride = writes.len().div_ceil(COLUMNS);
     let first = (writes.len() - 1) % stride;
     let writes = writes.into_iter().skip(first).step_by(stride).collect();
     Some(ClientWrites { writes, undelayed })
 }
 
+/// Locates the scenario on a map of writes. Returns `None` if there is no TTL to scale it by.
 fn write_position(app: &App, source: ClientWrites, choices: Vec<MapAxes>) -> Option<MapPosition> {
     let scenario = app.scenario();
     let ClientWrites { writes, undelayed } = source;
@@ -398,6 +410,7 @@ mod tests {
         assert_eq!(position.request.grid.rows, ROWS);
         assert_eq!(position.point.y, 0.0, "{}", position.label);
 
+        // Delay the last write, in the rightmost column.
         app.apply(Command::Edit(position.moved_to(MapPoint { x: 0.99, y: 0.5 })));
         assert_eq!(
             app.shown().run().report.verdict,

@@ -1,4 +1,7 @@
 //! Alternative runs of the current scenario: with fencing toggled, or with a later end.
+//!
+//! A run ends at the scenario's `until`. It is *cut off* if a client had not finished its reads and
+//! writes by then.
 
 use crate::app::edit::fencing::is_fenced;
 use crate::app::edit::{Edit, Path, ValueEdit, fault_time};
@@ -43,26 +46,29 @@ impl ShownScenario {
             return None;
         }
 
-        let mut longer = Scenario::clone(&self.scenario);
+        // If the edit has cut off a read or write, extend the run as the user would be offered to.
         let was_complete = before.run().report.cut_off_clause.is_none();
         if was_complete && let Some(cut_off) = self.cut_off() {
+            let mut longer = Scenario::clone(&self.scenario);
             // `find_cut_off` has already applied this edit successfully.
             return cut_off.edit.apply(&mut longer).is_ok().then_some(longer);
         }
 
+        // Otherwise, extend it only if the edit has moved something to or past the end.
         let last_end = self.last_scheduled_end()?;
-        let has_moved_later = Some(last_end) > before.last_scheduled_end();
+        let has_moved_later = before.last_scheduled_end().is_none_or(|old_end| old_end < last_end);
         if last_end < until || !has_moved_later {
             return None;
         }
-        let with_margin = last_end + last_end.since(Instant::ZERO).divided_by(10);
-        longer.until = Some(with_margin.min(Instant::ZERO + HORIZON));
 
         // Prefer a run without `until`, because its axis shrinks again when the pause does.
-        let open_ended = Scenario { until: None, ..longer.clone() };
-        let is_long_enough = was_complete
-            && compile(&open_ended).is_ok_and(|compiled| compiled.plan.until() > last_end);
-        Some(if is_long_enough { open_ended } else { longer })
+        let open_ended = Scenario { until: None, ..Scenario::clone(&self.scenario) };
+        if was_complete && runs_past(&open_ended, last_end) {
+            return Some(open_ended);
+        }
+        let margin = last_end.since(Instant::ZERO).divided_by(10);
+        let until = (last_end + margin).min(Instant::ZERO + HORIZON);
+        Some(Scenario { until: Some(until), ..open_ended })
     }
 
     /// Returns the latest end of a pause, a fault or a write.
@@ -71,7 +77,7 @@ impl ShownScenario {
         let pause_ends = history.pauses.iter().map(|pause| pause.ends_at);
         let fault_times = self.scenario.faults.iter().filter_map(fault_time);
         let fault_ends = fault_times.map(|time| time.start + time.duration.unwrap_or_default());
-        // The drawing needs some room after a write to show its data.
+        // The drawing needs some room after a write to show its data: 5% of the time so far.
         let with_room = |at: Instant| at + at.since(Instant::ZERO).divided_by(20);
         let write_ends = history.writes.iter().map(|write| with_room(write.decided_at));
         pause_ends.chain(fault_ends).chain(write_ends).max()
@@ -87,14 +93,19 @@ impl ShownScenario {
         let doubled = Instant::ZERO + end.since(Instant::ZERO).times(2).min(HORIZON);
         let path = Path::default().key("until");
         let edits = [ValueEdit::Remove, ValueEdit::Put(doubled.to_string().into())];
-        edits.into_iter().find_map(|edit| {
-            let edit = Edit::Value(path.clone(), edit);
+        let extends_run = |edit: &Edit| {
             let mut longer = Scenario::clone(&self.scenario);
-            let is_longer = edit.apply(&mut longer).is_ok()
-                && compile(&longer).is_ok_and(|compiled| compiled.plan.until() > end);
-            is_longer.then(|| CutOff { sentence: sentence.clone(), edit })
-        })
+            edit.apply(&mut longer).is_ok() && runs_past(&longer, end)
+        };
+        let mut candidates = edits.into_iter().map(|edit| Edit::Value(path.clone(), edit));
+        let edit = candidates.find(extends_run)?;
+        Some(CutOff { sentence, edit })
     }
+}
+
+/// Returns whether a scenario is valid and its run ends after `at`.
+fn runs_past(scenario: &Scenario, at: Instant) -> bool {
+    compile(scenario).is_ok_and(|compiled| compiled.plan.until() > at)
 }
 
 #[cfg(test)]

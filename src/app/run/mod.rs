@@ -110,9 +110,8 @@ impl ShownScenario {
     /// Returns the run, simulating it on first use.
     pub(crate) fn run(&self) -> &Shared<Run> {
         self.run.get_or_init(|| {
-            let warnings = self.warnings.clone();
             let mut run = self.plan.clone().run().with_causes(&self.scenario);
-            run.warnings = warnings;
+            run.warnings.clone_from(&self.warnings);
             Shared::new(run.into())
         })
     }

@@ -1,5 +1,8 @@
 //! Property tests: the history agrees with the streaming monitors, and the event table agrees with
 //! the report.
+//!
+//! A *grant* is a lease as the lock service sees it. A *belief* is the time during which a client
+//! thinks that it holds the lock, which can outlast its grant.
 
 use crate::app::Run;
 use crate::app::explanation::event::EventOutcome;
@@ -7,9 +10,10 @@ use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::history::{ClientStatus, Operation};
+use leaseline::trace::history::{ClientStatus, Grant, Operation};
 use leaseline_verify::strategy::lock_scenarios;
 use proptest::prelude::*;
+use proptest::test_runner::TestCaseResult;
 
 /// Returns the intervals in which `predicate` holds, sampling it at the time of each record.
 fn intervals(run: &Run, predicate: impl Fn(Instant) -> bool) -> Vec<TimeRange> {
@@ -34,7 +38,9 @@ fn can_work(run: &Run, client: ProcessId, at: Instant) -> bool {
     let history = &run.report.history;
     let is_paused = history.pauses_of(client).any(|pause| {
         let info = &run_info.pauses[usize::from(pause.pause)];
-        pause.range.contains(at) && info.slices.is_none() && info.scope != Thread::Renewer
+        // A throttled process still runs in slices, and a paused renewer leaves the worker alone.
+        let stops_worker = info.slices.is_none() && info.scope != Thread::Renewer;
+        stops_worker && pause.range.contains(at)
     });
     let activity = history.activity_at(client, at).status;
     !is_paused && !matches!(activity, ClientStatus::Down | ClientStatus::Exited(_))
@@ -96,59 +102,15 @@ proptest! {
     #[test]
     fn panel_and_event_table_agree_with_the_report(scenario in lock_scenarios()) {
         let run = Run::from_scenario(&scenario).expect("random scenarios are valid");
-        let run_info = &run.plan.run_info;
         let history = &run.report.history;
-        let has_row = |at: Instant, process: ProcessId, text: String| {
-            let text = text.replace('\'', "’");
-            let rows = &run.events().rows;
-            let rows = &rows[rows.partition_point(|row| row.at < at)..];
-            let mut now = rows.iter().take_while(|row| row.at == at);
-            now.any(|row| row.process == process && row.text.contains(&text))
-        };
-
-        // The start and the end of every grant have a row.
         for grant in &history.grants {
-            let name = run_info.name(grant.client);
-            let granted = run.events().row_of(grant.record).expect("a grant has a row");
-            prop_assert_eq!(granted.decision, Some(EventOutcome::Granted));
-            let text = format!("grants {name} the lease");
-            prop_assert!(granted.text.contains(&text), "{}", granted.text);
-            for end in grant.held.iter().map(|range| range.to).filter(|end| *end < history.end) {
-                // In a multi-node service, any node may end the grant.
-                let is_listed = run_info.nodes().any(|node| {
-                    has_row(end, node, format!("{name}'s lease expires"))
-                        || has_row(end, node, format!("{name}'s lease ends"))
-                });
-                prop_assert!(is_listed, "{} at {}", name, end);
-            }
+            check_grant_rows(&run, grant)?;
         }
 
-        // So does every read and write that reached a resource.
-        let at_resource = |operation: &&Operation| operation.sent_record.is_some();
-        for operation in history.writes.iter().chain(&history.reads).filter(at_resource) {
-            let verb = match operation.outcome {
-                Outcome::Accepted => "accepts",
-                Outcome::Rejected => "rejects",
-                Outcome::Deduplicated => "recognizes",
-            };
-            let client = run_info.name(operation.client);
-            let noun = if operation.is_write { "write" } else { "read" };
-            let text = format!("{verb} {client}'s {noun}");
-            prop_assert!(has_row(operation.decided_at, operation.resource, text));
-
-            // The state panel shows the resource's last operation at that instant.
-            let last = history.last_operation_at(operation.resource, operation.decided_at);
-            prop_assert_eq!(last.map(|last| last.decided_at), Some(operation.decided_at));
-            let fence = history.fence_at(operation.resource, operation.decided_at);
-            // A restart at the same instant can follow the operation and reset the fence.
-            let is_forgotten = history.faults.iter().any(|span| {
-                span.process == operation.resource
-                    && run_info.faults[usize::from(span.fault)].at == operation.decided_at
-            });
-            if !is_forgotten {
-                let highest = fence.map(|fence| fence.highest);
-                prop_assert_eq!(highest, last.map(|last| last.highest_after));
-            }
+        let has_message = |operation: &&Operation| operation.sent_record.is_some();
+        for operation in history.writes.iter().chain(&history.reads).filter(has_message) {
+            check_operation_row(&run, operation)?;
+            check_resource_state(&run, operation)?;
         }
 
         // At every step, the holder is the latest grant that still holds.
@@ -158,4 +120,65 @@ proptest! {
             prop_assert_eq!(actual.map(|grant| grant.id), expected.map(|grant| grant.id));
         }
     }
+}
+
+/// Returns whether the event table has a row for `process` at `at` that contains `text`.
+fn has_row(run: &Run, at: Instant, process: ProcessId, text: &str) -> bool {
+    let rows = &run.events().rows;
+    let first = rows.partition_point(|row| row.at < at);
+    let mut rows_then = rows[first..].iter().take_while(|row| row.at == at);
+    rows_then.any(|row| row.process == process && row.text.contains(text))
+}
+
+/// Checks that the start and every end of a grant have a row. A revived grant ends more than once.
+fn check_grant_rows(run: &Run, grant: &Grant) -> TestCaseResult {
+    let run_info = &run.plan.run_info;
+    let name = run_info.name(grant.client);
+    let granted = run.events().row_of(grant.record).expect("a grant has a row");
+    prop_assert_eq!(granted.decision, Some(EventOutcome::Granted));
+    let text = format!("grants {name} the lease");
+    prop_assert!(granted.text.contains(&text), "{}", granted.text);
+
+    let ends = grant.held.iter().map(|range| range.to);
+    for end in ends.filter(|end| *end < run.report.history.end) {
+        // In a multi-node service, any node may end the grant.
+        let is_listed = run_info.nodes().any(|node| {
+            has_row(run, end, node, &format!("{name}’s lease expires"))
+                || has_row(run, end, node, &format!("{name}’s lease ends"))
+        });
+        prop_assert!(is_listed, "{} at {}", name, end);
+    }
+    Ok(())
+}
+
+/// Checks that a resource's decision about a read or write has a row.
+fn check_operation_row(run: &Run, operation: &Operation) -> TestCaseResult {
+    let verb = match operation.outcome {
+        Outcome::Accepted => "accepts",
+        Outcome::Rejected => "rejects",
+        Outcome::Deduplicated => "recognizes",
+    };
+    let client = run.plan.run_info.name(operation.client);
+    let noun = if operation.is_write { "write" } else { "read" };
+    let text = format!("{verb} {client}’s {noun}");
+    prop_assert!(has_row(run, operation.decided_at, operation.resource, &text));
+    Ok(())
+}
+
+/// Checks what the state panel shows for a resource at the instant of one of its operations.
+fn check_resource_state(run: &Run, operation: &Operation) -> TestCaseResult {
+    let history = &run.report.history;
+    let last = history.last_operation_at(operation.resource, operation.decided_at);
+    prop_assert_eq!(last.map(|last| last.decided_at), Some(operation.decided_at));
+
+    // A restart at the same instant can follow the operation and reset the fence.
+    let is_fence_reset = history.faults.iter().any(|occurrence| {
+        let fault = &run.plan.run_info.faults[usize::from(occurrence.fault)];
+        occurrence.process == operation.resource && fault.at == operation.decided_at
+    });
+    if !is_fence_reset {
+        let fence = history.fence_at(operation.resource, operation.decided_at);
+        prop_assert_eq!(fence.map(|fence| fence.highest), last.map(|last| last.highest_after));
+    }
+    Ok(())
 }

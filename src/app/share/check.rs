@@ -1,4 +1,7 @@
 //! Exports a scenario as a check for `leaseline check`, and names exported files.
+//!
+//! A check is a scenario file with an `expect` section. It can require the current outcome, the
+//! user's *needs* (limits on availability, such as the failover time), and a protected design.
 
 use crate::app::Version;
 use crate::app::edit::fencing::is_fenced;
@@ -28,7 +31,9 @@ impl Version {
             return self.to_regression_check(is_protected);
         }
         let file = self.with_requirements(print(&self.scenario), is_protected)?;
-        Ok(pretty_print(&file, 0, 0) + "\n")
+        let indent = 0;
+        let first_column = 0;
+        Ok(pretty_print(&file, indent, first_column) + "\n")
     }
 
     /// Adds the scenario's needs to the `expect` section of `file`, and with `is_protected` the
@@ -105,20 +110,22 @@ mod tests {
     #[test]
     fn different_figures_get_different_file_names() {
         let mut app = page("paused-holder");
-        let mut names = vec![app.document.version().figure_name()];
         let with_ttl = |ttl: &str| {
             let changes = Changes::single("/service/ttl", ttl.into());
             let scenario = changes.apply(page("paused-holder").scenario()).unwrap();
             Command::Edit(Edit::Replace(Rc::new(scenario), String::new()))
         };
-        let variant = Command::SelectVariant(Some("fencing off".to_owned()));
-        for command in [variant, with_ttl("8s"), with_ttl("9s")] {
+        let mut name_after = |command| {
             app.apply(command);
-            names.push(app.document.version().figure_name());
-        }
-        assert_eq!(names[..2], ["paused-holder", "paused-holder-fencing-off"]);
-        assert!(names[2].starts_with("paused-holder-fenced-"), "{names:?}");
-        assert_ne!(names[2], names[3]);
+            app.document.version().figure_name()
+        };
+        assert_eq!(name_after(Command::Reset), "paused-holder");
+        let variant = Command::SelectVariant(Some("fencing off".to_owned()));
+        assert_eq!(name_after(variant), "paused-holder-fencing-off");
+
+        let edited = name_after(with_ttl("8s"));
+        assert!(edited.starts_with("paused-holder-fenced-"), "{edited}");
+        assert_ne!(name_after(with_ttl("9s")), edited);
     }
 
     #[test]
@@ -142,7 +149,9 @@ mod tests {
         app.apply(Command::Edit(app.need_edit(AvailabilityMetric::OutageTolerance, minute)));
         let form = DesignForm { work: Work::Failover, ..DesignForm::default() };
         app.apply(Command::Answer(Rc::new(form)));
-        let text = app.document.version().to_design_check(false).expect("serializable");
+
+        let is_protected = false;
+        let text = app.document.version().to_design_check(is_protected).expect("serializable");
         let expect = Document::parse(&text).expect("valid scenario").expect.expect("has `expect`");
         assert_eq!(expect.availability.outage_tolerance, minute);
         assert_eq!(expect.grants, None, "other settings may change the run");
@@ -160,7 +169,8 @@ mod tests {
         });
         let document = Document::parse(&file.to_string()).unwrap();
         let version = Version::from_document(document).unwrap();
-        assert!(version.to_regression_check(false).is_err());
+        let is_protected = false;
+        assert!(version.to_regression_check(is_protected).is_err());
     }
 
     #[test]

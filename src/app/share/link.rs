@@ -1,4 +1,7 @@
 //! Links to scenarios.
+//!
+//! A link either names a scenario of the built-in gallery, or encodes a whole scenario in the URL's
+//! fragment. A *custom* lesson is one that is not from the gallery, so a link has to encode it too.
 
 use crate::app::command::Command;
 use crate::app::describe;
@@ -56,16 +59,16 @@ impl Version {
     /// included.
     pub(crate) fn link(&self) -> Result<String, LinkError> {
         let is_original = !self.edited && self.variant.is_none();
-        match self.custom_lesson().filter(|_| is_original) {
-            Some(source) => link::encode_lesson(&source.document),
-            None => link::encode(&self.scenario),
+        match self.custom_lesson() {
+            Some(source) if is_original => link::encode_lesson(&source.document),
+            _ => link::encode(&self.scenario),
         }
     }
 
     /// Returns the document if it has a custom lesson that is valid for this scenario.
     fn custom_lesson(&self) -> Option<Rc<Source>> {
         let is_custom = self.source.name.is_none() && self.variant.is_none();
-        self.lesson_source().filter(|_| is_custom)
+        if is_custom { self.lesson_source() } else { None }
     }
 }
 
@@ -115,7 +118,7 @@ impl App {
                 let has_lesson = version.source.document.lesson.is_some();
                 self.open(version);
                 if has_lesson && self.document.version().source.name.is_none() {
-                    self.apply(Command::Lesson(LessonCommand::Open(None, 0)));
+                    self.apply(Command::Lesson(LessonCommand::START_OWN));
                 }
             }
             Err(error) => {

@@ -124,6 +124,7 @@ impl Snippet {
     /// Returns the URL that opens the same target in the full app.
     pub fn full_url(&self) -> String {
         let mut query = self.settings.shared_query();
+        // `workbench` is the name of the playground in URLs and attributes.
         query.extend((!self.settings.playground).then(|| "workbench=0".to_owned()));
         self.target.url(&self.base_url, &query)
     }
@@ -144,6 +145,7 @@ impl Snippet {
         match tool {
             Tool::Iframe => self.frame("style=\"border: 0\""),
             Tool::Element | Tool::MdBook | Tool::MkDocs => self.element(),
+            // Docusaurus pages are JSX, in which a style is an object.
             Tool::Docusaurus => {
                 self.frame("style={{ border: 0 }}").replacen("></iframe>", " />", 1)
             }

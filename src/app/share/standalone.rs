@@ -42,10 +42,12 @@ impl App {
 impl StandaloneFile {
     /// Describes a file that opens a lesson and keeps students out of the playground.
     pub(crate) fn lesson(source: &Source, include_answers: bool) -> Self {
+        let first_step = 0;
         Self {
             title: source.document.scenario.title.clone(),
+            // `workbench` is the URL's name for the playground.
             query: "workbench=0".to_owned(),
-            scenario: Some(source.lesson_json(0, include_answers).to_string()),
+            scenario: Some(source.lesson_json(first_step, include_answers).to_string()),
         }
     }
 
@@ -96,7 +98,8 @@ mod tests {
 
     #[test]
     fn lesson_file_never_reaches_the_playground() {
-        let file = StandaloneFile::lesson(&built_in("course/two-holders").source, false);
+        let include_answers = false;
+        let file = StandaloneFile::lesson(&built_in("course/two-holders").source, include_answers);
         let mut app = open(&file, other_scenario());
         let source = app.lesson_source().unwrap();
         let other = App::new(&other_scenario());
@@ -106,7 +109,7 @@ mod tests {
             Command::Lesson(LessonCommand::Leave),
             Command::Lesson(LessonCommand::GoTo(steps.len() - 1)),
             Command::Lesson(LessonCommand::Next),
-            Command::Lesson(LessonCommand::Open(Some("two-holders".to_owned()), 0)),
+            Command::Lesson(LessonCommand::start("two-holders")),
             Command::Load(other.document.version().text()),
             Command::OpenLink(other.shared_link().unwrap()),
             Command::OpenDraft(Box::new(Draft::new(&other))),

@@ -1,4 +1,8 @@
-//! Command dispatch.
+//! Applies each [`Command`] to the [`App`], and handles the life cycle of an edit.
+//!
+//! An edit is first *previewed*: its result is on display, but is not part of the undo history. A
+//! *gesture*, such as a drag, previews one edit after another, and *commits* the last one as one
+//! undo step. A plain [`Command::Edit`] does both at once.
 
 use crate::app::command::Command;
 use crate::app::document::history::MAX_UNDO;
@@ -129,6 +133,7 @@ impl App {
             }
             Edit::Value(path, edit) if path.is_in_lesson() => self.edit_lesson(path, edit),
             edit => {
+                // End any unfinished gesture first, so that this edit is an undo step of its own.
                 self.commit();
                 self.preview(edit, Gesture::Other);
                 self.commit();
@@ -163,6 +168,7 @@ impl App {
             return;
         }
         self.commit();
+        // Undo should lead back to the playground's document, not to the step of a lesson.
         self.restore_playground();
         let description = version.description();
         match self.document.replace(version, description) {

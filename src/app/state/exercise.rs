@@ -1,4 +1,7 @@
-//! Writing, trying and grading an exercise.
+//! Writing, trying and grading an exercise, which is a teacher's own lesson with tasks.
+//!
+//! The teacher edits the exercise both as JSON in the text editor and on the timeline, so this
+//! module also keeps the two in step.
 
 use crate::app::document::OpenDocument;
 use crate::app::document::version::{Source, Version};
@@ -56,6 +59,7 @@ impl App {
         let Ok(typed) = Document::parse(&editor.text) else { return true };
         let version = self.document.version();
         let original = &version.source.document;
+        // The text is safe if it matches either the original or the edits on the timeline.
         let matches_edits = typed.scenario == *version.scenario && typed.lesson == original.lesson;
         typed != *original && !matches_edits
     }
@@ -81,15 +85,19 @@ impl App {
                     text: self.panels.text.clone(),
                 });
                 self.panels.layout.card = None;
-                self.apply_lesson_command(LessonCommand::Open(None, 0));
+                self.apply_lesson_command(LessonCommand::START_OWN);
             }
             ExerciseCommand::Show(card) => {
+                // For grading, only the editor's text is saved. Edits on the timeline may be
+                // someone's solution, and must not become the exercise.
                 if card != Card::Grade || self.panels.text.is_some() {
                     self.save_exercise();
                 }
                 self.panels.layout.card = Some(card);
+                // An embedded exercise is for students.
                 self.panels.layout.embed.answers = false;
             }
+            // Clearing the field also clears the error about its previous contents.
             ExerciseCommand::OpenLink(text) if text.is_empty() => self.panels.notice = None,
             ExerciseCommand::OpenLink(text) => {
                 // The parser of submissions finds a link inside a URL or a snippet. If it finds
@@ -111,6 +119,7 @@ impl App {
             None => Document::from_value(version.to_json()),
         };
         match document.and_then(Version::from_document) {
+            // Nothing has changed, and reopening the document would add an undo step.
             Ok(saved) if !version.edited && saved.source.document == version.source.document => {}
             Ok(saved) => self.open(saved),
             Err(errors) => self.panels.notify(errors),
@@ -137,7 +146,8 @@ impl App {
         }
         // Text that is not even JSON has changes of its own.
         let Ok(typed) = editor.text.parse::<Value>() else { return };
-        if typed == before.to_json() && typed != version.to_json() {
+        let was_in_step = typed == before.to_json();
+        if was_in_step && typed != version.to_json() {
             self.panels.text = Some(SourceText::new(&version.compact_text()));
         }
     }

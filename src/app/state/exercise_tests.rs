@@ -9,12 +9,17 @@ use crate::app::{
 use leaseline::course::gallery::course;
 use leaseline::course::judge::{Grade, GradeStatus, Grader, parse_submissions, verify_lesson};
 use leaseline::scenario::link::{Attempt, Solution, encode_solution};
-use leaseline::scenario::{Changes, Document, Lesson, LessonStep, Task};
+use leaseline::scenario::{Changes, Control, Document, Lesson, LessonStep, Scenario, Task};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 use std::rc::Rc;
 
 const PAUSE: &str = "/clients/0/pauses/0/for";
+
+/// The first example in the guide for teachers: one task, which a pause of 9 s solves.
+const FIRST_EXAMPLE: usize = 0;
+/// The guide's second example, whose steps ask for a pause, a TTL and a protected design.
+const DESIGN_EXAMPLE: usize = 1;
 
 /// Returns the JSON code block at `index` in the guide for teachers.
 fn guide_example(index: usize) -> String {
@@ -46,6 +51,21 @@ fn solution(app: &App) -> Solution {
     app.lesson().unwrap().solution()
 }
 
+/// Returns a solution that consists of one attempt at the first task of the first step.
+fn single_attempt(scenario: Scenario) -> Solution {
+    vec![vec![Attempt { scenario, choice: None, playhead: None }]]
+}
+
+/// Opens the teacher's exercise through a link without answers, starting at a step index.
+fn open_as_student(teacher: &App, first_step: usize) -> App {
+    let include_answers = false;
+    let target = teacher.exercise().unwrap().lesson_target(first_step, include_answers);
+    let Ok(LinkTarget::Link(link)) = target else {
+        panic!("a custom exercise is encoded in its link");
+    };
+    App::new(&Route { link: Some(link), ..Route::default() })
+}
+
 fn grade(teacher: &App, solution: &Solution) -> Grade {
     let rows = parse_submissions(&encode_solution(solution).unwrap()).unwrap();
     Grader::new(teacher.exercise().unwrap().document.clone()).unwrap().grade(&rows[0])
@@ -53,13 +73,14 @@ fn grade(teacher: &App, solution: &Solution) -> Grade {
 
 #[test]
 fn template_is_the_example_that_the_guide_verifies() {
-    assert_eq!(TEMPLATE, guide_example(0));
+    assert_eq!(TEMPLATE, guide_example(FIRST_EXAMPLE));
 }
 
 #[test]
 fn wrong_answer_is_located_in_the_text() {
     let text = TEMPLATE.replace("\"9s\"", "\"4s\"");
-    let problem = Problem::locate(&text, &verify_lesson(&Document::parse(&text).unwrap())[0]);
+    let errors = verify_lesson(&Document::parse(&text).unwrap());
+    let problem = Problem::locate(&text, &errors[0]);
     assert_eq!(text[problem.range], format!("{{ \"{PAUSE}\": \"4s\" }}"));
 }
 
@@ -78,13 +99,15 @@ fn trying_an_exercise_does_not_change_it_but_editing_does() {
 
 #[test]
 fn solution_url_opens_only_the_timeline() {
-    let url = solution_url("https://a.example/", "1.abc".to_owned(), false);
+    let is_standalone = false;
+    let url = solution_url("https://a.example/", "1.abc".to_owned(), is_standalone);
     assert_eq!(url, "https://a.example/?ui=none&edit=0#1.abc");
 }
 
 #[test]
 fn file_name_is_not_mistaken_for_the_student() {
-    let url = solution_url("week%201,%20locks%20(1).html", "1.abc".to_owned(), true);
+    let is_standalone = true;
+    let url = solution_url("week%201,%20locks%20(1).html", "1.abc".to_owned(), is_standalone);
     let rows = parse_submissions(&format!("Ada {url}\nBo\n{url}")).unwrap();
     assert_eq!(rows.iter().map(|row| row.name.as_str()).collect::<Vec<_>>(), ["Ada", "Bo"]);
 }
@@ -95,7 +118,7 @@ fn removed_client_is_reported_as_removed() {
     let mut json = leaseline::scenario::print(app.scenario());
     json["clients"].as_array_mut().unwrap().pop();
     let scenario = Document::from_value(json).unwrap().scenario;
-    let grade = grade(&app, &vec![vec![Attempt { scenario, choice: None, playhead: None }]]);
+    let grade = grade(&app, &single_attempt(scenario));
     assert_eq!(grade.details, "The locked value /clients/1 was removed.");
 }
 
@@ -124,7 +147,7 @@ fn grader_agrees_with_the_page_on_the_course() {
 
 #[test]
 fn attacking_twice_is_not_tampering() {
-    let mut app = try_exercise(&guide_example(1));
+    let mut app = try_exercise(&guide_example(DESIGN_EXAMPLE));
     app.apply(Command::Lesson(LessonCommand::Next));
     perform(&mut app, TaskCommand::ShowMe);
     perform(&mut app, TaskCommand::Attack);
@@ -135,12 +158,8 @@ fn attacking_twice_is_not_tampering() {
 
 #[test]
 fn design_is_graded_from_an_embed_that_starts_at_a_later_step() {
-    let teacher = try_exercise(&guide_example(1));
-    let Ok(LinkTarget::Link(link)) = teacher.exercise().unwrap().lesson_target(1, false) else {
-        panic!("a custom exercise is encoded in its link");
-    };
-
-    let mut student = App::new(&Route { link: Some(link), ..Route::default() });
+    let teacher = try_exercise(&guide_example(DESIGN_EXAMPLE));
+    let mut student = open_as_student(&teacher, 1);
     set(&mut student, "/service/ttl", "26s");
     assert!(grade(&teacher, &solution(&student)).details.contains("at most \"25s\""));
     set(&mut student, "/service/ttl", "21s");
@@ -163,31 +182,39 @@ fn design_is_graded_from_an_embed_that_starts_at_a_later_step() {
     }
 }
 
+/// Returns a grader for a lesson that consists of `step`, with a task that has only `controls`.
+/// Without goals, every permitted attempt solves that task.
+fn grader_without_goals(mut document: Document, step: &LessonStep, controls: &[Control]) -> Grader {
+    let mut task = Task::default();
+    task.controls = controls.to_vec();
+    let steps = vec![LessonStep { task: Some(task), then: Vec::new(), ..step.clone() }];
+    document.lesson = Some(Lesson { steps, ..Lesson::default() });
+    Grader::new(document).unwrap()
+}
+
 #[test]
 fn flipping_the_switches_of_the_course_is_not_tampering() {
+    // No switch has more than four options. Option 0 comes last, to also flip back to it.
+    const OPTION_ORDER: [usize; 4] = [1, 2, 3, 0];
+
     let mut expected_flips = 0;
     let mut flips = 0;
     for entry in course() {
-        let mut document = Document::parse(entry.json).unwrap();
-        for step in document.lesson.take().unwrap().steps {
-            // Without goals, every permitted attempt solves the task.
-            let mut task = Task::default();
-            task.controls = step.task.iter().flat_map(|task| task.controls.clone()).collect();
-            let controls = task.controls.clone();
-            let mut scenario = step.scenario.clone();
+        let document = Document::parse(entry.json).unwrap();
+        for step in &document.lesson.as_ref().unwrap().steps {
+            let controls = step.task.as_ref().map_or(&[][..], |task| &task.controls);
             expected_flips += controls.iter().map(|control| control.options.len()).sum::<usize>();
-            let steps = vec![LessonStep { task: Some(task), then: Vec::new(), ..step }];
-            document.lesson = Some(Lesson { steps, ..Lesson::default() });
-            let mut grader = Grader::new(document.clone()).unwrap();
+            let mut grader = grader_without_goals(document.clone(), step, controls);
 
-            for option in [1, 2, 3, 0] {
+            // The flips accumulate, as they do when a student plays with the switches.
+            let mut scenario = step.scenario.clone();
+            for option in OPTION_ORDER {
                 let switches = controls.iter().filter(|control| option < control.options.len());
                 for switch in switches.rev() {
                     scenario = switch.select(option, &scenario).unwrap();
                     flips += 1;
-                    let attempt =
-                        Attempt { scenario: scenario.clone(), choice: None, playhead: None };
-                    let link = encode_solution(&vec![vec![attempt]]).unwrap();
+
+                    let link = encode_solution(&single_attempt(scenario.clone())).unwrap();
                     let grade = grader.grade(&parse_submissions(&link).unwrap()[0]);
                     assert_eq!(grade.solved, 1, "{}: {}", entry.name, grade.details);
                 }
@@ -215,11 +242,7 @@ fn text_is_unsaved_until_it_is_applied() {
 
 /// Opens an exercise as it arrives in the link for students.
 fn as_student(text: &str) -> App {
-    let exercise = try_exercise(text).exercise().unwrap();
-    let LinkTarget::Link(link) = exercise.lesson_target(0, false).unwrap() else {
-        panic!("the link must hold the exercise");
-    };
-    App::new(&Route { link: Some(link), ..Route::default() })
+    open_as_student(&try_exercise(text), 0)
 }
 
 #[test]

@@ -1,4 +1,8 @@
-//! Lesson navigation.
+//! Opens lessons, moves between their steps, and leaves them.
+//!
+//! A lesson takes over the page's document. The playground's document is set aside meanwhile. When
+//! the user goes to another place, the lesson is *suspended*: it keeps its progress, but
+//! [`App::lesson`] no longer returns it.
 
 use crate::app::document::OpenDocument;
 use crate::app::document::version::Version;
@@ -44,7 +48,8 @@ impl App {
         (lesson.is_suspended && shows_its_document).then_some(lesson)
     }
 
-    /// Returns the scenario to draw, which is a lesson's demo if there is one.
+    /// Returns the scenario to draw, which is a lesson's demo (a counterexample or a frame of an
+    /// animation) if there is one and the student is not in the middle of an edit.
     pub(crate) fn drawn_scenario(&self) -> &Shared<ShownScenario> {
         let demo = self.lesson().and_then(|lesson| lesson.demo.as_ref());
         demo.filter(|_| !self.document.is_previewing()).unwrap_or(self.shown())
@@ -72,46 +77,63 @@ impl App {
     }
 
     pub(super) fn apply_lesson_command(&mut self, command: LessonCommand) {
-        if let LessonCommand::Open(name, index) = command {
-            return self.open_lesson(name, index);
-        }
-        let Some(lesson) = self.lesson.as_mut().filter(|lesson| !lesson.is_suspended) else {
-            return;
-        };
-
-        let index = lesson.index();
-        let goes_forward = matches!(command, LessonCommand::Next | LessonCommand::Advance);
-        let previous = SeenStep::new(lesson);
-        let can_demonstrate =
-            lesson.has_solution() || lesson.progress.status == TaskStatus::ReadyToAttack;
-        let is_last_step = index + 1 == lesson.steps().len();
-
-        match command {
-            LessonCommand::Highlight(mark) => lesson.highlighted = mark,
-            LessonCommand::Advance if lesson.is_searching() => {}
-            LessonCommand::Advance if lesson.animation.is_some() => {
-                self.apply_task_command(TaskCommand::END_ANIMATION);
+        let active = self.lesson.as_mut().filter(|lesson| !lesson.is_suspended);
+        match (command, active) {
+            (LessonCommand::Open { name, step_index }, _) => self.open_lesson(name, step_index),
+            // Every other command needs an active lesson.
+            (_, None) => {}
+            (LessonCommand::Highlight(mark), Some(lesson)) => lesson.highlighted = mark,
+            (LessonCommand::GoTo(index), Some(_)) => self.go_to_step(index),
+            (LessonCommand::Back, Some(lesson)) => {
+                let previous = lesson.index().saturating_sub(1);
+                self.go_to_step(previous);
             }
-            LessonCommand::Advance if lesson.needs_solution() && can_demonstrate => {
-                self.apply_task_command(TaskCommand::ShowMe);
+            (LessonCommand::Next, Some(lesson)) => {
+                let seen = SeenStep::new(lesson);
+                self.go_to_next_step();
+                self.play_if_new(&seen);
             }
-            LessonCommand::Next | LessonCommand::Advance if is_last_step => {
-                match lesson.gallery_index().and_then(|current| LESSONS.get(current + 1)) {
-                    Some(name) => self.open_lesson(Some((*name).to_owned()), 0),
-                    None => self.open_in_playground(),
-                }
+            (LessonCommand::Advance, Some(lesson)) => {
+                let seen = SeenStep::new(lesson);
+                self.advance();
+                self.play_if_new(&seen);
             }
-            LessonCommand::Next | LessonCommand::Advance => self.go_to_step(index + 1),
-            LessonCommand::Back => self.go_to_step(index.saturating_sub(1)),
-            LessonCommand::GoTo(index) | LessonCommand::Open(_, index) => self.go_to_step(index),
-            LessonCommand::Restart => {
+            (LessonCommand::Restart, Some(lesson)) => {
                 self.lesson = OpenLesson::new(lesson.source.clone(), 0);
                 self.show_step();
             }
-            LessonCommand::Leave => self.open_in_playground(),
+            (LessonCommand::Leave, Some(_)) => self.open_in_playground(),
         }
-        if goes_forward {
-            self.play_if_new(&previous);
+    }
+
+    /// Does the next thing that a presenter wants to show: the end of the animation, the next
+    /// action of the solution, or the next step.
+    fn advance(&mut self) {
+        let Some(lesson) = self.lesson() else { return };
+        if lesson.is_searching() {
+            return;
+        }
+        let can_demonstrate =
+            lesson.has_solution() || lesson.progress.status == TaskStatus::ReadyToAttack;
+        if lesson.animation.is_some() {
+            self.apply_task_command(TaskCommand::END_ANIMATION);
+        } else if lesson.needs_solution() && can_demonstrate {
+            self.apply_task_command(TaskCommand::ShowMe);
+        } else {
+            self.go_to_next_step();
+        }
+    }
+
+    /// Goes to the next step. After the last one comes the next lesson, or else the playground.
+    fn go_to_next_step(&mut self) {
+        let Some(lesson) = self.lesson() else { return };
+        let next_index = lesson.index() + 1;
+        if next_index < lesson.steps().len() {
+            return self.go_to_step(next_index);
+        }
+        match lesson.gallery_index().and_then(|current| LESSONS.get(current + 1)) {
+            Some(name) => self.apply_lesson_command(LessonCommand::start(name)),
+            None => self.open_in_playground(),
         }
     }
 
@@ -120,6 +142,7 @@ impl App {
         let Some(lesson) = self.lesson() else { return };
         let current = SeenStep::new(lesson);
         let is_busy = lesson.animation.is_some() || lesson.is_searching();
+        // A step with a recap shows a summary instead of a timeline.
         let has_drawing = lesson.step().recap.is_empty();
         if is_busy || !has_drawing || !lesson.progress.is_untouched() || current == *previous {
             return;
@@ -197,7 +220,7 @@ impl App {
 
     /// Opens a lesson of the course, or the document's own lesson for `None`, at a step index. A
     /// lesson of the course keeps its progress if it is already open.
-    fn open_lesson(&mut self, name: Option<String>, index: usize) {
+    pub(super) fn open_lesson(&mut self, name: Option<String>, index: usize) {
         if self.is_confined_to_lesson() {
             return;
         }

@@ -106,9 +106,10 @@ impl App {
 
         if let Some(json) = &route.document {
             self.load(json);
+            // A file without a playground holds an exercise, which starts right away.
             if !route.settings.playground {
                 let index = route.step.map_or(0, step_index);
-                self.apply_lesson_command(LessonCommand::Open(None, index));
+                self.open_lesson(None, index);
             }
             self.document.clear_history();
         }
@@ -120,7 +121,7 @@ impl App {
             self.document.clear_history();
         }
         if let Some(LessonPosition { name, step }) = &route.lesson {
-            self.apply_lesson_command(LessonCommand::Open(Some(name.clone()), step_index(*step)));
+            self.open_lesson(Some(name.clone()), step_index(*step));
         }
         if route.link.is_none() {
             self.forget_unseen_document();
@@ -143,7 +144,8 @@ impl App {
         }
     }
 
-    /// Forgets the default scenario that a lesson displaced during the page load.
+    /// Forgets the default scenario that a lesson displaced during the page load. The user never
+    /// saw it, so it does not count as their design when they leave the lesson.
     pub(in crate::app) fn forget_unseen_document(&mut self) {
         self.set_aside = None;
     }

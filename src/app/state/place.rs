@@ -1,5 +1,9 @@
-//! Moves between the four places, and keeps the form of "Check my design" in step with the
-//! document.
+//! Moves between the four places (the course, the playground, the examples and "Check my design"),
+//! and keeps the form of "Check my design" in step with the document.
+//!
+//! A scenario consists of a *design* (its lock, programs and checks) and a *schedule* (its pauses
+//! and faults). Its *needs* are the user's limits on availability. A *worst case* is a scenario
+//! that the report opens to demonstrate something, and that leads back to the user's own.
 
 use std::rc::Rc;
 
@@ -22,8 +26,8 @@ impl App {
         if self.lesson().is_some() { Place::Learn } else { self.page }
     }
 
-    /// Goes to a place. The report is about the user's design, so it ends an untouched
-    /// demonstration.
+    /// Goes to a place. The report is about the user's design, so it ends a worst case that
+    /// the user has not edited.
     pub(super) fn follow_link(&mut self, place: Place) {
         if place == Place::Check && !self.document.is_edited() {
             self.close_worst_case();
@@ -43,20 +47,28 @@ impl App {
         }
 
         if self.lesson().is_some() {
-            self.finish_interaction();
-            let has_document = self.restore_playground();
-            if !has_document {
-                let default = OpenDocument::new(built_in(DEFAULT_SCENARIO));
-                self.document = default.expect("gallery scenarios compile");
-            }
-            self.leave_lesson();
-            self.reset_view();
-            if !has_document && place == Place::Check {
-                self.answer(Rc::default());
-            }
+            self.leave_lesson_for(place);
         }
         self.viewport.rest(self.document.shown().run());
         self.page = place;
+    }
+
+    /// Suspends the lesson and gives `place` a document: the one from before the lesson, or else a
+    /// default.
+    fn leave_lesson_for(&mut self, place: Place) {
+        self.finish_interaction();
+        let has_own_document = self.restore_playground();
+        if !has_own_document {
+            let default = OpenDocument::new(built_in(DEFAULT_SCENARIO));
+            self.document = default.expect("gallery scenarios compile");
+        }
+        self.leave_lesson();
+        self.reset_view();
+
+        // With no design to report on, start from the form's default answers.
+        if !has_own_document && place == Place::Check {
+            self.answer(Rc::default());
+        }
     }
 
     /// Brings back the document that an open lesson displaced. Returns `false` if there is none.
@@ -75,9 +87,9 @@ impl App {
         let command = if let Some(lesson) = &self.lesson
             && let Some(name) = lesson.source.lesson_name()
         {
-            LessonCommand::Open(Some(name.to_owned()), lesson.index())
+            LessonCommand::Open { name: Some(name.to_owned()), step_index: lesson.index() }
         } else {
-            LessonCommand::Open(Some(LESSONS[0].to_owned()), 0)
+            LessonCommand::start(LESSONS[0])
         };
         self.apply_lesson_command(command);
     }
@@ -146,6 +158,7 @@ impl App {
     /// and the document keeps the last valid design.
     pub(in crate::app) fn answer(&mut self, form: Rc<DesignForm>) {
         if let Ok(design) = form.design() {
+            // Edit a document that the form describes. Any other one is replaced by a new document.
             if self.design_form().is_some() {
                 let design = with_schedule_of(design, self.scenario());
                 let description = "The design was changed".to_owned();

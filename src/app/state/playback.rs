@@ -1,4 +1,7 @@
 //! Plays the story of the run on display, in the playground and in lessons alike.
+//!
+//! A [`Story`] is a series of *beats*, the events that matter, each with a caption. Playback slows
+//! down at each beat, and hides whatever has not happened yet.
 
 use crate::app::playback::Playback;
 use crate::app::{App, Direction};
@@ -46,16 +49,15 @@ impl App {
             return Rc::new(tell(shown.run(), range));
         };
 
+        // A step may hide the end of the run, and may draw only a window of it.
         let visible_end = lesson.visible_until().unwrap_or(shown.plan().until());
         let [window_start, window_end] =
             lesson.step().window.unwrap_or([Instant::ZERO, visible_end]);
         let end = visible_end.min(window_end);
         let start = window_start.max(from).min(end);
         let range = TimeRange::new(start, end);
-        Rc::new(match lesson.shows_tokens() {
-            true => Story::new(shown.run(), range),
-            false => Story::without_tokens(shown.run(), range),
-        })
+        let tell = if lesson.shows_tokens() { Story::new } else { Story::without_tokens };
+        Rc::new(tell(shown.run(), range))
     }
 
     /// Starts or pauses playback. It starts at the beginning unless it was paused on the way.
@@ -89,6 +91,7 @@ impl App {
             (Direction::Back, now) => {
                 self.viewport.seek(story.previous_stop(now.unwrap_or(story.range().to)));
             }
+            // The whole run is visible. One press too many must not take the ending off the screen.
             (Direction::Forward, None) if self.viewport.has_seen_ending => {}
             // The run has changed, so the audience has not seen it happen.
             (Direction::Forward, None) => self.viewport.seek(Instant::ZERO),

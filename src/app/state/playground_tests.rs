@@ -1,4 +1,10 @@
 //! Tests of the playground's edits, and of moving between places.
+//!
+//! Most tests start from one of two scenarios, both with a TTL of 10 s:
+//!
+//! - In a new scenario, A gets token 33 and its write arrives at 5.7 s. B then gets token 34.
+//! - In `paused-holder`, A is paused from 4.2 s to 15.2 s and then writes. B gets the lock at 11.3
+//! s,   and writes 0.4 s later.
 
 use crate::app::edit::Insertion;
 use crate::app::{
@@ -58,6 +64,7 @@ fn one_pause_turns_a_new_scenario_into_the_textbook_figure() {
 #[test]
 fn a_late_write_is_accepted_if_the_new_holder_is_paused_too() {
     let mut app = page("paused-holder");
+    // The drag goes from right to left.
     draw(&mut app, Tool::Pause, B, 17_000, 11_400);
     assert_eq!(writes(&app), ["Accepted, but late: A, token 33", "Accepted: B, token 34"]);
     assert_eq!(app.selection(), Some(Selection::Pause(PauseRef { process: 1, index: 0 })));
@@ -105,6 +112,8 @@ fn a_write_can_be_added_moved_and_removed() {
     };
     draw(&mut app, Tool::Write, A, 2000, 2000);
     assert_eq!(times_of_a(&app), [at(2100), at(5700)], "the other write stays where it was");
+
+    // A's program now starts with `acquire`, `work` and the new write. A write travels for 100 ms.
     app.apply(Command::Edit(Edit::MoveStep { client: 0, step: StepId(2), to: at(3000) }));
     assert_eq!(times_of_a(&app)[0], at(3100));
     let removal = app.selection().and_then(|write| write.removal(app.scenario()));
@@ -126,6 +135,7 @@ fn a_write_that_has_to_wait_for_the_lock_says_so() {
 
 #[test]
 fn a_pause_from_the_keyboard_comes_before_the_write() {
+    // A quarter of the way from B's grant at 11.3 s to its write at 11.7 s.
     assert_eq!(page("paused-holder").shown().busy_instant(B), at(11_400));
 }
 
@@ -147,7 +157,7 @@ fn a_third_client_adds_to_the_balance_like_the_others() {
 fn a_new_client_does_not_write_at_the_edge_of_the_drawing() {
     let mut app = page("paused-holder");
     app.apply(Command::Edit(Edit::AddClient));
-    assert!(app.shown().axis_end() > at(23_000));
+    assert!(app.shown().axis_end() > at(23_000), "the run used to end at 22 s");
 }
 
 #[test]

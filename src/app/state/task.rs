@@ -1,5 +1,17 @@
 //! Runs a lesson's tasks: attempts, answers, attacks and demonstrations.
 //!
+//! The student's *attempt* is the committed scenario. It is judged against the task's goals after
+//! every change. Some tasks then need an *attack*, which runs the attempt under other pauses and
+//! faults (*schedules*). A task that wants protection is solved if the attack fails, and any other
+//! if the attack does harm. An attack goes through these stages:
+//!
+//! 1. [`TaskRunner::attack`] asks the judge. If the judge needs the explorer, the status becomes
+//!    `Searching` until the worker's result arrives.
+//! 2. An animation plays some of the schedules.
+//! 3. [`TaskRunner::finish_attack`] applies the outcome.
+//!
+//! A *demo* is a scenario that is drawn in place of the attempt, such as a frame of an animation.
+//!
 //! A command that does not apply to the current task does nothing. An error means that the command
 //! applied, but produced an invalid scenario.
 
@@ -54,7 +66,8 @@ impl App {
 impl TaskRunner<'_> {
     /// Executes a command.
     pub(super) fn apply(&mut self, command: TaskCommand) -> Result<(), Errors> {
-        let continues_animation = matches!(command, TaskCommand::Animate(..1.0));
+        let continues_animation =
+            matches!(command, TaskCommand::Animate(fraction) if fraction < 1.0);
         if !continues_animation {
             self.finish_animation()?;
         }
@@ -109,6 +122,7 @@ impl TaskRunner<'_> {
         self.lesson.demo = None;
 
         let Some(task) = self.lesson.task().cloned() else { return Ok(()) };
+        // A question is solved by an answer, never by an edit.
         if !task.ask.is_empty() {
             // The reply to a wrong answer describes a run that is no longer on display.
             if !self.lesson.is_solved() {
@@ -129,7 +143,8 @@ impl TaskRunner<'_> {
         Ok(())
     }
 
-    /// Completes the task. If a goal sweeps a value, a new solution plays the runs of that sweep.
+    /// Completes the task. If a goal is a sweep, which tries a range of values, a new solution
+    /// plays one run for each value.
     fn accept_attempt(&mut self, task: &Task) -> Result<(), Errors> {
         let attempt = self.attempt();
         let was_solved = self.lesson.is_solved();
@@ -147,7 +162,8 @@ impl TaskRunner<'_> {
     fn reject_attempt(&mut self, task: &Task, unmet: UnmetGoal) -> Result<(), Errors> {
         let attempt = self.attempt();
         let mut feedback = unmet.feedback;
-        // The course words its own feedback for each way of missing a goal.
+        // A teacher's exercise gets a hint such as "Try a longer pause." The course words its own
+        // feedback for each way of missing a goal.
         if self.lesson.is_exercise()
             && let Some(direction) = judge::suggest_direction(task, &attempt, Some(*self.playhead))
         {
@@ -212,17 +228,29 @@ impl TaskRunner<'_> {
                 replay: Some(Scenario::clone(&attempt)),
                 next: Scenario::clone(&attempt),
             }),
+            // An attempt that misses a goal is not worth attacking. Show that goal's feedback.
             Err(_) => {
                 self.lesson.progress.was_defeated = true;
                 return self.judge_attempt();
             }
         };
+        // The judge cannot decide without a search.
         let Some(attack) = attack else {
             self.lesson.demo = None;
             self.set_status(TaskStatus::Searching);
             return Ok(());
         };
 
+        self.play_attack(attack, search)
+    }
+
+    /// Starts the animation of an attack that has been judged. If there is nothing to show, applies
+    /// the outcome immediately.
+    fn play_attack(&mut self, attack: Attack, search: Option<&DesignState>) -> Result<(), Errors> {
+        let Some(task) = self.lesson.task() else { return Ok(()) };
+        let attempt = self.attempt();
+
+        // The volley is a handful of harmless schedules that are played before the outcome.
         // An attack that could not run has no schedules to show.
         let has_run = attack.replay.is_some() || search.is_some();
         let volley = if has_run {
@@ -282,6 +310,7 @@ impl TaskRunner<'_> {
 
     /// Performs the next action of the solution: an answer, a gesture or the attack.
     fn demonstrate(&mut self) -> Result<(), Errors> {
+        // Without a known solution, the attack is the only thing left to show.
         if !self.lesson.has_solution() {
             return self.attack(None);
         }
@@ -294,6 +323,7 @@ impl TaskRunner<'_> {
             Some(answer) => Rc::new(answer.apply(&self.lesson.progress.task_start)?),
             None => self.attempt(),
         };
+        // The goal is a range of instants, which may be open on one side. Either bound solves it.
         let playhead_goal = task.playhead.as_ref().and_then(|bounds| bounds.min.or(bounds.max));
         let playhead = playhead_goal.unwrap_or(*self.playhead);
         let is_in_place = solution == self.attempt() && playhead == *self.playhead;

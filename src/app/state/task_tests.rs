@@ -1,10 +1,15 @@
 //! Tests of a lesson's tasks: judging, answers, attacks and demonstrations.
+//!
+//! The *attempt* is the student's own scenario. What is *drawn* can differ from it, for example
+//! while an attack plays its schedules of pauses and faults.
 
+use crate::app::describe::typeset;
 use crate::app::{
     App, Command, Draft, Edit, FrameOutcome, LessonCommand, OpenLesson, PauseEdit, PauseRef, Route,
-    TaskCommand, TaskStatus,
+    TaskCommand, TaskStatus, count_attacks,
 };
 use leaseline::course::gallery::gallery_entry;
+use leaseline::course::judge::describe_schedule;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Answer, Scenario, Verdict};
@@ -30,10 +35,11 @@ fn open(steps: Value) -> App {
     leaseline::Document::from_value(file.clone()).expect("the lesson is valid");
     let mut app = App::new(&Route::default());
     app.apply(Command::Load(file.to_string()));
-    navigate(&mut app, LessonCommand::Open(None, 0));
+    navigate(&mut app, LessonCommand::START_OWN);
     app
 }
 
+/// Returns a step whose task is solved by lengthening A's pause until it does harm.
 fn harm_step() -> Value {
     let task = json!({ "expect": { "verdict": "violated" }, "answer": { PAUSE: "13s" } });
     json!({ "say": "Break it.", "task": task })
@@ -43,6 +49,7 @@ fn harm_step() -> Value {
 const FENCE_OFF: TaskCommand = TaskCommand::Switch { control: 0, option: 0 };
 const FENCE_ON: TaskCommand = TaskCommand::Switch { control: 0, option: 1 };
 
+/// Returns a task that is solved by turning the fence on. Its attack pauses A for 13 s.
 fn protection_task() -> Value {
     let options = json!([{ "label": "off", "value": "none" }, { "label": "on", "value": "token" }]);
     json!({
@@ -66,11 +73,14 @@ fn perform(app: &mut App, command: TaskCommand) {
     app.apply(Command::Task(TaskCommand::END_ANIMATION));
 }
 
-/// Returns the command that delivers a search in which 2,000 schedules did no harm.
+/// The number of schedules that did no harm in [`search_finished`].
+const SURVIVED_IN_SEARCH: u64 = 2000;
+
+/// Returns the command that delivers the result of a search.
 fn search_finished(answer: Answer) -> TaskCommand {
     TaskCommand::SearchFinished(Some(Rc::new(DesignState {
         answer: Some(answer),
-        survived: 2000,
+        survived: SURVIVED_IN_SEARCH,
         ..Default::default()
     })))
 }
@@ -128,7 +138,7 @@ fn show_me_moves_the_handle_before_the_task_is_solved() {
     app.apply(Command::Task(TaskCommand::ShowMe));
     app.apply(Command::Task(TaskCommand::Animate(0.5)));
     assert_eq!(attempted_pause(&app), 3);
-    assert_eq!(drawn_pause(&app), 8);
+    assert_eq!(drawn_pause(&app), 8, "halfway from 3 s to 13 s");
     assert!(!lesson(&app).is_solved());
 
     app.apply(Command::Task(TaskCommand::END_ANIMATION));
@@ -230,9 +240,10 @@ fn a_clicker_demonstrates_every_task_before_advancing() {
     let step =
         json!({ "say": "Attack, then protect.", "task": attack, "then": [protection_task()] });
     let mut app = open(json!([step, { "say": "Done." }]));
-    for _ in ["attack", "skip the replay", "switch", "attack"] {
-        navigate(&mut app, LessonCommand::Advance);
-    }
+    navigate(&mut app, LessonCommand::Advance); // Starts the first task's attack.
+    navigate(&mut app, LessonCommand::Advance); // Skips its animation.
+    navigate(&mut app, LessonCommand::Advance); // Turns the fence on for the second task.
+    navigate(&mut app, LessonCommand::Advance); // Attacks again, which waits for a search.
     assert_eq!(lesson(&app).progress.task_index, 1);
     assert_eq!(attempted_pause(&app), 13);
     assert_eq!(drawn_pause(&app), 13);
@@ -250,11 +261,26 @@ struct Seen {
     outcome: FrameOutcome,
 }
 
+/// Returns what a frame says about a change that the judge has no words for.
+fn generic_description() -> String {
+    let attempt = Scenario::default();
+    let reseeded = Scenario { seed: Some(1), ..attempt.clone() };
+    typeset(&describe_schedule(&attempt, &reseeded))
+}
+
 /// Plays an attack to its end, and checks every frame against the run on display.
 fn watch_attack(app: &mut App) -> Vec<Seen> {
+    /// A volley has up to eight harmless schedules, and the harmful one may follow.
+    const MAX_FRAMES: usize = 9;
+    /// Every attack in these tests finds at least this many different schedules.
+    const MIN_FRAMES: usize = 6;
+    /// Enough samples of the animation to see each frame.
+    const SAMPLES: u32 = 20;
+
     let mut seen = Vec::new();
-    for step in 0..20 {
-        app.apply(Command::Task(TaskCommand::Animate(f64::from(step) / 20.0)));
+    for sample in 0..SAMPLES {
+        let fraction = f64::from(sample) / f64::from(SAMPLES);
+        app.apply(Command::Task(TaskCommand::Animate(fraction)));
         assert!(lesson(app).needs_solution(), "the outcome waits for the end");
         let frame = lesson(app).attack_frame().expect("an attack is playing");
         let shown = app.drawn_scenario();
@@ -263,16 +289,17 @@ fn watch_attack(app: &mut App) -> Vec<Seen> {
         if frame.outcome == FrameOutcome::Stopped {
             assert!(report.history.writes.iter().any(|write| write.outcome != Outcome::Accepted));
         }
-        assert_ne!(frame.fault, "A different schedule", "every frame says what was tried");
+        assert_ne!(frame.fault, generic_description(), "every frame says what was tried");
         let scenario = shown.scenario.clone();
         seen.push(Seen { caption: frame.caption.clone(), scenario, outcome: frame.outcome });
     }
     app.apply(Command::Task(TaskCommand::END_ANIMATION));
 
     seen.dedup();
-    assert!((6..=10).contains(&seen.len()), "{} frames", seen.len());
+    assert!((MIN_FRAMES..=MAX_FRAMES).contains(&seen.len()), "{} frames", seen.len());
     for (index, frame) in seen.iter().enumerate() {
-        assert!(seen[..index].iter().all(|earlier| earlier.scenario != frame.scenario));
+        let is_repeat = seen[..index].iter().any(|earlier| earlier.scenario == frame.scenario);
+        assert!(!is_repeat, "{} repeats a schedule", frame.caption);
     }
     seen
 }
@@ -306,8 +333,9 @@ fn a_won_attack_ends_on_a_rejected_write_and_counts_the_schedules() {
     assert_eq!(last.outcome, FrameOutcome::Stopped);
     assert_eq!(app.drawn_scenario().scenario, last.scenario);
     let survived = lesson(&app).progress.survived.unwrap();
-    assert!(survived >= 2000 + seen.len() as u64, "the search and the volley both count");
-    assert_eq!(last.caption, format!("Survived 2,{:03} attacks", survived - 2000));
+    assert!(survived >= SURVIVED_IN_SEARCH + seen.len() as u64, "the frames count too");
+    assert_eq!(last.caption, format!("Survived {}", count_attacks(survived)));
+    assert!(last.caption.starts_with("Survived 2,"), "{}", last.caption);
     assert!(lesson(&app).is_solved());
 
     perform(&mut app, FENCE_OFF);
@@ -321,7 +349,7 @@ fn an_attack_on_a_raft_group_shows_several_schedules() {
     file["lesson"] = json!({ "steps": [{ "say": "Attack it.", "task": { "attack": [] } }] });
     let mut app = App::new(&Route::default());
     app.apply(Command::Load(file.to_string()));
-    navigate(&mut app, LessonCommand::Open(None, 0));
+    navigate(&mut app, LessonCommand::START_OWN);
     assert!(app.scenario().group.is_some());
     app.apply(Command::Task(TaskCommand::Attack));
     assert_eq!(watch_attack(&mut app).last().unwrap().outcome, FrameOutcome::Harmful);

@@ -1,4 +1,7 @@
 //! Tests of how commands change the application state.
+//!
+//! They use `paused-holder`, which lasts 22 s and has a TTL of 10 s. A is paused for 11 s, B takes
+//! over, and storage rejects A's stale write at 15.3 s.
 
 use crate::app::edit::{Insertion, PauseEdit, PauseRef};
 use crate::app::{
@@ -14,7 +17,10 @@ use proptest::prelude::*;
 
 const PAUSE: PauseRef = PauseRef { process: 0, index: 0 };
 
-fn at(millis: u64) -> Instant {
+/// An instant after the end of the run.
+const PAST_THE_END: Instant = at(99_000);
+
+const fn at(millis: u64) -> Instant {
     Instant::from_micros(millis * 1000)
 }
 
@@ -62,7 +68,7 @@ fn route_sets_variant_and_playhead() {
     let app = App::new(&Route {
         scenario: Some("paused-holder".to_owned()),
         variant: Some("fencing off".to_owned()),
-        at: Some(at(99_000)),
+        at: Some(PAST_THE_END),
         ..Route::default()
     });
     assert_eq!(verdict(&app), Verdict::Violated);
@@ -189,7 +195,7 @@ fn an_edit_hides_the_playhead() {
 
 #[test]
 fn playback_rewinds_if_finished_and_stops_at_the_end() {
-    let mut app = after([Command::SetPlayhead(at(99_000)), Command::Play(true)]);
+    let mut app = after([Command::SetPlayhead(PAST_THE_END), Command::Play(true)]);
     assert_eq!(app.viewport.playhead, Instant::ZERO);
     app.apply(Command::Tick(Duration::from_seconds(60)));
     assert_eq!((app.viewport.visible_playhead(), app.viewport.playback.playing), (None, false));
@@ -264,22 +270,24 @@ fn undo_with_empty_history_shows_a_notice() {
 #[test]
 fn page_load_prefers_url_then_draft_then_first_lesson() {
     let step = |app: &App| app.lesson().map(|lesson| lesson.position().expect("a gallery lesson"));
+    // A new tab has no history entry, so only the latest draft of another tab counts.
+    let new_tab = |route: &Route, latest: Option<&Draft>| App::from_page_load(route, None, latest);
     let bare = Route::default();
-    let mut first = App::from_page_load(&bare, None, None);
+    let mut first = new_tab(&bare, None);
     assert_eq!(step(&first), Some(LessonPosition { name: "two-holders".to_owned(), step: 1 }));
 
     first.apply(Command::Lesson(LessonCommand::Next));
-    let later = App::from_page_load(&bare, None, Some(&Draft::new(&first)));
+    let later = new_tab(&bare, Some(&Draft::new(&first)));
     assert_eq!(step(&later), Some(LessonPosition { name: "two-holders".to_owned(), step: 2 }));
     assert!(later.lesson().unwrap().is_resumed() && !first.lesson().unwrap().is_resumed());
 
     first.apply(Command::Lesson(LessonCommand::Leave));
-    let later = App::from_page_load(&bare, None, Some(&Draft::new(&first)));
+    let later = new_tab(&bare, Some(&Draft::new(&first)));
     assert_eq!((step(&later), later.scenario()), (None, first.scenario()));
 
     let named = Route { scenario: Some("any-ttl".to_owned()), ..Route::default() };
     for draft in [None, Some(&Draft::new(&first))] {
-        let app = App::from_page_load(&named, None, draft);
+        let app = new_tab(&named, draft);
         assert_eq!(
             (step(&app), app.document.version().source.name.as_deref()),
             (None, Some("any-ttl"))
@@ -288,7 +296,7 @@ fn page_load_prefers_url_then_draft_then_first_lesson() {
 
     // An embed never falls back to the first lesson.
     let settings = Settings { ui: Ui::Minimal, ..Settings::default() };
-    let embed = App::from_page_load(&Route { settings, ..Route::default() }, None, None);
+    let embed = new_tab(&Route { settings, ..Route::default() }, None);
     assert_eq!(step(&embed), None);
     assert_eq!(embed.scenario(), page().scenario());
 }
@@ -302,6 +310,7 @@ fn broken_link_is_reported_despite_a_draft() {
     assert!(app.panels.notice.is_some());
 }
 
+/// Generates edits. The scenario has two clients and one pause, so some of the indices are invalid.
 fn edit() -> impl Strategy<Value = Edit> {
     let millis = 0u64..30_000;
     let pause = || (0usize..3, 0usize..3).prop_map(|(process, index)| PauseRef { process, index });

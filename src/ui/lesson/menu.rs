@@ -48,7 +48,7 @@ fn score(progress: &CourseProgress, lesson: &str) -> Option<Html> {
 fn menu(props: &MenuProps) -> Html {
     let lessons = LESSONS.iter().zip(course().iter().map(entry_title));
     let lessons = lessons.enumerate().map(|(index, (name, title))| {
-        let open = LessonCommand::Open(Some((*name).to_owned()), 0);
+        let open = LessonCommand::start(name);
         let onclick = click(&props.dispatch, Command::Lesson(open));
         html! {
             <li key={*name}>
@@ -121,7 +121,8 @@ pub(crate) fn lesson_link(app: &App, dispatch: &Callback<Command>) -> Html {
         return Html::default();
     }
     let resume_step = app.suspended_lesson().map(OpenLesson::index);
-    let open = LessonCommand::Open(name.map(str::to_owned), resume_step.unwrap_or(0));
+    let open =
+        LessonCommand::Open { name: name.map(str::to_owned), step_index: resume_step.unwrap_or(0) };
     let label = match resume_step {
         Some(index) => format!("Back to the lesson, step {}", index + 1),
         None => "Open the lesson".to_owned(),

@@ -33,7 +33,7 @@ fn card(CardProps { number, rule, dispatch }: &CardProps) -> Html {
     let id = format!("recap-{number}");
     // The file counts steps from 1.
     let step_index = rule.step.unwrap_or(1).saturating_sub(1);
-    let open = Command::Lesson(LessonCommand::Open(Some(rule.lesson.clone()), step_index));
+    let open = Command::Lesson(LessonCommand::Open { name: Some(rule.lesson.clone()), step_index });
 
     // If the lesson cannot be opened, the card has only its text.
     let lesson = Version::lesson(&rule.lesson)

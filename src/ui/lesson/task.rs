@@ -248,9 +248,11 @@ fn field(field: TaskField, dispatch: &Callback<Command>) -> Html {
                 .reform(move |duration: Duration| Command::Preview(put(duration.to_string())));
             time_field(field, preview, dispatch)
         }
-        FieldValue::Choice(keyword, choices) => {
-            let choices =
-                choices.into_iter().map(|(keyword, text)| Choice::new(keyword, text)).collect();
+        FieldValue::Choice { selected: keyword, options } => {
+            let choices = options
+                .into_iter()
+                .map(|option| Choice::new(option.keyword, option.label))
+                .collect();
             let onchoose = dispatch.reform(move |keyword| Command::Edit(put(keyword)));
             menu(label, "task-field", &keyword, choices, onchoose)
         }
