@@ -36,10 +36,11 @@ pub(crate) enum Command {
     GoTo(Place),
     /// Changes an answer in the form of "Check my design".
     Answer(Rc<DesignForm>),
-    /// Opens a schedule of the current design in the playground, as an edit that the string
-    /// describes.
+    /// Opens the current design with other pauses and faults in the playground, as an edit that the
+    /// string describes.
     ShowSchedule(Rc<Scenario>, String),
-    /// Opens a run that demonstrates what the string says, without changing the user's scenario.
+    /// Opens a "worst case": a run that demonstrates what the string says. The user's own scenario
+    /// does not change.
     OpenWorstCase(Rc<Scenario>, String),
     /// Returns from a worst case to the user's own scenario.
     CloseWorstCase,
@@ -75,7 +76,7 @@ pub(crate) enum Command {
     Play(bool),
     /// Advances playback by the elapsed wall-clock time.
     Tick(Duration),
-    /// Jumps to the next beat of the story during playback.
+    /// Jumps to the next beat during playback. A beat is an event that has a caption.
     Skip,
     /// Plays to the next beat and stops there, or jumps back to the previous one.
     GoToBeat(Direction),

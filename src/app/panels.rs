@@ -32,6 +32,7 @@ pub(crate) struct Panels {
     pub text: Option<SourceText>,
     /// The names and links to grade. They are never saved.
     pub submissions: Rc<str>,
+    /// Unapplied text, which comes back when the editor is reopened.
     stashed_text: Option<StashedText>,
 }
 
@@ -90,6 +91,7 @@ impl Panels {
     pub(super) fn open_text(&mut self, version: &Version) {
         self.text = Some(match self.stashed_text.take() {
             Some(StashedText { text, base }) if base == *version => text,
+            // An exercise uses the compact form, which is also how edits are copied to its text.
             _ if version.source.document.lesson.is_some() => {
                 SourceText::new(&version.compact_text())
             }
@@ -122,7 +124,7 @@ pub(crate) struct PanelState {
     pub card: Option<Card>,
     /// The part of the scenario at which "All settings" was opened, while that sheet is open.
     pub settings: Option<Path>,
-    /// Whether the story is open, step by step.
+    /// Whether the step-by-step account of the run is open.
     pub story: bool,
     /// Whether a long list of writes is unfolded.
     pub all_writes: bool,

@@ -76,7 +76,8 @@ impl MessageEdit {
             }
             Self::Lost(true) => Some(Fault::Drop { message }),
             Self::Duplicate(Some(after)) => Some(Fault::Duplicate { message, after }),
-            _ => None,
+            // These only remove the old fault.
+            Self::Delay(_) | Self::Lost(false) | Self::Duplicate(None) => None,
         };
         if let Some(fault) = new {
             if scenario.faults.len() >= MAX_FAULTS {

@@ -69,7 +69,7 @@ pub(crate) enum Edit {
     RemovePause(PauseRef),
     /// Changes the network faults of a message.
     Message(MessageName, MessageEdit),
-    /// Changes the timing of the fault at an index.
+    /// Changes the fault at an index.
     Fault(usize, FaultEdit),
     /// Sets the time of an event.
     Moment(Moment, TypedTime),
@@ -94,7 +94,8 @@ pub(crate) enum Edit {
     Value(Path, ValueEdit),
     /// Sets the values that sliders are bound to.
     Sliders(Vec<Slider>),
-    /// Replaces the whole scenario, for example to apply a remedy. The string describes the change.
+    /// Replaces the whole scenario, for example to apply a remedy. The string describes the change,
+    /// without a final period.
     Replace(Rc<Scenario>, String),
 }
 
@@ -134,6 +135,7 @@ impl Edit {
             Self::Ttl(ttl) => {
                 let before = scenario.clone();
                 scenario.set_ttl(*ttl);
+                // If a preset has its own setting for the TTL, change that setting instead.
                 scenario.fold_into_preset(&before);
             }
             Self::Preset(preset) => system::set_preset(scenario, preset),
@@ -169,6 +171,7 @@ impl Edit {
             Self::RemoveClient(_) => "Removed a client.".to_owned(),
             Self::MoveStep { client, step, to } => {
                 let at = scenario.time_format().instant(*to);
+                // Moving the first step moves the start of the client.
                 match step {
                     StepId(0) => format!("{} starts at {at}.", name_of(*client)),
                     _ => format!("Moved {}'s step toward {at}.", name_of(*client)),
@@ -203,20 +206,7 @@ impl Edit {
                 sliders.iter().map(sentence).collect::<Vec<_>>().join(" ")
             }
             Self::Replace(_, description) => format!("{description}."),
-            Self::Value(path, ValueEdit::Put(value)) => {
-                let value_text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-                let fallback =
-                    || format!("{}: {value_text}.", describe::capitalized(&path.label()));
-                describe_group_edit(scenario, path, value).unwrap_or_else(fallback)
-            }
-            Self::Value(path, ValueEdit::Remove) => format!("Removed: {}.", path.label()),
-            Self::Value(path, ValueEdit::Insert(value)) => {
-                describe_group_edit(scenario, path, value)
-                    .unwrap_or_else(|| format!("Added: {}.", path.label()))
-            }
-            Self::Value(path, ValueEdit::SwapWithNext) => {
-                format!("Moved down: {}.", path.label())
-            }
+            Self::Value(path, edit) => describe_value_edit(scenario, path, edit),
         }
     }
 
@@ -240,6 +230,27 @@ impl Edit {
             (Self::Ttl(_), Self::Ttl(_)) | (Self::Replace(..), Self::Replace(..)) => true,
             _ => false,
         }
+    }
+}
+
+/// Describes an edit by path. Only the settings of a Raft group have sentences of their own.
+fn describe_value_edit(scenario: &Scenario, path: &Path, edit: &ValueEdit) -> String {
+    if let ValueEdit::Put(value) | ValueEdit::Insert(value) = edit
+        && let Some(sentence) = describe_group_edit(scenario, path, value)
+    {
+        return sentence;
+    }
+
+    let label = path.label();
+    match edit {
+        ValueEdit::Put(value) => {
+            // A string is shown without its quotes.
+            let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+            format!("{}: {text}.", describe::capitalized(&label))
+        }
+        ValueEdit::Insert(_) => format!("Added: {label}."),
+        ValueEdit::Remove => format!("Removed: {label}."),
+        ValueEdit::SwapWithNext => format!("Moved down: {label}."),
     }
 }
 

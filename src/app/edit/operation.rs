@@ -1,8 +1,8 @@
 //! Adds a read or write at a given time, and moves a step to a given time.
 //!
-//! A program has no times, only durations. These edits therefore run the scenario to see when each
-//! step starts, and then split or resize the `work` and `wait` steps. A pause stops work, so work
-//! is measured in *running time*, which leaves the pauses out.
+//! A program does not say when its steps start. These edits therefore run the scenario to see when
+//! they do, and then split or resize the `work` and `wait` steps. A pause stops work, so work is
+//! measured in *running time*, which leaves the pauses out.
 //!
 //! A [`StepId`] numbers the steps as they run, with loops unrolled. A [`StepPath`] locates a step
 //! as it is written in the file.

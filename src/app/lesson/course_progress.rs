@@ -32,7 +32,10 @@ impl CourseProgress {
 
     /// Records the current step of a built-in lesson, if the step is solved.
     pub(in crate::app) fn record(&mut self, lesson: &OpenLesson) {
-        let Some(name) = lesson.source.lesson_name().filter(|_| lesson.is_solved()) else { return };
+        let Some(name) = lesson.source.lesson_name() else { return };
+        if !lesson.is_solved() {
+            return;
+        }
         let score = self.0.entry(name.to_owned()).or_default();
         score.solved.insert(lesson.index());
         score.total = lesson.steps().iter().filter(|step| step.task.is_some()).count();

@@ -95,12 +95,13 @@ impl StepProgress {
     pub(in crate::app) fn record_solution(&mut self, step: &LessonStep, scenario: &Scenario) {
         let mut attempt = self.to_attempt(step, scenario);
         // A successful attack leaves its schedule in the scenario. If the student then solves the
-        // task again, that schedule must not look like a change to locked values.
+        // task again, that schedule must not look like a change to values that the task locks.
         if let Some(earlier) = self.solved_attempts.get(self.task_index)
             && let Some(task) = step.tasks().nth(self.task_index)
             && task.has_attack()
             && !task.wants_protection()
         {
+            // Carry only the values of the controls over to the earlier solution.
             let edits =
                 Changes::copied_from(scenario, task.controls.iter().flat_map(Control::paths));
             // If the new values do not fit the earlier solution, that solution stays.

@@ -42,12 +42,13 @@ impl SourceText {
 }
 
 impl Problem {
-    /// Locates an error by its path.
+    /// Locates an error by its path, or at the start of the text if the path is not found.
     pub(crate) fn locate(text: &str, error: &Error) -> Self {
         problem_at(text, json::locate(text, &error.path).unwrap_or_default(), error.to_string())
     }
 }
 
+/// Converts a parser error. One without a position points at the start of the text.
 fn problem(text: &str, error: &Error) -> Problem {
     problem_at(text, error.range.clone().unwrap_or_default(), error.without_line_number())
 }

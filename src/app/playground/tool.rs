@@ -1,4 +1,4 @@
-//! The tools that place something on a lane.
+//! The tools that place something on a lane, which is the line of one process in the timeline.
 
 use leaseline::model::service::FaultEffect;
 use leaseline::trace::describe::{capitalized, lower_first};
@@ -34,7 +34,7 @@ impl Tool {
     /// The tools that have their own buttons.
     pub(crate) const MAIN: [Self; 3] = [Self::Pause, Self::Crash, Self::Partition];
 
-    /// Returns the other tools that apply to a scenario.
+    /// Returns the tools of the "More" menu that apply to a scenario.
     pub(crate) fn more(shown: &ShownScenario) -> Vec<Self> {
         let scenario = &shown.scenario;
         let info = &shown.plan().run_info;

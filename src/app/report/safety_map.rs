@@ -123,6 +123,7 @@ impl MapPosition {
     fn set_ttl_and_pause(&self, ttl: Duration, pause: PauseRef, duration: Duration) -> Edit {
         let mut scenario = Scenario::clone(&self.scenario);
         scenario.set_ttl(Ttl::After(ttl));
+        // If a preset has its own setting for the TTL, change that setting instead.
         scenario.fold_into_preset(&self.scenario);
         scenario.clients[pause.process].pauses[pause.index].duration = duration;
         let description = format!(

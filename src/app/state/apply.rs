@@ -221,6 +221,7 @@ impl App {
         }
         self.panels.clear_errors();
 
+        // Edits hold absolute values, so each preview of a gesture starts from the same scenario.
         let committed = &self.document.version().scenario;
         let mut scenario = Scenario::clone(committed);
         if let Err(error) = edit.apply(&mut scenario) {
@@ -230,7 +231,8 @@ impl App {
             self.document.restore_token_checks(&mut scenario);
         }
 
-        if scenario == **self.scenario() {
+        let is_already_on_display = scenario == **self.scenario();
+        if is_already_on_display {
             return;
         }
         // A lesson allows only the changes that the controls of its task can make.
@@ -238,6 +240,11 @@ impl App {
             return;
         }
 
+        self.show_preview(edit, scenario, gesture);
+    }
+
+    /// Displays `scenario`, the result of `edit`, or reports why it does not compile.
+    fn show_preview(&mut self, edit: Edit, scenario: Scenario, gesture: Gesture) {
         let is_lesson = self.lesson().is_some();
         let end = if is_lesson { RunEnd::Fixed } else { RunEnd::FollowsStory };
         match self.document.preview(edit.clone(), scenario, gesture, end) {
@@ -262,10 +269,12 @@ impl App {
         self.judge_changes();
     }
 
+    /// Judges the student's attempt, if a lesson is open and the attempt has changed.
     fn judge_changes(&mut self) {
         self.run_task(|runner| runner.judge_changes());
     }
 
+    /// Makes the edit in progress, if there is one, an undo step.
     fn commit_edit(&mut self) {
         let before = self.document.version().scenario.clone();
         let Some(edit) = self.document.commit() else { return };

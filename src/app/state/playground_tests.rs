@@ -3,8 +3,8 @@
 //! Most tests start from one of two scenarios, both with a TTL of 10 s:
 //!
 //! - In a new scenario, A gets token 33 and its write arrives at 5.7 s. B then gets token 34.
-//! - In `paused-holder`, A is paused from 4.2 s to 15.2 s and then writes. B gets the lock at 11.3
-//! s,   and writes 0.4 s later.
+//! - In `paused-holder`, A is paused from 4.2 s to 15.2 s and then writes. B gets the lock at
+//!   11.3 s, and writes 0.4 s later.
 
 use crate::app::edit::Insertion;
 use crate::app::{
