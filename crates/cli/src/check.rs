@@ -1,4 +1,7 @@
 //! `leaseline check`: runs scenarios with all variants and compares them with their expectations.
+//!
+//! An expectation can state the outcome of the scenario's own run, that the design is protected in
+//! every run, and limits on its availability. A file's lesson is verified too.
 
 use std::path::Path;
 
@@ -8,8 +11,9 @@ use leaseline::check::FindingId;
 use leaseline::course::judge::verify_lesson;
 use leaseline::report::{Expectation, Protection};
 use leaseline::run::write_outcome;
+use leaseline::scenario::Variant;
 use leaseline::trace::describe;
-use leaseline::{Answer, Conclusion, Options, Run, Scenario};
+use leaseline::{Answer, Conclusion, Document, Options, Run, Scenario};
 
 use crate::explore::run_in_parallel;
 use crate::input::{self, Input};
@@ -81,6 +85,7 @@ pub(crate) fn check(arguments: &Arguments) -> Result<Output> {
     Ok(output)
 }
 
+/// Formats a scenario's line of the output, with its name padded to `width`.
 fn summary_line(name: &str, width: usize, result: &CheckResult) -> String {
     if !result.failures.is_empty() {
         let labels: Vec<&str> =
@@ -115,6 +120,7 @@ fn write_outcomes(names: &[String]) -> Result<()> {
 
 /// Finds the answer for a design that is expected to be protected.
 fn explore(input: &Input<'_>, scenario: &Scenario, expected: &Protection) -> Result<Conclusion> {
+    // A misspelled assumption is bad input rather than a failed expectation.
     let known_ids = assumption_ids();
     let mut listed_ids = expected.assumes.iter().flatten();
     if let Some(id) = listed_ids.find(|id| !known_ids.contains(&id.as_str())) {
@@ -129,6 +135,7 @@ fn explore(input: &Input<'_>, scenario: &Scenario, expected: &Protection) -> Res
     let options = defaults.with_max_duration(expected.within).with_moves(moves);
     let mut explorer = Explorer::new(scenario, options).map_err(|errors| input.invalid(&errors))?;
 
+    // The answer is known once the search ends, so the explorer's later phases are not needed.
     let progress = Progress::new("Trying other schedules");
     while explorer.phase() == Phase::Search {
         explorer.step_with(|tasks| run_in_parallel(tasks, &progress));
@@ -162,6 +169,8 @@ fn expect_protected(conclusion: &Conclusion, expected: &Protection) -> Result<St
         "Cross-checked against {} schedules.",
         format_count(conclusion.coverage.schedules)
     ));
+
+    // The further lines are indented below the first, which `check` indents itself.
     if unlisted.is_empty() { Ok(lines.join("\n        ")) } else { Err(unlisted) }
 }
 
@@ -170,21 +179,30 @@ fn check_one(name: &str, arguments: &Arguments) -> Result<CheckResult> {
     let input = Input::load(name, None)?;
     let mut result = CheckResult::default();
     for (variant, scenario) in input.scenarios() {
-        let label = variant.map_or("base", |variant| &variant.name);
-        let expect = variant.map_or(&input.document.expect, |variant| &variant.expect);
-        // An empty expectation counts as none.
-        let expect = expect.as_ref().filter(|expect| **expect != Expectation::default());
-        let run = input.run(scenario)?;
-        result.run_count += 1;
-        result.checked_count += usize::from(expect.is_some());
+        result.check_run(&input, variant, scenario, arguments)?;
+    }
+    result.check_lesson(&input.document);
+    Ok(result)
+}
 
-        let cut_off_warning = run.report.cut_off_clause.as_deref().map(describe::plain);
-        for warning in run.warnings.iter().chain(&cut_off_warning) {
-            result.warnings.push(match variant {
-                Some(_) => format!("{label}: {warning}"),
-                None => warning.clone(),
-            });
-        }
+impl CheckResult {
+    /// Checks the scenario of `variant`, or the base scenario for `None`.
+    fn check_run(
+        &mut self,
+        input: &Input<'_>,
+        variant: Option<&Variant>,
+        scenario: &Scenario,
+        arguments: &Arguments,
+    ) -> Result<()> {
+        let label = variant.map_or("base", |variant| &variant.name);
+        let written = variant.map_or(&input.document.expect, |variant| &variant.expect);
+        // An empty expectation counts as none.
+        let expect = written.as_ref().filter(|expect| **expect != Expectation::default());
+
+        let run = input.run(scenario)?;
+        self.run_count += 1;
+        self.checked_count += usize::from(expect.is_some());
+        self.add_warnings(&run, variant);
 
         let mut differences = Vec::new();
         if arguments.strict && expect.is_none() {
@@ -192,24 +210,41 @@ fn check_one(name: &str, arguments: &Arguments) -> Result<CheckResult> {
         }
         differences.extend(outcome_differences(&run, expect));
         if let Some(expected) = expect.and_then(|expect| expect.protected.as_ref()) {
-            let conclusion = explore(&input, scenario, expected)?;
+            let conclusion = explore(input, scenario, expected)?;
             match expect_protected(&conclusion, expected) {
-                Ok(guarantee) => result.guarantees.push(format!("{label}: {guarantee}")),
+                Ok(guarantee) => self.guarantees.push(format!("{label}: {guarantee}")),
                 Err(shortfalls) => differences.extend(shortfalls),
             }
         }
-        differences.extend(availability_shortfalls(&input, scenario, expect)?);
-        if !differences.is_empty() {
-            result.failures.push(Failure { label: label.to_owned(), differences });
+        differences.extend(availability_shortfalls(input, scenario, expect)?);
+        self.add_differences(label, differences);
+        Ok(())
+    }
+
+    /// Plays the document's lesson, if it has one.
+    fn check_lesson(&mut self, document: &Document) {
+        self.step_count = document.lesson.as_ref().map_or(0, |lesson| lesson.steps.len());
+        let problems = verify_lesson(document).iter().map(ToString::to_string).collect();
+        self.add_differences("lesson", problems);
+    }
+
+    /// Adds a run's warnings, and a note if the run ended before its clients had finished.
+    fn add_warnings(&mut self, run: &Run, variant: Option<&Variant>) {
+        let cut_off_warning = run.report.cut_off_clause.as_deref().map(describe::plain);
+        for warning in run.warnings.iter().chain(&cut_off_warning) {
+            self.warnings.push(match variant {
+                Some(variant) => format!("{}: {warning}", variant.name),
+                None => warning.clone(),
+            });
         }
     }
 
-    result.step_count = input.document.lesson.as_ref().map_or(0, |lesson| lesson.steps.len());
-    let problems: Vec<_> = verify_lesson(&input.document).iter().map(ToString::to_string).collect();
-    if !problems.is_empty() {
-        result.failures.push(Failure { label: "lesson".to_owned(), differences: problems });
+    /// Records a failure, unless there are no differences.
+    fn add_differences(&mut self, label: &str, differences: Vec<String>) {
+        if !differences.is_empty() {
+            self.failures.push(Failure { label: label.to_owned(), differences });
+        }
     }
-    Ok(result)
 }
 
 /// Returns the ways in which a run's outcome differs from its expectation.
@@ -238,6 +273,7 @@ fn availability_shortfalls(
     expect: Option<&Expectation>,
 ) -> Result<Vec<String>> {
     let expected = expect.map(|expect| expect.availability).unwrap_or_default();
+    // For each figure, an expected limit takes precedence over the scenario's need.
     let limits = expected.or(scenario.needs);
     if limits.is_empty() {
         return Ok(Vec::new());

@@ -1,10 +1,17 @@
 //! `leaseline explore`: prints the report on a design.
+//!
+//! The `Assessor` builds the report in stages: safety, availability figures, assumptions, fixes,
+//! and settings that meet the user's needs. Each form of output runs only the stages that it
+//! prints. A *schedule* is the scenario with extra pauses, delays or crashes, each of which is a
+//! *move*.
 
 use std::io::ErrorKind;
 
 use leaseline::analysis::assessment::{Assessor, DesignReport, Detail, Fix, Stage};
 use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, Proposal, Tuning};
-use leaseline::analysis::explore::{Budget, Clocks, Coverage, Rating, Safety, SearchTask};
+use leaseline::analysis::explore::{
+    Budget, Clocks, Coverage, Rating, Safety, SearchTask, TestedAssumption,
+};
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::{Keyword as _, parse_duration};
 use leaseline::sim::time::Duration;
@@ -103,9 +110,9 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     let mut output = Output::default();
     output.warn(input.name, &input.run(&scenario)?.warnings);
 
+    // The schedule of a figure needs no search.
     if let Some(metric) = arguments.why.as_deref().and_then(AvailabilityMetric::from_keyword) {
-        let schedule = figure_schedule(&input, &scenario, metric)?;
-        return Ok(Output { stderr: output.stderr, ..Output::json(&schedule) });
+        return Ok(output.with_json(&figure_schedule(&input, &scenario, metric)?));
     }
 
     let wants_evidence = arguments.verbose || arguments.json || arguments.why.is_some();
@@ -116,26 +123,34 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     if let Some(id) = &arguments.why {
         let report = run_through(&mut assessor, Stage::Assumptions);
         let example = counterexample(&report.safety, id).map_err(|message| input.error(message))?;
-        return Ok(Output { stderr: output.stderr, ..Output::json(example) });
+        return Ok(output.with_json(example));
     }
     if arguments.json {
         let report = run_through(&mut assessor, Stage::Needs);
         let json = ReportJson::new(original, &report, assessor.explorer().coverage());
-        return Ok(Output { stderr: output.stderr, ..Output::json(&json) });
+        return Ok(output.with_json(&json));
     }
     if arguments.markdown {
-        output.stdout = run_through(&mut assessor, Stage::Needs).to_markdown(None);
+        let link = None;
+        output.stdout = run_through(&mut assessor, Stage::Needs).to_markdown(link);
         return Ok(output);
     }
+    text_report(&mut assessor, detail, output)
+}
 
-    // The fixes take most of the time, so the answers do not wait for them.
-    output.stdout = run_through(&mut assessor, Stage::Figures).answers_text();
+/// Prints the two answers after the warnings in `output`, and returns the rest of the report.
+///
+/// The fixes take most of the time, so the answers do not wait for them.
+fn text_report(assessor: &mut Assessor, detail: Detail, mut output: Output) -> Result<Output> {
+    output.stdout = run_through(assessor, Stage::Figures).answers_text();
     match output.print() {
         Ok(()) => {}
+        // Nobody is reading anymore, so skip the rest of the work.
         Err(error) if error.kind() == ErrorKind::BrokenPipe => return Ok(Output::default()),
         Err(error) => return Err(Error(format!("leaseline: cannot write: {error}"))),
     }
-    let report = run_through(&mut assessor, Stage::Needs);
+
+    let report = run_through(assessor, Stage::Needs);
     Ok(Output::text(report.details_text(detail) + hint(&report, detail)))
 }
 
@@ -154,9 +169,10 @@ impl Arguments {
     /// Takes each need from the command line, or else the scenario, or else the file's expectation.
     fn effective_needs(&self, input: &Input<'_>) -> AvailabilityLimits {
         let expected = input.document.expect.as_ref().map(|expect| expect.availability);
-        AvailabilityLimits::from(&self.needs)
-            .or(input.document.scenario.needs)
-            .or(AvailabilityLimits { stuck_lock: None, ..expected.unwrap_or_default() })
+        // The report proposes settings only for durations, which a stuck lock is not.
+        let expected_needs =
+            AvailabilityLimits { stuck_lock: None, ..expected.unwrap_or_default() };
+        AvailabilityLimits::from(&self.needs).or(input.document.scenario.needs).or(expected_needs)
     }
 
     fn options(&self) -> Options {
@@ -256,35 +272,32 @@ struct ReportJson {
     sentence: String,
     /// The smallest harmful schedule.
     nearest: Option<Scenario>,
+    /// The design changes that were tried, each with a patch that applies it.
     remedies: Vec<Value>,
+    /// What the fixes cannot achieve.
     limits: Vec<String>,
+    /// The assumptions of a protected design.
     assumes: Vec<Value>,
+    /// The availability figures, by keyword.
     availability: Value,
+    /// The settings that meet the needs, if there are needs.
     needs: Option<Value>,
 }
 
 impl ReportJson {
+    /// Converts `report`. Its patches are relative to `scenario`, which is the user's own file.
     fn new(scenario: &Scenario, report: &DesignReport, coverage: Coverage) -> Self {
         let advice = report.advice.clone().unwrap_or_default();
-        let groups = [
+        let mut remedies = Vec::new();
+        for (kind, fixes) in [
             ("fix", &advice.fixes),
             ("alternative", &advice.alternatives),
             ("not-enough", &advice.insufficient),
-        ];
-        let remedies = groups
-            .into_iter()
-            .flat_map(|(kind, fixes)| fixes.iter().map(move |fix| fix_json(kind, fix, scenario)));
+        ] {
+            remedies.extend(fixes.iter().map(|fix| fix_json(kind, fix, scenario)));
+        }
 
-        let assumes = report.safety.assumes.iter().map(|assumed| {
-            json!({
-                "id": assumed.id,
-                "sentence": plain(&assumed.sentence),
-                "simulated": assumed.is_simulated,
-                "consequence": assumed.consequence.as_deref().map(plain),
-                "counterexample": assumed.counterexample,
-            })
-        });
-        let figure =
+        let figure_entry =
             |figure: &Figure| (figure.metric.keyword(), figure_json(figure, &report.needs));
         Self {
             answer: report.safety.rating,
@@ -293,13 +306,23 @@ impl ReportJson {
             within_us: coverage.bounds.max_duration.micros(),
             sentence: plain(&report.safety.sentence),
             nearest: report.safety.counterexample.clone(),
-            remedies: remedies.collect(),
+            remedies,
             limits: advice.limits.iter().map(|limit| plain(limit)).collect(),
-            assumes: assumes.collect(),
-            availability: report.figures.iter().map(figure).collect(),
+            assumes: report.safety.assumes.iter().map(assumption_json).collect(),
+            availability: report.figures.iter().map(figure_entry).collect(),
             needs: report.tuning.as_ref().map(|tuning| tuning_json(tuning, scenario)),
         }
     }
+}
+
+fn assumption_json(assumption: &TestedAssumption) -> Value {
+    json!({
+        "id": assumption.id,
+        "sentence": plain(&assumption.sentence),
+        "simulated": assumption.is_simulated,
+        "consequence": assumption.consequence.as_deref().map(plain),
+        "counterexample": assumption.counterexample,
+    })
 }
 
 fn fix_json(kind: &str, fix: &Fix, scenario: &Scenario) -> Value {

@@ -42,7 +42,8 @@ pub(crate) struct Input<'a> {
 }
 
 impl<'a> Input<'a> {
-    /// Loads a gallery name, a file, a link, or `-` for standard input.
+    /// Loads a gallery name, a file, a link, or `-` for standard input. With `variant`, that
+    /// variant takes the place of the base scenario.
     pub(crate) fn load(source: &'a str, variant: Option<&'a str>) -> Result<Self> {
         let name = display_name(source);
         let invalid = |errors| Error::invalid(name, &errors);
@@ -57,7 +58,7 @@ impl<'a> Input<'a> {
         Ok(Self { name, variant, document })
     }
 
-    /// Returns the base scenario, followed by the scenario of each variant.
+    /// Returns the base scenario, whose variant is `None`, followed by each variant's scenario.
     pub(crate) fn scenarios(&self) -> impl Iterator<Item = (Option<&Variant>, &Scenario)> {
         let variants =
             self.document.variants.iter().map(|variant| (Some(variant), &variant.scenario));
@@ -89,17 +90,20 @@ impl<'a> Input<'a> {
 
 /// Returns the document that a link contains, or else the gallery entry that its query names.
 pub(crate) fn open_link(link: &str) -> Result<Document> {
-    match (link::decode(link), query_value(link, "scenario")) {
-        (Ok(document), _) => Ok(document),
-        // A link must not be able to name a local file.
-        (Err(LinkError::NoScenario), Some(name)) if gallery_entry(&name).is_none() => {
-            Err(Error(format!("the link: {}", not_in_gallery(&name))))
-        }
-        (Err(LinkError::NoScenario), Some(name)) => {
-            Ok(Input::load(&name, query_value(link, "variant").as_deref())?.document)
-        }
-        (Err(error), _) => Err(Error(format!("the link: {error}"))),
+    let error = match link::decode(link) {
+        Ok(document) => return Ok(document),
+        Err(error) => error,
+    };
+    let (LinkError::NoScenario, Some(name)) = (&error, query_value(link, "scenario")) else {
+        return Err(Error(format!("the link: {error}")));
+    };
+
+    // `Input::load` also opens files, and a link must not be able to name a local file.
+    if gallery_entry(&name).is_none() {
+        return Err(Error(format!("the link: {}", not_in_gallery(&name))));
     }
+    let variant = query_value(link, "variant");
+    Ok(Input::load(&name, variant.as_deref())?.document)
 }
 
 /// Returns the first value of a URL's query parameter.
@@ -180,6 +184,7 @@ fn not_in_gallery(name: &str) -> String {
     format!("the gallery has no scenario named {name:?}; {hint}")
 }
 
+/// Reads UTF-8 text of less than [`MAX_BYTES`]. `name` is for error messages.
 fn read(name: &str, reader: impl Read) -> Result<String> {
     let mut bytes = Vec::new();
     if let Err(error) = reader.take(MAX_BYTES).read_to_end(&mut bytes) {

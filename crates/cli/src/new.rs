@@ -38,6 +38,7 @@ pub(crate) struct Arguments {
 
 pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
     let Some(lock) = &arguments.lock else { return Ok(Output::text(list_locks())) };
+    // The questionnaire calls the target's check its guard.
     let Arguments { work, takes: duration, check: guard, .. } = *arguments;
     let service = parse_service(lock, &arguments.settings)?;
 
@@ -66,6 +67,7 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
 
 /// Parses the lock and its settings as the `service` of a scenario file.
 fn parse_service(lock: &str, settings: &[String]) -> Result<Service> {
+    // Going through the file format gives the same validation and suggestions as for a file.
     let mut keys = json!({});
     for setting in settings {
         let error = || Error(format!("a setting must be SETTING=VALUE (found \"{setting}\")"));

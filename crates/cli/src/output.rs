@@ -32,6 +32,11 @@ impl Output {
         Self::text(format!("{}\n", json!(value)))
     }
 
+    /// Replaces standard output with `value` as JSON, and keeps the warnings.
+    pub(crate) fn with_json(self, value: &impl Serialize) -> Self {
+        Self { stdout: Self::json(value).stdout, ..self }
+    }
+
     /// Appends a line to standard output.
     pub(crate) fn push_line(&mut self, line: &str) {
         self.stdout.push_str(line);
@@ -67,6 +72,7 @@ pub(crate) fn create_directory(directory: &Path) -> Result<()> {
 pub(crate) fn write_file(file: &Path, text: &str) -> Result<()> {
     let result = match std::fs::metadata(file) {
         Ok(metadata) if metadata.is_file() => replace(file, &metadata, text),
+        // A new file has no contents to protect, and a device or a pipe must not be replaced.
         _ => std::fs::write(file, text),
     };
     result.map_err(|error| Error(format!("{}: cannot be written: {error}", file.display())))

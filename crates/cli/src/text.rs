@@ -56,16 +56,18 @@ fn final_data_line(run: &Run, resource: ProcessId) -> String {
 }
 
 fn leader_line(run: &Run, leader: &RoleSpan) -> String {
-    let from = run.plan.run_info.time.hundredths(leader.range.from);
-    let to = run.plan.run_info.time.hundredths(leader.range.to);
-    format!("term {}  {}  from {from} to {to}", leader.term, run.plan.run_info.name(leader.replica))
+    let run_info = &run.plan.run_info;
+    let from = run_info.time.hundredths(leader.range.from);
+    let to = run_info.time.hundredths(leader.range.to);
+    format!("term {}  {}  from {from} to {to}", leader.term, run_info.name(leader.replica))
 }
 
-/// Formats a register operation with its latency.
+/// Formats a read or a write of a Raft group's register, with its latency.
 fn register_line(run: &Run, operation: &RegisterOperation) -> String {
-    let client = run.plan.run_info.name(operation.client);
+    let run_info = &run.plan.run_info;
+    let client = run_info.name(operation.client);
     let verb = if operation.is_write { "writes" } else { "reads" };
-    let at = run.plan.run_info.time.hundredths(operation.sent_at);
+    let at = run_info.time.hundredths(operation.sent_at);
     let value = describe::quoted(&operation.value);
     let Some(completed_at) = operation.completed_at else {
         let value = if operation.is_write { format!(" {value}") } else { String::new() };
@@ -73,32 +75,36 @@ fn register_line(run: &Run, operation: &RegisterOperation) -> String {
     };
 
     let latency = describe::duration(completed_at.since(operation.sent_at));
-    let replica = operation.responder.map_or("", |replica| run.plan.run_info.name(replica));
+    let replica = operation.responder.map_or("", |replica| run_info.name(replica));
     let used_quorum = operation.is_write || operation.quorum_confirmed;
     let method = if used_quorum { "confirmed by a majority" } else { "served locally" };
     format!("{at:>8}  {client} {verb} {value}: {replica} responds after {latency}; {method}")
 }
 
 fn grant_line(run: &Run, grant: &Grant) -> String {
+    let run_info = &run.plan.run_info;
     let token = grant.token.map_or("no token".to_owned(), |token| format!("token {token}"));
     let end = match grant.first_period().ended {
         Some(GrantEnding { at, cause }) => {
-            format!("to {}: {}", run.plan.run_info.time.instant(at), describe::grant_end(cause))
+            format!("to {}: {}", run_info.time.instant(at), describe::grant_end(cause))
         }
         None => "to the end of the run".to_owned(),
     };
-    let from = run.plan.run_info.time.instant(grant.at);
+    let from = run_info.time.instant(grant.at);
+    // A grant is held for several periods only if it was revived after it had ended.
     let revivals = match &grant.held[..] {
-        [_, second] => format!("; revived at {}", run.plan.run_info.time.instant(second.from)),
-        [_, _, ..] => format!("; revived {} times", grant.held.len() - 1),
-        _ => String::new(),
+        [] | [_] => String::new(),
+        [_, revived] => format!("; revived at {}", run_info.time.instant(revived.from)),
+        [_, later @ ..] => format!("; revived {} times", later.len()),
     };
-    format!("{token}  {}  from {from} {end}{revivals}", run.plan.run_info.name(grant.client))
+    format!("{token}  {}  from {from} {end}{revivals}", run_info.name(grant.client))
 }
 
+/// Formats a read or a write of a resource.
 fn operation_line(run: &Run, operation: &Operation) -> String {
+    let run_info = &run.plan.run_info;
     let token = match operation.token {
-        _ if !run.plan.run_info.sees_tokens(operation.resource) => String::new(),
+        _ if !run_info.sees_tokens(operation.resource) => String::new(),
         Some(token) => format!(", token {token}"),
         None => ", no token".to_owned(),
     };
@@ -106,6 +112,8 @@ fn operation_line(run: &Run, operation: &Operation) -> String {
         (Outcome::Rejected, Some(reason)) => format!("rejected: {}", reason.keyword()),
         (outcome, _) => outcome.keyword().to_owned(),
     };
+    // A late operation arrives after its lease has ended. It is also stale if a newer holder
+    // got there first.
     let marks = if operation.stale {
         " (stale)"
     } else if operation.late {
@@ -114,10 +122,11 @@ fn operation_line(run: &Run, operation: &Operation) -> String {
         ""
     };
 
-    let at = run.plan.run_info.time.instant(operation.decided_at);
-    let client = run.plan.run_info.name(operation.client);
-    let resource = run.plan.run_info.name(operation.resource);
-    if operation.sent_record.is_none() {
+    let at = run_info.time.instant(operation.decided_at);
+    let client = run_info.name(operation.client);
+    let resource = run_info.name(operation.resource);
+    let is_local_read = operation.sent_record.is_none();
+    if is_local_read {
         return format!("{at:>8}  {client}  local copy of {resource}{marks}");
     }
     format!("{at:>8}  {client} to {resource}{token}: {outcome}{marks}")

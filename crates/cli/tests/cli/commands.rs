@@ -1,10 +1,18 @@
 //! Tests the output and exit code of each command.
+//!
+//! Many tests use the gallery's `paused-holder`. In it, A gets token 33 and pauses past its lease,
+//! B gets token 34 and writes, and A's late write arrives at 15.3 s. Storage rejects that write,
+//! except in the variant "fencing off".
 
 use std::io::Write as _;
 use std::path::PathBuf;
 use std::process::{Command, Output, Stdio};
 
 use serde_json::{Value, json};
+
+pub(crate) const EXIT_SUCCESS: i32 = 0;
+pub(crate) const EXIT_FAILED_EXPECTATION: i32 = 1;
+const EXIT_BAD_INPUT: i32 = 2;
 
 /// Runs the binary without input.
 fn leaseline(arguments: &[&str]) -> Output {
@@ -33,13 +41,13 @@ pub(crate) fn with_input(arguments: &[&str], input: &[u8]) -> Output {
 /// Asserts success, and returns standard output.
 #[track_caller]
 pub(crate) fn stdout(output: &Output) -> String {
-    stdout_with_code(output, 0)
+    stdout_with_code(output, EXIT_SUCCESS)
 }
 
 /// Asserts that an expectation failed, and returns standard output.
 #[track_caller]
 pub(crate) fn failed_stdout(output: &Output) -> String {
-    stdout_with_code(output, 1)
+    stdout_with_code(output, EXIT_FAILED_EXPECTATION)
 }
 
 #[track_caller]
@@ -52,10 +60,10 @@ pub(crate) fn stderr(output: &Output) -> String {
     String::from_utf8_lossy(&output.stderr).into_owned()
 }
 
-/// Asserts exit code 2, empty standard output, and all of `parts` on standard error.
+/// Asserts the exit code for bad input, empty standard output, and `parts` on standard error.
 #[track_caller]
 pub(crate) fn assert_bad_input(output: &Output, parts: &[&str]) {
-    assert_eq!(stdout_with_code(output, 2), "");
+    assert_eq!(stdout_with_code(output, EXIT_BAD_INPUT), "");
     let stderr = stderr(output);
     for part in parts {
         assert!(stderr.contains(part), "no {part:?} in: {stderr}");
@@ -74,6 +82,8 @@ fn file(name: &str, text: &str) -> String {
     path.to_str().expect("a UTF-8 path").to_owned()
 }
 
+/// A scenario in which A acquires the lock and writes. Its variant skips the acquisition, and
+/// expects storage to reject the write. `EXPECT` is a placeholder for the base's expectation.
 const ONE_WRITE: &str = r#"{
     "leaseline": 1,
     "resources": [ { "name": "storage", "check": "token" } ],
@@ -147,7 +157,10 @@ fn json_has_exactly_the_documented_keys() {
         "warnings",
     ];
     assert_eq!(keys, expected);
-    assert!(run["chain"].as_array().is_some_and(|chain| (1..=7).contains(&chain.len())));
+
+    let max_chain_links = 7;
+    let chain = run["chain"].as_array().expect("a list");
+    assert!((1..=max_chain_links).contains(&chain.len()), "{chain:?}");
 }
 
 #[test]
@@ -157,8 +170,10 @@ fn run_prints_report_timeline_and_trace() {
     let unfenced = stdout(&leaseline(&["run", "paused-holder", "--variant", "fencing off"]));
     assert!(unfenced.contains("\nUnsafe: "), "{unfenced}");
     let timeline = stdout(&leaseline(&["run", "paused-holder", "--ascii"]));
+    // This is the start of the bar for A's grant, which has token 33.
     assert!(timeline.contains("[33 A="), "{timeline}");
     let records = stdout(&leaseline(&["run", "paused-holder", "--trace"]));
+    // Each line starts with the number of its record.
     assert!(records.starts_with(" 1  "), "{records}");
 }
 
@@ -201,6 +216,10 @@ fn unknown_variant_lists_the_alternatives() {
 #[test]
 fn unknown_scenario_lists_the_gallery() {
     assert_bad_input(&leaseline(&["run", "no-such"]), &["no-such", "paused-holder"]);
+}
+
+#[test]
+fn directory_is_not_a_scenario() {
     assert_bad_input(&leaseline(&["run", env!("CARGO_MANIFEST_DIR")]), &["cannot be read"]);
 }
 
@@ -218,6 +237,7 @@ fn all_validation_errors_are_printed_with_their_path() {
 #[test]
 fn hostile_input_fails_without_panicking() {
     let deep = "[".repeat(200_000);
+    // The parser accepts 256 KiB, and the command reads at most 1 MiB.
     let over_parser_limit = " ".repeat(300 * 1024);
     let over_read_limit = " ".repeat(3 * 1024 * 1024);
     let inputs: [&[u8]; 8] = [
@@ -277,6 +297,7 @@ fn check_exits_with_1_and_reports_mismatches() {
 
 #[test]
 fn check_includes_variants() {
+    // Make the variant expect the wrong reason for the rejection.
     let text = one_write("{}").replace("no token", "stale token");
     let output = leaseline(&["check", &file("variant.json", &text)]);
     assert!(failed_stdout(&output).contains("no lease"));
@@ -297,6 +318,7 @@ fn check_keeps_the_order_of_many_files() {
     let mut arguments = vec!["check"];
     arguments.extend(names.iter().map(String::as_str));
     let text = stdout(&leaseline(&arguments));
+    assert_eq!(text.lines().count(), names.len(), "{text}");
     for (line, name) in text.lines().zip(&names) {
         assert!(line.contains(name), "{line} is not about {name}");
     }
@@ -370,7 +392,7 @@ fn broken_pipe_is_not_an_error() {
     drop(child.stdout.take());
     let output = child.wait_with_output().expect("the binary exits");
     assert_eq!(stderr(&output), "");
-    assert_eq!(output.status.code(), Some(0));
+    assert_eq!(output.status.code(), Some(EXIT_SUCCESS));
 }
 
 /// Runs `leaseline link` and returns the link.
@@ -426,7 +448,9 @@ fn url_query_selects_a_gallery_scenario() {
 #[test]
 fn a_damaged_link_is_bad_input() {
     let link = link_to(&["paused-holder"]);
-    assert_bad_input(&leaseline(&["open", &link[..100]]), &["the link: ", "cut off"]);
+    let truncated = &link[..100];
+    assert_bad_input(&leaseline(&["open", truncated]), &["the link: ", "cut off"]);
+    // The number before the dot is the version of the link format.
     assert_bad_input(&leaseline(&["run", "#2.abc"]), &["newer version"]);
     assert_bad_input(
         &leaseline(&["link", "paused-holder", "--base", "https://a.example/#x"]),
@@ -439,9 +463,12 @@ fn a_damaged_link_is_bad_input() {
 #[cfg(unix)]
 #[test]
 fn failed_write_leaves_the_file_intact() {
+    // Pad the scenario, so that it is far larger than the limit of one block.
     let steps = r#"{ "work": "1s" }, "#.repeat(400);
     let old = one_write("{}").replace("\"steps\": [", &format!("\"steps\": [{steps}"));
     let path = file("full-disk.json", &old);
+
+    // With the signal ignored, a write past the limit fails instead of killing the process.
     let script = r#"trap '' XFSZ; ulimit -f 1; exec "$0" check --write "$1""#;
     let output = Command::new("sh")
         .args(["-c", script, env!("CARGO_BIN_EXE_leaseline"), &path])
@@ -475,6 +502,7 @@ fn strict_requires_expectations() {
 
 #[test]
 fn write_records_the_current_outcome() {
+    // Without the token check, the variant's write is accepted, contrary to its old expectation.
     let path =
         file("kept.json", &one_write("{}").replace("\"check\": \"token\"", "\"check\": \"none\""));
     let output = leaseline(&["check", "--write", "--strict", &path]);
@@ -520,7 +548,7 @@ fn explore_reports_answer_and_remedies() {
     let text = stdout(&leaseline(&["explore", &scenario, "--moves", "1"]));
     assert!(text.starts_with("Is the data safe?    Lucky, not protected\n"), "{text}");
     assert!(text.contains("What fixes it\n  1. Send a fencing token with every write\n"), "{text}");
-    assert!(text.lines().count() <= 25, "{text}");
+    assert!(text.lines().count() <= 25, "the brief report should fit on a screen: {text}");
 
     let common = ["explore", &scenario, "--moves", "1", "--within", "2500ms"];
     let explore = |extra: &[&str]| leaseline(&[&common, extra].concat());
@@ -552,6 +580,8 @@ fn explore_reports_answer_and_remedies() {
 
 #[test]
 fn check_verifies_the_protected_expectation() {
+    // Checks a variant of `paused-holder` with `protected` as its only expectation. Opening a link
+    // to the variant yields it as a scenario file.
     let check_with = |variant: &str, protected: &str| {
         let output = leaseline(&["open", &link_to(&["paused-holder", "--variant", variant])]);
         let mut scenario: Value = serde_json::from_str(&stdout(&output)).expect("JSON");
@@ -564,7 +594,7 @@ fn check_verifies_the_protected_expectation() {
     assert!(fenced.contains(" (durable-fence).\n"), "{fenced}");
 
     let unfenced = check_with("fencing off", r#"{ "moves": 1 }"#);
-    failed_stdout(&unfenced);
+    assert!(failed_stdout(&unfenced).starts_with("FAIL"));
     let message = stderr(&unfenced);
     assert!(message.contains("protected: expected protected, found unsafe. "), "{message}");
     assert_bad_input(
@@ -588,6 +618,7 @@ fn began_switches_output_to_times_of_day() {
                            "pauses": [ { "at": "03:00:00.5", "for": "1s" } ] } ] }"#,
     );
     let text = stdout(&leaseline(&["run", &scenario, "--trace"]));
+    // The pause starts 2.5 s into the run.
     assert!(text.contains("03:00:00.5") && !text.contains("2.5 s"), "{text}");
     let text = stdout(&leaseline(&["run", &scenario]));
     assert!(text.contains("03:00:0"), "{text}");

@@ -15,9 +15,10 @@ fn documents() -> Vec<String> {
 #[test]
 fn relative_links_resolve() {
     for document in documents() {
-        // Markdown has no links inside code blocks.
+        // Markdown has no links inside code blocks, which are every second piece between fences.
         let text: String = files::read(&document).split("```").step_by(2).collect();
         let directory = document.rsplit_once('/').map_or("", |(directory, _)| directory);
+        // A link is `[label](target#anchor)`.
         for rest in text.split("](").skip(1) {
             let target = rest.split([')', '#']).next().unwrap_or_default();
             if target.is_empty() || target.contains("://") {
@@ -35,21 +36,20 @@ fn relative_links_resolve() {
 fn architecture_table_matches_the_source_tree() {
     let text = files::read("ARCHITECTURE.md");
     for row in text.lines().filter(|line| line.starts_with("| `")) {
-        let paths = row.split('|').nth(1).unwrap_or_default();
+        let first_cell = row.split('|').nth(1).unwrap_or_default();
         // Every second piece is between backticks.
-        for path in paths.split('`').skip(1).step_by(2) {
+        for path in first_cell.split('`').skip(1).step_by(2) {
             assert!(files::exists(path), "ARCHITECTURE.md shows {path}, which does not exist");
         }
     }
 
     for file in files::walk("src") {
-        let mut parts = file.split('/').skip(1);
-        let (Some(name), child) = (parts.next(), parts.next()) else { continue };
-        let entry = match (name, child) {
-            ("lib.rs", _) => continue,
-            ("bin", Some(binary)) => format!("`src/bin/{binary}`"),
-            (directory, Some(_)) => format!("`src/{directory}/`"),
-            (file, None) => format!("`src/{file}`"),
+        let components: Vec<&str> = file.split('/').collect();
+        let entry = match components[..] {
+            ["src", "lib.rs"] => continue,
+            ["src", "bin", binary, ..] => format!("`src/bin/{binary}`"),
+            ["src", directory, _, ..] => format!("`src/{directory}/`"),
+            _ => format!("`{file}`"),
         };
         assert!(text.contains(&entry), "ARCHITECTURE.md does not show {entry}");
     }
@@ -97,6 +97,7 @@ fn readme_commands_succeed() {
         readme.lines().filter_map(|line| line.strip_prefix("    cargo run -- ")).collect();
     assert!(!commands.is_empty(), "README.md shows no command");
     for command in commands {
+        // Drop a trailing comment.
         let command = command.split(" #").next().unwrap_or_default().trim();
         let mut arguments = shell_words(command);
         // Redirect output files to the temporary directory.
@@ -121,6 +122,8 @@ fn documented_ci_script_works() {
     use std::path::Path;
     use std::{env, fs};
 
+    use crate::commands::{EXIT_FAILED_EXPECTATION, EXIT_SUCCESS};
+
     let text = files::read("docs/guides/ci.md");
     let (_, script) = text.split_once("```sh\n").expect("a script");
     let (script, _) = script.split_once("```").expect("a closing code fence");
@@ -143,11 +146,11 @@ fn documented_ci_script_works() {
 
     let scenario = files::read("scenarios/paused-holder.json");
     fs::write(&file, &scenario).expect("a writable directory");
-    assert_eq!(run("leaseline check --write leases/incident.json"), Some(0));
-    assert_eq!(run(script), Some(0));
+    assert_eq!(run("leaseline check --write leases/incident.json"), Some(EXIT_SUCCESS));
+    assert_eq!(run(script), Some(EXIT_SUCCESS));
 
     let written = fs::read_to_string(&file).expect("the file");
     let changed = written.replace(r#""check": "token""#, r#""check": "none""#);
     fs::write(&file, changed).expect("a writable directory");
-    assert_eq!(run(script), Some(1));
+    assert_eq!(run(script), Some(EXIT_FAILED_EXPECTATION));
 }

@@ -1,4 +1,7 @@
 //! Tests `leaseline grade`.
+//!
+//! The exercise is the template that "New exercise" opens. Its one task lets the student change
+//! only the length of A's pause, and a pause of 9 s or 10 s solves it.
 
 use leaseline::scenario::link::{self, Attempt};
 use leaseline::scenario::{Changes, Document};
@@ -7,6 +10,7 @@ use serde_json::{Value, json};
 
 use crate::commands::{assert_bad_input, parse_json, stdout, with_input};
 
+/// The JSON Pointer to the length of A's pause.
 const PAUSE: &str = "/clients/0/pauses/0/for";
 
 fn exercise() -> Document {
@@ -29,10 +33,12 @@ fn solution(changes: Value) -> String {
 fn every_student_gets_a_row_without_a_final_newline() {
     let correct = solution(json!({ PAUSE: "10s" }));
     let truncated = correct[..correct.len() - 20].to_owned();
+    // A link to the solved scenario, as Share makes it, counts as a solution too.
     let scenario_link = link::encode(&link::decode(&correct).unwrap().scenario).unwrap();
     // Each student is named after the status that they should get.
     let rows = [
         ("not solved", solution(json!({ PAUSE: "4s" }))),
+        // These change something that the task does not offer. `null` removes a value.
         ("tampered", solution(json!({ PAUSE: "10s", "/service/ttl": "9s" }))),
         ("tampered", solution(json!({ "/resources/0/highest_token": null }))),
         ("tampered", solution(json!({ "/clients/1": null }))),
@@ -40,6 +46,7 @@ fn every_student_gets_a_row_without_a_final_newline() {
         ("other exercise", solution(json!({ "/title": "Week 2", "/service/ttl": "9s" }))),
         ("damaged", truncated),
         ("missing", String::new()),
+        // The exercise's own link contains no solution.
         ("missing", exercise_link()),
         ("solved", scenario_link),
         ("solved", correct),
@@ -52,14 +59,18 @@ fn every_student_gets_a_row_without_a_final_newline() {
     for grade in grades.as_array().unwrap() {
         assert_eq!(grade["status"], grade["name"], "{grade}");
     }
-    assert!(grades[1]["details"].as_str().unwrap().contains("/service/ttl"));
+    let first_tampered =
+        grades.as_array().unwrap().iter().find(|grade| grade["name"] == "tampered");
+    assert!(first_tampered.unwrap()["details"].as_str().unwrap().contains("/service/ttl"));
 }
 
 #[test]
 fn csv_quotes_names_and_disarms_formulas() {
+    // The student's name is the formula `=SUM(1,"2")`, quoted as a CSV field.
     let list = format!(r#""=SUM(1,""2"")",{}"#, solution(json!({ PAUSE: "9s" })));
     let csv = stdout(&with_input(&["grade", &exercise_link(), "-", "--csv"], list.as_bytes()));
     let row = csv.lines().nth(1).unwrap();
+    // The leading apostrophe makes a spreadsheet treat the name as text.
     assert!(row.starts_with(r#""'=SUM(1,""2"")",solved,1,1,"9s","","#), "{row}");
 }
 

@@ -1,4 +1,7 @@
 //! Tests assumptions, and the results that must not pass `check`.
+//!
+//! A protected design rests on assumptions, each with an id. `durable-fence`, for example, assumes
+//! that storage never forgets the highest token that it has seen.
 
 use std::process::Output;
 
@@ -28,9 +31,15 @@ fn explore(extra: &[&str], file: &Value) -> Output {
 }
 
 #[track_caller]
+fn assert_check_passes(options: &[&str], file: &Value) {
+    let text = stdout(&run(&[&["check"], options].concat(), file));
+    assert!(text.starts_with("ok "), "{text}");
+}
+
+#[track_caller]
 fn assert_check_fails(file: &Value, message: &str) {
     let output = run(&["check"], file);
-    failed_stdout(&output);
+    assert!(failed_stdout(&output).starts_with("FAIL"));
     let stderr = stderr(&output);
     assert!(stderr.contains(message), "{stderr}");
 }
@@ -69,7 +78,7 @@ fn check_refuses_assumptions_that_are_not_listed() {
     let assuming =
         |ids: &[&str]| design("token", &json!({ "protected": { "assumes": ids, "moves": 1 } }));
     let mut ids = leaseline::analysis::guarantee::assumption_ids();
-    stdout(&run(&["check"], &assuming(&ids)));
+    assert_check_passes(&[], &assuming(&ids));
     ids.retain(|id| *id != "durable-fence");
     assert_check_fails(&assuming(&ids), r#""durable-fence" is not listed"#);
     assert_check_fails(&assuming(&[]), "is not listed");
@@ -78,12 +87,14 @@ fn check_refuses_assumptions_that_are_not_listed() {
 
 #[test]
 fn unguarded_design_fails_even_if_the_search_finds_nothing() {
+    // No pause of at most 1 µs can do harm.
     let file = design("none", &json!({ "protected": { "within": "1us", "moves": 1 } }));
     assert_check_fails(&file, "expected protected, found not-known");
 }
 
 #[test]
 fn run_that_hits_the_record_limit_fails() {
+    // B retries without a break for as long as the paused A holds the lock.
     let mut file = design("none", &json!({ "verdict": "safe" }));
     file["until"] = json!("20s");
     file["service"]["ttl"] = json!("10s");
@@ -112,7 +123,7 @@ fn check_enforces_availability_limits() {
         "failover": "2s", "clean_failover": "1s", "outage_tolerance": "1h",
         "pause_tolerance": "900ms", "stuck_lock": false
     });
-    stdout(&run(&["check", "--strict"], &file(met.clone())));
+    assert_check_passes(&["--strict"], &file(met.clone()));
     assert_check_fails(&file(json!({ "failover": "1s" })), "failover: expected at most 1s");
     assert_check_fails(&file(json!({ "pause_tolerance": "1s" })), "expected at least 1s");
 
@@ -133,6 +144,8 @@ fn explore_proposes_settings_for_a_need_and_check_enforces_it() {
 
     file["needs"] = json!({ "pause_tolerance": "5s" });
     assert_check_fails(&file, "pause_tolerance: expected at least 5s");
+
+    // The proposed patch, applied as a variant, meets the need.
     file["variants"] = json!({ "tuned": { "patch": result["needs"]["options"][0]["patch"] } });
     let tuned = explore(&["--variant", "tuned"], &file);
     assert!(stdout(&tuned).contains("Your settings meet your needs."));
