@@ -2,6 +2,11 @@
 //!
 //! The four places are `lesson`, `playground`, `examples` and `report`. `shell` picks one, and the
 //! other modules hold what they share.
+//!
+//! Rendering is a function of the `App` state, and every event handler sends a `Command` to the
+//! `dispatch` callback. Most of the page is plain functions that return `Html`. `part(props, f)`
+//! renders `f(&props)` again only when `props` changes, and a real component is used where hooks
+//! are needed.
 
 pub(crate) mod dialogs;
 mod examples;

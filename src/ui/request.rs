@@ -33,6 +33,7 @@ pub(super) fn use_reply<T>(input: T, request: fn(RequestId, T) -> WorkerRequest)
 where
     T: Clone + PartialEq + 'static,
 {
+    // Each new input gets a new id.
     let id = *use_memo(input.clone(), |_| NEXT_ID.replace(NEXT_ID.get() + 1));
     let latest = use_state(|| None::<Received>);
     let setter = latest.setter();
@@ -46,6 +47,7 @@ where
         let subscription = listener.clone();
         let timer = Timeout::new(DEBOUNCE_MS, move || match worker::connect(&listener) {
             Some(sender) => sender.send(&request(id, input)),
+            // The worker cannot be started, which counts as a failure of the worker.
             None => listener(None),
         });
         move || drop((timer, subscription))
@@ -58,6 +60,8 @@ where
 }
 
 /// Interprets a message of the worker. Returns `None` if it is not about the request `id`.
+///
+/// `message` is `None` if the worker has failed.
 fn reply_to(id: RequestId, message: Option<&str>) -> Option<Reply> {
     let Some(message) = message else { return Some(Reply::Failed) };
     let response = decode(message)?;
@@ -66,6 +70,7 @@ fn reply_to(id: RequestId, message: Option<&str>) -> Option<Reply> {
         | WorkerResponse::Grades(id, _)
         | WorkerResponse::TtlSeries(id, _)
         | WorkerResponse::Schedule(id, _) => *id,
+        // The other responses are for `use_explorer`, which shares the worker.
         _ => return None,
     };
     (answered_id == id).then_some(Reply::Ready(response))

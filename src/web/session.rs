@@ -1,5 +1,7 @@
 //! Saves drafts so that they survive a reload, a crash, a closed tab, and Back or Forward.
 //!
+//! A *draft* is a snapshot of the open document and of the user's place on the page.
+//!
 //! Each history entry holds its own draft. Browsers rate-limit history updates, so edits first go
 //! to a write-ahead log in `sessionStorage`, keyed by history entry. A draft in the log takes
 //! precedence over the entry's draft, and is removed once the entry has been updated.
@@ -107,15 +109,22 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
     // If the current entry has no draft, the browser has just created it for a link pasted into
     // the address bar. Fill in that entry instead of pushing another.
     if navigation == Navigation::Push && entry_draft().is_some_and(|current| current != draft) {
+        // Bring the current entry up to date before leaving it.
         flush();
-        if write_entry(app, Navigation::Push, UrlChange::Update) {
+        let is_pushed = write_entry(app, Navigation::Push, UrlChange::Update);
+        if is_pushed {
             return;
         }
     }
+    update_current_entry(app, &draft);
+}
 
+/// Logs `draft`, and writes it to the current history entry as soon as the throttle allows.
+fn update_current_entry(app: &Shared<App>, draft: &Draft) {
     let key = entry_key();
-    let is_logged = write(session_storage(), &key, &draft);
+    let is_logged = write(session_storage(), &key, draft);
     PENDING_UPDATE.set(Some(PendingUpdate { key, app: app.clone() }));
+
     // The update can wait only if it is safe in the log and its entry already has a key.
     let can_wait = is_logged && entry().is_some();
     let is_throttled = THROTTLE.with_borrow(Option::is_some);
@@ -181,6 +190,7 @@ fn flush() {
     let Some(update) = PENDING_UPDATE.take().filter(|update| update.key == entry_key()) else {
         return;
     };
+
     let is_written = write_entry(&update.app, Navigation::Replace, UrlChange::Update);
     // Retry when rate-limited, but not in a sandbox that never accepts an update.
     if !is_written && entry().is_some() {
@@ -192,6 +202,8 @@ fn flush() {
 /// Adds or replaces a history entry. Returns `false` if the browser rejected it.
 fn write_entry(app: &App, navigation: Navigation, url_change: UrlChange) -> bool {
     let Some(history) = window().and_then(|window| window.history().ok()) else { return false };
+
+    // An entry keeps its key. A new entry, or one without a state yet, gets a random key.
     let old_key = entry_key();
     let key = match entry() {
         Some(entry) if navigation == Navigation::Replace => entry.key,

@@ -15,6 +15,7 @@ pub(crate) fn parse() -> Route {
     let link = ok_or_log("read the URL", location.hash()).filter(|fragment| fragment.len() > 1);
     let mut route = Route { link, ..Route::from_query(|name| query.as_ref()?.get(name)) };
 
+    // A single HTML file carries a route of its own, which the URL can override.
     let Some(saved) = saved_route() else { return route };
     let url_sets_view = query.is_some_and(|query| query.has("view"));
     if !url_sets_view {
@@ -59,33 +60,41 @@ pub(super) fn format(app: &App) -> Option<String> {
         query.set("page", page);
     }
 
-    let mut fragment = String::new();
-    match app.link_target() {
-        _ if app.place() == Place::Examples => {}
-        Ok(LinkTarget::Lesson(LessonPosition { name, step })) => {
-            query.set("lesson", &name);
-            query.set("step", &step.to_string());
-        }
-        Ok(LinkTarget::Gallery { name, variant }) => {
-            query.set("scenario", &name);
-            if let Some(variant) = variant {
-                query.set("variant", &variant);
-            }
-        }
-        Ok(LinkTarget::Link(link)) => {
-            fragment = format!("#{link}");
-            if let Some(lesson) = app.lesson() {
-                let step_number = lesson.index() + 1;
-                query.set("step", &step_number.to_string());
-            }
-        }
-        Err(_) => {}
-    }
+    // The Examples page shows no document.
+    let fragment =
+        if app.place() == Place::Examples { String::new() } else { name_document(app, &query) };
 
     let query = query.to_string().as_string()?;
     let query = if query.is_empty() { query } else { format!("?{query}") };
     let path = ok_or_log("read the URL", location.pathname())?;
     Some(format!("{path}{query}{fragment}"))
+}
+
+/// Adds the parameters that name the open document to `query`. Returns the URL's fragment, which is
+/// empty unless the link itself has to contain the document.
+fn name_document(app: &App, query: &UrlSearchParams) -> String {
+    let Ok(target) = app.link_target() else { return String::new() };
+    match target {
+        LinkTarget::Lesson(LessonPosition { name, step }) => {
+            query.set("lesson", &name);
+            query.set("step", &step.to_string());
+            String::new()
+        }
+        LinkTarget::Gallery { name, variant } => {
+            query.set("scenario", &name);
+            if let Some(variant) = variant {
+                query.set("variant", &variant);
+            }
+            String::new()
+        }
+        LinkTarget::Link(link) => {
+            if let Some(lesson) = app.lesson() {
+                let step_number = lesson.index() + 1;
+                query.set("step", &step_number.to_string());
+            }
+            format!("#{link}")
+        }
+    }
 }
 
 /// Returns the page's full URL.
@@ -105,6 +114,7 @@ pub(crate) fn base_url() -> String {
         Some((directory, _)) if !is_standalone() => format!("{directory}/"),
         Some(_) if path.starts_with("http") => path.to_owned(),
         Some((_, name)) if path.starts_with("file:") => name.to_owned(),
+        // Any other address, such as a `blob:` URL, is of no use in a link.
         _ => String::new(),
     }
 }

@@ -1,4 +1,7 @@
 //! The dialog that exports the scenario as an HTML file, as JSON or as an image.
+//!
+//! A *check* is the scenario's JSON together with its expected outcome, for `leaseline check` to
+//! verify in continuous integration.
 
 use crate::app::{App, Command, Version};
 use crate::ui::dialogs::figure::FigureExport;
@@ -61,6 +64,7 @@ pub(crate) fn export_dialog(
     let is_protected = answer == Some(Answer::Protected);
     let check = version.to_regression_check(is_protected);
 
+    // `www/export.js` reads an image's title and description from these attributes.
     let downloads = html! {
         <div data-export="" data-title={title(version)} data-desc={description}>
             <p class="row">
@@ -152,6 +156,7 @@ const fn protection_scope(answer: Option<Answer>) -> &'static str {
 /// Returns a phrase for each availability need that the user has set.
 fn describe_needs(needs: &AvailabilityLimits) -> Vec<String> {
     let describe = |metric: AvailabilityMetric| {
+        // A stuck lock has no duration to need, so the last arm below is the pause tolerance.
         let time = short_duration(metric.need(needs)?);
         Some(match metric {
             AvailabilityMetric::Failover => format!("failover within {time}"),

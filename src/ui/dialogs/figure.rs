@@ -2,6 +2,9 @@
 //!
 //! This module renders the SVG; `www/export.js` adds the theme's style sheet and saves the file.
 //! The style sheets are separate build outputs to keep the WebAssembly binary small.
+//!
+//! The *story* is a series of slides, with one captioned image per event. The script finds its
+//! buttons and its input by their `data-*` attributes.
 
 use crate::app::{Command, ShownScenario};
 use crate::ui::widgets::{Choice, input_text, menu, view_menu};
@@ -15,7 +18,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 /// Common widths and their uses. The first is the default, which is readable on any text page.
-const PRESETS: [Offer; 4] = [
+const WIDTHS: [Offer; 4] = [
     Offer { value: "12 cm", label: "LaTeX article" },
     Offer { value: "16 cm", label: "Word processor" },
     Offer { value: "slide", label: "Slide (16:9)" },
@@ -47,7 +50,7 @@ struct Preferences {
 impl Default for Preferences {
     fn default() -> Self {
         Self {
-            width: PRESETS[0].value.to_owned(),
+            width: WIDTHS[0].value.to_owned(),
             theme: THEMES[0].value.to_owned(),
             has_heading: true,
         }
@@ -73,10 +76,10 @@ pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Htm
     // The slides are rendered only after a click, and only until their settings change.
     let requested_story = use_state(|| None::<StorySettings>);
     let story = width.ok().map(|width| StorySettings { shown: shown.clone(), view: *view, width });
-    let is_story_requested = story == *requested_story;
-    let slides = story.clone().filter(|_| is_story_requested);
+    let slides = if story == *requested_story { story.clone() } else { None };
     let request_story = Callback::from(move |_| requested_story.set(story.clone()));
 
+    // Lay out the image. An invalid width disables the downloads.
     let has_heading = preferences.has_heading;
     let scene = width.ok().map(|width| {
         let run = shown.run();
@@ -95,15 +98,9 @@ pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Htm
         preferences.has_heading = !preferences.has_heading;
     });
     let oninput = set_width.reform(input_text::<InputEvent>);
-    let presets = PRESETS.map(|Offer { value, label }| {
-        let is_current = preferences.width == value;
-        html! {
-            <button type="button" class="button" aria-pressed={is_current.to_string()}
-                onclick={set_width.reform(move |_| value.to_owned())}>{ label }</button>
-        }
-    });
     let themes = THEMES.map(|theme| Choice::new(theme.value, theme.label)).into();
 
+    // The files' names reflect the settings, so that different figures do not overwrite each other.
     let view_suffix = if *view == ViewMode::Detailed { "-detailed" } else { "" };
     let slide_suffix = if width == Ok(Width::SLIDE) { "-slide" } else { "" };
     let story_name = format!("{name}{view_suffix}{slide_suffix}");
@@ -117,7 +114,7 @@ pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Htm
                     <input data-testid="export-width" value={preferences.width.clone()} {oninput}
                         aria-invalid={disabled.to_string()} aria-describedby="width-problem" />
                 </label>
-                { for presets }
+                { for width_buttons(&preferences.width, &set_width) }
             </p>
             <p id="width-problem" data-testid="export-width-problem" aria-live="polite">
                 { problem }
@@ -157,6 +154,18 @@ pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Htm
     }
 }
 
+/// Renders a button for each common width.
+fn width_buttons(current: &str, set_width: &Callback<String>) -> Vec<Html> {
+    let buttons = WIDTHS.map(|Offer { value, label }| {
+        let is_current = current == value;
+        html! {
+            <button type="button" class="button" aria-pressed={is_current.to_string()}
+                onclick={set_width.reform(move |_| value.to_owned())}>{ label }</button>
+        }
+    });
+    buttons.into()
+}
+
 /// Returns a callback that changes a preference and stores it.
 fn setter<T: 'static>(
     state: &UseStateHandle<Preferences>,
@@ -181,8 +190,8 @@ struct StorySettings {
 
 /// Renders the images of a story for `www/export.js` to save.
 fn story_slides(StorySettings { shown, view, width }: &StorySettings) -> Html {
-    let slides = width.slides(shown.run(), *view).into_iter().enumerate();
-    slides.map(|(index, slide)| slide_image(slide, index + 1)).collect()
+    let slides = width.slides(shown.run(), *view).into_iter();
+    slides.zip(1..).map(|(slide, number)| slide_image(slide, number)).collect()
 }
 
 fn slide_image(slide: Slide, number: usize) -> Html {

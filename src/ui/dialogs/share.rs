@@ -1,4 +1,7 @@
 //! The Share and Embed dialogs.
+//!
+//! A link contains the whole scenario, or names a gallery entry. A *snippet* is the text that an
+//! author pastes into course notes to embed the timeline or a lesson.
 
 use crate::app::share::snippet::{LESSON_HEIGHT, LinkTarget, Snippet, height_for};
 use crate::app::{App, Command, CopyAttempt, Embed, OpenLesson, PanelState, Settings, Ui};
@@ -14,7 +17,7 @@ use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Clipboard, HtmlInputElement};
 use yew::prelude::*;
 
-/// The "Show" menu's value for a lesson.
+/// The "Show" menu's value for a lesson. Its other values are keywords of [`Ui`].
 const LESSON: &str = "lesson";
 
 /// Renders the Share dialog. `base_url` is the page's URL.
@@ -99,35 +102,25 @@ fn lesson_checkbox(panels: &PanelState, included: bool, dispatch: &Callback<Comm
 
 /// Renders the Embed dialog, which generates a snippet for the scenario or its lesson.
 pub(crate) fn embed_dialog(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html {
-    let Embed { tool, settings, step, answers, .. } = app.panels.layout.embed;
     let source = app.lesson_source();
     let lesson = source.as_ref().and_then(|source| source.document.lesson.as_ref());
-    let current_step = app.lesson().map_or(0, OpenLesson::index);
-    let last_step = lesson.map_or(0, |lesson| lesson.steps.len() - 1);
-    let first_step = step.unwrap_or(current_step).min(last_step);
+    let first_step = first_embedded_step(app, lesson);
     let fields = embed_fields(app, lesson, first_step, dispatch);
 
-    let shows_lesson = lesson.is_some() && app.panels.layout.embed.lesson;
-    let target = match &source {
-        Some(source) if shows_lesson => source.lesson_target(first_step, answers),
-        _ => app.document.version().link_target(),
+    let embed = app.panels.layout.embed;
+    let snippet = match &source {
+        Some(source) if lesson.is_some() && embed.lesson => {
+            let target = source.lesson_target(first_step, embed.answers);
+            target.map(|target| lesson_snippet(app, base_url, target, source.is_exercise()))
+        }
+        _ => {
+            let target = app.document.version().link_target();
+            target.map(|target| timeline_snippet(app, base_url, target))
+        }
     };
-    let settings = if shows_lesson {
-        let is_exercise = source.as_ref().is_some_and(|source| source.is_exercise());
-        // In a lesson, the task determines what readers can edit.
-        Settings { ui: Ui::Minimal, edit: true, playground: !is_exercise, ..settings }
-    } else {
-        Settings { view: app.settings.view, ..settings }
-    };
-
-    let children = match target {
-        Ok(target) => {
-            let height =
-                if shows_lesson { LESSON_HEIGHT } else { height_for(app.shown().run(), settings) };
-            let title = app.scenario().title.clone();
-            let snippet =
-                Snippet { base_url: base_url.to_owned(), target, title, settings, height };
-            let text = snippet.render(tool);
+    let children = match snippet {
+        Ok(snippet) => {
+            let text = snippet.render(embed.tool);
             html! {
                 <>
                     { fields }
@@ -135,13 +128,45 @@ pub(crate) fn embed_dialog(app: &App, base_url: &str, dispatch: &Callback<Comman
                         data-testid="embed-text" value={text.clone()} />
                     { copy_button(&app.panels.layout, dispatch, text, "embed-copy") }
                     <iframe class="preview" title="Preview" data-testid="embed-preview"
-                        height={height.to_string()} src={snippet.url()}></iframe>
+                        height={snippet.height.to_string()} src={snippet.url()}></iframe>
                 </>
             }
         }
         Err(error) => html! { <>{ fields }<p>{ error_text(&error) }{ "." }</p></> },
     };
     dialog("Embed", "sheet", dispatch, close(&app.panels.layout), children)
+}
+
+/// Returns the index of the step at which an embedded lesson starts: the one that the user has
+/// chosen, or else the current one.
+fn first_embedded_step(app: &App, lesson: Option<&Lesson>) -> usize {
+    let Some(lesson) = lesson else { return 0 };
+    let current_step = app.lesson().map_or(0, OpenLesson::index);
+    // Every lesson has a step. The choice may have been made for a longer lesson.
+    let last_step = lesson.steps.len() - 1;
+    app.panels.layout.embed.step.unwrap_or(current_step).min(last_step)
+}
+
+/// Returns the snippet that embeds a lesson, which may be a teacher's exercise.
+fn lesson_snippet(app: &App, base_url: &str, target: LinkTarget, is_exercise: bool) -> Snippet {
+    let settings = Settings {
+        ui: Ui::Minimal,
+        // In a lesson, the task determines what readers can edit.
+        edit: true,
+        // The playground would give away the answer to an exercise.
+        playground: !is_exercise,
+        ..app.panels.layout.embed.settings
+    };
+    let title = app.scenario().title.clone();
+    Snippet { base_url: base_url.to_owned(), target, title, settings, height: LESSON_HEIGHT }
+}
+
+/// Returns the snippet that embeds the scenario's timeline in the current view.
+fn timeline_snippet(app: &App, base_url: &str, target: LinkTarget) -> Snippet {
+    let settings = Settings { view: app.settings.view, ..app.panels.layout.embed.settings };
+    let title = app.scenario().title.clone();
+    let height = height_for(app.shown().run(), settings);
+    Snippet { base_url: base_url.to_owned(), target, title, settings, height }
 }
 
 /// Returns the command that closes the dialog and forgets what it has copied.
@@ -194,7 +219,7 @@ fn embed_fields(
     dispatch: &Callback<Command>,
 ) -> Html {
     let panels = &app.panels.layout;
-    let Embed { tool, settings, answers, .. } = panels.embed;
+    let Embed { tool, settings, answers: includes_answers, .. } = panels.embed;
     let steps = lesson.map_or(&[][..], |lesson| &lesson.steps);
     let shows_lesson = lesson.is_some() && panels.embed.lesson;
 
@@ -210,11 +235,11 @@ fn embed_fields(
         set_theme,
     );
 
-    let onedit = embed_setter(panels, dispatch, |embed, _: Event| {
+    let toggle_editing = embed_setter(panels, dispatch, |embed, _: Event| {
         embed.settings.edit = !embed.settings.edit;
     });
     let has_answers = steps[first_step..].iter().any(LessonStep::has_solution);
-    let onanswers =
+    let toggle_answers =
         embed_setter(panels, dispatch, |embed, _: Event| embed.answers = !embed.answers);
 
     html! {
@@ -228,13 +253,13 @@ fn embed_fields(
             if !shows_lesson {
                 { view_menu("embed-view", app.settings.view, dispatch) }
                 <label class="check">
-                    <input type="checkbox" checked={settings.edit} onchange={onedit} />
+                    <input type="checkbox" checked={settings.edit} onchange={toggle_editing} />
                     { "Allow editing" }
                 </label>
             } else if has_answers {
                 <label class="check">
-                    <input type="checkbox" data-testid="embed-answers" checked={!answers}
-                        onchange={onanswers} />
+                    <input type="checkbox" data-testid="embed-answers" checked={!includes_answers}
+                        onchange={toggle_answers} />
                     { "Omit the answer" }
                 </label>
             }
@@ -253,14 +278,14 @@ fn contents_menu(
         let label = if lesson.steps.len() == 1 { "exercise" } else { "lesson" };
         choices.push(Choice::new(LESSON, label));
     }
-    choices.push(Choice::new("min", "timeline, verdict, play"));
-    choices.push(Choice::new("none", "timeline only"));
+    choices.push(Choice::new(Ui::Minimal.keyword(), "timeline, verdict, play"));
+    choices.push(Choice::new(Ui::Bare.keyword(), "timeline only"));
 
     let shows_lesson = lesson.is_some() && panels.embed.lesson;
     let selected = if shows_lesson { LESSON } else { panels.embed.settings.ui.keyword() };
     let onchoose = embed_setter(panels, dispatch, |embed, value: String| {
         embed.lesson = value == LESSON;
-        embed.settings.ui = if value == "none" { Ui::Bare } else { Ui::Minimal };
+        embed.settings.ui = if value == Ui::Bare.keyword() { Ui::Bare } else { Ui::Minimal };
     });
     menu("Show", "embed-ui", selected, choices, onchoose)
 }

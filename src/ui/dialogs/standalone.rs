@@ -24,16 +24,10 @@ pub(super) fn standalone_form(app: &App, dispatch: &Callback<Command>) -> Html {
     let lesson = source.as_ref().and_then(|source| source.document.lesson.as_ref());
     let steps = lesson.map_or(&[][..], |lesson| &lesson.steps);
 
-    let mut offered = Vec::new();
-    if lesson.is_some() {
-        offered.push(FileContents::Lesson);
-    }
-    if app.lesson().is_none() {
-        offered.push(FileContents::Scenario);
-    }
-    offered.push(FileContents::Course);
-    let contents =
-        panels.file_contents.filter(|chosen| offered.contains(chosen)).unwrap_or(offered[0]);
+    let offered = offered_contents(app, lesson.is_some());
+    // The first offer is the default. An earlier choice may no longer be available.
+    let chosen = panels.file_contents.filter(|chosen| offered.contains(chosen));
+    let contents = chosen.unwrap_or(offered[0]);
     let choices = offered.iter().map(|option| {
         let label = match option {
             FileContents::Lesson if steps.len() == 1 => "this exercise",
@@ -44,6 +38,7 @@ pub(super) fn standalone_form(app: &App, dispatch: &Callback<Command>) -> Html {
         Choice::new(option.keyword(), label)
     });
 
+    // This dialog shares the option with the Embed dialog.
     let includes_answers = panels.embed.answers;
     let file = match (contents, &source) {
         (FileContents::Lesson, Some(source)) => StandaloneFile::lesson(source, includes_answers),
@@ -64,6 +59,7 @@ pub(super) fn standalone_form(app: &App, dispatch: &Callback<Command>) -> Html {
     });
     let contents_menu =
         menu("Contents", "export-contents", contents.keyword(), choices.collect(), choose);
+    // The script defines this value, so it is missing if the script has not loaded.
     let has_export_script = web::may_block_downloads().is_some();
 
     html! {
@@ -98,4 +94,18 @@ pub(super) fn standalone_form(app: &App, dispatch: &Callback<Command>) -> Html {
             </p>
         </div>
     }
+}
+
+/// Returns what the file can contain. The list is never empty.
+fn offered_contents(app: &App, has_lesson: bool) -> Vec<FileContents> {
+    let mut offered = Vec::new();
+    if has_lesson {
+        offered.push(FileContents::Lesson);
+    }
+    let is_taking_lesson = app.lesson().is_some();
+    if !is_taking_lesson {
+        offered.push(FileContents::Scenario);
+    }
+    offered.push(FileContents::Course);
+    offered
 }

@@ -1,4 +1,7 @@
 //! The dialog about one lock service, and the comparison of all lock services.
+//!
+//! A lock service is called a *system* in the code. A *preset* describes a client library for one
+//! system, with the library's own settings.
 
 use crate::app::{App, Card, Command, Edit, Run, SystemRun, describe};
 use crate::ui::widgets::{click, close_dialog, dialog, verdict_glyph};
@@ -161,6 +164,7 @@ fn system_run_card(props: &SystemRunProps) -> Html {
         Ok(run) => describe::typeset(&run.report.headline.to_string()),
         Err(error) => error.clone(),
     };
+    // A scenario that cannot run with this system shows only the error.
     let run = run.as_ref().ok();
     let ttl = run.and_then(|run| run.plan.ttl);
     let verdict = run.map(|run| run.report.verdict);

@@ -14,7 +14,7 @@ pub(crate) struct EventTableProps {
     pub run: Shared<Run>,
     /// Whether repeated denials get one row each.
     pub unfolded: bool,
-    /// The number of events at or before the playhead.
+    /// The number of the playhead's steps that are at or before its position.
     pub reached_count: usize,
     /// Whether playback is running, which hides later events.
     pub playing: bool,
@@ -26,13 +26,15 @@ pub(crate) struct EventTableProps {
 pub(crate) fn event_table(props: &EventTableProps) -> Html {
     let run_info = &props.run.plan.run_info;
     let events = props.run.visible_events(props.unfolded);
-    // The rows of the latest event that the playhead has reached.
+    // The playhead moves in steps, and one step can cover several rows of the table.
+    // The current rows are those of the latest step that it has reached.
     let current_rows = match props.reached_count.checked_sub(1) {
         Some(index) => events.steps[index].rows.clone(),
         None => 0..0,
     };
     let row_count = if props.playing { current_rows.end } else { events.rows.len() };
 
+    // The rows are walked twice, to count them and to render them.
     let matching = || {
         let rows = events.rows.iter().take(row_count).enumerate();
         rows.filter(|(_, row)| props.panels.filter.matches(row))

@@ -1,4 +1,8 @@
 //! The state of each process at the playhead.
+//!
+//! Each process gets a section of rows. A client's *belief* is whether it thinks that it holds the
+//! lock, and the *truth* is what the lock service says. A resource's *highest token* is the fence
+//! below which it rejects operations.
 
 use crate::app::{Command, PanelState, Run, describe};
 use crate::ui::widgets::click;
@@ -31,9 +35,9 @@ pub(crate) fn state_card(props: &StateCardProps) -> Html {
         <section class="card state-card" aria-labelledby="state-title" data-testid="state">
             <h2 id="state-title">{ format!("State at {}", time(run, *at)) }</h2>
             <div class="state-parts">
-                { service(run, *at) }
-                { for run_info.clients().map(|id| client(run, id, *at)) }
-                { for run_info.resources().map(|id| resource(run, id, *at)) }
+                { service_section(run, *at) }
+                { for run_info.clients().map(|id| client_section(run, id, *at)) }
+                { for run_info.resources().map(|id| resource_section(run, id, *at)) }
             </div>
             <h3 class="clocks-title">
                 <button type="button" class="plain" data-testid="open-clocks" {onclick}
@@ -119,34 +123,38 @@ fn token(token: Option<FencingToken>) -> Html {
     }
 }
 
-fn name(run: &Run, client: ProcessId) -> Html {
+/// Renders a client's name after its badge.
+fn client_name(run: &Run, client: ProcessId) -> Html {
     html! {
         <>{ badge_icon(Appearance::for_client(client)) }{ run.plan.run_info.name(client) }</>
     }
 }
 
-fn service(run: &Run, at: Instant) -> Html {
+fn service_section(run: &Run, at: Instant) -> Html {
     /// A key that no client or resource has.
     const SECTION_KEY: usize = usize::MAX;
 
     let history = &run.report.history;
     let mut rows = match history.holder_at(at) {
         Some(grant) => {
-            vec![Row::new("holder", name(run, grant.client)), Row::new("token", token(grant.token))]
+            vec![
+                Row::new("holder", client_name(run, grant.client)),
+                Row::new("token", token(grant.token)),
+            ]
         }
         None => vec![
             Row::new("holder", html! { <i>{ "nobody" }</i> }),
             Row::new("newest token", token(history.service_at(at).newest_token)),
         ],
     };
-    rows.extend(history.blocker_at(at).map(|blocker| unavailable_row(run, blocker, at)));
+    rows.extend(history.blocker_at(at).map(|blocker| blocker_row(run, blocker, at)));
     rows.extend(queue_row(run, at));
     rows.extend(granted_ttl_row(run));
     section(SECTION_KEY, html! { describe::service_heading(&run.plan.run_info) }, rows)
 }
 
 /// Returns the row that explains why the lock is unavailable and until when.
-fn unavailable_row(run: &Run, blocker: LockBlocker, at: Instant) -> Row {
+fn blocker_row(run: &Run, blocker: LockBlocker, at: Instant) -> Row {
     let with_note = |text: String, note: String| html! { <>{ text }<i>{ note }</i></> };
     match blocker {
         LockBlocker::Held { until: None, .. } => Row::new("expires", html! { "never" }),
@@ -175,7 +183,7 @@ fn queue_row(run: &Run, at: Instant) -> Option<Row> {
         .enumerate()
         .map(|(index, waiter)| {
             let separator = if index > 0 { ", then " } else { "" };
-            html! { <>{ separator }{ name(run, waiter.client) }</> }
+            html! { <>{ separator }{ client_name(run, waiter.client) }</> }
         })
         .collect();
     (!names.is_empty()).then(|| Row::new("next", names.into_iter().collect()))
@@ -188,7 +196,7 @@ fn granted_ttl_row(run: &Run) -> Option<Row> {
     Some(Row::new("TTL", html! { <>{ granted }<i>{ requested }</i></> }))
 }
 
-fn client(run: &Run, client: ProcessId, at: Instant) -> Html {
+fn client_section(run: &Run, client: ProcessId, at: Instant) -> Html {
     let run_info = &run.plan.run_info;
     let history = &run.report.history;
     let mut rows = belief_rows(run, client, at);
@@ -227,7 +235,7 @@ fn belief_rows(run: &Run, client: ProcessId, at: Instant) -> Vec<Row> {
     ]
 }
 
-fn resource(run: &Run, process: ProcessId, at: Instant) -> Html {
+fn resource_section(run: &Run, process: ProcessId, at: Instant) -> Html {
     let run_info = &run.plan.run_info;
     let mut rows = Vec::new();
     if run_info.compares_tokens(process) {
@@ -253,6 +261,7 @@ fn highest_token(run: &Run, resource: ProcessId, at: Instant) -> Html {
 /// Returns the row with the outcome of the resource's most recent operation, if it has had one.
 fn last_operation_row(run: &Run, resource: ProcessId, at: Instant) -> Option<Row> {
     let operation = run.report.history.last_operation_at(resource, at)?;
+    // An operation that is decided at the playhead needs no time.
     let is_arriving = operation.decided_at == at;
     let visible_token = operation.token.filter(|_| run.plan.run_info.sees_tokens(resource));
     let (class, outcome) = match operation.outcome {
@@ -325,6 +334,7 @@ mod tests {
     fn shows_stale_belief_at_the_late_write() {
         let run = gallery_run("paused-holder");
 
+        // A's lease expires at 10.5 s, during its pause. B then writes with token 34.
         let late_write = millis(15_300);
         assert_shows(&run, late_write, "State at 15.3 s");
         assert_shows(&run, late_write, "≠ truth since 10.5 s");
@@ -375,6 +385,7 @@ mod tests {
         for system in System::ALL {
             let run = contended_run(*system);
             let history = &run.report.history;
+            // An overtime is a period in which a grant is past its expiry, but still held.
             for overtime in history.grants.iter().filter_map(|grant| grant.overtime()) {
                 assert_shows(&run, overtime.from, "overdue since");
                 overdue_count += 1;
@@ -392,9 +403,9 @@ mod tests {
         }
 
         // Only some lock services reach each state, so make sure that all states were checked.
-        assert!(overdue_count > 3, "{overdue_count}");
-        assert!(delay_count > 0, "{delay_count}");
-        assert!(queue_count > 1, "{queue_count}");
+        assert!(overdue_count > 3, "only {overdue_count} grants were overdue");
+        assert!(delay_count > 0, "no lock service had a lock-delay");
+        assert!(queue_count > 1, "only {queue_count} lock services had a queue");
     }
 
     #[test]

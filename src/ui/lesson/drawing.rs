@@ -1,4 +1,8 @@
 //! The timeline options of a lesson step.
+//!
+//! A step can stop the run at an instant, hide lanes and messages, rename headings, and offer
+//! controls. Its text contains *marks*: words that refer to a shape in the drawing. This module
+//! gathers all of that from the open lesson, so that the timeline needs no other part of it.
 
 use crate::app::{OpenLesson, Run, ShownScenario, Switch, marks_in};
 use crate::ui::lesson::figure::switches;
@@ -13,6 +17,12 @@ use leaseline_draw::view::{Folding, Layers, Layout, LeaseBars, Scene, SceneOptio
 
 /// The length of a vertical time axis in pixels. It leaves room for a question below the drawing.
 const VERTICAL_AXIS_LENGTH: u32 = 300;
+
+/// The name by which a lesson refers to the lock service, whatever its nodes are called.
+const SERVICE_NAME: &str = "service";
+
+/// The key among a step's headings that renames tokens instead of a lane.
+const TOKENS_KEY: &str = "tokens";
 
 /// The timeline options for one lesson step.
 #[derive(Clone, PartialEq)]
@@ -38,9 +48,10 @@ pub(crate) struct LessonDrawing {
     /// The message whose outcome the step's question is about.
     pub(super) question_message: Option<MessageName>,
     view: ViewMode,
+    /// The range of the time axis.
     window: TimeRange,
     layers: Layers,
-    /// Custom lane headings by process name. The key `tokens` sets the term used for tokens.
+    /// Custom lane headings by process name. [`TOKENS_KEY`] sets the term used for tokens.
     headings: Vec<(String, String)>,
     hidden_lanes: Vec<ProcessId>,
     hidden_messages: Vec<MessageName>,
@@ -64,11 +75,6 @@ impl LessonDrawing {
 
         let answer_texts = lesson.answers().iter().map(|answer| &answer.answer);
         let marks = marks_in(step.say.iter().chain(answer_texts).flatten());
-        let answer_lanes = lesson.answers().iter().filter_map(|answer| answer.lane.clone());
-        let extra_lanes = answer_lanes.filter(|lane| find_process(run_info, lane).is_none());
-
-        let lane_names = run_info.names.iter().map(String::as_str).chain(["service"]);
-        let hidden_names = lane_names.filter(|name| step.hides(name));
         let messages = run.report.history.messages.iter().map(|message| message.name);
         let handles = lesson.controls().iter().filter(|control| !control.is_switch());
 
@@ -92,10 +98,10 @@ impl LessonDrawing {
             },
             marks,
             headings: step.rows.clone(),
-            hidden_lanes: hidden_names.filter_map(|name| find_process(run_info, name)).collect(),
+            hidden_lanes: hidden_lanes(step, run_info),
             hidden_messages: step.hidden_messages(messages),
             lease_bars: lease_bars(step),
-            extra_lanes: extra_lanes.collect(),
+            extra_lanes: extra_lanes(lesson, run_info),
             fade_before: fade_before(lesson),
         }
     }
@@ -115,7 +121,7 @@ impl LessonDrawing {
             ..*layout
         };
         let marked_messages: Vec<_> = self.marks.iter().filter_map(marked_message).collect();
-        let token_name = self.headings.iter().find(|(row, _)| row == "tokens");
+        let token_name = self.headings.iter().find(|(key, _)| key == TOKENS_KEY);
         let options = SceneOptions {
             complete_run: Some(self.untruncated.run()),
             headings: &self.headings,
@@ -132,6 +138,18 @@ impl LessonDrawing {
     }
 }
 
+/// Returns the processes whose lanes the step hides.
+fn hidden_lanes(step: &LessonStep, run_info: &RunInfo) -> Vec<ProcessId> {
+    let names = run_info.names.iter().map(String::as_str).chain([SERVICE_NAME]);
+    names.filter(|name| step.hides(name)).filter_map(|name| find_process(run_info, name)).collect()
+}
+
+/// Returns the lanes that the answers name, but that belong to no process of the run.
+fn extra_lanes(lesson: &OpenLesson, run_info: &RunInfo) -> Vec<String> {
+    let lanes = lesson.answers().iter().filter_map(|answer| answer.lane.clone());
+    lanes.filter(|lane| find_process(run_info, lane).is_none()).collect()
+}
+
 /// Returns the message that a mark refers to, if it refers to one.
 const fn marked_message(mark: &Mark) -> Option<MessageName> {
     match mark {
@@ -140,6 +158,7 @@ const fn marked_message(mark: &Mark) -> Option<MessageName> {
     }
 }
 
+/// Returns whether to draw a Raft leader's lease, and with it the followers' promises.
 fn lease_bars(step: &LessonStep) -> LeaseBars {
     if step.hides("leases") {
         LeaseBars::None
@@ -153,33 +172,39 @@ fn lease_bars(step: &LessonStep) -> LeaseBars {
 /// Returns the end of the previous step if the current step continues the same run.
 fn fade_before(lesson: &OpenLesson) -> Option<Instant> {
     let previous = &lesson.steps()[lesson.index().checked_sub(1)?];
-    let continues = lesson.task().is_none() && *lesson.progress.attempt == previous.scenario;
-    previous.until.filter(|_| continues)
+    let is_same_scenario = *lesson.progress.attempt == previous.scenario;
+    if is_same_scenario && lesson.task().is_none() { previous.until } else { None }
 }
 
-/// Returns the first message that the next step mentions and whose outcome is still hidden.
-/// Returns `None` if the answers have marks of their own.
+/// Returns the message that the step's question is about, which gets a question mark.
+///
+/// A lesson does not name that message. The next step reveals the answer, so it is taken to be the
+/// first message that the next step's text marks and that has not arrived yet. Returns `None` if
+/// the answers have marks of their own.
 fn question_message(lesson: &OpenLesson, complete_run: &Run) -> Option<MessageName> {
     let step = lesson.step();
     let next = lesson.steps().get(lesson.index() + 1)?;
     let answers_have_marks =
         !marks_in(step.ask.iter().flat_map(|answer| &answer.answer)).is_empty();
-    if step.ask.is_empty() || step.variant != next.variant || answers_have_marks {
+    let is_question = !step.ask.is_empty();
+    let next_shows_same_run = step.variant == next.variant;
+    if !is_question || !next_shows_same_run || answers_have_marks {
         return None;
     }
 
     let now = lesson.visible_until()?;
-    let arrives_later = |name: &MessageName| {
+    let is_undelivered = |name: &MessageName| {
         let mut messages = complete_run.report.history.messages.iter();
         let message = messages.find(|message| message.name == *name);
         message.is_some_and(|message| message.arrival.is_none_or(|arrival| arrival.at > now))
     };
-    marks_in(next.say.iter().flatten()).iter().filter_map(marked_message).find(arrives_later)
+    let next_marks = marks_in(next.say.iter().flatten());
+    next_marks.iter().filter_map(marked_message).find(is_undelivered)
 }
 
-/// Looks up a process by name. `service` refers to the lock service.
+/// Looks up a process by name. [`SERVICE_NAME`] refers to the lock service.
 pub(super) fn find_process(run_info: &RunInfo, name: &str) -> Option<ProcessId> {
-    if name == "service" {
+    if name == SERVICE_NAME {
         return Some(run_info.service());
     }
     let index = run_info.names.iter().position(|candidate| candidate == name)?;

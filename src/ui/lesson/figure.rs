@@ -1,4 +1,7 @@
 //! The card around a lesson's timeline, with the data summary, switches and badge on top.
+//!
+//! The badge says Unsafe or Protected. An *attack* tests the student's design against one fault
+//! after another. While it plays, the card shows the current fault and its outcome instead.
 
 use crate::app::describe::typeset;
 use crate::app::{
@@ -8,7 +11,7 @@ use crate::app::{
 use crate::ui::lesson::targets::Shield;
 use crate::ui::report::answer_icon;
 use crate::ui::widgets::{caption, option_switch, play_button};
-use leaseline::scenario::AnswerStyle;
+use leaseline::scenario::{AnswerStyle, Control};
 use leaseline::{Answer, Verdict};
 use leaseline_draw::render::summary;
 use yew::prelude::*;
@@ -50,27 +53,22 @@ pub(crate) fn lesson_figure(
 fn outcome(app: &App, lesson: &OpenLesson) -> Html {
     let drawn = app.drawn_scenario();
     let run = lesson.truncated().unwrap_or(drawn).run();
+    // The summary describes the data at this instant, or at the end of the run for `None`.
     let playhead = lesson.has_playhead().then_some(app.viewport.playhead);
     let at = app.now().or(playhead).or(lesson.visible_until());
 
-    // Only an attack can show that a design is protected. Until then, a harmless run has no badge.
-    let is_attempt = drawn.scenario == lesson.progress.attempt;
+    let answer = badge_answer(app, lesson, run.report.verdict);
     let is_attack_run = lesson.is_attack_run(&drawn.scenario);
-    let is_protected = lesson.progress.is_protected && (is_attempt || is_attack_run);
-    let answer = match run.report.verdict {
-        _ if lesson.step().hides("badge") || app.now().is_some() => None,
-        Verdict::Violated => Some(Answer::Unsafe),
-        _ => is_protected.then_some(Answer::Protected),
-    };
-
     let attack = lesson.attack_frame();
+    // The warning about the damage gives way to a badge or to the attack's line.
     let shows_cost = attack.is_none() && answer.is_none();
+    let at_end = None;
     html! {
         <div class="drawing-outcome">
             if let Some(frame) = attack {
                 // The attempt's summary is invisible, but keeps the row at one height.
                 <div class="attack-fault">
-                    { summary(app.shown().run(), None, shows_cost) }
+                    { summary(app.shown().run(), at_end, shows_cost) }
                     <b data-testid="attack-fault">{ &frame.fault }</b>
                 </div>
             } else {
@@ -83,6 +81,23 @@ fn outcome(app: &App, lesson: &OpenLesson) -> Html {
             }
         </div>
     }
+}
+
+/// Returns what the badge says about the run on display, or `None` if there is no badge.
+fn badge_answer(app: &App, lesson: &OpenLesson, verdict: Verdict) -> Option<Answer> {
+    let is_in_playback = app.now().is_some();
+    if lesson.step().hides("badge") || is_in_playback {
+        return None;
+    }
+    if verdict == Verdict::Violated {
+        return Some(Answer::Unsafe);
+    }
+
+    // Only an attack can show that a design is protected. Until then, a harmless run has no badge.
+    // The result applies to the student's design, and not to a demo that may be on display.
+    let drawn = &app.drawn_scenario().scenario;
+    let is_students_design = *drawn == lesson.progress.attempt || lesson.is_attack_run(drawn);
+    (lesson.progress.is_protected && is_students_design).then_some(Answer::Protected)
 }
 
 fn badge(answer: Answer, is_attack_run: bool) -> Html {
@@ -116,23 +131,28 @@ fn attack_line(frame: &AttackFrame) -> Html {
 /// Returns the current task's switches, including answers that take the form of a switch.
 pub(super) fn switches(lesson: &OpenLesson) -> impl Iterator<Item = Switch> {
     let controls = lesson.controls().iter().enumerate().filter(|(_, control)| control.is_switch());
-    let switches = controls.map(|(index, control)| {
-        let options = control.options.iter().enumerate().map(|(option, choice)| SwitchButton {
-            label: typeset(&choice.label),
-            command: Command::Task(TaskCommand::Switch { control: index, option }),
-        });
-        Switch {
-            label: typeset(control.label.as_deref().unwrap_or_default()),
-            lane: control.lane.clone(),
-            options: options.collect(),
-            selected: control.selected_index(&lesson.progress.attempt),
-        }
-    });
+    let switches = controls.map(|(index, control)| control_switch(lesson, index, control));
     let is_answered_by_switch = lesson.answer_style() == Some(AnswerStyle::Switch);
     switches.chain(is_answered_by_switch.then(|| answer_switch(lesson)))
 }
 
+/// Returns the switch for the control at `control_index` of the current task.
+fn control_switch(lesson: &OpenLesson, control_index: usize, control: &Control) -> Switch {
+    let options = control.options.iter().enumerate().map(|(index, option)| SwitchButton {
+        label: typeset(&option.label),
+        command: Command::Task(TaskCommand::Switch { control: control_index, option: index }),
+    });
+    Switch {
+        label: typeset(control.label.as_deref().unwrap_or_default()),
+        lane: control.lane.clone(),
+        options: options.collect(),
+        selected: control.selected_index(&lesson.progress.attempt),
+    }
+}
+
+/// Returns a switch whose options are the answers to the current question.
 fn answer_switch(lesson: &OpenLesson) -> Switch {
+    // The answers are shuffled, so each comes with its index in the lesson's file.
     let answers = lesson.ordered_answers();
     let chosen = lesson.progress.chosen_answers.last();
     let options = answers.iter().map(|(index, answer)| SwitchButton {

@@ -29,6 +29,7 @@ pub(crate) fn use_lesson_focus(app: &App) {
     let step = app
         .lesson()
         .map(|lesson| StepPosition { lesson: lesson.gallery_index(), step: lesson.index() });
+    // The panel counts only once an animation has ended, because it has no feedback until then.
     let resting_lesson = app.lesson().filter(|lesson| lesson.animation.is_none());
     let panel = resting_lesson.map(|lesson| PanelContents {
         status: lesson.progress.status.clone(),

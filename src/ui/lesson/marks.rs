@@ -1,17 +1,28 @@
 //! The highlight on the shapes that a word of the text refers to.
+//!
+//! Such a word is a *mark*. It can name a process, a message, an instant, a pause or a grant, or
+//! else all beliefs or all tokens.
 
 use crate::ui::lesson::drawing::find_process;
 use leaseline::scenario::Mark;
 use leaseline::trace::RunInfo;
 use leaseline_draw::view::gesture::TimelineItem;
-use leaseline_draw::view::{Area, Point, Scene, Span, Subject, px};
+use leaseline_draw::view::{Area, Point, Px, Scene, Span, Subject, px};
 use yew::prelude::*;
+
+/// How far the strip of a process's lane extends to each side of its line.
+const BAND_HALF_WIDTH: Px = px(22);
+/// How far the strip of an extra lane extends to each side of its middle.
+const EXTRA_BAND_HALF_WIDTH: Px = px(12);
+/// The gap between each end of a strip and the edge of the drawing.
+const BAND_INSET: Px = px(5);
 
 /// Renders a glow on the visible shapes of a mark.
 pub(super) fn highlight(scene: &Scene, mark: &Mark, run_info: &RunInfo) -> Html {
     html! { <g class="spotlight" data-testid="spotlight">{ shapes(scene, mark, run_info) }</g> }
 }
 
+/// Returns the shapes of the glow, or `None` if the mark's subject is not in the scene.
 fn shapes(scene: &Scene, mark: &Mark, run_info: &RunInfo) -> Option<Html> {
     Some(match mark {
         Mark::Process(name) => outline(lane_band(scene, name, run_info)?),
@@ -29,29 +40,33 @@ fn shapes(scene: &Scene, mark: &Mark, run_info: &RunInfo) -> Option<Html> {
             outline(scene.handle(TimelineItem::Pause { process, index: number - 1 })?.area)
         }
         Mark::Grant(_) | Mark::Beliefs | Mark::Tokens => {
-            let areas = scene.figures().filter_map(|figure| match (mark, &figure.subject) {
-                (Mark::Grant(marked), Subject::Grant { number, area, .. }) => {
-                    (number.index() + 1 == *marked).then_some(*area)
-                }
-                (Mark::Beliefs, Subject::Belief(area) | Subject::Overlap(area))
-                | (Mark::Tokens, Subject::Token(area)) => Some(*area),
-                _ => None,
-            });
+            let areas = scene.figures().filter_map(|figure| marked_area(mark, &figure.subject));
             areas.map(outline).collect()
         }
     })
 }
 
+/// Returns the area of a figure's subject if `mark` refers to it.
+fn marked_area(mark: &Mark, subject: &Subject) -> Option<Area> {
+    match (mark, subject) {
+        (Mark::Grant(marked_number), Subject::Grant { number, area, .. }) => {
+            (number.index() + 1 == *marked_number).then_some(*area)
+        }
+        (Mark::Beliefs, Subject::Belief(area) | Subject::Overlap(area))
+        | (Mark::Tokens, Subject::Token(area)) => Some(*area),
+        _ => None,
+    }
+}
+
 /// Returns the strip around the main line of a named lane, including the lane's heading.
 pub(super) fn lane_band(scene: &Scene, name: &str, run_info: &RunInfo) -> Option<Area> {
     let orientation = scene.frame.orientation;
-    let (line, half_width) = match scene.extra_lanes.iter().find(|lane| lane.name == name) {
-        Some(lane) => (orientation.across(lane.area.middle()), px(12)),
-        None => (scene.lane(find_process(run_info, name)?)?.line, px(22)),
+    // An extra lane belongs to no process. It exists only as the answer to a question.
+    let across = match scene.extra_lanes.iter().find(|lane| lane.name == name) {
+        Some(lane) => Span::around(orientation.across(lane.area.middle()), EXTRA_BAND_HALF_WIDTH),
+        None => Span::around(scene.lane(find_process(run_info, name)?)?.line, BAND_HALF_WIDTH),
     };
-    let inset = px(5);
-    let along = Span::new(inset, orientation.along(scene.frame.size) - inset);
-    let across = Span::around(line, half_width);
+    let along = Span::new(BAND_INSET, orientation.along(scene.frame.size) - BAND_INSET);
     Some(orientation.area(along, across))
 }
 

@@ -11,6 +11,9 @@ use leaseline::course::gallery::course;
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
+/// The index of a lesson's first step.
+const FIRST_STEP: usize = 0;
+
 #[derive(PartialEq)]
 struct MenuProps {
     /// The open lesson's index in the course.
@@ -46,8 +49,9 @@ fn score(progress: &CourseProgress, lesson: &str) -> Option<Html> {
 }
 
 fn menu(props: &MenuProps) -> Html {
+    // `LESSONS` has the names of the course's entries, in the same order.
     let lessons = LESSONS.iter().zip(course().iter().map(entry_title));
-    let lessons = lessons.enumerate().map(|(index, (name, title))| {
+    let items = lessons.enumerate().map(|(index, (name, title))| {
         let open = LessonCommand::start(name);
         let onclick = click(&props.dispatch, Command::Lesson(open));
         html! {
@@ -77,7 +81,7 @@ fn menu(props: &MenuProps) -> Html {
                         { "Read it all as one chapter" }
                     </a>
                 }
-                <ol>{ for lessons }</ol>
+                <ol>{ for items }</ol>
                 { actions(props) }
             </div>
         </>
@@ -120,9 +124,11 @@ pub(crate) fn lesson_link(app: &App, dispatch: &Callback<Command>) -> Html {
     if name.is_none() && source.document.lesson.is_none() {
         return Html::default();
     }
+
+    // Without a name, `Open` opens the scenario's own lesson.
     let resume_step = app.suspended_lesson().map(OpenLesson::index);
     let open =
-        LessonCommand::Open { name: name.map(str::to_owned), step_index: resume_step.unwrap_or(0) };
+        LessonCommand::Open { name: name.map(str::to_owned), step_index: resume_step.unwrap_or(FIRST_STEP) };
     let label = match resume_step {
         Some(index) => format!("Back to the lesson, step {}", index + 1),
         None => "Open the lesson".to_owned(),

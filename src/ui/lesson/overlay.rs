@@ -14,6 +14,7 @@ const QUESTION_OFFSET: Px = px(34);
 /// The radius of the circle around the question mark.
 const QUESTION_RADIUS: Px = px(14);
 /// The offset of the question mark's baseline from the circle's center: 5.5 px.
+/// `Px` counts tenths of a pixel.
 const QUESTION_BASELINE: Px = Px(55);
 /// The distance in pixels from the question mark's center at which the line to it stops.
 const LINE_GAP: f64 = 18.0;
@@ -62,12 +63,15 @@ impl LessonDrawing {
         let start = orientation.point(start_along, start_across);
         let corner = orientation.point(end_along, start_across);
         let end = orientation.point(end_along, scene.lane(message.to)?.line);
+
+        // Stop the line short of the circle, but never before the corner.
         let tip = end.lerp(corner, LINE_GAP / end.distance(corner).max(LINE_GAP));
         let line =
             format!("M{} {}L{} {}L{} {}", start.x, start.y, corner.x, corner.y, tip.x, tip.y);
 
         let sender = describe::process(&self.untruncated.plan().run_info, message.from);
         let label = format!("{sender}’s {}", describe::request(name.kind));
+        // The label sits just above and to the right of the corner.
         let label_at = corner.shifted(px(8), px(-4));
         Some(html! {
             <g class="open-question" data-testid="open-question">

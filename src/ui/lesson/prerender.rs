@@ -15,25 +15,36 @@ use yew::prelude::*;
 const PHONE_WIDTH: u32 = 390;
 
 /// Renders a new visitor's first page. The style sheet selects the wide or the narrow timeline.
+///
+/// # Panics
+///
+/// Panics if the first lesson does not open, so that the build fails instead of publishing a blank
+/// page.
 pub fn first_step() -> Html {
-    let app = App::from_page_load(&Route::default(), None, None);
+    // A new visitor has no saved drafts, and so starts at the first lesson.
+    let entry_draft = None;
+    let latest_draft = None;
+    let app = App::from_page_load(&Route::default(), entry_draft, latest_draft);
+    let lesson = app.lesson().expect("a first visit should open the first lesson");
+
     let dispatch = Callback::noop();
-    let Some(lesson) = app.lesson() else { return Html::default() };
     let timelines = html! {
         <>
             <div class="ll-wide">{ drawing(&app, lesson, LessonDrawing::WIDTH, "first-wide") }</div>
             <div class="ll-narrow">{ drawing(&app, lesson, PHONE_WIDTH, "first-narrow") }</div>
         </>
     };
-    lesson_page(&app, lesson, lesson_figure(&app, lesson, timelines, &dispatch), &dispatch)
+    let figure = lesson_figure(&app, lesson, timelines, &dispatch);
+    lesson_page(&app, lesson, figure, &dispatch)
 }
 
+/// Renders the step's timeline with the knobs that it will have once the app has loaded.
 fn drawing(app: &App, lesson: &OpenLesson, width: u32, id: &'static str) -> Html {
     let drawing = LessonDrawing::new(lesson, app.shown());
     let sliders = &sliders(&drawing.controls, app.shown());
     let options = SceneOptions { sliders, emphasis: Emphasis::Inviting, ..SceneOptions::default() };
-    let scene =
-        Rc::new(drawing.lay_out(app.shown().run(), Instant::MAX, &Layout::full(width), options));
+    let layout = Layout::full(width);
+    let scene = Rc::new(drawing.lay_out(app.shown().run(), Instant::MAX, &layout, options));
     let props =
         TimelineProps { editable: true, knobs_only: true, ..TimelineProps::picture(scene, id) };
     html! { <div class="stage">{ part(props, timeline) }</div> }

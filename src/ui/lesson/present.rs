@@ -15,6 +15,7 @@ use yew::prelude::*;
 /// clickers send. Escape ends the presentation.
 #[hook]
 pub(crate) fn use_clicker(app: &App, dispatch: &Callback<Command>) {
+    // `None` unless a presentation is running.
     let panels = Some(app.panels.layout.clone()).filter(|panels| panels.presenting);
     let is_lesson = app.lesson().is_some();
     use_effect_with(panels.is_some(), |&presenting| {
@@ -79,9 +80,12 @@ fn fullscreen_exit_listener(document: &Document, on_exit: Callback<()>) -> Event
     })
 }
 
+/// Returns the command that moves through a lesson's steps, or else through the story's events.
 fn navigation(direction: Direction, is_lesson: bool) -> Command {
+    if !is_lesson {
+        return Command::GoToBeat(direction);
+    }
     match direction {
-        _ if !is_lesson => Command::GoToBeat(direction),
         Direction::Forward => Command::Lesson(LessonCommand::Advance),
         Direction::Back => Command::Lesson(LessonCommand::Back),
     }
@@ -96,6 +100,7 @@ fn clicker_direction(event: &KeyboardEvent) -> Option<Direction> {
         _ if web::has_shortcut_modifier(event) => None,
         "PageDown" => Some(Direction::Forward),
         "PageUp" => Some(Direction::Back),
+        // A field needs the remaining keys for itself.
         _ if target_matches("input:not([type=checkbox]),select,textarea") => None,
         "ArrowRight" => Some(Direction::Forward),
         "ArrowLeft" => Some(Direction::Back),

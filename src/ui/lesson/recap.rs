@@ -54,7 +54,10 @@ fn card(CardProps { number, rule, dispatch }: &CardProps) -> Html {
     }
 }
 
-/// Draws the lesson's current step with its answers applied, unless they do not apply or run.
+/// Draws the lesson's current step as it looks once its tasks are solved.
+///
+/// Returns `None` if an answer does not apply or run. The picture is only decoration, and
+/// `leaseline check` is the place that reports a broken lesson.
 fn thumbnail(lesson: &OpenLesson, id: String) -> Option<Html> {
     let mut scenario = Scenario::clone(&lesson.progress.attempt);
     for task in lesson.step().tasks() {

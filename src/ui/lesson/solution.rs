@@ -32,8 +32,10 @@ struct CopyResult {
 /// only for a solved task, and on the full page only for the last task of a lesson.
 pub(super) fn solution_button(app: &App, lesson: &OpenLesson) -> Html {
     let is_exercise = lesson.is_exercise();
-    let is_last = lesson.steps()[lesson.index() + 1..].iter().all(|step| step.task_count() == 0);
-    let is_offered = is_exercise || (lesson.is_solved() && (is_last || app.settings.is_embedded()));
+    let later_steps = &lesson.steps()[lesson.index() + 1..];
+    let is_last_task = later_steps.iter().all(|step| step.task_count() == 0);
+    let is_offered =
+        is_exercise || (lesson.is_solved() && (is_last_task || app.settings.is_embedded()));
     if !is_offered || app.panels.layout.presenting {
         return Html::default();
     }
@@ -41,10 +43,13 @@ pub(super) fn solution_button(app: &App, lesson: &OpenLesson) -> Html {
     let solution = Rc::new(lesson.solution());
     let is_solved = !lesson.needs_solution();
     let has_failed = matches!(lesson.progress.status, TaskStatus::Failed(_));
+    let is_primary = is_exercise && is_last_task && is_solved && !has_failed;
+    // A solution has a list of attempts for each step of the lesson.
+    let has_attempts = solution.iter().any(|attempts| !attempts.is_empty());
     html! {
-        if solution.iter().any(|attempts| !attempts.is_empty()) {
+        if has_attempts {
             <CopySolution {solution} task_count={lesson.source.document.task_count()} {is_solved}
-                is_primary={is_exercise && is_last && is_solved && !has_failed} />
+                {is_primary} />
         }
     }
 }

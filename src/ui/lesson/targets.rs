@@ -1,4 +1,10 @@
 //! Answers that are places in the drawing: instants to pick, and lanes to drop a shield on.
+//!
+//! An instant is drawn as a *pin*: a needle across the lanes, with a head to click. The heads of
+//! pins that are close together move apart, and a slanted neck joins each to its needle.
+//!
+//! A question about lanes offers a *shield*, which the student drags onto a lane. The shield
+//! follows the pointer through direct DOM changes, and only its drop becomes a command.
 
 use crate::app::{Command, OpenLesson, TaskCommand, plain_text};
 use crate::ui::lesson::marks::lane_band;
@@ -80,12 +86,14 @@ impl AnswerTarget {
         dispatch: &Callback<Command>,
     ) -> Option<Html> {
         let frame = &scene.frame;
-        // The index breaks ties between pins at the same instant.
-        let mut pins: Vec<_> =
-            all.iter().filter_map(|pin| Some((pin.answer.at?, pin.index))).collect();
-        pins.sort_compact();
-        let positions: Vec<_> = pins.iter().map(|(at, _)| frame.along(*at)).collect();
-        let rank = pins.iter().position(|(_, index)| *index == self.index)?;
+
+        // Find this pin's place among all pins. The sort is stable, so pins at the same instant
+        // stay in the order of their answers.
+        let mut pins: Vec<&Self> = all.iter().filter(|pin| pin.answer.at.is_some()).collect();
+        pins.sort_compact_by_key(|pin| pin.answer.at);
+        let instants = pins.iter().filter_map(|pin| pin.answer.at);
+        let positions: Vec<_> = instants.map(|at| frame.along(at)).collect();
+        let rank = pins.iter().position(|pin| pin.index == self.index)?;
 
         // The needle crosses the lanes, and its neck bends toward the head.
         let lanes = frame.lanes;
@@ -148,15 +156,28 @@ fn keep_from_timeline(event: PointerEvent) {
 
 /// Returns the position of a pin's head, given the sorted positions of all pins. Heads that are too
 /// close move apart: each lies midway between where its earlier and later neighbors would push it.
+///
+/// For example, with a spacing of 20, take pins at 100 and 106. The first would push the second to
+/// 120, and the second would push the first to 86. Their heads end up at 93 and 113.
 fn head_position(pins: &[Px], index: usize) -> Px {
-    let forward = pins[..=index].iter().copied().reduce(|head, pin| pin.max(head + PIN_SPACING));
-    let back = pins[index..].iter().copied().rev().reduce(|head, pin| pin.min(head - PIN_SPACING));
-    forward.zip(back).map_or(pins[index], |(forward, back)| Px(forward.0.midpoint(back.0)))
+    let mut pushed_later = pins[0];
+    for &pin in &pins[1..=index] {
+        pushed_later = pin.max(pushed_later + PIN_SPACING);
+    }
+
+    let last = pins.len() - 1;
+    let mut pushed_earlier = pins[last];
+    for &pin in pins[index..last].iter().rev() {
+        pushed_earlier = pin.min(pushed_earlier - PIN_SPACING);
+    }
+
+    Px(pushed_later.0.midpoint(pushed_earlier.0))
 }
 
 /// Properties of [`Shield`].
 #[derive(PartialEq, Properties)]
 pub(super) struct ShieldProps {
+    /// The text beside the shield while it is above the drawing.
     #[prop_or_default]
     pub(super) label: String,
     /// The place in the drawing where the shield has been dropped. `None` is above the drawing.
@@ -170,7 +191,7 @@ pub(super) struct ShieldProps {
 pub(super) fn Shield(props: &ShieldProps) -> Html {
     let node = use_node_ref();
     let drag = use_mut_ref(ShieldDrag::default);
-    let on = |action: ShieldAction| {
+    let handler = |action: ShieldAction| {
         let node = node.clone();
         let drag = drag.clone();
         let dispatch = props.dispatch.clone();
@@ -182,10 +203,10 @@ pub(super) fn Shield(props: &ShieldProps) -> Html {
             }
         })
     };
-    let onpointerdown = on(ShieldAction::Grab);
-    let onpointermove = on(ShieldAction::Move);
-    let onpointerup = on(ShieldAction::Drop);
-    let onpointercancel = on(ShieldAction::Cancel);
+    let onpointerdown = handler(ShieldAction::Grab);
+    let onpointermove = handler(ShieldAction::Move);
+    let onpointerup = handler(ShieldAction::Drop);
+    let onpointercancel = handler(ShieldAction::Cancel);
 
     if let Some(slot) = props.slot {
         // The click that ends a drag would choose the lane that the shield has just left.
@@ -221,7 +242,7 @@ enum ShieldAction {
 /// A drag of the shield.
 #[derive(Default)]
 struct ShieldDrag {
-    /// The pointer's position when it was pressed.
+    /// The pointer's position when it was pressed, or `None` if the shield is not held.
     origin: Option<ScreenPoint>,
     /// The lane under the pointer.
     lane: Option<Element>,
@@ -238,9 +259,12 @@ impl ShieldDrag {
         match action {
             ShieldAction::Grab => self.grab(shield, event),
             ShieldAction::Move => self.follow_pointer(shield, ScreenPoint::of(event)),
-            ShieldAction::Cancel => drop(self.release(shield)),
+            ShieldAction::Cancel => {
+                self.release(shield);
+            }
             ShieldAction::Drop => {
                 let lane = self.release(shield)?;
+                // `drop_lane` stores the answer's index in this attribute.
                 return lane.get_attribute("data-answer")?.parse().ok();
             }
         }

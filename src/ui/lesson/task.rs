@@ -1,4 +1,7 @@
 //! The panel below a step's text: answers, input fields, feedback and buttons.
+//!
+//! A step has a question, or tasks that are solved one after another. Some tasks end with an
+//! *attack*, which tests the student's design against pauses, delays and crashes.
 
 use crate::app::control::has_handle;
 use crate::app::describe::typeset;
@@ -18,6 +21,7 @@ use yew::prelude::*;
 
 /// The response to the student's latest action.
 struct Feedback {
+    /// The CSS class that colors the feedback.
     class: &'static str,
     /// The bold words before the text.
     prefix: &'static str,
@@ -52,6 +56,7 @@ impl Feedback {
                 Self { class: "is-busy", prefix: "", text }
             }
             TaskStatus::Solved => Self::solved(lesson),
+            // A task without controls consists only of its attack, so it needs no prompt.
             TaskStatus::ReadyToAttack if !lesson.controls().is_empty() => {
                 Self::neutral(vec![plain_paragraph("Now attack it.")])
             }
@@ -66,6 +71,7 @@ impl Feedback {
         })
     }
 
+    /// Returns the feedback for a solved step, which ends with the step's `done` text.
     fn solved(lesson: &OpenLesson) -> Self {
         let done = &lesson.step().done;
         let lost_to_attack =
@@ -176,59 +182,108 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
 fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
     let task = lesson.task();
     let progress = &lesson.progress;
-    let needs_solution = lesson.needs_solution();
-    let is_last = lesson.index() + 1 == lesson.steps().len();
-    let is_embedded = app.settings.is_embedded();
-
-    let mut buttons = Vec::new();
-    let mut add = |testid: &'static str, class: &'static str, label: &'static str, command| {
-        buttons.push(html! {
-            <button key={label} type="button" {class} data-testid={testid}
-                onclick={press(label, dispatch, command)}>
-                { label }
-                if class == "next" { <span aria-hidden="true">{ " →" }</span> }
-            </button>
-        });
-    };
+    let mut row = ButtonRow { buttons: Vec::new(), dispatch };
+    let next = Command::Lesson(LessonCommand::Next);
 
     if task.is_some_and(Task::has_attack) && !lesson.is_solved() {
         let is_ready = matches!(progress.status, TaskStatus::ReadyToAttack | TaskStatus::Searching);
-        let class = if is_ready { "attack is-ready" } else { "attack" };
-        add("attack", class, "Attack", Command::Task(TaskCommand::Attack));
+        let style = ButtonStyle::Attack { is_ready };
+        row.add("attack", style, "Attack", Command::Task(TaskCommand::Attack));
     }
 
-    // An embedded lesson does not link to the next one, and an exercise ends with handing it in.
-    let has_next = !is_last || (!lesson.is_exercise() && !is_embedded && app.settings.playground);
-    if has_next && !needs_solution {
-        let label = match lesson.gallery_index() {
-            _ if !is_last => "Next",
-            Some(index) if index + 1 < LESSONS.len() => "Next lesson",
-            _ => "Open the playground",
-        };
-        add("lesson-next", "next", label, Command::Lesson(LessonCommand::Next));
+    // While the step is unsolved, Next turns into a quiet Skip further along the row.
+    let can_go_on = can_go_on(app, lesson);
+    if can_go_on && !lesson.needs_solution() {
+        row.add("lesson-next", ButtonStyle::Next, next_label(lesson), next.clone());
     }
 
-    let quiet = "quiet-button";
     let has_hint = task.is_some_and(|task| task.hint.is_some());
     if lesson.offers_help() && has_hint && !progress.shows_hint {
-        add("show-hint", quiet, "Hint", Command::Task(TaskCommand::Hint));
+        row.add("show-hint", ButtonStyle::Quiet, "Hint", Command::Task(TaskCommand::Hint));
     }
     if lesson.offers_help() && lesson.has_solution() {
-        add("show-me", quiet, "Show me", Command::Task(TaskCommand::ShowMe));
+        row.add("show-me", ButtonStyle::Quiet, "Show me", Command::Task(TaskCommand::ShowMe));
     }
 
-    let has_back =
-        if is_embedded { lesson.can_go_back_when_embedded() } else { lesson.index() > 0 };
-    if has_back {
-        add("lesson-back", quiet, "Back", Command::Lesson(LessonCommand::Back));
+    if can_go_back(app, lesson) {
+        row.add("lesson-back", ButtonStyle::Quiet, "Back", Command::Lesson(LessonCommand::Back));
     }
-    if has_next && needs_solution {
-        add("lesson-next", quiet, "Skip", Command::Lesson(LessonCommand::Next));
+    if can_go_on && lesson.needs_solution() {
+        row.add("lesson-next", ButtonStyle::Quiet, "Skip", next);
     }
+
+    // A demo is a run that the lesson shows in place of the student's own.
     if lesson.demo.is_some() && lesson.animation.is_none() {
-        add("my-run", quiet, "Show my run", Command::Task(TaskCommand::ShowAttempt));
+        let show_attempt = Command::Task(TaskCommand::ShowAttempt);
+        row.add("my-run", ButtonStyle::Quiet, "Show my run", show_attempt);
     }
-    html! { <div class="lesson-buttons"><>{ for buttons }</>{ solution_button(app, lesson) }</div> }
+    html! {
+        <div class="lesson-buttons"><>{ for row.buttons }</>{ solution_button(app, lesson) }</div>
+    }
+}
+
+fn is_last_step(lesson: &OpenLesson) -> bool {
+    lesson.index() + 1 == lesson.steps().len()
+}
+
+/// Returns whether anything follows the current step: a step, a lesson or the playground.
+fn can_go_on(app: &App, lesson: &OpenLesson) -> bool {
+    // An embedded lesson does not link to the next one, and an exercise ends with handing it in.
+    let can_leave = app.settings.playground && !app.settings.is_embedded() && !lesson.is_exercise();
+    !is_last_step(lesson) || can_leave
+}
+
+fn can_go_back(app: &App, lesson: &OpenLesson) -> bool {
+    if app.settings.is_embedded() { lesson.can_go_back_when_embedded() } else { lesson.index() > 0 }
+}
+
+fn next_label(lesson: &OpenLesson) -> &'static str {
+    if !is_last_step(lesson) {
+        return "Next";
+    }
+    let has_next_lesson = lesson.gallery_index().is_some_and(|index| index + 1 < LESSONS.len());
+    if has_next_lesson { "Next lesson" } else { "Open the playground" }
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum ButtonStyle {
+    /// The Attack button, which stands out once the attempt meets the task's other goals.
+    Attack {
+        is_ready: bool,
+    },
+    /// The main button, which has an arrow.
+    Next,
+    Quiet,
+}
+
+/// The buttons of the task panel, while they are being collected.
+struct ButtonRow<'a> {
+    buttons: Vec<Html>,
+    dispatch: &'a Callback<Command>,
+}
+
+impl ButtonRow<'_> {
+    fn add(
+        &mut self,
+        testid: &'static str,
+        style: ButtonStyle,
+        label: &'static str,
+        command: Command,
+    ) {
+        let class = match style {
+            ButtonStyle::Attack { is_ready: true } => "attack is-ready",
+            ButtonStyle::Attack { is_ready: false } => "attack",
+            ButtonStyle::Next => "next",
+            ButtonStyle::Quiet => "quiet-button",
+        };
+        self.buttons.push(html! {
+            <button key={label} type="button" {class} data-testid={testid}
+                onclick={press(label, self.dispatch, command)}>
+                { label }
+                if style == ButtonStyle::Next { <span aria-hidden="true">{ " →" }</span> }
+            </button>
+        });
+    }
 }
 
 /// Renders the input for a value that the task lets the student change.

@@ -1,4 +1,6 @@
 //! A step's text, whose words can highlight shapes in the drawing.
+//!
+//! Such a word is a *mark*. Hovering over it or focusing it highlights its shape.
 
 use crate::app::describe::typeset;
 use crate::app::{Command, LessonCommand, OpenLesson, marks_in};
@@ -38,7 +40,6 @@ impl<'a> MarkupRenderer<'a> {
             }
             Span::Mark(phrase, mark) => {
                 self.mark_count += 1;
-
                 html! {
                     <span class="points" tabindex="0"
                         data-testid={format!("mark-{}", self.mark_count)}
@@ -63,8 +64,8 @@ pub(super) fn highlight_handler<E: 'static>(
     dispatch.reform(move |_| command.clone())
 }
 
-/// Renders a step's text. An instruction that ends a paragraph becomes a paragraph of its own.
-/// A recap comes before the last instruction.
+/// Renders a step's text. Bold text that ends a paragraph is an instruction, and becomes a
+/// paragraph of its own. A recap comes before the last instruction.
 pub(super) fn step_text(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
     let step = lesson.step();
     let mut markup = MarkupRenderer::following(&[], dispatch);

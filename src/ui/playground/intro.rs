@@ -5,11 +5,12 @@ use crate::app::describe::typeset;
 use crate::app::{App, Command, Place, Version};
 use crate::ui::explanation::headline;
 use crate::ui::lesson::lesson_link;
-use crate::ui::navigation::{HeaderProps, follow};
+use crate::ui::navigation::follow;
 use crate::ui::report::answer_icon;
 use crate::ui::shell::{ExplorerResults, PageContext};
 use crate::ui::widgets::{Choice, caption, click, compact_menu};
 use leaseline::{Answer, Verdict};
+use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
@@ -20,14 +21,14 @@ const EDITED: &str = " edited";
 
 /// Renders everything above the timeline. Its height is fixed, so that the timeline never moves.
 pub(super) fn intro(app: &App, context: &PageContext) -> Html {
-    let props = HeaderProps {
-        actions: Html::default(),
+    let props = TitleRowProps {
         app: context.settled.clone(),
         phone: context.phone,
         dispatch: context.dispatch.clone(),
     };
     let run = app.shown().run();
-    // All captions have one size, so that the text does not jump from one to the next.
+    // During playback, captions replace the headline. They all have one size, so that the text does
+    // not jump from one to the next.
     let size = match app.now() {
         Some(_) => Some("is-long"),
         None => size_class(run.report.headline.to_string().chars().count()),
@@ -55,7 +56,15 @@ const fn size_class(length: usize) -> Option<&'static str> {
     }
 }
 
-fn title_row(HeaderProps { app, phone, dispatch, .. }: &HeaderProps) -> Html {
+#[derive(PartialEq)]
+struct TitleRowProps {
+    app: Shared<App>,
+    /// Whether to use the phone layout, which moves some controls into the header's menu.
+    phone: bool,
+    dispatch: Callback<Command>,
+}
+
+fn title_row(TitleRowProps { app, phone, dispatch }: &TitleRowProps) -> Html {
     let title = match app.scenario().title.as_str() {
         "" => "Untitled scenario",
         title => title,
@@ -101,24 +110,29 @@ fn variant_menu(version: &Version, dispatch: &Callback<Command>) -> Html {
 
 /// Returns the best answer so far. A run that does harm settles it without a search.
 fn current_answer(app: &App, explorer: &ExplorerResults) -> Option<Answer> {
-    let is_harmful = app.shown().run().report.verdict == Verdict::Violated;
-    let searched = explorer.design.as_ref().and_then(|state| state.answer);
-    searched
-        .or(is_harmful.then_some(Answer::Unsafe))
-        .or(explorer.retry.as_ref().map(|_| Answer::NotKnown))
+    if let Some(answer) = explorer.design.as_ref().and_then(|state| state.answer) {
+        return Some(answer);
+    }
+    if app.shown().run().report.verdict == Verdict::Violated {
+        return Some(Answer::Unsafe);
+    }
+    let has_search_failed = explorer.retry.is_some();
+    has_search_failed.then_some(Answer::NotKnown)
 }
 
 /// Renders the answer about the design as a link to the report.
 fn answer_chip(app: &App, context: &PageContext) -> Html {
-    // A worst case has no data, and its trivial Protected would read as an answer about the design.
+    // The schedule behind an availability figure has no reads or writes. Its trivial Protected
+    // would read as an answer about the design.
     if app.is_bare_worst_case() || app.now().is_some() {
         return Html::default();
     }
+
     let answer = current_answer(&context.settled, &context.explorer);
     // Without data, a green Protected would seem to approve of two holders at once.
     let has_no_data = answer == Some(Answer::Protected) && !app.has_accesses();
-    let shown = answer.filter(|_| !has_no_data);
-    let qualifier = match shown {
+    let displayed = answer.filter(|_| !has_no_data);
+    let qualifier = match displayed {
         None if has_no_data => "No reads or writes to protect",
         Some(Answer::Protected) => " by design",
         Some(Answer::Lucky) => ", not protected",
@@ -132,13 +146,16 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
 
     let keyword = answer.map_or("", Answer::keyword);
     let is_outdated = app.document.is_previewing();
-    let class =
-        classes!("answer-chip", shown.map(Answer::keyword), is_outdated.then_some("is-outdated"));
+    let class = classes!(
+        "answer-chip",
+        displayed.map(Answer::keyword),
+        is_outdated.then_some("is-outdated")
+    );
     html! {
         <a {class} href="?page=check" data-testid="answer" data-answer={keyword}
             onclick={follow(&context.dispatch, Command::GoTo(Place::Check))}>
-            { answer_icon(shown, 16) }
-            <span><b>{ shown.map(Answer::title) }</b>{ qualifier }</span>
+            { answer_icon(displayed, 16) }
+            <span><b>{ displayed.map(Answer::title) }</b>{ qualifier }</span>
             <span aria-hidden="true">{ "→" }</span>
         </a>
     }

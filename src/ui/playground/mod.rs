@@ -1,7 +1,7 @@
 //! The playground: one run, edited on its timeline.
 //!
 //! Only the headline, the drawing and the list of writes follow a drag. Everything else renders
-//! from the state before the drag, and catches up when it ends.
+//! from `settled`, the state before the drag, and catches up when it ends.
 
 mod compare;
 mod inspector;
@@ -80,11 +80,15 @@ pub(super) fn playground(app: &Shared<App>, context: &PageContext) -> Html {
 pub(super) fn editor(app: &App, context: &PageContext) -> Html {
     let PageContext { settled, dispatch, .. } = context;
     let viewport = &app.viewport;
+
+    // The search may have found the duration at which a pause becomes harmful. That result is about
+    // the committed scenario, so it is hidden during a preview.
     let design = context.explorer.design.as_ref().filter(|_| !app.document.is_previewing());
     let limit = design.and_then(|design| {
         let (pause, duration) = pause_limit(design, app.scenario())?;
         Some(HarmLimit { pause: Selection::Pause(pause).item()?, duration })
     });
+
     let help = app.panels.layout.update(|panels| panels.help = true);
     html! {
         <div class="editor">
@@ -118,6 +122,7 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
 /// Renders the account and the source of a scenario that reproduces a real incident.
 fn incident(app: &App) -> Html {
     let Some(source) = &app.scenario().source else { return Html::default() };
+    // A scenario can come from anyone, so do not link to other schemes, such as `javascript:`.
     let url = source.url.clone().filter(|url| url.starts_with("http"));
     html! {
         <p class="incident" data-testid="incident">

@@ -4,7 +4,7 @@ use super::inspector::{inspector, title};
 use crate::app::{App, Command, Selection};
 use crate::ui::screen::ScreenPoint;
 use crate::ui::shell::{matches_media, use_window_event};
-use crate::ui::widgets::{Icon, click, icon_button};
+use crate::ui::widgets::{click, close_button};
 use crate::web;
 use leaseline_draw::Shared;
 use wasm_bindgen::JsCast as _;
@@ -33,7 +33,9 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
     let selection = app.selection().filter(|_| app.settings.edit);
     let node = use_node_ref();
     use_dismissal(&node, dispatch);
-    // The popover stays put while its own fields move the item.
+
+    // Place the popover for a new selection, after a drag and for another view. It stays put while
+    // its own fields move the item.
     let popover = node.clone();
     use_effect_with((selection, *is_hidden, app.settings.view), move |(selection, ..)| {
         if let Some(popover) = popover.cast()
@@ -58,7 +60,7 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
             data-testid="selected">
             <div class="card-head">
                 <h2 id="popover-title">{ title(app.shown(), selection) }</h2>
-                { icon_button("close-popover", "Close", None, Icon::CLOSE, onclose) }
+                { close_button("close-popover", onclose) }
             </div>
             { inspector(app, selection, dispatch) }
         </div>
@@ -79,6 +81,7 @@ fn use_dismissal(node: &NodeRef, dispatch: &Callback<Command>) {
 
     let close_on_press = close.clone();
     use_window_event("pointerdown", move |event: &PointerEvent| {
+        // A target that has already left the page may have been inside the popover.
         let target = event.target_dyn_into::<Element>();
         let is_outside =
             |target: Element| target.is_connected() && !web::is_inside(&target, ".popover, .stage");
@@ -156,6 +159,7 @@ fn place(popover: &HtmlElement, selection: Selection) {
     let left = preferred.x.min(editor.right() - size.width() - GAP).max(editor.left() + GAP);
     let top = preferred.y.min(window_height - size.height() - GAP).max(GAP);
 
+    // The style sheet positions the popover relative to the editor.
     web::set_style(popover, "--left", &format!("{}px", (left - editor.left()) as i32));
     web::set_style(popover, "--top", &format!("{}px", (top - editor.top()) as i32));
 }
@@ -165,22 +169,24 @@ fn place(popover: &HtmlElement, selection: Selection) {
 fn preferred_corner(
     selection: Selection,
     item: &DomRect,
-    size: &DomRect,
+    popover: &DomRect,
     editor: &DomRect,
 ) -> ScreenPoint {
-    let left_of_item = item.left() - size.width() - GAP;
+    let left_of_item = item.left() - popover.width() - GAP;
     let right_of_item = item.right() + GAP;
     match selection {
+        // Beside a message: on its left if there is room.
         Selection::Message(_) => ScreenPoint {
             x: if left_of_item > editor.left() { left_of_item } else { right_of_item },
-            y: item.top() - size.height() / 2.0,
+            y: item.top() - popover.height() / 2.0,
         },
+        // The item is the heading of a lane, at the left edge.
         Selection::Process(_) | Selection::Service | Selection::Resource(_) => {
             ScreenPoint { x: right_of_item, y: item.top() - GAP }
         }
-        // Everything else gets the popover below it.
+        // Everything else gets the popover below it, ending a little before the item does.
         _ => ScreenPoint {
-            x: item.left().min(item.right() - size.width() - 3.0 * GAP),
+            x: item.left().min(item.right() - popover.width() - 3.0 * GAP),
             y: item.bottom() + GAP / 2.0,
         },
     }

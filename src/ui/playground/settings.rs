@@ -4,7 +4,7 @@ use super::AppProps;
 use crate::app::{App, Command, Path};
 use crate::ui::dialogs::{TextEditorProps, text_editor};
 use crate::ui::setup::{SetupProps, setup};
-use crate::ui::widgets::{Icon, icon_button};
+use crate::ui::widgets::close_button;
 use crate::web;
 use leaseline_draw::part::part;
 use yew::prelude::*;
@@ -19,6 +19,7 @@ pub(super) fn is_open(app: &App) -> bool {
 pub(super) fn AllSettings(AppProps { app, dispatch }: &AppProps) -> Html {
     let opened = app.panels.layout.settings.clone();
     use_effect_with(opened.clone(), |opened| {
+        // The form names each section after its path, in its test id.
         let section = opened
             .as_ref()
             .and_then(|path| web::find(&format!("[data-testid='fold-{path}'] > summary")));
@@ -31,7 +32,6 @@ pub(super) fn AllSettings(AppProps { app, dispatch }: &AppProps) -> Html {
     // Leaves the text editor, and shows the form at a path or closes the sheet.
     let show_form = {
         let panels = app.panels.layout.clone();
-
         let dispatch = dispatch.clone();
         Callback::from(move |path: Option<Path>| {
             if is_text {
@@ -72,7 +72,7 @@ pub(super) fn AllSettings(AppProps { app, dispatch }: &AppProps) -> Html {
                         { "Text" }
                     </button>
                 </div>
-                { icon_button("close-settings", "Close", None, Icon::CLOSE, onclose) }
+                { close_button("close-settings", onclose) }
             </div>
             { content }
         </aside>

@@ -41,7 +41,9 @@ fn summary(app: &App) -> Option<&str> {
     let summary = &app.scenario().summary;
     let version = app.document.version();
     let is_changed = version.edited || version.variant.is_some();
-    let is_outdated = is_changed && version.source.document.scenario.summary == *summary;
+    // A summary that was rewritten along with the change is still accurate.
+    let is_original_text = version.source.document.scenario.summary == *summary;
+    let is_outdated = is_changed && is_original_text;
     Some(summary.as_str()).filter(|text| !text.is_empty() && !is_outdated)
 }
 
@@ -49,7 +51,8 @@ fn summary(app: &App) -> Option<&str> {
 fn why(AppProps { app, dispatch }: &AppProps) -> Html {
     let run = app.shown().run();
     let playhead = app.viewport.visible_playhead();
-    let reached_count = run.report.chain.iter().filter(|link| Some(link.at) <= playhead).count();
+    let is_reached = |at| playhead.is_some_and(|playhead| at <= playhead);
+    let reached_count = run.report.chain.iter().filter(|link| is_reached(link.at)).count();
     let chain = CausalChainProps {
         shown: app.shown().clone(),
         current: reached_count.checked_sub(1),
@@ -71,7 +74,7 @@ fn why(AppProps { app, dispatch }: &AppProps) -> Html {
 /// Renders the event at the playhead and the detail tabs.
 fn details(props: &AppProps) -> Html {
     let AppProps { app, dispatch } = props;
-    // A group has no lock service, so it has no Code or State tab.
+    // A Raft group has no lock service, so it has no Code or State tab.
     let is_group = app.scenario().group.is_some();
     let is_available =
         |detail: &Detail| !is_group || matches!(detail, Detail::Events | Detail::Findings);

@@ -5,7 +5,7 @@ use super::inspector::{group, service};
 use crate::app::describe::typeset;
 use crate::app::edit::fencing::{Refusal, is_fenced};
 use crate::app::{App, Command, Edit, FieldError};
-use crate::ui::widgets::{Icon, click, fencing_switch, icon_button, view_switch};
+use crate::ui::widgets::{click, close_button, fencing_switch, view_switch};
 use yew::prelude::*;
 
 pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
@@ -71,7 +71,7 @@ fn explanation(refusal: &Refusal, dispatch: &Callback<Command>) -> Html {
     html! {
         <span class="card bubble" role="alert" data-testid="no-fencing">
             <span>{ typeset(&refusal.reason) }</span>
-            { icon_button("close-no-fencing", "Close", None, Icon::CLOSE, onclose) }
+            { close_button("close-no-fencing", onclose) }
             { alternative }
         </span>
     }

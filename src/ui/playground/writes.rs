@@ -26,6 +26,7 @@ struct EntryProps {
 pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
     let run = app.shown().run();
     let mut entries = write_entries(run);
+    // During playback, list only the writes that have happened.
     if app.now().is_some() {
         entries.retain(|entry| entry.at <= app.viewport.playhead);
     }
@@ -33,6 +34,7 @@ pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
     let count = entries.len();
     let is_long = count > MAX_UNFOLDED;
     let is_unfolded = app.panels.layout.all_writes;
+    // In a folded list, the button that unfolds it takes the place of one write.
     let max_listed = if is_long && !is_unfolded { MAX_UNFOLDED - 1 } else { MAX_LISTED };
     if count > max_listed {
         // Keep the most important writes, and then restore the chronological order.

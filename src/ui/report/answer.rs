@@ -1,4 +1,8 @@
 //! The two answers, and the counterexample or the assumptions behind the first.
+//!
+//! The answers are to "Is the data safe?" and "Does work continue?". A design that can do harm gets
+//! a picture of a run that does. A protected one gets the list of assumptions that its protection
+//! rests on.
 
 use crate::app::{App, Command, Run, describe};
 use crate::ui::RELOAD_ADVICE;
@@ -19,10 +23,11 @@ use yew::prelude::*;
 
 /// Renders a card for each of the two answers. `retry` is present if the worker has failed.
 pub(super) fn cards(reports: &Reports, retry: Option<&Callback<()>>, can_edit: bool) -> Html {
-    let latest = reports.latest.as_ref().filter(|_| retry.is_none());
+    let has_failed = retry.is_some();
+    let latest = reports.latest.as_ref().filter(|_| !has_failed);
     let cards = match latest {
         Some(shown) => shown.report.cards(),
-        None if retry.is_some() => {
+        None if has_failed => {
             let sentence = format!("The simulation failed to load or crashed. {RELOAD_ADVICE}");
             placeholders("Not known", &sentence)
         }
@@ -31,52 +36,83 @@ pub(super) fn cards(reports: &Reports, retry: Option<&Callback<()>>, can_edit: b
     let is_outdated = latest.is_some_and(|shown| shown.is_outdated);
     let safety_rating = match latest {
         Some(shown) => Some(shown.report.safety.rating),
-        None => retry.map(|_| Rating::NotKnown),
+        None => has_failed.then_some(Rating::NotKnown),
     };
 
     let render = |card: &Card| {
-        // Only the card about safety has a rating and the button that retries.
-        let is_safety = card.question == Question::Safety;
-        let rating = safety_rating.filter(|_| is_safety);
-        let retry = retry.filter(|_| is_safety);
-        let links_to_needs = can_edit && !is_safety && latest.is_some();
-
-        let is_good = rating == Some(Rating::Protected);
-        let class = classes!(
-            "card",
-            "summary-card",
-            card.is_bad.then_some("is-bad"),
-            is_good.then_some("is-good")
-        );
-        let testid = if is_safety { "answer" } else { "work-answer" };
-        let keyword = rating.filter(|_| !is_outdated).map_or("", Rating::keyword);
-        let icon = rating.map(|rating| rating_icon(rating, 22)).unwrap_or_default();
-        html! {
-            <section {class} data-testid={testid} data-answer={is_safety.then_some(keyword)}>
-                <p class="question">
-                    { card.question.text() }
-                    if links_to_needs {
-                        <button type="button" class="link" data-testid="to-needs"
-                            disabled={reports.complete.is_none()} onclick={|_| focus_first_need()}>
-                            { "I need…" }
-                        </button>
-                    }
-                </p>
-                <h2>{ icon }{ describe::typeset(&card.title) }</h2>
-                <p>{ with_code(&card.sentence) }</p>
-                if let Some(retry) = retry {
-                    <button type="button" class="button" data-testid="search-again"
-                        onclick={retry.reform(|_| ())}>
-                        { "Try again" }
-                    </button>
-                }
-            </section>
-        }
+        let extras = if card.question == Question::Safety {
+            // The attribute stays empty until the rating describes the current design.
+            let keyword = safety_rating.filter(|_| !is_outdated).map_or("", Rating::keyword);
+            CardExtras {
+                testid: "answer",
+                rating: safety_rating,
+                answer_attribute: Some(keyword),
+                retry,
+                ..CardExtras::default()
+            }
+        } else {
+            CardExtras {
+                testid: "work-answer",
+                needs_link: (can_edit && latest.is_some()).then(|| needs_link(reports)),
+                ..CardExtras::default()
+            }
+        };
+        summary_card(card, extras)
     };
     html! {
         <div class={classes!("summaries", is_outdated.then_some("is-outdated"))}>
             { for cards.iter().map(render) }
         </div>
+    }
+}
+
+/// The parts in which the card about safety differs from the card about availability.
+#[derive(Default)]
+struct CardExtras<'a> {
+    testid: &'static str,
+    rating: Option<Rating>,
+    /// The value of `data-answer`.
+    answer_attribute: Option<&'static str>,
+    /// Restarts the worker after a failure.
+    retry: Option<&'a Callback<()>>,
+    needs_link: Option<Html>,
+}
+
+fn summary_card(card: &Card, extras: CardExtras<'_>) -> Html {
+    let CardExtras { testid, rating, answer_attribute, retry, needs_link } = extras;
+    let is_good = rating == Some(Rating::Protected);
+    let class = classes!(
+        "card",
+        "summary-card",
+        card.is_bad.then_some("is-bad"),
+        is_good.then_some("is-good")
+    );
+    let icon = rating.map(|rating| rating_icon(rating, 22)).unwrap_or_default();
+    html! {
+        <section {class} data-testid={testid} data-answer={answer_attribute}>
+            <p class="question">
+                { card.question.text() }
+                if let Some(link) = needs_link { { link } }
+            </p>
+            <h2>{ icon }{ describe::typeset(&card.title) }</h2>
+            <p>{ with_code(&card.sentence) }</p>
+            if let Some(retry) = retry {
+                <button type="button" class="button" data-testid="search-again"
+                    onclick={retry.reform(|_| ())}>
+                    { "Try again" }
+                </button>
+            }
+        </section>
+    }
+}
+
+/// Renders the link to the fields for the user's needs, which appear with the complete report.
+fn needs_link(reports: &Reports) -> Html {
+    html! {
+        <button type="button" class="link" data-testid="to-needs"
+            disabled={reports.complete.is_none()} onclick={|_| focus_first_need()}>
+            { "I need…" }
+        </button>
     }
 }
 
@@ -102,6 +138,7 @@ fn focus_first_need() {
 
 /// Renders how the design breaks, or else what its protection assumes.
 pub(super) fn evidence(app: &App, safety: &Safety, dispatch: &Callback<Command>) -> Html {
+    // The illustration is the counterexample with a longer fault, which is easier to read.
     if let Some(scenario) = safety.illustration.as_ref().or(safety.counterexample.as_ref()) {
         let onopen = click(dispatch, app.opening_of(scenario));
         return html! {
@@ -138,17 +175,19 @@ struct CounterexampleProps {
 fn Counterexample(CounterexampleProps { scenario, onopen }: &CounterexampleProps) -> Html {
     let node = use_node_ref();
     let layout = Layout::full(use_width(&node)).with_view(ViewMode::Simple);
+    // The search has produced this scenario, so it is not expected to fail here.
     let run =
         use_memo(scenario.clone(), |scenario| Run::from_scenario(scenario).ok().map(Shared::new));
     let picture = |run: &Run| {
         let scene = Rc::new(Scene::new(run, &layout));
         timeline(&TimelineProps::picture(scene, "harm"))
     };
+    let at_end = None;
     let shows_cost = true;
     html! {
         <figure ref={node} class="card">
             if let Some(run) = &*run {
-                { render::summary(run, None, shows_cost) }
+                { render::summary(run, at_end, shows_cost) }
                 <div class="stage">{ picture(run) }</div>
                 <figcaption>
                     { headline(run) }
@@ -187,7 +226,7 @@ fn assumption(assumption: &TestedAssumption, dispatch: &Callback<Command>) -> Ht
 }
 
 /// Renders the icon for a rating. A design without data has none.
-pub(super) fn rating_icon(rating: Rating, size: u32) -> Html {
+fn rating_icon(rating: Rating, size: u32) -> Html {
     let answer = match rating {
         Rating::Protected => Answer::Protected,
         Rating::Lucky => Answer::Lucky,
@@ -198,7 +237,8 @@ pub(super) fn rating_icon(rating: Rating, size: u32) -> Html {
     answer_icon(Some(answer), size)
 }
 
-/// Renders the icon for an answer. Icons differ in shape as well as color.
+/// Renders the icon for an answer at `size` pixels, or an empty circle for `None`. Icons differ in
+/// shape as well as color.
 pub(crate) fn answer_icon(answer: Option<Answer>, size: u32) -> Html {
     let shapes = match answer {
         Some(Answer::Protected) => html! {

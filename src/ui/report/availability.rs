@@ -1,4 +1,8 @@
 //! The availability figures, the user's needs, and the settings that meet them.
+//!
+//! A *figure* is a measured value, such as the worst failover time, and a *need* is the user's
+//! limit for it. The *tuning* is the result of searching for settings that meet all needs. Each
+//! figure can open its *worst case*, the schedule that produces it.
 
 use super::fixes::plain;
 use crate::app::{App, Command, Edit, describe};
@@ -49,6 +53,8 @@ fn figure_row(
     let onclick = figure.schedule.clone().map(|schedule| {
         click(dispatch, Command::OpenWorstCase(Rc::new(schedule), plain(&figure.consequence)))
     });
+
+    // `None` if there is no need to compare with.
     let is_met = figure.meets(needs);
     let class = match is_met {
         Some(true) => Some("is-good"),

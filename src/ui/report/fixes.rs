@@ -1,6 +1,10 @@
 //! The fixes, the changes that are not enough, and the safeguards that a protected design has.
+//!
+//! The report tries changes to the design. The best of those that work are *offered* as fixes. The
+//! alternatives, and the changes that are not enough, are folded away. A *safeguard* is something
+//! that the design already has, and its button shows what happens without it.
 
-use super::answer::{answer_icon, rating_icon};
+use super::answer::answer_icon;
 use crate::app::{App, Card, Command, Edit, describe};
 use crate::ui::dialogs::with_code;
 use crate::ui::shell::Reports;
@@ -23,11 +27,11 @@ pub(super) fn fixes(app: &App, report: &DesignReport, dispatch: &Callback<Comman
         html! {
             <details data-testid="no-remedy">
                 <summary>{ with_code(&line) }</summary>
-                <ul class="card rows">{ for others.map(|fix| rows.fix(fix, None)) }</ul>
+                <ul class="card rows">{ for others.map(|fix| rows.without_code(fix)) }</ul>
             </details>
         }
     });
-    let offered = advice.fixes.iter().enumerate().map(|(index, fix)| rows.fix(fix, Some(index)));
+    let offered = advice.fixes.iter().enumerate().map(|(index, fix)| rows.offered_fix(fix, index));
     html! {
         <div class="remedies">
             if !advice.fixes.is_empty() || !advice.limits.is_empty() {
@@ -65,37 +69,47 @@ struct Rows<'a> {
 }
 
 impl Rows<'_> {
-    /// Renders a change. `index` is its place among the offered fixes, if it is one of them.
-    fn fix(&self, fix: &Fix, index: Option<usize>) -> Html {
-        let code = index.filter(|_| !fix.snippets.is_empty()).map(|index| {
-            let panels = &self.app.panels.layout;
-            let open = panels.update(|panels| panels.card = Some(Card::FixCode(index)));
-            html! {
-                <button type="button" class="link" data-testid="fix-code"
-                    onclick={click(self.dispatch, open)}
-                    aria-label={format!("Code: {}", plain(&fix.title))}>
-                    { "Code" }
-                </button>
-            }
-        });
+    /// Renders the offered fix at `index`, with a link to its code if it has any.
+    fn offered_fix(&self, fix: &Fix, index: usize) -> Html {
+        if fix.snippets.is_empty() {
+            return self.without_code(fix);
+        }
+        let open = self.app.panels.layout.update(|panels| panels.card = Some(Card::FixCode(index)));
+        let code_link = html! {
+            <button type="button" class="link" data-testid="fix-code"
+                onclick={click(self.dispatch, open)}
+                aria-label={format!("Code: {}", plain(&fix.title))}>
+                { "Code" }
+            </button>
+        };
+        self.change(fix, code_link)
+    }
+
+    /// Renders a change without a link to its code.
+    fn without_code(&self, fix: &Fix) -> Html {
+        self.change(fix, Html::default())
+    }
+
+    fn change(&self, fix: &Fix, code_link: Html) -> Html {
         let settings = fix.settings.as_ref().map(|settings| format!(" Apply sets {settings}."));
         let explanation = fix.explanation() + settings.as_deref().unwrap_or_default();
-        let icon = match fix.rating {
-            Rating::Protected => rating_icon(fix.rating, 16),
-            _ => answer_icon(None, 16),
-        };
+        // Only a change that protects the design gets a check mark.
+        let answer = (fix.rating == Rating::Protected).then_some(Answer::Protected);
+        let icon = answer_icon(answer, 16);
         html! {
             <li data-testid={format!("remedy-{}", fix.id)} data-answer={fix.rating.keyword()}>
                 { icon }
                 <div><b>{ with_code(&fix.title) }</b><span>{ with_code(&explanation) }</span></div>
-                { code.unwrap_or_default() }
+                { code_link }
                 { self.apply_button(fix, "Apply", plain(&fix.title)) }
             </li>
         }
     }
 
+    /// Renders a safeguard. Its `Fix` holds the design without that safeguard.
     fn safeguard(&self, fix: &Fix) -> Html {
         let button = match fix.id.as_str() {
+            // This safeguard is that the clients do not read, so removing it adds reads.
             READ_FIRST_ID => {
                 self.apply_button(fix, "Add reads", "Every client reads before writing".to_owned())
             }

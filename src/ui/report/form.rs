@@ -1,5 +1,9 @@
 //! The left column of the report: the three questions, or a summary of a design that they cannot
 //! describe.
+//!
+//! The questions are what the user locks with, what the holder does, and what the target of its
+//! writes checks. That last check is the *guard*. The answers are kept as text in a `DesignForm`,
+//! from which the app builds the scenario.
 
 use crate::app::{App, Command, DesignForm, Lock, Place, describe};
 use crate::ui::dialogs::{preset_notes, select_on_focus, with_code};
@@ -56,6 +60,8 @@ fn questions(app: &App, form: Rc<DesignForm>, dispatch: &Callback<Command>) -> H
             </p>
         }
     });
+    // With failover, only availability matters, so there is no target to ask about.
+    let has_target = fields.form.work != Work::Failover;
     // The error appears below the question that it is about.
     let is_about_work = fields.invalid == Some(DesignForm::DURATION);
     html! {
@@ -64,7 +70,7 @@ fn questions(app: &App, form: Rc<DesignForm>, dispatch: &Callback<Command>) -> H
             <div>{ for message.clone().filter(|_| !is_about_work) }</div>
             { fields.work() }
             <div>{ for message.filter(|_| is_about_work) }</div>
-            <div>if fields.form.work != Work::Failover { { fields.guard() } }</div>
+            <div>if has_target { { fields.guard() } }</div>
             <OpenButton design={app.document.version().scenario.clone()} is_calm={app.is_calm()}
                 {dispatch} />
         </div>
@@ -119,6 +125,8 @@ struct OpenButtonProps {
 /// schedule that puts it to the test.
 #[component]
 fn OpenButton(OpenButtonProps { design, is_calm, dispatch }: &OpenButtonProps) -> Html {
+    // A click stores the design here, which asks the worker for a schedule. The reply then opens
+    // the playground, unless the design has changed in the meantime.
     let requested = use_state(|| None::<Rc<Scenario>>);
     let reply = use_reply((*requested).clone(), WorkerRequest::Schedule);
     let is_opening = requested.as_ref() == Some(design);
@@ -211,15 +219,18 @@ impl Fields {
 
     /// Renders the TTL, which is the only setting of a lock service without a library.
     fn ttl(&self) -> Html {
-        let onchange = self.on_value(|form, text| form.settings[0] = text);
-        self.text(DesignForm::TTL, &self.form.settings[0], None, onchange)
+        const TTL_INDEX: usize = 0;
+        let onchange = self.on_value(|form, text| form.settings[TTL_INDEX] = text);
+        let unit = None;
+        self.text(DesignForm::TTL, &self.form.settings[TTL_INDEX], unit, onchange)
     }
 
     fn preset_settings(&self, preset: &'static Preset) -> impl Iterator<Item = Html> {
         preset.settings.iter().enumerate().map(|(index, setting)| self.setting(index, setting))
     }
 
-    /// Renders a library's setting as a text field, a checkbox or a menu.
+    /// Renders a library's setting as a text field, a checkbox or a menu. The form has one text for
+    /// each of the preset's settings, so `index` is valid for both.
     fn setting(&self, index: usize, setting: &'static PresetSetting) -> Html {
         let value = &self.form.settings[index];
         let onchange = self.on_value(move |form, text| form.settings[index] = text);
@@ -270,8 +281,10 @@ impl Fields {
     /// Renders the second question: the kind of work and its duration.
     fn work(&self) -> Html {
         let option = |work: Work| {
-            let onchange =
-                self.on_value(move |form, _| form.work = work).reform(|_: Event| String::new());
+            let form = self.form.clone();
+            let onchange = self
+                .onchange
+                .reform(move |_: Event| DesignForm { work, ..DesignForm::clone(&form) });
             html! {
                 <label class="check">
                     <input type="radio" name="work" checked={work == self.form.work} {onchange}

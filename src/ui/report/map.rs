@@ -1,5 +1,9 @@
 //! The safety map, which plots outcomes by pause duration and start time or TTL, or by write delay
 //! and send time. A crosshair marks the current scenario.
+//!
+//! Each cell is the outcome of one run, computed by the worker. Dragging the crosshair edits the
+//! scenario. A `MapPoint` is a position in the plot as two fractions from 0 to 1, measured from the
+//! bottom left. SVG measures from the top, which is why `y` is flipped throughout.
 
 use crate::app::{App, Command, MapAxes, MapPoint, MapPosition, PanelState, SafetyMap, describe};
 use crate::ui::screen::ScreenPoint;
@@ -21,9 +25,12 @@ const PLOT_WIDTH: f64 = 296.0;
 const PLOT_HEIGHT: f64 = 112.0;
 /// The room for the labels of the vertical axis.
 const LEFT_MARGIN: f64 = 30.0;
+const RIGHT_MARGIN: f64 = 4.0;
+/// The room for the labels of the horizontal axis.
+const BOTTOM_MARGIN: f64 = 20.0;
 const PLOT_RIGHT: f64 = LEFT_MARGIN + PLOT_WIDTH;
-const TOTAL_WIDTH: f64 = PLOT_RIGHT + 4.0;
-const TOTAL_HEIGHT: f64 = PLOT_HEIGHT + 20.0;
+const TOTAL_WIDTH: f64 = PLOT_RIGHT + RIGHT_MARGIN;
+const TOTAL_HEIGHT: f64 = PLOT_HEIGHT + BOTTOM_MARGIN;
 
 /// The number of intervals between the labels of an axis.
 const TICK_INTERVALS: u64 = 4;
@@ -56,6 +63,8 @@ struct Tick {
 }
 
 /// Renders the map. `latest_map` may be stale until the worker responds to the current request.
+///
+/// `can_do_harm` is whether the report has found a harmful schedule, on this map or not.
 pub(super) fn safety_map(
     app: &App,
     latest_map: Option<&Shared<SafetyMap>>,
@@ -82,6 +91,7 @@ pub(super) fn safety_map(
         <details open={panels.safety_map} {ontoggle}>
             <summary data-testid="open-map">{ title }</summary>
             <div class="card map" data-testid="map">
+                // Defines the patterns that `CELL_STYLES` refers to.
                 <svg class="ll hidden" aria-hidden="true">{ hatches("map") }</svg>
                 { axes_menu(&position, panels, dispatch) }
                 <div class="plot" role="group" tabindex="0" aria-label={position.label.clone()}
@@ -249,8 +259,11 @@ fn write_ticks(send_times: &[Instant]) -> Vec<Tick> {
 }
 
 fn x_label(Tick { fraction, value }: Tick) -> Html {
+    /// The distance from the bottom of the plot to the labels' baseline.
+    const BASELINE_OFFSET: f64 = 14.0;
+
     let x = LEFT_MARGIN + PLOT_WIDTH * fraction;
-    let y = PLOT_HEIGHT + 14.0;
+    let y = PLOT_HEIGHT + BASELINE_OFFSET;
     // A centered label at the right edge would be clipped.
     let anchor = if fraction > 0.99 { "end" } else { "middle" };
     axis_label(x, y, anchor, value)
@@ -259,8 +272,13 @@ fn x_label(Tick { fraction, value }: Tick) -> Html {
 fn y_label(Tick { fraction, value }: Tick) -> Html {
     /// The highest baseline at which a label is not clipped.
     const MIN_BASELINE: f64 = 9.0;
-    let baseline = PLOT_HEIGHT * (1.0 - fraction) + 4.0;
-    axis_label(LEFT_MARGIN - 4.0, baseline.max(MIN_BASELINE), "end", value)
+    /// The distance from the middle of a label to its baseline.
+    const CENTER_TO_BASELINE: f64 = 4.0;
+    /// The space between a label and the plot.
+    const GAP: f64 = 4.0;
+
+    let baseline = PLOT_HEIGHT * (1.0 - fraction) + CENTER_TO_BASELINE;
+    axis_label(LEFT_MARGIN - GAP, baseline.max(MIN_BASELINE), "end", value)
 }
 
 fn axis_label(x: f64, y: f64, anchor: &'static str, value: Duration) -> Html {
@@ -275,7 +293,8 @@ fn axis_label(x: f64, y: f64, anchor: &'static str, value: Duration) -> Html {
 const DRAG_THRESHOLD: f64 = 4.0;
 
 thread_local! {
-    /// The position of the pointer press, until the drag starts.
+    /// The position of the pointer press, until the drag starts. The map is not a component, so it
+    /// has no state of its own to keep this in.
     static PRESS_POSITION: std::cell::Cell<Option<ScreenPoint>> =
         const { std::cell::Cell::new(None) };
 }
@@ -289,7 +308,8 @@ fn drag_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Call
         let Some(plot) = target.and_then(|target| web::closest(&target, ".plot")) else { return };
         let pointer = ScreenPoint::of(&event);
 
-        if event.type_() == "pointerdown" && event.button() == 0 {
+        let is_main_button = event.button() == 0;
+        if event.type_() == "pointerdown" && is_main_button {
             event.prevent_default();
             web::capture_pointer(&plot, &event);
             // Focus the plot so that the arrow keys work afterward.
@@ -306,12 +326,18 @@ fn drag_handler(position: Rc<MapPosition>, dispatch: &Callback<Command>) -> Call
         }
         PRESS_POSITION.set(None);
 
-        let area = plot.get_bounding_client_rect();
-        let zoom = TOTAL_WIDTH / area.width().max(1.0);
-        let x_fraction = ((pointer.x - area.left()) * zoom - LEFT_MARGIN) / PLOT_WIDTH;
-        let y_fraction = 1.0 - (pointer.y - area.top()) * zoom / PLOT_HEIGHT;
-        dispatch.emit(Command::Drag(position.moved_to(MapPoint { x: x_fraction, y: y_fraction })));
+        dispatch.emit(Command::Drag(position.moved_to(map_point(&plot, pointer))));
     })
+}
+
+/// Converts a position on the screen to a position in the plot.
+fn map_point(plot: &Element, pointer: ScreenPoint) -> MapPoint {
+    // The picture is stretched to the element's width.
+    let area = plot.get_bounding_client_rect();
+    let zoom = TOTAL_WIDTH / area.width().max(1.0);
+    let svg_x = (pointer.x - area.left()) * zoom;
+    let svg_y = (pointer.y - area.top()) * zoom;
+    MapPoint { x: (svg_x - LEFT_MARGIN) / PLOT_WIDTH, y: 1.0 - svg_y / PLOT_HEIGHT }
 }
 
 /// Returns the key handler that moves the crosshair by one cell.

@@ -49,6 +49,7 @@ fn TtlChart(TtlChartProps { scenario, ttl }: &TtlChartProps) -> Html {
 /// Renders a bar chart with one scale. The markup is a table, which screen readers can navigate.
 fn bars(points: &[TtlPoint], current: Duration) -> Html {
     let longest = points.iter().flat_map(columns).filter_map(|(_, value)| value.duration()).max();
+    // The longest value fills its cell. The minimum avoids a division by zero.
     let full_width_micros = longest.unwrap_or_default().micros().max(1);
     let row = |point: &TtlPoint| {
         let cells = columns(point).map(|(metric, value)| bar(metric, value, full_width_micros));

@@ -8,8 +8,8 @@ use yew::prelude::*;
 
 /// Renders the form for an array of objects.
 pub(super) fn form(context: &FormContext, path: &Path) -> Html {
+    // The name of the items' type in the schema.
     let kind = path.field().item().type_name();
-
     let items = path.get(&context.value).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
     let rows = items.iter().enumerate().map(|(index, value)| {
         let item_path = path.item(index);
@@ -35,6 +35,8 @@ pub(super) fn form(context: &FormContext, path: &Path) -> Html {
 pub(super) fn add_button(context: &FormContext, kind: &str, path: Path, edit: ValueEdit) -> Html {
     let noun = form::noun(kind);
     let article = if noun.starts_with('a') { "an" } else { "a" };
+
+    // The test id names the list, so that it stays the same as the list grows.
     let path_text = path.to_string();
     let path_without_index = path_text.rsplit_once('[').map_or(&*path_text, |(list, _)| list);
     let testid = format!("add-{path_without_index}");
@@ -58,6 +60,7 @@ fn buttons(context: &FormContext, kind: &str, path: &Path, index: usize, items: 
             </button>
         }
     };
+    // Moving up swaps the previous item with this one, and a copy goes after its original.
     let copy = form::copy_item(kind, &items[index], &context.processes);
     html! {
         <span class="fold-buttons">

@@ -1,4 +1,8 @@
 //! The setup form, which covers every key of the file format. The parser validates each edit.
+//!
+//! The form is generated from the file format's JSON Schema. It edits the scenario as JSON: each
+//! input has a `Path`, such as `clients[0].lease`, and `path.field()` returns the schema of the
+//! value there.
 
 mod field;
 mod list;

@@ -1,4 +1,7 @@
 //! Forms for JSON objects.
+//!
+//! Each key gets the input that suits its kind in the schema. An empty input, or the first option
+//! of a menu, omits the key so that its default applies.
 
 use crate::app::form::{self, FieldKind, default_text, keys};
 use crate::app::{Path, ValueEdit, describe};
@@ -64,6 +67,7 @@ pub(super) fn entry(context: &FormContext, path: &Path, key: &str) -> Html {
 
     match field.kind() {
         FieldKind::Hidden => Html::default(),
+        // An optional object that is absent gets a button that adds it.
         FieldKind::Object => match form::new_object(field.type_name()) {
             Some(new) if value.is_none() => {
                 list::add_button(context, field.type_name(), field_path, ValueEdit::Put(new))
@@ -145,6 +149,7 @@ impl Input<'_> {
 
     /// Renders the menu for the keyword at `index` of the list `selected`.
     fn keyword_menu(&self, available: &[&str], selected: &[String], index: usize) -> Html {
+        // The first menu stands for the key itself, and the others read as "and …".
         let is_first = index == 0;
         let path = if is_first { self.path.clone() } else { self.path.item(index) };
         let label = if is_first { heading(self.key) } else { "and".to_owned() };
@@ -175,7 +180,7 @@ impl Input<'_> {
         }
     }
 
-    /// Renders the menus for a link's two endpoints, which are stored as an array of two names.
+    /// Renders the menus for a network link's endpoints, which are stored as an array of two names.
     fn link(&self) -> Html {
         let name_at = |index: usize| self.value.and_then(|pair| pair.get(index)?.as_str());
         let names = [0, 1].map(|index| name_at(index).unwrap_or_default().to_owned());
@@ -198,12 +203,18 @@ impl Input<'_> {
 
 /// Returns the keywords in a value that is either a string or an array.
 fn parse_keywords(value: Option<&Value>) -> Vec<String> {
-    let one = value.and_then(Value::as_str).into_iter();
-    let several = value.and_then(Value::as_array).into_iter().flatten().filter_map(Value::as_str);
-    one.chain(several).map(str::to_owned).collect()
+    match value {
+        Some(Value::String(keyword)) => vec![keyword.clone()],
+        Some(Value::Array(items)) => {
+            items.iter().filter_map(Value::as_str).map(str::to_owned).collect()
+        }
+        _ => Vec::new(),
+    }
 }
 
 /// Replaces or appends the keyword at `index`. An empty keyword removes the entry.
+///
+/// Returns the new list, or `None` if it is empty, which omits the key.
 fn with_keyword(mut keywords: Vec<String>, index: usize, keyword: String) -> Option<Value> {
     if index < keywords.len() {
         keywords[index] = keyword;
@@ -215,6 +226,8 @@ fn with_keyword(mut keywords: Vec<String>, index: usize, keyword: String) -> Opt
 }
 
 /// Converts input to JSON. Invalid input is kept as a string for the scenario parser to report.
+///
+/// Returns `None` for empty input, which omits the key.
 pub(super) fn parse_input(text: &str, kind: FieldKind) -> Option<Value> {
     let text = text.trim();
     if text.is_empty() {

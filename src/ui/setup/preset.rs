@@ -19,8 +19,7 @@ pub(super) fn form(context: &FormContext, path: &Path) -> Html {
     choices.insert(0, Choice::new("", "none"));
 
     let selected = service.preset.as_ref().map_or("", |library| library.preset.name.as_str());
-    let set = context.setter(path);
-    let set = move |name: String| set(parse_input(&name, FieldKind::String));
+    let set = string_setter(context, path);
     let settings = service.preset.iter().flat_map(|library| {
         library.preset.settings.iter().map(move |setting| input(context, path, library, setting))
     });
@@ -32,11 +31,16 @@ fn input(context: &FormContext, path: &Path, library: &Library, setting: &Preset
     let PresetSetting { name, default, choices, .. } = setting;
     let path = path.key(name);
     let value = library.get(name).map(|value| value.to_string());
-    let set = context.setter(&path);
-    let set = move |text: String| set(parse_input(&text, FieldKind::String));
+    let set = string_setter(context, &path);
     if choices.is_empty() {
         return field::text_input(context, &path, name, &value.unwrap_or_default(), default, set);
     }
     let choices: Vec<_> = choices.iter().map(|choice| field::plain_choice(choice)).collect();
     field::choice(&path, name, value.as_ref().unwrap_or(default), &choices, set)
+}
+
+/// Returns a function that sets the string at `path`, or removes it when given an empty string.
+fn string_setter(context: &FormContext, path: &Path) -> impl Fn(String) + 'static + use<> {
+    let set_value = context.setter(path);
+    move |text| set_value(parse_input(&text, FieldKind::String))
 }

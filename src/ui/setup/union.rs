@@ -1,4 +1,8 @@
 //! Forms for steps and faults, which are unions tagged by key.
+//!
+//! In the file, the name of one key says which variant a value is, and that key's value is the
+//! *payload*: `{ "work": "1s" }` is a work step. A form has a menu of the variants, followed by the
+//! inputs for the payload and for the keys beside it.
 
 use crate::app::Path;
 use crate::app::form::{self, FieldKind};
@@ -11,15 +15,16 @@ use yew::prelude::*;
 /// Renders the form for a program step.
 pub(super) fn step(context: &FormContext, path: &Path) -> Html {
     let action = variant_key(context, path);
+    let takes_time = path.field().property(action).kind() == FieldKind::Time;
     let payload = match action {
-        _ if path.field().property(action).kind() == FieldKind::Time => {
+        _ if takes_time => {
             let label = if action == "wait_until" { "Until" } else { "For" };
             text(context, &path.key(action), label, FieldKind::Time)
         }
         "release" | "exit" => Html::default(),
         action => object::form(context, &path.key(action)),
     };
-    let client = context.processes.first().cloned().unwrap_or_default();
+    let client = first_process(context);
     let new_step = move |keyword: &str| form::new_step(keyword, &client);
     html! {
         <div class="form">
@@ -58,7 +63,7 @@ pub(super) fn fault(context: &FormContext, path: &Path) -> Html {
 
 /// Renders the menu of the kinds of faults that the scenario can have.
 fn fault_menu(context: &FormContext, path: &Path, current: &str) -> Html {
-    let client = context.processes.first().cloned().unwrap_or_default();
+    let client = first_process(context);
     let resource = context.scenario.resources.first().map(|resource| resource.name.to_string());
     let mut faults = path.field().variants();
     faults.retain(|fault| match *fault {
@@ -103,6 +108,11 @@ fn partition(context: &FormContext, path: &Path) -> Html {
     object.keys().map(|key| object::entry(context, path, key)).collect()
 }
 
+/// Returns the process that a new step or fault refers to, until the user chooses another.
+fn first_process(context: &FormContext) -> String {
+    context.processes.first().cloned().unwrap_or_default()
+}
+
 /// Returns the key that tags the union at `path`, or an empty string if it has none.
 fn variant_key(context: &FormContext, path: &Path) -> &'static str {
     let Some(object) = path.get(&context.value) else { return "" };
@@ -124,10 +134,12 @@ fn menu(
     field::choice(path, label, current, &choices, move |keyword| set(Some(make(&keyword))))
 }
 
+/// Renders a text input for the string at `path`.
 fn text(context: &FormContext, path: &Path, label: &str, kind: FieldKind) -> Html {
+    let placeholder = "";
     let value = context.text(path).unwrap_or_default();
     let set = context.setter(path);
-    field::text_input(context, path, label, value, "", move |text| {
+    field::text_input(context, path, label, value, placeholder, move |text| {
         set(object::parse_input(&text, kind));
     })
 }

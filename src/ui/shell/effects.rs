@@ -11,6 +11,9 @@ use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlElement, KeyboardEvent};
 use yew::prelude::*;
 
+/// The CSS selector for time fields.
+const TIME_INPUT: &str = "input[inputmode=decimal]";
+
 /// Listens for an event on the window, using the handler from the component's first render.
 #[hook]
 pub(crate) fn use_window_event<E, F>(name: &'static str, handler: F)
@@ -70,6 +73,7 @@ fn page_label(lesson: &OpenLesson) -> web::PageLabel {
 pub(super) fn use_popstate(dispatch: &Callback<Command>) {
     let dispatch = dispatch.clone();
     use_window_event("popstate", move |_: &Event| {
+        // An entry that the page has shown before holds a draft. A new one has only its URL.
         if let Some(draft) = web::session::entry_draft() {
             dispatch.emit(Command::OpenDraft(Box::new(draft)));
         } else if let Some(link) = web::url::parse().link {
@@ -102,12 +106,12 @@ pub(super) fn use_announcement(app: &App) -> String {
     let last_run = use_mut_ref(|| app.shown().run().clone());
     if !app.document.is_previewing() {
         let run = app.shown().run();
-        let previous = last_run.replace(run.clone());
+        let previous_run = last_run.replace(run.clone());
         // In a lesson, announcing the outcome would spoil later steps.
         if let Some(lesson) = app.lesson() {
             message.replace(task_announcement(lesson));
-        } else if previous != *run {
-            message.replace(announcement(app.document.last_change(), &previous, run));
+        } else if previous_run != *run {
+            message.replace(announcement(app.document.last_change(), &previous_run, run));
         }
     }
     message.borrow().clone()
@@ -168,9 +172,6 @@ pub(super) fn use_undo_keys(dispatch: &Callback<Command>) {
     });
 }
 
-/// The CSS selector for time fields.
-const TIME_INPUT: &str = "input[inputmode=decimal]";
-
 fn target_matches(event: &KeyboardEvent, selector: &str) -> bool {
     event.target_dyn_into::<Element>().is_some_and(|target| web::matches(&target, selector))
 }
@@ -184,9 +185,10 @@ fn undo_key(event: &KeyboardEvent) -> Option<Command> {
     if target_matches(event, "input[type=text],textarea") && !target_matches(event, TIME_INPUT) {
         return None;
     }
-    match (event.key().as_str(), event.shift_key()) {
-        ("z" | "Z", false) => Some(Command::Undo),
-        ("z" | "Z", true) | ("y" | "Y", false) => Some(Command::Redo),
+    match event.key().as_str() {
+        "z" | "Z" if event.shift_key() => Some(Command::Redo),
+        "z" | "Z" => Some(Command::Undo),
+        "y" | "Y" if !event.shift_key() => Some(Command::Redo),
         _ => None,
     }
 }
@@ -205,6 +207,7 @@ pub(super) fn use_dialog_focus(panels: &PanelState, is_editing_text: bool) {
     let opener = use_mut_ref(|| None::<HtmlElement>);
     use_effect_with((panels.help, panels.card), move |_| {
         let mut opener = opener.borrow_mut();
+        // Every dialog has this button, so it exists exactly while a dialog is open.
         if let Some(close_button) = web::find_by_id(CLOSE_BUTTON_ID) {
             // If one dialog replaces another, keep the opener of the first.
             if opener.is_none() {

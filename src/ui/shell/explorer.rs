@@ -1,4 +1,10 @@
 //! Connects the page to the worker that explores the current scenario.
+//!
+//! The worker answers three kinds of request: *design* (can another schedule harm this scenario?),
+//! *report* (everything in "Check my design") and *map* (the safety map). On each render, a
+//! [`Query`] says which of them the page needs, and the [`Connection`] sends those whose input has
+//! changed. Responses arrive later and carry their request's id, so that a response to anything but
+//! the latest request of its kind can be ignored.
 
 use crate::app::{App, Card, MapPosition, OpenLesson, Place, SafetyMap};
 use crate::ui::worker::{self, Listener, Sender};
@@ -31,7 +37,7 @@ pub(crate) struct Reports {
     pub complete: Option<ShownReport>,
 }
 
-/// A report with the user's current needs.
+/// A report, adapted to the user's current availability needs, such as a maximum failover time.
 #[derive(Clone, PartialEq)]
 pub(crate) struct ShownReport {
     pub report: Shared<DesignReport>,
@@ -43,6 +49,7 @@ impl Reports {
     /// Returns the report on the current design, once nothing is missing from it.
     pub(crate) fn finished(&self) -> Option<&Shared<DesignReport>> {
         let ShownReport { report, is_outdated } = self.complete.as_ref()?;
+        // The tuning, a search for settings that meet the needs, is the last part to arrive.
         let awaits_tuning = !report.needs.is_empty() && report.tuning.is_none();
         (!is_outdated && !awaits_tuning).then_some(report)
     }
@@ -80,6 +87,7 @@ struct Connection {
     sender: Option<Sender>,
     /// Keeps the subscription to the worker's messages alive.
     listener: Option<Rc<Listener>>,
+    /// The id of the latest request of any kind. Ids only increase.
     last_id: RequestId,
     design: Option<Sent<Rc<Scenario>>>,
     map: Option<Sent<MapRequest>>,
@@ -97,7 +105,9 @@ struct Query {
     scenario: Rc<Scenario>,
     /// Whether to explore the scenario's own run.
     wants_answer: bool,
+    /// Whether to build the report of "Check my design".
     wants_report: bool,
+    /// The safety map to compute, if its section is open.
     map: Option<MapRequest>,
 }
 
@@ -107,8 +117,10 @@ impl Query {
         let panels = &app.panels.layout;
         let is_full_page = !app.settings.is_embedded() && !panels.presenting;
         let wants_report = is_full_page && app.place() == Place::Check;
-        let exports_check = matches!(panels.card, Some(Card::Export | Card::CiCheck));
+
         let is_playground = is_full_page && app.place() == Place::Playground;
+        // An exported CI check requires protection only if the answer is Protected.
+        let exports_check = matches!(panels.card, Some(Card::Export | Card::CiCheck));
         let is_attacking = app.lesson().is_some_and(OpenLesson::is_searching);
         let wants_answer = is_playground || (wants_report && exports_check) || is_attacking;
         if !wants_answer && !wants_report {
@@ -137,7 +149,9 @@ impl ReportUpdate {
     /// Adapts the report to the current scenario. Only its tuning depends on the needs.
     fn shown_for(&self, current: &Scenario) -> ShownReport {
         let needs = current.needs;
-        let is_outdated = *current != Scenario { needs, ..Scenario::clone(&self.scenario) };
+        let reported_design = Scenario { needs, ..Scenario::clone(&self.scenario) };
+        let is_outdated = *current != reported_design;
+
         let report = if self.report.needs == needs {
             self.report.clone()
         } else {
@@ -153,6 +167,7 @@ impl ReportUpdate {
 /// Returns the latest reports. They are forgotten when the user leaves, unless they are current.
 #[hook]
 fn use_reports(update: Option<ReportUpdate>, scenario: &Rc<Scenario>, is_open: bool) -> Reports {
+    // Whether a report was on display before this change of the inputs.
     let was_shown = use_mut_ref(|| false);
     let last_complete = use_mut_ref(|| None::<ReportUpdate>);
     let reports = use_memo((update, scenario.clone(), is_open), |(update, scenario, is_open)| {
@@ -211,14 +226,19 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let inputs = (query, is_paused, failed_scenario.clone());
     use_effect_with(inputs, move |(query, is_paused, failed_scenario)| {
         let Some(query) = query else { return };
+
+        // Show the update that was held back during a drag or playback.
         if !is_paused && let Some(deferred) = connection.borrow_mut().deferred.take() {
             setters.design.set(Some(deferred));
         }
-        // After a failure, the worker restarts only for another scenario or on a retry.
+
+        // Start the worker when it is first needed. After a failure, it restarts only for another
+        // scenario or on a retry.
         let is_connected = connection.borrow().sender.is_some();
         let has_failed = failed_scenario.as_ref() == Some(&query.scenario);
         if !is_connected && !has_failed {
             connect(&connection, setters, query);
+            // The `sync` during the render had no worker to send to.
             connection.borrow_mut().sync(Some(query), *is_paused);
         }
     });
@@ -301,8 +321,13 @@ impl Connection {
     /// response that arrives while the search is paused is deferred.
     fn receive_design(&mut self, id: RequestId, state: DesignState) -> Option<DesignUpdate> {
         let scenario = current_input(self.design.as_ref(), id)?.clone();
-        self.deferred = Some(DesignUpdate { scenario, state: Rc::new(state) });
-        if self.is_paused { None } else { self.deferred.take() }
+        let update = DesignUpdate { scenario, state: Rc::new(state) };
+        if self.is_paused {
+            self.deferred = Some(update);
+            return None;
+        }
+        self.deferred = None;
+        Some(update)
     }
 
     /// Sends the requests that have changed. The search also pauses while there is no query.

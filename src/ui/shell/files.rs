@@ -7,7 +7,9 @@ use gloo_events::{EventListener, EventListenerOptions};
 use js_sys::Uint8Array;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::{ClipboardEvent, DataTransfer, DragEvent, Element, Event, File, HtmlInputElement};
+use web_sys::{
+    ClipboardEvent, DataTransfer, DragEvent, Element, Event, File, HtmlInputElement, Window,
+};
 use yew::prelude::*;
 
 /// The size above which a file is not even read. The format's own limit is 256 KiB.
@@ -18,26 +20,27 @@ const MAX_FILE_BYTES: f64 = 4_000_000.0;
 pub(super) fn use_drop_and_paste(enabled: bool, dispatch: &Callback<Command>) {
     let dispatch = dispatch.clone();
     use_effect_with(enabled, move |enabled| {
-        let listeners = web_sys::window().filter(|_| *enabled).map(|window| {
-            // Prevent the default drop action, which leaves the page to show the file.
-            let options = EventListenerOptions::enable_prevent_default;
-            let drag_listener =
-                EventListener::new_with_options(&window, "dragover", options(), |event| {
-                    event.prevent_default();
-                });
-            let drop_listener = {
-                let dispatch = dispatch.clone();
-                EventListener::new_with_options(&window, "drop", options(), move |event| {
-                    event.prevent_default();
-                    open_data(event.dyn_ref().and_then(DragEvent::data_transfer), &dispatch);
-                })
-            };
-            let paste_listener =
-                EventListener::new(&window, "paste", move |event| paste(event, &dispatch));
-            [drag_listener, drop_listener, paste_listener]
-        });
+        let window = web_sys::window().filter(|_| *enabled);
+        let listeners = window.map(|window| listen_for_files(&window, dispatch));
         move || drop(listeners)
     });
+}
+
+fn listen_for_files(window: &Window, dispatch: Callback<Command>) -> [EventListener; 3] {
+    let options = EventListenerOptions::enable_prevent_default();
+    // The browser allows a drop only where `dragover` is canceled.
+    let drag_listener =
+        EventListener::new_with_options(window, "dragover", options, Event::prevent_default);
+
+    let drop_dispatch = dispatch.clone();
+    let drop_listener = EventListener::new_with_options(window, "drop", options, move |event| {
+        // By default, the browser would leave the page to show the file.
+        event.prevent_default();
+        open_data(event.dyn_ref().and_then(DragEvent::data_transfer), &drop_dispatch);
+    });
+
+    let paste_listener = EventListener::new(window, "paste", move |event| paste(event, &dispatch));
+    [drag_listener, drop_listener, paste_listener]
 }
 
 fn paste(event: &Event, dispatch: &Callback<Command>) {

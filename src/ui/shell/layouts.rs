@@ -13,6 +13,7 @@ use crate::ui::report::{actions, code_dialog, markdown_dialog};
 use crate::ui::shell::PageContext;
 use crate::ui::shell::files::open_selected_file;
 use crate::ui::teacher::grade_dialog;
+use crate::ui::timeline::DRAWING_ID;
 use crate::ui::widgets::{
     Icon, caption, click, close_dialog, dialog, icon_button, logo, notice_bar, play_button,
     playback_controls, view_switch,
@@ -24,6 +25,7 @@ use yew::prelude::*;
 
 /// Renders the content of a place below the header.
 pub(super) fn full_page(app: &App, context: &PageContext, content: Html) -> Html {
+    // In a narrow window, the report shows its buttons at its own end instead.
     let has_actions = app.place() == Place::Check && !context.is_narrow;
     let header_props = HeaderProps {
         app: context.settled.clone(),
@@ -138,6 +140,7 @@ pub(super) fn full_page_url(app: &App, context: &PageContext) -> String {
 
     match target {
         Ok(target) => target.url(&base_url, &query),
+        // The scenario does not fit into a link, so open the start page.
         Err(_) => base_url,
     }
 }
@@ -166,7 +169,8 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
             grade_dialog(app, onpick, dispatch)
         }
         Some(Card::Legend) => {
-            let marks = legend(&app.shown().plan().run_info, app.settings.view, "ll");
+            // The legend reuses the hatch patterns that the timeline defines.
+            let marks = legend(&app.shown().plan().run_info, app.settings.view, DRAWING_ID);
             dialog("Legend", "legend", dispatch, close_dialog(app), marks)
         }
         Some(Card::SystemInfo) => system_dialog(app, dispatch),

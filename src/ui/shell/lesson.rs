@@ -1,4 +1,7 @@
 //! The layouts for lessons, and the hooks that drive their animations and attacks.
+//!
+//! An *attack* tests a student's design against faults. It may have to wait for the worker's
+//! search, and it then plays its runs as an animation.
 
 use crate::app::{App, Command, OpenLesson, TaskCommand, Ui};
 use crate::ui::lesson::{LessonDrawing, lesson_figure, lesson_frame, lesson_page};
@@ -24,6 +27,7 @@ const ANIMATION_END: f64 = 1.0;
 pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> Html {
     let settings = app.settings;
     let dispatch = &context.dispatch;
+    // A step may stop the run early, to ask what happens next.
     let shown = lesson.truncated().unwrap_or(app.drawn_scenario());
     let previewing = app.document.is_previewing();
     let mut drawing = LessonDrawing::new(lesson, app.drawn_scenario());
@@ -54,6 +58,8 @@ pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> H
 pub(super) fn use_animation(app: &App, dispatch: &Callback<Command>) {
     let animation = app.lesson().and_then(|lesson| lesson.animation.clone());
     use_attack_skip(app, dispatch);
+
+    // The timestamp of the animation's first frame, in milliseconds. A new animation resets it.
     let started_at = use_memo(animation.clone(), |_| Cell::new(None));
     let dispatch = dispatch.clone();
     use_effect(move || {
@@ -96,6 +102,8 @@ fn use_attack_skip(app: &App, dispatch: &Callback<Command>) {
 }
 
 /// Keeps a key from also attacking again or leaving the step. Returns `true` for a new press.
+///
+/// Browser shortcuts, function keys and Tab keep their usual effect.
 fn consume_key(event: &Event) -> bool {
     let Some(key) = event.dyn_ref::<KeyboardEvent>() else { return false };
     let is_shortcut = web::has_shortcut_modifier(key);
@@ -132,6 +140,8 @@ pub(super) fn use_attack_search(
                 retry.emit(());
             }
         }
+
+        // The page is not idle while an attack waits for the worker.
         let pending = is_searching.then(Pending::start);
         move || drop(pending)
     });

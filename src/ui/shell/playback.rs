@@ -1,4 +1,7 @@
 //! Advances the playhead during playback.
+//!
+//! Playback normally advances on every animation frame. If the user prefers reduced motion, it
+//! jumps from one *beat*, an event that matters to the story, to the next.
 
 use crate::app::{App, Command};
 use crate::web;
@@ -21,13 +24,9 @@ const STEP_INTERVAL_MS: u32 = 1500;
 #[hook]
 pub(super) fn use_playback(app: &App, dispatch: &Callback<Command>) {
     let playback = app.viewport.playback;
-    let interruption = match app.lesson() {
-        _ if !playback.playing => None,
-        Some(_) => Some(Command::Play(false)),
-        None => app.settings.is_embedded().then_some(Command::Rest),
-    };
-    use_interruption(interruption, dispatch);
+    use_interruption(interruption_command(app), dispatch);
 
+    // The timestamp of the previous frame in milliseconds, or `None` before the first one.
     let last_frame = use_mut_ref(|| None::<f64>);
     let dispatch = dispatch.clone();
     use_effect_with(playback, move |playback| {
@@ -42,15 +41,30 @@ pub(super) fn use_playback(app: &App, dispatch: &Callback<Command>) {
                 dispatch.emit(Command::Tick(Duration::from_micros((elapsed_ms * 1000.0) as u64)));
             }));
         } else if playback.is_automatic {
-            // With reduced motion, nothing plays unasked, and playback jumps from beat to beat.
+            // With reduced motion, nothing plays unless the user has asked for it.
             dispatch.emit(Command::Play(false));
         } else if playback.is_one_beat {
+            // The user has asked for just the next beat, so there is no reason to wait.
             dispatch.emit(Command::Skip);
         } else {
             timer = Some(Timeout::new(STEP_INTERVAL_MS, move || dispatch.emit(Command::Skip)));
         }
         move || drop((frame, timer))
     });
+}
+
+/// Returns the command by which input ends playback, or `None` if input should not end it.
+fn interruption_command(app: &App) -> Option<Command> {
+    if !app.viewport.playback.playing {
+        None
+    } else if app.lesson().is_some() {
+        Some(Command::Play(false))
+    } else if app.settings.is_embedded() {
+        // This also hides the playhead, so that the whole run is visible.
+        Some(Command::Rest)
+    } else {
+        None
+    }
 }
 
 /// Sends `command`, which ends playback, on any key or on a press on the drawing, so that nobody
@@ -77,19 +91,23 @@ fn use_interruption(command: Option<Command>, dispatch: &Callback<Command>) {
     });
 }
 
+/// Returns whether a key or pointer event should end playback.
 fn is_interruption(event: &Event) -> bool {
     let target = event.target_dyn_into::<Element>();
     let is_inside =
         |selector| target.as_ref().is_some_and(|target| web::is_inside(target, selector));
-    match event.dyn_ref::<KeyboardEvent>() {
+
+    if let Some(key) = event.dyn_ref::<KeyboardEvent>() {
         // The button stops playback by itself. If it had stopped already, it would start again.
-        Some(key) => !(is_inside(".play") && matches!(key.key().as_str(), "Enter" | " ")),
-        // A finger on a figure may be scrolling the host page, in which case no `pointerup` comes.
-        None if is_touch(event) && is_inside(".frame:not(.lesson)") => {
-            event.type_() == "pointerup" && is_inside(".stage")
-        }
-        None => event.type_() == "pointerdown" && is_inside(".stage"),
+        let presses_play_button = is_inside(".play") && matches!(key.key().as_str(), "Enter" | " ");
+        return !presses_play_button;
     }
+
+    // A finger on an embedded timeline may be scrolling the host page. Wait for `pointerup`, which
+    // a scroll never sends.
+    let may_scroll_host_page = is_touch(event) && is_inside(".frame:not(.lesson)");
+    let deciding_event = if may_scroll_host_page { "pointerup" } else { "pointerdown" };
+    event.type_() == deciding_event && is_inside(".stage")
 }
 
 fn is_touch(event: &Event) -> bool {

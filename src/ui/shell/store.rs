@@ -17,6 +17,8 @@ pub(super) struct Store {
 /// Returns the current state and the callback that changes it.
 #[hook]
 pub(super) fn use_store() -> Store {
+    // The state lives in a cell rather than in `use_state`, so that a command sees the result of
+    // the one before it even if no render came in between.
     let current = use_mut_ref(session::open);
     let pending_render = use_mut_ref(|| None::<Pending>);
     let renderer = use_force_update();
@@ -35,7 +37,7 @@ pub(super) fn use_store() -> Store {
 /// Applies a command and saves the result right away, because rendering can be delayed or panic.
 fn execute(previous: &App, command: Command) -> Shared<App> {
     // After Back or Forward, the browser is already on the right history entry, so do not push one.
-    let traversal = matches!(command, Command::OpenDraft(_)).then_some(Navigation::Replace);
+    let is_back_or_forward = matches!(command, Command::OpenDraft(_));
 
     let mut app = previous.clone();
     app.apply(command);
@@ -44,7 +46,12 @@ fn execute(previous: &App, command: Command) -> Shared<App> {
     }
 
     let app = Shared::new(app);
-    if let Some(navigation) = traversal.or_else(|| Navigation::between(previous, &app)) {
+    let navigation = if is_back_or_forward {
+        Some(Navigation::Replace)
+    } else {
+        Navigation::between(previous, &app)
+    };
+    if let Some(navigation) = navigation {
         session::save(&app, navigation);
     }
     app

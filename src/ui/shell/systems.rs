@@ -42,6 +42,7 @@ fn schedule_next_run(
 ) -> Option<Timeout> {
     let system = *System::ALL.get(runs.len())?;
     let pending = Pending::start();
+    // A timer without a delay lets the browser handle input before the run.
     Some(Timeout::new(0, move || {
         runs.push(SystemRun::new(&scenario, system));
         setter.set(CompletedRuns { scenario: Some(scenario), runs });

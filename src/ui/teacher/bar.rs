@@ -1,4 +1,7 @@
 //! The bar that checks the exercise in the playground and offers ways to hand it out.
+//!
+//! The worker verifies the exercise whenever it changes. While the text editor is open, the bar
+//! checks the editor's text, which may not parse yet.
 
 use crate::app::{App, Card, Command, ExerciseCommand, Problem, Version};
 use crate::ui::dialogs::problem_item;
@@ -50,6 +53,7 @@ impl CheckState {
 #[component]
 fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
     let json = text.clone().unwrap_or_else(|| version.to_json().to_string());
+    // The text editor lists the parse errors itself.
     let document = Document::parse(&json).ok();
     let reply = use_reply(json, WorkerRequest::Verify);
 
@@ -70,13 +74,15 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
         ),
         _ => (CheckState::Busy, "Checking…"),
     };
-    let problems = problems.iter().map(|message| match text {
+    // With the editor open, each problem is a button that selects its place in the text.
+    let problem_items = problems.iter().map(|message| match text {
         Some(text) => problem_item(&Problem::locate(text, message)),
         None => html! { <li>{ message.to_string() }</li> },
     });
 
     let button = |testid: &'static str, label: &str, command| {
-        // The link's dialog checks for itself. Downloads stay available, to keep unfinished work.
+        // Only Embed waits for a valid exercise. The dialog with the link for students checks for
+        // itself, and downloads stay available to keep unfinished work.
         let is_held_back =
             state == CheckState::Invalid && command == ExerciseCommand::Show(Card::Embed);
         html! {
@@ -94,7 +100,7 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
             data-state={state.keyword()}>
             <div role="status" class="problems">
                 <p><b>{ "Exercise: " }</b>{ summary }</p>
-                <ol>{ for problems }</ol>
+                <ol>{ for problem_items }</ol>
             </div>
             <p class="row">
                 if text.is_none() {
@@ -114,6 +120,7 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
 /// Says what a check without problems has established.
 fn success(document: &Document) -> &'static str {
     let steps = document.lesson.iter().flat_map(|lesson| &lesson.steps);
+    // A question always has its answers, but a task that edits the scenario may lack one.
     let mut edit_tasks = steps.flat_map(LessonStep::tasks).filter(|task| task.ask.is_empty());
     let lacks_answer = edit_tasks.any(|task| task.answer.is_none() && !task.controls.is_empty());
     if document.task_count() == 0 {

@@ -36,6 +36,7 @@ pub(super) fn use_causal_links(node: &NodeRef, run: &Shared<Run>, highlighted: O
         }
         let Some(stage) = node.cast::<Element>() else { return };
 
+        // `data-lit` on the stage turns highlighting on, and `data-light` gives a mark's role.
         for mark in web::find_all_in(&stage, "[data-light]") {
             web::remove_attribute(&mark, "data-light");
         }
@@ -49,6 +50,7 @@ pub(super) fn use_causal_links(node: &NodeRef, run: &Shared<Run>, highlighted: O
 /// Labels each mark that is related to `origin` with its role, for the style sheet.
 fn highlight(stage: &Element, run: &Run, origin: RecordId) {
     web::set_attribute(stage, "data-lit", "");
+    // The lists of causes and effects are sorted.
     let links = CausalLinks::new(&run.trace, origin);
     for mark in web::find_all_in(stage, "[data-record]") {
         let Some(record) = record_of(&mark) else { continue };
@@ -67,7 +69,8 @@ fn highlight(stage: &Element, run: &Run, origin: RecordId) {
 
 /// Returns the mark after or before the focused one, in chronological order.
 pub(super) fn next_mark(stage: &Element, direction: Direction) -> Option<Element> {
-    // Look up each record once, instead of querying the DOM in every comparison.
+    // Record ids are chronological. Look up each one once, instead of querying the DOM in every
+    // comparison.
     let handles = web::find_all_in(stage, ".handle");
     let mut marks: Vec<_> = handles.into_iter().map(|mark| (record_of(&mark), mark)).collect();
     marks.sort_compact_by_key(|(record, _)| *record);

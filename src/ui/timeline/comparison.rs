@@ -27,14 +27,15 @@ pub(super) fn use_outlines(
         let (Some(other_run), Some(other_scene)) = (other_run, &*other_scene) else {
             return OriginalOverlay::default();
         };
-        let theirs = differing_writes(&other_run.report, &shown.run().report);
-        OriginalOverlay::new(scene, other_scene, &records(other_run, theirs))
+        OriginalOverlay::new(scene, other_scene, &differing_records(other_run, shown.run()))
     })
 }
 
-/// Returns the record ids of the writes at `indices`.
-fn records(run: &Run, indices: Vec<usize>) -> Vec<RecordId> {
-    indices.into_iter().map(|index| run.report.history.writes[index].record).collect()
+/// Returns the records of the writes in `run` that differ from those in `other`, or that it lacks.
+fn differing_records(run: &Run, other: &Run) -> Vec<RecordId> {
+    let writes = &run.report.history.writes;
+    let indices = differing_writes(&run.report, &other.report);
+    indices.into_iter().map(|index| writes[index].record).collect()
 }
 
 /// The other run's scene, and the writes whose outcomes differ between the two runs.
@@ -63,13 +64,11 @@ fn lay_out_comparison(
     layout: &Layout,
     now: Option<Instant>,
 ) -> Comparison {
-    let ours = differing_writes(&run.report, &other.run.report);
-    let theirs = differing_writes(&other.run.report, &run.report);
     let now = now.unwrap_or(other.run.plan.until());
     Comparison {
         other_scene: Rc::new(Scene::at(&other.run, now, layout, SceneOptions::default())),
-        current_writes: Rc::new(records(run, ours)),
-        other_writes: Rc::new(records(&other.run, theirs)),
+        current_writes: Rc::new(differing_records(run, &other.run)),
+        other_writes: Rc::new(differing_records(&other.run, run)),
     }
 }
 
@@ -81,6 +80,7 @@ pub(super) fn comparison_view(comparison: &Comparison, props: &StageProps) -> Op
         differing: comparison.other_writes.clone(),
         ..TimelineProps::picture(comparison.other_scene.clone(), "beside")
     };
+    // The verdict describes the end of the run, which playback has not reached.
     let verdict_class = classes!(props.is_in_playback().then_some("is-later"));
     Some(html! {
         <section class="beside" aria-label={compared.title.clone()} data-testid="beside">

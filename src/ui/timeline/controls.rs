@@ -1,4 +1,7 @@
 //! The sliders and switches of the timeline.
+//!
+//! A *slider* binds a value of the scenario to a knob that the user drags in the drawing. A
+//! *switch* is a row of buttons that chooses between values.
 
 use super::StageProps;
 use crate::app::{Command, Switch, control};
@@ -11,6 +14,7 @@ use yew::prelude::*;
 #[derive(Default, PartialEq)]
 pub(super) struct Controls {
     pub(super) sliders: Vec<Slider>,
+    /// How much the sliders' knobs stand out.
     pub(super) emphasis: Emphasis,
     switches: Vec<Switch>,
 }
@@ -75,6 +79,7 @@ impl Controls {
 
 /// Estimates the width of a switch's label or of one of its options, in pixels.
 fn estimate_width(text: &str) -> usize {
+    // An average character is 6.5 px wide.
     const TWO_CHARACTERS_PX: usize = 13;
     const PADDING_PX: usize = 17;
     text.chars().count() * TWO_CHARACTERS_PX / 2 + PADDING_PX

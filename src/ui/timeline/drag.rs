@@ -1,4 +1,15 @@
 //! The state of a pointer or keyboard drag.
+//!
+//! A pointer drag starts as a [`Press`]. Once the press passes its [`Threshold`], its [`Subject`]
+//! follows the pointer and previews an edit at each move. Releasing the pointer commits the
+//! preview, or runs the press's click command if nothing has moved.
+//!
+//! A keyboard drag is a series of *nudges*: key presses that each preview a small edit, and that
+//! are committed as one undo step when they stop.
+//!
+//! Positions are measured *along* and *across* the time axis, which runs to the right, or downward
+//! on a phone. The functions that set timers take `this`, the shared cell, because their callbacks
+//! need the state later.
 
 use crate::app::edit::Insertion;
 use crate::app::{Command, Edit, gesture_edit};
@@ -33,8 +44,8 @@ pub(super) struct Drag {
     pending_position: Option<PointerPosition>,
     /// The animation frame that will apply `pending_position`.
     frame: Option<Scheduled<AnimationFrame>>,
-    /// The timer that commits a sequence of key presses.
-    debounce: Option<Scheduled<Timeout>>,
+    /// The timer that commits a series of nudges. It exists while they are uncommitted.
+    nudge_timer: Option<Scheduled<Timeout>>,
     /// The timer that recognizes a long press.
     long_press: Option<Timeout>,
 }
@@ -63,17 +74,24 @@ pub(super) enum Subject {
     /// Nothing does, so the press can only be a click.
     Nothing,
     Playhead,
+    /// The handle of one value, such as a TTL.
     Knob(Box<KnobDrag>),
-    /// An item, whose start snaps to the given instants.
-    Item(Gesture, Vec<Instant>),
+    /// A pause, a message or another item of the timeline, whose start snaps to `snap_points`.
+    Item {
+        gesture: Gesture,
+        snap_points: Vec<Instant>,
+    },
     /// Something new, which is being drawn on a lane.
-    Stroke(StrokeDrag, Insertion),
+    Stroke {
+        drag: StrokeDrag,
+        insertion: Insertion,
+    },
 }
 
 /// The condition for a press to become a drag.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Threshold {
-    /// The subject follows the pointer.
+    /// The condition is met, or there is none, so the subject follows the pointer.
     Passed,
     /// The pointer must move this many pixels, mostly in the direction of time.
     Distance(f64),
@@ -127,24 +145,24 @@ impl Press {
 
 impl Subject {
     /// Moves the subject to a position along the time axis, and returns the resulting command.
-    fn move_to(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Option<Command> {
+    fn move_to(&mut self, along: f64, precision: Precision, scale: &TimeScale) -> Option<Command> {
         let edit = match self {
             Self::Nothing => return None,
             Self::Playhead => {
                 let tick = tick_for_range(scale.range().duration());
-                return Some(Command::SetPlayhead(snap(scale.instant_from_x(at), tick)));
+                return Some(Command::SetPlayhead(snap(scale.instant_from_x(along), tick)));
             }
-            Self::Knob(knob) => Edit::Sliders(vec![knob.move_to(at, precision, scale)?]),
-            Self::Item(gesture, snap_points) => {
-                let change = gesture.move_to(at, precision, scale)?;
+            Self::Knob(knob) => Edit::Sliders(vec![knob.move_to(along, precision, scale)?]),
+            Self::Item { gesture, snap_points } => {
+                let change = gesture.move_to(along, precision, scale)?;
                 let part = gesture.grip()?.part;
                 // Fine precision disables snapping, so that an item can go close to a snap point.
                 let snap_points =
                     if precision == Precision::Fine { &[] } else { snap_points.as_slice() };
                 gesture_edit(part, change.snapped_to(part, snap_points))
             }
-            Self::Stroke(drag, insertion) => {
-                insertion.stroke = drag.move_to(at, precision, scale)?;
+            Self::Stroke { drag, insertion } => {
+                insertion.stroke = drag.move_to(along, precision, scale)?;
                 Edit::Insert(insertion.clone())
             }
         };
@@ -156,8 +174,8 @@ impl Subject {
         match self {
             Self::Nothing | Self::Playhead => None,
             Self::Knob(knob) => knob.has_moved().then_some(Command::Commit),
-            Self::Stroke(drag, _) => drag.has_moved().then_some(Command::Commit),
-            Self::Item(gesture, _) => match gesture.release() {
+            Self::Stroke { drag, .. } => drag.has_moved().then_some(Command::Commit),
+            Self::Item { gesture, .. } => match gesture.release() {
                 GestureOutcome::Drag(_) => Some(Command::Commit),
                 GestureOutcome::Cancel(_) => Some(Command::Cancel),
                 GestureOutcome::Click(_) | GestureOutcome::Nothing => None,
@@ -170,6 +188,11 @@ impl Drag {
     /// Returns whether a pointer is down.
     pub(super) fn is_active(&self) -> bool {
         self.press.is_some()
+    }
+
+    /// Returns whether the press belongs to this pointer.
+    fn is_down(&self, pointer_id: i32) -> bool {
+        self.press.as_ref().is_some_and(|press| press.pointer_id == pointer_id)
     }
 
     /// Returns whether something follows the pointer, in which case the page must not scroll.
@@ -186,6 +209,7 @@ impl Drag {
         on_long_press: impl FnOnce() + 'static,
     ) {
         let mut drag = this.borrow_mut();
+        // A click on the axis moves the playhead, so leave a position for `release` to apply.
         if matches!(press.subject, Subject::Playhead) {
             let along = press.screen_map.along(press.origin);
             drag.pending_position = Some(PointerPosition { along, precision: Precision::Normal });
@@ -222,12 +246,14 @@ impl Drag {
 
         let along = press.screen_map.along(position);
         drag.pending_position = Some(PointerPosition { along, precision });
-        if drag.frame.is_some() {
+        let has_moved_in_this_frame = drag.frame.is_some();
+        if has_moved_in_this_frame {
             return;
         }
 
         let command = drag.flush();
         drag.frame = Some(Scheduled::new(Self::next_frame(this, dispatch.clone())));
+        // The command causes a render, which borrows this state again.
         drop(drag);
         if let Some(command) = command {
             dispatch.emit(command);
@@ -260,9 +286,12 @@ impl Drag {
 
     /// Ends a press as a drag or as a click. Returns whether this pointer was down.
     pub(super) fn release(&mut self, pointer_id: i32, dispatch: &Callback<Command>) -> bool {
-        if self.press.as_ref().is_none_or(|press| press.pointer_id != pointer_id) {
+        if !self.is_down(pointer_id) {
             return false;
         }
+
+        // Apply a move that was still waiting for its frame. A press that has dragged nothing ends
+        // as a click.
         let last_move = self.flush();
         let ending =
             self.end_press().and_then(|mut press| press.subject.release().or(press.on_click));
@@ -272,27 +301,33 @@ impl Drag {
         true
     }
 
-    /// Cancels the pointer drag and any uncommitted key presses. Returns whether either was in
-    /// progress. A `pointer_id` of `None` matches any pointer.
-    pub(super) fn cancel(&mut self, pointer_id: Option<i32>, dispatch: &Callback<Command>) -> bool {
-        let was_debouncing = self.debounce.take().is_some();
-        let is_pointer_down = self
-            .press
-            .as_ref()
-            .is_some_and(|press| pointer_id.is_none_or(|id| id == press.pointer_id));
+    /// Cancels the pointer drag and any uncommitted nudges. Returns whether either was in progress.
+    pub(super) fn cancel(&mut self, dispatch: &Callback<Command>) -> bool {
+        let ends_press = self.is_active();
+        self.cancel_gesture(ends_press, dispatch)
+    }
 
-        if (is_pointer_down && self.has_edited) || was_debouncing {
+    /// Like [`Self::cancel`], but leaves the drag of any other pointer alone.
+    pub(super) fn cancel_pointer(&mut self, pointer_id: i32, dispatch: &Callback<Command>) -> bool {
+        let ends_press = self.is_down(pointer_id);
+        self.cancel_gesture(ends_press, dispatch)
+    }
+
+    fn cancel_gesture(&mut self, ends_press: bool, dispatch: &Callback<Command>) -> bool {
+        let had_nudges = self.nudge_timer.take().is_some();
+        let has_preview = (ends_press && self.has_edited) || had_nudges;
+        if has_preview {
             dispatch.emit(Command::Cancel);
         }
-        if is_pointer_down {
+        if ends_press {
             self.end_press();
         }
-        is_pointer_down || was_debouncing
+        ends_press || had_nudges
     }
 
     /// Returns whether the gesture in progress has previewed an edit.
     pub(super) fn has_previewed(&self) -> bool {
-        self.has_edited || self.debounce.is_some()
+        self.has_edited || self.nudge_timer.is_some()
     }
 
     /// Ends the drag without notifying the app, which has already discarded the preview.
@@ -313,15 +348,15 @@ impl Drag {
         dispatch.emit(Command::Preview(edit));
         let shared = this.clone();
         let timer = Timeout::new(DEBOUNCE_MS, move || {
-            shared.borrow_mut().debounce = None;
+            shared.borrow_mut().nudge_timer = None;
             dispatch.emit(Command::Commit);
         });
-        this.borrow_mut().debounce = Some(Scheduled::new(timer));
+        this.borrow_mut().nudge_timer = Some(Scheduled::new(timer));
     }
 
     /// Commits pending keyboard adjustments immediately.
     pub(super) fn commit_nudges(&mut self, dispatch: &Callback<Command>) {
-        if self.debounce.take().is_some() {
+        if self.nudge_timer.take().is_some() {
             dispatch.emit(Command::Commit);
         }
     }

@@ -44,7 +44,8 @@ fn is_focus_lost() -> bool {
 pub(super) fn use_gesture_cleanup(stage: &Rc<StageState>) {
     // The app can discard the preview mid-drag, such as when another scenario opens. End the drag.
     let was_previewing = use_mut_ref(|| false).replace(stage.props.previewing);
-    if was_previewing && !stage.props.previewing && stage.drag.borrow().has_previewed() {
+    let has_preview_ended = was_previewing && !stage.props.previewing;
+    if has_preview_ended && stage.drag.borrow().has_previewed() {
         stage.drag.borrow_mut().discard();
         stage.pinned_range.set(None);
     }
@@ -53,8 +54,9 @@ pub(super) fn use_gesture_cleanup(stage: &Rc<StageState>) {
     let dispatch = stage.props.dispatch.clone();
     let pinned_range = stage.pinned_range.setter();
     use_effect_with(stage.scene.frame.orientation, move |_| {
+        // The effect is only a cleanup, which runs on a new orientation and on unmount.
         move || {
-            if drag.borrow_mut().cancel(None, &dispatch) {
+            if drag.borrow_mut().cancel(&dispatch) {
                 pinned_range.set(None);
             }
         }

@@ -1,4 +1,7 @@
 //! Hit testing: maps DOM elements to timeline items.
+//!
+//! The renderer in `leaseline_draw` describes each element with `data-*` attributes, which this
+//! module reads back. `data-grip` names the part of an item that an element drags.
 
 use crate::web;
 use leaseline::sim::id::{ProcessId, StepId};
@@ -8,7 +11,8 @@ use leaseline_draw::view::gesture::{Part, TimelineItem};
 use std::str::FromStr;
 use web_sys::Element;
 
-/// The CSS selector for the elements that stand for timeline items. `data-place` marks a pause.
+/// The CSS selector for the elements that stand for timeline items. `data-place` holds the index of
+/// a pause among those of its process.
 const ITEM_SELECTOR: &str = "[data-message],[data-step],[data-place],[data-fault],[data-transfer]";
 
 /// A part of the drawing that can be dragged.

@@ -1,4 +1,8 @@
 //! The timeline's keyboard handlers.
+//!
+//! `keys` maps a key to its effect. This module finds the focused element that the key applies to:
+//! a *knob* (the handle of one value), an *item* (a pause, a message, a step or a fault), a lane or
+//! the playhead. The user can also jump between *marks*, the elements that stand for trace records.
 
 use crate::app::edit::Insertion;
 use crate::app::{Command, Direction, Edit, Selection, gesture_edit};
@@ -16,46 +20,52 @@ use yew::prelude::*;
 impl StageState {
     pub(super) fn key_down(&self, event: &KeyboardEvent) {
         let Some(target) = event.target_dyn_into::<Element>() else { return };
-        let handled = if event.key() == "Escape"
-            && self.drag.borrow_mut().cancel(None, &self.props.dispatch)
-        {
-            self.end_gesture();
-            true
-        } else if let Some(direction) = mark_key(event) {
-            self.go_to_mark(direction)
-        } else {
-            Key::from_event(event, self.props.shortcuts)
-                .is_some_and(|key| self.adjust(&key, &target) || self.run_shortcut(&key, &target))
-        };
-        if handled {
+        if self.handle_key(event, &target) {
             event.prevent_default();
             event.stop_propagation();
         }
     }
 
+    /// Acts on a key. Returns whether the timeline has used it.
+    fn handle_key(&self, event: &KeyboardEvent, target: &Element) -> bool {
+        if event.key() == "Escape" && self.drag.borrow_mut().cancel(&self.props.dispatch) {
+            self.end_gesture();
+            return true;
+        }
+        if let Some(direction) = mark_key(event) {
+            return self.go_to_mark(direction);
+        }
+        let Some(key) = Key::from_event(event, self.props.shortcuts) else { return false };
+        self.adjust(&key, target) || self.run_shortcut(&key, target)
+    }
+
     /// Moves the focused knob, item or playhead. Returns whether the key does that.
     fn adjust(&self, key: &Key, target: &Element) -> bool {
-        let dispatch = &self.props.dispatch;
         let edit = match (self.knob(target), hit_test(target)) {
             (Some(knob), _) => knob_key(key, knob, self.scene.frame.orientation)
                 .map(|slider| Edit::Sliders(vec![slider])),
-            (_, Some(Hit::TimelineItem(item, part))) if self.can_edit_items() => {
+            (None, Some(Hit::TimelineItem(item, part))) if self.can_edit_items() => {
                 let change =
                     self.grip(item, part).and_then(|grip| item_key(key, grip, self.until()));
                 change.map(|change| gesture_edit(part, change))
             }
-            (_, Some(Hit::Playhead)) => {
-                let at = self.props.playhead.unwrap_or(self.props.shown.axis_end());
-                let Some(command) = playhead_key(key, at, self.until()) else { return false };
-                dispatch.emit(command);
-                dispatch.emit(Command::Commit);
-                return true;
-            }
+            (None, Some(Hit::Playhead)) => return self.adjust_playhead(key),
             _ => None,
         };
 
         let Some(edit) = edit else { return false };
-        Drag::nudge(&self.drag, edit, dispatch.clone());
+        Drag::nudge(&self.drag, edit, self.props.dispatch.clone());
+        true
+    }
+
+    /// Moves the playhead. Returns whether the key does that.
+    fn adjust_playhead(&self, key: &Key) -> bool {
+        // A hidden playhead starts from the end of the axis.
+        let at = self.props.playhead.unwrap_or(self.props.shown.axis_end());
+        let Some(command) = playhead_key(key, at, self.until()) else { return false };
+        self.props.dispatch.emit(command);
+        // A lesson judges the playhead's position once it is committed.
+        self.props.dispatch.emit(Command::Commit);
         true
     }
 
@@ -75,11 +85,13 @@ impl StageState {
                 let direction = if key.shift { Direction::Back } else { Direction::Forward };
                 return self.go_to_mark(direction);
             }
+            // Each Escape resets one thing: the selection, the folding, and then the playhead.
             "Escape" if props.selection.is_some() => Some(Command::Select(None)),
             "Escape" if props.folding != Folding::Repeats => Some(Command::Fold(Folding::Repeats)),
             // In a presentation, Escape is left to end the presentation.
             "Escape" => (props.playhead.is_some() && !props.magnified).then_some(Command::Rest),
             "Enter" => self.activate(target),
+            // Space activates a lane, and toggles playback anywhere else.
             " " if lane_line(target).or(lane_name(target)).is_some() => self.activate(target),
             "p" | "P" if key.shortcuts && props.can_edit => {
                 Some(self.insert(self.current_lane(target)))
@@ -97,8 +109,8 @@ impl StageState {
     /// else the first lane.
     fn current_lane(&self, target: &Element) -> ProcessId {
         let item = self.focused(target).or(self.props.selection);
-        let owner = item.and_then(|item| item.process(&self.props.shown.scenario));
-        lane_line(target).unwrap_or(ProcessId(owner.unwrap_or_default() as u8))
+        let owner_index = item.and_then(|item| item.process(&self.props.shown.scenario));
+        lane_line(target).unwrap_or(ProcessId(owner_index.unwrap_or(0) as u8))
     }
 
     /// Returns the edit that removes the focused item, or else the selected one.

@@ -1,6 +1,11 @@
 //! The timeline's key bindings.
+//!
+//! A *knob* is the handle of one value, such as a TTL. A *grip* is the focused part (start, body or
+//! end) of an item such as a pause. Times snap to the grip's tick, which `Precision` makes larger
+//! or smaller. `until` is the end of the run.
 
 use crate::app::{Command, Direction};
+use crate::ui::widgets::{PAN_EARLIER, PAN_LATER, ZOOM_IN, ZOOM_OUT};
 use crate::web;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::view::Orientation;
@@ -21,6 +26,7 @@ pub(super) fn item_key(key: &Key, grip: Grip, until: Instant) -> Option<Change> 
         "ArrowRight" | "ArrowUp" => nudged(1, arrow_precision),
         "PageDown" => nudged(-1, Precision::Coarse),
         "PageUp" => nudged(1, Precision::Coarse),
+        // The move is clamped, so this goes as early as possible.
         "Home" => Some(grip.moved(f64::MIN, Precision::Fine)),
         "End" => Some(move_to_end(grip, until)),
         "," if key.shortcuts => nudged(-1, Precision::Fine),
@@ -35,6 +41,8 @@ pub(super) fn item_key(key: &Key, grip: Grip, until: Instant) -> Option<Change> 
 /// their direction, even if that lowers the value. The other arrows raise and lower the value.
 pub(super) fn knob_key(key: &Key, knob: &Knob, orientation: Orientation) -> Option<Slider> {
     let step_count = if key.shift { LARGE_STEP_COUNT } else { 1 };
+    // The change of the value for Right and for Up. `direction` is 1 if a later time raises the
+    // value, and -1 if it lowers it. On a vertical axis, Up is earlier.
     let (steps_right, steps_up) = match orientation {
         Orientation::Horizontal => (step_count * knob.direction(), step_count),
         Orientation::Vertical => (step_count, -step_count * knob.direction()),
@@ -46,6 +54,7 @@ pub(super) fn knob_key(key: &Key, knob: &Knob, orientation: Orientation) -> Opti
         "ArrowUp" => steps_up,
         "PageDown" => -LARGE_STEP_COUNT,
         "PageUp" => LARGE_STEP_COUNT,
+        // The value is clamped to the knob's range.
         "Home" => i64::MIN,
         "End" => i64::MAX,
         _ => return None,
@@ -77,11 +86,11 @@ pub(super) fn timeline_key(key: &Key, playing: bool) -> Option<Command> {
         "k" | "K" if key.shortcuts => Command::Play(!playing),
         "j" | "J" if key.shortcuts => key.step(Direction::Back),
         "l" | "L" if key.shortcuts => key.step(Direction::Forward),
-        "+" | "=" if key.shortcuts => Command::Zoom(2.0),
-        "-" if key.shortcuts => Command::Zoom(0.5),
+        "+" | "=" if key.shortcuts => ZOOM_IN,
+        "-" if key.shortcuts => ZOOM_OUT,
         "0" if key.shortcuts => Command::SetWindow(None),
-        "PageUp" => Command::Pan(-0.5),
-        "PageDown" => Command::Pan(0.5),
+        "PageUp" => PAN_EARLIER,
+        "PageDown" => PAN_LATER,
         _ => return None,
     })
 }
@@ -90,6 +99,7 @@ pub(super) fn timeline_key(key: &Key, playing: bool) -> Option<Command> {
 fn move_to_end(grip: Grip, until: Instant) -> Change {
     let end = grip.start + grip.duration;
     let max_offset = match grip.part {
+        // The start can move only as far as the item's own end.
         Part::Start => grip.duration,
         Part::Body | Part::End => until.since(end),
     };
@@ -164,11 +174,18 @@ mod tests {
 
     #[test]
     fn keys_move_the_focused_item() {
+        // The pause covers 4200..15_200. A normal step is 100 ms, and a fine one is 10 ms.
         assert_eq!(pause_after(&key("ArrowLeft"), Part::Body), 4100..15_100);
+        assert_eq!(pause_after(&key("."), Part::End), 4200..15_210);
+
+        // A coarse step snaps to whole seconds.
         assert_eq!(pause_after(&shift("ArrowRight"), Part::End), 4200..16_000);
         assert_eq!(pause_after(&key("PageUp"), Part::Start), 5000..15_200);
-        assert_eq!(pause_after(&key("."), Part::End), 4200..15_210);
+
+        // A bracket key moves the end, whichever part has the focus.
         assert_eq!(pause_after(&key("["), Part::Start), 4200..15_100);
+
+        // Home and End stop at the edges of the run, or when the pause is 10 ms long.
         assert_eq!(pause_after(&key("Home"), Part::Body), 0..11_000);
         assert_eq!(pause_after(&key("Home"), Part::End), 4200..4210);
         assert_eq!(pause_after(&key("End"), Part::Body), 11_000..22_000);
@@ -176,7 +193,7 @@ mod tests {
     }
 
     #[test]
-    fn shift_steps_through_a_bracket() {
+    fn shift_also_stops_at_folded_requests() {
         let playing = false;
         let on_playhead = |key: Key| playhead_key(&key, at(0), UNTIL);
         let elsewhere = |key: Key| timeline_key(&key, playing);

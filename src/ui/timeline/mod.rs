@@ -2,6 +2,10 @@
 //!
 //! Drag state is local to this component; the app receives previews and then one commit. Pointer
 //! moves are throttled to the frame rate, because each one reruns the scenario.
+//!
+//! The *stage* is the element around the drawing, which receives all input. A `Scene` is the run
+//! laid out as shapes. A *knob* is a handle for one value, such as a TTL, and an *item* is
+//! something that is dragged as a whole or by its ends, such as a pause or a message.
 
 mod causal_links;
 mod comparison;
@@ -39,12 +43,19 @@ use std::rc::Rc;
 use touch::use_touch_drag;
 use yew::prelude::*;
 
+/// The prefix of the element ids in the drawing, such as those of its hatch patterns.
+pub(crate) const DRAWING_ID: &str = "ll";
+
 /// Returns the width at which to lay out a presented drawing, which is then stretched to `width`.
 /// The smallest labels grow from 11 px to 18 px on a 1024 px screen and to 24 px on a 1920 px one.
 fn presented_width(width: u32) -> u32 {
+    // A drawing that fills the window is laid out at a width that grows more slowly than the
+    // window: 616 px in a 1024 px window, and 858 px in a 1920 px one.
+    const BASE_WIDTH_PX: f64 = 340.0;
+    const GROWTH_PER_WINDOW_PX: f64 = 0.27;
+
     let window_width = web::window_width().unwrap_or(f64::from(width));
-    // The layout width of a drawing that fills the window. It grows more slowly than the window.
-    let full_layout_width = 340.0 + 0.27 * window_width;
+    let full_layout_width = BASE_WIDTH_PX + GROWTH_PER_WINDOW_PX * window_width;
     let magnification = window_width / full_layout_width;
     (f64::from(width) / magnification) as u32
 }
@@ -58,6 +69,7 @@ pub(crate) struct StageProps {
     pub playhead: Option<Instant>,
     /// The instant after which playback hides the run.
     pub now: Option<Instant>,
+    /// The part of the scenario whose settings are open.
     #[prop_or_default]
     pub selection: Option<Selection>,
     /// The thing that a drag on a lane draws.
@@ -125,7 +137,8 @@ impl StageProps {
         self.lesson.as_ref().is_none_or(|lesson| lesson.has_playhead)
     }
 
-    /// Returns the playhead's position, or the instant at which a lesson step stops the run.
+    /// Returns where to draw the playhead's line: at the instant that playback has reached, or else
+    /// at the playhead, or where a lesson step without a playhead stops the run.
     fn playhead_line(&self) -> Option<Instant> {
         let at_rest = if self.can_scrub() { self.playhead } else { self.lesson.as_ref()?.now };
         self.now.or(at_rest)
@@ -155,7 +168,7 @@ impl StageProps {
         let width = self.layout_width(available_width);
         let base = if self.embedded { Layout::minimal(width) } else { Layout::full(width) };
 
-        // In a figure, tokens that nothing checks would only distract.
+        // In a simple embedded timeline, tokens that nothing checks would only distract.
         let uses_tokens = self.shown.plan().run_info.uses_tokens();
         let shows_tokens = uses_tokens || !self.embedded || self.view == ViewMode::Detailed;
 
@@ -181,6 +194,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         (props.shown.clone(), props.lesson.clone(), props.can_edit, props.selection);
     let controls = use_memo(control_inputs, |_| Controls::new(props));
     let scene = use_scene(&props.shown, &props.lesson, &controls, layout, props.now);
+    // Keys and fields preview edits too, but only a pointer pins the axis.
     let is_dragging = props.previewing && pinned_range.is_some();
     let before_drag = use_handle_scene(is_dragging, &scene);
 
@@ -203,26 +217,28 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         Callback::from(move |event: FocusEvent| *focused.borrow_mut() = event.target_dyn_into());
     use_gesture_cleanup(&stage);
 
+    // Describe the drawing, with its differences from the run that it is compared with.
     let outlines = use_outlines(props, &scene, layout);
     let comparison = use_comparison(props, layout);
     let comparison = Option::as_ref(&comparison);
+    let differing = comparison.map(|comparison| comparison.current_writes.clone());
     let timeline_props = TimelineProps {
         scene: scene.clone(),
         before_drag,
         playhead: props.playhead_line(),
         selected: props.selection.and_then(Selection::item),
         selected_lane: props.selection.and_then(|selection| selection.lane(&props.shown)),
+        // These two describe the whole run, whose end is hidden during playback.
         limit: props.limit.filter(|_| !props.is_in_playback()),
         original: if props.is_in_playback() { Rc::default() } else { outlines },
-        differing: comparison
-            .map(|comparison| comparison.current_writes.clone())
-            .unwrap_or_default(),
+        differing: differing.unwrap_or_default(),
         editable: props.can_edit,
         knobs_only: props.lesson.is_some(),
         portable: false,
-        id: AttrValue::Static("ll"),
+        id: AttrValue::Static(DRAWING_ID),
     };
 
+    // Render what goes on top of the drawing and below it. The ghost previews a drag on a lane.
     let ghost = hover
         .filter(|_| !props.previewing && !props.playing)
         .and_then(|hover| ghost::ghost(&scene, hover, props));

@@ -1,4 +1,11 @@
 //! The timeline's pointer and wheel handlers.
+//!
+//! A press is first interpreted as an [`Intent`]: what a drag from there would move, and what a
+//! click would do. [`Drag`] then tracks it until the pointer is released.
+//!
+//! A *knob* is the handle of one value, such as a TTL. An *item* is a pause, a message, a step or a
+//! fault, and a *grip* is the part of an item that was grabbed: its start, its body or its end.
+//! `along` is a position along the time axis, in drawing pixels.
 
 use crate::app::edit::Insertion;
 use crate::app::{Command, Edit, Selection, item_span, lease_check_instants};
@@ -49,6 +56,7 @@ struct Intent {
 }
 
 impl Intent {
+    /// Moves the playhead with the pointer.
     const SCRUB: Self = Self { subject: Subject::Playhead, on_click: None };
 
     const fn click(command: Command) -> Self {
@@ -73,7 +81,9 @@ impl StageState {
         let svg = web::find_in(&stage, "svg")?;
         let area = svg.get_bounding_client_rect();
         let size = self.scene.frame.size;
-        // A presented drawing that is too tall shrinks, and is centered in its element.
+
+        // A presented drawing that is too tall shrinks, and is centered in its element. A hidden
+        // element has no size, so divide by at least one pixel.
         let zoom_x = size.x.get() / area.width().max(1.0);
         let zoom_y = size.y.get() / area.height().max(1.0);
         let zoom = zoom_x.max(zoom_y);
@@ -125,12 +135,17 @@ impl StageState {
     pub(super) fn pointer_down(&self, event: &PointerEvent) {
         let Some(press) = self.press(event) else { return };
         let dispatch = &self.props.dispatch;
+
+        // Finish any edit that is being made with the keyboard.
         web::leave_field();
         self.drag.borrow_mut().commit_nudges(dispatch);
         if self.closes_popover(&press) {
             dispatch.emit(Command::Select(None));
         }
-        if matches!(press.subject, Subject::Knob(_) | Subject::Item(..) | Subject::Stroke(..)) {
+
+        // An edit can change the length of the run, so pin the axis under the pointer.
+        if matches!(press.subject, Subject::Knob(_) | Subject::Item { .. } | Subject::Stroke { .. })
+        {
             self.pinned_range.set(Some(press.screen_map.scale.range()));
         }
 
@@ -162,15 +177,13 @@ impl StageState {
         let Intent { subject, on_click } = self.intent(&target, &screen_map, position)?;
 
         let may_scroll = event.pointer_type() == "touch" && !blocks_scrolling(&target);
+        // In a lesson, a finger drags only the grips. Anywhere else, it scrolls the page.
         if may_scroll && self.props.lesson.is_some() {
             return None;
         }
         let threshold = if may_scroll {
-            match screen_map.orientation {
-                Orientation::Vertical => Threshold::LongPress,
-                Orientation::Horizontal => Threshold::Distance(TOUCH_SLOP),
-            }
-        } else if matches!(subject, Subject::Stroke(..)) {
+            touch_threshold(screen_map.orientation)
+        } else if matches!(subject, Subject::Stroke { .. }) {
             Threshold::Distance(MOUSE_SLOP)
         } else {
             Threshold::Passed
@@ -198,10 +211,11 @@ impl StageState {
             let subject = Subject::Knob(Box::new(KnobDrag::new(knob.clone(), along)));
             return Some(Intent { subject, on_click: select(Selection::from_knob(shown, knob)) });
         }
+        // Without items to drag, a press anywhere past the lanes' headings moves the playhead.
         if !self.can_edit_items() {
-            let is_on_axis =
-                along >= screen_map.scale.start().get() || hit_test(target) == Some(Hit::Playhead);
-            return (self.props.can_scrub() && is_on_axis).then_some(Intent::SCRUB);
+            let is_past_headings = along >= screen_map.scale.start().get();
+            let grabs_playhead = is_past_headings || hit_test(target) == Some(Hit::Playhead);
+            return (self.props.can_scrub() && grabs_playhead).then_some(Intent::SCRUB);
         }
 
         match hit_test(target) {
@@ -209,7 +223,7 @@ impl StageState {
             Some(Hit::TimelineItem(item, part)) if let Some(grip) = self.grip(item, part) => {
                 let mut gesture = Gesture::default();
                 gesture.press(grip, along);
-                let subject = Subject::Item(gesture, self.snap_points(item));
+                let subject = Subject::Item { gesture, snap_points: self.snap_points(item) };
                 Some(Intent { subject, on_click: select(Selection::from_click(shown, item)) })
             }
             _ => Some(self.lane_intent(target, screen_map.point(position), along)),
@@ -232,10 +246,11 @@ impl StageState {
             let drag = StrokeDrag::new(along, self.tick(), &self.scene.frame.scale);
             let insertion = Insertion::new(shown, *tool, process, drag.stroke());
             let on_click = click_can_act.then(|| Command::Edit(Edit::Insert(insertion.clone())));
-            return Intent { subject: Subject::Stroke(drag, insertion), on_click };
+            return Intent { subject: Subject::Stroke { drag, insertion }, on_click };
         }
         match self.scene.lane_at(point) {
             Some(lane) if click_can_act => select(lane.process),
+            // `Rest` hides the playhead.
             _ => Intent::click(Command::Rest),
         }
     }
@@ -272,10 +287,13 @@ impl StageState {
             self.hover.set(self.hovered(event));
             return;
         }
-        let precision = match (event.shift_key(), event.alt_key()) {
-            (true, _) => Precision::Coarse,
-            (_, true) => Precision::Fine,
-            _ => Precision::Normal,
+
+        let precision = if event.shift_key() {
+            Precision::Coarse
+        } else if event.alt_key() {
+            Precision::Fine
+        } else {
+            Precision::Normal
         };
         let dispatch = self.props.dispatch.clone();
         let position = ScreenPoint::of(event);
@@ -291,7 +309,7 @@ impl StageState {
         let screen_map = self.screen_map()?;
         let position = ScreenPoint::of(event);
         match self.intent(&target, &screen_map, position)?.subject {
-            Subject::Stroke(..) => self.drawable_at(screen_map.point(position)),
+            Subject::Stroke { .. } => self.drawable_at(screen_map.point(position)),
             _ => None,
         }
     }
@@ -308,7 +326,7 @@ impl StageState {
     }
 
     pub(super) fn pointer_cancel(&self, event: &PointerEvent) {
-        if self.drag.borrow_mut().cancel(Some(event.pointer_id()), &self.props.dispatch) {
+        if self.drag.borrow_mut().cancel_pointer(event.pointer_id(), &self.props.dispatch) {
             self.end_gesture();
         }
     }
@@ -338,28 +356,40 @@ impl StageState {
             return;
         }
         let Some(screen_map) = self.screen_map() else { return };
-        let at = screen_map.along(ScreenPoint::of(event));
+        let along = screen_map.along(ScreenPoint::of(event));
         let full_range = TimeRange::new(Instant::ZERO, self.props.shown.axis_end());
 
+        // Browsers report a pinch as a wheel event with Ctrl held.
         if event.ctrl_key() {
             event.prevent_default();
             let factor = (-event.delta_y() / WHEEL_ZOOM_DISTANCE).exp();
             let factor = factor.clamp(1.0 / MAX_WHEEL_ZOOM, MAX_WHEEL_ZOOM);
-            let range = screen_map.scale.zoomed(at, factor, full_range);
+            let range = screen_map.scale.zoomed(along, factor, full_range);
             self.props.dispatch.emit(Command::SetWindow(Some(range)));
             return;
         }
 
+        // Some browsers turn Shift+wheel into a horizontal scroll, and others leave it vertical.
         let pan_delta = if event.shift_key() && event.delta_x() == 0.0 {
             event.delta_y()
         } else {
             event.delta_x()
         };
-        if self.props.window.is_some() && pan_delta != 0.0 {
+        let is_zoomed_in = self.props.window.is_some();
+        if is_zoomed_in && pan_delta != 0.0 {
             event.prevent_default();
             let range = screen_map.scale.panned(pan_delta * screen_map.zoom, full_range);
             self.props.dispatch.emit(Command::SetWindow(Some(range)));
         }
+    }
+}
+
+/// Returns the condition that tells a finger's drag from a scroll of the page.
+const fn touch_threshold(orientation: Orientation) -> Threshold {
+    match orientation {
+        // Dragging and scrolling have the same direction.
+        Orientation::Vertical => Threshold::LongPress,
+        Orientation::Horizontal => Threshold::Distance(TOUCH_SLOP),
     }
 }
 

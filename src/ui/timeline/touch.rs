@@ -14,6 +14,7 @@ use yew::prelude::*;
 
 /// Returns whether a touch on `target` never scrolls, whatever its direction.
 pub(super) fn blocks_scrolling(target: &Element) -> bool {
+    // These are the grips in a lesson, and those on a timeline whose time runs downward.
     is_inside(target, ":is(.lesson, .is-down) [data-grip]")
 }
 

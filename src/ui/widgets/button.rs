@@ -44,6 +44,12 @@ pub(crate) fn icon_button(
     }
 }
 
+/// Renders the button that closes a popover or a sheet.
+pub(crate) fn close_button(testid: &'static str, onclick: Callback<MouseEvent>) -> Html {
+    let tooltip = None;
+    icon_button(testid, "Close", tooltip, Icon::CLOSE, onclick)
+}
+
 /// Returns a `toggle` handler that stores in `flag` whether a `<details>` element is open.
 pub(crate) fn on_toggle(
     panels: &PanelState,

@@ -1,4 +1,7 @@
 //! Input fields for durations.
+//!
+//! Each keystroke *previews* its value, so the drawing follows the typing. Pressing Enter or
+//! leaving the field commits the previews as one undo step.
 
 use crate::app::describe::{format_seconds, parse_duration_input};
 use crate::app::{Command, Edit};
@@ -18,7 +21,7 @@ pub(crate) struct TimeField {
     pub value: Option<Duration>,
     /// The text shown while `value` is `None`.
     pub placeholder: String,
-    /// The smallest value allowed.
+    /// The smallest value allowed. The largest is always [`HORIZON`], which is 30 days.
     pub min: Duration,
     /// The increment for the arrow keys.
     pub step: Duration,
@@ -33,6 +36,11 @@ impl TimeField {
     /// Creates a field for a duration.
     pub(crate) fn new(label: &'static str, testid: &'static str, value: Option<Duration>) -> Self {
         Self { label: label.into(), testid: testid.into(), value, ..Self::default() }
+    }
+
+    const fn input_rules(&self) -> InputRules {
+        // A field without a value may stay empty.
+        InputRules { min: self.min, can_clear: self.on_clear.is_some() || self.value.is_none() }
     }
 }
 
@@ -51,6 +59,29 @@ impl Default for TimeField {
     }
 }
 
+/// The text that a field accepts.
+#[derive(Clone, Copy)]
+struct InputRules {
+    min: Duration,
+    /// Whether the field may be empty.
+    can_clear: bool,
+}
+
+impl InputRules {
+    /// Parses a duration. Returns `None` if it is malformed or out of range.
+    fn parse(self, text: &str) -> Option<Duration> {
+        parse_duration_input(text).ok().filter(|duration| (self.min..=HORIZON).contains(duration))
+    }
+
+    fn is_cleared(self, text: &str) -> bool {
+        self.can_clear && text.trim().is_empty()
+    }
+
+    fn accepts(self, text: &str) -> bool {
+        self.parse(text).is_some() || self.is_cleared(text)
+    }
+}
+
 /// Renders an input for a number of seconds and passes each valid value to `onpreview`.
 ///
 /// The text is not reformatted until the field loses focus. Invalid input shows the allowed range.
@@ -59,65 +90,16 @@ pub(crate) fn time_field(
     onpreview: Callback<Duration>,
     dispatch: &Callback<Command>,
 ) -> Html {
-    let TimeField { label, testid, value, placeholder, min, step, on_clear, clears_live } = field;
-    let parse_valid = move |text: &str| {
-        parse_duration_input(text).ok().filter(|time| (min..=HORIZON).contains(time))
-    };
-    // A field without a value may stay empty.
-    let can_clear = on_clear.is_some() || value.is_none();
-    let is_cleared = move |text: &str| can_clear && text.trim().is_empty();
-    let is_acceptable = move |text: &str| parse_valid(text).is_some() || is_cleared(text);
+    let rules = field.input_rules();
+    let onkeydown = arrow_key_handler(&field, onpreview.clone(), dispatch.clone());
+    let oninput = input_handler(&field, onpreview, dispatch.clone());
+    let onchange = change_handler(&field, dispatch);
 
-    // Emulate the arrow keys of `<input type="number">`. That input type cannot be used here,
-    // because it supports neither decimal commas nor units.
-    let onkeydown = {
-        let dispatch = dispatch.clone();
-        let onpreview = onpreview.clone();
-        Callback::from(move |event: KeyboardEvent| {
-            let input = event.target_unchecked_into::<HtmlInputElement>();
-            let old = parse_valid(&input.value()).or(value).unwrap_or(min);
-            let new = match event.key().as_str() {
-                "ArrowUp" => (old + step).min(HORIZON),
-                "ArrowDown" => old.saturating_sub(step).max(min),
-                _ => return,
-            };
-            event.prevent_default();
-            input.set_value(&format_seconds(new));
-            onpreview.emit(new);
-            dispatch.emit(Command::Commit);
-        })
-    };
-
-    let oninput = {
-        let dispatch = dispatch.clone();
-        let live_clear = on_clear.clone().filter(|_| clears_live && value.is_some());
-        Callback::from(move |event: InputEvent| {
-            let input = event.target_unchecked_into::<HtmlInputElement>();
-            let text = input.value();
-            mark_validity(&input, is_acceptable(&text));
-            if let Some(typed) = parse_valid(&text) {
-                onpreview.emit(typed);
-            } else if let Some(edit) = &live_clear {
-                dispatch.emit(Command::Edit(edit.clone()));
-            }
-        })
-    };
-
-    let onchange = dispatch.reform(move |event: Event| {
-        let text = input_text(event);
-        if let Some(edit) = &on_clear
-            && is_cleared(&text)
-        {
-            return Command::Edit(edit.clone());
-        }
-        // Typing "600000000" previews 6, 60 and so on. Discard those if the final value is invalid.
-        if parse_valid(&text).is_some() { Command::Commit } else { Command::Cancel }
-    });
-
+    let TimeField { label, testid, value, placeholder, min, .. } = field;
     let formatted = value.map(format_seconds).unwrap_or_default();
     let onblur = restore_on_blur(formatted.clone());
     let typed_text = focused_text(&testid);
-    let is_invalid = typed_text.as_deref().is_some_and(|text| !is_acceptable(text));
+    let is_invalid = typed_text.as_deref().is_some_and(|text| !rules.accepts(text));
     let is_wide = placeholder.len() > MAX_NARROW_PLACEHOLDER_LEN;
     let allowed = format!("Enter a number of seconds, from {} up to 30 days", format_seconds(min));
     html! {
@@ -133,6 +115,67 @@ pub(crate) fn time_field(
             </span>
         </label>
     }
+}
+
+/// Returns a handler that emulates the arrow keys of `<input type="number">`. That input type
+/// cannot be used here, because it supports neither decimal commas nor units.
+fn arrow_key_handler(
+    field: &TimeField,
+    onpreview: Callback<Duration>,
+    dispatch: Callback<Command>,
+) -> Callback<KeyboardEvent> {
+    let TimeField { value, min, step, .. } = *field;
+    let rules = field.input_rules();
+    Callback::from(move |event: KeyboardEvent| {
+        let input = event.target_unchecked_into::<HtmlInputElement>();
+        let old = rules.parse(&input.value()).or(value).unwrap_or(min);
+        let new = match event.key().as_str() {
+            "ArrowUp" => (old + step).min(HORIZON),
+            "ArrowDown" => old.saturating_sub(step).max(min),
+            _ => return,
+        };
+
+        event.prevent_default();
+        input.set_value(&format_seconds(new));
+        onpreview.emit(new);
+        dispatch.emit(Command::Commit);
+    })
+}
+
+/// Returns a handler that previews the value after each keystroke.
+fn input_handler(
+    field: &TimeField,
+    onpreview: Callback<Duration>,
+    dispatch: Callback<Command>,
+) -> Callback<InputEvent> {
+    let rules = field.input_rules();
+    let live_clear = field.on_clear.clone().filter(|_| field.clears_live && field.value.is_some());
+    Callback::from(move |event: InputEvent| {
+        let input = event.target_unchecked_into::<HtmlInputElement>();
+        let text = input.value();
+        mark_validity(&input, rules.accepts(&text));
+        if let Some(typed) = rules.parse(&text) {
+            onpreview.emit(typed);
+        } else if let Some(edit) = &live_clear {
+            dispatch.emit(Command::Edit(edit.clone()));
+        }
+    })
+}
+
+/// Returns a handler that commits or discards the previews when the user confirms the text.
+fn change_handler(field: &TimeField, dispatch: &Callback<Command>) -> Callback<Event> {
+    let rules = field.input_rules();
+    let on_clear = field.on_clear.clone();
+    dispatch.reform(move |event: Event| {
+        let text = input_text(event);
+        if let Some(edit) = &on_clear
+            && rules.is_cleared(&text)
+        {
+            return Command::Edit(edit.clone());
+        }
+        // Typing "600000000" previews 6, 60 and so on. Discard those if the final value is invalid.
+        if rules.parse(&text).is_some() { Command::Commit } else { Command::Cancel }
+    })
 }
 
 /// Returns the text in the `<input>` that fired `event`.

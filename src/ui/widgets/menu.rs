@@ -127,6 +127,7 @@ fn labeled_select(
 
     // Browsers without `field-sizing` size the menu from this label (see `page.css`).
     let selected = choices.iter().find(|choice| *choice.value == *value);
+    // `~value` sets the DOM property rather than the attribute, which a `<select>` ignores.
     html! {
         <label class="menu">
             <span class={label_class}>{ label }</span>

@@ -11,7 +11,7 @@ mod playback;
 mod switch;
 mod table;
 
-pub(crate) use button::{click, icon_button, on_toggle, show_record};
+pub(crate) use button::{click, close_button, icon_button, on_toggle, show_record};
 pub(crate) use dialog::{CLOSE_BUTTON_ID, close_dialog, dialog};
 pub(crate) use field::{TimeField, focused_text, input_text, restore_on_blur, time_field};
 pub(crate) use filter::event_filter;
@@ -21,8 +21,8 @@ pub(crate) use menu::{
 };
 pub(crate) use notice::notice_bar;
 pub(crate) use playback::{
-    CurrentEventProps, caption, current_event, play_button, playback_controls, step_buttons,
-    view_controls,
+    CurrentEventProps, PAN_EARLIER, PAN_LATER, ZOOM_IN, ZOOM_OUT, caption, current_event,
+    play_button, playback_controls, step_buttons, view_controls,
 };
 pub(crate) use switch::{fencing_switch, option_switch, view_switch};
 pub(crate) use table::table_head;

@@ -8,6 +8,13 @@ use leaseline_draw::Shared;
 use leaseline_draw::view::Folding;
 use yew::prelude::*;
 
+// One step of zooming halves or doubles the visible time range. One step of panning shifts that
+// range by half of its length.
+pub(crate) const ZOOM_IN: Command = Command::Zoom(2.0);
+pub(crate) const ZOOM_OUT: Command = Command::Zoom(0.5);
+pub(crate) const PAN_EARLIER: Command = Command::Pan(-0.5);
+pub(crate) const PAN_LATER: Command = Command::Pan(0.5);
+
 /// Properties of [`current_event`].
 #[derive(Clone, PartialEq)]
 pub(crate) struct CurrentEventProps {
@@ -17,7 +24,8 @@ pub(crate) struct CurrentEventProps {
     pub highlighted: Option<RecordId>,
 }
 
-/// Renders the play button, and the buttons that go to the previous or next beat of the story.
+/// Renders the play button, and the buttons that go to the previous or next beat, which is an event
+/// that matters to the story.
 pub(crate) fn playback_controls(playing: bool, dispatch: &Callback<Command>) -> Html {
     let go = |direction| click(dispatch, Command::GoToBeat(direction));
     html! {
@@ -70,16 +78,19 @@ pub(crate) fn step_buttons(dispatch: &Callback<Command>) -> Html {
 /// Renders the event at the playhead.
 pub(crate) fn current_event(props: &CurrentEventProps) -> Html {
     let events = props.run.events();
-    let at = props.playhead;
-    let highlighted = props.highlighted.and_then(|record| events.row_of(record));
-    // Describe the highlighted event if there is one, and the most recent event otherwise.
-    let reached_count = events.steps_until(highlighted.map_or(at, |row| row.at));
-    let last_event_at = reached_count.checked_sub(1).map(|index| events.steps[index].at);
     let run_info = &props.run.plan.run_info;
-    let text = highlighted.map_or_else(|| events.describe_step(at), |row| row.text.clone());
+
+    // Describe the highlighted event if there is one, and the most recent event otherwise.
+    let highlighted = props.highlighted.and_then(|record| events.row_of(record));
+    let (reached_count, text) = match highlighted {
+        Some(row) => (events.steps_until(row.at), row.text.clone()),
+        None => (events.steps_until(props.playhead), events.describe_step(props.playhead)),
+    };
+    let last_reached = events.steps[..reached_count].last();
+    let at = last_reached.map_or(props.playhead, |step| step.at);
     html! {
         <p class="now">
-            <b class="time">{ run_info.time.instant(last_event_at.unwrap_or(at)) }</b>
+            <b class="time">{ run_info.time.instant(at) }</b>
             <span class="what" data-testid="current-event">
                 { describe::sentence_case(run_info, &text) }
             </span>
@@ -101,8 +112,8 @@ pub(crate) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
                 </button>
             }
         };
-    let speed = app.viewport.playback.speed;
 
+    let speed = app.viewport.playback.speed;
     let speeds: Vec<_> =
         Speed::ALL.into_iter().map(|speed| Choice::new(speed.label(), speed.label())).collect();
     let choose_speed = dispatch.reform(|label: String| {
@@ -115,16 +126,16 @@ pub(crate) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
     html! {
         <div class="view-buttons" data-testid="view">
             <span class="label">{ "Zoom" }</span>
-            { button("zoom-out", "Zoom out", "−", Command::Zoom(0.5)) }
-            { button("zoom-in", "Zoom in", "+", Command::Zoom(2.0)) }
+            { button("zoom-out", "Zoom out", "−", ZOOM_OUT) }
+            { button("zoom-in", "Zoom in", "+", ZOOM_IN) }
             if app.viewport.window().is_some() {
-                { button("pan-back", "Earlier", "‹", Command::Pan(-0.5)) }
-                { button("pan-forward", "Later", "›", Command::Pan(0.5)) }
+                { button("pan-back", "Earlier", "‹", PAN_EARLIER) }
+                { button("pan-forward", "Later", "›", PAN_LATER) }
                 { button("fit", "Show the whole run", "Fit", Command::SetWindow(None)) }
             }
             if app.shown().run().has_gaps() {
                 <button type="button" class="plain" data-testid="collapse"
-                    aria-pressed={if collapses_gaps { "true" } else { "false" }}
+                    aria-pressed={collapses_gaps.to_string()}
                     title="Compress long periods with no events"
                     onclick={click(dispatch, Command::CollapseGaps(!collapses_gaps))}>
                     { "Skip idle time" }

@@ -5,33 +5,43 @@ use crate::app::edit::{Moment, Period, fault_time};
 use crate::app::{App, Command, Edit, FaultEdit, Path, ShownScenario};
 use crate::ui::widgets::{TimeField, click, time_field};
 use leaseline::scenario::{Fault, print};
+use leaseline::trace::FaultInfo;
 use yew::prelude::*;
 
+/// Returns the description of the scenario's fault at `index`, unless it is a fault of a message.
+///
+/// A fault of the lock service can compile to several timed faults. The last one stands for it.
+pub(super) fn info(shown: &ShownScenario, index: usize) -> Option<&FaultInfo> {
+    shown.plan().run_info.faults.iter().rfind(|info| info.index == index)
+}
+
+/// Returns the fields of the scenario's fault at `index`.
 pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index: usize) -> Fields {
-    let fault = shown.scenario.faults.get(index);
-    let Some(duration) = fault.and_then(fault_time).map(|time| time.duration) else {
+    // A fault of a message has no time. It is edited through that message.
+    let Some(time) = shown.scenario.faults.get(index).and_then(fault_time) else {
         return Fields::default();
     };
     let period = Period::Fault(index);
-    let start = |label| moment::field(shown, dispatch, label, "fault-start", Moment::Start(period));
-    let info = shown.plan().run_info.faults.iter().rfind(|info| info.index == index);
-    if info.is_some_and(|info| info.is_instantaneous) {
-        return Fields { usual: start("at"), ..Fields::default() };
+    let start_field =
+        |label| moment::field(shown, dispatch, label, "fault-start", Moment::Start(period));
+    if info(shown, index).is_some_and(|info| info.is_instantaneous) {
+        return Fields { usual: start_field("at"), ..Fields::default() };
     }
 
+    // A fault without a duration is permanent.
     let set_duration = move |duration| Edit::Fault(index, FaultEdit::Duration(duration));
     let preview = dispatch.reform(move |duration| Command::Preview(set_duration(Some(duration))));
-    let duration = TimeField {
+    let duration_field = TimeField {
         // With its label, an empty field reads "for ever".
         placeholder: "ever".to_owned(),
-        on_clear: duration.map(|_| set_duration(None)),
-        ..TimeField::new("for", "fault-length", duration)
+        on_clear: time.duration.map(|_| set_duration(None)),
+        ..TimeField::new("for", "fault-length", time.duration)
     };
     Fields {
         usual: html! {
             <>
-                { start("from") }
-                { time_field(duration, preview, dispatch) }
+                { start_field("from") }
+                { time_field(duration_field, preview, dispatch) }
                 { clean_switch(shown, dispatch, index) }
             </>
         },
@@ -42,11 +52,12 @@ pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index:
 /// Renders the choice between a crash and a clean shutdown, if the fault can be either.
 fn clean_switch(shown: &ShownScenario, dispatch: &Callback<Command>, index: usize) -> Html {
     let scenario = &shown.scenario;
-    let is_client = |name: &str| scenario.clients.iter().any(|client| client.name == name);
+    // Only the client of a lock service can shut down cleanly.
+    let can_shut_down = |name: &str| {
+        scenario.group.is_none() && scenario.clients.iter().any(|client| client.name == name)
+    };
     let is_clean = match scenario.faults.get(index) {
-        Some(Fault::Crash { process, .. }) if is_client(process) && scenario.group.is_none() => {
-            false
-        }
+        Some(Fault::Crash { process, .. }) if can_shut_down(process) => false,
         Some(Fault::Shutdown { .. }) => true,
         _ => return Html::default(),
     };

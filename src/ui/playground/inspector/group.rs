@@ -30,6 +30,7 @@ pub(crate) fn main_fields(shown: &Shared<ShownScenario>, dispatch: &Callback<Com
 pub(super) fn replica_fields(app: &App, dispatch: &Callback<Command>, process: usize) -> Fields {
     let scenario = app.scenario();
     let Some(group) = &scenario.group else { return Fields::default() };
+    // The replicas are numbered after the clients.
     let index = process - scenario.clients.len();
     let replica = &group.replicas[index];
     let rate = replica.clock.rate_ppm.unwrap_or_default();
@@ -78,9 +79,12 @@ fn slider(
     let (min, max) = setting.percent_range().into_inner();
     let percent = current_ppm / PPM_PER_PERCENT;
     let oninput = dispatch.reform(move |event: InputEvent| {
-        Command::Preview(set_rate(setting, input_text(event).parse().unwrap_or_default()))
+        // A range input with a step of 1 always holds a whole number.
+        let percent = input_text(event).parse().unwrap_or_default();
+        Command::Preview(set_rate(setting, percent))
     });
     let onchange = dispatch.reform(|_: Event| Command::Commit);
+    // A plus sign helps only where the value can also be negative.
     let sign = if percent > 0 && min < 0 { "+" } else { "" };
     html! {
         <label class="field">

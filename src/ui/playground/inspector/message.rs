@@ -15,15 +15,18 @@ const DUPLICATE_DELAY: Duration = Duration::from_seconds(1);
 
 pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageName) -> Fields {
     let shown = app.shown();
+    // The settings are stored as faults, and a fault cannot name every kind of message.
     if !message.is_addressable() {
         return Fields::default();
     }
 
     let faults = message_faults(&shown.scenario, message);
-    let edit = |edit| click(dispatch, Command::Edit(Edit::Message(message, edit)));
+    let onclick = |edit| click(dispatch, Command::Edit(Edit::Message(message, edit)));
     let preview = dispatch
         .reform(move |delay| Command::Preview(Edit::Message(message, MessageEdit::Delay(delay))));
     let delay = TimeField::new("delayed by", "message-delay", Some(faults.delay));
+
+    // Each button reverses its current state.
     let is_duplicated = faults.duplicate_after.is_some();
     let duplicate = MessageEdit::Duplicate((!is_duplicated).then_some(DUPLICATE_DELAY));
     let lose = MessageEdit::Lost(!faults.lost);
@@ -32,8 +35,8 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
             { value_field(app, dispatch, message) }
             { time_field(delay, preview, dispatch) }
             <span class="line-break" />
-            { toggle("Lose it", "message-lost", faults.lost, edit(lose)) }
-            { toggle("Duplicate it", "message-again", is_duplicated, edit(duplicate)) }
+            { toggle("Lose it", "message-lost", faults.lost, onclick(lose)) }
+            { toggle("Duplicate it", "message-again", is_duplicated, onclick(duplicate)) }
         </>
     };
 
@@ -51,15 +54,15 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
     Fields { usual, more }
 }
 
-/// Renders the input for what a write stores, or adds to a number.
+/// Renders the input for what a write stores, or adds to a number. Other messages have none.
 fn value_field(app: &App, dispatch: &Callback<Command>, message: MessageName) -> Option<Html> {
     let scenario = app.scenario();
     let index = message.client.index();
     let client = scenario.clients.get(index)?;
     let step = sending_step(scenario, message)?;
-    let Action::Write(write) = &step_at(client, &step_path(client, step)?)?.action else {
-        return None;
-    };
+    let written_step = step_at(client, &step_path(client, step)?)?;
+    let Action::Write(write) = &written_step.action else { return None };
+
     let path = json_path(scenario, index, step)?.key("write");
     Some(match write.add {
         Some(_) => amount_field("adds", "step-add", path.key("add"), write.add, dispatch),

@@ -104,7 +104,7 @@ pub(super) fn title(shown: &ShownScenario, selection: Selection) -> String {
         Selection::ClockJump { client, .. } => format!("{}’s clock jump", name(client)),
         Selection::Message(message) => describe::message(name(message.client.index()), message),
         Selection::Fault(index) => {
-            let info = run_info.faults.iter().rfind(|info| info.index == index);
+            let info = fault::info(shown, index);
             describe::sentence_case(run_info, info.map_or("fault", |info| &info.description))
         }
         Selection::Transfer(_) => {
@@ -144,6 +144,7 @@ fn text_field(
         dispatch.emit(Command::Edit(edit(&event)));
     });
 
+    // A render must not replace what the user is typing, or what they still have to correct.
     let text = focused_text(testid).or(rejected_text).unwrap_or_else(|| value.to_owned());
     html! {
         <label class="field">

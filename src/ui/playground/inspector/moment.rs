@@ -1,4 +1,6 @@
 //! The input for the time of an event.
+//!
+//! A `Moment` names the event, such as the start of a pause or the arrival of a message.
 
 use crate::app::edit::{Moment, TypedTime};
 use crate::app::{Command, Edit, ShownScenario, describe};
@@ -11,9 +13,15 @@ use yew::prelude::*;
 /// The formats that the field accepts.
 const HINT: &str = "Seconds, or a time like 03:00:07.25";
 
+/// The amount by which an arrow key changes a time.
+const STEP: Duration = Duration::from_millis(100);
+/// The amount by which an arrow key changes the time of a Raft leader transfer.
+const TRANSFER_STEP: Duration = Duration::from_millis(10);
+
 /// Renders an input that accepts seconds, a time of day or a line of a log.
 ///
-/// Half of a timestamp means nothing, so the text is checked only when the user confirms it.
+/// Half of a timestamp means nothing, so the text is checked only when the user confirms it. The
+/// field is empty if the event never happens.
 pub(super) fn field(
     shown: &ShownScenario,
     dispatch: &Callback<Command>,
@@ -28,8 +36,7 @@ pub(super) fn field(
         None => describe::format_seconds(at.since(Instant::ZERO)),
     };
     let value = moment.time(&shown.scenario, shown.run());
-    let step_millis = if matches!(moment, Moment::Transfer(_)) { 10 } else { 100 };
-    let step = Duration::from_millis(step_millis);
+    let step = if matches!(moment, Moment::Transfer(_)) { TRANSFER_STEP } else { STEP };
     let set_time = dispatch.reform(move |time| Command::Edit(Edit::Moment(moment, time)));
 
     let step_to = set_time.clone();
@@ -44,13 +51,17 @@ pub(super) fn field(
         step_to.emit(TypedTime::Elapsed(new));
     });
 
+    // Preview only plain seconds, and only if the scenario sets this time directly. A time that
+    // results from the run, such as an arrival, cannot take every value that is typed on the way.
+    let can_preview = start.is_none() && moment.is_input();
     let oninput = dispatch.reform(move |event: InputEvent| {
         let input = event.target_unchecked_into::<HtmlInputElement>();
         web::remove_attribute(&input, "aria-invalid");
         match TypedTime::parse(&input.value()) {
-            Some(time @ TypedTime::Elapsed(_)) if start.is_none() && moment.is_input() => {
+            Some(time @ TypedTime::Elapsed(_)) if can_preview => {
                 Command::Preview(Edit::Moment(moment, time))
             }
+            // Discard the preview of the text before this keystroke.
             _ => Command::Cancel,
         }
     });

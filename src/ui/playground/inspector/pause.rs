@@ -7,6 +7,9 @@ use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
 use leaseline::scenario::{PauseCause, PauseStart, step_names};
 use yew::prelude::*;
 
+/// The start menu's value for a fixed time. Its other values are the names of steps.
+const FIXED_TIME: &str = "";
+
 pub(super) fn fields(
     shown: &ShownScenario,
     dispatch: &Callback<Command>,
@@ -45,7 +48,7 @@ pub(super) fn fields(
             { moment::field(shown, dispatch, "Ends at", "pause-end", Moment::End(period)) }
             { keyword_menu("Affects", "pause-scope", scope, scope_name, choose_scope) }
             { clock_menu(dispatch, pause_ref, pause.stops_clock) }
-            { pin_menu(shown, dispatch, pause_ref, &pause.start) }
+            { start_menu(shown, dispatch, pause_ref, &pause.start) }
         </>
     };
     Fields { usual, more }
@@ -64,14 +67,18 @@ fn clock_menu(dispatch: &Callback<Command>, pause_ref: PauseRef, stops: Option<b
         Choice::new("stops", "stops"),
     ];
     let choose = dispatch.reform(move |value: String| {
-        let stops = (!value.is_empty()).then(|| value == "stops");
+        let stops = match value.as_str() {
+            "stops" => Some(true),
+            "runs" => Some(false),
+            _ => None,
+        };
         Command::Edit(Edit::Pause(pause_ref, PauseEdit::StopsClock(stops)))
     });
     menu("Clock", "pause-clock", value, choices, choose)
 }
 
 /// Renders the menu that sets whether the pause starts at a fixed time or after a step.
-fn pin_menu(
+fn start_menu(
     shown: &ShownScenario,
     dispatch: &Callback<Command>,
     pause_ref: PauseRef,
@@ -81,15 +88,14 @@ fn pin_menu(
     let Some(client) = shown.scenario.clients.get(pause_ref.process) else {
         return Html::default();
     };
-    let names = step_names(client);
-    let mut choices = vec![Choice::new("", "at a fixed time")];
-    choices.extend(
-        names.iter().flatten().map(|name| Choice::new(name.clone(), format!("after {name}"))),
-    );
+    // Some steps have no name that a pause could refer to.
+    let names: Vec<String> = step_names(client).into_iter().flatten().collect();
+    let mut choices = vec![Choice::new(FIXED_TIME, "at a fixed time")];
+    choices.extend(names.iter().map(|name| Choice::new(name.clone(), format!("after {name}"))));
 
     let selected = match start {
-        PauseStart::At(_) => String::new(),
-        PauseStart::After(step) if names.iter().flatten().any(|name| name == step) => step.clone(),
+        PauseStart::At(_) => FIXED_TIME.to_owned(),
+        PauseStart::After(step) if names.contains(step) => step.clone(),
         // A name without a number refers to the first step of its kind.
         PauseStart::After(step) => format!("{step}#1"),
     };
@@ -97,7 +103,7 @@ fn pin_menu(
     // When the user switches to a fixed time, use the time at which the pause started in this run.
     let actual_start = Moment::Start(Period::Pause(pause_ref)).time(&shown.scenario, shown.run());
     let choose = dispatch.reform(move |value: String| {
-        let edit = if value.is_empty() {
+        let edit = if value == FIXED_TIME {
             PauseEdit::Move(actual_start.unwrap_or_default())
         } else {
             PauseEdit::Pin(value)

@@ -1,4 +1,8 @@
 //! Fields for the lock service: system, TTL and system-specific settings.
+//!
+//! A setting can come from three places. A value in the scenario overrides the *preset*, which
+//! describes a client library in that library's own terms. The preset in turn overrides the
+//! defaults of the *system*, the kind of lock service.
 
 use super::client::put_duration;
 use super::{Fields, leave_for};
@@ -16,11 +20,12 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>) -> Fields {
     let shown = app.shown();
     let service = &shown.scenario.service;
     let about = app.panels.layout.update(|panels| panels.card = Some(Card::SystemInfo));
+    let preset_sets_renewal = service.preset_value("renew_every").is_some();
     let usual = html! {
         <>
             { system_menu(shown, "lock-system", dispatch) }
             { ttl_field(shown, "lock-ttl", dispatch) }
-            if service.preset_value("renew_every").is_none() { { renewal_field(shown, dispatch) } }
+            if !preset_sets_renewal { { renewal_field(shown, dispatch) } }
             if !app.settings.is_embedded() {
                 <button type="button" class="button" data-testid="about-system"
                     onclick={leave_for(dispatch, about)}>{ "About this lock service" }</button>
@@ -94,6 +99,7 @@ pub(crate) fn ttl_field(
     dispatch: &Callback<Command>,
 ) -> Html {
     let TtlSetting { label, path, configured, default } = TtlSetting::of(&shown.scenario.service);
+    // `None` if the lease never expires.
     let value = Duration::from_value(configured.unwrap_or(default));
     let field = TimeField {
         placeholder: if value.is_some() {
@@ -115,10 +121,12 @@ pub(crate) fn ttl_field(
 fn renewal_field(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
     let scenario = shown.scenario.clone();
     let default_interval = scenario.service.default_client(shown.ttl()).renew_every.to_value();
+
     // An interval is `None` if it is not set, and `Some(None)` if the client never renews.
     let mut intervals = scenario.clients.iter().map(|client| client.lease.renew_every);
     let first = intervals.next().flatten();
     let all_equal = intervals.all(|other| other == first);
+    let common_interval = if all_equal { first.flatten() } else { None };
     let field = TimeField {
         placeholder: if all_equal {
             describe::default_value(default_interval)
@@ -126,7 +134,7 @@ fn renewal_field(shown: &ShownScenario, dispatch: &Callback<Command>) -> Html {
             "various".to_owned()
         },
         min: Duration::from_millis(1),
-        ..TimeField::new("Clients renew every", "all-renew", first.flatten().filter(|_| all_equal))
+        ..TimeField::new("Clients renew every", "all-renew", common_interval)
     };
 
     let preview = dispatch.reform(move |interval: Duration| {
@@ -162,27 +170,35 @@ fn system_fields(service: &Service, dispatch: &Callback<Command>) -> Vec<Html> {
         let (_, value) = service.settings.iter().find(|(set_key, _)| *set_key == key)?;
         Some(*value)
     };
-    let fields =
-        service.system.settings.iter().map(|SystemSetting { setting, default }| SettingField {
+
+    let mut fields = Vec::new();
+    for SystemSetting { setting, default } in service.system.settings {
+        let configured = configured_value(setting.key);
+        let is_set_by_preset = configured.is_none() && service.preset_value(setting.key).is_some();
+        if is_set_by_preset {
+            continue;
+        }
+
+        let keywords = match setting.kind {
+            SettingKind::Keyword(list_keywords) => list_keywords(),
+            _ => Vec::new(),
+        };
+        let field = SettingField {
             key: setting.key,
             label: describe::capitalized(&setting.key.replace('_', " ")),
             path: Path::default().key("service").key(setting.key),
-            keywords: if let SettingKind::Keyword(keywords) = setting.kind {
-                keywords()
-            } else {
-                Vec::new()
-            },
-            configured: configured_value(setting.key),
+            keywords,
+            configured,
             default: *default,
-        });
+        };
+        fields.push(field.render(dispatch));
+    }
     fields
-        .filter(|field| field.configured.is_some() || service.preset_value(field.key).is_none())
-        .map(|field| field.render(dispatch))
-        .collect()
 }
 
 /// The input for a setting of a system or a preset.
 struct SettingField {
+    /// The setting's key in the file, which is also the input's test id.
     key: &'static str,
     label: String,
     path: Path,
@@ -194,6 +210,7 @@ struct SettingField {
 }
 
 impl SettingField {
+    /// Renders the kind of input that suits the default value. A number is only displayed.
     fn render(self, dispatch: &Callback<Command>) -> Html {
         let Self { key, label, path, keywords, configured, default } = self;
         let current = configured.unwrap_or(default).to_string();
@@ -212,9 +229,11 @@ impl SettingField {
                 let duration = configured.and_then(Duration::from_value);
                 let field = TimeField {
                     label: label.into(),
+                    testid: key.into(),
+                    value: duration,
                     placeholder: describe::default_value(default),
                     on_clear: duration.map(|_| Edit::Value(path.clone(), ValueEdit::Remove)),
-                    ..TimeField::new("", key, duration)
+                    ..TimeField::default()
                 };
                 time_field(field, put_duration(dispatch, path), dispatch)
             }
