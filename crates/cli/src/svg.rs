@@ -1,4 +1,6 @@
 //! `leaseline svg`: draws the timeline of a scenario.
+//!
+//! The result is one picture, or with `--story` a series of slides with one picture per event.
 
 use std::path::{Path, PathBuf};
 use std::rc::Rc;

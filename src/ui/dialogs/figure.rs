@@ -100,7 +100,7 @@ pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Htm
     let oninput = set_width.reform(input_text::<InputEvent>);
     let themes = THEMES.map(|theme| Choice::new(theme.value, theme.label)).into();
 
-    // The files' names reflect the settings, so that different figures do not overwrite each other.
+    // The files' names reflect the view, the slide format and the heading.
     let view_suffix = if *view == ViewMode::Detailed { "-detailed" } else { "" };
     let slide_suffix = if width == Ok(Width::SLIDE) { "-slide" } else { "" };
     let story_name = format!("{name}{view_suffix}{slide_suffix}");

@@ -1,4 +1,7 @@
 //! A lesson's timeline overlay: highlights, answers, marked instants and the question mark.
+//!
+//! The overlay is a second SVG with the same coordinates as the drawing. Positions are measured
+//! *along* and *across* the time axis, which runs to the right, or downward on a phone.
 
 use crate::app::{Command, Run};
 use crate::ui::lesson::LessonDrawing;

@@ -1,4 +1,6 @@
 //! Presentation mode, with global keyboard and clicker navigation.
+//!
+//! A *clicker* is a presenter's remote control, which the browser sees as a keyboard.
 
 use crate::app::{App, Command, Direction, LessonCommand};
 use crate::ui::lesson::focus::focus_text;

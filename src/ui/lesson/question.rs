@@ -1,4 +1,7 @@
 //! The answer buttons of a question.
+//!
+//! The buttons may be in another order than the answers in the lesson's file. `index` is always the
+//! position in the file.
 
 use crate::app::describe::typeset;
 use crate::app::{Command, OpenLesson, TaskCommand, marks_in, plain_text};

@@ -1,4 +1,6 @@
 //! The button that copies a link to the student's solution.
+//!
+//! The link contains the student's attempts at the tasks, which a teacher can rerun to grade them.
 
 use crate::app::describe::capitalized;
 use crate::app::share::snippet::solution_url;

@@ -56,7 +56,7 @@ impl Feedback {
                 Self { class: "is-busy", prefix: "", text }
             }
             TaskStatus::Solved => Self::solved(lesson),
-            // A task without controls consists only of its attack, so it needs no prompt.
+            // Prompt for the attack only if the student had something to change first.
             TaskStatus::ReadyToAttack if !lesson.controls().is_empty() => {
                 Self::neutral(vec![plain_paragraph("Now attack it.")])
             }

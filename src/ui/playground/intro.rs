@@ -1,4 +1,7 @@
 //! The scenario's title, the headline of its run, and the link to the report.
+//!
+//! The headline describes this one run. The link shows the *answer* about the design, which comes
+//! from the worker's search of other schedules.
 
 use super::compare_menu;
 use crate::app::describe::typeset;

@@ -1,4 +1,7 @@
 //! "What happened, step by step": the causal chain, and the details of one instant.
+//!
+//! The chain is the list of events that led to the verdict. The details are tabs that describe the
+//! run at the playhead.
 
 use super::AppProps;
 use crate::app::describe::typeset;

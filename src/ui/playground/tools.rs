@@ -1,4 +1,6 @@
 //! The bar below the timeline: Play, and the things that can be added.
+//!
+//! A *tool* is what a drag on a lane adds, such as a pause.
 
 use super::AppProps;
 use crate::app::{App, Command, Edit, Tool};

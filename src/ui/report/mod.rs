@@ -1,5 +1,9 @@
 //! "Check my design": the report on whether the design is safe in every run, and whether work
 //! continues.
+//!
+//! The worker builds the report, so it arrives in parts and can be outdated while the user edits
+//! the design. Most sections render from `settled`, the state before the drag in progress. The
+//! safety map follows the drag, because its crosshair is what is being dragged.
 
 mod actions;
 mod answer;

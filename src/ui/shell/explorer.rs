@@ -1,6 +1,6 @@
 //! Connects the page to the worker that explores the current scenario.
 //!
-//! The worker answers three kinds of request: *design* (can another schedule harm this scenario?),
+//! This module makes three kinds of request: *design* (can another schedule harm this scenario?),
 //! *report* (everything in "Check my design") and *map* (the safety map). On each render, a
 //! [`Query`] says which of them the page needs, and the [`Connection`] sends those whose input has
 //! changed. Responses arrive later and carry their request's id, so that a response to anything but

@@ -1,4 +1,6 @@
 //! The layouts around a place, an embedded timeline and a presentation.
+//!
+//! A *place* is one of the pages that the header links to. A `Card` names the open dialog.
 
 use crate::app::{App, Card, Command, OpenLesson, Place, Ui};
 use crate::ui::NO_PLAYGROUND_QUERY;

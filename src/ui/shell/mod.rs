@@ -1,4 +1,8 @@
 //! The root component: holds the state, runs the effects and picks the place to show.
+//!
+//! The *places* are the lessons, the playground, the examples and the report. Every command renders
+//! this component again. Its hooks keep the browser in step with the state, and collect what is
+//! derived from that state in a [`PageContext`].
 
 mod effects;
 mod embed;

@@ -1,4 +1,6 @@
 //! The settings of a Raft group and of its replicas.
+//!
+//! Clock rates are stored in parts per million (ppm) and shown in percent.
 
 use super::{Fields, name_field};
 use crate::app::{

@@ -1,4 +1,8 @@
 //! The settings of the selected item, as its popover shows them.
+//!
+//! Each submodule builds the [`Fields`] for one kind of item. A field *previews* its value while
+//! the user types, so that the drawing follows, and commits it when the user is done. A `Path`
+//! addresses a value in the scenario's JSON.
 
 mod client;
 mod fault;
