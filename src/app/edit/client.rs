@@ -3,7 +3,7 @@
 //! A new client is a copy of an existing one, its *model*, with a new name and a later start.
 
 use leaseline::scenario::{
-    Action, Client, Clock, Cut, Fault, Link, ProcessName, Scenario, Step, Write,
+    Action, Client, Clock, Cut, Fault, Link, ProcessName, Scenario, Step, Write, message_client,
 };
 use leaseline::sim::time::{Duration, Instant};
 
@@ -163,10 +163,21 @@ fn involves(fault: &Fault, client: &ProcessName) -> bool {
         Fault::Partition { cut: Cut::All(process), .. }
         | Fault::Crash { process, .. }
         | Fault::Shutdown { process, .. } => process == client,
-        // A message's name starts with its client, as in `A.write#1`.
         Fault::Delay { message, .. }
         | Fault::Drop { message }
-        | Fault::Duplicate { message, .. } => message.starts_with(&format!("{client}.")),
+        | Fault::Duplicate { message, .. } => message_client(message) == Some(client.as_str()),
         Fault::Service { .. } | Fault::ForgetFence { .. } => false,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_message_belongs_only_to_the_client_with_its_exact_name() {
+        let fault = Fault::Drop { message: "A.eu.write#1".to_owned() };
+        assert!(involves(&fault, &"A.eu".into()));
+        assert!(!involves(&fault, &"A".into()));
     }
 }

@@ -127,8 +127,10 @@ pub(crate) fn lesson_link(app: &App, dispatch: &Callback<Command>) -> Html {
 
     // Without a name, `Open` opens the scenario's own lesson.
     let resume_step = app.suspended_lesson().map(OpenLesson::index);
-    let open =
-        LessonCommand::Open { name: name.map(str::to_owned), step_index: resume_step.unwrap_or(FIRST_STEP) };
+    let open = LessonCommand::Open {
+        name: name.map(str::to_owned),
+        step_index: resume_step.unwrap_or(FIRST_STEP),
+    };
     let label = match resume_step {
         Some(index) => format!("Back to the lesson, step {}", index + 1),
         None => "Open the lesson".to_owned(),
