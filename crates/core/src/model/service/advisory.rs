@@ -1,5 +1,9 @@
 //! A SQL advisory lock, such as PostgreSQL's `pg_advisory_lock`, which lasts as long as its
 //! connection.
+//!
+//! Each incarnation of a client (its process, from a start to a crash or exit) has one connection,
+//! so a client and its `identity` together name a connection. The news that an old connection has
+//! closed can arrive after requests on the new one, and must not affect those.
 
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::ADMIN_RELEASE;
@@ -113,15 +117,19 @@ struct AdvisoryLock {
 /// cannot outlive a later unlock or the end of its connection.
 #[derive(Clone, Copy, Debug, Default)]
 struct Abandoned {
-    /// The number of closed connections. Each incarnation of a client has one connection.
-    connection_count: u16,
+    /// The incarnations below this number are known to have closed their connections.
+    closed_count: u16,
     /// The last attempt that was rolled back.
     attempt: Option<Label>,
 }
 
 impl Abandoned {
+    fn is_closed(self, identity: IdentityId) -> bool {
+        identity.incarnation < self.closed_count
+    }
+
     fn contains(self, identity: IdentityId, request: Label) -> bool {
-        identity.incarnation < self.connection_count
+        self.is_closed(identity)
             || self.attempt.is_some_and(|last| MessageName::is_attempt_up_to(request, last))
     }
 }
@@ -140,6 +148,13 @@ struct Holder {
     active_at: LocalTime,
     /// Whether the client subscribes to loss events.
     watch: bool,
+}
+
+impl Holder {
+    /// Returns whether the lock belongs to this connection. A restarted client has another one.
+    fn is_connection(&self, client: ProcessId, identity: IdentityId) -> bool {
+        self.client == client && self.identity == identity
+    }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -200,7 +215,8 @@ impl Machine for AdvisoryLock {
         self.holder.is_some_and(|holder| holder.grant == grant)
     }
 
-    /// A write that passes the `lock-key` check was sent on the holder's connection.
+    /// Restarts the idle timeout, because a write that passes the `lock-key` check was sent on the
+    /// holder's connection.
     fn store_changed(&mut self, now: Readings) {
         if let Some(holder) = &mut self.holder {
             holder.active_at = now.monotonic;
@@ -216,7 +232,7 @@ impl AdvisoryLock {
         | Payload::Release { identity, .. }
         | Payload::Check { identity, .. } = request
             && let Some(holder) = &mut self.holder
-            && (holder.client, holder.identity) == (client, identity)
+            && holder.is_connection(client, identity)
         {
             holder.active_at = now.monotonic;
         }
@@ -245,7 +261,6 @@ impl AdvisoryLock {
         out: &mut Effects,
     ) {
         let client = requester.client;
-        let is_holder = self.holder.is_some_and(|holder| holder.client == client);
         match payload {
             // The client gave up on this request before it arrived.
             Payload::Acquire { identity, .. }
@@ -254,8 +269,7 @@ impl AdvisoryLock {
                 // A connection runs one statement at a time, so a new request cancels the old one.
                 self.dequeue(client, out);
                 match &mut self.holder {
-                    // A restarted client has a new connection, which does not hold the lock.
-                    Some(holder) if is_holder && holder.identity == identity => {
+                    Some(holder) if holder.is_connection(client, identity) => {
                         // Adopting the hold of an unanswered attempt does not add another.
                         if !adopts {
                             holder.hold_count += 1;
@@ -272,31 +286,50 @@ impl AdvisoryLock {
                     None => self.grant(node, Waiter { requester, identity, watch }, out),
                 }
             }
-            Payload::Release { grant, .. } => self.release(node, requester, grant, out),
+            Payload::Release { identity, grant, .. } => {
+                self.release(node, requester, identity, grant, out)
+            }
             // A renewal is a query that confirms that the connection still has the lock.
-            Payload::Renew { grant, .. } if is_holder => {
+            Payload::Renew { identity, grant, .. } if self.is_held_by(client, identity) => {
                 out.push(Effect::Note(Note::Renewed { grant }));
                 requester.respond(Payload::Renewed { grant, stamped_at: None }, out);
             }
             Payload::Renew { .. } => {
                 requester.deny(RequestKind::Renew, DenialReason::NotHolder, out)
             }
-            Payload::Check { .. } => requester.respond_to_check(is_holder, out),
+            Payload::Check { identity, .. } => {
+                requester.respond_to_check(self.is_held_by(client, identity), out)
+            }
             Payload::GetLatestToken => {
                 requester.respond(Payload::LatestToken { token: self.latest_token }, out);
             }
             Payload::Rollback { attempt } => self.roll_back(node, client, attempt, out),
-            Payload::Disconnected => {
-                // A client numbers these messages by the count of its closed connections.
-                let event = MessageName::from_label(requester.label);
-                self.abandoned[client.index()].connection_count = event.n;
-                self.dequeue(client, out);
-                if is_holder {
-                    self.end_grant(GrantEnd::Disconnected, out);
-                    self.grant_next_waiter(node, out);
-                }
-            }
+            Payload::Disconnected => self.handle_disconnect(node, requester, out),
             _ => {}
+        }
+    }
+
+    fn is_held_by(&self, client: ProcessId, identity: IdentityId) -> bool {
+        self.holder.is_some_and(|holder| holder.is_connection(client, identity))
+    }
+
+    /// Removes the queue entry and ends the grant of a connection that has closed.
+    fn handle_disconnect(&mut self, node: &Node<'_>, requester: Requester, out: &mut Effects) {
+        // A client numbers these messages by the count of its closed connections, so each also
+        // covers the earlier connections. The messages can arrive out of order.
+        let client = requester.client;
+        let closed_count = MessageName::from_label(requester.label).n;
+        let abandoned = &mut self.abandoned[client.index()];
+        abandoned.closed_count = abandoned.closed_count.max(closed_count);
+
+        let abandoned = *abandoned;
+        let is_closed = |owner, identity| owner == client && abandoned.is_closed(identity);
+        if self.queue.iter().any(|waiter| is_closed(waiter.requester.client, waiter.identity)) {
+            self.dequeue(client, out);
+        }
+        if self.holder.is_some_and(|holder| is_closed(holder.client, holder.identity)) {
+            self.end_grant(GrantEnd::Disconnected, out);
+            self.grant_next_waiter(node, out);
         }
     }
 
@@ -305,10 +338,12 @@ impl AdvisoryLock {
         &mut self,
         node: &Node<'_>,
         requester: Requester,
+        identity: IdentityId,
         grant: GrantId,
         out: &mut Effects,
     ) {
-        let own = self.holder.as_mut().filter(|holder| holder.client == requester.client);
+        let own =
+            self.holder.as_mut().filter(|holder| holder.is_connection(requester.client, identity));
         let Some(holder) = own else {
             return requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
         };
@@ -391,7 +426,7 @@ impl AdvisoryLock {
 mod tests {
     use serde_json::{Value, json};
 
-    use crate::model::service::tests::{decisions, holder, push_step};
+    use crate::model::service::tests::{beliefs, decisions, holder, push_step};
 
     fn run(clients: Value, faults: Value) -> Vec<String> {
         decisions(json!({
@@ -428,6 +463,65 @@ mod tests {
 
         let partition = json!({ "at": "19s", "partition": "A" });
         assert_eq!(two_clients(json!([partition, crash])).len(), 2, "the disconnect is lost");
+    }
+
+    /// Returns faults that crash A at 5 s and restart it at 6 s. The news that its old connection
+    /// has closed takes `latency` to reach the database, so later requests overtake it.
+    fn restart_with_late_disconnect(latency: &str) -> Vec<Value> {
+        let slow_link = json!({ "between": ["A", "service"], "one_way": latency });
+        vec![
+            json!({ "at": "4s", "for": "1.5s", "slow": slow_link }),
+            json!({ "at": "5s", "crash": { "process": "A", "restart_after": "1s" } }),
+        ]
+    }
+
+    #[test]
+    fn late_disconnect_leaves_the_restarted_client_in_the_queue() {
+        let faults = restart_with_late_disconnect("5s");
+        let log = run(json!([holder("A", "0s", "1m")]), json!(faults));
+        assert_eq!(log[1..], ["6.1 queues A", "10.0 ends A: disconnected", "10.0 grants A #2"]);
+    }
+
+    #[test]
+    fn late_disconnect_does_not_end_the_grant_of_the_restarted_client() {
+        let mut faults = restart_with_late_disconnect("5s");
+        faults.push(json!({ "at": "5.5s", "service": "admin-release" }));
+        let log = run(json!([holder("A", "0s", "1m")]), json!(faults));
+        assert_eq!(log[1..], ["5.5 ends A: admin-release", "6.1 grants A #2"]);
+    }
+
+    #[test]
+    fn late_disconnect_does_not_reopen_a_later_connection() {
+        // The second connection closes at 7.1 s and the first at 10 s. The lock request that was
+        // sent on the second arrives at 12.1 s.
+        let mut faults = restart_with_late_disconnect("5s");
+        faults.push(json!({ "delay": { "message": "A.acquire#1.try2", "by": "6s" } }));
+        faults.push(json!({ "at": "7s", "crash": { "process": "A" } }));
+        let log = run(json!([holder("A", "0s", "1m")]), json!(faults));
+        assert_eq!(log, ["0.1 grants A #1", "7.1 ends A: disconnected"]);
+    }
+
+    #[test]
+    fn restarted_client_cannot_use_the_lock_of_its_old_connection() {
+        let mut a = holder("A", "0s", "10s");
+        push_step(&mut a, json!({ "check": { "how": "service", "else": "continue" } }));
+        push_step(&mut a, json!({ "release": {} }));
+        // A restores its lease from disk, so it does not request the lock again.
+        a["lease"] = json!({
+            "after_restart": "believe", "renew_deadline": "1m", "renew_every": "8s",
+            "on_loss": "ignore",
+        });
+        let scenario = json!({
+            "service": { "system": "advisory-lock" },
+            "clients": [a],
+            "faults": restart_with_late_disconnect("30s"),
+        });
+
+        let expected =
+            ["14.1 denies A renew", "16.3 denies A release", "35.0 ends A: disconnected"];
+        assert_eq!(decisions(scenario.clone())[1..], expected);
+        let log = beliefs(scenario);
+        assert!(log.contains("Checked { at_service: true, holds: false }"), "{log}");
     }
 
     #[test]
