@@ -1,4 +1,8 @@
 //! Acquiring the lock: waiting, queueing and backing off.
+//!
+//! A lock request that times out is *unanswered*: the service may have granted it anyway. Depending
+//! on `unknown_acquire`, the client ignores that, *rolls back* the attempt (tells the service to
+//! undo it), or *adopts* the lock with its next attempt.
 
 use crate::model::client::context::{Context, MIN_INTERVAL, slot};
 use crate::model::client::program::Program;
@@ -18,6 +22,7 @@ enum QueueEntry {
 /// The progress of the current or last attempt to acquire the lock.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Acquisition {
+    /// The time at which the acquire step sent its first request.
     started_at: Readings,
     /// Whether a blocking acquire is in progress.
     is_waiting: bool,
@@ -26,6 +31,7 @@ pub(super) struct Acquisition {
     /// Whether the acquire timeout or the attempt limit has been reached, so that a denial ends the
     /// wait.
     is_last_attempt: bool,
+    /// The number of failed attempts since the blocking acquire started.
     failure_count: u16,
     queue_entry: Option<QueueEntry>,
     /// The holder's remaining TTL, if the service reported it. Replaces the next retry delay.
@@ -99,11 +105,12 @@ impl Acquisition {
     /// Remembers that the outcome of `request` is unknown.
     pub(super) fn record_timeout(&mut self, cx: &Context<'_>, request: &mut Request) {
         // With independent nodes, `record_failure` undoes every failed attempt.
-        if cx.settings.fanout != 1 {
+        if cx.has_independent_nodes() {
             return;
         }
 
         let previous = self.unanswered.replace(request.name);
+        // All attempts of one step have the same number `n`.
         let is_first_timeout_of_step = previous.is_none_or(|previous| previous.n != request.name.n);
         if self.adopts(cx) && is_first_timeout_of_step {
             // Only another attempt can adopt the lock that this one may have created.
@@ -144,8 +151,10 @@ impl Acquisition {
     pub(super) fn record_failure(&mut self, cx: &mut Context<'_>, request: &Request) {
         self.was_denied = true;
         self.failure_count = self.failure_count.saturating_add(1);
+        // A limit of 0 means "no limit", and never equals the count.
         self.is_last_attempt |= self.failure_count == cx.lease().retry.acquire_attempts;
-        if cx.settings.fanout > 1 {
+
+        if cx.has_independent_nodes() {
             roll_back(cx, MessageName { kind: RequestKind::Event, ..request.name }, request.name);
         }
         self.release_unanswered(cx, request);
@@ -155,7 +164,8 @@ impl Acquisition {
         self.retry_after = Some(delay);
     }
 
-    /// Sleeps until one retry interval, plus jitter, after `since`.
+    /// Sleeps until one retry interval, plus jitter, after `since`. `interval` overrides the
+    /// client's `retry_every`, and a remaining TTL that the service reported overrides both.
     pub(super) fn back_off(
         &mut self,
         cx: &mut Context<'_>,
@@ -194,6 +204,7 @@ impl Acquisition {
             let payload = Payload::Withdraw { identity: cx.identity };
             cx.send(cx.wiring.service, Thread::Worker, name, payload);
         } else if let Some(request) = program.request() {
+            // As after a timeout, the service may yet grant the request.
             self.record_timeout(cx, request);
             self.release_unanswered(cx, request);
         }

@@ -8,7 +8,8 @@ use crate::sim::kernel::Thread;
 use crate::sim::protocol::{AutoRelease, LossSignal, MessageName, Note, Payload, RequestKind};
 
 impl Client {
-    /// Handles the deadline timer, which also serves as the timeout of the release.
+    /// Handles the deadline timer, which also serves as the timeout of the release. It therefore
+    /// starts the release when it first fires, and reports the loss if it fires again.
     pub(super) fn handle_deadline(&mut self, cx: &mut Context<'_>) {
         let should_release = cx.lease().ownership.auto_release == AutoRelease::OnStop
             && self.lease.is_active()

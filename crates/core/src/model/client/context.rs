@@ -16,11 +16,15 @@ pub(super) const MIN_INTERVAL: Duration = Duration::from_micros(1);
 pub(super) mod slot {
     /// The end of work, a wait or a retry delay.
     pub(crate) const STEP: u8 = 0;
+    /// The timeout of the current step's request, or the backoff before its retry.
     pub(crate) const REQUEST_TIMEOUT: u8 = 1;
     /// The timeout of a blocking acquire.
     pub(crate) const GIVE_UP: u8 = 2;
+    /// The start of the next renewal.
     pub(crate) const RENEW: u8 = 3;
+    /// The timeout of the outstanding renewal, or the backoff before its retry.
     pub(crate) const RENEW_TIMEOUT: u8 = 4;
+    /// The end of the lease as the client sees it, and then the timeout of an automatic release.
     pub(crate) const DEADLINE: u8 = 5;
     /// The end of the delay between detecting a loss and stopping.
     pub(crate) const STOP: u8 = 6;
@@ -65,6 +69,11 @@ impl<'a> Context<'a> {
         &self.settings.lease
     }
 
+    /// Returns whether each request goes to several nodes, which vote on it, as in Redlock.
+    pub(super) const fn has_independent_nodes(&self) -> bool {
+        self.settings.fanout > 1
+    }
+
     /// Returns whether the client subscribes to loss events.
     pub(super) fn watches_lock(&self) -> bool {
         self.lease().loss.loss_detection == LossDetection::Event
@@ -105,6 +114,7 @@ impl<'a> Context<'a> {
         payload: Payload,
     ) {
         let recipient_count = if to == self.wiring.service { self.settings.fanout } else { 1 };
+        // The nodes have consecutive ids.
         for to in (to.0..to.0 + recipient_count).map(ProcessId) {
             self.out.push(Effect::Send { to, thread, label: name.label(), payload });
         }

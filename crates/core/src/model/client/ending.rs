@@ -20,7 +20,8 @@ impl Client {
         if self.program.is_acquiring(cx) {
             self.acquisition.withdraw(cx, &mut self.program);
         }
-        if self.renewal.stop_reacquiring() {
+        let may_be_queued = self.renewal.stop_reacquiring();
+        if may_be_queued {
             self.send_event(cx, Thread::Worker, Payload::Withdraw { identity: cx.identity });
         }
         if !self.program.is_releasing(cx) {

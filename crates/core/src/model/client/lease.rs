@@ -2,6 +2,11 @@
 //!
 //! Some services (Kubernetes, DynamoDB) only store a lock record and leave expiry to their clients.
 //! A client takes such a lock over once it has seen the same record for a full TTL.
+//!
+//! Three states are easy to confuse. The lease is *believed* from its grant until the program
+//! releases it, stops or crashes. It is *active* while it is believed and no loss has been
+//! detected. It is *held* while it is believed and its deadline has not passed. A client that
+//! ignores a loss, or never checks its deadline, keeps believing in a lease that it has lost.
 
 use std::mem;
 
@@ -128,6 +133,7 @@ impl Lease {
         }
 
         latest.nested_holds = latest.nested_holds.saturating_add(1);
+        // The trace shows the same notes as when the service grants the lock again.
         cx.note(Note::BeliefEnded { grant: latest.grant, reason: BeliefEnd::Replaced });
         cx.note(Note::BeliefStarted { grant: latest.grant, token: latest.token });
         true
@@ -158,6 +164,7 @@ impl Lease {
     ) {
         self.end_belief(cx, BeliefEnd::Replaced);
         if self.loss().is_some() {
+            // The program has the lock again, so the earlier loss no longer stops it.
             cx.cancel_timer(slot::STOP);
         }
 
@@ -218,6 +225,7 @@ impl Lease {
         }
     }
 
+    /// Restarts the timers that a grant or a successful renewal pushes back.
     fn reset_timers(&mut self, cx: &mut Context<'_>, deadline: Option<LocalTime>) {
         self.renewal_deadline = None;
         if let Some(timeout) = cx.lease().deadline.doubt_timeout {
@@ -346,16 +354,14 @@ impl Lease {
             });
         }
 
-        if !self.is_unexpired(cx) {
-            if let Some(read) = record_read_payload(cx) {
-                return Some(read);
-            }
-            // A deadline that is earlier than the TTL does not end the renewals.
-            if !self.is_within_ttl(cx) {
-                return None;
-            }
+        let write = self.record_write_payload(cx, Some(grant));
+        if self.is_unexpired(cx) {
+            return Some(write);
         }
-        Some(self.record_write_payload(cx, Some(grant)))
+        // Another client may have taken over by now. A client that recognizes its own record
+        // reads it first. Any other keeps writing until the TTL ends, even if its deadline was
+        // earlier than that.
+        record_read_payload(cx).or_else(|| self.is_within_ttl(cx).then_some(write))
     }
 
     /// Returns whether less than one TTL has passed since the last successful request was sent.
@@ -389,22 +395,27 @@ impl Lease {
             TakeoverTtl::Record => record.ttl,
         };
         let clock = cx.lease().deadline.deadline_clock;
-        let is_expired = ttl
-            .duration()
-            .is_some_and(|ttl| clock.read(since) + ttl <= clock.read(request.sent_at));
+        // The response proves only that the record was unchanged when the request was sent.
+        let unchanged_until = clock.read(request.sent_at);
+        let is_expired =
+            ttl.duration().is_some_and(|ttl| clock.read(since) + ttl <= unchanged_until);
+
+        let is_free = record.identity.is_none();
         let recognizes_itself = is_own && cx.lease().renewal.renewal_mode == RenewalMode::Owner;
-        record.identity.is_none() || is_expired || recognizes_itself
+        is_free || is_expired || recognizes_itself
     }
 
     /// Remembers the version of the record that `request` wrote.
     pub(super) fn observe_write(&mut self, cx: &Context<'_>, request: &Request) {
         if let Some(observed) = &mut self.observed {
+            // The service uses the label of a write as the record's new version.
             let version = Some(request.name.label());
             *observed = ObservedRecord { version, since: cx.now, is_own: true };
         }
     }
 
-    /// Returns a compare-and-swap against the last observed version.
+    /// Returns a compare-and-swap against the last observed version. `renews` is the grant to
+    /// renew, or `None` to acquire the lock.
     pub(super) fn record_write_payload(
         &self,
         cx: &Context<'_>,
@@ -486,7 +497,8 @@ pub(super) fn presumed_start(cx: &Context<'_>, sent_at: Readings, response: Payl
     Readings { wall, monotonic: LocalTime::from_micros(cx.now.monotonic.micros() - age) }
 }
 
-/// Returns the deadline of a lease that was requested at `sent_at` and is confirmed now.
+/// Returns the deadline of a lease that was requested at `sent_at` and is confirmed now: the
+/// earlier of those that the TTL and `renew_deadline` set, if either does.
 pub(super) fn deadline(
     cx: &Context<'_>,
     negotiated_ttl: Option<Ttl>,
@@ -529,6 +541,7 @@ fn set_deadline_timer(cx: &mut Context<'_>, deadline: Option<LocalTime>) {
     if let Some(deadline) = deadline
         && settings.loss.loss_detection >= LossDetection::Deadline
     {
+        // A client that polls notices the deadline only at its next check.
         let noticed_at = deadline.next_multiple(settings.deadline.poll_interval);
         cx.set_timer(slot::DEADLINE, Thread::Any, settings.deadline.deadline_clock.at(noticed_at));
     }

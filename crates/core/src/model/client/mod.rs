@@ -4,6 +4,9 @@
 //! each with private state: the `program`, the `acquisition` of the lock, the `lease` as the client
 //! sees it, and its `renewal`. This module, `steps`, `responses`, `retries`, `auto_release`,
 //! `ending` and `polling` route events between them.
+//!
+//! The *program* stands for the application's code, and runs on the worker thread. The *library*
+//! stands for the lock client that it calls, which renews the lease and watches for its loss.
 
 mod acquisition;
 mod auto_release;
@@ -117,16 +120,17 @@ impl Client {
             Wake::Alarm | Wake::ClockStepped | Wake::Fault { .. } => {}
         }
 
+        // Many kinds of event can end a renewal, a release or the program, so check after each.
         self.unblock_release(cx);
         if let Phase::Ending(ending) = self.program.phase() {
             self.continue_ending(cx, ending);
         }
         if !self.program.is_alive() {
             self.renewal.stop_reacquiring();
-        }
-        if settings.reports_disconnect && was_alive && !self.program.is_alive() {
-            // The operating system closes the connections of a dead process.
-            self.send_disconnect(cx);
+            if was_alive && settings.reports_disconnect {
+                // The operating system closes the connections of a dead process.
+                self.send_disconnect(cx);
+            }
         }
     }
 
@@ -154,6 +158,7 @@ impl Client {
         match self.program.phase() {
             Phase::Running | Phase::Stopping | Phase::Ending(_) => false,
             Phase::Exited | Phase::Crashed => true,
+            // A lost lease can still start a completed program over.
             Phase::Idle => settings.lease.loss.on_loss != OnLoss::Restart,
         }
     }
@@ -186,7 +191,7 @@ impl Client {
         match slot {
             slot::STEP => self.resume_step(cx),
             // If the votes received so far decide the request, it completes instead of timing out.
-            slot::REQUEST_TIMEOUT | slot::RENEW_TIMEOUT if self.close_vote(cx, slot) => {}
+            slot::REQUEST_TIMEOUT | slot::RENEW_TIMEOUT if self.try_close_vote(cx, slot) => {}
             slot::REQUEST_TIMEOUT => self.handle_request_timer(cx),
             slot::GIVE_UP => self.handle_acquire_timeout(cx),
             slot::RENEW => self.renew(cx),
@@ -234,7 +239,8 @@ impl Client {
         self.renewal.renew(cx, self.renewal_payload(cx), &mut self.lease);
     }
 
-    /// Returns the request that keeps the queue entry or lease alive, if there is either.
+    /// Returns the next request of the renewal loop, if it has one: a request for a lost lock, a
+    /// keep-alive for a waiter, or a renewal of the lease.
     fn renewal_payload(&self, cx: &Context<'_>) -> Option<Payload> {
         if self.renewal.is_reacquiring() {
             return Some(Payload::Acquire {
@@ -263,7 +269,9 @@ impl Client {
     fn handle_reported_loss(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
         let is_hidden = signal == LossSignal::RenewalDenied
             && cx.lease().loss.on_denied_renewal == OnDeniedRenewal::Ignore;
-        if cx.lease().loss.loss_detection >= LossDetection::Reply && !is_hidden {
+        // Each kind of detection includes the lower ones.
+        let heeds_responses = cx.lease().loss.loss_detection >= LossDetection::Reply;
+        if heeds_responses && !is_hidden {
             self.handle_loss(cx, signal);
         }
     }
@@ -275,16 +283,7 @@ impl Client {
             return;
         }
 
-        // The library does not see the responses from which the program itself infers a loss.
-        let is_seen_by_library = !matches!(
-            signal,
-            LossSignal::WriteRejected | LossSignal::CheckFailed | LossSignal::ReleaseDenied
-        );
-        if is_seen_by_library
-            && cx.reacquires()
-            && self.lease.is_believed()
-            && !self.program.is_acquiring(cx)
-        {
+        if self.should_reacquire(cx, signal) {
             let is_refused = signal == LossSignal::Disconnected;
             self.renewal.start_reacquiring(cx, &self.program, is_refused);
         }
@@ -307,6 +306,19 @@ impl Client {
                 }
             }
         }
+    }
+
+    /// Returns whether the library requests the lock in the background after this loss.
+    fn should_reacquire(&self, cx: &Context<'_>, signal: LossSignal) -> bool {
+        // The library does not see the responses from which the program itself infers a loss.
+        let is_seen_by_library = !matches!(
+            signal,
+            LossSignal::WriteRejected | LossSignal::CheckFailed | LossSignal::ReleaseDenied
+        );
+        is_seen_by_library
+            && cx.reacquires()
+            && self.lease.is_believed()
+            && !self.program.is_acquiring(cx)
     }
 
     /// Stops the program because the lease was lost.

@@ -1,5 +1,8 @@
 //! The events that wait for the program to poll its library: the report of an exceeded work limit,
 //! the revocation of a grant, and rejoining a group.
+//!
+//! This models a Kafka consumer, whose library reports events only when the program calls `poll`.
+//! A program polls during acquire and wait steps, and once it has completed its last step.
 
 use std::mem;
 
@@ -19,6 +22,7 @@ pub(super) struct Polling {
     exceeded: Option<GrantId>,
     /// The grant that the lock service has revoked.
     revoked: Option<GrantId>,
+    /// Whether the client has left or rejoined its group since its latest grant.
     pub(super) membership: Membership,
 }
 
@@ -33,6 +37,7 @@ impl Client {
             return true;
         }
 
+        // A poll consumes every pending event.
         let Polling { is_working, exceeded, revoked, membership } = mem::take(&mut self.polling);
         if is_working {
             cx.cancel_timer(slot::WORK_LIMIT);
@@ -41,6 +46,7 @@ impl Client {
         // An event about any grant but the current one is out of date.
         let ended_grant =
             exceeded.or(revoked).filter(|grant| self.lease.believed_grant() == Some(*grant));
+        // A client that has left its group, now or earlier, rejoins by polling.
         if ended_grant.is_some() || membership != Membership::Original {
             self.polling.membership = Membership::Rejoined;
         }
@@ -57,6 +63,8 @@ impl Client {
 
         let signal = if exceeded.is_some() { LossSignal::WorkLimit } else { LossSignal::Revoked };
         self.handle_reported_loss(cx, signal);
+
+        // A restarted program is running too, but has already scheduled its own first step.
         let restarts = self.lease.loss().is_some() && cx.lease().loss.on_loss == OnLoss::Restart;
         self.program.phase() == Phase::Running && !restarts
     }
@@ -86,7 +94,8 @@ impl Client {
         }
     }
 
-    /// Records that a renewal or a lock request failed.
+    /// Records that a renewal or a lock request failed, so that the client is no longer in its
+    /// group. A program that is polling rejoins immediately.
     pub(super) fn lose_membership(&mut self, cx: &Context<'_>) {
         if self.is_polling(cx) {
             self.polling.membership = Membership::Rejoined;

@@ -57,7 +57,9 @@ pub(super) struct Program {
     last_completed: Option<u16>,
     /// Whether a step is in progress.
     is_busy: bool,
+    /// Whether the lease was lost, and the program starts over after the current step.
     restarts_after_step: bool,
+    /// The outstanding request of the current step.
     request: Option<Request>,
     /// The last message of the final release, which runs like a step but is not in the program.
     final_release: Option<MessageName>,
@@ -126,7 +128,7 @@ impl Program {
         self.phase == Phase::Stopping || self.restarts_after_step
     }
 
-    /// Returns the current or next operation.
+    /// Returns the current or next operation, or `None` after the last one.
     pub(super) fn op<'a>(&self, cx: &Context<'a>) -> Option<&'a OpKind> {
         if self.final_release.is_some() {
             return Some(&OpKind::Release);
@@ -165,6 +167,7 @@ impl Program {
     ) -> Option<&'a OpKind> {
         let op = self.op(cx);
         match op {
+            // These only time a repeat, and are not steps of the scenario.
             Some(OpKind::RepeatStart { .. } | OpKind::AwaitIteration { .. }) => {}
             Some(_) => cx.note(Note::StepStarted { step: StepId(self.pc), scheduled_at }),
             None => {
@@ -176,6 +179,7 @@ impl Program {
         op
     }
 
+    /// Ends the current step, and schedules the next one unless the program is ending.
     pub(super) fn complete_step(&mut self, cx: &mut Context<'_>) {
         self.is_busy = false;
         self.request = None;
@@ -349,6 +353,7 @@ impl Program {
             name.attempt = name.attempt.saturating_add(1);
             return *name;
         }
+
         let pc = usize::from(self.pc);
         if kind != RequestKind::Token {
             self.attempts[pc] = self.attempts[pc].saturating_add(1);

@@ -1,4 +1,8 @@
 //! The keep-alive loop, run by a background thread or by the worker between steps.
+//!
+//! The loop has at most one outstanding request, and schedules the next when that one is answered
+//! or has failed. The caller supplies each payload, so the same loop renews a lease, keeps a queue
+//! entry alive, or *reacquires*: it requests a lost lock in the background.
 
 use crate::model::client::context::{Context, MIN_INTERVAL, slot};
 use crate::model::client::lease::Lease;
@@ -13,10 +17,13 @@ use crate::sim::time::{Duration, LocalTime};
 /// The renewal schedule and the outstanding renewal request. Times are on the monotonic clock.
 #[derive(Clone, Copy, Debug, Default)]
 pub(super) struct Renewal {
+    /// Whether the loop is running.
     is_active: bool,
+    /// The request that is waiting for its response or its next attempt.
     request: Option<Request>,
     /// The last renewal that got no response, unless the service has responded since.
     unanswered: Option<Request>,
+    /// The time of the last response, from which `renewal_window` counts.
     last_response: LocalTime,
     /// The time of the next renewal, if the worker sends it.
     worker_due_at: Option<LocalTime>,
@@ -28,6 +35,7 @@ pub(super) struct Renewal {
 /// The state of a loop that requests a lost lock instead of renewing it.
 #[derive(Clone, Copy, Debug)]
 struct Reacquisition {
+    /// Whether a request has been sent, so that the service may have queued the client.
     has_requested: bool,
     /// Whether the server has been down since the loss. It then refuses connections, so attempts
     /// fail without a timeout.
@@ -81,6 +89,7 @@ impl Renewal {
 
     /// Stops renewing, unless the client is configured to continue past `milestone`.
     pub(super) fn stop_at(&mut self, cx: &mut Context<'_>, milestone: RenewsUntil) {
+        // The milestones are ordered from earliest to latest.
         let continues = cx.lease().renewal.renews_until > milestone;
         if self.is_active && !self.is_reacquiring() && !continues {
             self.clear();
@@ -197,6 +206,7 @@ impl Renewal {
             // The deadline depends on the request that was answered.
             CountedFrom::Request | CountedFrom::FirstRequest | CountedFrom::Timestamp => false,
             CountedFrom::Reply => true,
+            // Only the last unanswered renewal counts, and only until its request timeout.
             CountedFrom::Renewal => self.unanswered.is_some_and(|earlier| {
                 let times_out_at =
                     retry.request_timeout.map(|timeout| earlier.sent_at.monotonic + timeout);
@@ -263,19 +273,32 @@ impl Renewal {
             && payload.is_some()
         {
             self.request = Some(request);
+            // The end of the backoff sends the retry.
             return match backoff {
                 Duration::ZERO => self.handle_timer(cx, payload, program),
                 _ => cx.set_timeout(slot::RENEW_TIMEOUT, renewal_thread(cx), backoff),
             };
         }
 
-        // This renewal has failed. Schedule a new one, unless the service has been silent too long.
+        self.replace_failed(cx, request, error, program);
+    }
+
+    /// Schedules a new renewal after one that has no retries left, unless the service has been
+    /// silent for too long.
+    fn replace_failed(
+        &mut self,
+        cx: &mut Context<'_>,
+        request: Request,
+        error: RequestError,
+        program: &Program,
+    ) {
         self.unanswered = Some(request);
         let retry = &cx.lease().retry;
         let now = cx.now.monotonic;
         if retry.renewal_window.is_some_and(|window| self.last_response + window < now) {
             return self.clear();
         }
+
         let interval = match (self.resend_interval(cx), cx.lease().renew_every) {
             // The resend interval may include a timeout, which a refused renewal does not wait for.
             (Some(interval), Some(usual)) if error == RequestError::ConnectionRefused => {

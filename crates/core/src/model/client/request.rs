@@ -1,4 +1,8 @@
 //! Outstanding requests: retries and quorum counting.
+//!
+//! If the lock service has independent nodes, as in Redlock, each node's response is a *vote*. The
+//! votes are combined into the response that a single server would have sent, so the rest of the
+//! client handles both cases alike.
 
 use std::mem;
 
@@ -49,6 +53,7 @@ impl Request {
             sent_at: cx.now,
             responses_left: 1,
             retries_left: retry.retries,
+            // The limit includes the first attempt.
             reconnects_left: retry.connect_attempts.saturating_sub(1),
             is_backing_off: false,
             votes: Votes::default(),
@@ -108,7 +113,8 @@ impl Request {
                 votes.yes_count += 1;
                 votes.grant = votes.grant.or(grant);
             }
-            Payload::Denied { reason } if node_count > 1 && !votes.is_closed => {
+            // Once the vote is closed, a denial is the combined response from `close_vote`.
+            Payload::Denied { reason } if cx.has_independent_nodes() && !votes.is_closed => {
                 votes.no_count += 1;
                 votes.denial = Some(reason);
             }
@@ -136,7 +142,7 @@ impl Request {
             && let Some(grant) = votes.grant
         {
             return Some(match self.name.kind {
-                RequestKind::Acquire if cx.is_before(deadline(cx, None, self.sent_at)) => {
+                RequestKind::Acquire if self.is_lease_unexpired(cx) => {
                     Payload::Granted { grant, token: None, stamped_at: None }
                 }
                 // Collecting the votes took up the whole lease.
@@ -156,5 +162,12 @@ impl Request {
             RequestKind::Check => Payload::CheckResponse { holds: false },
             _ => Payload::Denied { reason },
         })
+    }
+
+    /// Returns whether a lease that this request obtained would still be valid.
+    fn is_lease_unexpired(&self, cx: &Context<'_>) -> bool {
+        // Independent nodes never adjust the requested TTL.
+        let negotiated_ttl = None;
+        cx.is_before(deadline(cx, negotiated_ttl, self.sent_at))
     }
 }

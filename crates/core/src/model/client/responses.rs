@@ -1,4 +1,10 @@
 //! Handling responses and notifications.
+//!
+//! A client has up to three outstanding requests: one from the current step, one from the renewal
+//! loop, and an automatic release. A response is matched to one of them by its name.
+//!
+//! Some services only store a *lock record*. They respond to a lock request with that record, and
+//! the client then decides whether to overwrite it with a compare-and-swap.
 
 use crate::model::client::acquisition::roll_back;
 use crate::model::client::context::{Context, slot};
@@ -38,6 +44,7 @@ impl Client {
             Payload::Disconnected if self.acquisition.is_queued() && cx.fails_on_error() => {
                 self.exit(cx, ExitCause::NotGranted)
             }
+            // A closed connection puts the lease in doubt without waiting for the timeout.
             Payload::Disconnected if cx.lease().deadline.doubt_timeout.is_some() => {
                 cx.cancel_timer(slot::DOUBT);
                 self.handle_doubt(cx, LossSignal::Disconnected)
@@ -49,6 +56,7 @@ impl Client {
             {
                 self.renew(cx)
             }
+            // Unless it is a notification, this answers a waiter's keep-alive, and is routed below.
             Payload::LockAvailable if name.kind == RequestKind::Event => {
                 self.handle_lock_available(cx)
             }
@@ -92,8 +100,9 @@ impl Client {
                 Payload::Queued => self.handle_queued(cx),
                 Payload::Redirect { node } => {
                     let request = *request;
-                    self.resend(cx, request, Some(node));
+                    self.follow_redirect(cx, request, node);
                 }
+                // A request to several resources completes with the last response.
                 _ if request.responses_left > 1 => request.responses_left -= 1,
                 _ => {
                     let request = *request;
@@ -136,11 +145,12 @@ impl Client {
     }
 
     /// Completes a request that timed out while waiting for all nodes, if a majority has responded.
-    /// Returns whether it did.
-    pub(super) fn close_vote(&mut self, cx: &mut Context<'_>, timer: u8) -> bool {
+    /// `timer` is the slot of the timeout. Returns whether the request was completed.
+    pub(super) fn try_close_vote(&mut self, cx: &mut Context<'_>, timer: u8) -> bool {
         let is_renewal = timer == slot::RENEW_TIMEOUT;
         let request = if is_renewal { self.renewal.request() } else { self.program.request() };
         let Some(request) = request else { return false };
+
         let name = request.name.response();
         let Some(response) = request.close_vote(cx) else { return false };
         self.route_response(cx, name, response);
@@ -169,6 +179,7 @@ impl Client {
                 let payload = self.lease.record_write_payload(cx, None);
                 self.program.send(cx, cx.wiring.service, Request::new(cx, name), payload);
             }
+            // A release that leaves other holds restores the client's belief, as a grant does.
             Payload::Granted { grant, token, .. } | Payload::StillHeld { grant, token } => {
                 let requested_at = self.acquisition.requested_at(cx, &request);
                 let start = presumed_start(cx, requested_at, response);
@@ -196,21 +207,25 @@ impl Client {
                 self.program.store_version(cx, version);
                 self.finish_step(cx, StepResult::Succeeded);
             }
-            Payload::ReadResponse { rejection: reason, .. }
-            | Payload::WriteResponse { reason, .. } => {
-                if reason.is_some_and(Reason::implies_loss)
-                    && cx.lease().loss.on_rejection == OnRejection::Loss
-                {
-                    self.handle_reported_loss(cx, LossSignal::WriteRejected);
-                }
-                // A deduplicated write has no reason for rejection, and counts as a success.
-                let result =
-                    if reason.is_none() { StepResult::Succeeded } else { StepResult::Failed };
-                self.finish_step(cx, result);
+            Payload::ReadResponse { rejection: Some(reason), .. }
+            | Payload::WriteResponse { reason: Some(reason), .. } => {
+                self.handle_rejection(cx, reason)
+            }
+            // The write was deduplicated, which counts as a success.
+            Payload::WriteResponse { reason: None, .. } => {
+                self.finish_step(cx, StepResult::Succeeded)
             }
             Payload::FencedOut { .. } => self.program.complete_step(cx),
             _ => self.handle_negative_response(cx, request, response),
         }
+    }
+
+    /// Fails a read or write that the resource rejected.
+    fn handle_rejection(&mut self, cx: &mut Context<'_>, reason: Reason) {
+        if reason.implies_loss() && cx.lease().loss.on_rejection == OnRejection::Loss {
+            self.handle_reported_loss(cx, LossSignal::WriteRejected);
+        }
+        self.finish_step(cx, StepResult::Failed);
     }
 
     /// Handles a response that neither grants nor releases the lock.
@@ -221,6 +236,7 @@ impl Client {
         response: Payload,
     ) {
         match response {
+            // The lock will never be granted again, so there is no point in retrying.
             Payload::Denied { reason: DenialReason::Done } => {
                 self.acquisition.record_failure(cx, &request);
                 match self.program.op(cx) {
@@ -292,6 +308,8 @@ impl Client {
 
         let has_failed = result == StepResult::Failed;
         match self.program.op(cx) {
+            // If the loss that the check revealed stops or restarts the program, that takes
+            // precedence over the `else` branch.
             Some(OpKind::CheckService { on_failure })
                 if has_failed && !self.program.is_interrupted() =>
             {
@@ -375,6 +393,8 @@ impl Client {
         }
     }
 
+    /// Handles the response to a renewal of the lease, and schedules the next renewal unless this
+    /// one needs another request.
     fn handle_renewal_response(
         &mut self,
         cx: &mut Context<'_>,
@@ -393,20 +413,24 @@ impl Client {
                 self.lease.observe_write(cx, &request);
                 self.lease.adopt_from_renewal(cx, start, grant, token);
             }
+            // A service that decides expiry itself has denied the renewal.
             _ if !self.lease.uses_record() => {
                 self.lose_membership(cx);
                 self.handle_reported_loss(cx, LossSignal::RenewalDenied)
             }
+            // The renewal has read the lock record, and writes it next if it may.
             Payload::Record(record) => {
-                if self.lease.observe(cx, &request, record) {
-                    let is_own = record.identity == Some(cx.identity) || record.version.is_none();
-                    // Overwriting another client's record starts a new grant.
-                    let renews = if is_own { self.lease.grant() } else { None };
+                let may_overwrite = self.lease.observe(cx, &request, record);
+                if may_overwrite {
+                    let is_own = record.identity == Some(cx.identity);
+                    let is_deleted = record.version.is_none();
+                    // Overwriting any other record starts a new grant.
+                    let renews = if is_own || is_deleted { self.lease.grant() } else { None };
                     let write = self.lease.record_write_payload(cx, renews);
                     return self.renewal.resend(cx, request, write);
                 }
             }
-            // The compare-and-swap failed.
+            // The compare-and-swap failed. A client that recognizes its own record reads it again.
             _ => {
                 if let Some(read) = record_read_payload(cx) {
                     return self.renewal.resend(cx, request, read);

@@ -15,7 +15,7 @@ impl Client {
     pub(super) fn handle_request_timer(&mut self, cx: &mut Context<'_>) {
         let Some(mut request) = self.program.request().copied() else { return };
         if request.end_backoff(cx) {
-            self.resend(cx, request, None);
+            self.resend(cx, request);
         } else {
             self.handle_error(cx, request, RequestError::TimedOut);
         }
@@ -24,7 +24,7 @@ impl Client {
     /// Handles a refused connection, unless the client has stopped waiting for `attempt`.
     pub(super) fn handle_refusal(&mut self, cx: &mut Context<'_>, attempt: MessageName) {
         let error = RequestError::ConnectionRefused;
-        if cx.settings.fanout > 1 {
+        if cx.has_independent_nodes() {
             // An independent node that is down counts as a vote against the request.
             let denial = Payload::Denied { reason: DenialReason::Disconnected };
             self.handle_message(cx, attempt.response(), denial);
@@ -79,11 +79,13 @@ impl Client {
     fn abandon_request(&mut self, cx: &mut Context<'_>, request: Request) {
         match request.name.kind {
             RequestKind::Acquire => self.handle_failed_acquire(cx, request),
+            // A check without a response counts as failed.
             RequestKind::Check => {
                 cx.note(Note::Checked { at_service: true, holds: false });
                 self.program.forget_request();
                 self.finish_step(cx, StepResult::Failed);
             }
+            // The write goes ahead without a newly fetched token.
             RequestKind::Token => self.send_request(cx, RequestKind::Write),
             RequestKind::Release => {
                 self.renewal.stop_at(cx, RenewsUntil::Exit);

@@ -29,7 +29,8 @@ pub struct ClientSettings {
     pub seed: u64,
     /// The way the client handles its lease.
     pub lease: LeaseSettings,
-    /// The number of lock service nodes that receive each request. A majority decides.
+    /// The number of lock service nodes that receive each request. It is 1 unless the nodes are
+    /// independent, in which case a majority decides.
     pub fanout: u8,
     /// Whether the lock service sees the connection close when the process dies.
     pub reports_disconnect: bool,

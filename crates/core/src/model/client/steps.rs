@@ -12,7 +12,7 @@ use crate::sim::protocol::{
     BeliefEnd, ExitCause, Membership, Note, OnReentry, Payload, RenewsUntil, RequestKind,
     WriteRequest,
 };
-use crate::sim::time::Instant;
+use crate::sim::time::{Duration, Instant};
 
 impl Client {
     /// Starts the next step. Without pauses, the step would have started at `scheduled_at`.
@@ -29,36 +29,15 @@ impl Client {
         }
     }
 
+    /// Starts `op`. It completes either now, or when its timer fires or its response arrives.
     fn execute(&mut self, cx: &mut Context<'_>, op: &OpKind) {
         if self.program.is_acquiring(cx) {
+            // The step takes over from any background requests for the lock.
             self.renewal.stop_reacquiring();
         }
         match *op {
-            // The client already holds the lock, so it sends no request.
-            OpKind::Acquire { .. } | OpKind::TryAcquire { .. }
-                if self.lease.take_restored() || self.lease.reenter(cx) =>
-            {
-                self.acquisition.record_success();
-                self.polling.membership = Membership::Original;
-                self.program.complete_step(cx);
-            }
-            OpKind::Acquire { .. } if self.denies_reentry(cx) => {
-                self.exit(cx, ExitCause::NotGranted)
-            }
-            OpKind::TryAcquire { on_failure } if self.denies_reentry(cx) => {
-                self.fail_step(cx, on_failure, ExitCause::NotGranted);
-            }
-            OpKind::Acquire { give_up_after, .. } => {
-                self.acquisition.start_waiting(cx, give_up_after);
-                if self.renews_session_only(cx) {
-                    self.renewal.start(cx, &self.program);
-                }
-                self.send_request(cx, RequestKind::Acquire);
-            }
-            OpKind::TryAcquire { .. } => {
-                self.acquisition.start(cx);
-                self.send_request(cx, RequestKind::Acquire);
-            }
+            OpKind::Acquire { give_up_after, .. } => self.acquire(cx, give_up_after),
+            OpKind::TryAcquire { on_failure } => self.try_acquire(cx, on_failure),
             OpKind::Work(duration) => cx.sleep_until(When::CpuTime(duration)),
             OpKind::Wait(duration) => cx.sleep_until(When::Monotonic(cx.now.monotonic + duration)),
             OpKind::WaitUntil(at) => cx.sleep_until(When::TrueTime(at)),
@@ -67,13 +46,7 @@ impl Client {
             }
             // Without a grant to ask about, a check at the service is a local one too.
             OpKind::CheckLocal { on_failure } | OpKind::CheckService { on_failure } => {
-                let holds = self.lease.passes_local_check(cx);
-                cx.note(Note::Checked { at_service: false, holds });
-                if holds {
-                    self.program.complete_step(cx);
-                } else {
-                    self.fail_step(cx, on_failure, ExitCause::CheckFailed);
-                }
+                self.check_locally(cx, on_failure)
             }
             OpKind::Read { from, cached: true } => {
                 let version = self.program.versions(from).latest;
@@ -84,16 +57,7 @@ impl Client {
                 self.program.start_read(from);
                 self.send_request(cx, RequestKind::Read);
             }
-            OpKind::Write(ref write)
-                if write.depends_on_read
-                    && self.program.versions(write.store).lacks_read_result =>
-            {
-                self.skip_write(cx, write);
-            }
-            OpKind::Write(ref write) if write.token == TokenChoice::Reread => {
-                self.send_request(cx, RequestKind::Token);
-            }
-            OpKind::Write(_) => self.send_request(cx, RequestKind::Write),
+            OpKind::Write(ref write) => self.write(cx, write),
             OpKind::FenceOut { client, from } => {
                 let name = self.program.next_message_name(cx, RequestKind::FenceOut);
                 self.fence_out(cx, Request::new(cx, name), client, from);
@@ -103,14 +67,78 @@ impl Client {
                 self.program.start_ending(Ending::ExitStep);
                 self.program.complete_step(cx);
             }
-            OpKind::RepeatStart { slot } => self.program.start_repeat(cx, slot),
-            OpKind::AwaitIteration { slot, after } => self.program.await_iteration(cx, slot, after),
+            OpKind::RepeatStart { slot: depth } => self.program.start_repeat(cx, depth),
+            OpKind::AwaitIteration { slot: depth, after } => {
+                self.program.await_iteration(cx, depth, after)
+            }
         }
+    }
+
+    /// Starts to request the lock until it is granted.
+    fn acquire(&mut self, cx: &mut Context<'_>, give_up_after: Option<Duration>) {
+        if self.acquire_without_request(cx) {
+            return;
+        }
+        if self.denies_reentry(cx) {
+            return self.exit(cx, ExitCause::NotGranted);
+        }
+
+        self.acquisition.start_waiting(cx, give_up_after);
+        if self.renews_session_only(cx) {
+            self.renewal.start(cx, &self.program);
+        }
+        self.send_request(cx, RequestKind::Acquire);
+    }
+
+    /// Requests the lock once.
+    fn try_acquire(&mut self, cx: &mut Context<'_>, on_failure: Else) {
+        if self.acquire_without_request(cx) {
+            return;
+        }
+        if self.denies_reentry(cx) {
+            return self.fail_step(cx, on_failure, ExitCause::NotGranted);
+        }
+
+        self.acquisition.start(cx);
+        self.send_request(cx, RequestKind::Acquire);
+    }
+
+    /// Completes an acquire step if the client has restored its lease after a crash, or can add a
+    /// hold by itself. Returns whether it did.
+    fn acquire_without_request(&mut self, cx: &mut Context<'_>) -> bool {
+        let is_acquired = self.lease.take_restored() || self.lease.reenter(cx);
+        if is_acquired {
+            self.acquisition.record_success();
+            self.polling.membership = Membership::Original;
+            self.program.complete_step(cx);
+        }
+        is_acquired
     }
 
     /// Returns whether the library refuses to acquire a lock that it believes it already holds.
     fn denies_reentry(&self, cx: &Context<'_>) -> bool {
         cx.lease().ownership.on_reentry == OnReentry::Fail && self.lease.is_believed()
+    }
+
+    fn check_locally(&mut self, cx: &mut Context<'_>, on_failure: Else) {
+        let holds = self.lease.passes_local_check(cx);
+        cx.note(Note::Checked { at_service: false, holds });
+        if holds {
+            self.program.complete_step(cx);
+        } else {
+            self.fail_step(cx, on_failure, ExitCause::CheckFailed);
+        }
+    }
+
+    fn write(&mut self, cx: &mut Context<'_>, write: &WriteOp) {
+        if write.depends_on_read && self.program.versions(write.store).lacks_read_result {
+            self.skip_write(cx, write);
+        } else if write.token == TokenChoice::Reread {
+            // The write follows when the token arrives.
+            self.send_request(cx, RequestKind::Token);
+        } else {
+            self.send_request(cx, RequestKind::Write);
+        }
     }
 
     /// Releases the client's grant, and any lock that an unanswered request may have created.
@@ -119,7 +147,8 @@ impl Client {
             return self.program.complete_step(cx);
         }
 
-        if self.renewal.stop_reacquiring() {
+        let may_be_queued = self.renewal.stop_reacquiring();
+        if may_be_queued {
             let name = self.program.next_message_name(cx, RequestKind::Release);
             let payload = Payload::Withdraw { identity: cx.identity };
             cx.send(cx.wiring.service, Thread::Worker, name, payload);
@@ -132,7 +161,8 @@ impl Client {
         if self.lease.grant().is_none() {
             return self.program.complete_step(cx);
         }
-        // The renewal changes the version that the release must find.
+        // A release that compares the lock record's version must wait for an outstanding renewal,
+        // which changes that version. `unblock_release` continues from here.
         if self.renewal.is_outstanding() && self.lease.release_version(cx).is_some() {
             self.lease.end_belief(cx, BeliefEnd::Released);
             self.is_release_blocked = true;
@@ -174,7 +204,8 @@ impl Client {
         }
     }
 
-    /// Continues the current step after a sleep.
+    /// Continues the current step after a sleep: an acquire step has backed off, a release step
+    /// has waited for a renewal, and any other step is done.
     pub(super) fn resume_step(&mut self, cx: &mut Context<'_>) {
         match self.program.op(cx) {
             Some(OpKind::Acquire { .. }) => self.send_request(cx, RequestKind::Acquire),
@@ -203,13 +234,8 @@ impl Client {
         }
     }
 
-    /// Sends another attempt of `request`, to `redirect` if given.
-    pub(super) fn resend(
-        &mut self,
-        cx: &mut Context<'_>,
-        mut request: Request,
-        redirect: Option<ProcessId>,
-    ) {
+    /// Sends another attempt of `request`.
+    pub(super) fn resend(&mut self, cx: &mut Context<'_>, mut request: Request) {
         let kind = request.name.kind;
         request.name = self.program.next_message_name(cx, kind);
         if let Some(&OpKind::FenceOut { client, from }) = self.program.op(cx) {
@@ -218,11 +244,26 @@ impl Client {
             request.name = self.program.next_message_name(cx, kind);
             self.fence_out(cx, request, client, from);
         } else if let Some((to, payload)) = self.build_request(cx, kind) {
-            self.program.send(cx, redirect.unwrap_or(to), request, payload);
+            self.program.send(cx, to, request, payload);
         }
     }
 
-    /// Returns the destination and payload of the current step's request.
+    /// Sends another attempt of a read or write to the replica that is said to lead its Raft group.
+    pub(super) fn follow_redirect(
+        &mut self,
+        cx: &mut Context<'_>,
+        mut request: Request,
+        leader: ProcessId,
+    ) {
+        let kind = request.name.kind;
+        request.name = self.program.next_message_name(cx, kind);
+        if let Some((_, payload)) = self.build_request(cx, kind) {
+            self.program.send(cx, leader, request, payload);
+        }
+    }
+
+    /// Returns the destination and payload of the current step's request, or `None` if the step
+    /// has no request of this kind, or lacks the grant that the request must name.
     fn build_request(&self, cx: &Context<'_>, kind: RequestKind) -> Option<(ProcessId, Payload)> {
         let identity = cx.identity;
         let payload = match (kind, self.program.op(cx)?) {
@@ -280,8 +321,9 @@ impl Client {
             None => 0..cx.wiring.resource_count,
         };
         if resources.is_empty() {
-            self.program.complete_step(cx);
+            return self.program.complete_step(cx);
         }
+
         request.responses_left = resources.len() as u8;
         for resource in resources {
             let to = cx.wiring.resource(ResourceId(resource));
