@@ -112,16 +112,19 @@ impl Duration {
     }
 
     /// Formats the duration with a single unit, which every library's parser accepts: "150s", "3m".
+    /// A fraction of a millisecond falls back to the usual format.
     #[doc(hidden)]
     pub fn with_one_unit(self) -> String {
-        const SECOND: u64 = 1_000_000;
         let micros = self.micros();
-        let units = [(3600 * SECOND, "h"), (60 * SECOND, "m"), (SECOND, "s"), (1000, "ms")];
-        let fits = |unit| micros.is_multiple_of(unit) && (micros > unit || unit <= SECOND);
-        match units.into_iter().find(|(unit, _)| fits(*unit)) {
-            Some((unit, symbol)) => format!("{}{symbol}", micros / unit),
-            None => self.to_string(),
+        for (unit, size) in UNITS {
+            let is_microseconds = size == 1;
+            // Hours and minutes are used from two upward, so one minute is "60s".
+            let is_too_large = size > SECOND && micros <= size;
+            if !is_microseconds && !is_too_large && micros.is_multiple_of(size) {
+                return format!("{}{unit}", micros / size);
+            }
         }
+        self.to_string()
     }
 }
 
@@ -291,7 +294,11 @@ mod tests {
         let next = |at, interval| {
             LocalTime::from_micros(at).next_multiple(Duration::from_micros(interval)).micros()
         };
-        assert_eq!([next(0, 5), next(4, 5), next(5, 5), next(-1, 5), next(7, 0)], [5, 5, 10, 0, 7]);
+        assert_eq!(next(0, 5), 5);
+        assert_eq!(next(4, 5), 5);
+        assert_eq!(next(5, 5), 10);
+        assert_eq!(next(-1, 5), 0);
+        assert_eq!(next(7, 0), 7, "a zero interval changes nothing");
     }
 
     #[test]

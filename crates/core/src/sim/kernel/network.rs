@@ -1,4 +1,7 @@
 //! Network links: latency, partitions and message faults.
+//!
+//! A link carries messages in one direction. On a link that uses TCP, an outage causes a *stall*:
+//! messages are held up until a retransmission gets through, instead of being lost.
 
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId};
@@ -78,6 +81,7 @@ impl Network {
     ) -> Option<Instant> {
         let stall = self.stall(link, now).or_else(|| Stall::begin(setup, link, label, now))?;
         if stall.is_shared {
+            // Later messages on the connection have to wait for the same retransmission.
             self.stalls.retain(|other| other.link != link);
             self.stalls.push(stall);
         }
@@ -98,7 +102,7 @@ impl Network {
         self.partitions.get(self.link_index(from, to)).is_some_and(|&partitions| partitions > 0)
     }
 
-    /// Applies a link fault.
+    /// Applies a link fault. `fault` is its index in [`Setup::faults`].
     pub(crate) fn apply(&mut self, fault: u16, kind: &FaultKind) {
         match kind {
             FaultKind::Partition(links) => {
@@ -131,7 +135,7 @@ impl Network {
         }
     }
 
-    /// Returns the latency of a link, or `None` if some fault may affect a message that is sent now.
+    /// Returns the latency of a link, or `None` if a fault may affect a message that is sent now.
     #[inline]
     pub(crate) fn fault_free_latency(
         &self,
@@ -203,49 +207,59 @@ mod tests {
 
     const A: ProcessId = ProcessId(0);
     const B: ProcessId = ProcessId(1);
+    const PROCESS_COUNT: usize = 2;
+    const FIRST_FAULT: u16 = 0;
+    const SECOND_FAULT: u16 = 1;
 
+    /// Returns a setup in which every link takes 1 ms.
     fn setup(message_faults: Vec<MessageFaultSetup>) -> Setup {
-        let one_way = vec![Duration::from_millis(1); 4];
+        let one_way = vec![Duration::from_millis(1); PROCESS_COUNT * PROCESS_COUNT];
         Setup { one_way, message_faults, ..Setup::default() }
     }
 
     #[test]
     fn overlapping_partitions_heal_one_by_one() {
         let mut network = Network::default();
-        network.reset(2);
+        network.reset(PROCESS_COUNT);
         let partition = FaultKind::Partition(vec![Hop { from: A, to: B }]);
-        network.apply(0, &partition);
-        network.apply(1, &partition);
-        network.revert(0, &partition);
+        network.apply(FIRST_FAULT, &partition);
+        network.apply(SECOND_FAULT, &partition);
+
+        network.revert(FIRST_FAULT, &partition);
         assert!(network.is_partitioned(A, B));
         assert!(!network.is_partitioned(B, A));
-        network.revert(1, &partition);
+
+        network.revert(SECOND_FAULT, &partition);
         assert!(!network.is_partitioned(A, B));
     }
 
     #[test]
     fn message_delay_adds_to_link_latency() {
         let mut network = Network::default();
-        network.reset(2);
+        network.reset(PROCESS_COUNT);
+        let slow_link = FaultKind::Slow(vec![Hop { from: A, to: B }], Duration::from_millis(300));
+        network.apply(FIRST_FAULT, &slow_link);
+
+        let dropped = Label(4);
+        let delayed = Label(5);
+        let unaffected = Label(6);
+        let duplicate_after = Duration::from_millis(7);
         let setup = setup(vec![
-            MessageFaultSetup { label: Label(4), fault: MessageFault::Drop },
+            MessageFaultSetup { label: dropped, fault: MessageFault::Drop },
             MessageFaultSetup {
-                label: Label(5),
+                label: delayed,
                 fault: MessageFault::Delay(Duration::from_millis(20)),
             },
-            MessageFaultSetup {
-                label: Label(5),
-                fault: MessageFault::Duplicate(Duration::from_millis(7)),
-            },
+            MessageFaultSetup { label: delayed, fault: MessageFault::Duplicate(duplicate_after) },
         ]);
-        network
-            .apply(3, &FaultKind::Slow(vec![Hop { from: A, to: B }], Duration::from_millis(300)));
-        let delivery = network.delivery(&setup, A, B, Label(5));
+
+        let delivery = network.delivery(&setup, A, B, delayed);
         assert_eq!(delivery.delay, Duration::from_millis(320));
         assert!(delivery.is_duplicated);
-        assert!(duplicate_delays(&setup, Label(5)).eq([Duration::from_millis(7)]));
+        assert!(duplicate_delays(&setup, delayed).eq([duplicate_after]));
         assert!(!delivery.is_dropped);
-        assert!(network.delivery(&setup, A, B, Label(4)).is_dropped);
-        assert_eq!(network.delivery(&setup, B, A, Label(6)).delay, Duration::from_millis(1));
+
+        assert!(network.delivery(&setup, A, B, dropped).is_dropped);
+        assert_eq!(network.delivery(&setup, B, A, unaffected).delay, Duration::from_millis(1));
     }
 }

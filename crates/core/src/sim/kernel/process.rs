@@ -1,4 +1,7 @@
 //! The clocks, pauses and timers of one process.
+//!
+//! Clocks are computed from true time on demand. Both run at the process's own rate. The wall clock
+//! adds an offset, and the monotonic clock leaves out *suspensions*: the pauses that stop it.
 
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::throttle::{Throttle, Throttles};
@@ -47,9 +50,12 @@ pub(crate) struct Timer {
     pub(crate) due_at: Option<Instant>,
     /// Makes timers that are due at the same instant fire in the order in which they were set.
     pub(crate) ordinal: u64,
+    /// Whether the timer is waiting to fire. Canceling it leaves its event in the queue.
     pub(crate) is_set: bool,
     pub(crate) when: When,
+    /// The thread that must be running for the timer to fire.
     pub(crate) thread: Thread,
+    /// The record that caused the timer to be set.
     pub(crate) cause: Option<RecordId>,
     /// For [`When::CpuTime`], the time at which the remaining duration was last updated.
     pub(crate) charged_at: Instant,
@@ -153,6 +159,7 @@ impl Process {
         *wall_offset = setup.offset.micros();
         *suspended_before = 0;
         *last_suspension = NO_SUSPENSION;
+        // Setting a timer overwrites its other fields.
         for timer in timers.iter_mut().chain([alarm]) {
             timer.generation = 0;
             timer.queued_for = None;
@@ -169,10 +176,10 @@ impl Process {
                 wall: LocalTime::from_micros(micros + self.wall_offset),
             };
         }
+
+        let awake_micros = now.micros() - self.suspended_micros(now);
         Readings {
-            monotonic: LocalTime::from_micros(
-                self.local_micros(now.micros() - self.suspended_micros(now)),
-            ),
+            monotonic: LocalTime::from_micros(self.local_micros(awake_micros)),
             wall: LocalTime::from_micros(self.local_micros(now.micros()) + self.wall_offset),
         }
     }
@@ -180,7 +187,7 @@ impl Process {
     /// Returns whether the monotonic clock equals true time, which is the common case.
     #[inline]
     fn follows_true_time(&self) -> bool {
-        self.rate_ppm == 0 && self.last_suspension.to == Instant::ZERO
+        self.rate_ppm == 0 && self.last_suspension.to == NO_SUSPENSION.to
     }
 
     /// Converts true microseconds to local ones.
@@ -201,13 +208,14 @@ impl Process {
         let local = i128::from(local);
         let million = i128::from(MILLION);
         let rate = million + i128::from(self.rate_ppm);
-        ((local * million + rate - 1) / rate).min(i128::from(Instant::MAX.micros())) as u64
+        let rounded_up = (local * million + rate - 1) / rate;
+        rounded_up.min(i128::from(Instant::MAX.micros())) as u64
     }
 
     /// Returns the microseconds for which the monotonic clock has been suspended up to `now`.
     fn suspended_micros(&self, now: Instant) -> u64 {
-        self.suspended_before
-            + now.min(self.last_suspension.to).since(self.last_suspension.from).micros()
+        let TimeRange { from, to } = self.last_suspension;
+        self.suspended_before + now.min(to).since(from).micros()
     }
 
     /// Returns the first instant from `now` on at which `when` holds, assuming no new faults.
@@ -226,13 +234,15 @@ impl Process {
         match when {
             When::TrueTime(at) => at.max(now),
             When::Monotonic(local) => {
+                // A time that has already passed is reached now, even during a suspension.
+                if self.readings(now).monotonic >= local {
+                    return now;
+                }
+                // Any later time is reached only after the last suspension has ended.
                 let suspended_micros =
                     self.suspended_before + self.last_suspension.duration().micros();
-                let earliest = Instant::from_micros(
-                    self.true_micros(local.micros()).saturating_add(suspended_micros),
-                );
-                // A time that has already passed is reached now, even during a suspension.
-                if self.readings(now).monotonic >= local { now } else { earliest.max(now) }
+                let awake_micros = self.true_micros(local.micros());
+                Instant::from_micros(awake_micros.saturating_add(suspended_micros)).max(now)
             }
             When::Wall(local) => {
                 Instant::from_micros(self.true_micros(local.micros() - self.wall_offset)).max(now)
@@ -271,6 +281,7 @@ impl Process {
         match thread {
             Thread::Worker => worker(),
             Thread::Renewer => renewer(),
+            // The process is paused only while both threads are.
             Thread::Any => Some(worker()?.min(renewer()?)),
         }
     }
@@ -333,15 +344,15 @@ mod tests {
         Instant::from_micros(micros)
     }
 
-    fn process(rate_ppm: i32) -> Process {
+    fn drifting_process(rate_ppm: i32) -> Process {
         Process::new(&ProcessSetup { rate_ppm, ..ProcessSetup::default() })
     }
 
-    fn pause(duration: u64, scope: Thread) -> PauseSetup {
+    fn pause(micros: u64, scope: Thread) -> PauseSetup {
         PauseSetup {
             process: ProcessId(0),
             at: None,
-            duration: Duration::from_micros(duration),
+            duration: Duration::from_micros(micros),
             scope,
             stops_clock: false,
             slices: None,
@@ -351,7 +362,7 @@ mod tests {
     #[test]
     fn timers_fire_at_the_first_instant_a_drifting_clock_allows() {
         for rate in [-200_000, -3, 0, 7, 200_000] {
-            let process = process(rate);
+            let process = drifting_process(rate);
             for local in [1, 999, 1_000_000, 10_000_001] {
                 let when = When::Monotonic(LocalTime::from_micros(local));
                 let reached_at = process.reached_at(Instant::ZERO, when);
@@ -364,7 +375,7 @@ mod tests {
 
     #[test]
     fn suspension_stops_only_the_monotonic_clock() {
-        let mut process = process(0);
+        let mut process = Process::new(&ProcessSetup::default());
         let mut suspend = pause(100, Thread::Any);
         suspend.stops_clock = true;
         process.pause(at(50), &suspend);
@@ -389,7 +400,7 @@ mod tests {
 
     #[test]
     fn overlapping_pauses_merge_per_thread() {
-        let mut process = process(0);
+        let mut process = Process::new(&ProcessSetup::default());
         process.pause(at(10), &pause(20, Thread::Any));
         process.pause(at(20), &pause(5, Thread::Worker));
         assert_eq!(process.paused_until(Thread::Worker, at(25)), Some(at(30)));

@@ -1,4 +1,8 @@
 //! The event queue, whose total order makes runs deterministic.
+//!
+//! Events are ordered by time, then by [`Class`], and then by *ordinal*, which counts the events in
+//! the order of their creation. An event that finds its process paused is *deferred*: it is queued
+//! again for the end of the pause, where it keeps its place relative to other deferred events.
 
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
@@ -27,20 +31,61 @@ pub(crate) enum Class {
     Start = 6,
 }
 
+/// A scheduled event.
+///
+/// `step`, `pause` and `fault` are indexes into the setup, and `message` is a slot among the
+/// messages in flight. Events are never removed from the queue. Instead, an event is ignored if its
+/// `generation` (of a timer) or `incarnation` (of a process) is out of date.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Event {
-    ClockStep { process: ProcessId, step: u16 },
-    Alarm { process: ProcessId, generation: u32 },
-    PauseEnd { pause: u16 },
-    FaultEnd { fault: u16 },
-    Restart { process: ProcessId, cause: RecordId },
-    Deliver { message: u32 },
-    Handle { message: u32, incarnation: u16 },
-    Timer { process: ProcessId, slot: u8, generation: u32 },
-    Step { process: ProcessId, incarnation: u16, cause: Option<RecordId> },
-    PauseStart { pause: u16 },
-    FaultStart { fault: u16 },
-    Shutdown { process: ProcessId, incarnation: u16, cause: RecordId },
+    ClockStep {
+        process: ProcessId,
+        step: u16,
+    },
+    Alarm {
+        process: ProcessId,
+        generation: u32,
+    },
+    PauseEnd {
+        pause: u16,
+    },
+    FaultEnd {
+        fault: u16,
+    },
+    Restart {
+        process: ProcessId,
+        cause: RecordId,
+    },
+    /// A message arrives at its destination, unless it is lost there.
+    Deliver {
+        message: u32,
+    },
+    /// A process handles a message that a pause deferred, or learns of a refused connection.
+    Handle {
+        message: u32,
+        incarnation: u16,
+    },
+    Timer {
+        process: ProcessId,
+        slot: u8,
+        generation: u32,
+    },
+    Step {
+        process: ProcessId,
+        incarnation: u16,
+        cause: Option<RecordId>,
+    },
+    PauseStart {
+        pause: u16,
+    },
+    FaultStart {
+        fault: u16,
+    },
+    Shutdown {
+        process: ProcessId,
+        incarnation: u16,
+        cause: RecordId,
+    },
 }
 
 /// The sort key of an event, packed into one integer for fast comparison.
@@ -54,6 +99,13 @@ const INSTANT_BITS: u32 = 42;
 const CLASS_BITS: u32 = 3;
 const ORDINAL_BITS: u32 = 38;
 
+// The position of each field in a key. The ordinal occupies the lowest bits.
+const ORIGINAL_CLASS_SHIFT: u32 = ORDINAL_BITS;
+const ORIGINAL_TIME_SHIFT: u32 = ORIGINAL_CLASS_SHIFT + CLASS_BITS;
+const CLASS_SHIFT: u32 = ORIGINAL_TIME_SHIFT + INSTANT_BITS;
+const TIME_SHIFT: u32 = CLASS_SHIFT + CLASS_BITS;
+const _: () = assert!(TIME_SHIFT + INSTANT_BITS == u128::BITS);
+
 /// The largest time that a key can hold, about 51 days. Later times are clamped to this value.
 ///
 /// Events at this time are never popped. If they were, a clamped timer would come up before it
@@ -61,23 +113,29 @@ const ORDINAL_BITS: u32 = 38;
 const NEVER: Instant = Instant::from_micros((1 << INSTANT_BITS) - 1);
 
 impl Key {
-    fn new(
-        at: Instant,
-        class: Class,
-        original_time: u64,
-        original_class: u64,
-        ordinal: u64,
-    ) -> Self {
-        let mut key = at.min(NEVER).micros() as u128;
-        key = key << CLASS_BITS | class as u128;
-        key = key << INSTANT_BITS | original_time as u128;
-        key = key << CLASS_BITS | original_class as u128;
-        Self(key << ORDINAL_BITS | ordinal as u128)
+    /// Returns the key of an event that has not been deferred.
+    fn new(at: Instant, class: Class, ordinal: u64) -> Self {
+        let time = u128::from(at.min(NEVER).micros());
+        Self(time << TIME_SHIFT | (class as u128) << CLASS_SHIFT | u128::from(ordinal))
+    }
+
+    /// Returns the key of an event that has been deferred until `at`.
+    fn deferred(at: Instant, original_time: Instant, original_class: u64, ordinal: u64) -> Self {
+        let Self(key) = Self::new(at, Class::Deferred, ordinal);
+        let original_time = u128::from(original_time.micros()) << ORIGINAL_TIME_SHIFT;
+        let original_class = u128::from(original_class) << ORIGINAL_CLASS_SHIFT;
+        Self(key | original_time | original_class)
+    }
+
+    /// Extracts the field that is `bits` wide and starts at bit `shift`.
+    #[inline(always)]
+    fn field(self, shift: u32, bits: u32) -> u64 {
+        (self.0 >> shift) as u64 & ((1 << bits) - 1)
     }
 
     /// Returns the time at which the event is handled.
     pub(crate) fn at(self) -> Instant {
-        Instant::from_micros((self.0 >> (128 - INSTANT_BITS)) as u64)
+        Instant::from_micros(self.field(TIME_SHIFT, INSTANT_BITS))
     }
 
     pub(crate) fn is_deferred(self) -> bool {
@@ -85,7 +143,7 @@ impl Key {
     }
 
     fn class(self) -> u64 {
-        (self.0 >> (128 - INSTANT_BITS - CLASS_BITS)) as u64 & ((1 << CLASS_BITS) - 1)
+        self.field(CLASS_SHIFT, CLASS_BITS)
     }
 
     /// Returns the time of the event before any deferral.
@@ -93,21 +151,19 @@ impl Key {
         if !self.is_deferred() {
             return self.at();
         }
-        let micros = (self.0 >> (ORDINAL_BITS + CLASS_BITS)) as u64 & ((1 << INSTANT_BITS) - 1);
-        Instant::from_micros(micros)
+        Instant::from_micros(self.field(ORIGINAL_TIME_SHIFT, INSTANT_BITS))
     }
 
     /// Returns the class of the event before any deferral.
     fn original_class(self) -> u64 {
-        if self.is_deferred() {
-            (self.0 >> ORDINAL_BITS) as u64 & ((1 << CLASS_BITS) - 1)
-        } else {
-            self.class()
+        if !self.is_deferred() {
+            return self.class();
         }
+        self.field(ORIGINAL_CLASS_SHIFT, CLASS_BITS)
     }
 
     pub(crate) fn ordinal(self) -> u64 {
-        self.0 as u64 & ((1 << ORDINAL_BITS) - 1)
+        self.field(0, ORDINAL_BITS)
     }
 }
 
@@ -162,19 +218,20 @@ impl Queue {
         self.earliest[index] = entry;
     }
 
+    /// Inserts an entry when the list is full or the heap is in use.
     #[cold]
     fn insert_with_overflow(&mut self, entry: Entry) {
-        if self.heap.peek().is_some_and(|first| first.0.key < entry.key) {
-            self.heap.push(Reverse(entry));
-            return;
+        let belongs_in_heap = self.heap.peek().is_some_and(|Reverse(first)| first.key < entry.key);
+        if belongs_in_heap {
+            return self.heap.push(Reverse(entry));
         }
+
         if self.earliest.len() == LIST_CAPACITY {
-            let is_latest = self.earliest[0].key < entry.key;
-            let latest = if is_latest { entry } else { self.earliest.remove(0) };
-            self.heap.push(Reverse(latest));
-            if is_latest {
-                return;
+            // Either the new entry or the list's latest one, at index 0, has to go to the heap.
+            if self.earliest[0].key < entry.key {
+                return self.heap.push(Reverse(entry));
             }
+            self.heap.push(Reverse(self.earliest.remove(0)));
         }
         self.insert_sorted(entry);
     }
@@ -193,18 +250,13 @@ impl Queue {
 
     /// Adds an event with a reserved `ordinal`.
     pub(crate) fn push_reserved(&mut self, at: Instant, class: Class, ordinal: u64, event: Event) {
-        self.insert(Entry { key: Key::new(at, class, 0, 0, ordinal), event });
+        self.insert(Entry { key: Key::new(at, class, ordinal), event });
     }
 
     /// Defers an event until its process resumes, preserving its order among deferred events.
     pub(crate) fn defer(&mut self, key: Key, resumes_at: Instant, event: Event) {
-        let key = Key::new(
-            resumes_at,
-            Class::Deferred,
-            key.original_time().micros(),
-            key.original_class(),
-            key.ordinal(),
-        );
+        let key =
+            Key::deferred(resumes_at, key.original_time(), key.original_class(), key.ordinal());
         self.insert(Entry { key, event });
     }
 
@@ -212,16 +264,9 @@ impl Queue {
     /// and inherits that event's original time.
     pub(crate) fn push_step(&mut self, now: Instant, current: Option<Key>, event: Event) {
         match current {
-            Some(key) if key.is_deferred() => {
-                let original_time = key.original_time().micros();
-                let key = Key::new(
-                    now,
-                    Class::Deferred,
-                    original_time,
-                    Class::Step as u64,
-                    self.next_ordinal,
-                );
-                self.next_ordinal += 1;
+            Some(current) if current.is_deferred() => {
+                let ordinal = self.reserve_ordinal();
+                let key = Key::deferred(now, current.original_time(), Class::Step as u64, ordinal);
                 self.insert(Entry { key, event });
             }
             _ => self.push(now, Class::Step, event),
@@ -246,8 +291,9 @@ impl Queue {
 mod tests {
     use super::*;
 
-    fn step(process: u8) -> Event {
-        Event::Step { process: ProcessId(process), incarnation: 0, cause: None }
+    /// Returns an event that the tests can recognize by its `id`.
+    fn step(id: u8) -> Event {
+        Event::Step { process: ProcessId(id), incarnation: 0, cause: None }
     }
 
     #[test]
@@ -288,21 +334,24 @@ mod tests {
     #[test]
     fn order_holds_when_entries_overflow_to_the_heap() {
         let mut queue = Queue::default();
-        let n = 5 * LIST_CAPACITY as u64;
         let mut expected = Vec::new();
-        let mut actual = Vec::new();
-        for i in 0..n {
-            // Mix early and late events to exercise both the list and the heap.
-            let at = 1_000 * (i / 40) + i * 37 % 101;
-            queue.push(Instant::from_micros(10_000 + at), Class::Timer, step(i as u8));
-            expected.push((10_000 + at, i as u8));
+        for id in 0..5 * LIST_CAPACITY as u8 {
+            // Scatter the times, so that both early and late events arrive at a full list.
+            let at = Instant::from_micros(u64::from(id) * 37 % 101);
+            queue.push(at, Class::Timer, step(id));
+            expected.push((at, step(id)));
         }
         expected.sort_unstable();
-        while let Some((key, Event::Step { process, .. })) = queue.pop(Instant::MAX) {
-            actual.push((key.at().micros(), process.0));
-            if actual.len() == 30 {
-                queue.push(key.at(), Class::Timer, step(200));
-                expected.insert(30, (key.at().micros(), 200));
+
+        // Once the list has run empty, add an event that precedes everything left in the heap.
+        let insert_after = 2 * LIST_CAPACITY;
+        let newcomer = step(u8::MAX);
+        let mut actual = Vec::new();
+        while let Some((key, event)) = queue.pop(Instant::MAX) {
+            actual.push((key.at(), event));
+            if actual.len() == insert_after {
+                queue.push(key.at(), Class::Timer, newcomer);
+                expected.insert(insert_after, (key.at(), newcomer));
             }
         }
         assert_eq!(actual, expected);

@@ -39,7 +39,7 @@ mod tests {
     use super::*;
     use crate::sim::id::RecordId;
     use crate::sim::kernel::{PauseSetup, ProcessSetup, Thread};
-    use crate::sim::time::{Duration, Offset};
+    use crate::sim::time::{Duration, LocalTime, Offset};
 
     const fn seconds(n: u64) -> Instant {
         Instant::from_micros(n * 1_000_000)
@@ -75,13 +75,14 @@ mod tests {
                 KernelRecordKind::ClockStepped { by: Offset::from_micros(-500_000) },
             ),
         ];
-        let millis_at = |at| {
-            let now = readings_at(&setup, &records, ProcessId(0), seconds(at));
-            (now.monotonic.micros() / 1000, now.wall.micros() / 1000)
+        let readings_after = |n| readings_at(&setup, &records, ProcessId(0), seconds(n));
+        let millis = |monotonic: i64, wall: i64| Readings {
+            monotonic: LocalTime::from_micros(monotonic * 1000),
+            wall: LocalTime::from_micros(wall * 1000),
         };
-        assert_eq!(millis_at(1), (1100, 1100), "a fast clock");
-        assert_eq!(millis_at(4), (2200, 4400), "the monotonic clock is stopped");
-        assert_eq!(millis_at(7), (4400, 7700));
-        assert_eq!(millis_at(10), (7700, 10_500), "the wall clock was set back");
+        assert_eq!(readings_after(1), millis(1100, 1100), "both clocks are 10% fast");
+        assert_eq!(readings_after(4), millis(2200, 4400), "the monotonic clock is stopped");
+        assert_eq!(readings_after(7), millis(4400, 7700));
+        assert_eq!(readings_after(10), millis(7700, 10_500), "the wall clock was set back");
     }
 }

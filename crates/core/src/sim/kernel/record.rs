@@ -120,7 +120,8 @@ pub trait Observer<P, N> {
         true
     }
 
-    /// Returns whether the observer needs the [`Sent`](KernelRecordKind::Sent) record for this payload.
+    /// Returns whether the observer needs the [`Sent`](KernelRecordKind::Sent) record for this
+    /// payload.
     fn wants_message(&self, _payload: &P) -> bool {
         true
     }

@@ -4,6 +4,7 @@
 //! after 0.21, 0.42, 0.85, 1.7, 3.3, 6.8 and 13.4 s. The first attempt is a tail loss probe, which
 //! does not double the timeout.
 
+use crate::sim::id::ProcessId;
 use crate::sim::kernel::{Connections, FaultKind, FaultSetup, Hop, Label, Setup};
 use crate::sim::time::{Duration, Instant};
 
@@ -34,22 +35,16 @@ impl Stall {
         let connections = setup.connections(link.from, link.to)?;
         let started = setup.faults.iter().filter(|fault| fault.at <= now);
         let outages = started.filter_map(|fault| Outage::of(fault, setup, connections, link));
+        // The link reopens when the last of its current outages ends.
         let Outage { reopens_at, shared_timeout } =
             outages.filter(|outage| now < outage.reopens_at).max()?;
 
-        let is_notification =
-            connections.servers.contains(&link.from) && connections.notifications.contains(&label);
-        let timeout =
-            if is_notification { Connections::KERNEL_TIMEOUT } else { connections.timeout };
-        let timeout = shared_timeout.unwrap_or(timeout);
-        // The kernel of a crashed sender keeps retransmitting, but not for as long.
-        let is_orphaned = setup.faults.iter().any(|fault| match fault.kind {
-            FaultKind::Crash(process, downtime) if process == link.from => {
-                fault.at <= now && downtime.is_none_or(|downtime| now < fault.at + downtime)
-            }
-            _ => false,
-        });
-        let abandoned_at = now + if is_orphaned { timeout.min(ORPHAN_TIMEOUT) } else { timeout };
+        let mut timeout = shared_timeout.unwrap_or_else(|| own_timeout(connections, link, label));
+        if is_crashed(setup, link.from, now) {
+            // The operating system of a crashed sender keeps retransmitting, but not for as long.
+            timeout = timeout.min(ORPHAN_TIMEOUT);
+        }
+        let abandoned_at = now + timeout;
 
         // Waiting as long as has already passed doubles the backoff each time.
         let mut retry_at = now;
@@ -60,6 +55,24 @@ impl Stall {
         let recovers = retry_at < abandoned_at;
         Some(Self { link, until, recovers, is_shared: shared_timeout.is_some() })
     }
+}
+
+/// Returns the time for which a message is retransmitted if it has a connection of its own.
+fn own_timeout(connections: &Connections, link: Hop, label: Label) -> Duration {
+    let is_notification =
+        connections.servers.contains(&link.from) && connections.notifications.contains(&label);
+    // No client is waiting for a notification, so only the operating system gives up on it.
+    if is_notification { Connections::KERNEL_TIMEOUT } else { connections.timeout }
+}
+
+/// Returns whether `process` has crashed and has yet to restart at `now`.
+fn is_crashed(setup: &Setup, process: ProcessId, now: Instant) -> bool {
+    setup.faults.iter().any(|fault| match fault.kind {
+        FaultKind::Crash(target, downtime) if target == process => {
+            fault.at <= now && downtime.is_none_or(|downtime| now < fault.at + downtime)
+        }
+        _ => false,
+    })
 }
 
 /// A fault's effect on one link. Outages sort by their end.

@@ -43,6 +43,7 @@ impl Setup {
         self.connections_from(a, b).or_else(|| self.connections_from(b, a))
     }
 
+    /// Returns the connections of `client`, if they include one to `peer` or to its host.
     fn connections_from(&self, client: ProcessId, peer: ProcessId) -> Option<&Connections> {
         let server = self.processes[peer.index()].hosted_by.unwrap_or(peer);
         let connections = self.processes[client.index()].connections.as_ref();
@@ -56,8 +57,9 @@ impl Setup {
 
     /// Returns whether a message's fault applies on the given hop.
     ///
-    /// A fault must affect a relayed message only once. A drop takes effect on the first hop. A
-    /// delay or duplicate applies only on the hop to or from the request's final destination.
+    /// A relayed message keeps its label on every hop, but a fault must affect it only once. A
+    /// delay or duplicate therefore applies only on the hop to or from the request's final
+    /// destination. A drop applies on any hop, because a dropped message never takes a second one.
     pub(crate) fn fault_applies(&self, label: Label, fault: MessageFault, hop: Hop) -> bool {
         let relayed = self.relayed.iter().find(|request| request.labels.contains(&label));
         fault == MessageFault::Drop
@@ -127,10 +129,14 @@ pub(crate) struct ClockStepSetup {
 /// TCP connections from one process to a range of servers, and to the processes that they host.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Connections {
+    /// The processes at the other end.
     pub(crate) servers: RangeInclusive<ProcessId>,
-    /// The time limit for retransmitting a message that has its own connection.
+    /// The time for which a message is retransmitted if it has a connection of its own. This is
+    /// the case without a `shared_timeout`, and whenever the server is down.
     pub(crate) timeout: Duration,
-    /// If all messages on a link share one connection, the time after which a partition ends it.
+    /// Set if all messages on a link share one persistent connection, and so wait for each other.
+    /// It is the time for which that connection retransmits during a partition, before it is
+    /// abandoned along with its messages.
     pub(crate) shared_timeout: Option<Duration>,
     /// The labels of a server's unsolicited messages. No request timeout applies to them.
     pub(crate) notifications: RangeInclusive<Label>,
@@ -186,9 +192,18 @@ pub enum FaultKind {
     /// Partitions the given links, each in one direction only.
     Partition(Vec<Hop>),
     /// Overrides the latency of the given links.
-    Slow(Vec<Hop>, Duration),
-    /// Crashes a process and restarts it after the given delay, if any.
-    Crash(ProcessId, Option<Duration>),
+    Slow(
+        Vec<Hop>,
+        /// The new one-way latency, which may also be lower than the configured one.
+        Duration,
+    ),
+    /// Crashes a process.
+    Crash(
+        ProcessId,
+        /// The downtime before it restarts, or `None` if it stays down. This takes the place of
+        /// [`FaultSetup::duration`].
+        Option<Duration>,
+    ),
     /// Asks a process to exit. If the fault has a duration, the process restarts when that has
     /// passed and it has exited.
     Shutdown(ProcessId),

@@ -49,7 +49,9 @@ impl Throttle {
     /// Returns the CPU microseconds up to `now`, which must not be past the throttle's end.
     fn elapsed_cpu(&self, now: Instant) -> u64 {
         let elapsed = now.since(self.from).micros();
-        elapsed / self.period() * self.run + (elapsed % self.period()).min(self.run)
+        let full_periods = elapsed / self.period();
+        let into_period = elapsed % self.period();
+        full_periods * self.run + into_period.min(self.run)
     }
 
     fn cpu_time(&self, from: Instant, to: Instant) -> Duration {
@@ -58,6 +60,7 @@ impl Throttle {
 
     /// Returns the time at which the `remaining` CPU time, which must be positive, is used up.
     fn finishes_at(&self, now: Instant, remaining: Duration) -> Instant {
+        // The work is done when the CPU time since the throttle began reaches `target`.
         let target = self.elapsed_cpu(now) + remaining.micros();
         // Count the slices that are followed by a stall. Work that ends exactly at the end of a
         // slice does not wait for the next stall, hence the `- 1`.
@@ -67,6 +70,8 @@ impl Throttle {
         if elapsed <= self.until.since(self.from) {
             return self.from + elapsed;
         }
+
+        // The throttle ends first, and the rest of the work runs at full speed.
         self.until + remaining.saturating_sub(self.cpu_time(now, self.until))
     }
 
@@ -77,8 +82,8 @@ impl Throttle {
         if elapsed % self.period() <= self.run || now >= self.until {
             return None;
         }
-        let next = self.from + Duration::from_micros((elapsed / self.period() + 1) * self.period());
-        Some(next.min(self.until))
+        let period_end = (elapsed / self.period() + 1) * self.period();
+        Some((self.from + Duration::from_micros(period_end)).min(self.until))
     }
 
     /// Returns the slice or stall that contains `at`.
@@ -89,8 +94,8 @@ impl Throttle {
         let elapsed = at.since(self.from).micros();
         let is_running = elapsed % self.period() < self.run;
         let period_start = elapsed / self.period() * self.period();
-        let next = period_start + if is_running { self.run } else { self.period() };
-        Phase { is_running, until: (self.from + Duration::from_micros(next)).min(self.until) }
+        let phase_end = period_start + if is_running { self.run } else { self.period() };
+        Phase { is_running, until: (self.from + Duration::from_micros(phase_end)).min(self.until) }
     }
 }
 
@@ -171,37 +176,42 @@ impl Throttles {
         }
     }
 
-    /// Returns the intervals in which the worker runs, starting at `from`.
+    /// Returns the intervals in which the worker runs, starting at `from`. The iterator is endless:
+    /// after the last throttle, its intervals end at [`Instant::MAX`].
     fn slices(&self, from: Instant) -> impl Iterator<Item = TimeRange> {
         let mut at = from;
-        std::iter::from_fn(move || {
-            loop {
-                let mut start = at;
-                let mut end = Instant::MAX;
-                for throttle in self.0.iter().filter(|throttle| throttle.applies_to(Thread::Worker))
-                {
-                    let phase = throttle.phase(at);
-                    if phase.is_running {
-                        end = end.min(phase.until);
-                    } else {
-                        start = start.max(phase.until);
-                    }
-                }
-                if start == at {
-                    at = end;
-                    return Some(TimeRange::new(start, end));
-                }
-                // Some throttle stalls the worker. Another may stall it when that one ends.
-                at = start;
-            }
+        std::iter::repeat_with(move || {
+            let slice = self.next_slice(at);
+            at = slice.to;
+            slice
         })
+    }
+
+    /// Returns the first interval from `at` on in which every throttle lets the worker run.
+    fn next_slice(&self, mut at: Instant) -> TimeRange {
+        loop {
+            let mut stalled_until = at;
+            let mut runs_until = Instant::MAX;
+            for throttle in self.0.iter().filter(|throttle| throttle.applies_to(Thread::Worker)) {
+                let phase = throttle.phase(at);
+                if phase.is_running {
+                    runs_until = runs_until.min(phase.until);
+                } else {
+                    stalled_until = stalled_until.max(phase.until);
+                }
+            }
+            if stalled_until == at {
+                return TimeRange::new(at, runs_until);
+            }
+            // Some throttle stalls the worker. Another may stall it when that one ends.
+            at = stalled_until;
+        }
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::sim::id::ProcessId;
 
     fn at(micros: u64) -> Instant {
         Instant::from_micros(micros)
@@ -211,17 +221,18 @@ mod tests {
         Duration::from_micros(micros)
     }
 
-    fn throttle(from: u64, duration: u64, run: u64, stall: u64, scope: Thread) -> Throttle {
-        let slices = Some(ThrottleSlices { run: micros(run), stall: micros(stall) });
-        let process = ProcessId(0);
-        let duration = micros(duration);
-        let pause = PauseSetup { process, at: None, duration, scope, stops_clock: false, slices };
-        Throttle::from_pause(&pause, at(from)).expect("has slices")
-    }
+    /// Runs for 10 µs of every 100 µs, during the first millisecond.
+    const TEN_PERCENT: Throttle = Throttle {
+        from: Instant::ZERO,
+        until: Instant::from_micros(1000),
+        run: 10,
+        stall: 90,
+        scope: Thread::Any,
+    };
 
     #[test]
     fn throttle_allows_one_slice_per_period() {
-        let throttles = Throttles(vec![throttle(0, 1000, 10, 90, Thread::Any)]);
+        let throttles = Throttles(vec![TEN_PERCENT]);
         let finishes_at = |remaining| throttles.finishes_at(at(0), micros(remaining));
         assert_eq!(finishes_at(10), at(10));
         assert_eq!(finishes_at(11), at(101));
@@ -236,16 +247,23 @@ mod tests {
 
     #[test]
     fn long_work_with_long_stalls_does_not_overflow() {
-        let throttles = Throttles(vec![throttle(0, 1000, 1, 1 << 40, Thread::Any)]);
-        assert_eq!(throttles.finishes_at(at(0), micros(1 << 40)), at(999 + (1 << 40)));
+        const LONG: u64 = 1 << 40;
+        let throttles = Throttles(vec![Throttle { run: 1, stall: LONG, ..TEN_PERCENT }]);
+        // The worker gets 1 µs before the throttle ends at 1000 µs.
+        assert_eq!(throttles.finishes_at(at(0), micros(LONG)), at(1000 + LONG - 1));
     }
 
     #[test]
     fn slice_iteration_matches_the_closed_form() {
-        // A second throttle that never stalls forces the slice-by-slice path.
-        let base = throttle(7, 1003, 10, 33, Thread::Any);
+        let base =
+            Throttle { from: at(7), until: at(1010), run: 10, stall: 33, scope: Thread::Any };
         let closed_form = Throttles(vec![base]);
-        let iterated = Throttles(vec![base, throttle(0, 2000, 2000, 1, Thread::Worker)]);
+        // A second throttle that never stalls forces the slice-by-slice path.
+        let never_stalls =
+            Throttle { from: at(0), until: at(2000), run: 2000, stall: 1, scope: Thread::Worker };
+        let iterated = Throttles(vec![base, never_stalls]);
+
+        // Most of the start times are at the edges of the slices [7, 17] and [50, 60].
         for from in [7, 8, 17, 18, 49, 50, 700] {
             for remaining in [0, 1, 9, 10, 11, 100, 230, 500] {
                 let from = at(from);
@@ -254,7 +272,7 @@ mod tests {
                     iterated.finishes_at(from, remaining),
                     closed_form.finishes_at(from, remaining)
                 );
-                let to = (from + remaining).min(at(1010));
+                let to = (from + remaining).min(base.until);
                 assert_eq!(iterated.cpu_time(from, to), closed_form.cpu_time(from, to));
             }
         }
@@ -263,8 +281,8 @@ mod tests {
     #[test]
     fn overlapping_throttles_intersect() {
         let throttles = Throttles(vec![
-            throttle(0, 1000, 10, 90, Thread::Any),
-            throttle(105, 200, 50, 50, Thread::Worker),
+            TEN_PERCENT,
+            Throttle { from: at(105), until: at(305), run: 50, stall: 50, scope: Thread::Worker },
         ]);
         // The first throttle allows [100, 110], [200, 210] and [300, 310]. The second allows
         // [105, 155] and [205, 255], and ends at 305.

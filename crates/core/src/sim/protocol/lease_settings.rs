@@ -1,5 +1,9 @@
 //! The lease settings of a client. They live here because clients apply them and lock services
 //! supply their defaults.
+//!
+//! The file has three parts: two macros, the table of settings that they expand, and the enums of
+//! the settings that take a keyword. [`LeaseSettings`] has a value for every setting, grouped into
+//! sections. [`LeaseOverrides`] is flat, and has only the values that a scenario specifies.
 
 use crate::sim::kernel::{Readings, When};
 use crate::sim::protocol::RequestKind;
@@ -8,6 +12,7 @@ use crate::sim::setting::{
 };
 use crate::sim::time::{Duration, LocalTime};
 
+/// The default of `request_timeout`.
 const DEFAULT_TIMEOUT: Duration = Duration::from_seconds(5);
 
 /// The lifetime of a lease after a grant or renewal.

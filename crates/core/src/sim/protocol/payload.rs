@@ -1,4 +1,8 @@
 //! Messages and their names.
+//!
+//! A message consists of a [`Payload`] and a [`MessageName`]. The name pairs a response with its
+//! request, and lets a scenario aim a fault at one message. The kernel carries the name as an
+//! opaque [`Label`].
 
 use crate::sim::id::{FencingToken, GrantId, IdentityId, KeyId, ProcessId, ValueId};
 use crate::sim::kernel::Label;
@@ -468,6 +472,7 @@ impl RequestKind {
         }
     }
 
+    /// Returns the kind with this discriminant. Any other code counts as an event.
     const fn from_code(code: u64) -> Self {
         match code {
             1 => Self::Acquire,
@@ -532,7 +537,8 @@ impl MessageName {
     pub(crate) fn is_attempt_up_to(label: Label, last: Label) -> bool {
         let name = Self::from_label(label);
         let last = Self::from_label(last);
-        name.attempt <= last.attempt && Self { attempt: last.attempt, ..name } == last
+        let is_same_request = Self { attempt: last.attempt, ..name } == last;
+        is_same_request && name.attempt <= last.attempt
     }
 
     /// Returns the name of the response to this request.

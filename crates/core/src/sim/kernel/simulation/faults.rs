@@ -14,9 +14,11 @@ impl<P: Copy> Kernel<P> {
         pause: u16,
         observer: &mut O,
     ) {
-        let PauseSetup { process, duration, .. } = setup.pauses[pause as usize];
+        let spec = &setup.pauses[pause as usize];
+        let PauseSetup { process, duration, .. } = *spec;
         self.charge_cpu_time(process);
-        self.processes[process.index()].pause(self.now, &setup.pauses[pause as usize]);
+        self.processes[process.index()].pause(self.now, spec);
+
         let until = self.now + duration;
         self.record(process, KernelRecordKind::PauseStarted { pause, until }, observer);
         self.queue.push(until, Class::Resume, Event::PauseEnd { pause });
@@ -45,6 +47,7 @@ impl<P: Copy> Kernel<P> {
     ) -> (ProcessId, Wake<P>) {
         self.processes[process.index()].wall_offset += by.micros();
         self.cause = Some(self.record(process, KernelRecordKind::ClockStepped { by }, observer));
+
         // Reschedule wall clock timers, except those that a pause has already deferred.
         for slot in 0..self.processes[process.index()].timers.len() {
             let timer = self.processes[process.index()].timers[slot];
@@ -57,6 +60,7 @@ impl<P: Copy> Kernel<P> {
         (process, Wake::ClockStepped)
     }
 
+    /// Starts the fault with this index, and returns the process to wake, if any.
     pub(super) fn start_fault<N: Copy, O: Observer<P, N>>(
         &mut self,
         setup: &Setup,
@@ -65,11 +69,14 @@ impl<P: Copy> Kernel<P> {
     ) -> Option<(ProcessId, Wake<P>)> {
         let spec = &setup.faults[fault as usize];
         if let FaultKind::ClockStep(process, by) = spec.kind {
+            // A clock step has its own kind of record instead of `FaultStarted`.
             return Some(self.step_clock(process, by, observer));
         }
+
         let process = affected_process(&spec.kind);
         let number = self.record(process, KernelRecordKind::FaultStarted { fault }, observer);
         self.cause = Some(number);
+
         let ends_at = spec.duration.map(|duration| self.now + duration);
         match spec.kind {
             FaultKind::Crash(_, restart_after) => {
@@ -86,10 +93,42 @@ impl<P: Copy> Kernel<P> {
             }
             _ => self.network.apply(fault, &spec.kind),
         }
+
+        // Only stalls and link faults get this far, and only they have an end to record.
         if let Some(at) = ends_at {
             self.queue.push(at, Class::Resume, Event::FaultEnd { fault });
         }
         None
+    }
+
+    /// Ends a stall or a link fault.
+    pub(super) fn end_fault<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        fault: u16,
+        observer: &mut O,
+    ) {
+        let kind = &setup.faults[fault as usize].kind;
+        self.network.revert(fault, kind);
+        let process = affected_process(kind);
+        let number = self.record(process, KernelRecordKind::FaultEnded { fault }, observer);
+        if matches!(kind, FaultKind::Stall(_)) {
+            self.processes[process.index()].resumed_by = Some(number);
+        }
+    }
+
+    /// Brings a process back up. `cause` is the record of its crash or exit.
+    pub(super) fn restart<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        process: ProcessId,
+        cause: RecordId,
+        observer: &mut O,
+    ) {
+        let state = &mut self.processes[process.index()];
+        state.is_down = false;
+        state.restarts_at = None;
+        let kind = KernelRecordKind::Restarted;
+        self.cause = Some(self.record_with_cause(process, Some(cause), kind, observer));
     }
 
     pub(super) fn crash<N: Copy, O: Observer<P, N>>(
@@ -128,7 +167,7 @@ impl<P: Copy> Kernel<P> {
         }
     }
 
-    /// Completes a shutdown.
+    /// Completes a shutdown, and schedules the restart if there is to be one.
     pub(super) fn exit(&mut self, process: ProcessId) {
         self.take_down(process);
         if let (Some(at), Some(cause)) = (self.processes[process.index()].restarts_at, self.cause) {
@@ -150,8 +189,9 @@ impl<P: Copy> Kernel<P> {
     }
 }
 
-/// Returns the process at which a fault is recorded.
-pub(super) fn affected_process(kind: &FaultKind) -> ProcessId {
+/// Returns the process at which a fault is recorded. For a link fault, the choice is arbitrary: it
+/// is the sender of the first link, or the first process if there are no links.
+fn affected_process(kind: &FaultKind) -> ProcessId {
     match kind {
         FaultKind::Partition(links) | FaultKind::Slow(links, _) => {
             links.first().map_or(ProcessId(0), |link| link.from)

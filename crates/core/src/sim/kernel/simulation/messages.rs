@@ -1,4 +1,7 @@
 //! Sending and delivering messages.
+//!
+//! A message occupies a slot in [`Kernel::messages`] from when it is sent until it is handled or
+//! lost. It can be lost at either end of its trip, because faults start and end on the way.
 
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::network::{Message, duplicate_delays};
@@ -114,7 +117,7 @@ impl<P: Copy> Kernel<P> {
         self.queue.push(self.now + delay, Class::Delivery, Event::Deliver { message: index });
     }
 
-    /// Handles the arrival of the message in slot `index`, which may still be lost or retransmitted.
+    /// Handles the arrival of the message in slot `index`. It may still be lost or retransmitted.
     pub(super) fn deliver<N: Copy, O: Observer<P, N>>(
         &mut self,
         setup: &Setup,
@@ -131,38 +134,54 @@ impl<P: Copy> Kernel<P> {
             None
         };
         if let Some(reason) = loss {
-            let is_refused = reason == LossCause::ReceiverDown
-                && setup.fails_fast(from, to)
-                && !self.is_down(from)
-                && !self.network.is_partitioned(to, from);
-            if !is_refused
-                && let Some(arrives_at) =
-                    self.network.retransmit(setup, Hop { from, to }, label, self.now)
-            {
-                self.queue.push(arrives_at, Class::Delivery, Event::Deliver { message: index });
-                return None;
-            }
-            let kind = KernelRecordKind::Lost { message: sent, from, label, reason };
-            let lost = self.record_with_cause(to, Some(sent), kind, observer);
-            if is_refused {
-                self.refuse(setup, index, lost);
-            } else {
-                self.free_slots.push(index);
-            }
+            self.fail_delivery(setup, index, reason, observer);
             return None;
         }
+
         let kind = || KernelRecordKind::Delivered { message: sent, from, label };
         let number = self.record_if(observer.wants_delivery(label), to, Some(sent), kind, observer);
         self.messages[index as usize].delivery_record = Some(number);
         self.dispatch(key, index)
     }
 
+    /// Refuses, retransmits or loses the message in slot `index`, which cannot be delivered now.
+    fn fail_delivery<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        index: u32,
+        reason: LossCause,
+        observer: &mut O,
+    ) {
+        let Message { sent, to, from, label, .. } = self.messages[index as usize];
+        // A refusal has to travel back to a sender that is still there.
+        let is_refused = reason == LossCause::ReceiverDown
+            && setup.fails_fast(from, to)
+            && !self.is_down(from)
+            && !self.network.is_partitioned(to, from);
+        if !is_refused
+            && let Some(arrives_at) =
+                self.network.retransmit(setup, Hop { from, to }, label, self.now)
+        {
+            return self.queue.push(arrives_at, Class::Delivery, Event::Deliver { message: index });
+        }
+
+        let kind = KernelRecordKind::Lost { message: sent, from, label, reason };
+        let lost = self.record_with_cause(to, Some(sent), kind, observer);
+        if is_refused {
+            self.refuse(setup, index, lost);
+        } else {
+            self.free_slots.push(index);
+        }
+    }
+
     /// Tells the sender of a message that its connection was refused, as a TCP reset does.
     fn refuse(&mut self, setup: &Setup, index: u32, lost: RecordId) {
         let message = &mut self.messages[index as usize];
-        (message.from, message.to) = (message.to, message.from);
+        // The message itself travels back, so that it keeps its slot and its label.
+        std::mem::swap(&mut message.from, &mut message.to);
         message.delivery_record = Some(lost);
         message.is_refused = true;
+
         let delay = self.network.latency(setup, message.from, message.to);
         let incarnation = self.processes[message.to.index()].incarnation;
         let event = Event::Handle { message: index, incarnation };
@@ -187,6 +206,7 @@ impl<P: Copy> Kernel<P> {
         Some((to, Wake::Message { from, thread, label, payload }))
     }
 
+    /// Returns whether a process or its host is down.
     pub(super) fn is_down(&self, process: ProcessId) -> bool {
         let state = &self.processes[process.index()];
         state.is_down || state.host.is_some_and(|host| self.processes[host.index()].is_down)

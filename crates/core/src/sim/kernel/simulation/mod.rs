@@ -1,4 +1,11 @@
 //! The event loop.
+//!
+//! The kernel does not own the processes' state machines. Its caller alternates between
+//! [`Kernel::next_event`], which says which process to wake, and [`Kernel::apply`], which carries
+//! out the effects that the process has emitted.
+//!
+//! Each record names its cause. Handling an event sets [`Kernel::cause`], and each note then
+//! becomes the cause of whatever the process does next.
 
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId};
@@ -11,7 +18,6 @@ use crate::sim::kernel::{
 };
 use crate::sim::time::Instant;
 
-use faults::affected_process;
 use messages::Outgoing;
 
 mod faults;
@@ -72,29 +78,39 @@ impl<P: Copy> Kernel<P> {
         self.record_count = 0;
         self.is_truncated = false;
         self.queue.clear();
+
+        // Reuse the processes of the previous run, and add any that are missing.
         self.processes.truncate(setup.processes.len());
         for (process, setup) in self.processes.iter_mut().zip(&setup.processes) {
             process.reset(setup);
         }
         let added = setup.processes.iter().skip(self.processes.len());
         self.processes.extend(added.map(Process::new));
+
         self.network.reset(setup.processes.len());
         self.messages.clear();
         self.free_slots.clear();
         self.cause = None;
         self.current_event = None;
 
+        self.schedule_faults(setup);
+    }
+
+    /// Queues the clock steps, pauses and faults that start at a fixed time.
+    fn schedule_faults(&mut self, setup: &Setup) {
         for (index, process) in setup.processes.iter().enumerate() {
             for (step, &ClockStepSetup { at, .. }) in process.clock_steps.iter().enumerate() {
                 let event = Event::ClockStep { process: ProcessId(index as u8), step: step as u16 };
                 self.queue.push(at, Class::Clock, event);
             }
         }
-        for (pause, at) in setup.pauses.iter().map(|pause| pause.at).enumerate() {
-            if let Some(at) = at {
-                self.queue.push(at, Class::Start, Event::PauseStart { pause: pause as u16 });
+
+        for (index, pause) in setup.pauses.iter().enumerate() {
+            if let Some(at) = pause.at {
+                self.queue.push(at, Class::Start, Event::PauseStart { pause: index as u16 });
             }
         }
+
         for (index, fault) in setup.faults.iter().enumerate() {
             let class = if matches!(fault.kind, FaultKind::ClockStep(..)) {
                 Class::Clock
@@ -180,8 +196,9 @@ impl<P: Copy> Kernel<P> {
         match event {
             Event::Deliver { message } => self.deliver(setup, key, message, observer),
             Event::Handle { message, incarnation } => {
-                let waiting = self.messages[message as usize];
-                if self.processes[waiting.to.index()].incarnation != incarnation {
+                let receiver = self.messages[message as usize].to;
+                if self.processes[receiver.index()].incarnation != incarnation {
+                    // The receiver went down before it could handle the message.
                     self.free_slots.push(message);
                     return None;
                 }
@@ -196,22 +213,7 @@ impl<P: Copy> Kernel<P> {
             Event::Shutdown { process, incarnation, cause } => self
                 .reaches_worker(key, event, process, incarnation, Some(cause))
                 .then_some((process, Wake::Shutdown)),
-            Event::Alarm { process, generation } => {
-                let state = &mut self.processes[process.index()];
-                if state.alarm.generation != generation || !state.alarm.is_set {
-                    return None;
-                }
-                let when = state.alarm.when;
-                let reached_at = state.reached_at(self.now, when);
-                // The clock has been suspended or set back since the alarm was queued.
-                if reached_at > self.now {
-                    self.queue.push(reached_at, Class::Clock, event);
-                    return None;
-                }
-                state.alarm.is_set = false;
-                self.cause = state.alarm.cause;
-                Some((process, Wake::Alarm))
-            }
+            Event::Alarm { process, generation } => self.fire_alarm(process, generation),
             Event::PauseStart { pause } => {
                 self.start_pause(setup, pause, observer);
                 None
@@ -226,32 +228,18 @@ impl<P: Copy> Kernel<P> {
             }
             Event::FaultStart { fault } => self.start_fault(setup, fault, observer),
             Event::FaultEnd { fault } => {
-                let kind = &setup.faults[fault as usize].kind;
-                self.network.revert(fault, kind);
-                let process = affected_process(kind);
-                let number = self.record(process, KernelRecordKind::FaultEnded { fault }, observer);
-                if matches!(kind, FaultKind::Stall(_)) {
-                    self.processes[process.index()].resumed_by = Some(number);
-                }
+                self.end_fault(setup, fault, observer);
                 None
             }
             Event::Restart { process, cause } => {
-                self.processes[process.index()].is_down = false;
-                self.processes[process.index()].restarts_at = None;
-                let number = self.record_with_cause(
-                    process,
-                    Some(cause),
-                    KernelRecordKind::Restarted,
-                    observer,
-                );
-                self.cause = Some(number);
+                self.restart(process, cause, observer);
                 Some((process, Wake::Restarted))
             }
         }
     }
 
     /// Returns whether the worker of `process` handles `event` now. A pause defers the event, and
-    /// an event for an earlier `incarnation` is dropped.
+    /// an event for an earlier `incarnation` is dropped. Also sets the cause of the next record.
     #[inline(always)]
     fn reaches_worker(
         &mut self,
@@ -348,7 +336,8 @@ impl<P: Copy> Kernel<P> {
         kind: KernelRecordKind<P, N>,
         observer: &mut O,
     ) -> RecordId {
-        self.record_if(true, process, cause, || kind, observer)
+        let is_wanted = true;
+        self.record_if(is_wanted, process, cause, || kind, observer)
     }
 
     /// Numbers a record, and builds it only if the observer wants it.
@@ -361,6 +350,7 @@ impl<P: Copy> Kernel<P> {
         kind: impl FnOnce() -> KernelRecordKind<P, N>,
         observer: &mut O,
     ) -> RecordId {
+        // The last record is reserved for `Truncated`.
         if self.record_count + 1 >= RECORD_LIMIT {
             return self.truncate(process, cause, observer);
         }
@@ -372,7 +362,7 @@ impl<P: Copy> Kernel<P> {
         number
     }
 
-    /// Ends the trace with a `Truncated` record. Later calls record nothing.
+    /// Ends the trace with a `Truncated` record. Later calls only return its id.
     #[cold]
     fn truncate<N: Copy, O: Observer<P, N>>(
         &mut self,

@@ -1,4 +1,8 @@
 //! Timers, alarms, and deferring events while a process is paused.
+//!
+//! Timers are lazy. Canceling or postponing one leaves its event in the queue, and so does a clock
+//! that stops. When the event comes up, it is checked against the timer's state, and is then
+//! dropped, queued again or delivered.
 
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::process::Timer;
@@ -7,6 +11,7 @@ use crate::sim::kernel::{Kernel, Thread, Wake, When};
 use crate::sim::time::Instant;
 
 impl<P: Copy> Kernel<P> {
+    /// Handles a timer's event, and returns the process to wake if the timer is really due.
     pub(super) fn fire_timer(
         &mut self,
         key: Key,
@@ -16,6 +21,7 @@ impl<P: Copy> Kernel<P> {
     ) -> Option<(ProcessId, Wake<P>)> {
         let timer = &mut self.processes[process.index()].timers[slot as usize];
         if timer.generation != generation {
+            // Another event has replaced this one, or the process has gone down since.
             return None;
         }
         timer.queued_for = None;
@@ -27,12 +33,14 @@ impl<P: Copy> Kernel<P> {
             self.queue_timer(process, slot);
             return None;
         }
+
         let timer = *timer;
         let event = Event::Timer { process, slot, generation };
         if self.defer_if_paused(key, process, timer.thread, event) {
             self.processes[process.index()].timers[slot as usize].due_at = None;
             return None;
         }
+
         // The event is early if the clock has since been suspended or set back. CPU timers are
         // never early, because every pause reschedules them.
         if !matches!(timer.when, When::CpuTime(_)) {
@@ -44,9 +52,33 @@ impl<P: Copy> Kernel<P> {
                 return None;
             }
         }
+
         self.processes[process.index()].timers[slot as usize].is_set = false;
         self.cause = self.cause_of_deferred(key, process).or(timer.cause);
         Some((process, Wake::Timer { slot }))
+    }
+
+    /// Handles an alarm's event. Unlike a timer, the alarm also fires during a pause.
+    pub(super) fn fire_alarm(
+        &mut self,
+        process: ProcessId,
+        generation: u32,
+    ) -> Option<(ProcessId, Wake<P>)> {
+        let state = &mut self.processes[process.index()];
+        if state.alarm.generation != generation || !state.alarm.is_set {
+            return None;
+        }
+
+        // The event is early if the clock has since been suspended or set back.
+        let reached_at = state.reached_at(self.now, state.alarm.when);
+        if reached_at > self.now {
+            self.queue.push(reached_at, Class::Clock, Event::Alarm { process, generation });
+            return None;
+        }
+
+        state.alarm.is_set = false;
+        self.cause = state.alarm.cause;
+        Some((process, Wake::Alarm))
     }
 
     /// Returns the record that ended the last pause, or `None` if the event was not deferred.
@@ -97,12 +129,12 @@ impl<P: Copy> Kernel<P> {
         let is_blocked = matches!(when, When::CpuTime(_)) && state.is_worker_paused(now);
         let due_at = if is_blocked { None } else { Some(state.reached_at(now, when)) };
         let ordinal = self.queue.reserve_ordinal();
+
         let timer = &mut state.timers[slot as usize];
-        let generation = timer.generation;
-        let queued_for = timer.queued_for;
         *timer = Timer {
-            generation,
-            queued_for,
+            // An event that is already queued may serve the new setting too.
+            generation: timer.generation,
+            queued_for: timer.queued_for,
             due_at,
             ordinal,
             is_set: true,
@@ -146,7 +178,9 @@ impl<P: Copy> Kernel<P> {
         let state = &mut self.processes[process.index()];
         for slot in 0..state.timers.len() {
             let timer = state.timers[slot];
-            if let (true, When::CpuTime(remaining)) = (timer.is_set, timer.when) {
+            if timer.is_set
+                && let When::CpuTime(remaining) = timer.when
+            {
                 let cpu_time = state.cpu_time(timer.charged_at, now);
                 state.timers[slot].when = When::CpuTime(remaining.saturating_sub(cpu_time));
                 state.timers[slot].charged_at = now;
@@ -159,8 +193,8 @@ impl<P: Copy> Kernel<P> {
         for slot in 0..self.processes[process.index()].timers.len() {
             let timer = self.processes[process.index()].timers[slot];
             if timer.is_set && matches!(timer.when, When::CpuTime(_)) {
-                let cause = self.cause;
-                self.cause = timer.cause;
+                // `set_timer` stores the current cause, but the timer must keep its original one.
+                let cause = std::mem::replace(&mut self.cause, timer.cause);
                 self.set_timer(process, slot as u8, timer.thread, timer.when);
                 self.cause = cause;
             }
