@@ -1,5 +1,8 @@
 //! Quorum tracking across independent nodes.
 //!
+//! In Redlock, a node *votes* for a client's attempt by setting its own copy of the lock key. The
+//! grant starts when a majority has voted, and ends when a majority no longer has the key.
+//!
 //! No real node knows whether a client has a majority. This shared state exists so that the trace
 //! can show when a grant starts and ends.
 

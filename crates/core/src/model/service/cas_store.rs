@@ -1,6 +1,8 @@
 //! The state machine for a lock record that is updated by compare-and-swap.
 //!
 //! Nothing expires on the server. Clients decide from their own observations when to take over.
+//! A client reads the record, and then writes it on the condition that its version is unchanged.
+//! The store does not judge whether the previous lease had run out, so it allows any such write.
 
 use crate::model::service::promises::Credentials;
 use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD};
@@ -153,6 +155,7 @@ impl CasStore {
                     requester.deny(RequestKind::Release, DenialReason::NotHolder, out);
                     return;
                 }
+                // An unconditional release succeeds even if the lock is free.
                 requester.respond(Payload::Released { grant }, out);
             }
             Payload::ReleaseRecord { grant, version } => {
@@ -198,7 +201,8 @@ impl CasStore {
             return;
         }
 
-        // A holder that finds its record deleted recreates it.
+        // A write is a renewal only if the record names the writer. A holder that finds its record
+        // deleted recreates it, so the deleted record counts too.
         let previous = self.row.or(self.deleted_row).filter(|row| row.is_held_by(write.identity));
         match (write.renews, previous) {
             (Some(grant), Some(previous)) => {
@@ -208,6 +212,7 @@ impl CasStore {
         }
     }
 
+    /// Rewrites `previous`, the record that names the writer as the holder.
     fn renew(
         &mut self,
         node: &Node<'_>,
@@ -227,8 +232,10 @@ impl CasStore {
 
         let client = requester.client;
         let holder = previous.holder.map(|holder| Holder { grant, client, ..holder });
-        // A holder copies the count from memory only while it trusts its lease.
-        let takeovers = if self.row.is_none() && write.is_expired { 0 } else { previous.takeovers };
+        // A holder that recreates a deleted record copies the count from memory, but only while it
+        // trusts its lease.
+        let starts_over = self.row.is_none() && write.is_expired;
+        let takeovers = if starts_over { 0 } else { previous.takeovers };
         let row = Row { version: requester.label, holder, ttl: write.ttl, takeovers };
         self.store(node, row, note, out);
         requester.respond(Payload::Renewed { grant, stamped_at: None }, out);
@@ -244,7 +251,11 @@ impl CasStore {
         let is_own = self.row.is_some_and(|row| row.is_held_by(write.identity));
         self.end_grant(if is_own { GrantEnd::Reacquired } else { GrantEnd::Takeover }, out);
 
-        let takeovers = self.row.map_or(0, |row| row.takeovers + u64::from(!is_own));
+        let takeovers = match self.row {
+            None => 0,
+            Some(row) if is_own => row.takeovers,
+            Some(row) => row.takeovers + 1,
+        };
         let counts = Counts { takeovers, writes: self.writes };
         let token = (self.rules.token)(node.settings, counts);
 

@@ -168,18 +168,20 @@ impl Hooks for Consul {
 
     /// A server that stops closes the connections of all blocking queries.
     fn on_shutdown(&self, server: &mut Sessions, out: &mut Effects) {
-        if server.replays_log {
+        let is_restart = server.replays_log;
+        if is_restart {
             fail_watch(server, out);
             server.disconnect_waiters(out);
         }
     }
 
     fn on_new_leader(&self, server: &mut Sessions, node: &Node<'_>, out: &mut Effects) {
-        if !server.replays_log {
+        let is_restart = server.replays_log;
+        if !is_restart {
+            // A change of leader fails the watch too. In a restart, `on_shutdown` has done so.
             fail_watch(server, out);
-        }
-        // A restarted server replays past session invalidations, which restarts the lock delay.
-        if server.replays_log && server.lock_delay_end.is_some() {
+        } else if server.lock_delay_end.is_some() {
+            // A restarted server replays past session invalidations, which restarts the lock delay.
             server.start_lock_delay(node.now.monotonic, out);
         }
     }

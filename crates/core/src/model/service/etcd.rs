@@ -107,6 +107,7 @@ struct WallClockExpiry;
 
 impl Hooks for WallClockExpiry {
     fn on_clock_step(&self, server: &mut Sessions, now: Readings, out: &mut Effects) {
+        // Each session still expires at the same time of day, which is now nearer or further away.
         for session in &mut server.sessions {
             session.expire_at(&server.rules, now, session.wall_expiry);
         }

@@ -121,6 +121,7 @@ impl Machine for Job {
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
+        // Any event can reveal the timeout. The alarm ensures that there is one at the right time.
         if let Self::Hidden(delivery) = self
             && delivery.hidden_until <= node.now.monotonic
         {

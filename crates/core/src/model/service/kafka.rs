@@ -122,6 +122,7 @@ pub(super) const DESCRIPTION: Description = Description {
     },
 };
 
+/// The broker that keeps the state of the `transactional.id`.
 #[derive(Clone, Debug, Default)]
 struct Coordinator {
     /// The grant of the newest producer, unless that producer has been closed or fenced.
@@ -149,6 +150,7 @@ impl Machine for Coordinator {
         };
         if fault == Some(EXPIRE_ID.keyword) || self.is_expired(node) {
             self.end_grant(GrantEnd::RecordDeleted, out);
+            // The epoch restarts at 0, whatever the scenario's first token.
             *self = Self::default();
         } else if fault == Some(ADMIN_RELEASE.keyword) {
             self.end_grant(GrantEnd::AdminRelease, out);
@@ -188,13 +190,15 @@ impl Machine for Coordinator {
         self.open_grant == Some(grant) && !self.is_expired(node)
     }
 
+    /// Raises the epoch, because each write to Kafka commits a transaction.
     fn store_changed(&mut self, now: Readings) {
         self.advance_epoch(now);
     }
 }
 
 impl Coordinator {
-    /// Returns whether the id has been idle for too long. A timer would make every run last a week.
+    /// Returns whether the id has been idle for too long. This is checked at each event, because
+    /// a timer would make every run last a week.
     fn is_expired(&self, node: &Node<'_>) -> bool {
         let Some(last_activity) = self.last_activity else { return false };
         let expiry = node.settings.duration(ID_EXPIRY_KEY);

@@ -319,7 +319,9 @@ mod tests {
             "faults": [{ "at": "1s", "partition": "A" }],
         }));
         let position = |needle: &str| log.lines().position(|line| line.contains(needle));
-        assert!(position("B: BeliefStarted") < position("A: BeliefEnded"), "{log}");
+        let b_starts = position("B: BeliefStarted").expect("B becomes the leader");
+        let a_stops = position("A: BeliefEnded").expect("A stops leading");
+        assert!(b_starts < a_stops, "{log}");
     }
 
     #[test]

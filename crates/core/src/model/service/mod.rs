@@ -109,7 +109,7 @@ pub(crate) struct Service {
 clone_in_place!(Service { system, nodes, grant_count, ballots });
 
 impl Service {
-    /// Resets the state that all nodes share.
+    /// Resets the state that all nodes share, and creates any state machines that are missing.
     fn reset_shared_state(&mut self, settings: &ServiceSettings) {
         if self.system != settings.system {
             self.nodes.clear();
@@ -182,6 +182,7 @@ impl Service {
     }
 }
 
+/// Returns the zero-based index of a node within the service.
 fn index_of(settings: &ServiceSettings, node: ProcessId) -> usize {
     node.index() - settings.first_node.index()
 }

@@ -121,6 +121,7 @@ impl ServiceSettings {
     /// Returns the system-specific durations that can delay a failover.
     pub(crate) fn timeouts(&self) -> impl Iterator<Item = Duration> {
         let keys = self.system.settings.iter().map(|entry| entry.setting.key);
+        // These two only decide when an unused lock is forgotten.
         keys.filter(|key| ![CLEANUP_INTERVAL_KEY, ID_EXPIRY_KEY].contains(key))
             .filter_map(|key| self.duration(key))
     }
@@ -155,6 +156,7 @@ pub(crate) struct Node<'a> {
     pub(super) now: Readings,
     /// The number of grants across all nodes.
     pub(super) grant_count: &'a Cell<u32>,
+    /// The votes of independent nodes, which all nodes share.
     pub(super) ballots: &'a RefCell<Vec<Ballot>>,
 }
 
@@ -173,6 +175,7 @@ impl Node<'_> {
 pub(super) struct Requester {
     pub(super) client: ProcessId,
     pub(super) thread: Thread,
+    /// The name of the request, from which that of the response is derived.
     pub(super) label: Label,
 }
 

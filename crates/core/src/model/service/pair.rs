@@ -175,9 +175,7 @@ impl Pair {
 }
 
 fn set_timer(node: &Node<'_>, out: &mut Effects) {
-    let Some(SettingValue::Duration(tick)) = node.settings.value("hello_every") else {
-        return;
-    };
-    let when = When::Monotonic(node.now.monotonic + tick);
+    let interval = node.settings.duration("hello_every").expect("the setting has a default");
+    let when = When::Monotonic(node.now.monotonic + interval);
     out.push(Effect::SetTimer { slot: 0, thread: Thread::Any, when });
 }

@@ -135,6 +135,7 @@ impl ServiceSettings {
 
     /// Returns whether `fault` can occur in normal operation with these settings.
     pub fn is_ordinary(&self, fault: &ServiceFault) -> bool {
+        // A Redis server that logs every write to disk keeps its state in a restart.
         let is_prevented =
             fault.keyword == RESTART_WITHOUT_STATE.keyword && self.is_set_to("appendonly", "yes");
         !is_prevented && !matches!(fault.token_reset, TokenReset::Exceptional(_))

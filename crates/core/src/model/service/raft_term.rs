@@ -31,7 +31,7 @@ pub(super) const DESCRIPTION: Description = Description {
     // timeout.
     client_defaults: |ttl| {
         let mut lease = LeaseSettings::plain(ttl);
-        lease.renew_every = ttl.duration().map(|ttl| Duration::from_micros(ttl.micros() / 5));
+        lease.renew_every = ttl.duration().map(|ttl| ttl.divided_by(5));
         // A leader does not wait for a response before it sends the next heartbeat.
         lease.retry.renewal_timeout = lease.renew_every;
         lease.retry.retry_every = ttl.duration().unwrap_or(ELECTION_TIMEOUT);

@@ -2,6 +2,9 @@
 //!
 //! This models a database row or a key in a store. Expiry is lazy: the server notices it on the
 //! next request. An alarm records the true time of expiry in the trace.
+//!
+//! The record can outlast its lease. A lease is *live* until it expires or is ended otherwise, but
+//! an expired one stays in the record, where a renewal, a clock step or a failover may *revive* it.
 
 use std::fmt;
 
@@ -83,6 +86,7 @@ pub(super) struct Rules {
     pub(super) is_compared_by_client: bool,
     /// Whether the record identifies the grant, by a random value, instead of the holder.
     pub(super) identifies_grant: bool,
+    /// Whether grants carry a fencing token.
     pub(super) has_tokens: bool,
     /// Whether the server can notify a holder of a lost lock.
     pub(super) has_events: bool,
@@ -121,6 +125,7 @@ impl Rules {
 /// System-specific behavior. A system that needs only the defaults uses `()`.
 pub(super) trait Hooks: fmt::Debug + Sync {
     /// Returns the new hold count when the holder acquires again, or `None` to deny the request.
+    /// By default, the new grant replaces the old one, so one release frees the lock.
     fn on_reentry(&self, _hold_count: u32) -> Option<u32> {
         Some(1)
     }
@@ -177,7 +182,8 @@ pub(super) struct Lease {
     pub(super) expires: Option<LocalTime>,
     /// The reentrancy count.
     hold_count: u32,
-    /// The expiry in the record. It differs from `expires` only if clients compare it.
+    /// The expiry as written in the record. If clients compare it with their own clocks, it is a
+    /// time of day, and `expires` serves only the trace. Otherwise the two are equal.
     stamp: Option<LocalTime>,
     /// Whether the holder subscribes to loss events.
     watch: bool,
@@ -218,6 +224,7 @@ struct Snapshot {
 /// The state machine of a node that keeps one record.
 #[derive(Clone, Debug)]
 pub(super) struct Record {
+    /// Derives `rules` from the settings at the start of each run.
     make_rules: fn(&ServiceSettings) -> Rules,
     rules: Rules,
     /// The latest lease, even if it has expired, unless its record was deleted.
@@ -258,10 +265,11 @@ struct Expiry {
 impl Machine for Record {
     fn features(&self, settings: &ServiceSettings) -> Features {
         let rules = (self.make_rules)(settings);
+        let hold_count = 1;
         Features {
             has_ttl: true,
             has_tokens: rules.has_tokens,
-            recognizes_holder: rules.hooks.on_reentry(1).is_some(),
+            recognizes_holder: rules.hooks.on_reentry(hold_count).is_some(),
             checks_identity: !rules.identifies_grant,
             has_events: rules.has_events,
             is_shared: rules.is_shared,
@@ -326,13 +334,14 @@ impl Machine for Record {
         self.rules.is_writable_when_free && self.live_lease(now).is_none()
     }
 
-    /// A failover keeps the simulated data. Replication is in order, so the replica must then also
-    /// have every earlier write to the record.
     fn store_changed(&mut self, now: Readings) {
         if self.accepts_write_without_grant(now) {
-            // The lease stays in the record, so that its expiry is still noted.
+            // A write while the lock is free keeps an expired lease from being renewed. The lease
+            // stays in the record, so that its expiry is still noted.
             self.lease = self.lease.map(|lease| Lease { is_broken: true, ..lease });
         }
+        // A failover keeps the simulated data. Replication is in order, so the replica must then
+        // also have every earlier write to the record.
         self.replica = self.snapshot();
     }
 }
@@ -526,11 +535,14 @@ impl Record {
     fn acquire(&mut self, node: &Node<'_>, request: Request, out: &mut Effects) {
         let mut hold_count = 1;
         if let Some(lease) = self.lease_seen_by(node.now, request.wall) {
+            // If clients compare the expiry, `lease_seen_by` has already done so.
+            let is_unexpired =
+                self.rules.is_compared_by_client || self.is_unexpired(node.now, &lease);
             let is_own = lease.identity == request.identity && !lease.is_broken;
             if is_own && let Some(count) = self.rules.hooks.on_reentry(lease.hold_count) {
                 hold_count = count;
                 self.end_grant(GrantEnd::Reacquired, out);
-            } else if self.rules.is_compared_by_client || self.is_unexpired(node.now, &lease) {
+            } else if is_unexpired {
                 return self.deny_contender(node.now, request, out);
             } else {
                 // Only a preemptible lease is still valid after its expiry.
@@ -583,6 +595,8 @@ impl Record {
         out: &mut Effects,
     ) {
         let is_revivable = self.rules.at_expiry == AtExpiry::Revivable;
+        // These two differ only if clients compare the expiry. The server's view decides what the
+        // trace shows, and the client's view decides whether the renewal succeeds.
         let was_live = self.live_lease(now).is_some();
         let is_valid = self.lease_seen_by(now, request.wall).is_some();
         let is_renewable =
@@ -697,16 +711,22 @@ impl Record {
         let Some(lease) = self.lease else { return };
 
         let is_unexpired = self.is_unexpired(now, &lease);
-        if !lease.has_ended {
-            if is_unexpired {
-                self.set_alarm(lease.expires, out);
-            } else {
-                self.end_grant(GrantEnd::Expiry, out);
+        if lease.has_ended {
+            if is_unexpired && self.rules.at_expiry != AtExpiry::Deleted {
+                self.revive(lease, out);
             }
-        } else if is_unexpired && self.rules.at_expiry != AtExpiry::Deleted {
-            self.lease = Some(Lease { has_ended: false, ..lease });
-            self.note_until(Note::GrantRevived { grant: lease.grant }, lease.expires, out);
+        } else if is_unexpired {
+            // The step has moved the true time of the expiry.
+            self.set_alarm(lease.expires, out);
+        } else {
+            self.end_grant(GrantEnd::Expiry, out);
         }
+    }
+
+    /// Makes a lease that had ended valid again, with its old expiry.
+    fn revive(&mut self, lease: Lease, out: &mut Effects) {
+        self.lease = Some(Lease { has_ended: false, ..lease });
+        self.note_until(Note::GrantRevived { grant: lease.grant }, lease.expires, out);
     }
 
     /// Ends the lease but keeps its record.
@@ -765,37 +785,38 @@ impl Record {
     /// Promotes a replica that missed the last write.
     fn fail_over(&mut self, now: Readings, out: &mut Effects) {
         self.note_expiry(now, out);
-        let current = self.live_lease(now).copied();
-
-        // The current grant survives only if the replica has it too.
-        let Snapshot { lease, next_token, latest_token } = self.replica;
-        let is_current =
-            |lease: &Lease| current.is_some_and(|current| current.grant == lease.grant);
-        if !lease.as_ref().is_some_and(is_current) {
-            self.end_grant(GrantEnd::StateLost, out);
-        }
-
+        let Snapshot { lease: replica_lease, next_token, latest_token } = self.replica;
         self.next_token = next_token;
         self.latest_token = latest_token;
-        // If the replica has an earlier lease, the trace already shows its end. Mark that lease as
-        // ended so that the end is not noted twice.
-        self.lease = lease.map(|lease| Lease { has_ended: !is_current(&lease), ..lease });
 
-        match lease.filter(|lease| self.is_unexpired(now, lease)) {
-            Some(lease) if is_current(&lease) => {
+        // The current grant survives only if the replica has it too.
+        let current_grant = self.live_lease(now).map(|lease| lease.grant);
+        if let Some(lease) = replica_lease
+            && current_grant == Some(lease.grant)
+        {
+            // The replica may have missed a renewal, and so have an earlier expiry.
+            self.lease = Some(lease);
+            if self.is_unexpired(now, &lease) {
                 self.set_alarm(lease.expires, out);
+            } else {
+                self.end_grant(GrantEnd::Expiry, out);
             }
-            // The write that ended this lease was lost.
-            Some(lease) => {
-                self.lease = Some(lease);
-                self.note_until(Note::GrantRevived { grant: lease.grant }, lease.expires, out);
-            }
-            None => self.end_grant(GrantEnd::Expiry, out),
+            return;
+        }
+
+        self.end_grant(GrantEnd::StateLost, out);
+        match replica_lease {
+            // The write that ended this earlier lease was lost.
+            Some(lease) if self.is_unexpired(now, &lease) => self.revive(lease, out),
+            // The trace already shows the end of this lease, and must not show it twice.
+            Some(lease) => self.lease = Some(Lease { has_ended: true, ..lease }),
+            None => self.lease = None,
         }
     }
 
     /// Adds `note` to the trace along with the expiry time, and sets the alarm for that time.
     fn note_until(&self, note: Note, expires: Option<LocalTime>, out: &mut Effects) {
+        // Nothing happens to a preemptible lease at its expiry time.
         let expires = expires.filter(|_| self.rules.at_expiry != AtExpiry::Preemptible);
         note_until(note, expires.map(|at| self.rules.clock.at(at)), out);
         self.set_alarm(expires, out);

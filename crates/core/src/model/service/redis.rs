@@ -123,8 +123,8 @@ fn has_random_value(settings: &ServiceSettings) -> bool {
 /// even with `appendonly`.
 pub(super) fn promises(settings: &ServiceSettings, lock_key: ComparedValue) -> Promises {
     let rules = rules(settings);
-    let fault = if rules.is_in_memory { RESTART_WITHOUT_STATE } else { FAILOVER };
-    let tokens = if rules.has_tokens { Tokens::ResetBy(fault.keyword) } else { Tokens::Absent };
+    let reset_by = if rules.is_in_memory { RESTART_WITHOUT_STATE } else { FAILOVER };
+    let tokens = if rules.has_tokens { Tokens::ResetBy(reset_by.keyword) } else { Tokens::Absent };
     Promises {
         caveat: Some("a crash or failover can still lose the data itself"),
         ..Promises::new(tokens, lock_key)

@@ -1,6 +1,9 @@
 //! Redlock: a client holds the lock if it sets the same key on a majority of independent Redis
 //! servers before the TTL runs out.
 //!
+//! A server that accepts a request responds with a *vote*, and the client counts the votes. The
+//! servers also report to the shared `ballots`, from which the trace learns of grants.
+//!
 //! The 1% allowance for clock drift matches node-redlock and redsync.
 
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
@@ -100,11 +103,12 @@ impl Machine for Server {
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
-        self.note_expiry(node, out);
+        self.expire_key(node, out);
         match wake {
             Wake::Message { from, thread, label, payload } => {
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
+            // The step has moved the true time of the expiry.
             Wake::ClockStepped => self.set_alarm(out),
             Wake::Fault { fault } => match node.settings.fault_keyword(fault) {
                 keyword if keyword == RESTART_WITHOUT_STATE.keyword => {
@@ -116,11 +120,12 @@ impl Machine for Server {
                 // The only other fault that reaches the state machine is a clean restart.
                 _ => self.saved_at = Some(node.now.monotonic),
             },
-            Wake::Crashed
-                if node.settings.is_set_to("appendonly", "no")
-                    && self.saved_at != Some(node.now.monotonic) =>
-            {
-                self.delete_key(node, GrantEnd::StateLost, out);
+            Wake::Crashed => {
+                // A `restart` fault saves the key and takes the node down at the same instant.
+                let is_saved = self.saved_at == Some(node.now.monotonic);
+                if node.settings.is_set_to("appendonly", "no") && !is_saved {
+                    self.delete_key(node, GrantEnd::StateLost, out);
+                }
             }
             _ => {}
         }
@@ -200,7 +205,8 @@ impl Server {
         }
     }
 
-    fn note_expiry(&mut self, node: &Node<'_>, out: &mut Effects) {
+    /// Deletes the key if it has expired.
+    fn expire_key(&mut self, node: &Node<'_>, out: &mut Effects) {
         if self.key.and_then(|key| key.expires).is_some_and(|at| node.now.wall >= at) {
             self.delete_key(node, GrantEnd::Expiry, out);
         }
@@ -268,8 +274,9 @@ mod tests {
             ] },
             "clients": [holder("A", "0s", "1s"), holder("B", "0s", "1s")],
         }));
-        log.truncate(1);
-        assert_ne!(log, ["0.1 grants A"], "neither client has a quorum");
+        // Each client gets two of the four votes, so neither gets the lock at the first attempt.
+        log.retain(|line| line.starts_with("0.1 grants"));
+        assert!(log.is_empty(), "{log:?}");
     }
 
     #[test]

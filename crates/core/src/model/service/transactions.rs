@@ -27,12 +27,15 @@ struct BlockedRequest {
     payload: Payload,
 }
 
+/// A lock request that has locked the row and awaits its commit.
 #[derive(Clone, Copy, Debug)]
 struct Transaction {
     requester: Requester,
+    /// The lock request, which reaches the record only at the commit.
     request: Payload,
     /// The time of the statement, from which the TTL counts.
     started_at: Readings,
+    /// Whether the trace shows a client as blocked, and so must also show the end of the wait.
     has_blocked_others: bool,
 }
 
@@ -41,6 +44,8 @@ impl Transactions {
         Box::new(Self { record: Record::new(make_rules), open: None, blocked: VecDeque::new() })
     }
 
+    /// Handles a request. Every change joins the queue for the row, which it leaves immediately
+    /// unless a transaction is open.
     fn handle_request(
         &mut self,
         node: &Node<'_>,
@@ -66,6 +71,7 @@ impl Transactions {
                     MessageName::is_attempt_up_to(open.requester.label, attempt)
                 };
                 self.end_if(is_abandoned, out);
+                // The attempt may have committed already, in which case the record undoes it.
                 self.blocked.push_back(BlockedRequest { requester, payload });
             }
             Payload::Acquire { .. } => {
@@ -91,6 +97,7 @@ impl Transactions {
                 Payload::Acquire { wall, .. } if self.record.is_free(node.now, wall) => {
                     self.begin(node.now, requester, payload, out);
                 }
+                // A lock request that finds a valid lease is decided without a transaction.
                 _ => self.forward(node, requester, payload, out),
             }
         }

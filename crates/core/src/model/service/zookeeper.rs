@@ -1,5 +1,8 @@
 //! ZooKeeper with Curator's lock recipes: the ephemeral node with the lowest number holds the lock.
 //!
+//! A *zxid* is ZooKeeper's transaction id, which the session state machine calls a revision. A
+//! node's `czxid` is the zxid of its creation.
+//!
 //! Sources: `ZooKeeperServer.java` and `ClientCnxn.java`.
 
 use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Tokens};
@@ -195,6 +198,7 @@ impl Hooks for ZooKeeper {
         let old = MessageName::from_label(session.requester.label);
         let new = MessageName::from_label(requester.label);
         let are_steps = old.kind == RequestKind::Acquire && new.kind == RequestKind::Acquire;
+        // The attempts of one step share their number `n`.
         if are_steps && old.n != new.n {
             session.hold_count += 1;
         }
@@ -207,7 +211,8 @@ impl Hooks for ZooKeeper {
         }
     }
 
-    /// The upper 32 bits of a zxid are the leader's epoch.
+    /// Starts the next epoch. The upper 32 bits of a zxid are the leader's epoch, and the rest
+    /// count its transactions.
     fn on_new_leader(&self, server: &mut Sessions, _: &Node<'_>, _: &mut Effects) {
         const COUNTER_BITS: u32 = 32;
         let epoch = server.revision >> COUNTER_BITS;

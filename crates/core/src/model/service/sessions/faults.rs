@@ -41,9 +41,11 @@ impl Sessions {
             }
         }
         self.rules.hooks.on_new_leader(self, node, out);
+        // Unless a fault says otherwise, the next change of leader is a restart after a crash.
         self.replays_log = true;
     }
 
+    /// Applies the service fault with the keyword `fault`.
     pub(super) fn apply_fault(&mut self, node: &Node<'_>, fault: &str, out: &mut Effects) {
         let is_restart = fault == RESTART.keyword;
         let keeps_old_leader = fault == OLD_LEADER.keyword;

@@ -1,4 +1,8 @@
 //! Duplicate identities, expired waiters, rebalances and rejoining members in session-based locks.
+//!
+//! The last two model a Kafka consumer group. In a *rebalance*, the service asks a healthy holder
+//! to hand the lock to a waiter. A former holder that *rejoins* the group passes the `lock-key`
+//! check again if that check compares only membership.
 
 use super::{Session, Sessions, Status};
 use crate::model::service::{ComparedValue, Effects, Node, Requester};
@@ -114,6 +118,7 @@ impl Sessions {
         grant: GrantId,
         membership: Membership,
     ) -> bool {
+        // `owners` is empty unless the check compares membership.
         let Some(&owner) = self.owners.get(grant.index()) else { return false };
         // A client cannot rejoin while its successor uses the same identity.
         let is_replaced = self.holder().is_some_and(|index| self.sessions[index].identity == owner);

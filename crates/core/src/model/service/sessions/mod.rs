@@ -2,6 +2,14 @@
 //!
 //! A client opens a session when it requests the lock, keeps it alive while it waits or works, and
 //! closes it on release. When the holder's session ends, the lock passes to a waiter.
+//!
+//! A session claims the lock by writing an *entry*: a key in etcd or Consul, or a node in
+//! ZooKeeper. Every write to the store has the next *revision*. In a *fair* lock, waiters write
+//! their entries on arrival and are served in order of revision. Otherwise they all retry when the
+//! lock is freed, and the first request wins.
+//!
+//! Consul adds a *lock delay*, for which nobody gets the lock after its holder's session has been
+//! invalidated.
 
 mod faults;
 mod members;
@@ -42,7 +50,9 @@ pub(super) struct Session {
     status: Status,
     /// The revision of the lock entry, which orders the queue.
     create_revision: u64,
+    /// The token of the lock entry. Meaningless until there is an entry.
     token: FencingToken,
+    /// The session's latest grant, which may have ended if its entry was deleted.
     pub(super) grant: Option<GrantId>,
     /// The number of releases needed to free the lock.
     pub(super) hold_count: u32,
@@ -60,6 +70,7 @@ enum Status {
     Notified,
     /// The request arrived while the end of the holder's session was being committed.
     Committing {
+        /// Whether the request may be queued if it does not get the lock.
         waits: bool,
     },
     Holding,
@@ -75,6 +86,7 @@ enum KeepAlive {
 /// The state of a session-based lock service.
 #[derive(Clone, Debug)]
 pub(super) struct Sessions {
+    /// Derives `rules` from the settings at the start of each run.
     make_rules: fn(&ServiceSettings) -> Rules,
     pub(super) rules: Rules,
     /// The open sessions, oldest first.
@@ -85,8 +97,9 @@ pub(super) struct Sessions {
     pub(super) lock_delay_end: Option<LocalTime>,
     /// The revision of the next write to the store, which hosted resources also advance.
     pub(super) revision: u64,
-    /// The lock's counter is `counter_base + entry_count`.
+    /// The first token for [`TokenSource::Counter`].
     pub(super) counter_base: u64,
+    /// The number of entries written since the counter was last reset.
     entry_count: u64,
     latest_grant: Option<GrantId>,
     latest_token: Option<FencingToken>,
@@ -129,6 +142,7 @@ impl Machine for Sessions {
     }
 
     fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
+        // Keep the two buffers, and reset everything else.
         self.sessions.clear();
         self.owners.clear();
         *self = Self {
@@ -167,6 +181,7 @@ impl Machine for Sessions {
                 return;
             }
         }
+        // Any event that gets here may have opened, renewed or closed a session.
         self.set_expiry_timer(out);
     }
 
@@ -193,6 +208,7 @@ impl Machine for Sessions {
 
     fn failover_time(&self, settings: &ServiceSettings, ttl: Duration) -> Duration {
         let rules = (self.make_rules)(settings);
+        // Rounding up adds at most one unit.
         let ttl = ttl.clamp(rules.min_ttl, rules.max_ttl) + rules.ttl_unit;
         let slack = rules.scan_interval + rules.failover_grace + rules.commit_time;
         ttl.times(rules.ttl_multiplier) + slack + rules.lock_delay
@@ -423,7 +439,14 @@ impl Sessions {
     fn negotiate_ttl(&self, requester: Requester, requested: Ttl, out: &mut Effects) -> Ttl {
         let granted = self.rules.granted_ttl(requested);
         if granted != requested {
-            notify_client(requester.client, 0, Payload::TtlAdjusted { ttl: granted }, out);
+            // Other notifications are numbered from 1. This one stays out of their count.
+            let event_number = 0;
+            notify_client(
+                requester.client,
+                event_number,
+                Payload::TtlAdjusted { ttl: granted },
+                out,
+            );
         }
         granted
     }
@@ -431,6 +454,7 @@ impl Sessions {
     /// Grants, queues or denies the latest lock request of the session at `index`.
     fn acquire(&mut self, node: &Node<'_>, index: usize, waits: bool, out: &mut Effects) {
         let Session { requester, status, grant, token, .. } = self.sessions[index];
+        // A repeated request gets the same response again.
         if status == Status::Holding
             && let Some(grant) = grant
         {
@@ -445,18 +469,19 @@ impl Sessions {
         let holder = self.holder();
         let is_held = holder.is_some();
         let holder_expiry = holder.and_then(|holder| self.sessions[holder].expires);
-        let is_ending = holder_expiry.is_some_and(|at| at <= now);
+        let is_holder_expiring = holder_expiry.is_some_and(|at| at <= now);
         let is_delayed = self.lock_delay_end.is_some_and(|until| now < until);
 
         if !is_held && !is_delayed {
             self.create_entry(now, index);
             self.grant(node, index, out);
-        } else if is_ending && !is_delayed && !self.rules.is_fair {
+        } else if is_holder_expiring && !is_delayed && !self.rules.is_fair {
             // The holder's session is being closed, but the lock delay has not started yet. The
             // request passes the lock-delay check now and commits once that session has ended.
             self.sessions[index].create_revision = self.next_revision();
             self.sessions[index].status = Status::Committing { waits };
         } else if !waits {
+            // A client that does not wait has no further use for its session.
             self.sessions.remove(index);
             let reason = if is_held { DenialReason::Held } else { DenialReason::LockDelay };
             requester.deny(RequestKind::Acquire, reason, out);
@@ -523,7 +548,8 @@ impl Sessions {
         }
     }
 
-    /// Handles a keep-alive. The response to a waiter repeats any event that it may have missed.
+    /// Handles a keep-alive for the session at `index`, which is `None` if the session has closed.
+    /// The response to a waiter repeats any event that it may have missed.
     fn renew(
         &mut self,
         node: &Node<'_>,
@@ -556,7 +582,9 @@ impl Sessions {
             (Status::Holding, Some(grant)) if is_waiter => {
                 Payload::Granted { grant, token: Some(session.token), stamped_at: None }
             }
+            // The renewal concerns only the session, so it succeeds even if the entry is gone.
             (_, Some(grant)) => Payload::Renewed { grant, stamped_at: None },
+            // The session's lock request is still being committed, and gets its own response.
             _ => return,
         };
         if let (Status::Holding, Some(grant)) = (session.status, session.grant) {
@@ -598,6 +626,7 @@ impl Sessions {
         match session.status {
             Status::Holding => self.free_lock(node, session, by, out),
             Status::Waiting | Status::Notified => {
+                // Removing the waiter counts as a write to the store.
                 self.next_revision();
                 out.push(Effect::Note(Note::Dequeued { client: session.requester.client }));
             }
@@ -609,11 +638,13 @@ impl Sessions {
     fn free_lock(&mut self, node: &Node<'_>, session: Session, by: GrantEnd, out: &mut Effects) {
         let Some(grant) = session.grant else { return };
         out.push(Effect::Note(Note::GrantEnded { grant, by }));
+        // Deleting the entry is a write to the store.
         self.next_revision();
         self.last_released = node.now.monotonic;
 
         let is_deleted = by == GrantEnd::RecordDeleted;
         let is_invalidated = matches!(by, GrantEnd::Expiry | GrantEnd::AdminRelease);
+        // A holder that still talks to a deposed leader hears nothing from the new one.
         let is_watching = session.watch && self.grant_at_old_leader != Some(grant);
         if is_watching && (is_deleted || is_invalidated) {
             self.notify(session.requester, Payload::LeaseLost { grant }, out);
@@ -638,6 +669,7 @@ impl Sessions {
         if self.sessions.is_empty() {
             return;
         }
+        // Rotating by the number of notifications varies the winner from one race to the next.
         let random = scramble_seed(node.settings.seed).rotate_left(self.event_count.into());
         let first = (random % self.sessions.len() as u64) as usize;
         for index in (first..self.sessions.len()).chain(0..first) {
@@ -651,11 +683,13 @@ impl Sessions {
     /// Grants the free lock to the first waiter, and to any expired waiters ahead of it.
     fn serve_queue(&mut self, node: &Node<'_>, out: &mut Effects) {
         let next = self.oldest_entry(|status| status == Status::Waiting);
-        let next_revision = next.map(|index| self.sessions[index].create_revision);
+        let waiter_revision = next.map(|index| self.sessions[index].create_revision);
         let is_ahead = |session: &mut Session| {
-            next_revision.is_none_or(|revision| session.create_revision < revision)
+            waiter_revision.is_none_or(|revision| session.create_revision < revision)
         };
 
+        // With `ExpiredWaiter::Granted`, an expired waiter is still told that it has the lock when
+        // its turn comes. Its session is gone, so the grant ends as soon as it starts.
         self.expired_waiters.sort_compact_by_key(|session| session.create_revision);
         for session in self.expired_waiters.extract_if(.., is_ahead) {
             let grant = node.next_grant();
@@ -696,6 +730,7 @@ impl Sessions {
         }
     }
 
+    /// Sends an unsolicited event to the client of `requester`.
     pub(super) fn notify(&mut self, requester: Requester, payload: Payload, out: &mut Effects) {
         self.event_count = self.event_count.wrapping_add(1);
         notify_client(requester.client, self.event_count, payload, out);
@@ -737,10 +772,11 @@ impl Session {
     /// Schedules the expiry for the first scan after the wall clock is expected to read `wall`.
     pub(super) fn expire_at(&mut self, rules: &Rules, now: Readings, wall: LocalTime) {
         let due_at = (now.monotonic + wall.since(now.wall)).next_multiple(rules.scan_interval);
-        self.expires = self.ttl.duration().map(|_| due_at);
+        self.expires = (self.ttl != Ttl::Never).then_some(due_at);
         self.wall_expiry = wall;
     }
 
+    /// Returns the time at which the TTL runs out. The server may expire the session later.
     pub(super) fn ttl_end(&self) -> Option<LocalTime> {
         self.ttl.duration().map(|ttl| self.renewed_at + ttl)
     }

@@ -1,4 +1,6 @@
 //! The parameters and hooks with which a system configures the session state machine.
+//!
+//! An *entry* is the key or node with which a session claims the lock.
 
 use std::fmt;
 
@@ -11,6 +13,7 @@ use crate::sim::time::{Duration, LocalTime};
 /// The parameters of one system.
 #[derive(Clone, Copy, Debug)]
 pub(in crate::model::service) struct Rules {
+    /// Requested TTLs are clamped to the range from `min_ttl` to `max_ttl`.
     pub(crate) min_ttl: Duration,
     pub(crate) max_ttl: Duration,
     /// TTLs are rounded up to a multiple of this.
@@ -23,7 +26,7 @@ pub(in crate::model::service) struct Rules {
     pub(crate) failover_grace: Duration,
     /// The time between the decision to expire a session and its effect.
     pub(crate) commit_time: Duration,
-    /// The duration of a delay started by [`Sessions::start_lock_delay`].
+    /// The time for which [`Sessions::start_lock_delay`] makes a free lock unavailable.
     pub(crate) lock_delay: Duration,
     /// Whether a session can be renewed between the end of its TTL and its actual expiry.
     pub(crate) renews_after_ttl: bool,
