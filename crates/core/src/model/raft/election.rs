@@ -1,4 +1,7 @@
 //! Leader election (Raft §5.2) and leadership transfer (thesis §3.10).
+//!
+//! A replica that has heard from a leader *promises* not to vote for one election timeout. The
+//! leader's lease rests on these promises.
 
 use crate::model::raft::replica::{Context, LeaderState, slot, time_before};
 use crate::model::raft::{Replica, ScheduledTransfer};
@@ -13,8 +16,10 @@ pub(super) struct VoteRequest {
     pub(super) last_log: LogPosition,
 }
 
+/// The kind of vote that a candidate asks for.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Campaign {
+    /// A trial that shows whether an election could succeed, without raising any term.
     PreVote,
     Election,
     /// An election that the leader requested with `TimeoutNow`.
@@ -91,8 +96,10 @@ impl Replica {
             self.set_election_timer(cx);
         }
 
-        let term = if granted { term } else { self.term };
-        self.send(cx, from, RaftMessage::RequestVoteResponse { term, pre_vote, granted });
+        // A granted pre-vote names the candidate's next term, which the voter has not entered.
+        let response_term = if granted { term } else { self.term };
+        let response = RaftMessage::RequestVoteResponse { term: response_term, pre_vote, granted };
+        self.send(cx, from, response);
     }
 
     /// Returns whether vote requests are ignored because a leader may be alive (thesis §4.2.3).

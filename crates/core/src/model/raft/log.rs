@@ -1,4 +1,8 @@
 //! Log replication and commitment (Raft §5.3 and §5.4).
+//!
+//! Log indexes start at 1, so the entry with index `i` is `log[i - 1]`. A *round* is one broadcast
+//! of `AppendEntries`. Responses echo its number, which tells the leader how recently a quorum
+//! still followed it.
 
 use crate::model::raft::Replica;
 use crate::model::raft::election::replica_mask;
@@ -58,6 +62,7 @@ impl Replica {
         for sent_count in 0..MAX_BATCH {
             let next_index = self.volatile.leader_state.next_index[peer];
             let entry = self.log.get(next_index as usize - 1).copied();
+            // An empty message is needed only if there was nothing else to send.
             if entry.is_none() && sent_count > 0 {
                 break;
             }
@@ -71,6 +76,7 @@ impl Replica {
             };
             self.send(cx, to, message);
             if entry.is_some() {
+                // Assume that the entry arrives. If not, a rejection moves the index back.
                 self.volatile.leader_state.next_index[peer] += 1;
             }
         }
@@ -85,7 +91,7 @@ impl Replica {
         let AppendRequest { term, round, prev_log, entry, leader_commit } = request;
         if term < self.term {
             // The sender may have been reelected in the meantime. It must not mistake a round of
-            // its old term for an acknowledgment in its new term.
+            // its old term for an acknowledgment in its new term, so the response names no round.
             let message = RaftMessage::AppendEntriesResponse {
                 term: self.term,
                 round: 0,
@@ -110,14 +116,13 @@ impl Replica {
         let last_index = self.log.len() as u32;
         let success = prev_log.index <= last_index && self.position(prev_log.index) == prev_log;
         let match_index = if success {
-            self.append_entry(prev_log.index, entry)
+            let match_index = self.append_entry(prev_log.index, entry);
+            self.commit_to(cx, leader_commit.min(match_index));
+            match_index
         } else {
             // A hint from which the leader backtracks until the logs match.
             last_index.min(prev_log.index.saturating_sub(1))
         };
-        if success {
-            self.commit_to(cx, leader_commit.min(match_index));
-        }
         let message = RaftMessage::AppendEntriesResponse { term, round, success, match_index };
         self.send(cx, from, message);
     }
@@ -126,9 +131,10 @@ impl Replica {
     /// index.
     fn append_entry(&mut self, prev_index: u32, entry: Option<LogEntry>) -> u32 {
         let Some(entry) = entry else { return prev_index };
-        let index = prev_index as usize;
-        if self.log.get(index).is_none_or(|old| old.term != entry.term) {
-            self.log.truncate(index);
+        let preceding_count = prev_index as usize;
+        let is_stored = self.log.get(preceding_count).is_some_and(|old| old.term == entry.term);
+        if !is_stored {
+            self.log.truncate(preceding_count);
             self.log.push(entry);
         }
         prev_index + 1
@@ -160,6 +166,7 @@ impl Replica {
             self.maybe_commit(cx);
             self.maybe_send_timeout_now(cx);
         } else {
+            // Back up to the follower's hint, but not past the entries that are known to match.
             leader_state.next_index[peer] = match_index.max(leader_state.match_index[peer]) + 1;
             self.send_append(cx, from);
         }
@@ -180,8 +187,8 @@ impl Replica {
     }
 
     /// Advances the commit index and applies the newly committed entries.
-    fn commit_to(&mut self, cx: &mut Context<'_>, index: u32) {
-        while self.volatile.commit_index < index {
+    fn commit_to(&mut self, cx: &mut Context<'_>, last_index: u32) {
+        while self.volatile.commit_index < last_index {
             let entry = self.log[self.volatile.commit_index as usize];
             self.volatile.commit_index += 1;
             let index = self.volatile.commit_index;

@@ -22,6 +22,7 @@ pub(super) mod slot {
     pub(crate) const TRANSFER: u8 = 4;
 }
 
+/// The size of the largest group. A bit set of replicas must fit in a `u8`.
 pub(super) const MAX_REPLICAS: usize = 7;
 /// The number of recent rounds (`AppendEntries` broadcasts) whose send time is kept. The lease
 /// counts from the send time, so acknowledging an older round does not extend the lease.
@@ -31,6 +32,7 @@ const ROUND_HISTORY: usize = 64;
 pub(super) struct Context<'a> {
     pub(super) settings: &'a GroupSettings,
     pub(super) me: ProcessId,
+    /// The reading of the monotonic clock, which all timeouts use.
     pub(super) now: LocalTime,
     /// The reading of the clock that measures leases.
     pub(super) lease_clock: LocalTime,
@@ -98,6 +100,7 @@ pub struct Replica {
 pub(super) struct Session {
     /// The client's serial number for the write.
     pub(super) serial: u16,
+    /// The index of the entry that applied the write.
     pub(super) log_index: u32,
 }
 
@@ -158,7 +161,9 @@ pub(super) struct VolatileState {
 /// Volatile state of a leader. Per-replica arrays are indexed by [`GroupSettings::index_of`].
 #[derive(Clone, Debug)]
 pub(super) struct LeaderState {
+    /// The index of the next entry to send to each replica.
     pub(super) next_index: [u32; MAX_REPLICAS],
+    /// The highest index up to which each replica's log is known to match the leader's.
     pub(super) match_index: [u32; MAX_REPLICAS],
     /// The latest round that each replica has acknowledged.
     pub(super) acked_round: [u32; MAX_REPLICAS],
@@ -379,6 +384,7 @@ impl Replica {
         cx.out.push(Effect::Send { to, thread: Thread::Any, label, payload });
     }
 
+    /// Draws a randomized election timeout. A scenario can fix the first one.
     pub(super) fn next_election_timeout(&mut self, cx: &Context<'_>) -> Duration {
         self.draw_count += 1;
         match cx.own_settings().first_timeout {

@@ -1,4 +1,12 @@
 //! Client requests: proposals, redirects, ReadIndex and lease reads (thesis §6.2 to §6.4).
+//!
+//! A write to the register is *proposed*: it is appended to the log and answered once it commits.
+//! A read joins a *batch*, which takes CPU time to process, so that a pause can fall between a
+//! check of the lease and the response. The read is then served locally if the read mode allows it,
+//! or else after a quorum has acknowledged a *round* (a broadcast of `AppendEntries`).
+//!
+//! A write to an external resource bypasses the log. It needs the same proof of leadership as a
+//! read, so it takes the path of a read and is forwarded at the end.
 
 use crate::model::raft::Replica;
 use crate::model::raft::replica::{Context, PeerMessage, PendingRead, Proposal, slot};
@@ -69,6 +77,7 @@ impl Replica {
         let is_local_read = request.is_read() && cx.settings.reads == ReadMode::Local;
         if self.volatile.role != ReplicaRole::Leader && !is_local_read {
             self.volatile.queued_requests.push(request);
+            // Do not send clients to a leader that may be gone.
             let silence = cx.now.since(self.volatile.election_timer_start);
             if silence < cx.settings.heartbeat.times(RECENT_HEARTBEATS) {
                 self.redirect_queued_requests(cx);
@@ -80,6 +89,7 @@ impl Replica {
             Some(_) => cx.settings.writes_to.is_none(),
             None => cx.settings.reads == ReadMode::Log,
         };
+        // New entries would keep the target of a leadership transfer from catching up.
         if needs_entry && self.volatile.leader_state.is_transferring {
             self.volatile.queued_requests.push(request);
             return;
@@ -122,6 +132,7 @@ impl Replica {
     /// Returns whether the read mode allows a response without contacting a quorum.
     fn can_read_locally(&self, cx: &mut Context<'_>) -> bool {
         let leader_state = &self.volatile.leader_state;
+        // Until its no-op commits, a new leader may not have applied the latest writes.
         let is_established_leader = self.volatile.role == ReplicaRole::Leader
             && self.volatile.commit_index >= leader_state.noop_index;
         match cx.settings.reads {

@@ -1,4 +1,7 @@
 //! The state machine of a resource.
+//!
+//! A resource keeps only what its checks need, and not the data itself. Its *fence* is the highest
+//! fencing token that it has accepted; a token check rejects anything lower.
 
 use crate::model::resource::{Check, ResourceSettings};
 use crate::sim::copy::clone_in_place;
@@ -26,6 +29,7 @@ enum Failure {
 /// A resource that checks and applies operations in arrival order. Can be reused across runs.
 #[derive(Debug, Default, PartialEq, Eq, Hash)]
 pub struct ResourceMachine {
+    /// The fence. It rises only if the resource has a token check.
     highest_token: FencingToken,
     /// The first token accepted, for [`Check::TokenEqual`].
     first_token: Option<FencingToken>,
@@ -33,6 +37,7 @@ pub struct ResourceMachine {
     raised_by: Option<ProcessId>,
     /// The number of writes accepted.
     version: u32,
+    /// The result of the last accepted write with each idempotency key.
     results: Vec<StoredResult>,
     /// The clients that are fenced out, as a bit set.
     fenced_out: u64,
@@ -226,6 +231,7 @@ impl ResourceMachine {
         })
     }
 
+    /// Returns the reason for which `check` rejects the write, if it does.
     fn run_check(
         &self,
         check: Check,
@@ -234,6 +240,7 @@ impl ResourceMachine {
         holds: &impl Fn(Option<GrantId>) -> bool,
     ) -> Option<Reason> {
         match check {
+            // An idempotency key never causes a rejection. `run_checks` detects duplicates.
             Check::None | Check::External | Check::IdempotencyKey => None,
             Check::Token | Check::TokenOneWriter => match write.token {
                 None => Some(Reason::NoToken),
