@@ -1,5 +1,10 @@
-//! Applies moves directly to a compiled plan, which is much faster than recompiling the scenario
-//! for every schedule.
+//! Applies moves (injected faults) directly to a compiled plan, which is much faster than
+//! recompiling the scenario for every schedule.
+//!
+//! The result must be the plan that the compiler would produce if the moves were written into the
+//! scenario, because users replay a counterexample from its scenario. The test below checks that.
+//!
+//! This module also estimates how long a run must last for every client to finish.
 
 use crate::analysis::explore::moves::{Move, Start, cut_links};
 use crate::analysis::explore::runner::PendingGoals;
@@ -20,6 +25,7 @@ use crate::trace::PauseInfo;
 /// A scenario with a plan that moves can be applied to.
 #[derive(Clone, Debug)]
 pub(super) struct Harness {
+    /// The scenario without any moves.
     pub(super) scenario: Scenario,
     /// The plan, including the most recently applied moves.
     pub(super) plan: Plan,
@@ -30,6 +36,7 @@ pub(super) struct Harness {
     pub(super) strategy: Strategy,
     /// The progress that clients are expected to make.
     pub(super) goals: PendingGoals,
+    /// What to restore before the next schedule is applied.
     snapshot: Snapshot,
 }
 
@@ -43,8 +50,10 @@ struct Snapshot {
     message_faults: Vec<MessageFaultSetup>,
     /// The `pinned_pauses` of each client.
     pinned_pauses: Vec<Vec<PinnedPause>>,
+    // Moves only append to the two lists of timed faults, so their lengths are enough.
     fault_count: usize,
     service_fault_count: usize,
+    /// The clock rate of each process.
     rates_ppm: Vec<i32>,
     replicas: Vec<ReplicaSettings>,
 }
@@ -63,6 +72,7 @@ impl Harness {
         let end = plan.until();
         let strategy = Strategy::from_plan(&plan);
 
+        // A client counts as blocked only if it stays stuck after the last fault has ended.
         let mut goals = PendingGoals::default();
         let mut last_fault = Instant::ZERO;
         if strategy.checks_progress {
@@ -83,7 +93,7 @@ impl Harness {
             rates_ppm: plan.kernel.processes.iter().map(|process| process.rate_ppm).collect(),
             replicas: plan.coordinator.raft().map_or_else(Vec::new, |group| group.replicas.clone()),
         };
-        let quiescence = Quiescence { last_fault, timeout: idle_timeout(&plan) };
+        let quiescence = Quiescence { last_fault, timeout: max_lock_wait(&plan) };
         Ok(Self { scenario, plan, quiescence, end, strategy, goals, snapshot })
     }
 
@@ -129,8 +139,10 @@ impl Harness {
     }
 
     /// Runs the scenario without moves, long enough for every client to finish.
+    ///
+    /// The result is never `None`, because [`Harness::new`] has compiled the same scenario.
     pub(super) fn report(&self) -> Option<Report> {
-        // `self.plan` may contain moves. Compiling cannot fail, because it succeeded in `new`.
+        // Compile afresh, because `self.plan` may contain moves.
         let mut plan = compile(&self.scenario).ok()?.plan;
         plan.kernel.until = self.snapshot.until;
         Some(plan.run().with_causes(&self.scenario).report)
@@ -138,7 +150,9 @@ impl Harness {
 
     /// Returns the normal latency from one process to another.
     pub(super) fn one_way(&self, from: ProcessId, to: ProcessId) -> Duration {
-        self.plan.kernel.one_way[from.index() * self.plan.kernel.processes.len() + to.index()]
+        // The latencies form a square matrix with one row per sender.
+        let kernel = &self.plan.kernel;
+        kernel.one_way[from.index() * kernel.processes.len() + to.index()]
     }
 
     /// Returns the extra time that clients may need to finish after a move.
@@ -157,6 +171,7 @@ impl Harness {
         self.plan.kernel.until += self.extra_time(mv);
         match *mv {
             Move::Resize { process, index, duration, .. } => {
+                // The plan has one list of pauses, sorted by process.
                 let pauses = &mut self.plan.kernel.pauses;
                 let first_of_process = pauses.partition_point(|pause| pause.process < process);
                 pauses[first_of_process + usize::from(index)].duration = duration;
@@ -199,11 +214,9 @@ impl Harness {
                 self.add_fault(FaultSetup { at, duration: None, kind });
             }
             Move::ForgetFence { resource, at } => {
-                self.add_fault(FaultSetup {
-                    at,
-                    duration: None,
-                    kind: FaultKind::Custom(resource),
-                });
+                // Forgetting its fence is the only custom fault that a resource has.
+                let kind = FaultKind::Custom(resource);
+                self.add_fault(FaultSetup { at, duration: None, kind });
             }
             Move::Suspend { replica, at, duration } => {
                 self.add_pause(replica, Start::At(at), duration, PausedClock::Stops);
@@ -213,8 +226,9 @@ impl Harness {
             }
             Move::Transfer { at, from, to } => {
                 if let Coordinator::Raft(group) = &mut self.plan.coordinator {
-                    group.replicas[from.index() - self.plan.run_info.client_count].transfer =
-                        Some(ScheduledTransfer { at, to });
+                    // Replicas are numbered after the clients.
+                    let replica = from.index() - self.plan.run_info.client_count;
+                    group.replicas[replica].transfer = Some(ScheduledTransfer { at, to });
                 }
             }
         }
@@ -232,12 +246,16 @@ impl Harness {
         let plan = &mut self.plan;
         let index = plan.kernel.pauses.partition_point(|pause| pause.process <= process);
         let pause_id = index as u16;
+
+        // A pause that follows a step is "pinned" to that step. The client starts it by its index
+        // in the plan's list, so the indexes after the new pause must move up.
         for other in plan.clients.iter_mut().flat_map(|client| &mut client.pinned_pauses) {
             if other.pause >= pause_id {
                 other.pause += 1;
             }
         }
 
+        // A pinned pause has no start time.
         let at = match start {
             Start::At(at) => Some(at),
             Start::After(step) => {
@@ -248,20 +266,26 @@ impl Harness {
             }
         };
 
-        let stops_clock = clock == PausedClock::Stops;
-        let scope = Thread::Any;
-        let slices = None;
-        let setup = PauseSetup { process, at, duration, scope, stops_clock, slices };
-        plan.kernel.pauses.insert(index, setup);
+        // The kernel and the description of the run each have an entry. Both get the defaults of a
+        // scenario's pause: a garbage collection that stops every thread without a break.
+        let setup = PauseSetup {
+            process,
+            at,
+            duration,
+            scope: Thread::Any,
+            stops_clock: clock == PausedClock::Stops,
+            slices: None,
+        };
         let info = PauseInfo {
             process,
             index: plan.run_info.pauses.iter().filter(|pause| pause.process == process).count(),
             cause: "gc",
-            scope,
+            scope: setup.scope,
             pinned: at.is_none(),
-            stops_clock,
-            slices,
+            stops_clock: setup.stops_clock,
+            slices: None,
         };
+        plan.kernel.pauses.insert(index, setup);
         plan.run_info.pauses.insert(index, info);
     }
 
@@ -272,6 +296,7 @@ impl Harness {
         faults.insert(index, MessageFaultSetup { label, fault });
     }
 
+    /// Appends a timed fault, and keeps the run from ending early while that fault lasts.
     fn add_fault(&mut self, setup: FaultSetup) {
         if self.strategy.checks_progress {
             self.quiescence.last_fault = self.quiescence.last_fault.max(fault_end(&setup));
@@ -280,6 +305,7 @@ impl Harness {
     }
 }
 
+/// Returns the time at which a fault ends, or its start if it is instantaneous or permanent.
 fn fault_end(fault: &FaultSetup) -> Instant {
     let duration = match fault.kind {
         FaultKind::Crash(_, restart_after) => restart_after.or(fault.duration),
@@ -305,6 +331,8 @@ fn client_goals(plan: &Plan) -> PendingGoals {
 
 /// Returns the time by which the clients can finish in turn, even if every lease has to expire.
 fn completion_time(plan: &Plan) -> Instant {
+    // Assume the worst: nothing happens until the last client has started and has passed its last
+    // `wait_until`, and then no two turns or pauses overlap.
     let ready_times = plan.clients.iter().map(|client| {
         let wake_times = client.program.iter().filter_map(|op| match op.kind {
             OpKind::WaitUntil(at) => Some(at),
@@ -319,9 +347,11 @@ fn completion_time(plan: &Plan) -> Instant {
     turns.chain(pauses).fold(last_ready, |end, duration| end + duration)
 }
 
-/// Returns the longest wait for a lease to expire, plus one attempt to acquire it.
-pub(super) fn idle_timeout(plan: &Plan) -> Duration {
+/// Returns the longest time that a client waits for an abandoned lock: the time for the lease to
+/// expire, plus one attempt to acquire it.
+pub(super) fn max_lock_wait(plan: &Plan) -> Duration {
     let attempt_times = plan.clients.iter().map(|client| {
+        // An acquire step can have a retry interval of its own.
         let step_intervals = client.program.iter().filter_map(|op| match op.kind {
             OpKind::Acquire { retry_every, .. } => retry_every,
             _ => None,
@@ -345,13 +375,15 @@ pub(super) fn takeover_time(plan: &Plan) -> Duration {
     plan.coordinator.failover_time(plan.ttl) + longest.unwrap_or_default()
 }
 
-/// Returns the longest time a client's steps take without contention.
+/// Returns the longest time a client's steps take without contention, or zero if the process is not
+/// a client.
 fn program_time(plan: &Plan, client: ProcessId) -> Duration {
     let Some(settings) = plan.clients.get(client.index()) else { return Duration::ZERO };
     let round_trip = plan.kernel.one_way.iter().max().copied().unwrap_or_default().times(2);
 
     let mut total = Duration::ZERO;
-    // The start of the current iteration, relative to the start of its `repeat` step.
+    // Loops are unrolled, and `AwaitIteration` holds each round until a time `after` the start of
+    // its loop. This is that time for the current round.
     let mut iteration_start = Duration::ZERO;
     for op in &settings.program {
         match op.kind {
@@ -364,6 +396,7 @@ fn program_time(plan: &Plan, client: ProcessId) -> Duration {
             OpKind::Acquire { retry_every, .. } => {
                 total += retry_every.unwrap_or(settings.lease.retry.retry_every) + round_trip;
             }
+            // Assume that every other step sends a request over the slowest link.
             _ => total += round_trip,
         }
     }
@@ -383,9 +416,16 @@ mod tests {
     use crate::run::simulate;
     use crate::scenario::Document;
 
-    /// Returns a few schedules of two moves each, spread evenly over the families. Pairs
-    /// exercise two insertions into the same list.
+    /// The number of variants of [`Move`], except `SlowLink` and `ForgetFence`, which only races
+    /// use.
+    const KINDS_WITH_A_FAMILY: usize = 12;
+    /// Arbitrary but different durations for the two moves of a schedule, in microseconds.
+    const DURATIONS: [u64; 2] = [1_700_000, 2_100_000];
+
+    /// Returns a few schedules of two moves each, spread evenly over the families (the moves that
+    /// the search would try). Pairs exercise two insertions into the same list.
     fn sample_schedules(families: &[Family]) -> Vec<Vec<Move>> {
+        // The stride leaves at most eight pairs.
         let spread = families.chunks(2).step_by(families.len() / 16 + 1);
         let last = families.rchunks(2).take(1);
         spread.chain(last).map(schedule).collect()
@@ -394,7 +434,7 @@ mod tests {
     /// Picks one move from each of up to two families.
     fn schedule(pair: &[Family]) -> Vec<Move> {
         let mut moves = Vec::new();
-        for (family, micros) in pair.iter().zip([1_700_000, 2_100_000]) {
+        for (family, micros) in pair.iter().zip(DURATIONS) {
             moves.push(match family.max_duration {
                 Some(_) => family.shortest_move.with_duration(micros),
                 None => family.shortest_move,
@@ -430,6 +470,6 @@ mod tests {
                 }
             }
         }
-        assert_eq!(kinds.len(), 12, "the sample must cover every kind of move that has a family");
+        assert_eq!(kinds.len(), KINDS_WITH_A_FAMILY, "the sample must cover every kind of move");
     }
 }

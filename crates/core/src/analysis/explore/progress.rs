@@ -1,9 +1,17 @@
 //! Decides whether a design blocks a client forever.
 //!
 //! The answer comes from a few fixed runs that give each client the best possible chance, so it
-//! depends on neither the scenario's timing nor the search budget.
+//! depends on neither the scenario's timing nor the search budget. There are three experiments:
+//!
+//! 1. The holder crashes. Does a waiting client ever get the lock?
+//! 2. The clients run one at a time. Does each get the lock, and have a write accepted?
+//! 3. The same, with a second instance of each client.
+//!
+//! Each runs a *lineup*: a list of instances of the scenario's clients, which are numbered by their
+//! position in it. An experiment that cannot be run, such as one with too many clients, finds
+//! nothing.
 
-use crate::analysis::explore::harness::{Harness, idle_timeout, takeover_time};
+use crate::analysis::explore::harness::{Harness, max_lock_wait, takeover_time};
 use crate::analysis::explore::moves::Move;
 use crate::analysis::explore::runner::{PendingGoals, Runner};
 use crate::analysis::explore::staging::{Instance, with_lineup};
@@ -21,6 +29,7 @@ const MIN_WORK: Duration = Duration::from_millis(1);
 /// Clients that can never make progress.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Blocked {
+    /// The blocked clients, by what they never achieve.
     pub(super) starved: PendingGoals,
     /// The client whose crash blocks them, or `None` if they are blocked regardless.
     pub(super) after_crash_of: Option<ProcessId>,
@@ -99,6 +108,7 @@ fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
     let mut harness =
         extended_harness(design, with_lineup(&design.scenario, &lineup), successor_start)?;
 
+    // A first run shows when the holder learns of its grant.
     let mut runner = Runner::default();
     let granted = runner.trace(&mut harness, &[]).into_iter().find(|record| {
         record.process == STAGED_HOLDER
@@ -107,6 +117,7 @@ fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
     let crash = Move::Crash { process: STAGED_HOLDER, at: granted.at, restart_after: None };
     let summary = runner.run(&mut harness, &[crash]);
 
+    // A run that hit the record limit proves nothing.
     let is_blocked = summary.starved.lock.contains(STAGED_SUCCESSOR) && !summary.is_truncated;
     is_blocked.then_some(Blocked {
         starved: PendingGoals { lock: ClientSet::only(successor), ..PendingGoals::default() },
@@ -126,14 +137,14 @@ fn waits_forever(client: &ClientSettings) -> bool {
 /// Runs the clients one at a time, and returns those that still make no progress. Each client is
 /// stopped after its turn, because a leader would otherwise renew its lease forever.
 fn starved_in_turns(design: &Harness) -> Option<PendingGoals> {
-    let turn = takeover_time(&design.plan) + idle_timeout(&design.plan);
+    let turn = takeover_time(&design.plan) + max_lock_wait(&design.plan);
     let mut scenario = design.scenario.clone();
     let mut crashes = Vec::new();
     let mut now = Instant::ZERO;
     for process in design.plan.run_info.clients() {
         scenario.clients[process.index()].starts = Some(now);
         crashes.push(Move::Crash { process, at: now + turn, restart_after: None });
-        // The second half lets the crashed client's lease expire.
+        // Leave another `turn` after the crash, so that the client's lease can expire.
         now += turn.times(2);
     }
 
@@ -150,10 +161,14 @@ fn starved_second_instances(design: &Harness) -> Option<PendingGoals> {
     let doubled = Harness::new(with_lineup(&design.scenario, &lineup)).ok()?;
     let starved = starved_in_turns(&doubled)?;
 
-    let count = design.plan.clients.len();
+    // With two clients, instances 2 and 3 are copies of clients 0 and 1.
+    let client_count = design.plan.clients.len();
     let originals = |instances: ClientSet| {
-        let clients = instances.iter().map(|instance| ProcessId((instance.index() % count) as u8));
-        clients.map(ClientSet::only).fold(ClientSet::EMPTY, ClientSet::union)
+        let mut clients = ClientSet::EMPTY;
+        for instance in instances.iter() {
+            clients.insert(ProcessId((instance.index() % client_count) as u8));
+        }
+        clients
     };
     Some(PendingGoals {
         lock: originals(starved.lock),
@@ -165,7 +180,8 @@ fn starved_second_instances(design: &Harness) -> Option<PendingGoals> {
 /// Returns a harness that keeps running well past `last_start`, or `None` if the run would be
 /// invalid.
 fn extended_harness(design: &Harness, scenario: Scenario, last_start: Instant) -> Option<Harness> {
-    let timeout = idle_timeout(&design.plan).times(3);
+    // Wait three times as long as usual before concluding that a client is stuck.
+    let timeout = max_lock_wait(&design.plan).times(3);
     let mut harness =
         Harness::new(Scenario { until: Some(last_start + timeout), ..scenario }).ok()?;
     harness.quiescence.timeout = timeout;

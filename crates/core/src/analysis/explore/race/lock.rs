@@ -1,14 +1,27 @@
 //! Races between two clients for one resource.
+//!
+//! The holder's read or write (the *access*) is held back until another client (the *rival*) has
+//! taken over. There are three layers, each of which calls the next several times:
+//!
+//! 1. [`Races::race_holders`] chooses a *lineup*: which clients run, and when they start. A lineup
+//!    renumbers its clients, so `access.client` becomes [`CLIENT`].
+//! 2. [`Races::hold_back`] chooses the faults (*moves*) that make the access late.
+//! 3. [`Races::try_arrival_times`] chooses how late it is.
+//!
+//! `access.cover` holds the guard that protects the access, or else the *gap* that the guarantee
+//! analysis found. A *breach* is a violation of one of the design's assumptions. Some races are
+//! tried only for the gap or breach that they exploit.
 
 use std::ops::Range;
 
-use crate::analysis::explore::harness::{Harness, idle_timeout};
+use crate::analysis::explore::harness::{Harness, max_lock_wait};
 use crate::analysis::explore::moves::{Move, Start};
 use crate::analysis::explore::race::{CLIENT, FAULT_OFFSET, Race, Races};
 use crate::analysis::explore::staging::{Instance, apply_change, with_lineup, without_faults};
 use crate::analysis::guarantee::{Access, Breach, Gap, Guard, Pattern};
 use crate::model::client::{Op, OpKind};
 use crate::model::service::{ComparedValue, FaultEffect, Precondition, TokenReset};
+use crate::run::Plan;
 use crate::scenario::{Scenario, step_names};
 use crate::sim::id::{ProcessId, StepId};
 use crate::sim::protocol::{MessageName, Note, RequestKind};
@@ -25,17 +38,27 @@ const SECOND: Duration = Duration::from_seconds(1);
 
 /// An access as it happens in an undisturbed run.
 pub(super) struct Target {
+    /// The client's ID in the staged scenario.
     pub(super) client: ProcessId,
     pub(super) step: StepId,
     /// The request, or `None` for a read of a local copy.
     pub(super) message: Option<MessageName>,
+    /// The resource's ID in the staged scenario.
     pub(super) resource: ProcessId,
     /// The time at which the client starts the access.
     pub(super) sent_at: Instant,
-    /// The time of the client's latest grant before the access.
+    /// The time at which the service last granted the client the lock before the access.
     pub(super) granted_at: Option<Instant>,
-    /// Whether the access is a blind write whose only guard is a version check.
+    /// Whether only a version check guards the access, although its value does not depend on the
+    /// read. A former holder passes that check if it reads after its rival has written.
     pub(super) is_blind: bool,
+}
+
+impl Target {
+    /// Returns the time at which the request reaches the resource if nothing holds it back.
+    pub(super) fn normal_arrival(&self, harness: &Harness) -> Instant {
+        self.sent_at + harness.one_way(self.client, self.resource)
+    }
 }
 
 /// A way to hold an access back.
@@ -48,6 +71,7 @@ struct Hold {
 }
 
 impl Hold {
+    /// Returns a hold that needs no other fault.
     const fn plain(delay: Move) -> Self {
         Self { delay, lease_loss: None }
     }
@@ -56,6 +80,8 @@ impl Hold {
 impl Races {
     /// Tries the race with several start times for the rival, if the access goes to a resource.
     pub(super) fn race_holders(&mut self, Race { access, rival }: &Race) {
+        // An ordinary read of a resource is never stale, and `race_replicas` covers the register of
+        // a Raft group, which is numbered after the scenario's resources.
         let is_raft_register = access.resource.index() >= self.original.plan.resources.len();
         if access.pattern == Pattern::Read || is_raft_register {
             return;
@@ -85,10 +111,10 @@ impl Races {
 
     /// Races an access without changing the scenario's clients or their start times.
     fn race_as_written(&mut self, design: Scenario, access: &Access) {
-        if access.cover == Err(Gap::CountedTwice)
-            || self.breaches.contains(&Breach::WriteDuplicated)
-        {
-            self.try_lost_response(design, access);
+        let may_count_twice = access.cover == Err(Gap::CountedTwice)
+            || self.breaches.contains(&Breach::WriteDuplicated);
+        if may_count_twice {
+            self.race_repeated_write(design, access);
             return;
         }
         // Leave this gap to the races with a rival, which need nothing but delays.
@@ -101,7 +127,7 @@ impl Races {
     fn rival_start_times(&self, access: &Access, rival: usize, sent_at: Instant) -> [Instant; 3] {
         let Harness { scenario, plan, .. } = &self.original;
         let while_held = next_second(sent_at);
-        let after_expiry = next_second(sent_at + idle_timeout(plan));
+        let after_expiry = next_second(sent_at + max_lock_wait(plan));
         let simultaneously = Instant::ZERO;
 
         // A waiting rival would prevent a reset that needs an idle lock.
@@ -109,6 +135,7 @@ impl Races {
             fault.token_reset == TokenReset::WhenIdle
                 && access.cover == Err(Gap::TokensReset(fault.keyword))
         });
+        // A rival that asks only once must find the lock free.
         let mut program = plan.clients[rival].program.iter();
         let tries_once = program.any(|op| matches!(op.kind, OpKind::TryAcquire { .. }));
         if needs_idle_lock || tries_once {
@@ -129,12 +156,16 @@ impl Races {
         rival: usize,
         solo: &Target,
     ) {
+        /// The third client in the lineup.
         const PREDECESSOR: ProcessId = ProcessId(2);
         let Some(granted_at) = solo.granted_at else { return };
-        let expiry = idle_timeout(&self.original.plan);
-        let holder_start = next_second(granted_at + expiry);
-        let sent_at = solo.sent_at + holder_start.since(Instant::ZERO);
-        let rival_start = next_second(sent_at + expiry.times(2));
+
+        // The predecessor starts at zero, so it has the timing of `solo`. The holder starts once
+        // the predecessor's lease has expired, and the rival well after the holder's has.
+        let lock_wait = max_lock_wait(&self.original.plan);
+        let holder_start = next_second(granted_at + lock_wait);
+        let holder_sends_at = solo.sent_at + holder_start.since(Instant::ZERO);
+        let rival_start = next_second(holder_sends_at + lock_wait.times(2));
 
         let holder = Instance::new(access.client.index(), holder_start);
         let predecessor = Instance::new(access.client.index(), Instant::ZERO);
@@ -185,7 +216,8 @@ impl Races {
         allowed.map(|fault| fault.keyword).collect()
     }
 
-    /// Finds the access in a run with only the moves in `setup`.
+    /// Finds the access in a run with only the moves in `setup`, or returns `None` if that run
+    /// never reaches it. `client` is the ID that the access's client has in `harness`.
     pub(super) fn locate_access(
         &mut self,
         harness: &mut Harness,
@@ -217,6 +249,9 @@ impl Races {
     }
 
     /// Holds back `client`'s access in every way, with and without a reset of the token counter.
+    ///
+    /// `client` is the ID that the access's client has in `scenario`. The basic schedules start
+    /// with the moves in `setup`.
     pub(super) fn hold_back(
         &mut self,
         scenario: Scenario,
@@ -226,10 +261,11 @@ impl Races {
     ) {
         let Some(mut harness) = self.stage(scenario) else { return };
         // The longest hold lets every other client finish.
-        let completion = harness.plan.until().since(Instant::ZERO);
-        let hold_duration = self.cap_duration(completion.max(self.bounds.max_duration));
+        let run_length = harness.plan.until().since(Instant::ZERO);
+        let hold_duration = self.cap_duration(run_length.max(self.bounds.max_duration));
         let Some(target) = self.locate_access(&mut harness, access, client, setup) else { return };
 
+        // `None` stands for leaving the token counter alone.
         let mut resets = vec![None];
         for fault in self.token_resets(access) {
             let times = reset_times(&target, last_start(&harness));
@@ -242,21 +278,32 @@ impl Races {
             }
         }
 
-        let has_unordered_writes = access.cover == Err(Gap::OwnWritesUnordered);
-        if has_unordered_writes
-            || self.breaches.contains(&Breach::OwnWritesReordered(access.resource))
-        {
-            self.try_lost_release(&mut harness, &target, hold_duration);
+        self.race_own_later_work(&mut harness, access, &target, hold_duration);
+    }
+
+    /// Holds the access back until its own client holds the lock again, if the check may be unable
+    /// to tell that client's old requests from its new ones.
+    fn race_own_later_work(
+        &mut self,
+        harness: &mut Harness,
+        access: &Access,
+        target: &Target,
+        hold_duration: Duration,
+    ) {
+        if access.cover == Err(Gap::OwnWritesUnordered) {
+            self.try_lost_release(harness, target, hold_duration);
+            self.try_restart_under_same_grant(harness, target, hold_duration);
+        } else if self.breaches.contains(&Breach::OwnWritesReordered(access.resource)) {
+            self.try_lost_release(harness, target, hold_duration);
         }
-        if has_unordered_writes {
-            self.try_restart_under_same_grant(&mut harness, &target, hold_duration);
-        }
-        let compares_identity = matches!(
+
+        // With these, two grants to one owner ID may look the same to the check.
+        let may_confuse_grants = matches!(
             access.cover,
             Ok(Guard::Transaction) | Err(Gap::ComparesIdentity | Gap::TokensRepeat)
         );
-        if compares_identity {
-            self.try_reacquiring(&mut harness, &target, hold_duration);
+        if may_confuse_grants {
+            self.try_reacquiring(harness, target, hold_duration);
         }
     }
 
@@ -281,6 +328,7 @@ impl Races {
         if target.granted_at.is_none() {
             return;
         }
+        // The client is down for one `hold_duration`, so the write must be later than that.
         let late_write =
             Move::Delay { message: write, by: self.cap_duration(hold_duration.times(3)) };
 
@@ -299,13 +347,14 @@ impl Races {
 
         // A restart may change the client's identity, but a repeated lock request does not.
         for attempt in LOCK_ATTEMPTS {
-            let message = MessageName { kind: RequestKind::Acquire, n: 1, attempt, ..write };
+            let message = first_lock_request(target.client, attempt);
             let repeated_request = Move::Duplicate { message, after: hold_duration };
             self.try_arrival_times(harness, target, &[repeated_request], late_write);
         }
     }
 
     /// Shortens `hold` so that the access lands soon after each event that it could conflict with.
+    /// Each schedule consists of `faults` and a version of `hold`.
     pub(super) fn try_arrival_times(
         &mut self,
         harness: &mut Harness,
@@ -321,7 +370,7 @@ impl Races {
 
         // The longest hold shows which events the access can be made to follow.
         let longest_schedule = [faults, &[hold]].concat();
-        let normal_arrival = target.sent_at + harness.one_way(target.client, target.resource);
+        let normal_arrival = target.normal_arrival(harness);
         let window = normal_arrival..normal_arrival + hold.duration().unwrap_or_default();
         let trace = self.runner.trace(harness, &longest_schedule);
         let conflicts = conflict_times(&trace, target, window);
@@ -333,11 +382,13 @@ impl Races {
                 Some(next) => next.since(conflict_at).divided_by(2).min(max_margin),
                 None => max_margin,
             };
+            // Fall back on the smallest margin, in case the wide one misses the opportunity.
             for margin in [wide_margin, MIN_MARGIN] {
                 let lateness = (conflict_at + margin).since(normal_arrival);
                 let shortened = hold.with_duration(lateness.micros().max(1));
                 self.try_schedule(harness, &[faults, &[shortened]].concat());
 
+                // The resource restarts between the conflict and the access.
                 if self.may_erase_fence(harness, target.resource) {
                     let at = conflict_at + margin.divided_by(2);
                     let restart = Move::ForgetFence { resource: target.resource, at };
@@ -360,11 +411,13 @@ fn conflict_times(trace: &[Record], target: &Target, window: Range<Instant>) -> 
     let all_times = trace.iter().filter(is_conflict).map(|record| record.at);
     let mut times: Vec<_> = all_times.filter(|at| window.contains(at)).collect();
     if times.len() > MAX_CONFLICTS {
+        // Keep the first few and the last.
         let last = times.len() - 1;
         times.drain(MAX_CONFLICTS..last);
     }
 
-    // A client that pauses before its read needs longer to fall behind the rival.
+    // A blind write does harm only if its read follows the conflict too. The read comes after the
+    // grant, so also try each time shifted by the span from the grant to the write's arrival.
     if target.is_blind
         && let Some(granted_at) = target.granted_at
     {
@@ -380,7 +433,8 @@ fn last_start(harness: &Harness) -> Instant {
     harness.plan.clients.iter().map(|client| client.starts_at).max().unwrap_or_default()
 }
 
-/// Returns the times at which to reset the token counter.
+/// Returns the times at which to reset the token counter: halfway from the grant to the access,
+/// just after the grant, and just before a rival that starts after the access.
 fn reset_times(target: &Target, rival_start: Instant) -> impl Iterator<Item = Instant> {
     let midway = target.granted_at.map(|at| at + target.sent_at.since(at).divided_by(2));
     let after_grant = target.granted_at.map(|at| at + FAULT_OFFSET);
@@ -389,82 +443,114 @@ fn reset_times(target: &Target, rival_start: Instant) -> impl Iterator<Item = In
     [midway, after_grant, before_rival].into_iter().flatten()
 }
 
-/// Returns the ways to hold an access back, simplest first. A delayed message does not stop its
-/// sender from renewing, so some ways include a move that costs the sender its lease.
+/// Returns the ways to hold an access back for `duration`, simplest first.
 fn ways_to_hold_back(harness: &Harness, target: &Target, duration: Duration) -> Vec<Hold> {
-    let Target { client, sent_at, granted_at, .. } = *target;
-    let plan = &harness.plan;
-    let service = plan.coordinator.lock();
-    let settings = &plan.clients[client.index()];
-    let earlier_ops = &settings.program[..target.step.index()];
+    let pauses = Pauses::new(harness, target, duration);
+    let all_pauses = [pauses.before_access, pauses.before_read, pauses.after_grant];
+    let mut holds: Vec<_> = all_pauses.into_iter().flatten().map(Hold::plain).collect();
 
-    // A pause can only follow a step that has a name.
-    let names = step_names(&harness.scenario.clients[client.index()]);
-    let pause_before = |step: usize| {
-        let previous = StepId(names[..step].iter().rposition(Option::is_some)? as u16);
-        Some(Move::Pause { process: client, start: Start::After(previous), duration })
-    };
-    let mut holds = Vec::new();
-    holds.extend(pause_before(target.step.index()).map(Hold::plain));
-
-    // An old holder that pauses before its read gets a current version for its write.
-    let reads_resource = |op: &Op| match op.kind {
-        OpKind::Read { from, .. } => plan.run_info.resource(from) == target.resource,
-        _ => false,
-    };
-    let pause_before_read = earlier_ops.iter().rposition(reads_resource).and_then(pause_before);
-    holds.extend(pause_before_read.map(Hold::plain));
-
-    // A client that pauses right after its grant has time to rejoin its group before the write.
-    let compares_membership = service.is_some_and(|service| {
-        matches!(service.promises().lock_key, ComparedValue::Membership { .. })
-    });
-    if compares_membership && let Some(acquire) = earlier_ops.iter().rposition(is_acquire) {
-        holds.extend(pause_before(acquire + 1).map(Hold::plain));
-    }
-
+    // A read of a local copy sends no message, so only a pause can hold it back.
     let Some(message) = target.message else { return holds };
+
+    // A delayed message does not stop its sender from renewing, so also try crashing the sender.
     let delay = Move::Delay { message, by: duration };
-    let crash = Move::Crash { process: client, at: sent_at + FAULT_OFFSET, restart_after: None };
+    let crash_at = target.sent_at + FAULT_OFFSET;
+    let crash = Move::Crash { process: target.client, at: crash_at, restart_after: None };
     holds.push(Hold::plain(delay));
     holds.push(Hold { delay, lease_loss: Some(crash) });
     holds.push(Hold::plain(Move::Duplicate { message, after: duration }));
 
     // The service can end a lease that never expires, or end a lease before its holder's deadline.
-    let blind_pause = pause_before_read.filter(|_| target.is_blind);
-    let faults = service.into_iter().flat_map(|service| service.system.faults());
-    let revocations =
-        faults.filter(|fault| fault.effect == FaultEffect::Notify && !fault.resets_tokens());
-    for fault in revocations {
+    let blind_write_pause = pauses.before_read.filter(|_| target.is_blind);
+    for fault in revocations(&harness.plan) {
         let lease_loss =
-            granted_at.map(|at| service_fault(harness, fault.keyword, at + FAULT_OFFSET));
-        if plan.ttl.is_none() {
+            target.granted_at.map(|at| service_fault(harness, fault, at + FAULT_OFFSET));
+        if harness.plan.ttl.is_none() {
             holds.push(Hold { delay, lease_loss });
         }
-        if let Some(pause) = blind_pause {
+        if let Some(pause) = blind_write_pause {
             holds.push(Hold { delay: pause, lease_loss });
         }
     }
 
     // A paused client that is also cut off does not hear of its loss when it wakes up.
-    if let Some(granted_at) = granted_at
-        && let Some(pause) = blind_pause
+    if let Some(granted_at) = target.granted_at
+        && let Some(pause) = blind_write_pause
     {
-        let grant_received = granted_at + harness.one_way(settings.node, client);
-        let cut = Move::Cut {
-            between: [client, settings.node],
-            at: grant_received + FAULT_OFFSET,
-            duration,
-        };
+        let node = harness.plan.clients[target.client.index()].node;
+        let grant_received_at = granted_at + harness.one_way(node, target.client);
+        let cut_at = grant_received_at + FAULT_OFFSET;
+        let cut = Move::Cut { between: [target.client, node], at: cut_at, duration };
         holds.push(Hold { delay: pause, lease_loss: Some(cut) });
     }
     holds
+}
+
+/// The pauses of a client that hold its access back. Each is `None` if it does not apply.
+struct Pauses {
+    before_access: Option<Move>,
+    /// Before the client's last read of the resource, which then returns a current version.
+    before_read: Option<Move>,
+    /// Right after the grant, if the service checks only that the writer belongs to a group. The
+    /// client then has time to rejoin the group before it writes.
+    after_grant: Option<Move>,
+}
+
+impl Pauses {
+    fn new(harness: &Harness, target: &Target, duration: Duration) -> Self {
+        let plan = &harness.plan;
+        let client = target.client;
+        let earlier_ops = &plan.clients[client.index()].program[..target.step.index()];
+
+        // A scenario places a pause by naming the step before it, but not every step has a name.
+        let names = step_names(&harness.scenario.clients[client.index()]);
+        let pause_before = |step: usize| {
+            let last_named = names[..step].iter().rposition(Option::is_some)?;
+            let start = Start::After(StepId(last_named as u16));
+            Some(Move::Pause { process: client, start, duration })
+        };
+
+        let last_read = earlier_ops.iter().rposition(|op| match op.kind {
+            OpKind::Read { from, .. } => plan.run_info.resource(from) == target.resource,
+            _ => false,
+        });
+        let last_acquire = earlier_ops.iter().rposition(is_acquire);
+        let compares_membership = plan.coordinator.lock().is_some_and(|service| {
+            matches!(service.promises().lock_key, ComparedValue::Membership { .. })
+        });
+
+        Self {
+            before_access: pause_before(target.step.index()),
+            before_read: last_read.and_then(pause_before),
+            after_grant: match last_acquire {
+                Some(acquire) if compares_membership => pause_before(acquire + 1),
+                _ => None,
+            },
+        }
+    }
+}
+
+/// Returns the keywords of the service faults that may end a lease early: those that change the
+/// service's state without downtime, and leave the token counter alone.
+fn revocations(plan: &Plan) -> Vec<&'static str> {
+    let Some(service) = plan.coordinator.lock() else { return Vec::new() };
+    let faults = service.system.faults();
+    faults
+        .filter(|fault| fault.effect == FaultEffect::Notify && !fault.resets_tokens())
+        .map(|fault| fault.keyword)
+        .collect()
+}
+
+/// Returns the name of one attempt of the request that `client`'s first acquire step sends.
+pub(super) fn first_lock_request(client: ProcessId, attempt: u16) -> MessageName {
+    MessageName { attempt, ..MessageName::new(client, RequestKind::Acquire, 1) }
 }
 
 pub(super) const fn is_acquire(op: &Op) -> bool {
     matches!(op.kind, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })
 }
 
+/// Returns a move that injects the fault with this keyword, without any downtime.
 fn service_fault(harness: &Harness, fault: &'static str, at: Instant) -> Move {
     Move::Service { fault, node: harness.plan.run_info.service(), at, duration: None, by: None }
 }

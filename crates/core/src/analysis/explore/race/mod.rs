@@ -1,8 +1,13 @@
 //! The guided search, which stages a race around each access that the analysis reports.
 //!
-//! A race holds one access back and runs a rival in the gap. A first run shows when the rival acts,
-//! and the following runs aim the access at those instants. A race therefore takes dozens of runs,
-//! where an unguided search for the same combination of faults would take millions.
+//! An *access* is a read or write in a client's program. A *race* holds one access back and runs
+//! another client, the *rival*, in the gap. A first run shows when the rival acts, and the
+//! following runs aim the access at those instants. A race therefore takes dozens of runs, where an
+//! unguided search for the same combination of faults would take millions.
+//!
+//! Most races run in a *staged* scenario: a copy whose *lineup*, the list of clients and their
+//! start times, was chosen for the race. Staging renumbers the processes, so `Access::client` is
+//! valid only in the original. In a staged scenario, the same client is [`CLIENT`].
 
 mod lock;
 mod raft;
@@ -37,6 +42,7 @@ const RIVAL: ProcessId = ProcessId(1);
 /// A resumable series of races, which ends at the first harm.
 #[derive(Debug)]
 pub(super) struct Races {
+    /// The scenario as written, to which the IDs in every [`Race`] refer.
     original: Harness,
     bounds: FaultBounds,
     /// The assumptions that the races may break.
@@ -44,6 +50,7 @@ pub(super) struct Races {
     /// The remaining races, in reverse order.
     pending: Vec<Race>,
     runner: Runner,
+    /// The budget, in simulated trace records.
     max_records: u64,
     /// The number of schedules checked so far.
     schedules: u64,
@@ -60,6 +67,8 @@ struct Race {
 }
 
 impl Races {
+    /// Lists the races for each access: first with the scenario's own clients, then with each
+    /// rival.
     pub(super) fn new(
         original: &Harness,
         guarantee: &Guarantee,
@@ -93,6 +102,7 @@ impl Races {
         self.counterexample.is_none() && self.should_stop()
     }
 
+    /// Returns whether a race has found harm, or the budget is used up.
     fn should_stop(&self) -> bool {
         self.counterexample.is_some() || self.runner.record_count >= self.max_records
     }
@@ -125,7 +135,8 @@ impl Races {
         let is_staged = harness.scenario != without_faults(&self.original.scenario);
         let mut example = Counterexample::new(Baseline::FaultFree, moves, harm);
         example.remove_unneeded_moves(&mut self.runner, harness);
-        // The shortest pause would crowd the broken assumption and the harm into one instant.
+        // An example of a broken assumption keeps its durations. Shrinking them would crowd the
+        // breach and the harm into one instant.
         if self.breaches.is_empty() {
             example.shrink(&mut self.runner, harness);
         }
@@ -141,6 +152,7 @@ impl SearchTask for Races {
             && self.runner.record_count < end
             && let Some(race) = self.pending.pop()
         {
+            // Each of these skips a race that does not concern it.
             self.race_replicas(&race);
             self.race_holders(&race);
         }
@@ -160,6 +172,7 @@ impl SearchTask for Races {
 fn targets(guarantee: &Guarantee) -> Vec<&Access> {
     let uncovered = guarantee.accesses.iter().filter(|access| access.cover.is_err());
     let mut targets: Vec<&Access> = Vec::new();
+    // The second pass skips the uncovered accesses, because each is similar to a target by then.
     for first in uncovered.chain(&guarantee.accesses) {
         if targets.len() >= MAX_TARGETS {
             break;

@@ -1,8 +1,14 @@
 //! Races between a client and its own retries, copies and restarts.
+//!
+//! These races aim at checks that stop other clients but cannot tell one client's requests apart.
+//! Each race builds a few schedules (lists of faults, called *moves*) around one write, the
+//! [`Target`].
 
-use crate::analysis::explore::harness::{Harness, idle_timeout};
+use crate::analysis::explore::harness::{Harness, max_lock_wait};
 use crate::analysis::explore::moves::{Move, Start};
-use crate::analysis::explore::race::lock::{LOCK_ATTEMPTS, Target, is_acquire, next_second};
+use crate::analysis::explore::race::lock::{
+    LOCK_ATTEMPTS, Target, first_lock_request, is_acquire, next_second,
+};
 use crate::analysis::explore::race::{CLIENT, FAULT_OFFSET, RIVAL, Races};
 use crate::analysis::explore::staging::{Instance, with_lineup};
 use crate::analysis::guarantee::Access;
@@ -11,6 +17,9 @@ use crate::scenario::Scenario;
 use crate::sim::id::StepId;
 use crate::sim::protocol::{MessageName, OnLoss, RequestKind};
 use crate::sim::time::{Duration, Instant, Offset};
+
+/// The time between an event and a fault that must come after it, but before anything else.
+const TICK: Duration = Duration::from_micros(1);
 
 impl Races {
     /// Cuts the client off until it gives up a lease that it still holds. It then starts over under
@@ -23,58 +32,89 @@ impl Races {
     ) {
         let Some(message) = target.message else { return };
         let late_write = Move::Delay { message, by: hold_duration };
-        for faults in ways_to_restart(harness, target).unwrap_or_default() {
+        let Some(ways) = ways_to_restart(harness, target) else { return };
+        for faults in ways {
             self.try_arrival_times(harness, target, &faults, late_write);
         }
     }
 
-    /// Loses the response to a write, and then has its retry or copy rejected, so that
-    /// `else: again` repeats a write that succeeded.
-    pub(super) fn try_lost_response(&mut self, design: Scenario, access: &Access) {
+    /// Tries to make a client repeat a write that has succeeded.
+    ///
+    /// A write with `else: again` runs again after a rejection. Each of these schedules therefore
+    /// hides the write's success from the client, which then sees a retry or a copy rejected.
+    /// `design` keeps its own clients, so `access.client` is valid in it.
+    pub(super) fn race_repeated_write(&mut self, design: Scenario, access: &Access) {
         let Some(mut harness) = self.stage(design) else { return };
         let Some(target) = self.locate_access(&mut harness, access, access.client, &[]) else {
             return;
         };
         let Some(write) = target.message else { return };
-        let lost_response = Move::Drop { message: write.response() };
-        self.try_schedule(&mut harness, &[lost_response]);
 
-        // Without retries, the client must miss the response to the write but not that to its copy.
-        let one_way = harness.one_way(target.client, target.resource);
-        let applied_at = target.sent_at + one_way + Duration::from_micros(1);
-        let outage = one_way + FAULT_OFFSET;
-        let between = [target.client, target.resource];
-        let cut = Move::Cut { between, at: applied_at, duration: outage };
-        let copy = Move::Duplicate { message: write, after: outage.times(2) };
-        self.try_schedule(&mut harness, &[cut, copy]);
+        // A version check rejects the retry, because the first attempt has changed the version.
+        self.try_schedule(&mut harness, &[Move::Drop { message: write.response() }]);
+        self.try_rejected_copy(&mut harness, &target, write);
 
-        // A lease that expires on a wall clock comes back if that clock is set back.
+        // The remaining schedules are only for lock services whose wall clock can jump.
         let mut faults = harness.scenario.service.system.faults();
-        let Some(fault) = faults.find(|fault| fault.effect == FaultEffect::StepClock) else {
-            return;
+        if let Some(clock_fault) = faults.find(|fault| fault.effect == FaultEffect::StepClock) {
+            self.try_revived_lease(&mut harness, &target, write, clock_fault.keyword);
+            // The write may also do harm simply by arriving late.
+            self.hold_back(harness.scenario, access, access.client, &[]);
+        }
+    }
+
+    /// Has the network deliver `write` twice, which also affects a client that never retries. A
+    /// short partition swallows the response to the original, and heals before the copy arrives.
+    fn try_rejected_copy(&mut self, harness: &mut Harness, target: &Target, write: MessageName) {
+        let outage = harness.one_way(target.client, target.resource) + FAULT_OFFSET;
+        let cut = Move::Cut {
+            between: [target.client, target.resource],
+            at: target.normal_arrival(harness) + TICK,
+            duration: outage,
         };
+        let copy = Move::Duplicate { message: write, after: outage.times(2) };
+        self.try_schedule(harness, &[cut, copy]);
+    }
+
+    /// Loses the response to `write`, and lets the lease expire only while the retry is under way.
+    ///
+    /// The service's clock jumps forward after the write is applied, so the retry is rejected. The
+    /// clock then jumps back, which revives the lease, so the repeated write is accepted.
+    fn try_revived_lease(
+        &mut self,
+        harness: &mut Harness,
+        target: &Target,
+        write: MessageName,
+        clock_fault: &'static str,
+    ) {
         let retry = harness.plan.clients[target.client.index()].lease.retry;
         let Some(timeout) = retry.timeout_for(RequestKind::Write) else { return };
-        let rejected_at = applied_at + timeout + retry.retry_backoff;
+        let after_write = target.normal_arrival(harness) + TICK;
+        let after_retry = after_write + timeout + retry.retry_backoff;
+
         let node = harness.plan.run_info.service();
-        let clock_step = |at, micros| Move::Service {
-            fault: fault.keyword,
+        let clock_jump = |at, micros| Move::Service {
+            fault: clock_fault,
             node,
             at,
             duration: None,
             by: Some(Offset::from_micros(micros)),
         };
-        let step_micros = self.bounds.max_duration.micros() as i64;
-        let forward = clock_step(applied_at, step_micros);
-        let back = clock_step(rejected_at, -step_micros);
-        self.try_schedule(&mut harness, &[lost_response, forward, back]);
-
-        self.hold_back(harness.scenario, access, access.client, &[]);
+        let jump_micros = self.bounds.max_duration.micros() as i64;
+        let moves = [
+            Move::Drop { message: write.response() },
+            clock_jump(after_write, jump_micros),
+            clock_jump(after_retry, -jump_micros),
+        ];
+        self.try_schedule(harness, &moves);
     }
 
     /// Delays a lock request until the client has retried it and the rival is done. The late
     /// request then gives the client's owner ID a second grant, under which its old write is
     /// accepted.
+    ///
+    /// `access.client` and `rival` index the clients of `design`. `with_lineup` renumbers them, so
+    /// the moves refer to them as [`CLIENT`] and [`RIVAL`].
     pub(super) fn try_late_lock_request(
         &mut self,
         design: &Scenario,
@@ -82,35 +122,39 @@ impl Races {
         rival: usize,
     ) {
         let holder = Instance::new(access.client.index(), Instant::ZERO);
-        let expiry = idle_timeout(&self.original.plan);
+        let lock_wait = max_lock_wait(&self.original.plan);
+        // A request that is this late plays no part in the client's attempts to get the lock.
+        let practically_forever = lock_wait.times(100);
         let Some(mut solo_harness) = self.stage(with_lineup(design, &[holder])) else { return };
+
         for attempt in LOCK_ATTEMPTS {
             // A run without the rival shows when the client writes if this attempt gets no answer.
-            let request =
-                MessageName { attempt, ..MessageName::new(CLIENT, RequestKind::Acquire, 1) };
-            let unanswered = Move::Delay { message: request, by: expiry.times(100) };
+            let request = first_lock_request(CLIENT, attempt);
+            let unanswered = Move::Delay { message: request, by: practically_forever };
             let Some(solo) = self.locate_access(&mut solo_harness, access, CLIENT, &[unanswered])
             else {
                 continue;
             };
 
-            let lineup = [holder, Instance::new(rival, next_second(solo.sent_at + expiry))];
+            // The rival starts once the client's first lease has had time to expire.
+            let lineup = [holder, Instance::new(rival, next_second(solo.sent_at + lock_wait))];
             let Some(mut harness) = self.stage(with_lineup(design, &lineup)) else { return };
-            // Adding the rival has changed the resource's ID.
-            let target =
-                Target { resource: harness.plan.run_info.resource(access.resource), ..solo };
+            // Resources are numbered after clients, so adding the rival has changed this ID.
+            let resource = harness.plan.run_info.resource(access.resource);
+            let target = Target { resource, ..solo };
             let Some(write) = target.message else { return };
 
-            let completion = harness.plan.until();
-            let request_delay = self.cap_duration(completion.since(Instant::ZERO));
+            // The request arrives after both clients could have finished, and the write later yet.
+            let finished_at = harness.plan.until();
+            let request_delay = self.cap_duration(finished_at.since(Instant::ZERO));
+            let write_delay = self.cap_duration(request_delay.times(2));
             let late_request = Move::Delay { message: request, by: request_delay };
-            let late_write =
-                Move::Delay { message: write, by: self.cap_duration(request_delay.times(2)) };
+            let late_write = Move::Delay { message: write, by: write_delay };
 
             // A client that never releases the lock must crash to give it up.
             let crash = |process, at| Move::Crash { process, at, restart_after: None };
             let client_crash = crash(CLIENT, target.sent_at + FAULT_OFFSET);
-            let rival_crash = crash(RIVAL, completion - expiry);
+            let rival_crash = crash(RIVAL, finished_at - lock_wait);
 
             // Try the late request alone, and then add one crash at a time.
             let faults = [late_request, client_crash, rival_crash];
@@ -123,39 +167,49 @@ impl Races {
 
 /// Returns the sets of faults that make a client start over while its grant is still current.
 /// Returns `None` unless the client renews its lease and restarts after a loss.
+///
+/// A partition starts just after the first renewal reaches the service. The service extends the
+/// lease, but the client never hears of that, so the lease outlasts the client's deadline. The sets
+/// differ only in the length of the partition.
 fn ways_to_restart(harness: &Harness, target: &Target) -> Option<Vec<[Move; 3]>> {
-    /// The TTL is divided into this many steps, and each outage lasts a whole number of them.
-    const OUTAGE_STEPS: u64 = 10;
-    let process = target.client;
-    let client = &harness.plan.clients[process.index()];
-    if client.lease.loss.on_loss != OnLoss::Restart {
+    /// The partitions last one to nine of this many equal parts of the TTL.
+    const TTL_PARTS: u64 = 10;
+    let client = target.client;
+    let settings = &harness.plan.clients[client.index()];
+    if settings.lease.loss.on_loss != OnLoss::Restart {
         return None;
     }
-    let ttl = client.lease.ttl.duration()?;
-    let renew_every = client.lease.renew_every?;
-    let acquire = client.program[..target.step.index()].iter().rposition(is_acquire)?;
+    let ttl = settings.lease.ttl.duration()?;
+    let renew_every = settings.lease.renew_every?;
+
+    let earlier_ops = &settings.program[..target.step.index()];
+    let acquire_step = earlier_ops.iter().rposition(is_acquire)?;
+    // `earlier_ops` is not empty, because it contains the acquire step.
+    let step_before_write = earlier_ops.len() - 1;
     let pause_after = |step: usize, duration| Move::Pause {
-        process,
+        process: client,
         start: Start::After(StepId(step as u16)),
         duration,
     };
 
-    // The write waits for the first renewal. That renewal reaches the service, but its response is
-    // lost, so the lease outlasts the client's deadline.
-    let late_start = pause_after(acquire, renew_every);
-    let written_at = target.sent_at + renew_every;
-    let round_trip = harness.one_way(client.node, process).times(2);
-    let cut_at = target.granted_at? + renew_every + round_trip + Duration::from_micros(1);
+    // This pause postpones the rest of the program, so that a renewal comes before the write.
+    let wait_for_renewal = pause_after(acquire_step, renew_every);
+    let write_due_at = target.sent_at + renew_every;
+
+    let latency = harness.one_way(settings.node, client);
+    let grant_received_at = target.granted_at? + latency;
+    let renewal_received_at = grant_received_at + renew_every + latency;
+    let cut_at = renewal_received_at + TICK;
 
     let mut ways = Vec::new();
-    for steps in 1..OUTAGE_STEPS {
-        let outage = ttl.divided_by(OUTAGE_STEPS).times(steps);
+    for parts in 1..TTL_PARTS {
+        let outage = ttl.divided_by(TTL_PARTS).times(parts);
         let healed_at = cut_at + outage;
-        if written_at < healed_at {
-            let cut = Move::Cut { between: [process, client.node], at: cut_at, duration: outage };
+        if write_due_at < healed_at {
+            let cut = Move::Cut { between: [client, settings.node], at: cut_at, duration: outage };
             // The client wakes up and sends its write just before it notices the deadline.
-            let before_write = pause_after(target.step.index() - 1, healed_at.since(written_at));
-            ways.push([cut, late_start, before_write]);
+            let wait_for_healing = pause_after(step_before_write, healed_at.since(write_due_at));
+            ways.push([cut, wait_for_renewal, wait_for_healing]);
         }
     }
     Some(ways)
