@@ -1,4 +1,8 @@
 //! The list of design changes.
+//!
+//! Each entry pairs an identifier and a [`Role`] with the function that makes the change. The order
+//! matters: changes are applied in this order, and an earlier guard ranks as less invasive. A
+//! change that can help in two ways is listed once for each role.
 
 use crate::analysis::explore::remedy::editor::Editor;
 use crate::analysis::explore::remedy::{guard, lock, outage, raft};

@@ -2,6 +2,10 @@
 //!
 //! Trying every subset would take exponential time. Instead, the planner applies all changes that
 //! could help, and then drops each change that the analysis does not need.
+//!
+//! An *access* is a read or write, and a design is *covered* if the analysis proves all of them
+//! safe. The *catalog* lists the candidate changes, least invasive first. Each proposal is built
+//! around one *main change*, and the others in it are only there to make that change work.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -62,8 +66,8 @@ type Changes = BTreeSet<Change>;
 /// How invasive a set of changes is. The fields are compared in order, and smaller is better.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 struct Rank {
-    /// The catalog index of the least desirable change. Repairs to the existing design do not
-    /// count, so they come before new guards.
+    /// The highest catalog index of a guard or mitigation in the set, or 0 if it has none. Repairs
+    /// to the existing design therefore come before new guards.
     worst_candidate: usize,
     change_count: usize,
 }
@@ -76,7 +80,7 @@ struct RankedProposal {
 /// Proposes changes to one design.
 pub(crate) struct Planner<'a> {
     pub(super) scenario: &'a Scenario,
-    /// The indexes of the resources to protect, most urgent first.
+    /// The indexes of the resources to protect, most urgent first. Never empty.
     pub(super) resources: Vec<usize>,
     /// The longest TTL, or `None` if leases never expire.
     pub(super) ttl: Option<Duration>,
@@ -123,6 +127,7 @@ impl Planner<'_> {
             let entry = preset.and_then(|preset| preset.remedy(proposal.id));
             entry.is_some_and(|entry| !entry.sets.is_empty())
         };
+        // `false` sorts before `true`.
         proposals.sort_by_key(|proposal| !has_switch(proposal));
         proposals
     }
@@ -151,10 +156,16 @@ impl Planner<'_> {
     /// in which the lock service ignores part of the change.
     fn propose(&self, main_change: Change, changes: &Changes) -> Option<Proposal> {
         let Applied { scenario, wordings } = self.apply(changes);
-        if wordings.is_empty() || warning_count(&scenario)? > warning_count(self.scenario)? {
+        if wordings.is_empty() {
+            return None;
+        }
+        // The compiler warns about each setting that has no effect.
+        let adds_warning = warning_count(&scenario)? > warning_count(self.scenario)?;
+        if adds_warning {
             return None;
         }
 
+        // One change can apply to several resources under the same title.
         let mut titles: Vec<_> = wordings.values().map(|wording| wording.title.as_str()).collect();
         titles.dedup();
         let candidate = self.candidate(main_change);
@@ -168,6 +179,7 @@ impl Planner<'_> {
         Some(proposal)
     }
 
+    /// Returns the library's name for the TTL as Markdown code, or else the lock service's term.
     fn ttl_name(&self) -> String {
         let service = &self.scenario.service;
         match service.setting_name("ttl") {
@@ -179,6 +191,7 @@ impl Planner<'_> {
     fn rank(&self, changes: &Changes) -> Rank {
         let affects_rank =
             |change: &&Change| matches!(self.role(**change), Role::Guard | Role::Mitigation);
+        // The set is sorted by catalog index, so the last match is the worst.
         let worst = changes.iter().rfind(affects_rank);
         Rank {
             worst_candidate: worst.map_or(0, |change| change.candidate),
@@ -190,6 +203,7 @@ impl Planner<'_> {
     fn minimal_covering_set(&self, main_change: Change) -> Option<Changes> {
         /// The roles of the changes to add to the main change, until the design is covered.
         const ESCALATION: [&[Role]; 3] = [&[], &[Role::Support], &[Role::Support, Role::Guard]];
+        // A mitigation only makes harm less likely, so no proof depends on it.
         if self.role(main_change) == Role::Mitigation {
             return None;
         }
@@ -201,10 +215,19 @@ impl Planner<'_> {
         };
         let covered =
             ESCALATION.into_iter().map(apply_with).find(|applied| is_covered(&applied.scenario))?;
-        let mut changes: Changes = covered.wordings.into_keys().chain([main_change]).collect();
+        let effective = covered.wordings.into_keys().chain([main_change]).collect();
+        let changes = self.without_unneeded(effective, main_change);
 
-        // Drop each extra change that is not needed: guards first, and later entries of the catalog
-        // before earlier ones.
+        // A change that frees the lock is needed even if the others alone cover the design.
+        let mut others = changes.clone();
+        others.remove(&main_change);
+        let is_needed = self.role(main_change) == Role::Progress || !self.covers(&others);
+        is_needed.then_some(changes)
+    }
+
+    /// Drops each change other than `main_change` without which the design is still covered.
+    fn without_unneeded(&self, mut changes: Changes, main_change: Change) -> Changes {
+        // Try to drop guards first, and later entries of the catalog before earlier ones.
         let mut extras: Vec<_> =
             changes.iter().rev().copied().filter(|extra| *extra != main_change).collect();
         extras.sort_by_key(|extra| self.role(*extra) != Role::Guard);
@@ -214,12 +237,7 @@ impl Planner<'_> {
                 changes.insert(extra);
             }
         }
-
-        // A change that frees the lock is needed even if the others alone cover the design.
-        let mut others = changes.clone();
-        others.remove(&main_change);
-        let is_needed = self.role(main_change) == Role::Progress || !self.covers(&others);
-        is_needed.then_some(changes)
+        changes
     }
 
     fn covers(&self, changes: &Changes) -> bool {
@@ -284,7 +302,8 @@ pub(super) fn is_covered(scenario: &Scenario) -> bool {
 
 /// Returns the number of settings that have no effect, or `None` if the scenario is invalid.
 fn warning_count(scenario: &Scenario) -> Option<usize> {
-    // A change that makes a wrong clock irrelevant has worked.
+    // A wrong clock that has no effect causes a warning too. Leave that warning out, because a
+    // change that makes a wrong clock irrelevant has worked.
     let mut scenario = scenario.clone();
     for clock in scenario.clocks_mut() {
         clock.offset = None;

@@ -1,4 +1,8 @@
 //! The scenario under repair, and helpers for editing its programs.
+//!
+//! A remedy is a function that changes the scenario in an [`Editor`]. It works on one resource at a
+//! time, and [`Target`] picks out the steps that read or write that resource. A write is *blind* if
+//! its value does not depend on an earlier read.
 
 use std::collections::BTreeMap;
 
@@ -36,10 +40,12 @@ pub(super) struct Target {
 }
 
 impl Editor<'_> {
+    /// Returns the resource to protect, or `None` for a Raft group's register.
     pub(super) fn resource(&mut self) -> Option<&mut Resource> {
         self.scenario.resources.get_mut(self.resource)
     }
 
+    /// Returns the filter for the resource's steps, or `None` for a Raft group's register.
     pub(super) fn target(&self) -> Option<Target> {
         Target::new(self.scenario, self.resource)
     }
@@ -60,11 +66,13 @@ impl Editor<'_> {
     /// `stated_setting`. `general` is the lock service's name for it.
     pub(super) fn state_ttl_name(&mut self, general: &str) -> String {
         let service = &self.scenario.service;
+        // A lock that belongs to a connection has an idle timeout in place of a TTL.
         self.stated_setting = service.setting_name("ttl").or(service.setting_name(IDLE_TIMEOUT));
         self.stated_setting.map_or_else(|| format!("the {general}"), |name| format!("`{name}`"))
     }
 
-    /// Returns " to NAME" if the scenario has several resources, and otherwise nothing.
+    /// Returns " to NAME" if the scenario has several resources, and otherwise nothing. The
+    /// resource must not be a Raft group's register, which has no name.
     pub(super) fn destination(&self) -> String {
         match &self.scenario.resources[..] {
             [_] => String::new(),
@@ -78,7 +86,8 @@ impl Editor<'_> {
         exists.then(|| self.original.resource_kind(self.resource))
     }
 
-    /// Returns whether the resource is storage to which the user can add checks.
+    /// Returns whether the resource is storage to which the user can add checks, as opposed to
+    /// a side effect or somebody else's system.
     pub(super) fn can_add_checks(&self) -> bool {
         self.kind().is_some_and(|kind| kind != ResourceKind::Effects)
             && !checks(&self.original.resources[self.resource]).contains(&Check::External)
@@ -88,13 +97,13 @@ impl Editor<'_> {
         self.scenario.resources.get(self.resource).is_some_and(checks_tokens)
     }
 
-    /// Returns whether an access to the resource has this gap.
+    /// Returns whether the guarantee analysis gives `gap` as the reason that a read or write of the
+    /// resource is unsafe.
     pub(super) fn has_gap(&self, gap: Gap) -> bool {
-        self.scenario.guarantee().is_ok_and(|guarantee| {
-            guarantee
-                .gaps()
-                .any(|(access, other)| access.resource.index() == self.resource && other == gap)
-        })
+        // An invalid scenario has no analysis, and so no gaps.
+        let Ok(guarantee) = self.scenario.guarantee() else { return false };
+        let mut accesses = guarantee.accesses.iter();
+        accesses.any(|access| access.resource.index() == self.resource && access.cover == Err(gap))
     }
 
     /// Returns whether one client sends the resource different values under the same key.
@@ -124,6 +133,8 @@ impl Editor<'_> {
 impl Target {
     pub(super) fn new(scenario: &Scenario, index: usize) -> Option<Self> {
         let name = scenario.resources.get(index)?.name.clone();
+        // A step that names no resource goes to the one that a Raft leader forwards writes to, or
+        // else to the scenario's first.
         let is_default = match &scenario.group {
             Some(group) => group.writes_to.as_ref() == Some(&name),
             None => index == 0,
@@ -149,8 +160,8 @@ impl Target {
         steps.filter(|step| self.is_written_by(step)).filter_map(as_write).collect()
     }
 
-    /// Adds a read after each acquire that leads to a write without a read, or at the start of a
-    /// program that has neither an acquire nor a read. Returns whether a read was added.
+    /// Adds a read after each acquire that leads to a write without a read, and at the start of a
+    /// program that would still write before it reads. Returns whether a read was added.
     pub(super) fn insert_reads(&self, steps: &mut Vec<Step>) -> bool {
         let changed = self.insert_reads_after_acquires(steps);
         let still_writes_first = self.writes_first(steps);
@@ -202,6 +213,9 @@ impl Target {
 }
 
 /// Explicitly sets the kind of each resource whose implied kind an edit would otherwise change.
+///
+/// If a scenario omits a resource's kind, the kind is inferred from the writes, which a remedy may
+/// have changed.
 pub(super) fn preserve_kinds(original: &Scenario, changed: &mut Scenario) {
     for index in 0..original.resources.len() {
         let kind = original.resource_kind(index);

@@ -1,4 +1,10 @@
 //! Remedies that add a check to a resource, or supply something that a check relies on.
+//!
+//! Each remedy edits the scenario in an [`Editor`] and returns its title for the user, or returns
+//! `None` if it does not apply. The caller then discards the edit, so a remedy may give up halfway.
+//!
+//! A write is *blind* if its value does not depend on an earlier read. The *vocabulary* holds the
+//! lock service's own terms and settings.
 
 use std::collections::BTreeSet;
 use std::iter;
@@ -35,7 +41,11 @@ pub(super) fn add_check(editor: &mut Editor<'_>, check: Check, title: String) ->
     // A token check that blocks clients would still block them after the new check is added.
     let replaces_token =
         editor.is_blocked && editor.checks_tokens() && check != Check::IdempotencyKey;
-    let resource = editor.resource().filter(|resource| !checks(resource).contains(&check))?;
+    let resource = editor.resource()?;
+    if checks(resource).contains(&check) {
+        return None;
+    }
+
     if replaces_token {
         remove_checks(resource, Check::compares_tokens);
     }
@@ -44,6 +54,7 @@ pub(super) fn add_check(editor: &mut Editor<'_>, check: Check, title: String) ->
     Some(if replaces_token { format!("{title}, instead of checking the token") } else { title })
 }
 
+/// Makes the resource check a fencing token, if the lock service issues one.
 pub(super) fn check_token(editor: &mut Editor<'_>) -> Option<String> {
     let token = editor.vocabulary().token?;
     if !editor.can_add_checks() || !uses_lock(editor.scenario) || editor.checks_tokens() {
@@ -64,12 +75,14 @@ pub(super) fn check_token(editor: &mut Editor<'_>) -> Option<String> {
     Some(title)
 }
 
+/// Switches an existing token check to the lock service's recommended source of tokens.
 pub(super) fn use_best_token(editor: &mut Editor<'_>) -> Option<String> {
     let token = editor.vocabulary().token.filter(|_| editor.checks_tokens())?;
     let name = token.name?;
     editor.scenario.service.configure(token.settings).then(|| format!("Use {name} as the token"))
 }
 
+/// Extends a token check to reads, if any write depends on a read.
 pub(super) fn fence_reads(editor: &mut Editor<'_>) -> Option<String> {
     if !editor.checks_tokens() || editor.writes().iter().all(|write| is_blind(write)) {
         return None;
@@ -78,6 +91,7 @@ pub(super) fn fence_reads(editor: &mut Editor<'_>) -> Option<String> {
     (old != Some(FenceOn::ReadsAndWrites)).then(|| "Check the token on reads too".to_owned())
 }
 
+/// Replaces a check for an equal token, which locks out every later holder.
 pub(super) fn accept_newer_tokens(editor: &mut Editor<'_>) -> Option<String> {
     let resource =
         editor.resource().filter(|resource| checks(resource).contains(&Check::TokenEqual))?;
@@ -86,6 +100,7 @@ pub(super) fn accept_newer_tokens(editor: &mut Editor<'_>) -> Option<String> {
     Some(format!("Have {} accept newer tokens too", resource.name))
 }
 
+/// Adds a version check, if every write already depends on a read.
 pub(super) fn compare_and_set(editor: &mut Editor<'_>) -> Option<String> {
     if !editor.can_add_checks() || editor.writes().iter().any(|write| is_blind(write)) {
         return None;
@@ -117,6 +132,7 @@ pub(super) fn rewrite_for_compare_and_set(editor: &mut Editor<'_>) -> Option<Str
     })
 }
 
+/// Moves the data into the lock service's own store, where a write can check the lock atomically.
 pub(super) fn keep_in_lock_store(editor: &mut Editor<'_>) -> Option<String> {
     let has_store = editor.scenario.service.system.supports_lock_key;
     if !has_store || !editor.can_add_checks() || !uses_lock(editor.scenario) {
@@ -126,9 +142,11 @@ pub(super) fn keep_in_lock_store(editor: &mut Editor<'_>) -> Option<String> {
     let is_reconfigured = editor.scenario.service.configure(vocabulary.own_store_settings);
     let title = vocabulary.own_store_advice.to_owned();
     editor.snippets.extend(vocabulary.own_store_snippet);
+    // If the resource already has the check, stricter settings alone are a remedy too.
     add_check(editor, Check::LockKey, title.clone()).or(is_reconfigured.then_some(title))
 }
 
+/// Makes the resource apply each piece of work once, by checking idempotency keys.
 pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
     let kind = editor.kind()?;
     let checks_keys = checks(editor.resource()?).contains(&Check::IdempotencyKey);
@@ -137,21 +155,34 @@ pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
         return key_additions(editor);
     }
 
-    let name = editor.resource()?.name.clone();
-    let has_coarse_key = editor.has_coarse_key();
-    let mut writes = editor.writes();
-    let usage = KeyUsage::of(&writes);
     let must_happen_once = match kind {
         ResourceKind::Effects => true,
-        ResourceKind::Log => usage.key_count > 0,
+        // A key on a log entry declares that a second copy of the entry is harmful.
+        ResourceKind::Log => editor.writes().iter().any(|write| write.idempotency_key.is_some()),
         ResourceKind::Register => false,
     };
     if !checks_keys && !must_happen_once {
         return None;
     }
 
-    // If the keys are already right, only the check is missing.
+    if !has_usable_keys(editor, kind) {
+        return key_by_value(editor);
+    }
+    // Only the check can be missing.
+    let title =
+        format!("Have {} detect duplicates by their idempotency key", editor.resource()?.name);
+    add_check(editor, Check::IdempotencyKey, title)
+}
+
+/// Returns whether every write has a key that stands for one piece of work, and no value is sent
+/// under two keys.
+fn has_usable_keys(editor: &mut Editor<'_>, kind: ResourceKind) -> bool {
+    let has_coarse_key = editor.has_coarse_key();
+    let writes = editor.writes();
+    let usage = KeyUsage::of(&writes);
+
     let keys_name_work = match kind {
+        // A write without a key, or a key with two values, would make for an extra pair.
         ResourceKind::Register => usage.key_count == usage.pair_count,
         // On effects and logs, clients may send different values for the work that a key names.
         ResourceKind::Effects | ResourceKind::Log => {
@@ -159,19 +190,22 @@ pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
         }
     };
     let has_one_key_per_value = usage.value_count == usage.pair_count;
-    if keys_name_work && has_one_key_per_value {
-        let title = format!("Have {name} detect duplicates by their idempotency key");
-        return add_check(editor, Check::IdempotencyKey, title);
-    }
+    keys_name_work && has_one_key_per_value
+}
 
-    // Otherwise, each value becomes its own key. An addition has no value that could name the work.
+/// Uses the value of each write as its idempotency key, and has the resource check the keys.
+fn key_by_value(editor: &mut Editor<'_>) -> Option<String> {
+    let writes = editor.writes();
+    // An addition has no value that could name the work.
     if writes.iter().any(|write| write.value.is_empty()) {
         return None;
     }
-    for write in &mut writes {
+    for write in writes {
         write.idempotency_key = Some(write.value.clone());
     }
+
     let title = format!("Send an idempotency key that names the work{}", editor.destination());
+    // The new keys are a remedy even if the resource already has the check.
     add_check(editor, Check::IdempotencyKey, title.clone());
     editor.note = Some("Every retry and every successor must send the same key.".to_owned());
     Some(title)
@@ -226,6 +260,7 @@ fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
     Some(format!("Send {} an idempotency key with each addition", resource.name))
 }
 
+/// Removes the limit on how long the resource remembers idempotency keys.
 pub(super) fn keep_keys(editor: &mut Editor<'_>) -> Option<String> {
     let resource =
         editor.resource().filter(|resource| checks(resource).contains(&Check::IdempotencyKey))?;
@@ -233,6 +268,7 @@ pub(super) fn keep_keys(editor: &mut Editor<'_>) -> Option<String> {
     Some(format!("Have {} keep its idempotency keys forever", resource.name))
 }
 
+/// Makes each write carry its client's own token, which is the default.
 pub(super) fn send_own_token(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
     for write in editor.writes() {
@@ -242,6 +278,7 @@ pub(super) fn send_own_token(editor: &mut Editor<'_>) -> Option<String> {
         .then(|| "Send the token that came with the lock".to_owned())
 }
 
+/// Removes explicit owner IDs, so that no two processes share one.
 pub(super) fn use_own_identities(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
     for client in holders(editor.scenario) {
@@ -250,6 +287,7 @@ pub(super) fn use_own_identities(editor: &mut Editor<'_>) -> Option<String> {
     changed.then(|| "Give each process its own identity".to_owned())
 }
 
+/// Connects every holder to the default node, because nodes may count tokens separately.
 pub(super) fn use_one_node(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
     for client in holders(editor.scenario) {
@@ -258,6 +296,7 @@ pub(super) fn use_one_node(editor: &mut Editor<'_>) -> Option<String> {
     changed.then(|| "Take every lock on the same server".to_owned())
 }
 
+/// Makes a client exit when its `try_acquire` fails, which is the default.
 pub(super) fn exit_if_denied(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
     for step in all_steps(editor.scenario) {
@@ -295,6 +334,7 @@ fn hold_lock_for_writes(steps: &mut Vec<Step>, target: &Target) -> bool {
     let is_release = |step: &Step| step.action == Action::Release;
     let Some(release) = steps[..last_write].iter().rposition(is_release) else { return false };
     let after_release = &mut steps[release..=last_write];
+    // A program that acquires the lock again already holds it for its last write.
     if any_step(after_release, &is_acquire) {
         return false;
     }
@@ -303,6 +343,7 @@ fn hold_lock_for_writes(steps: &mut Vec<Step>, target: &Target) -> bool {
     true
 }
 
+/// Makes each holder whose writes depend on a read repeat that read after it acquires the lock.
 pub(super) fn read_under_lock(editor: &mut Editor<'_>) -> Option<String> {
     let target = editor.target()?;
     let mut changed = false;
@@ -314,6 +355,7 @@ pub(super) fn read_under_lock(editor: &mut Editor<'_>) -> Option<String> {
     changed.then(|| "Read after acquiring the lock".to_owned())
 }
 
+/// Sends reads of a local copy to the resource instead.
 pub(super) fn bypass_cache(editor: &mut Editor<'_>) -> Option<String> {
     let target = editor.target()?;
     let mut changed = false;

@@ -1,4 +1,8 @@
 //! Keeps a change within what the user's client library allows, and words it in its terms.
+//!
+//! A *preset* describes a client library: its own settings, and how they map onto the general ones.
+//! A preset can have an *entry* for a remedy, which may rule the remedy out, reword it, or replace
+//! its edit with values for the library's settings.
 
 use crate::analysis::explore::remedy::catalog::Candidate;
 use crate::analysis::explore::remedy::editor::Editor;
@@ -28,7 +32,10 @@ pub(super) fn apply(candidate: &Candidate, editor: &mut Editor<'_>) -> Option<St
         }
     }
 
+    // Express the general edit in the library's own settings, where it has them.
     let changed_settings = editor.scenario.fold_into_preset(&before);
+    // A change that needs the library's support is possible only if the preset has an entry for it,
+    // or if existing settings can express it.
     let is_possible = !candidate.needs_library
         || entry.is_some()
         || changes_only_settings(&before, editor.scenario);
@@ -38,8 +45,9 @@ pub(super) fn apply(candidate: &Candidate, editor: &mut Editor<'_>) -> Option<St
 
     // List the library's settings that changed, except one that the title already states.
     let library = editor.scenario.service.preset.as_ref()?;
-    let unstated = changed_settings.iter().filter(|(name, _)| editor.stated_setting != Some(name));
-    let assignments: Vec<_> = unstated.filter_map(|(name, _)| library.assignment(name)).collect();
+    let names = changed_settings.into_iter().map(|(name, _value)| name);
+    let unstated = names.filter(|name| editor.stated_setting != Some(name));
+    let assignments: Vec<_> = unstated.filter_map(|name| library.assignment(name)).collect();
     if !assignments.is_empty() {
         title = format!("{title} ({})", assignments.join(", "));
     }

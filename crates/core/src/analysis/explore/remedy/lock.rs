@@ -1,4 +1,11 @@
 //! Remedies that change how clients hold the lock.
+//!
+//! Each remedy edits the scenario in an [`Editor`] and returns its title for the user, or returns
+//! `None` if it does not apply. The caller then discards the edit, so a remedy may give up halfway.
+//!
+//! `client.lease` holds only a client's overrides, and `lease_settings` combines them with the
+//! defaults. In an override, `None` means "use the default", so a setting that can itself be off is
+//! an `Option<Option<_>>`.
 
 use crate::analysis::explore::remedy::editor::{Editor, all_steps, any_step, holders, uses_lock};
 use crate::scenario::defaults::lease_settings;
@@ -31,7 +38,9 @@ fn choose_ttl(service: &Service, min: Duration) -> Option<Duration> {
     common.or(Some(min).filter(is_allowed)).or(allowed.last().copied())
 }
 
+/// Gives a TTL to a lock that never expires, so that a crashed holder cannot keep it.
 pub(super) fn add_ttl(editor: &mut Editor<'_>) -> Option<String> {
+    /// The TTL for a lock service that has no default.
     const USUAL_TTL: Duration = Duration::from_seconds(30);
     if editor.ttl.is_some() || !uses_lock(editor.scenario) {
         return None;
@@ -70,16 +79,18 @@ pub(super) fn wait_for_lock(editor: &mut Editor<'_>) -> Option<String> {
 
 /// Lifts the limit on the number of attempts to acquire the lock.
 pub(super) fn keep_trying(editor: &mut Editor<'_>) -> Option<String> {
+    const UNLIMITED: u16 = 0;
     let mut changed = false;
     for client in holders(editor.scenario) {
-        if lease_settings(editor.original, &client.lease).retry.acquire_attempts > 0 {
-            client.lease.acquire_attempts = Some(0);
+        if lease_settings(editor.original, &client.lease).retry.acquire_attempts != UNLIMITED {
+            client.lease.acquire_attempts = Some(UNLIMITED);
             changed = true;
         }
     }
     changed.then(|| "Keep trying until the lock is granted".to_owned())
 }
 
+/// Raises the TTL, so that it takes a longer pause to lose the lease.
 pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     let general_name = editor.vocabulary().ttl?;
     let old = editor.ttl?;
@@ -94,6 +105,7 @@ pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     Some(format!("Raise {name} to {}", short_duration(ttl)))
 }
 
+/// Makes the lease independent of the clients' wall clocks.
 pub(super) fn use_server_clock(editor: &mut Editor<'_>) -> Option<String> {
     // Correct clocks agree with the server's, so the change would have no effect.
     if editor.scenario.clocks_mut().all(|clock| *clock == Clock::default()) {
@@ -119,13 +131,14 @@ pub(super) fn use_server_clock(editor: &mut Editor<'_>) -> Option<String> {
     Some(title.to_owned())
 }
 
+/// Raises a work limit (the time allowed between two polls of the library) that the job exceeds.
 pub(super) fn longer_work_limit(editor: &mut Editor<'_>) -> Option<String> {
-    let longest = editor.scenario.longest_job();
-    let limit = longest.times(2);
+    let longest_job = editor.scenario.longest_job();
+    let limit = longest_job.times(2);
     let mut changed = false;
     for client in holders(editor.scenario) {
         let old = lease_settings(editor.original, &client.lease).renewal.work_limit;
-        if old.is_some_and(|old| old <= longest) {
+        if old.is_some_and(|old| old <= longest_job) {
             client.lease.work_limit = Some(Some(limit));
             changed = true;
         }
@@ -162,6 +175,8 @@ pub(super) fn add_releases(editor: &mut Editor<'_>) -> bool {
     changed
 }
 
+/// Makes every holder renew often enough. A holder that renews must also release, or it would keep
+/// the lock.
 pub(super) fn renew(editor: &mut Editor<'_>) -> Option<String> {
     let every = renewal_interval(editor.ttl?);
     let mut changed = false;
@@ -177,6 +192,7 @@ pub(super) fn renew(editor: &mut Editor<'_>) -> Option<String> {
     changed.then(|| format!("{advice} every {}{title_suffix}", short_duration(every)))
 }
 
+/// Makes holders ask the lock service before each write whether they still hold the lock.
 pub(super) fn check_before_write(editor: &mut Editor<'_>) -> Option<String> {
     let target = editor.target().filter(|_| editor.vocabulary().can_check)?;
     let is_write = |step: &Step| target.is_written_by(step);
@@ -188,6 +204,8 @@ pub(super) fn check_before_write(editor: &mut Editor<'_>) -> Option<String> {
     changed.then(|| "Check the lease right before writing".to_owned())
 }
 
+/// Makes holders stop a fifth of the TTL before their lease expires, and check their own deadline
+/// before each write.
 pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
     let ttl = editor.ttl.filter(|_| editor.scenario.service.features().has_ttl)?;
     let margin = ttl.divided_by(5);
@@ -197,23 +215,14 @@ pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
 
     let mut changed = false;
     for client in holders(editor.scenario) {
-        let old = client.lease;
-        let settings = lease_settings(editor.original, &old);
-        client.lease.safety_margin = old.safety_margin.max(Some(margin));
-        client.lease.counted_from = Some(CountedFrom::Request);
-
-        // Stop at the deadline, without a release or a grace period.
-        cancel_work(&mut client.lease, &settings, LossDetection::Deadline);
-        if settings.ownership.auto_release == AutoRelease::OnStop {
-            client.lease.auto_release = Some(AutoRelease::Off);
-        }
-        if settings.deadline.grace_period != Some(Duration::ZERO) {
-            client.lease.grace_period = Some(Some(Duration::ZERO));
-        }
+        let old_overrides = client.lease;
+        let old_settings = lease_settings(editor.original, &old_overrides);
+        stop_at_deadline(&mut client.lease, &old_settings, margin);
         // Without renewals, the client would stop before its work is done.
-        client.lease.renew_every = Some(settings.renew_every.or(Some(renewal_interval(ttl))));
+        let renew_every = old_settings.renew_every.unwrap_or(renewal_interval(ttl));
+        client.lease.renew_every = Some(Some(renew_every));
 
-        changed |= client.lease != old;
+        changed |= client.lease != old_overrides;
         changed |= insert_before(&mut client.steps, &is_write, &check);
     }
     let title_suffix = if add_releases(editor) { RELEASE_SUFFIX } else { "" };
@@ -221,6 +230,23 @@ pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
         .then(|| format!("Renew{title_suffix}, and stop {} before expiry", short_duration(margin)))
 }
 
+/// Makes a client with the settings `old` stop at least `margin` before its lease expires, without
+/// spending time on a release or a grace period.
+fn stop_at_deadline(lease: &mut LeaseOverrides, old: &LeaseSettings, margin: Duration) {
+    lease.safety_margin = lease.safety_margin.max(Some(margin));
+    // The lease cannot have started before the request was sent.
+    lease.counted_from = Some(CountedFrom::Request);
+
+    cancel_work(lease, old, LossDetection::Deadline);
+    if old.ownership.auto_release == AutoRelease::OnStop {
+        lease.auto_release = Some(AutoRelease::Off);
+    }
+    if old.deadline.grace_period != Some(Duration::ZERO) {
+        lease.grace_period = Some(Some(Duration::ZERO));
+    }
+}
+
+/// Makes holders abandon their work as soon as the lock service tells them of a loss.
 pub(super) fn cancel_on_loss(editor: &mut Editor<'_>) -> Option<String> {
     let has_events = editor.scenario.service.features().has_events;
     let detection = if has_events { LossDetection::Event } else { LossDetection::Reply };
@@ -238,6 +264,7 @@ pub(super) fn cancel_on_loss(editor: &mut Editor<'_>) -> Option<String> {
 
 /// Makes a client with the settings `old` detect a loss and interrupt its work immediately.
 fn cancel_work(lease: &mut LeaseOverrides, old: &LeaseSettings, detection: LossDetection) {
+    // Each level of detection includes the lower ones, so keep a higher level.
     lease.loss_detection = Some(old.loss.loss_detection.max(detection));
     lease.in_flight = Some(InFlight::Cancel);
     lease.stop_delay = None;
@@ -246,6 +273,7 @@ fn cancel_work(lease: &mut LeaseOverrides, old: &LeaseSettings, detection: LossD
     }
 }
 
+/// Keeps the library from releasing the lease by itself, which can hold up stopping the work.
 pub(super) fn stop_without_release(editor: &mut Editor<'_>) -> Option<String> {
     // Without a fault, the release is too quick to be worth skipping.
     if editor.original.faults.is_empty() {
@@ -262,6 +290,7 @@ pub(super) fn stop_without_release(editor: &mut Editor<'_>) -> Option<String> {
     changed.then(|| "Stop at the deadline, without trying to release the lease first".to_owned())
 }
 
+/// Removes an override that lets a client release somebody else's lease.
 pub(super) fn release_only_if_held(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
     for client in holders(editor.scenario) {
@@ -271,6 +300,7 @@ pub(super) fn release_only_if_held(editor: &mut Editor<'_>) -> Option<String> {
     changed.then(|| "Release the lease only if the client still holds it".to_owned())
 }
 
+/// Removes an override that lets a renewal do more than extend the client's current grant.
 pub(super) fn renew_only_if_held(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
     for client in holders(editor.scenario) {
@@ -279,6 +309,7 @@ pub(super) fn renew_only_if_held(editor: &mut Editor<'_>) -> Option<String> {
     changed.then(|| "Renew the lease only if the client still holds it".to_owned())
 }
 
+/// Removes an override that lets a restarted client believe that it still has its lease.
 pub(super) fn forget_on_restart(editor: &mut Editor<'_>) -> Option<String> {
     let mut changed = false;
     for client in holders(editor.scenario) {
@@ -292,7 +323,11 @@ pub(super) fn forget_on_restart(editor: &mut Editor<'_>) -> Option<String> {
 /// second are rounded down to whole seconds.
 fn renewal_interval(ttl: Duration) -> Duration {
     let millis = ttl.divided_by(3).micros() / 1000;
-    Duration::from_millis(if millis > 1000 { millis / 1000 * 1000 } else { millis.max(1) })
+    if millis > 1000 {
+        Duration::from_seconds(millis / 1000)
+    } else {
+        Duration::from_millis(millis.max(1))
+    }
 }
 
 /// Inserts `new` before each matching step, unless it is already there. Returns whether anything
@@ -306,6 +341,7 @@ fn insert_before(steps: &mut Vec<Step>, predicate: &dyn Fn(&Step) -> bool, new: 
             changed |= insert_before(inner, predicate, new);
         } else if predicate(&steps[index]) && !is_already_there {
             steps.insert(index, Step { label: None, action: new.clone() });
+            // Skip the new step.
             index += 1;
             changed = true;
         }

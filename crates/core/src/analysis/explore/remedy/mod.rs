@@ -53,6 +53,7 @@ impl Explorer {
 }
 
 impl Search {
+    /// Returns whether some client makes no progress, although nobody crashes.
     fn is_blocked_without_faults(&self) -> bool {
         // The search does not look for blocked clients if the scenario does harm. Check for them
         // here, because a token check that blocks them would still block them after a remedy.
@@ -138,8 +139,8 @@ impl Trial {
     /// Returns what happens to the writes of the changed design in a run without faults.
     pub(crate) fn writes(&self) -> Writes {
         let run = self.search.baseline_run(Baseline::FaultFree);
-        let is_lock = self.search.original().scenario.group.is_none();
-        if is_lock && self.search.guarantee.has_writes() && !run.has_accepted_write {
+        let has_lock_service = self.search.original().scenario.group.is_none();
+        if has_lock_service && self.search.guarantee.has_writes() && !run.has_accepted_write {
             Writes::AllFail
         } else if run.starved.failed_writers().is_empty() {
             Writes::Succeed

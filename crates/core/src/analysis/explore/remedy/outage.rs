@@ -1,4 +1,11 @@
 //! Remedies for outages: needless step-downs, and locks that nobody can use.
+//!
+//! A holder *steps down* when it gives up or loses its lease. That is needless if the lock service
+//! was reachable before the lease would have expired.
+//!
+//! Each remedy edits the scenario in an [`Editor`] and returns its title for the user, or returns
+//! `None` if it does not apply. The caller then discards the edit, so a remedy may give up halfway.
+//! Most change one lease setting with `set`, and those that have a size find it with `scale`.
 
 use crate::analysis::explore::remedy::editor::{Editor, holders};
 use crate::analysis::explore::remedy::lock::{add_releases, set_ttl};
@@ -43,6 +50,7 @@ impl Outage {
             return None;
         }
 
+        // These findings say for how long nobody could use the lock.
         let waits = monitors.findings().iter().filter(|finding| {
             matches!(finding.id, OrphanedLock | StuckHolder | UnawareHolder | Unavailability)
         });
@@ -71,6 +79,7 @@ impl Outage {
     /// Describes how `changed` improves on this outage, or returns `None` if it does not.
     pub(crate) fn improvement(self, changed: &Scenario) -> Option<String> {
         let new = Self::of(changed)?;
+        // A change that makes anything worse is no improvement.
         let loses_grant = self.has_grant && !new.has_grant;
         if loses_grant || new.loses_holder || new.wait > self.wait {
             return None;
@@ -105,13 +114,17 @@ fn scale(
 ) -> Option<String> {
     let outage = Outage::of(editor.original).filter(|outage| outage.loses_holder)?;
     FACTORS.into_iter().find_map(|factor| {
+        // Undo the attempt with the previous factor.
         editor.scenario.clone_from(editor.original);
-        edit(editor, factor).filter(|_| outage.improvement(editor.scenario).is_some())
+        let title = edit(editor, factor)?;
+        outage.improvement(editor.scenario).is_some().then_some(title)
     })
 }
 
-/// Sets `key` for each holder for which `choose`, given the holder's original settings, returns a
-/// different value. Returns the first such value, or `None` if nothing changed.
+/// Changes the lease setting named `key` for every client that acquires the lock.
+///
+/// `choose` gets a client's current settings and returns the new value, or `None` to skip that
+/// client. Returns the first value that differs from the old one, or `None` if nothing changed.
 fn set<T: SettingType + Copy>(
     editor: &mut Editor<'_>,
     key: &str,
@@ -130,7 +143,8 @@ fn set<T: SettingType + Copy>(
 }
 
 /// Divides a duration, and rounds the result down to a value that a person would configure.
-/// Returns `None` if the result is less than a millisecond.
+/// For example, a third of 10 s is 3 s, and a third of 1 s is 300 ms. Returns `None` if the result
+/// is less than a millisecond.
 fn fraction(whole: Duration, divisor: u64) -> Option<Duration> {
     let millis = whole.micros() / divisor / 1000;
     let unit_millis = [1000, 100, 10, 1].into_iter().find(|unit| millis >= *unit)?;
@@ -145,6 +159,7 @@ pub(super) fn shorter_timeout(editor: &mut Editor<'_>) -> Option<String> {
     })
 }
 
+/// Gives requests that would wait forever a timeout of a fifth of the TTL.
 pub(super) fn add_timeout(editor: &mut Editor<'_>) -> Option<String> {
     let timeout = set(editor, "request_timeout", &|old| {
         if old.retry.request_timeout.is_some() {
@@ -168,7 +183,9 @@ pub(super) fn renew_more_often(editor: &mut Editor<'_>) -> Option<String> {
         // A failed renewal should not wait longer for its retry than a successful one.
         set(editor, "retry_every", &|old| {
             let every = fraction(old.renew_every?, factor)?;
-            old.retry.renewal_timeout.is_none().then_some(every.min(old.retry.retry_every))
+            // With a renewal timeout, that setting decides when a renewal is retried.
+            let uses_retry_interval = old.retry.renewal_timeout.is_none();
+            uses_retry_interval.then_some(every.min(old.retry.retry_every))
         });
         let every = set(editor, "renew_every", &|old| fraction(old.renew_every?, factor))?;
         Some(format!("Renew more often: every {}", duration(every)))
@@ -197,6 +214,7 @@ pub(super) fn longer_deadline(editor: &mut Editor<'_>) -> Option<String> {
         if let Some(deadline) = deadline {
             return Some(format!("Longer renewal deadline: {}", duration(deadline)));
         }
+        // A client without a renewal deadline may stop at a margin before the expiry instead.
         let margin =
             set(editor, "safety_margin", &|old| fraction(old.deadline.safety_margin, factor))?;
         Some(format!("Longer deadline: stop {} before expiry", duration(margin)))
@@ -205,6 +223,8 @@ pub(super) fn longer_deadline(editor: &mut Editor<'_>) -> Option<String> {
 
 /// Returns a renewal deadline whose distance from the expiry is smaller by `factor`. If the lease
 /// never expires, the deadline itself is multiplied instead.
+///
+/// With a TTL of 15 s, a deadline of 9 s and a factor of 2, the new deadline is 12 s.
 fn extended_deadline(old: &LeaseSettings, factor: u64) -> Option<Duration> {
     let deadline = old.deadline.renew_deadline?;
     let Some(ttl) = old.ttl.duration() else { return Some(deadline.times(factor)) };
@@ -220,6 +240,7 @@ fn extended_deadline(old: &LeaseSettings, factor: u64) -> Option<Duration> {
     Some(longest.saturating_sub(new_distance))
 }
 
+/// Multiplies the TTL and any renewal deadline, unless the lock service would shorten that TTL.
 pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     scale(editor, |editor, factor| {
         let name = editor.vocabulary().ttl?;
@@ -258,12 +279,14 @@ pub(super) fn renew_in_background(editor: &mut Editor<'_>) -> Option<String> {
     Some("Renew on a background thread".to_owned())
 }
 
+/// Lifts the limit on how long the client retries a failed renewal.
 pub(super) fn keep_renewing(editor: &mut Editor<'_>) -> Option<String> {
     set(editor, "renewal_window", &|_| Some(None::<Duration>))?;
     Some("Keep renewing after a failed renewal".to_owned())
 }
 
 pub(super) fn stop_renewing(editor: &mut Editor<'_>) -> Option<String> {
+    // `min` keeps a setting that already stops earlier.
     set(editor, "renews_until", &|old| Some(old.renewal.renews_until.min(RenewsUntil::Exit)))?;
     Some("Stop renewing when the program ends".to_owned())
 }
@@ -278,6 +301,7 @@ pub(super) fn release_unknown(editor: &mut Editor<'_>) -> Option<String> {
     Some("After an acquire times out, release the lock".to_owned())
 }
 
+/// Adds a release to holders that have none, unless the outage is about losing the holder.
 pub(super) fn release_when_done(editor: &mut Editor<'_>) -> Option<String> {
     if Outage::of(editor.original)?.loses_holder {
         return None;

@@ -20,6 +20,8 @@ impl Scenario {
     }
 }
 
+/// Appends the operations that turn `from` into `to`, which are both at the JSON Pointer `path`.
+/// Looks at most `depth` levels into them.
 fn compare(from: &Value, to: &Value, path: &str, depth: u8, operations: &mut Vec<Value>) {
     match (from, to) {
         _ if from == to => {}
@@ -36,6 +38,7 @@ fn compare(from: &Value, to: &Value, path: &str, depth: u8, operations: &mut Vec
     }
 }
 
+/// Like [`compare`], member by member. `depth` must be positive.
 fn compare_objects(
     from: &Map<String, Value>,
     to: &Map<String, Value>,

@@ -1,4 +1,9 @@
 //! Remedies and safeguards for Raft groups.
+//!
+//! Each remedy edits the scenario in an [`Editor`] and returns its title for the user, or returns
+//! `None` if it does not apply. The caller then discards the edit, so a remedy may give up halfway.
+//! A *safeguard* is the opposite: something that the design already has, which [`removals`] takes
+//! away to show why it is needed.
 
 use crate::analysis::explore::remedy::combine::Proposal;
 use crate::analysis::explore::remedy::editor::Editor;
@@ -15,13 +20,15 @@ fn register_group<'a>(editor: &'a mut Editor<'_>) -> Option<&'a mut Group> {
     editor.scenario.group.as_mut().filter(|group| group.writes_to.is_none())
 }
 
+/// Makes the leader confirm each read with a majority, which needs no clock.
 pub(super) fn use_read_index(editor: &mut Editor<'_>) -> Option<String> {
     let group = register_group(editor)?;
     if matches!(group.reads.unwrap_or_default(), ReadMode::ReadIndex | ReadMode::Log) {
         return None;
     }
     group.reads = Some(ReadMode::ReadIndex);
-    // Remove the lease settings, which no longer have any effect.
+    // Remove the lease settings, which no longer have any effect. The two rules about voting still
+    // affect elections, so they stay as they are.
     group.drift_allowance_ppm = None;
     group
         .disabled_rules
@@ -29,6 +36,7 @@ pub(super) fn use_read_index(editor: &mut Editor<'_>) -> Option<String> {
     Some(READ_INDEX_TITLE.to_owned())
 }
 
+/// Replaces reads that never check the time with reads under a leader lease.
 pub(super) fn use_lease(editor: &mut Editor<'_>) -> Option<String> {
     let group = register_group(editor)?;
     if !matches!(group.reads, Some(ReadMode::LeaseWithoutClock | ReadMode::Local)) {
@@ -72,6 +80,7 @@ const fn rule_title(rule: SafetyRule) -> &'static str {
     }
 }
 
+/// Raises a leader lease's drift allowance to the most that a scenario can have, which is 50%.
 pub(super) fn allow_more_drift(editor: &mut Editor<'_>) -> Option<String> {
     let max = MAX_RATE_PPM.unsigned_abs();
     let group =
@@ -83,6 +92,7 @@ pub(super) fn allow_more_drift(editor: &mut Editor<'_>) -> Option<String> {
     Some("The lease allows for 50% drift, and is shorter".to_owned())
 }
 
+/// Makes the resource that a leader forwards writes to use the leader's term as a fencing token.
 pub(super) fn check_term(editor: &mut Editor<'_>) -> Option<String> {
     let forwards_writes = editor.scenario.group.as_ref()?.writes_to.is_some();
     if !forwards_writes || !editor.can_add_checks() || editor.checks_tokens() {

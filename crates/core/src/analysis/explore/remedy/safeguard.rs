@@ -1,4 +1,8 @@
 //! Weakens a design, to find out which safeguards it depends on.
+//!
+//! A *safeguard* is a check or rule without which the guarantee analysis no longer covers the
+//! design. Each weakened design is returned as a [`Proposal`], so that it can be tested in the same
+//! way as a remedy.
 
 use crate::analysis::explore::remedy::combine::{Proposal, is_covered};
 use crate::analysis::explore::remedy::editor::{
@@ -51,6 +55,7 @@ fn without_check(original: &Scenario, check: Check) -> Option<Proposal> {
         titles.push(check_title(resource, check, original.service.system.vocabulary)?);
         remove_checks(resource, |other| other == check);
 
+        // A target of side effects that has no check left counts as an external system.
         let is_unchecked = checks(resource) == [Check::None];
         if is_unchecked && original.resource_kind(index) == ResourceKind::Effects {
             resource.check = Some(Check::External.into());
@@ -60,6 +65,7 @@ fn without_check(original: &Scenario, check: Check) -> Option<Proposal> {
     (!titles.is_empty()).then(|| Proposal::new(check.keyword(), titles.join(". "), scenario))
 }
 
+/// Checks tokens only on writes. Returns `None` if no resource checks them on reads.
 fn without_read_fences(original: &Scenario) -> Option<Proposal> {
     let mut scenario = original.clone();
     for resource in &mut scenario.resources {
