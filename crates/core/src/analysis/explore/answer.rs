@@ -1,4 +1,8 @@
 //! Turns the results of a search into an answer.
+//!
+//! An answer combines two sources. The guarantee analysis reports either a proof or a *gap*, which
+//! is the reason that some read or write is unguarded. The search reports harmful schedules. It
+//! starts from two *baselines*: the scenario as written, and the scenario without its own faults.
 
 use crate::analysis::explore::counterexample::Counterexample;
 use crate::analysis::explore::describe::Describer;
@@ -65,11 +69,13 @@ impl Search {
 
     /// Returns the answer so far.
     pub(super) fn answer(&self) -> Answer {
+        // Harm outranks a blocked client, so Blocked must wait until no more harm can turn up.
+        let is_harm_settled = || self.is_proven() || self.is_done();
         if self.original_harm().is_some() {
             Answer::Unsafe
         } else if self.stats.nearest.is_some() {
             Answer::Lucky
-        } else if self.blocked.is_some() && (self.is_proven() || self.is_done()) {
+        } else if self.blocked.is_some() && is_harm_settled() {
             Answer::Blocked
         } else if self.is_proven() {
             Answer::Protected
@@ -116,7 +122,8 @@ impl Search {
 
     fn explain_lucky(&self, example: &Counterexample) -> String {
         let schedule = self.describer_for(example).counterexample(example);
-        // A schedule alone does not say why a guard that is present fails.
+        // A schedule alone does not say why a guard that is present fails. The gaps listed here
+        // mean that there is no guard, which needs no explanation.
         match self.first_gap() {
             None | Some(Gap::Unchecked | Gap::UnconfirmedRead) => schedule,
             Some(_) => format!("{schedule} {}", self.guarantee.reason),
@@ -125,7 +132,8 @@ impl Search {
 
     fn explain_blocked(&self, blocked: &Blocked) -> String {
         let sentence = format!("No harm found, but {}.", self.describer().blockage(blocked));
-        if blocked.starved.lock.is_empty() && self.gap_explains_dropped_writes() {
+        let only_writes_fail = blocked.starved.lock.is_empty();
+        if only_writes_fail && self.gap_explains_dropped_writes() {
             format!("{sentence} {}", self.guarantee.reason)
         } else {
             sentence
@@ -140,6 +148,8 @@ impl Search {
             );
         }
 
+        // Mention a client whose writes are all rejected, which is safe but hardly intended. A run
+        // that was cut short does not show it.
         let run = self.baseline_run(Baseline::FaultFree);
         match run.starved.failed_writers().iter().next() {
             Some(client) if !run.is_truncated => format!(
@@ -197,7 +207,8 @@ impl Search {
         })
     }
 
-    /// Returns the harm that the unmodified scenario does before it ends.
+    /// Returns the harm that the unmodified scenario does before it ends. The search runs past
+    /// that end, and harm after it only makes the scenario lucky.
     fn original_harm(&self) -> Option<RawFinding> {
         self.baseline_run(Baseline::Original).harm.filter(|harm| harm.at <= self.original().end)
     }
@@ -227,6 +238,7 @@ impl Search {
         HarmSource::Faults(run.and_then(|run| run.report.cause_clause))
     }
 
+    /// Returns the one-sentence summary of the run without the scenario's own faults.
     pub(super) fn fault_free_headline(&self) -> String {
         let report = self.harness(Baseline::FaultFree).report();
         report.map(|report| report.headline.to_string()).unwrap_or_default()

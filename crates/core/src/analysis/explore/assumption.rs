@@ -1,4 +1,8 @@
 //! Shows why a protected design needs each of its assumptions.
+//!
+//! A *breach* is the event that an assumption rules out. For each assumption, the search allows
+//! that one breach and reruns its *races*, the schedules that hold a request back while a rival
+//! client takes over.
 
 use serde::{Deserialize, Serialize};
 
@@ -40,6 +44,8 @@ impl FaultBounds {
 impl Search {
     /// Returns the races that look for harm when only `assumption` is broken.
     pub(super) fn races_breaking(&self, assumption: &Assumption, budget: Budget) -> Races {
+        // The user's limit on durations does not apply here, and the clocks may go beyond the
+        // assumption.
         let mut bounds = FaultBounds { max_race_duration: HORIZON, ..self.bounds };
         match assumption.breach {
             Breach::ClockDrift { allowance_ppm } => {
@@ -49,6 +55,7 @@ impl Search {
             _ => {}
         }
 
+        // Without a budget, the races end immediately.
         let records = if assumption.breach.is_simulated() { budget.race_records() } else { 0 };
         Races::new(self.original(), &self.guarantee, bounds, vec![assumption.breach], records)
     }

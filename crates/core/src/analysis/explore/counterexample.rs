@@ -1,4 +1,7 @@
 //! Ranks and shrinks harmful schedules.
+//!
+//! A schedule is a list of injected faults, called *moves*. The search usually finds many harmful
+//! schedules, and shows the user the one that differs least from their own scenario.
 
 use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::moves::Move;
@@ -14,10 +17,13 @@ const SECOND_MICROS: u64 = 1_000_000;
 /// A schedule that does harm.
 #[derive(Clone, Debug)]
 pub(super) struct Counterexample {
+    /// The version of the scenario that the moves are added to.
     pub(super) baseline: Baseline,
-    /// The scenario that replaces the baseline, if a race changed the clients or their start times.
+    /// The scenario that replaces the baseline, if the search changed the clients or their start
+    /// times.
     pub(super) staged: Option<Box<Harness>>,
     pub(super) moves: Vec<Move>,
+    /// The first harm that the schedule does.
     pub(super) harm: RawFinding,
 }
 
@@ -30,6 +36,7 @@ pub(super) struct Distance<'a> {
     /// The number of moves. Removing the scenario's own faults counts as one more change, and so
     /// does staging a race.
     change_count: usize,
+    /// The sum of [`Move::rarity`].
     rarity: u8,
     /// The number of moves that add a fault, rather than resize one of the scenario's pauses.
     ///
@@ -37,6 +44,7 @@ pub(super) struct Distance<'a> {
     /// That is deliberate: a one-microsecond pause can reorder two simultaneous events, but such a
     /// counterexample teaches the user nothing.
     new_fault_count: usize,
+    /// The sum of [`Move::magnitude`].
     magnitude: Duration,
     /// Breaks ties.
     moves: &'a [Move],
@@ -74,9 +82,9 @@ impl Counterexample {
         }
     }
 
-    /// Returns whether a move shortens one of the scenario's pauses. Sweeps find the shortest
-    /// duration first, which is the largest change, so such a schedule must be shrunk before it is
-    /// ranked.
+    /// Returns whether a move shortens one of the scenario's pauses. The search tries the
+    /// shortest duration first, which is the largest change, so such a schedule must be shrunk
+    /// before it is ranked.
     pub(super) fn shortens_pause(&self) -> bool {
         self.moves
             .iter()
@@ -134,9 +142,11 @@ impl Counterexample {
         let mut moves = self.moves.clone();
         moves[index] = moves[index].with_duration(micros);
         let harm = runner.run(harness, &moves).harm;
-        let Some(harm) = harm.filter(|harm| harm.id == self.harm.id && micros > 0) else {
+        let Some(harm) = harm else { return false };
+        // Rounding down can give a duration of zero, which would be no fault at all.
+        if harm.id != self.harm.id || micros == 0 {
             return false;
-        };
+        }
         self.moves = moves;
         self.harm = harm;
         true
@@ -144,12 +154,14 @@ impl Counterexample {
 
     /// Converts the schedule to a scenario that ends shortly after the harm.
     pub(super) fn scenario(&self, harness: &Harness) -> Scenario {
+        // The scenario already shows the harm as it is.
         if self.moves.is_empty() && self.harm.at <= harness.end {
             return harness.scenario.clone();
         }
         let mut scenario = harness.to_scenario(&self.moves);
 
-        // Show a tenth more than the time of the harm, and at least the original run.
+        // Show a tenth more than the time of the harm, and at least the original run, but no more
+        // than the search simulated.
         let padded_micros = self.harm.at.micros() + self.harm.at.micros() / 10;
         let after_harm = Instant::from_micros(padded_micros.next_multiple_of(SECOND_MICROS));
         let wanted_end = harness.scenario.until.map_or(after_harm, |end| end.max(after_harm));

@@ -18,7 +18,7 @@ pub struct Coverage {
     pub truncated: u64,
     /// The limits on the injected faults.
     pub bounds: FaultBounds,
-    /// The number of schedules that were races.
+    /// The number of schedules that were races, which hold a request back while a rival runs.
     pub(super) races: u64,
     /// Whether the budget ran out before every race was tried.
     pub(super) races_cut_short: bool,
@@ -82,6 +82,7 @@ impl Coverage {
         lines
     }
 
+    /// Lists the kinds of fault that the search injects into a design with a Raft group.
     fn raft_lines(&self, max_duration: &str) -> Vec<String> {
         let Clocks { drift_ppm, may_stop } = self.bounds.clocks;
         let mut lines = vec![
@@ -99,6 +100,7 @@ impl Coverage {
     }
 }
 
+/// Lists the kinds of fault that the search injects into a design with a lock service.
 fn lock_lines(max_duration: &str) -> Vec<String> {
     vec![
         format!("Client pauses at any event or between steps, for up to {max_duration}"),

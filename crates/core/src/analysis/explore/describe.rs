@@ -1,4 +1,9 @@
 //! Formats the results of a search as English sentences.
+//!
+//! A counterexample consists of injected faults (*moves*) and sometimes a *staged* scenario, in
+//! which the search has changed the clients, their start times or a setting. Both become clauses of
+//! one sentence: "If B starts at 3 s and A's write is delayed by 12 s, A's stale write is
+//! accepted."
 
 use crate::analysis::explore::answer::HarmSource;
 use crate::analysis::explore::counterexample::Counterexample;
@@ -26,7 +31,7 @@ pub(super) struct Describer<'a> {
 }
 
 /// The words that refer to a scenario's own pauses and faults.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Default)]
 struct FaultPhrase {
     noun: &'static str,
     verb: &'static str,
@@ -34,8 +39,6 @@ struct FaultPhrase {
 }
 
 impl FaultPhrase {
-    const NONE: Self = Self { noun: "", verb: "", pronoun: "" };
-
     const fn singular(noun: &'static str) -> Self {
         Self { noun, verb: "is", pronoun: "it" }
     }
@@ -56,25 +59,30 @@ impl<'a> Describer<'a> {
 
     /// Says whether the scenario's own pauses and faults cause its harm.
     pub(super) fn harm_source(&self, source: &HarmSource) -> String {
-        let FaultPhrase { noun, verb, pronoun } = self.fault_phrase().unwrap_or(FaultPhrase::NONE);
-        let faults = describe::capitalized(noun);
-        match source {
-            HarmSource::Design(headline) if faults.is_empty() && self.has_wrong_clock() => {
+        match (source, self.fault_phrase()) {
+            // A wrong clock is a fault too, although the scenario does not list it as one.
+            (HarmSource::Design(headline), None) if self.has_wrong_clock() => {
                 format!("This happens without any pause or lost message. {headline}")
             }
-            HarmSource::Design(headline) if faults.is_empty() => {
+            (HarmSource::Design(headline), None) => {
                 format!("This happens without any pause or fault. {headline}")
             }
-            HarmSource::Design(headline) => {
+            (HarmSource::Design(headline), Some(FaultPhrase { noun, verb, pronoun })) => {
+                let faults = describe::capitalized(noun);
                 format!(
                     "{faults} {verb} not the cause. It happens without {pronoun}, too. {headline}"
                 )
             }
-            HarmSource::OtherHarm(headline) => {
+            (HarmSource::OtherHarm(headline), _) => {
                 format!("Even a fault-free run does harm. {headline}")
             }
-            HarmSource::Faults(Some(clause)) => format!("This run does harm because {clause}."),
-            HarmSource::Faults(None) => {
+            (HarmSource::Faults(Some(clause)), _) => {
+                format!("This run does harm because {clause}.")
+            }
+            (HarmSource::Faults(None), phrase) => {
+                // Only a scenario that has pauses or faults can have this source.
+                let FaultPhrase { noun, verb, pronoun } = phrase.unwrap_or_default();
+                let faults = describe::capitalized(noun);
                 format!("{faults} {verb} the cause: without {pronoun}, this run does no harm.")
             }
         }
@@ -111,6 +119,7 @@ impl<'a> Describer<'a> {
         changes.extend(example.moves.iter().map(|mv| self.move_clause(mv)));
         let harm = self.harm(&example.harm, example.moves.last());
         match changes.as_slice() {
+            // Nothing differs, so the harm comes after the scenario's own end.
             [] => format!(
                 "If the run continues until {}, {harm}.",
                 self.plan.run_info.time.instant(example.harm.at)
@@ -124,8 +133,9 @@ impl<'a> Describer<'a> {
     fn staging_changes(&self) -> Vec<String> {
         let Self { scenario, staged, .. } = *self;
         let mut changes = Vec::new();
+        let is_fault_free = || *staged == without_faults(staged);
         if let Some(FaultPhrase { noun, verb, .. }) = self.fault_phrase()
-            && *staged == without_faults(staged)
+            && is_fault_free()
         {
             changes.push(format!("{noun} in this run {verb} removed"));
         }
@@ -156,8 +166,8 @@ impl<'a> Describer<'a> {
             changes.push("clients reuse their owner IDs".to_owned());
         }
 
-        for violation in Precondition::ALL.iter().filter_map(|precondition| precondition.violation)
-        {
+        let violations = Precondition::ALL.iter().filter_map(|precondition| precondition.violation);
+        for violation in violations {
             if has_change(staged, scenario, violation.change) {
                 changes.push(violation.clause.to_owned());
             }
@@ -170,6 +180,7 @@ impl<'a> Describer<'a> {
             }
         }
 
+        // The only clock step that staging adds sets a Raft leader's clock back.
         for (node, original) in staged.nodes().iter().zip(scenario.nodes()) {
             if node.clock.steps != original.clock.steps {
                 changes.push(format!("{}'s clock is set back", node.name));
@@ -298,8 +309,9 @@ impl<'a> Describer<'a> {
 
     /// Describes the harm, using a pronoun if the `last` move already named the client.
     fn harm(&self, harm: &RawFinding, last: Option<&Move>) -> String {
+        // The sentence blames the first of the clients involved.
         let client = harm.clients.iter().next().unwrap_or_default();
-        let is_named = match last {
+        let was_just_named = match last {
             Some(
                 Move::Pause { process, .. }
                 | Move::Resize { process, .. }
@@ -307,7 +319,8 @@ impl<'a> Describer<'a> {
             ) => *process == client,
             _ => false,
         };
-        let owner = if is_named { "its".to_owned() } else { format!("{}'s", self.name(client)) };
+        let owner =
+            if was_just_named { "its".to_owned() } else { format!("{}'s", self.name(client)) };
         match harm.id {
             FindingId::StaleWriteAccepted => format!("{owner} stale write is accepted"),
             FindingId::LostUpdate => format!("{owner} write causes a lost update"),
@@ -324,7 +337,8 @@ impl<'a> Describer<'a> {
         }
     }
 
-    /// Describes the kind and size of the faults that lead to harm, without their timing.
+    /// Describes the kind and size of the faults that lead to harm, without their timing. Falls
+    /// back on the full description unless one or two short noun phrases say everything.
     pub(super) fn weakness(&self, example: &Counterexample) -> String {
         let faults: Option<Vec<_>> = example.moves.iter().map(|mv| self.fault_noun(mv)).collect();
         let changes_design = !self.design_changes().is_empty();
@@ -363,6 +377,7 @@ impl<'a> Describer<'a> {
     /// Describes the harm as a verb phrase that can follow "can".
     fn harm_verb(&self, example: &Counterexample) -> &'static str {
         let harm = &example.harm;
+        // If the only fault is a late or repeated write, that write is the sentence's subject.
         let is_about_write = matches!(
             example.moves[..],
             [Move::Delay { message, .. } | Move::Duplicate { message, .. }]
@@ -404,12 +419,18 @@ impl<'a> Describer<'a> {
         } else {
             (blocked.starved.lock, "the lock")
         };
-        if let Some(holder) = blocked.after_crash_of.filter(|holder| clients.contains(*holder)) {
+
+        // The crashed holder is among the blocked clients if its successor is a second instance.
+        if let Some(holder) = blocked.after_crash_of
+            && clients.contains(holder)
+        {
             return format!("nobody ever gets the lock after {} crashes", self.name(holder));
         }
 
         let names: Vec<_> = clients.iter().map(|client| self.name(client)).collect();
-        if let Some(name) = names.first().filter(|_| blocked.is_second_instance) {
+        if blocked.is_second_instance
+            && let Some(name) = names.first()
+        {
             return format!("a second instance of {name} never gets {goal}");
         }
         let verb = if names.len() == 1 { "gets" } else { "get" };
@@ -433,6 +454,7 @@ fn message_noun(name: MessageName) -> String {
     if name.reply { format!("response to a {request}") } else { request.to_owned() }
 }
 
+/// Formats a position: "2nd", "11th", "21st".
 fn ordinal(n: usize) -> String {
     let suffix = match (n % 10, n % 100) {
         (_, 11..=13) => "th",

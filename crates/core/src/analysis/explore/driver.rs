@@ -1,4 +1,8 @@
 //! Drives an exploration through its phases.
+//!
+//! The work is divided into [`SearchTask`]s that can stop and resume, so the page can run them in
+//! short slices and the command line can run them on several threads. Work is measured in simulated
+//! trace *records*. The [parent module](super) describes the searches themselves.
 
 use crate::analysis::explore::race::Races;
 use crate::analysis::explore::remedy::design_of;
@@ -51,7 +55,7 @@ pub struct Explorer {
     phase: Phase,
     /// The races and the single moves. The results of the other searches are merged into it.
     pub(super) search: Search,
-    /// The searches for pairs of moves, while they run.
+    /// The searches for pairs of moves, while they run. Each takes a share of the pairs.
     shards: Vec<Search>,
     /// The random search, which runs if the other searches leave the answer open.
     sampler: Option<Sampler>,
@@ -110,6 +114,7 @@ impl Explorer {
 
     /// Simulates about `records` more records on this thread. Returns whether work remains.
     pub fn step(&mut self, records: u64) -> bool {
+        // `step_with` never passes an empty list.
         self.step_with(|tasks| tasks[0].step(records))
     }
 
@@ -179,9 +184,10 @@ impl Explorer {
 
     /// Adds the counterexamples found so far to the descriptions of the design's assumptions.
     fn add_counterexamples(&self, assumes: &mut [TestedAssumption]) {
-        let assumptions = &self.search.guarantee.assumptions;
-        for (index, (tested, races)) in assumes.iter_mut().zip(&self.assumption_races).enumerate() {
-            *tested = self.search.describe_assumption(&assumptions[index], Some(races));
+        // The three lists are in the same order, but the races may not have started yet.
+        let searched = self.search.guarantee.assumptions.iter().zip(&self.assumption_races);
+        for (tested, (assumption, races)) in assumes.iter_mut().zip(searched) {
+            *tested = self.search.describe_assumption(assumption, Some(races));
         }
     }
 
@@ -210,16 +216,22 @@ impl Explorer {
     fn continue_search(&mut self) -> bool {
         let Options { moves, budget, .. } = self.options;
         if let Some(sampler) = self.sampler.take() {
+            // The random schedules have ended.
             self.search.merge_samples(sampler);
             return false;
         }
 
-        let singles_were_harmless = self.search.stats.depth == 1 && self.search.stats.harmful == 0;
-        if !self.shards.is_empty() {
+        if self.shards.is_empty() {
+            // The single moves have ended. Their depth is 1 unless the budget ran out.
+            let stats = &self.search.stats;
+            let singles_were_harmless = stats.depth == 1 && stats.harmful == 0;
+            if moves > 1 && singles_were_harmless {
+                self.shards = self.search.shards(budget);
+                return true;
+            }
+        } else {
+            // The pairs have ended.
             self.search.merge(std::mem::take(&mut self.shards));
-        } else if moves > 1 && singles_were_harmless {
-            self.shards = self.search.shards(budget);
-            return true;
         }
 
         self.sampler = self.search.sampler(budget);

@@ -1,4 +1,8 @@
 //! Enumerates the moves that apply to a run.
+//!
+//! A *move* is one injected fault. Most moves can last any time, so they are listed as *families*:
+//! one entry for "pause A here" stands for every duration of that pause. The search later *sweeps*
+//! through those durations.
 
 use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::moves::{Move, Start, TimedMove};
@@ -62,7 +66,7 @@ pub(super) fn families(
     }
 
     collector.families.retain(|family| family.last_event_at >= from);
-    // The search pops families off the end.
+    // The search pops families off the end of the list.
     collector.families.reverse();
     collector.families
 }
@@ -92,12 +96,15 @@ impl Collector {
         let PauseSetup { process, duration, .. } = harness.plan.kernel.pauses[pause.index];
         let index_in_process = harness.plan.run_info.pauses[pause.index].index;
         let declared = harness.scenario.pauses(process.index()).get(index_in_process);
+        // A pause that a move added is not declared, and one that a move resized has changed.
         if declared.is_some_and(|declared| declared.duration == duration) {
             let index = index_in_process as u16;
             self.add_sweep(pause.at, Move::Resize { process, index, original: duration, duration });
         }
     }
 
+    /// Adds a pause after each step, and a pause at each event. With a lock service, clients can
+    /// also crash at each event.
     fn add_client_moves(&mut self, harness: &Harness, points: &InjectionPoints) {
         // A pause can only follow a step that has a name.
         let names: Vec<_> = harness.scenario.clients.iter().map(step_names).collect();
@@ -119,6 +126,7 @@ impl Collector {
         self.add_sweep(at, Move::Pause { process, start, duration: Duration::ZERO });
     }
 
+    /// Adds pauses, crashes and the Raft-specific moves at each event of a replica.
     fn add_replica_moves(&mut self, plan: &Plan, points: &InjectionPoints, clocks: Clocks) {
         let mut events = points.node_events.clone();
         events.sort_by_key(|event| (event.at, event.process));
@@ -140,6 +148,7 @@ impl Collector {
     fn add_crashes(&mut self, process: ProcessId, at: Instant) {
         let crash = Move::Crash { process, at, restart_after: None };
         self.add_single(at, crash);
+        // The duration of a crash is the time until the restart.
         self.add_sweep(at, crash);
     }
 
@@ -153,24 +162,28 @@ impl Collector {
             self.add_sweep(first_sent_at, Move::Duplicate { message, after: Duration::ZERO });
         }
 
+        // These faults affect every message with the name, up to the last.
         for family in &mut self.families[first_new..] {
             family.last_event_at = last_sent_at;
         }
     }
 
     fn add_service_fault(&mut self, fault: &ServiceFault, node: ProcessId, at: Instant) {
-        let fault_move = |by| Move::Service { fault: fault.keyword, node, at, duration: None, by };
+        let with_jump = |by| Move::Service { fault: fault.keyword, node, at, duration: None, by };
+        let plain = with_jump(None);
         match fault.effect {
-            FaultEffect::Stall => self.add_sweep(at, fault_move(None)),
-            FaultEffect::Notify => self.add_single(at, fault_move(None)),
+            FaultEffect::Stall => self.add_sweep(at, plain),
+            FaultEffect::Notify => self.add_single(at, plain),
+            // Restart without downtime, and with every length of downtime.
             FaultEffect::Restart => {
-                self.add_single(at, fault_move(None));
-                self.add_sweep(at, fault_move(None));
+                self.add_single(at, plain);
+                self.add_sweep(at, plain);
             }
+            // Try only the largest jump in each direction.
             FaultEffect::StepClock => {
-                let by = self.max_duration as i64;
-                self.add_single(at, fault_move(Some(Offset::from_micros(by))));
-                self.add_single(at, fault_move(Some(Offset::from_micros(-by))));
+                let jump = self.max_duration as i64;
+                self.add_single(at, with_jump(Some(Offset::from_micros(jump))));
+                self.add_single(at, with_jump(Some(Offset::from_micros(-jump))));
             }
         }
     }
@@ -212,6 +225,7 @@ mod tests {
         let between_responses = Instant::ZERO + Duration::from_seconds(10);
         let all = drop_times(Instant::ZERO);
         let later = drop_times(between_responses);
+        // The family still applies after the first response, and still starts at that response.
         assert!(!later.is_empty());
         assert!(later.iter().all(|at| all.contains(at)), "{all:?} {later:?}");
         assert!(later[0] < between_responses, "{later:?}");

@@ -1,4 +1,7 @@
 //! The safety map: a grid of outcomes over the duration of a pause or the delay of a write.
+//!
+//! Each cell is one run. The rows vary the duration. The columns vary the start of the pause, the
+//! TTL, or which write is delayed.
 
 use serde::{Deserialize, Serialize};
 
@@ -75,6 +78,7 @@ pub fn safety_map(scenario: &Scenario, target: &MapTarget, grid: MapGrid) -> Opt
     let mut runner = Runner::default();
     let mut monitors = Monitors::default();
     let mut cells = vec![Cell::Invalid; columns * rows];
+    // Runs the fault `mv` once per row, with that row's duration in place of its own.
     let mut fill_column = |harness: &mut Harness, column: usize, mv: Move| {
         for row in 0..rows {
             let mv = mv.with_duration(cell_center(max_y, rows, row).micros());
@@ -100,6 +104,7 @@ pub fn safety_map(scenario: &Scenario, target: &MapTarget, grid: MapGrid) -> Opt
                     scenario.clients[client].pauses[index].start =
                         PauseStart::At(Instant::ZERO + x);
                 }
+                // The column of an invalid scenario keeps its initial `Cell::Invalid`.
                 if let Ok(mut harness) = Harness::new(scenario) {
                     fill_column(&mut harness, column, resize);
                 }
@@ -131,6 +136,7 @@ mod tests {
     const ROWS: usize = 8;
     const MAX_X: Duration = Duration::from_seconds(12);
     const MAX_Y: Duration = Duration::from_seconds(16);
+    const SECONDS_PER_ROW: usize = 2;
 
     const PAUSE_OVER_START: MapTarget = MapTarget::Pause { client: 0, index: 0, over_ttl: false };
     const PAUSE_OVER_TTL: MapTarget = MapTarget::Pause { client: 0, index: 0, over_ttl: true };
@@ -159,8 +165,12 @@ mod tests {
     #[test]
     fn only_long_pauses_do_harm_without_fencing() {
         let map = pause_map(&unfenced(), &PAUSE_OVER_START);
-        let start_seconds = 5;
-        let pause_of = |seconds: usize| map[seconds / 2 * COLUMNS + start_seconds];
+        // The pauses in this column start between 5 s and 6 s.
+        let column = 5;
+        let pause_of = |seconds: usize| {
+            let row = seconds / SECONDS_PER_ROW;
+            map[row * COLUMNS + column]
+        };
         assert_eq!(pause_of(14), Cell::Harmful);
         assert_eq!(pause_of(2), Cell::Harmless);
     }
@@ -190,6 +200,7 @@ mod tests {
             |column: usize| map.chunks(WRITES).filter(|row| row[column] == Cell::Harmless).count();
         let harmless: Vec<_> = (0..WRITES).map(count_harmless).collect();
         assert!(harmless.is_sorted_by(|earlier, later| earlier >= later), "{harmless:?}");
+        // Even the last write tolerates some delay, and even the first does not tolerate all.
         assert!(harmless[WRITES - 1] > 0 && harmless[0] < DELAYS, "{harmless:?}");
     }
 }

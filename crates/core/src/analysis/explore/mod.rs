@@ -7,6 +7,13 @@
 //! or crashes a process, delays, drops or duplicates a message, or cuts a link. Start times and
 //! extra instances of a client are not part of a design, so a schedule may change them freely.
 //!
+//! The search has four parts, which run in this order:
+//!
+//! 1. *Races* (`race`) hold one read or write back while a rival client takes over.
+//! 2. Every single move is tried at every duration that matters (`families`, `sweep`).
+//! 3. Promising single moves are extended to pairs (`search`).
+//! 4. Random schedules combine several moves (`sampler`).
+//!
 //! [`Scenario::explore`](crate::Scenario::explore) runs the whole search in one call. Use an
 //! [`Explorer`] to run it in slices or on several threads.
 

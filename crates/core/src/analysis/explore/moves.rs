@@ -1,4 +1,8 @@
 //! Moves: the injected faults that make up a schedule.
+//!
+//! The search describes a fault with process IDs and runs it directly on a compiled plan (see
+//! `harness`). Only a schedule that is shown to the user is written back into a scenario, with
+//! names in place of the IDs.
 
 use crate::model::service::ROUTINE_FAULTS;
 use crate::scenario::{Cut, Fault, Pause, PauseStart, Scenario, Transfer, step_names};
@@ -10,7 +14,8 @@ use crate::trace::RunInfo;
 /// One injected fault. Every move can be expressed as an edit of the scenario.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Move {
-    /// Changes the duration of the process's pause at `index`.
+    /// Changes one of the scenario's own pauses from `original` to `duration`. `index` counts only
+    /// that process's pauses.
     Resize { process: ProcessId, index: u16, original: Duration, duration: Duration },
     /// Pauses a client or replica.
     Pause { process: ProcessId, start: Start, duration: Duration },
@@ -38,7 +43,8 @@ pub(super) enum Move {
     Isolate { replica: ProcessId, at: Instant, duration: Duration },
     /// Pauses a replica and stops its clock.
     Suspend { replica: ProcessId, at: Instant, duration: Duration },
-    /// Changes a replica's clock rate, in parts per million relative to true time.
+    /// Changes a replica's clock rate, in parts per million relative to true time. `original` is
+    /// the scenario's own rate.
     Drift { replica: ProcessId, original: i32, rate_ppm: i32 },
     /// Slows a link down for the rest of the run.
     SlowLink { between: [ProcessId; 2], at: Instant, one_way: Duration },
@@ -65,7 +71,8 @@ pub(super) struct TimedMove {
 }
 
 impl Move {
-    /// Returns the size of the change. Drift counts as the time gained or lost per second.
+    /// Returns the size of the change to the scenario. Drift counts as the time gained or lost per
+    /// second, so one part per million is one microsecond.
     pub(super) fn magnitude(&self) -> Duration {
         let duration = self.duration().unwrap_or_default().micros();
         Duration::from_micros(match *self {
@@ -140,7 +147,7 @@ impl Move {
     /// Writes the move into a scenario.
     pub(super) fn apply_to(&self, scenario: &mut Scenario, run_info: &RunInfo) {
         let name = |process| run_info.name(process).into();
-        let text = |message: MessageName| message.format(run_info.name(message.client));
+        let message_name = |message: MessageName| message.format(run_info.name(message.client));
         let faults = &mut scenario.faults;
         match *self {
             Self::Resize { process, index, duration, .. } => {
@@ -151,7 +158,8 @@ impl Move {
             Self::Pause { process, start, duration } => {
                 let start = match start {
                     Start::At(at) => PauseStart::At(at),
-                    // `families` only generates pauses after named steps.
+                    // Moves are meant to follow only steps that have a name. An empty name would
+                    // make the scenario fail validation.
                     Start::After(step) => {
                         let names = step_names(&scenario.clients[process.index()]);
                         let name = names.into_iter().nth(step.index()).flatten();
@@ -165,10 +173,12 @@ impl Move {
                 let pause = Pause { start, duration, stops_clock: Some(true), ..Pause::default() };
                 add_pause(scenario, replica, pause);
             }
-            Self::Delay { message, by } => faults.push(Fault::Delay { message: text(message), by }),
-            Self::Drop { message } => faults.push(Fault::Drop { message: text(message) }),
+            Self::Delay { message, by } => {
+                faults.push(Fault::Delay { message: message_name(message), by })
+            }
+            Self::Drop { message } => faults.push(Fault::Drop { message: message_name(message) }),
             Self::Duplicate { message, after } => {
-                faults.push(Fault::Duplicate { message: text(message), after });
+                faults.push(Fault::Duplicate { message: message_name(message), after });
             }
             Self::Crash { process, at, restart_after } => {
                 faults.push(Fault::Crash { process: name(process), restart_after, at });
@@ -197,6 +207,7 @@ impl Move {
             }
             Self::Drift { replica, rate_ppm, .. } => {
                 if let Some(group) = &mut scenario.group {
+                    // Replicas are numbered after the clients.
                     let index = replica.index() - run_info.client_count;
                     group.replicas[index].clock.rate_ppm = Some(rate_ppm);
                 }
@@ -221,6 +232,7 @@ pub(super) fn cut_links(mv: &Move, run_info: &RunInfo) -> Vec<[ProcessId; 2]> {
     }
 }
 
+/// Appends a pause to those of a client, node or replica.
 fn add_pause(scenario: &mut Scenario, process: ProcessId, pause: Pause) {
     if let Some(pauses) = scenario.pauses_mut(process.index()) {
         pauses.push(pause);

@@ -1,4 +1,8 @@
 //! Options and limits of a search.
+//!
+//! A *move* is one injected fault, and a *race* is a schedule that holds a request back while a
+//! rival client takes over. [`Options`] are what the caller asks for. [`FaultBounds`] are the same
+//! limits with the defaults filled in for one scenario.
 
 use crate::analysis::explore::harness::takeover_time;
 use crate::analysis::explore::strategy::Strategy;
@@ -150,9 +154,11 @@ fn default_max_duration(scenario: &Scenario, plan: &Plan) -> Duration {
     const WITHOUT_TTL: Duration = Duration::from_seconds(30);
     const MICROS_PER_SECOND: u64 = 1_000_000;
 
+    // The time scale is the TTL, or a Raft group's election timeout.
     let Strategy { time_scale, checks_progress, .. } = Strategy::from_plan(plan);
     let mut max_duration = time_scale.map_or(WITHOUT_TTL, |scale| scale.times(3));
 
+    // Outlast each of the scenario's own durations by one more time scale.
     let retentions = scenario.resources.iter().filter_map(|resource| resource.retention);
     let pauses = plan.kernel.pauses.iter().map(|pause| pause.duration);
     let delays = scenario.faults.iter().filter_map(|fault| match fault {
@@ -164,7 +170,7 @@ fn default_max_duration(scenario: &Scenario, plan: &Plan) -> Duration {
         max_duration = max_duration.max(duration + margin);
     }
 
-    // A pause must be able to last until the holder's successor has finished.
+    // With a lock service, a pause must be able to last until the holder's successor has finished.
     let takeover = takeover_time(plan);
     if checks_progress && takeover > max_duration {
         max_duration = Duration::from_seconds(takeover.micros().div_ceil(MICROS_PER_SECOND));

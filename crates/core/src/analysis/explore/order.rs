@@ -2,6 +2,14 @@
 //!
 //! A run's outcome can change only if this order changes, so the search checks one schedule per
 //! order. Read-only events, such as reads and denied requests, commute.
+//!
+//! Each event is reduced to a hash that omits its time, and is appended to its process's *lane*.
+//! The lanes answer three questions:
+//!
+//! - [`EventOrder::signature`]: did two runs have the same order?
+//! - [`EventOrder::outcome`]: did they at least lead to the same decisions?
+//! - [`EventOrder::slack`]: how much longer can an injected fault (a *move*) last before the order
+//!   changes?
 
 use std::hash::{Hash as _, Hasher};
 
@@ -28,7 +36,7 @@ pub(super) struct EventOrder {
     is_raft: bool,
     /// A hash of a Raft group's role changes and crashes, interleaved with client requests.
     leadership: u64,
-    /// Pending timers, indexed by process and slot.
+    /// The deadline of each timer that has been set, with [`SLOTS`] entries per process.
     timers: Vec<Option<Instant>>,
     /// Timers that never fired.
     canceled_timers: Vec<CanceledTimer>,
@@ -51,6 +59,8 @@ clone_in_place!(EventOrder {
 /// Timer slots per process, including its alarm.
 const SLOTS: usize = TIMER_SLOTS + 1;
 
+/// A timer that was cleared or replaced in time. It leaves no record, but it would fire, and so
+/// change the order, if a longer move postponed its cancellation.
 #[derive(Clone, Copy, Debug)]
 struct CanceledTimer {
     canceled_at: Instant,
@@ -69,15 +79,23 @@ struct Lane {
     outcome: u64,
     /// Like `pending_hash`, for `outcome`.
     pending_outcome: u64,
-    /// The hash of the replica's latest role change.
-    last_role: Option<u64>,
+    /// The hash of the latest record for which [`affects_leadership`] holds, in a Raft group.
+    last_leadership_event: Option<u64>,
 }
 
-clone_in_place!(Lane { events, change_hash, pending_hash, outcome, pending_outcome, last_role });
+clone_in_place!(Lane {
+    events,
+    change_hash,
+    pending_hash,
+    outcome,
+    pending_outcome,
+    last_leadership_event
+});
 
 #[derive(Clone, Copy, Debug)]
 struct Event {
     at: Instant,
+    /// Identifies what happened, but not when.
     hash: u64,
     effect: Effect,
 }
@@ -103,6 +121,7 @@ impl EventOrder {
         self.leadership = 0;
         self.lanes.resize_with(run_info.names.len(), Lane::default);
         for lane in self.lanes.iter_mut().chain([&mut self.cache_lane]) {
+            // Reset everything, but keep the buffer.
             lane.events.clear();
             *lane = Lane { events: std::mem::take(&mut lane.events), ..Lane::default() };
         }
@@ -146,6 +165,8 @@ impl EventOrder {
             .extend(pending.map(|&deadline| CanceledTimer { canceled_at, deadline }));
     }
 
+    /// Returns the role of the record's process. Clients are numbered first, then the nodes of the
+    /// lock service or Raft group, then resources.
     fn role(&self, record: &Record) -> Role {
         match record.process.index() {
             index if index < self.client_count => Role::Client,
@@ -153,6 +174,57 @@ impl EventOrder {
             index => {
                 Role::Resource(ResourceId((index - self.client_count - self.node_count) as u8))
             }
+        }
+    }
+
+    /// Adds a record to the coarser hash that [`EventOrder::outcome`] returns.
+    fn update_outcome(&mut self, record: &Record, role: Role, event: Event) {
+        let lane = &mut self.lanes[record.process.index()];
+        if self.is_raft {
+            // A replica that campaigns again and again counts only once.
+            let mut is_leadership_change = false;
+            if affects_leadership(&record.kind) {
+                is_leadership_change = lane.last_leadership_event != Some(event.hash);
+                lane.last_leadership_event = Some(event.hash);
+            }
+            if is_leadership_change || is_first_request(role, &record.kind) {
+                self.leadership = mix(mix(self.leadership, record.process.0.into()), event.hash);
+            }
+        } else if role != Role::Client {
+            // A renewal counts as read-only for the order, but it is a decision of the service.
+            let is_renewal =
+                matches!(record.kind, RecordKind::Note { note: Note::Renewed { .. }, .. });
+            if is_renewal || event.effect != Effect::ReadOnly {
+                lane.add_outcome(event);
+            }
+        }
+    }
+
+    /// Copies an event to other lanes, if its order relative to other processes matters too.
+    fn order_across_processes(&mut self, record: &Record, role: Role, event: Event) {
+        match record.kind {
+            // Whether a write is stale depends on who holds the lease at that instant, so the
+            // decision must also be ordered against the coordinator's events.
+            RecordKind::Note { note: Note::Decided(_), .. } => {
+                // Any node of a lock service may have recorded the grant. A Raft group uses only
+                // the lane of its first replica.
+                let first_node = self.client_count;
+                let lane_count = if self.is_raft { 1 } else { self.node_count };
+                for lane in &mut self.lanes[first_node..first_node + lane_count] {
+                    lane.add(Event { effect: Effect::ReadOnly, ..event });
+                }
+            }
+            RecordKind::Note { note: Note::CacheRead { .. }, .. } => {
+                self.cache_lane.add(Event { effect: Effect::Mutating, ..event });
+            }
+            // The response to a write matters only if a read of a cached copy follows.
+            RecordKind::Delivered { label, .. }
+                if role == Role::Client
+                    && MessageName::from_label(label).kind == RequestKind::Write =>
+            {
+                self.cache_lane.add(Event { effect: Effect::Deferred, ..event });
+            }
+            _ => {}
         }
     }
 }
@@ -169,8 +241,10 @@ impl CanceledTimer {
 }
 
 impl Lane {
-    fn add(&mut self, at: Instant, hash: u64, effect: Effect) {
-        self.events.push(Event { at, hash, effect });
+    /// Appends an event. A mutating event moves itself and the pending ones into `change_hash`.
+    fn add(&mut self, event: Event) {
+        self.events.push(event);
+        let Event { hash, effect, .. } = event;
         match effect {
             Effect::Mutating => {
                 let pending = std::mem::take(&mut self.pending_hash);
@@ -182,7 +256,8 @@ impl Lane {
         }
     }
 
-    fn add_outcome(&mut self, hash: u64, effect: Effect) {
+    /// Like [`Lane::add`], for the `outcome` hash, in which no events commute.
+    fn add_outcome(&mut self, Event { hash, effect, .. }: Event) {
         if effect == Effect::Mutating {
             let pending = std::mem::take(&mut self.pending_outcome);
             self.outcome = mix(mix(self.outcome, pending), hash);
@@ -199,6 +274,7 @@ impl Lane {
         let mut next_fixed_change = None;
         let mut slack: Option<u64> = None;
         for (event, counterpart) in self.events.iter().zip(&longer.events).rev() {
+            // Different events say nothing about how either of them shifts.
             if event.hash != counterpart.hash {
                 continue;
             }
@@ -226,6 +302,7 @@ impl Lane {
 impl Observer<Payload, Note> for EventOrder {
     fn timer_changed(&mut self, process: ProcessId, slot: u8, new_deadline: Option<Instant>) {
         let timer = &mut self.timers[process.index() * SLOTS + usize::from(slot)];
+        // An old deadline in the past belongs to a timer that has already fired.
         if let Some(deadline) = std::mem::replace(timer, new_deadline)
             && deadline >= self.now
         {
@@ -239,51 +316,16 @@ impl Observer<Payload, Note> for EventOrder {
         if self.is_raft && is_peer_traffic(&record.kind) {
             return;
         }
-        let Some((hash, effect)) = classify(role, &record.kind) else { return };
-        let lane = &mut self.lanes[record.process.index()];
-        lane.add(record.at, hash, effect);
-
-        // Update the coarser hash that `outcome` returns.
-        let is_renewal = matches!(record.kind, RecordKind::Note { note: Note::Renewed { .. }, .. });
-        if self.is_raft {
-            // Repeated campaigns count only once.
-            let is_new_role =
-                changes_roles(&record.kind) && lane.last_role.replace(hash) != Some(hash);
-            if is_new_role || is_first_request(role, &record.kind) {
-                self.leadership = mix(mix(self.leadership, record.process.0.into()), hash);
-            }
-        } else if role != Role::Client && (is_renewal || effect != Effect::ReadOnly) {
-            lane.add_outcome(hash, effect);
-        }
-
-        // Some events must also be ordered against the events of other processes.
-        match record.kind {
-            // Whether a write is stale depends on who holds the lease at that instant, so the
-            // decision must also be ordered against the coordinator's events.
-            RecordKind::Note { note: Note::Decided(_), .. } => {
-                // Any node may have recorded the grant.
-                let lane_count = if self.is_raft { 1 } else { self.node_count };
-                for lane in &mut self.lanes[self.client_count..][..lane_count] {
-                    lane.add(record.at, hash, Effect::ReadOnly);
-                }
-            }
-            RecordKind::Note { note: Note::CacheRead { .. }, .. } => {
-                self.cache_lane.add(record.at, hash, Effect::Mutating);
-            }
-            RecordKind::Delivered { label, .. }
-                if role == Role::Client
-                    && MessageName::from_label(label).kind == RequestKind::Write =>
-            {
-                self.cache_lane.add(record.at, hash, Effect::Deferred);
-            }
-            _ => {}
-        }
+        let Some(event) = to_event(record, role) else { return };
+        self.lanes[record.process.index()].add(event);
+        self.update_outcome(record, role, event);
+        self.order_across_processes(record, role, event);
     }
 }
 
 /// Returns whether a record is a role change, a leader transfer, a crash, a restart or a resource's
 /// decision.
-fn changes_roles(kind: &RecordKind) -> bool {
+fn affects_leadership(kind: &RecordKind) -> bool {
     match kind {
         RecordKind::Note { note: Note::Raft(note), .. } => {
             matches!(note, RaftNote::RoleChanged { .. } | RaftNote::TransferStarted { .. })
@@ -305,15 +347,16 @@ fn is_first_request(role: Role, kind: &RecordKind) -> bool {
     }
 }
 
-/// Returns a record's time-independent hash and its effect, or `None` if the record is redundant.
-fn classify(role: Role, kind: &RecordKind) -> Option<(u64, Effect)> {
+/// Reduces a record of a process with this role to an event, or to `None` if it is redundant.
+fn to_event(record: &Record, role: Role) -> Option<Event> {
     // Each kind of record starts with a tag of its own, so that equal fields hash differently.
     let mut hasher = Mixer(0);
-    let effect = match *kind {
+    let effect = match record.kind {
         // A server sends a message only in reaction to an event that has its own record.
         RecordKind::Sent { .. } if role != Role::Client => return None,
         RecordKind::Sent { label, arrives_at, .. } => {
-            (1_u8, label, arrives_at.is_none()).hash(&mut hasher);
+            let is_lost = arrives_at.is_none();
+            (1_u8, label, is_lost).hash(&mut hasher);
             message_effect(role, label)
         }
         RecordKind::Delivered { label, .. } => {
@@ -350,9 +393,10 @@ fn classify(role: Role, kind: &RecordKind) -> Option<(u64, Effect)> {
             Effect::Mutating
         }
     };
-    Some((hasher.finish(), effect))
+    Some(Event { at: record.at, hash: hasher.finish(), effect })
 }
 
+/// Returns the effect of sending or receiving a message on a process with this role.
 fn message_effect(role: Role, label: Label) -> Effect {
     match (role, MessageName::from_label(label).kind) {
         // If the message changes the client's state, a separate record shows the change.

@@ -1,4 +1,8 @@
 //! Finds the points in a run where a fault can be injected.
+//!
+//! The search injects faults only at the events of a run, not at arbitrary times.
+//! [`InjectionPoints`] watches one run and lists them. `families` then turns each point into
+//! faults.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -16,15 +20,18 @@ pub(super) struct InjectionPoints {
     client_count: usize,
     node_count: usize,
     is_raft: bool,
+    /// Events at clients: messages, steps and other notes.
     pub(super) client_events: Vec<ProcessEvent>,
     /// Events at lock service nodes or replicas.
     pub(super) node_events: Vec<ProcessEvent>,
     pub(super) steps: Vec<StepStart>,
     /// The messages that a fault can name.
     pub(super) messages: Vec<SentMessage>,
+    /// The pauses that the run already has.
     pub(super) pauses: Vec<StartedPause>,
     pub(super) elections: Vec<Election>,
-    /// For each replica, the last heartbeat it received since the latest election started.
+    /// The time of the last heartbeat that each replica handled since the latest election started,
+    /// indexed by process.
     last_heartbeat: Vec<Option<Instant>>,
 }
 
@@ -84,9 +91,10 @@ impl InjectionPoints {
         }
     }
 
-    /// Removes redundant points: most retries of a lock request, and all repetitions.
-    pub(super) fn prune(&mut self, retry_interval: Duration) {
-        let kept_attempts = self.sample_acquire_attempts(retry_interval);
+    /// Removes redundant points: most retries of a lock request, and all repetitions. Of the
+    /// retries, about one per `sample_interval` is kept.
+    pub(super) fn prune(&mut self, sample_interval: Duration) {
+        let kept_attempts = self.sample_acquire_attempts(sample_interval);
         // A response is kept or removed together with its request.
         let is_kept = |name: MessageName| {
             let request = MessageName { reply: false, ..name };
@@ -153,6 +161,8 @@ impl InjectionPoints {
             } => {
                 self.node_events.push(ProcessEvent { process, at, message: None });
             }
+            // The only notes that count as peer traffic are a follower's promise not to vote and
+            // the acknowledgment of a heartbeat round.
             RecordKind::Note { .. } => self.last_heartbeat[process.index()] = Some(at),
             _ => {}
         }
@@ -182,6 +192,7 @@ impl Observer<Payload, Note> for InjectionPoints {
         }
 
         let Record { process, at, .. } = *record;
+        // The arms that do not return make the record a point, below.
         let mut event = ProcessEvent { process, at, message: None };
         match record.kind {
             RecordKind::Sent { label, .. } => {

@@ -1,4 +1,7 @@
 //! Moves and event filters specific to Raft groups.
+//!
+//! A *move* is one injected fault. Besides pauses and crashes, replicas can suffer clock drift,
+//! partitions, suspensions and leadership transfers.
 
 use crate::analysis::explore::Clocks;
 use crate::analysis::explore::moves::{Move, TimedMove};
@@ -27,7 +30,8 @@ pub(super) fn is_peer_traffic(kind: &RecordKind) -> bool {
     }
 }
 
-/// Returns the Raft-specific moves at the replicas' `events`. Their durations are left at zero.
+/// Returns the Raft-specific moves at the replicas' `events`. Their durations are left at zero,
+/// for the caller to vary.
 pub(super) fn moves(
     plan: &Plan,
     events: &[ProcessEvent],
@@ -39,6 +43,7 @@ pub(super) fn moves(
     let mut moves = Vec::new();
     let mut add = |from, mv| moves.push(TimedMove { mv, from });
 
+    // Drift lasts for the whole run, so it needs no event. Only the two extremes are tried.
     for replica in run_info.nodes() {
         let original = plan.kernel.processes[replica.index()].rate_ppm;
         let limits = rate_limits(plan, replica, clocks.drift_ppm);
@@ -69,7 +74,7 @@ pub(super) fn moves(
 
         let latest_election = elections.iter().rfind(|election| election.at <= at);
         let is_leader = latest_election.is_some_and(|election| election.leader == replica);
-        // A replica can transfer leadership only once.
+        // A replica can transfer leadership only once. Replicas are numbered after the clients.
         let settings = &group.replicas[replica.index() - run_info.client_count];
         if is_leader && settings.transfer.is_none() {
             for to in peers() {
@@ -88,6 +93,9 @@ pub(super) struct RateLimits {
 }
 
 /// Returns the rates that keep a replica within `drift_ppm` of all the others.
+///
+/// A *speed* is the microseconds that a clock advances per second, so a clock that runs 5% fast has
+/// the speed 1,050,000 and the rate 50,000.
 pub(super) fn rate_limits(plan: &Plan, replica: ProcessId, drift_ppm: u32) -> RateLimits {
     let mut slowest_peer = i64::MAX;
     let mut fastest_peer = 0;
@@ -97,6 +105,7 @@ pub(super) fn rate_limits(plan: &Plan, replica: ProcessId, drift_ppm: u32) -> Ra
         fastest_peer = fastest_peer.max(speed);
     }
 
+    // The greatest allowed ratio of two speeds, in millionths.
     let max_ratio = MILLION + i64::from(drift_ppm);
     // Round inward to stay within the limit.
     let min_speed = fastest_peer * MILLION / max_ratio + 1;
@@ -123,7 +132,8 @@ mod tests {
         let scenario = Document::parse(text).unwrap().scenario;
         let plan = compile(&scenario).unwrap().plan;
         let replica_a = plan.run_info.nodes().next().unwrap();
-        // B runs 5% faster than C, and A may run 10% slower than B.
+        // C is correct and B runs 5% fast. With 10% of drift, A's speed may range from 1.05 / 1.1
+        // to 1.1.
         let expected = RateLimits { slowest_ppm: -45_454, fastest_ppm: 100_000 };
         assert_eq!(rate_limits(&plan, replica_a, 100_000), expected);
     }

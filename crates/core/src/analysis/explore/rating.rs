@@ -1,4 +1,7 @@
 //! Judges a design, as opposed to one of its runs.
+//!
+//! The rating combines the guarantee analysis, which finds either a proof or a *gap* in the
+//! design's guards, with the search for harmful schedules of injected faults (*moves*).
 
 use serde::{Deserialize, Serialize};
 
@@ -100,6 +103,7 @@ impl Search {
         };
         match (rating, &self.stats.nearest, self.dropped_writes()) {
             (Rating::Broken, _, Some(blocked)) => safety.sentence = self.describe_drop(&blocked),
+            // A design that drops no writes is broken because it does harm.
             (Rating::Broken, ..) => {
                 safety.sentence = self.fault_free_headline();
                 safety.counterexample = Some(self.harness(Baseline::FaultFree).scenario.clone());
@@ -108,6 +112,8 @@ impl Search {
                 safety.sentence = self.describe_luck(example);
                 safety.counterexample = Some(example.scenario(self.harness_of(example)));
                 let timing = self.describer_for(example).counterexample(example);
+                // The sentence falls back on the exact timing if the faults have no short
+                // description.
                 let adds_detail = !example.moves.is_empty() && !safety.sentence.contains(&timing);
                 safety.timing = adds_detail.then_some(timing);
             }
@@ -163,6 +169,7 @@ impl Search {
         Some(format!("Even without a fault, {}.", self.describer().blockage(&blocked)))
     }
 
+    /// Returns whether the fault-free run does harm before the scenario's own end.
     fn harms_without_faults(&self) -> bool {
         let end = self.harness(Baseline::FaultFree).end;
         self.baseline_run(Baseline::FaultFree).harm.is_some_and(|harm| harm.at <= end)
@@ -193,7 +200,8 @@ impl Search {
         }
 
         let weakness = self.describer_for(example).weakness(example);
-        // A fault alone does not say why a guard that is present fails.
+        // A fault alone does not say why a guard that is present fails. The gaps listed here mean
+        // that there is no guard, which needs no explanation.
         match self.first_gap() {
             None | Some(Gap::Unchecked | Gap::NotDeduplicated | Gap::UnconfirmedRead) => weakness,
             Some(_) => format!("{weakness} {}", self.guarantee.reason),

@@ -1,4 +1,8 @@
 //! Runs schedules without storing their traces.
+//!
+//! A schedule is a list of injected faults, called *moves*. Observers see each record of the run
+//! once and reduce it to a [`RunSummary`]. The search often runs one schedule many times with
+//! different durations of its last move, so the runner can resume from just before that move.
 
 use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::moves::Move;
@@ -16,9 +20,9 @@ use crate::trace::{Record, RecordKind, Trace};
 /// The result of running one schedule.
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RunSummary {
-    /// See [`EventOrder::signature`].
+    /// A hash of the order of events. See [`EventOrder::signature`].
     pub(super) signature: u64,
-    /// See [`EventOrder::outcome`].
+    /// A hash of the grants and decisions alone. See [`EventOrder::outcome`].
     pub(super) outcome: u64,
     /// The first harm done.
     pub(super) harm: Option<RawFinding>,
@@ -64,9 +68,11 @@ pub(super) struct Runner {
 struct Checkpoint {
     simulator: Simulator,
     observers: Observers,
+    /// The number of records in the run up to this point.
     record_count: u32,
 }
 
+/// Everything that watches a run.
 #[derive(Debug, Default)]
 struct Observers {
     monitors: Monitors,
@@ -91,6 +97,7 @@ impl Runner {
     /// Returns a runner that reports harm within the design's assumptions, except for `breaches`.
     pub(super) fn new(guarantee: &Guarantee, breaches: &[Breach]) -> Self {
         let mut runner = Self::default();
+        // Reordered writes normally rate below harm, but they are what this breach is about.
         if matches!(breaches, [Breach::OwnWritesReordered(_)]) {
             runner.extra_harm = Some(FindingId::OwnWritesReordered);
         }
@@ -112,8 +119,7 @@ impl Runner {
     /// Runs a schedule from the start.
     pub(super) fn run(&mut self, harness: &mut Harness, moves: &[Move]) -> RunSummary {
         harness.apply(moves);
-        self.observers.reset(harness);
-        self.simulator.reset(&harness.plan, &mut self.observers);
+        self.rewind(harness);
         self.finish(harness, 0)
     }
 
@@ -138,8 +144,7 @@ impl Runner {
             return self.finish(harness, self.checkpoint.record_count);
         }
 
-        self.observers.reset(harness);
-        self.simulator.reset(&harness.plan, &mut self.observers);
+        self.rewind(harness);
         let just_before = from - Duration::from_micros(1);
         let quiescence = Some(harness.quiescence);
         self.checkpoint.record_count =
@@ -147,34 +152,43 @@ impl Runner {
         self.checkpoint.simulator.clone_from(&self.simulator);
         self.checkpoint.observers.clone_from(&self.observers);
         self.has_checkpoint = true;
+        // This run has simulated its own prefix, so all of its records count.
         self.finish(harness, 0)
     }
 
+    /// Prepares the simulator and the observers for a run from the start.
+    fn rewind(&mut self, harness: &Harness) {
+        self.observers.reset(harness);
+        self.simulator.reset(&harness.plan, &mut self.observers);
+    }
+
+    /// Makes the next call to [`Runner::run_from`] take a new checkpoint.
     pub(super) fn clear_checkpoint(&mut self) {
         self.has_checkpoint = false;
     }
 
-    /// Completes a run whose first `prefix_len` records came from the checkpoint.
-    fn finish(&mut self, harness: &Harness, prefix_len: u32) -> RunSummary {
+    /// Completes a run whose first `reused_records` came from the checkpoint and cost no budget.
+    fn finish(&mut self, harness: &Harness, reused_records: u32) -> RunSummary {
         let plan = &harness.plan;
         let quiescence = Some(harness.quiescence);
         let record_total =
             self.simulator.run_until(plan, plan.until(), quiescence, &mut self.observers);
-        self.record_count += u64::from(record_total - prefix_len);
+        self.record_count += u64::from(record_total - reused_records);
         self.observers.monitors.finish();
         self.observers.order.finish();
 
         let Observers { monitors, order, progress } = &self.observers;
         let breaks_assumption =
             || self.single_deliveries.iter().any(|kind| duplicates_request(plan, *kind));
-        let mut findings = monitors.findings().iter();
+        let is_truncated =
+            monitors.findings().iter().any(|finding| finding.id == FindingId::RunTruncated);
         RunSummary {
             signature: order.signature(),
             outcome: order.outcome(),
             harm: first_harm(monitors, self.extra_harm).filter(|_| !breaks_assumption()),
             starved: progress.starved(harness, monitors),
             has_accepted_write: !progress.writers.is_empty(),
-            is_truncated: findings.any(|finding| finding.id == FindingId::RunTruncated),
+            is_truncated,
         }
     }
 
@@ -243,6 +257,7 @@ impl Observer<Payload, Note> for Observers {
 }
 
 impl Progress {
+    /// Returns the goals that clients have neither reached nor given up on.
     fn starved(&self, harness: &Harness, monitors: &Monitors) -> PendingGoals {
         let goals = harness.goals;
         let collisions =
@@ -271,15 +286,14 @@ impl PendingGoals {
 /// Returns a run's first harm. If one write does several kinds of harm, returns the most specific:
 /// for example, a lost update rather than a stale write.
 pub(super) fn first_harm(monitors: &Monitors, extra_harm: Option<FindingId>) -> Option<RawFinding> {
-    let harms = || {
-        monitors
-            .harms()
-            .chain(monitors.findings().iter().filter(|finding| Some(finding.id) == extra_harm))
-    };
+    let is_extra_harm = |finding: &&RawFinding| Some(finding.id) == extra_harm;
+    let harms = || monitors.harms().chain(monitors.findings().iter().filter(is_extra_harm));
+
     // Monitors do not report findings in time order.
     let first = harms().min_by_key(|finding| finding.at)?;
     let is_same_write =
         |other: &&RawFinding| other.request == first.request && other.at == first.at;
+    // `FindingId` declares the more specific harms later.
     harms().filter(is_same_write).max_by_key(|finding| finding.id).copied()
 }
 
@@ -307,6 +321,7 @@ mod tests {
             let sweeps = all.iter().filter(|family| family.max_duration.is_some());
             for family in sweeps.step_by(3) {
                 resuming.clear_checkpoint();
+                // The first run takes the checkpoint. The others are both shorter and longer.
                 for micros in [70_000, 1, 9_000_000, 2_500_000] {
                     let moves = [family.shortest_move.with_duration(micros)];
                     full.run(&mut harness, &moves);

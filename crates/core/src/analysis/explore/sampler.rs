@@ -1,9 +1,9 @@
 //! The last resort of the search: random schedules that combine several faults.
 //!
-//! A race stages a known way to do harm, but an unusual program can fail in a way that no race
-//! stages. The sampler works like a coverage-guided fuzzer. It adds one move at a time to a
-//! schedule, aims that move at an event of the previous run, and returns to the schedules that
-//! produced a new sequence of grants and decisions. Its random numbers have a fixed seed.
+//! The guided search (`race`) stages known ways to do harm, but an unusual program can fail in
+//! other ways. The sampler works like a coverage-guided fuzzer. It adds one fault (a *move*) at a
+//! time to a schedule, aims that move at an event of the previous run, and returns to the schedules
+//! that produced a new sequence of grants and decisions. Its random numbers have a fixed seed.
 
 use std::cmp;
 use std::collections::BTreeSet;
@@ -56,6 +56,7 @@ pub(super) struct Sampler {
     runner: Runner,
     /// The events of the latest run.
     events: Events,
+    /// The budget, in simulated trace records.
     max_records: u64,
     /// The number of schedules checked so far.
     schedules: u64,
@@ -80,6 +81,7 @@ impl Sampler {
         let clients = fault_free.plan.clients.iter().enumerate();
         let mut lineup: Vec<_> =
             clients.map(|(index, client)| Instance::new(index, client.starts_at)).collect();
+        // A second instance lets the suspect race against itself.
         lineup.push(lineup[suspect.index()]);
 
         let mut harnesses = vec![fault_free.clone()];
@@ -108,6 +110,7 @@ impl Sampler {
         let first = &self.corpus[self.random.below(self.corpus.len())];
         let second = &self.corpus[self.random.below(self.corpus.len())];
         let mut schedule = cmp::min_by_key(first, second, |schedule| schedule.moves.len()).clone();
+        // This fills `self.events`, at which the first change aims.
         self.run(&schedule);
 
         for _ in 0..CHANGES_PER_VISIT {
@@ -130,6 +133,7 @@ impl Sampler {
     fn run(&mut self, schedule: &Schedule) {
         let harness = &mut self.harnesses[schedule.harness];
         let moves: Vec<_> = schedule.moves.iter().map(|timed| timed.mv).collect();
+        // The monitors need the end of the run, which depends on the moves.
         harness.apply(&moves);
         self.events.reset(harness);
         self.runner.run_with(harness, &moves, &mut self.events);
@@ -205,7 +209,8 @@ impl Mutator<'_> {
         if moves.len() == MAX_MOVES {
             moves.remove(self.random.below(MAX_MOVES));
         }
-        // The width of each range is the weight of that change, in twelfths.
+        // The width of each range is the weight of that change, in twelfths. An empty schedule has
+        // no duration to change, so that share goes to pauses.
         let new_move = match self.random.below(12) {
             0..=2 if !moves.is_empty() => return self.change_duration(moves),
             0..=4 => self.pause(),
@@ -227,12 +232,15 @@ impl Mutator<'_> {
         true
     }
 
-    /// Returns a duration that ends just after a later event, or that outlasts all of them.
+    /// Returns a duration for a move that starts at `from`. It either ends just after a later
+    /// [landmark](Events::landmarks), or is long enough to outlast a lease.
     fn duration(&mut self, from: Instant) -> Duration {
+        // Landmarks are in time order.
         let first_later = self.events.landmarks.partition_point(|at| *at <= from);
         let duration = match self.random.pick(&self.events.landmarks[first_later..]) {
             // Aim at the event two times out of three.
             Some(at) if self.random.below(3) > 0 => at.since(from) + Duration::from_micros(1),
+            // Otherwise, use the longest ordinary duration or twice that.
             _ => {
                 let factor = 1 + self.random.below(2) as u64;
                 self.bounds.max_duration.times(factor)
@@ -244,20 +252,19 @@ impl Mutator<'_> {
     /// Pauses a client just before one of its steps.
     fn pause(&mut self) -> Option<TimedMove> {
         let StepStart { client, step, at } = self.random.pick(&self.events.steps)?;
-        let (start, from) = match step.0.checked_sub(1).map(StepId) {
-            Some(previous) => {
-                // A pause can only follow a step that has a name.
-                let names = step_names(&self.harness.scenario.clients[client.index()]);
-                let has_name = names[previous.index()].is_some();
-                if !has_name {
-                    return None;
-                }
-                (Start::After(previous), at)
-            }
-            None => (Start::At(Instant::ZERO), Instant::ZERO),
+        let client_settings = &self.harness.scenario.clients[client.index()];
+        let mut pause_from = |start, from| {
+            let mv = Move::Pause { process: client, start, duration: self.duration(from) };
+            TimedMove { mv, from }
         };
-        let mv = Move::Pause { process: client, start, duration: self.duration(from) };
-        Some(TimedMove { mv, from })
+        let Some(previous) = step.0.checked_sub(1).map(StepId) else {
+            // The first step has none before it, so pause from the start of the run.
+            return Some(pause_from(Start::At(Instant::ZERO), Instant::ZERO));
+        };
+
+        // A scenario can only place a pause after a step that has a name.
+        let has_name = step_names(client_settings)[previous.index()].is_some();
+        has_name.then(|| pause_from(Start::After(previous), at))
     }
 
     /// Drops, duplicates or delays a message.
@@ -337,8 +344,13 @@ type Sequence = [Option<Notable>; 3];
 /// An event that shows how the lock and the data changed hands, without its time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Notable {
-    Decided { request: MessageName, is_accepted: bool },
+    /// A resource handled a read or write.
+    Decided {
+        request: MessageName,
+        is_accepted: bool,
+    },
     Granted(ProcessId),
+    /// The client learned of its grant.
     Believed(ProcessId),
     Denied(ProcessId),
     GrantEnded,
@@ -387,7 +399,8 @@ impl Observer<Payload, Note> for Events {
                 let name = MessageName::from_label(label);
                 let is_late_renewal = name.kind == RequestKind::Renew && name.n > MAX_REPEATS;
                 // A fault can only name a message that has a number, and numbers start at 1.
-                if name.n > 0 && name.attempt <= MAX_REPEATS && !is_late_renewal {
+                let is_addressable = name.n > 0;
+                if is_addressable && name.attempt <= MAX_REPEATS && !is_late_renewal {
                     self.messages.push(SentMessage { name, at });
                 }
                 return;
@@ -428,12 +441,15 @@ struct Random {
 }
 
 impl Random {
+    const SEED: u64 = 0;
+
     /// Returns a number below `bound`, which must be positive.
     fn below(&mut self, bound: usize) -> usize {
         self.draws += 1;
-        (splitmix64(0, self.draws) % bound as u64) as usize
+        (splitmix64(Self::SEED, self.draws) % bound as u64) as usize
     }
 
+    /// Returns a random element, or `None` if there are none.
     fn pick<T: Copy>(&mut self, options: &[T]) -> Option<T> {
         (!options.is_empty()).then(|| options[self.below(options.len())])
     }

@@ -1,4 +1,13 @@
 //! Searches the schedules of one scenario: races first, then single moves, then pairs.
+//!
+//! A *move* is one injected fault, and a *schedule* is a list of moves added to a [`Baseline`].
+//!
+//! 1. *Races* are handcrafted schedules that aim at the design's reads and writes.
+//! 2. The single moves are grouped into *families* that differ only in their duration. A *sweep*
+//!    visits each duration of a family that changes the order of events.
+//! 3. There are too many pairs to try them all. The search keeps one single move for each outcome
+//!    as a *seed*, and sweeps a second move after each seed. This stage runs in separate searches
+//!    (*shards*), which split the seeds so that they can run in parallel.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
@@ -12,7 +21,7 @@ use crate::analysis::explore::race::Races;
 use crate::analysis::explore::runner::{RunSummary, Runner};
 use crate::analysis::explore::sampler::Sampler;
 use crate::analysis::explore::staging::without_faults;
-use crate::analysis::explore::sweep::Sweep;
+use crate::analysis::explore::sweep::{Sweep, SweepPoint};
 use crate::analysis::explore::{Budget, FaultBounds, Rating, SearchTask};
 use crate::analysis::guarantee::Guarantee;
 use crate::model::client::OpKind;
@@ -20,6 +29,9 @@ use crate::scenario::{Errors, Scenario};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::splitmix64;
 use crate::sim::time::Instant;
+
+/// A fixed seed keeps the order of the search, and so its result, deterministic.
+const SHUFFLE_SEED: u64 = 0;
 
 /// The version of the scenario that moves are added to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -36,11 +48,14 @@ pub(super) struct Search {
     pub(super) bounds: FaultBounds,
     pub(super) stats: SearchStats,
     pub(super) guarantee: Guarantee,
+    /// The clients that can never make progress. They are looked for only if neither baseline does
+    /// harm.
     pub(super) blocked: Option<Blocked>,
     /// The races, until they have ended.
     races: Option<Races>,
     /// Whether the first counterexample ends the search.
     stops_at_harm: bool,
+    /// The budget for single moves or pairs, in simulated trace records. Races have their own.
     max_records: u64,
     runner: Runner,
     /// Indexed by [`Baseline`].
@@ -73,7 +88,9 @@ impl BaselineRun {
 /// The results of a search so far.
 #[derive(Debug, Default)]
 pub(super) struct SearchStats {
+    /// The number of schedules checked.
     pub(super) schedules: u64,
+    /// The number of schedules that do harm.
     pub(super) harmful: u64,
     /// The number of schedules that hit the record limit.
     pub(super) truncated: u64,
@@ -172,6 +189,8 @@ impl Search {
         }
     }
 
+    /// Returns races that may break the assumptions that the bounds do not protect, and those that
+    /// the scenario breaks itself.
     fn new_races(&self, budget: Budget) -> Races {
         let Guarantee { assumptions, broken, .. } = &self.guarantee;
         let breakable = assumptions.iter().filter(|assumed| self.bounds.allows(assumed.breach));
@@ -192,6 +211,7 @@ impl Search {
         let plan = &self.harness_of(example).plan;
         let request = example.harm.request?;
         let mut program = plan.clients.get(request.client.index())?.program.iter();
+        // A write's message carries the number of its step among the client's writes.
         let resource = program.find_map(|op| match &op.kind {
             OpKind::Write(write) if op.n == request.n => Some(write.store.index()),
             _ => None,
@@ -229,10 +249,12 @@ impl Search {
         &self.baselines[baseline as usize].harness
     }
 
+    /// Returns the harness of the scenario as written.
     pub(super) fn original(&self) -> &Harness {
         self.harness(Baseline::Original)
     }
 
+    /// Returns the result of running a baseline without moves.
     pub(super) fn baseline_run(&self, baseline: Baseline) -> RunSummary {
         self.baselines[baseline as usize].summary
     }
@@ -252,6 +274,7 @@ impl Search {
                 self.bounds,
                 budget.pairs / count as u64,
             );
+            // The single moves are already done. The seeds are dealt out like cards.
             shard.stats.depth = 1;
             shard.seeds = self.seeds.iter().skip(index).step_by(count).copied().collect();
             shard.enter_stage(Stage::Pairs(0));
@@ -280,10 +303,11 @@ impl Search {
     /// Returns a random search, if the design has a lock service and its answer is still open.
     pub(super) fn sampler(&self, budget: Budget) -> Option<Sampler> {
         let fault_free = self.harness(Baseline::FaultFree);
-        let (access, _) = self.guarantee.gaps().next()?;
+        let (uncovered, _gap) = self.guarantee.gaps().next()?;
         let is_open =
             self.rating() == Rating::NotKnown && fault_free.plan.coordinator.lock().is_some();
-        is_open.then(|| Sampler::new(fault_free, access.client, self.bounds, budget.race_records()))
+        let records = budget.race_records();
+        is_open.then(|| Sampler::new(fault_free, uncovered.client, self.bounds, records))
     }
 
     /// Merges the results of [`Search::sampler`].
@@ -291,6 +315,7 @@ impl Search {
         self.stats.samples = sampler.schedules();
         self.stats.schedules += sampler.schedules();
         self.stats.harmful += u64::from(sampler.counterexample.is_some());
+        // The sampler runs only if nothing else has found harm, so this overwrites nothing.
         self.stats.nearest = sampler.counterexample;
     }
 
@@ -319,6 +344,7 @@ impl Search {
 
         if let Some(finished) = self.races.take_if(|races| races.is_done()) {
             self.stats.harmful += u64::from(finished.counterexample.is_some());
+            // Races run first, and only if the baselines are harmless, so this overwrites nothing.
             self.stats.nearest = finished.counterexample;
         }
     }
@@ -333,17 +359,18 @@ impl Search {
         let harness = &mut self.baselines[baseline as usize].harness;
         let schedule = |last| first_move.into_iter().chain([last]).collect::<Vec<_>>();
 
-        let result = if family.max_duration.is_some() {
+        let SweepPoint { last_move, summary } = if family.max_duration.is_some() {
             let sweep = self.sweep.get_or_insert_with(|| Sweep::new(family));
-            sweep.next(&mut self.runner, harness, first_move.as_slice())
+            let Some(point) = sweep.next(&mut self.runner, harness, first_move.as_slice()) else {
+                self.finish_sweep();
+                return;
+            };
+            point
         } else {
+            // This family has only one move, so a single run finishes it.
             self.pending.pop();
             let summary = self.runner.run(harness, &schedule(family.shortest_move));
-            Some((family.shortest_move, summary))
-        };
-        let Some((last_move, summary)) = result else {
-            self.finish_sweep();
-            return;
+            SweepPoint { last_move: family.shortest_move, summary }
         };
 
         self.record_result(baseline, &schedule(last_move), summary);
@@ -361,18 +388,22 @@ impl Search {
 
     /// Keeps `seed` if it is the best of its class so far.
     fn keep_seed(&mut self, seed: Seed, outcome: u64) {
+        let changes_outcome = outcome != self.baseline_run(seed.baseline).outcome;
         let class = match seed.first_move {
             Move::Drift { .. } => SeedClass::Drift(seed.first_move),
-            _ if outcome != self.baseline_run(seed.baseline).outcome => SeedClass::Outcome(outcome),
+            _ if changes_outcome => SeedClass::Outcome(outcome),
             Move::Cut { between, .. } => SeedClass::Cut(between),
+            // Any other move that changes nothing is not worth extending.
             _ => return,
         };
 
-        let index = *self.seed_indices.entry((seed.baseline, class)).or_insert(self.seeds.len());
-        let Some(old) = self.seeds.get(index) else {
+        let key = (seed.baseline, class);
+        let Some(&index) = self.seed_indices.get(&key) else {
+            self.seed_indices.insert(key, self.seeds.len());
             self.seeds.push(seed);
             return;
         };
+        let old = &self.seeds[index];
 
         // The best cut is the earliest, and of those the longest.
         let extent = |seed: &Seed| (Reverse(seed.from), seed.first_move.duration());
@@ -386,24 +417,29 @@ impl Search {
         }
     }
 
+    /// Moves on once the current stage has no families left.
     fn finish_stage(&mut self) {
         let is_harmless = self.stats.nearest.is_none();
         let next = match self.stage {
             Stage::Singles(Baseline::Original) => Stage::Singles(Baseline::FaultFree),
             Stage::Singles(Baseline::FaultFree) => {
+                // Pairs are left to the shards, which start in that stage.
                 self.stats.depth = 1;
                 Stage::Done
             }
+            // The index past the last seed is an empty stage, which marks the end.
             Stage::Pairs(index) if index == self.seeds.len() => {
                 self.stats.depth = 2;
                 Stage::Done
             }
             Stage::Pairs(index) if is_harmless => Stage::Pairs(index + 1),
+            // The first seed that leads to harm ends the search for pairs.
             Stage::Pairs(_) | Stage::Done => Stage::Done,
         };
         self.enter_stage(next);
     }
 
+    /// Starts a stage by listing its families.
     fn enter_stage(&mut self, stage: Stage) {
         self.stage = stage;
         let Some(Prefix { baseline, first_move, from }) = self.prefix() else { return };
@@ -414,10 +450,10 @@ impl Search {
         // The budget may end the stage early, so shuffle the families to get a fair sample. The
         // scenario's own pauses give the nearest counterexamples, so they go to the end of the
         // list, where the search starts.
-        let mut draws = (0..).map(|index| splitmix64(0, index));
+        let mut random_numbers = (0..).map(|index| splitmix64(SHUFFLE_SEED, index));
         self.pending.sort_by_cached_key(|family| {
             let is_own_pause = matches!(family.shortest_move, Move::Resize { .. });
-            (is_own_pause, draws.next())
+            (is_own_pause, random_numbers.next())
         });
     }
 
@@ -430,6 +466,8 @@ impl Search {
         let Some(harm) = summary.harm else { return };
         stats.harmful += 1;
 
+        // Shrinking takes many runs, so it is normally reserved for a new best example. An example
+        // that shortens a pause cannot be ranked fairly until it has been shrunk.
         let mut example = Counterexample::new(baseline, moves, harm);
         if example.shortens_pause() {
             example.shrink(&mut self.runner, harness);
@@ -466,6 +504,7 @@ impl SearchTask for Search {
 }
 
 impl SearchStats {
+    /// Returns whether `new` is closer to the scenario than the best counterexample so far.
     fn is_nearer(&self, new: &Counterexample) -> bool {
         self.nearest.as_ref().is_none_or(|old| new.distance() < old.distance())
     }

@@ -1,4 +1,8 @@
 //! Edits that change a scenario's timeline but not its design: which clients run, and when.
+//!
+//! A search *stages* a situation by choosing a *lineup*: a list of instances of the scenario's
+//! clients, each with a start time. To show why an assumption is needed, it may also break one of
+//! the lock service's preconditions.
 
 use crate::model::service::{Change, KeywordSetting};
 use crate::scenario::{Action, Client, Link, ProcessName, Scenario, Step};
@@ -36,17 +40,19 @@ impl Instance {
 pub(super) fn with_lineup(scenario: &Scenario, lineup: &[Instance]) -> Scenario {
     let mut staged = without_faults(scenario);
     let originals = std::mem::take(&mut staged.clients);
-    // The harness postpones the end until every client can finish.
+    // Any early end will do, because `Harness::new` postpones it until every client can finish.
     staged.until = Some(Instant::ZERO + Duration::from_millis(1));
 
     for instance in lineup {
         let original = &originals[instance.client];
         let mut client = Client { starts: Some(instance.starts_at), ..original.clone() };
-        if has_client(&staged, &original.name) {
+        let is_extra_instance = has_client(&staged, &original.name);
+        if is_extra_instance {
             client.name = instance_name(&original.name, [scenario, &staged]);
             // The copy gets an identity of its own, unless the design already shares this one.
-            let sharers = originals.iter().filter(|other| identity(other) == identity(original));
-            client.identity = (sharers.count() > 1).then(|| identity(original).to_owned());
+            let users = originals.iter().filter(|other| identity(other) == identity(original));
+            let is_shared = users.count() > 1;
+            client.identity = is_shared.then(|| identity(original).to_owned());
             copy_links(&mut staged.network.links, &original.name, &client.name);
         }
         staged.clients.push(client);
@@ -58,7 +64,7 @@ pub(super) fn with_lineup(scenario: &Scenario, lineup: &[Instance]) -> Scenario 
             continue;
         }
         if staged.clients.iter().any(|client| fences_out(&client.steps, name)) {
-            // A `fence_out` step must name a client that exists.
+            // A `fence_out` step must name a client that exists, so keep one without steps.
             staged.clients.push(Client { name: name.clone(), ..Client::default() });
         } else {
             staged.network.links.retain(|link| !link.between.contains(name));
@@ -109,6 +115,7 @@ fn has_client(scenario: &Scenario, name: &ProcessName) -> bool {
     scenario.clients.iter().any(|client| client.name == *name)
 }
 
+/// Returns the owner ID that a client presents to the lock service, which defaults to its name.
 fn identity(client: &Client) -> &str {
     client.identity.as_deref().unwrap_or(&client.name)
 }
@@ -125,7 +132,9 @@ fn instance_name(name: &str, scenarios: [&Scenario; 2]) -> ProcessName {
                 && scenario.resources.iter().all(|resource| resource.name != *name)
         })
     };
-    (2..1000).map(|n| format!("{stem}-{n}")).find(is_unused).unwrap_or_default().into()
+    // A scenario has far fewer processes than there are candidates, so one is always unused.
+    let mut candidates = (2..1000).map(|n| format!("{stem}-{n}"));
+    candidates.find(is_unused).unwrap_or_default().into()
 }
 
 /// Gives `copy` the same network links as `original`.

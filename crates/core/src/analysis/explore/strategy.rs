@@ -8,15 +8,15 @@ use crate::sim::time::Duration;
 pub(super) struct Strategy {
     /// The duration that a pause must outlast to matter, or `None` if leases never expire.
     pub(super) time_scale: Option<Duration>,
-    /// The shortest move, in microseconds.
+    /// The shortest duration of a move (an injected fault), in microseconds.
     pub(super) min_duration: u64,
     /// The spacing of move durations in microseconds, or `None` to find each reordering exactly.
     pub(super) grid_step: Option<u64>,
     /// Whether clients wait for each other. If so, the search crashes clients, waits for recovery
     /// from every fault, and reports clients that never get their turn.
     pub(super) checks_progress: bool,
-    /// Whether the first move of a pair is the latest of several equivalent moves, rather than the
-    /// earliest.
+    /// Whether the *seed*, the first move of a pair, is the latest of several moves with the same
+    /// outcome, rather than the earliest.
     pub(super) prefers_late_seeds: bool,
 }
 

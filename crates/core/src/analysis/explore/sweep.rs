@@ -1,4 +1,9 @@
 //! Sweeps a move's duration, visiting each distinct event order once.
+//!
+//! A *move* is an injected fault, such as a pause, and its *family* is the same move with every
+//! duration up to a limit. A run's *signature* is a hash of its order of events. For a lock
+//! service, the sweep finds the exact microsecond at which the signature changes. For a Raft group,
+//! that cannot be predicted, so the sweep samples durations on a grid.
 
 use crate::analysis::explore::families::Family;
 use crate::analysis::explore::harness::Harness;
@@ -28,6 +33,12 @@ pub(super) struct Sweep {
     lookahead_order: EventOrder,
 }
 
+/// One of the family's moves, and the result of the schedule that ends with it.
+pub(super) struct SweepPoint {
+    pub(super) last_move: Move,
+    pub(super) summary: RunSummary,
+}
+
 /// The result of running a duration before the sweep has reached it.
 #[derive(Debug)]
 struct Lookahead {
@@ -48,12 +59,13 @@ impl Sweep {
     }
 
     /// Runs `prefix` plus the family's move, at the next duration that changes the event order.
+    /// Returns `None` when no such duration is left.
     pub(super) fn next(
         &mut self,
         runner: &mut Runner,
         harness: &mut Harness,
         prefix: &[Move],
-    ) -> Option<(Move, RunSummary)> {
+    ) -> Option<SweepPoint> {
         let duration = self.next_duration?;
         let grid_step = harness.strategy.grid_step;
         let moves = [prefix, &[self.family.shortest_move]].concat();
@@ -62,6 +74,7 @@ impl Sweep {
             return self.next_on_grid(&mut schedule, step);
         }
 
+        // Either way, `current_order` ends up with the order at `duration`.
         let summary = match self.lookahead.take_if(|lookahead| lookahead.duration == duration) {
             Some(lookahead) => {
                 std::mem::swap(&mut self.current_order, &mut self.lookahead_order);
@@ -74,7 +87,16 @@ impl Sweep {
             }
         };
         self.next_duration = self.next_change(&mut schedule, duration, summary.signature);
-        Some((self.family.shortest_move.with_duration(duration), summary))
+        Some(self.point(duration, summary))
+    }
+
+    fn point(&self, duration: u64, summary: RunSummary) -> SweepPoint {
+        SweepPoint { last_move: self.family.shortest_move.with_duration(duration), summary }
+    }
+
+    /// Returns the longest duration to visit. Only families that have one are swept.
+    fn max_duration(&self) -> u64 {
+        self.family.max_duration.unwrap_or(0)
     }
 
     /// Returns the next duration to visit after `duration`, whose event order has `signature`.
@@ -84,7 +106,7 @@ impl Sweep {
         duration: u64,
         signature: u64,
     ) -> Option<u64> {
-        let max_duration = self.family.max_duration.unwrap_or(0);
+        let max_duration = self.max_duration();
         if duration >= max_duration {
             return None;
         }
@@ -93,7 +115,8 @@ impl Sweep {
             return Some(one_longer);
         }
 
-        // Comparing the last two runs predicts how long the order stays the same.
+        // The runner now holds the order at `one_longer`. Comparing it with the order at `duration`
+        // predicts how long the order stays the same. Further runs then check that prediction.
         let slack = self.current_order.slack(schedule.runner.order());
         let guess = slack
             .map_or(max_duration, |slack| duration.saturating_add(slack))
@@ -117,22 +140,19 @@ impl Sweep {
     }
 
     /// Advances by `step` microseconds, or by 10% if that is more, until the event order changes.
-    fn next_on_grid(
-        &mut self,
-        schedule: &mut Schedule<'_>,
-        step: u64,
-    ) -> Option<(Move, RunSummary)> {
-        let max_duration = self.family.max_duration.unwrap_or(0);
+    fn next_on_grid(&mut self, schedule: &mut Schedule<'_>, step: u64) -> Option<SweepPoint> {
+        let max_duration = self.max_duration();
         while let Some(duration) = self.next_duration {
             let duration = duration.max(schedule.harness.strategy.min_duration);
             let increment = step.max(duration / 10);
+            // Round down to a multiple of `step`.
             let next_grid_point = (duration + increment) / step * step;
             self.next_duration = (next_grid_point <= max_duration).then_some(next_grid_point);
 
             let summary = schedule.run(duration);
             if self.last_signature != Some(summary.signature) {
                 self.last_signature = Some(summary.signature);
-                return Some((self.family.shortest_move.with_duration(duration), summary));
+                return Some(self.point(duration, summary));
             }
         }
         None
@@ -168,6 +188,7 @@ fn last_with_same_order(
     }
     // Two events coincide at `guess` and may already have swapped, so the answer is usually
     // `guess - 1`. Try that before bisecting.
+    // From here on, `low` has the same order and `high` does not.
     let mut high = guess;
     let mut middle = guess - 1;
     while middle > low {
