@@ -1,4 +1,8 @@
 //! The conditions under which a guard works.
+//!
+//! A *guard* is a mechanism that makes a read or write safe, such as a fencing token. An
+//! [`Assumption`] tells the user what the guard takes for granted. Its [`Breach`] is the event that
+//! would make it false, which the search can inject to show the consequence.
 
 use crate::analysis::guarantee::{Gap, add_distinct};
 use crate::model::service::{Precondition, System, TokenReset};
@@ -142,6 +146,7 @@ impl Breach {
                 Some("the clocks stay within their limits")
             }
             Self::ServiceFault(keyword) => {
+                // Some services restart their tokens after the lock has been idle for a while.
                 let idle_reset = plan.coordinator.lock()?.promises().idle_reset;
                 (idle_reset == Some(keyword))
                     .then_some("no pause lasts until the tokens start over")

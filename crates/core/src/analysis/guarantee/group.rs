@@ -1,4 +1,7 @@
 //! The guards of a Raft group's own register.
+//!
+//! A [`Claim`] names the guard that makes a read or write safe, and the events that would defeat
+//! it. A [`Gap`] is the reason that there is no such guard.
 
 use crate::analysis::guarantee::rules::Claim;
 use crate::analysis::guarantee::{Breach, Gap, Guard};

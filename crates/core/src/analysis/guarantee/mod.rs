@@ -6,6 +6,10 @@
 //! the argument in `rules` applies to it on every path through its program (`program`), given
 //! everything that the client's library may do (`settings`). The scenario's own faults matter only
 //! if they contradict an [`Assumption`].
+//!
+//! Each read or write in a program is an [`Access`]. It is either covered by a [`Guard`], or has a
+//! [`Gap`] that says why not. A guard may rest on assumptions, each of which rules out one event,
+//! its [`Breach`].
 
 mod assumption;
 mod group;
@@ -184,6 +188,8 @@ impl Guarantee {
         let mut assumed = Vec::new();
         let mut broken = Vec::new();
         for (site, claim) in analysis.sites().zip(analysis.claims()) {
+            // A claim names a guard and the breaches that would defeat it. If the scenario contains
+            // one of them, the access has a gap. Otherwise they become assumptions.
             let cover = claim.and_then(|claim| {
                 if let Some(breach) = analysis.contradiction(&claim) {
                     add_distinct(&mut broken, [breach]);

@@ -2,6 +2,10 @@
 //!
 //! This is a forward data-flow analysis. A step leads to the next step, a rejected write with
 //! `else: again` leads back to its read, and a restart leads from any step to the first.
+//!
+//! The state at a step is a [`MayBe`]: the facts that are true on at least one path to it. Paths
+//! that meet combine their facts, until nothing changes. Each reachable read or write then becomes
+//! a *site*, about which `rules` argues. Loops with a fixed count are already unrolled.
 
 use crate::analysis::guarantee::settings::Library;
 use crate::model::client::{Else, Op, OpKind, WriteElse, WriteOp};
@@ -11,6 +15,7 @@ use crate::sim::protocol::{MessageName, RequestKind};
 
 /// What the analysis knows about one client.
 pub(super) struct ClientSummary<'a> {
+    /// What the client's library can do by itself.
     pub(super) library: Library,
     /// The reachable reads and writes.
     pub(super) sites: Vec<AccessSite<'a>>,
@@ -54,7 +59,8 @@ pub(super) struct MayBe {
     pub(super) denied_with_old_grant: bool,
     /// The client has released the lock since its latest grant.
     pub(super) released: bool,
-    /// The client has polled its library since its latest grant.
+    /// The client has polled its library since its latest grant, which lets some libraries rejoin a
+    /// group.
     pub(super) polled: bool,
     /// The resources that were not read since the last acquire or release step.
     pub(super) unread: ResourceSet,
@@ -92,6 +98,7 @@ impl<'a> ClientSummary<'a> {
         let settings = &plan.clients[client.index()];
         let library = Library::new(settings, &plan.coordinator);
         let states = reachable_states(&settings.program, library);
+        // Leave out the steps after an exit.
         let program = &settings.program[..states.len()];
         let in_loop = steps_in_loops(program);
 
@@ -206,11 +213,14 @@ impl MayBe {
         })
     }
 
+    /// Returns the state after a successful lock request, which clears most facts.
     const fn after_grant(self, library: Library) -> Self {
+        // If this can be the same grant as before, the earlier writes were made under it too.
         let written = if library.keeps_grant { self.written } else { ResourceSet::EMPTY };
         Self { unrequested: false, granted: true, written, ..Self::START }
     }
 
+    /// Returns the state after a failed lock request. The client keeps any earlier token.
     const fn after_denial(self) -> Self {
         Self {
             unrequested: false,
@@ -231,13 +241,15 @@ fn reachable_states(program: &[Op], library: Library) -> Vec<MayBe> {
         let previous_pass = states.clone();
         for (index, op) in program.iter().enumerate() {
             let before = states[index];
-            // The jump does not count its own write. `Analysis::counted_once` covers that case.
+            // A rejected write jumps back with the state from before it, so the jump does not count
+            // that write. `Analysis::counted_once` covers the case that it was applied after all.
             if let Some(target) = jump_target(op) {
                 states[target] = states[target].or(before);
             }
             let Some(after) = before.after(&op.kind, library) else { break };
 
-            // The program can start over after any step.
+            // The program can start over after any step. Without its grant, it starts in the state
+            // `START`, which the first step already has.
             if library.restarts_with_grant {
                 let written = if library.restarts_with_live_grant {
                     after.written
@@ -247,6 +259,7 @@ fn reachable_states(program: &[Op], library: Library) -> Vec<MayBe> {
                 states[0] = states[0].or(MayBe { written, ..after });
             }
 
+            // The first pass extends the list by one step at a time.
             match states.get_mut(index + 1) {
                 Some(next) => *next = next.or(after),
                 None => states.push(after),
@@ -272,6 +285,8 @@ fn jump_target(op: &Op) -> Option<usize> {
 /// Returns for each step whether a later, rejected write can make it run again.
 fn steps_in_loops(program: &[Op]) -> Vec<bool> {
     let mut in_loop = vec![false; program.len()];
+    // A step is in a loop if some later step jumps to it or before it. Going backward, this is the
+    // earliest target of the steps seen so far.
     let mut earliest_target = program.len();
     for (index, op) in program.iter().enumerate().rev() {
         in_loop[index] = index >= earliest_target;

@@ -1,4 +1,8 @@
 //! Puts the result of the analysis into words.
+//!
+//! Each *access* (a read or write) has either a *guard* that makes it safe, or a *gap* that says
+//! why it is not. One gap is enough to explain an unsafe design. A safe design is explained by all
+//! of its guards.
 
 use crate::analysis::guarantee::{Access, Breach, Gap, Guard, Pattern, add_distinct};
 use crate::run::Plan;
@@ -48,6 +52,7 @@ pub(super) fn describe(
             add_distinct(&mut harms, [wording.harm]);
         }
     }
+    // Name the harm only if all guards prevent the same one.
     let harm = match harms[..] {
         [] => return "No client writes, so no read can be stale.".to_owned().into(),
         [harm] => harm,
@@ -57,6 +62,7 @@ pub(super) fn describe(
     let mechanism = capitalized(&clauses.join(", and "));
     let caveat =
         store_caveat(plan, accesses).map(|clause| format!("; {clause}")).unwrap_or_default();
+    // "No pause or delay can do harm" would be false if an assumption is about timing.
     let mut conditions = Vec::new();
     add_distinct(
         &mut conditions,
@@ -85,6 +91,7 @@ pub(crate) fn store_caveat(plan: &Plan, accesses: &[Access]) -> Option<&'static 
     plan.coordinator.lock().filter(|_| uses_store)?.promises().caveat
 }
 
+/// Returns a resource's name. The ID after the last resource is a Raft group's register.
 fn name(scenario: &Scenario, resource: ResourceId) -> &str {
     scenario.resources.get(resource.index()).map_or("the register", |resource| &resource.name)
 }
@@ -141,6 +148,7 @@ fn describe_guard(guard: Guard, resources: &str) -> Option<GuardWording> {
     })
 }
 
+/// Says in one sentence why `access` is not safe.
 fn describe_gap(scenario: &Scenario, plan: &Plan, access: &Access, gap: Gap) -> String {
     let client = plan.run_info.name(access.client);
     let resource = name(scenario, access.resource);

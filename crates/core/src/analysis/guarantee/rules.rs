@@ -8,6 +8,11 @@
 //!
 //! A fence or a transaction protects one write only if the other writes cannot slip past it. So if
 //! any write relies on such a check, every write to that resource must meet the check's conditions.
+//!
+//! A *site* is a read or write in a program, with the facts that may be true when it runs
+//! (`site.may`). The functions here read like a proof about one site. Each `require` is a premise,
+//! and the first that fails ends the proof with a [`Gap`]. A premise that the design cannot enforce
+//! is assumed instead, by adding the [`Breach`] that would violate it to `unless`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -36,7 +41,8 @@ impl From<Guard> for Claim {
 /// The breaches that must be assumed away for a condition to hold, or the reason that it does not.
 type Conditions = Result<Vec<Breach>, Gap>;
 
-/// A summary of all writes to one resource. Values that are aliases count as one.
+/// A summary of all writes to one resource. Values that are aliases, meaning that they stand for
+/// the same operation, count as one.
 #[derive(Clone, Default)]
 struct WriteSummary {
     /// The idempotency keys that each value is sent with. `None` stands for a write without a key.
@@ -44,11 +50,30 @@ struct WriteSummary {
     values_by_key: BTreeMap<KeyId, BTreeSet<ValueId>>,
 }
 
+impl WriteSummary {
+    /// Returns the number of distinct values that are written.
+    fn value_count(&self) -> usize {
+        self.keys_by_value.len()
+    }
+}
+
 /// The checks of one resource that some write relies on.
 #[derive(Clone, Copy, Default)]
 struct Reliance {
     fence: bool,
     transaction: bool,
+}
+
+/// Ranks what a resource's checks can each show about a write. Smaller is better.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Preference {
+    /// The check covers the write. A claim that the scenario does not contradict is best, and then
+    /// one with fewer assumptions.
+    Claim { is_contradicted: bool, assumption_count: usize },
+    /// The check fails for a reason that the user can act on.
+    SpecificGap,
+    /// The check does not order writes at all.
+    Unchecked,
 }
 
 /// A design under analysis.
@@ -94,22 +119,33 @@ impl<'a> Analysis<'a> {
             relied_on.transaction |= guard == Ok(Guard::Transaction);
         }
 
-        // Every write must meet the conditions of the checks that other writes rely on.
-        let with_shared_conditions = |(site, claim): (&AccessSite<'_>, Result<Claim, Gap>)| {
-            let mut claim = claim?;
-            let Some(write) = site.write else { return Ok(claim) };
+        let mut final_claims = Vec::new();
+        for (site, claim) in self.sites().zip(claims) {
             let relied_on = reliance[site.resource.index()];
-            if relied_on.fence {
-                claim.unless.extend(self.fence_conditions(site, write)?);
-            }
-            if relied_on.transaction {
-                claim.unless.extend(self.transaction_conditions(site, write)?);
-            }
-            Ok(claim)
-        };
-        self.sites().zip(claims).map(with_shared_conditions).collect()
+            final_claims.push(claim.and_then(|claim| self.uphold_checks(site, claim, relied_on)));
+        }
+        final_claims
     }
 
+    /// Adds to a write's claim the conditions of the checks that any write to its resource relies
+    /// on, so that it cannot slip past them.
+    fn uphold_checks(
+        &self,
+        site: &AccessSite<'_>,
+        mut claim: Claim,
+        relied_on: Reliance,
+    ) -> Result<Claim, Gap> {
+        let Some(write) = site.write else { return Ok(claim) };
+        if relied_on.fence {
+            claim.unless.extend(self.fence_conditions(site, write)?);
+        }
+        if relied_on.transaction {
+            claim.unless.extend(self.transaction_conditions(site, write)?);
+        }
+        Ok(claim)
+    }
+
+    /// Classifies a site by the harm that it could do.
     pub(super) fn pattern(&self, site: &AccessSite<'_>) -> Pattern {
         let kind = self.plan.resources.get(site.resource.index()).map(|resource| resource.kind);
         match site.write {
@@ -126,17 +162,25 @@ impl<'a> Analysis<'a> {
         claim.unless.iter().copied().find(|breach| breach.occurs_in(self.scenario, self.plan))
     }
 
+    /// Returns the strongest claim for one site, regardless of what other writes rely on.
     fn best_claim(&self, site: &AccessSite<'_>) -> Result<Claim, Gap> {
         let is_raft_register = site.resource.index() == self.plan.resources.len();
-        let is_constant = self.writes[site.resource.index()].keys_by_value.is_empty();
-        match (site.write, self.plan.coordinator.raft()) {
-            (Some(write), _) if is_raft_register => group::write_claim(write),
-            (Some(write), _) => self.write_claim(site, write),
-            (None, _) if site.message.is_none() && !is_constant => Err(Gap::CachedRead),
-            (None, Some(settings)) if is_raft_register && !is_constant => {
-                group::read_claim(settings)
-            }
-            (None, _) => Ok(Guard::NotNeeded.into()),
+        if let Some(write) = site.write {
+            return if is_raft_register {
+                group::write_claim(write)
+            } else {
+                self.write_claim(site, write)
+            };
+        }
+
+        // A read can be stale only if the data changes and has several copies.
+        let is_constant = self.writes_to(site).value_count() == 0;
+        let reads_local_copy = site.message.is_none();
+        match self.plan.coordinator.raft() {
+            _ if is_constant => Ok(Guard::NotNeeded.into()),
+            _ if reads_local_copy => Err(Gap::CachedRead),
+            Some(settings) if is_raft_register => group::read_claim(settings),
+            _ => Ok(Guard::NotNeeded.into()),
         }
     }
 
@@ -144,10 +188,17 @@ impl<'a> Analysis<'a> {
         &self.clients[site.client.index()]
     }
 
+    /// Returns the settings of the site's resource, which must not be the Raft register.
     fn resource(&self, site: &AccessSite<'_>) -> &ResourceSettings {
         &self.plan.resources[site.resource.index()]
     }
 
+    /// Returns the summary of all writes to the site's resource.
+    fn writes_to(&self, site: &AccessSite<'_>) -> &WriteSummary {
+        &self.writes[site.resource.index()]
+    }
+
+    /// Claims that a write to a resource does none of the three kinds of harm.
     fn write_claim(&self, site: &AccessSite<'_>, write: &WriteOp) -> Result<Claim, Gap> {
         // These patterns name every field, so that a new one needs a decision here.
         let WriteOp {
@@ -172,16 +223,18 @@ impl<'a> Analysis<'a> {
             highest_token: _,
         } = self.resource(site);
 
+        // The resource would drop this write as a duplicate of a different one with the same key.
         if checks.contains(Check::IdempotencyKey)
             && let Some(key) = key
         {
-            let values = &self.writes[site.resource.index()].values_by_key[&key];
+            let values = &self.writes_to(site).values_by_key[&key];
             require(values.len() == 1, Gap::KeyReused)?;
         }
 
         let mut claim = if self.needs_order(site, write) {
             self.ordering_claim(site, write)?
         } else {
+            // Only a repetition can do harm, and the next step rules that out.
             Guard::IdempotencyKey.into()
         };
 
@@ -203,7 +256,7 @@ impl<'a> Analysis<'a> {
     /// Returns whether a write can do harm by arriving late, even if it is applied only once.
     fn needs_order(&self, site: &AccessSite<'_>, write: &WriteOp) -> bool {
         // If a resource has a single operation, applying it once leaves nothing to put in order.
-        let has_one_operation = self.writes[site.resource.index()].keys_by_value.len() == 1;
+        let has_one_operation = self.writes_to(site).value_count() == 1;
         match self.resource(site).kind {
             ResourceKind::Effects => write.depends_on_read && !has_one_operation,
             ResourceKind::Log => {
@@ -229,13 +282,14 @@ impl<'a> Analysis<'a> {
         require(self.resource(site).checks.contains(Check::IdempotencyKey), Gap::NotDeduplicated)?;
         require(write.key.is_some(), Gap::NoKey)?;
         let value = self.plan.run_info.aliases.canonical(write.store, write.value);
-        let keys = &self.writes[site.resource.index()].keys_by_value[&value];
+        let keys = &self.writes_to(site).keys_by_value[&value];
         require(keys.len() == 1, Gap::KeysDiffer)?;
         Ok(vec![Breach::KeysExpire(site.resource)])
     }
 
     /// Requires that `else: again` cannot add an amount to a number that already includes it.
     fn counted_once(&self, site: &AccessSite<'_>, write: &WriteOp) -> Conditions {
+        // Only `else: again`, on this write or on a later one, makes a step run twice.
         if !site.is_in_loop && write.on_failure != WriteElse::Again {
             return Ok(Vec::new());
         }
@@ -250,6 +304,7 @@ impl<'a> Analysis<'a> {
         if write.key.is_some() && self.resource(site).checks.contains(Check::IdempotencyKey) {
             return Ok(vec![Breach::KeysExpire(site.resource)]);
         }
+        // Without a key, a later write's rejection would repeat this one although it succeeded.
         require(!site.is_in_loop, Gap::CountedTwice)?;
         self.rejection_is_final(site, write)
     }
@@ -258,6 +313,8 @@ impl<'a> Analysis<'a> {
     /// that no later attempt can be. `else: again` repeats a write only after it was rejected.
     fn rejection_is_final(&self, site: &AccessSite<'_>, write: &WriteOp) -> Conditions {
         let mut unless = Vec::new();
+        // A rejection by a fence, or of a client that was fenced out, is final only as long as the
+        // resource remembers its fence.
         let mut needs_fence = self.clients.iter().any(|client| client.fences_out);
         for check in self.resource(site).checks.as_slice() {
             match check {
@@ -297,11 +354,13 @@ impl<'a> Analysis<'a> {
             Check::LockKey => self.transaction_claim(site, write),
         });
 
-        // Prefer a claim that the scenario does not contradict, and then one with fewer
-        // assumptions. `Ok` sorts before `Err`, and a specific gap before `Unchecked`.
         let best = attempts.min_by_key(|attempt| match attempt {
-            Ok(claim) => Ok((self.contradiction(claim).is_some(), claim.unless.len())),
-            Err(gap) => Err(*gap == Gap::Unchecked),
+            Ok(claim) => Preference::Claim {
+                is_contradicted: self.contradiction(claim).is_some(),
+                assumption_count: claim.unless.len(),
+            },
+            Err(Gap::Unchecked) => Preference::Unchecked,
+            Err(_) => Preference::SpecificGap,
         });
         best.unwrap_or(Err(Gap::Unchecked))
     }
@@ -354,6 +413,7 @@ impl<'a> Analysis<'a> {
             self.clients.iter().any(|client| client.library.renewal_revives_grant);
         require(!can_revive_grant, Gap::GrantRevived)?;
 
+        // What else is needed depends on the value by which the store recognizes the holder.
         let mut unless = match service.promises().lock_key {
             ComparedValue::Grant => Vec::new(),
             ComparedValue::Token => self.increasing_tokens(service, site)?,
@@ -393,6 +453,7 @@ impl<'a> Analysis<'a> {
         require(!has_sessions || !self.shares_identity(site), Gap::SharedSession)
     }
 
+    /// Requires that the read on which a write depends carries the same token as the write.
     fn require_read_under_same_grant(&self, site: &AccessSite<'_>) -> Result<(), Gap> {
         require(!site.may.unread.contains(site.resource), Gap::ReadOutsideLock)?;
         require(!self.client(site).library.renewal_replaces_grant, Gap::TokenChanges)
@@ -402,35 +463,40 @@ impl<'a> Analysis<'a> {
     fn increasing_tokens(&self, service: &ServiceSettings, site: &AccessSite<'_>) -> Conditions {
         // In most systems, each node has a counter of its own.
         let node = self.plan.clients[site.client.index()].node;
-        let uses_one_counter = self.plan.clients.iter().all(|client| client.node == node)
-            || (service.system.machine)().features(service).is_shared;
+        let nodes_share_state = || (service.system.machine)().features(service).is_shared;
+        let uses_one_counter =
+            self.plan.clients.iter().all(|client| client.node == node) || nodes_share_state();
         match service.promises().tokens {
             Tokens::Absent => Err(Gap::NoToken),
             Tokens::Repeating => Err(Gap::TokensRepeat),
             Tokens::ResetBy(fault) => Err(Gap::TokensReset(fault)),
             _ if !uses_one_counter => Err(Gap::TokensRepeat),
+            // Consecutive grants to one owner ID share a token.
             Tokens::PerOwner if self.reuses_identity(site) => Err(Gap::TokensRepeat),
             Tokens::PerOwner | Tokens::Counter => Ok(counter_resets(service.system).collect()),
             Tokens::Durable => Ok(Vec::new()),
         }
     }
 
-    /// A grant does not order the writes that share it. Reordering them is assumed away if it does
-    /// no harm. It does harm to an addition, which then loses an update.
+    /// Requires that the writes made under one grant cannot undo each other.
+    ///
+    /// They have the same token, so only a version check orders them. Otherwise, the analysis
+    /// assumes that they arrive in order. It makes no such assumption for an addition, because
+    /// reordering additions loses an update.
     fn own_write_order(&self, site: &AccessSite<'_>, write: &WriteOp) -> Conditions {
         let client = self.client(site);
-        let is_ordered = self.resource(site).checks.contains(Check::Version);
+        let has_version_check = self.resource(site).checks.contains(Check::Version);
 
         // A Raft leader forwards the writes of all clients under one term, so the late first
         // attempt of a confirmed write can undo another client's write.
         let can_undo_other_client = is_forwarded(write)
             && client.library.retries_requests
-            && self.writes[site.resource.index()].keys_by_value.len() > 1;
-        if can_undo_other_client && !is_ordered {
+            && self.writes_to(site).value_count() > 1;
+        if can_undo_other_client && !has_version_check {
             return Ok(vec![Breach::OwnWritesReordered(site.resource)]);
         }
 
-        if is_ordered || !client.rewrites.contains(site.resource) {
+        if has_version_check || !client.rewrites.contains(site.resource) {
             return Ok(Vec::new());
         }
         require(write.add.is_none(), Gap::OwnWritesUnordered)?;
@@ -470,9 +536,11 @@ fn version_claim(write: &WriteOp) -> Result<Claim, Gap> {
 
 /// Returns whether a write goes to a Raft leader, which forwards it to the resource.
 fn is_forwarded(write: &WriteOp) -> bool {
+    // `to` is where the client sends the write, and `store` is where it is applied.
     write.to != write.store
 }
 
+/// Fails with `gap` unless `condition` holds.
 const fn require(condition: bool, gap: Gap) -> Result<(), Gap> {
     if condition { Ok(()) } else { Err(gap) }
 }

@@ -65,9 +65,11 @@ impl Library {
             Owner::Session => true,
             Owner::Name | Owner::Process => false,
         });
+        // In such a service, the lock is only a record, which clients read and overwrite.
         let clients_decide_expiry = service.is_some_and(|service| {
             (service.system.machine)().features(service).has_client_side_expiry
         });
+        // If so, a client that acts on a loss has really lost its grant.
         let knows_of_loss = !guesses_loss(lease)
             && service.is_some_and(|service| service.promises().reports_only_real_losses);
 
@@ -88,7 +90,8 @@ impl Library {
             restarts_with_grant: loss.restarts || loss.restores_lease,
             restarts_with_live_grant: (loss.restarts && !knows_of_loss) || loss.restores_lease,
             // A session that still holds the lock, perhaps because its release was lost, gets the
-            // same grant when it asks again. The other two do not even ask.
+            // same grant when it asks again. A client that restores its lease or counts its holds
+            // does not even ask.
             keeps_grant: has_sessions || loss.restores_lease || counts_holds(deadline),
             renewal_replaces_grant,
             renewal_revives_grant: overwrites_record,
@@ -140,6 +143,7 @@ impl Retries {
             on_reentry: _,
         } = ownership;
 
+        // To adopt a grant whose response it missed, a client must ask again.
         let always_retries_once = match unknown_acquire {
             UnknownAcquire::Adopt => true,
             UnknownAcquire::Ignore | UnknownAcquire::Release => false,
@@ -149,7 +153,7 @@ impl Retries {
             OnUnansweredAcquire::Fail => false,
         };
 
-        // Only lock requests can lack a timeout.
+        // A request without a timeout is never retried. Reads and writes always have one.
         let lock_requests_time_out = request_timeout.is_some();
         let try_acquire = lock_requests_time_out && (*retries > 0 || always_retries_once);
         Self {
