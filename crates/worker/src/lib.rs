@@ -2,6 +2,9 @@
 //!
 //! The worker is a separate WebAssembly module, optimized for speed and loaded on demand. This
 //! library holds its messages and the logic that needs no browser.
+//!
+//! Each request becomes a job. [`Worker::step`] does a little work at a time, so that the caller
+//! can deliver newer requests in between, which replace the jobs of the same kind.
 
 mod availability;
 mod exercise;
@@ -22,7 +25,7 @@ pub use message::{
     DesignState, MapRequest, RequestId, WorkerRequest, WorkerResponse, decode, encode,
 };
 
-/// The number of records simulated per step. A step takes less than a millisecond.
+/// The number of trace records simulated per step. A step takes less than a millisecond.
 const STEP_RECORDS: u64 = 5_000;
 
 /// Serves the page's requests in small steps. It keeps only the latest request of each kind.
@@ -38,6 +41,7 @@ pub struct Worker {
 
     // The jobs that run even then.
     map: Option<Pending<MapRequest>>,
+    /// A new design that still needs the pause or crash that best shows how it behaves.
     design_to_schedule: Option<Pending<Rc<Scenario>>>,
     /// A scenario file, as JSON.
     exercise_to_verify: Option<Pending<String>>,
@@ -176,7 +180,8 @@ impl From<&Explorer> for DesignState {
         let Conclusion { answer, sentence, assumes, counterexample, coverage, .. } =
             explorer.conclusion();
         let is_searching = explorer.phase() == Phase::Search;
-        // Protected comes from the analysis. Every other explanation depends on the search.
+        // Protected comes from the analysis, so it can be shown early. Any other answer may change
+        // while the search runs, so the page gets an empty state instead.
         if is_searching && answer != Answer::Protected {
             return Self::default();
         }

@@ -22,12 +22,14 @@ struct Scheduler {
 
 impl Scheduler {
     fn receive(&mut self, message: &str) {
+        // A malformed message has no request ID to respond to, so it is ignored.
         if let Some(request) = decode(message) {
             self.worker.handle(request);
         }
         self.schedule();
     }
 
+    /// Arranges a call to `run_slice`, if there is work to do.
     fn schedule(&mut self) {
         if !self.is_scheduled && self.worker.is_busy() {
             self.is_scheduled = true;
@@ -49,6 +51,8 @@ fn main() {
     // `null` tells the page that the worker has crashed.
     std::panic::set_hook(Box::new(|_| post(&page_port(), JsValue::NULL)));
 
+    // The worker wakes itself through this channel: it posts to `port1` and listens on `port2`.
+    // Browsers and workers always provide `MessageChannel`.
     let channel = new_message_channel().unwrap_or_default();
     let scheduler = Rc::new(RefCell::new(Scheduler {
         worker: Worker::default(),
@@ -82,6 +86,7 @@ fn property(object: &JsValue, name: &str) -> JsValue {
     Reflect::get(object, &name.into()).unwrap_or_default()
 }
 
+/// Evaluates `port.postMessage(message)`.
 fn post(port: &JsValue, message: JsValue) {
     if let Ok(post_message) = property(port, "postMessage").dyn_into::<Function>() {
         // Posting is the only way to reach the page, so a failure cannot be reported.

@@ -1,4 +1,8 @@
 //! Builds the report on a design, and decides when the page hears about it.
+//!
+//! The report gives two *answers*, about safety and about availability, followed by fixes. Last
+//! come the settings that meet the user's *needs*, which are limits such as the longest acceptable
+//! failover.
 
 use std::rc::Rc;
 
@@ -25,6 +29,8 @@ impl ReportJob {
         options: Options,
         previous: Option<Self>,
     ) -> Option<Self> {
+        // `reuse_for` gives the assessor the new needs, and says whether everything else is the
+        // same.
         let mut previous_assessor = previous.map(|job| job.assessor);
         let assessor = match previous_assessor.take_if(|assessor| assessor.reuse_for(scenario)) {
             Some(reused) => reused,

@@ -1,3 +1,5 @@
+//! Drives a [`Worker`] as the page would. The first field of a message is its request ID.
+
 use leaseline::analysis::assessment::Detail;
 use leaseline::analysis::explore::{Cell, MapGrid, MapTarget};
 use leaseline::course::gallery::{gallery, gallery_entry};
@@ -62,6 +64,7 @@ impl Page {
 #[test]
 fn a_new_request_supersedes_the_old_one() {
     let mut page = Page::exploring(scenario("two-holders-fenced"));
+    // Let the first exploration get under way.
     page.receive();
     page.send(WorkerRequest::Design(2, unfenced()));
     assert!(matches!(page.receive(), WorkerResponse::Design(2, _)));
@@ -75,20 +78,17 @@ fn pausing_stops_the_search_but_not_the_map() {
     page.send(WorkerRequest::SetPaused(true));
     assert!(!page.worker.is_busy());
 
-    let request = MapRequest {
-        scenario,
-        target: MapTarget::Pause { client: 0, index: 0, over_ttl: false },
-        send_times: vec![],
-        grid: MapGrid {
-            max_x: Duration::from_seconds(12),
-            max_y: Duration::from_seconds(16),
-            columns: 4,
-            rows: 2,
-        },
+    let grid = MapGrid {
+        max_x: Duration::from_seconds(12),
+        max_y: Duration::from_seconds(16),
+        columns: 4,
+        rows: 2,
     };
+    let target = MapTarget::Pause { client: 0, index: 0, over_ttl: false };
+    let request = MapRequest { scenario, target, send_times: vec![], grid };
     page.send(WorkerRequest::Map(2, request));
     let WorkerResponse::Map(2, cells) = page.receive() else { panic!("expected a map") };
-    assert_eq!(cells.len(), 4 * 2);
+    assert_eq!(cells.len(), grid.columns * grid.rows);
     assert!(cells.contains(&Cell::Harmful));
 
     page.send(WorkerRequest::SetPaused(false));
@@ -96,9 +96,11 @@ fn pausing_stops_the_search_but_not_the_map() {
 }
 
 #[test]
-fn a_report_has_both_answers_before_its_fixes_and_a_need_repeats_neither() {
+fn a_report_arrives_in_two_updates_and_is_reused_for_a_new_need() {
     let scenario = unfenced();
     let mut page = Page::default();
+
+    // The first update has the two answers (the cards), and the second adds the advice.
     page.send(WorkerRequest::Report(1, scenario.clone()));
     let WorkerResponse::Report(1, first) = page.receive() else { panic!("expected a report") };
     let WorkerResponse::Report(1, last) = page.receive() else { panic!("expected a report") };
@@ -107,6 +109,7 @@ fn a_report_has_both_answers_before_its_fixes_and_a_need_repeats_neither() {
     assert_eq!(*last, scenario.assess(Options::default(), Detail::Full).unwrap());
     assert!(!page.worker.is_busy());
 
+    // With only a new need, a single update has both the old advice and the settings that meet it.
     let mut with_need = Scenario::clone(&scenario);
     with_need.needs.failover = Some(Duration::from_seconds(8));
     page.send(WorkerRequest::Report(2, with_need.into()));
@@ -123,6 +126,7 @@ fn a_protected_design_is_answered_first_and_later_results_only_add_to_it() {
     assert_eq!(first.answer, Some(Answer::Protected));
     assert!(!first.is_searched);
 
+    // The updates continue until every assumption has a counterexample, each of which does harm.
     let last =
         page.wait_for(|state| state.assumes.iter().all(|assumed| assumed.counterexample.is_some()));
     assert_eq!(first.sentence, last.sentence);

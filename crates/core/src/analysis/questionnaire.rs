@@ -1,4 +1,10 @@
 //! Builds a scenario from three answers: the lock, the holder's work, and the target's check.
+//!
+//! Every such scenario has two clients with the same program: the *holder*, which gets the lock
+//! first, and its *rival*. Unless only failover matters, it also has one resource, the *target*.
+//!
+//! [`Questionnaire::design`] gives the scenario without faults. [`most_instructive`] then adds a
+//! *schedule*: the pause or crash that best shows what the design does or prevents.
 
 use crate::analysis::explore::{Explorer, Options, without_faults};
 use crate::check::Verdict;
@@ -14,12 +20,17 @@ use crate::sim::id::ProcessId;
 use crate::sim::setting::keyword_enums;
 use crate::sim::time::{Duration, Instant};
 
+// The positions in the scenario's lists of clients and resources.
 const HOLDER: ProcessId = ProcessId(0);
 const RIVAL: ProcessId = ProcessId(1);
+const TARGET: usize = 0;
+
 /// The number of the job that the holder does. It appears in values and idempotency keys.
 const HOLDER_JOB: u8 = 1;
 /// The number of the rival's job, unless the rival repeats the holder's.
 const RIVAL_JOB: u8 = 2;
+/// The target's initial value, if the work is a read-modify-write.
+const INITIAL_NUMBER: i64 = 100;
 const SECOND: Duration = Duration::from_seconds(1);
 
 /// The answers of "Check my design".
@@ -133,6 +144,8 @@ impl Questionnaire {
     /// Returns the answers that produce a scenario's design, if there are any. Pauses, faults,
     /// needs and titles are not part of the design.
     pub fn describing(scenario: &Scenario) -> Option<Self> {
+        // Read the lock, the work and its duration off the scenario. Then build a design with each
+        // possible check, and see whether one of them is the scenario.
         let [holder, _rival] = &scenario.clients[..] else { return None };
         let duration = work_duration(holder)?;
         let work = match scenario.resources.first() {
@@ -160,8 +173,8 @@ impl Questionnaire {
             .find(|answers| answers.design().is_ok_and(|design| bare_design(&design) == wanted))
     }
 
-    /// Brings a modified copy of [`Questionnaire::design`] into the form that other answers would
-    /// give it, as far as possible.
+    /// Normalizes a design that a fix has changed, so that [`Questionnaire::describing`] can
+    /// recognize it if any answers produce it.
     ///
     /// # Errors
     ///
@@ -175,7 +188,8 @@ impl Questionnaire {
         let target = design.resources.first();
         let has_version_check =
             target.is_some_and(|target| target.check == Some(Check::Version.into()));
-        if !(has_computed_write && has_version_check) {
+        let is_read_modify_write = has_computed_write && has_version_check;
+        if !is_read_modify_write {
             return self.fit_rival(design);
         }
 
@@ -189,23 +203,16 @@ impl Questionnaire {
         update.fit_rival(design)
     }
 
-    /// Sets the rival's start time and job. They are not answers, but follow from the lock's
-    /// settings.
+    /// Sets the rival's start time and job, which are not answers but follow from the lock's
+    /// settings. Also validates the design and updates its summary.
     fn fit_rival(&self, mut design: Scenario) -> Result<Scenario, Errors> {
         design.clients[RIVAL.index()].starts = Some(self.rival_start(&design.service));
         if self.work == Work::Effect {
-            // The rival repeats the holder's job only if a takeover means that the job is
-            // unfinished. Otherwise every run would have a duplicate, whatever the lock does.
-            assign_orders(&mut design, HOLDER_JOB);
-            let mut unguarded = without_faults(&design);
-            unguarded.resources[0].check = Some(Check::None.into());
-            let metrics = unguarded.run()?.report.metrics;
-            if metrics.duplicate_effects > 0 && metrics.late_writes_accepted == 0 {
-                assign_orders(&mut design, RIVAL_JOB);
-            }
+            choose_rival_job(&mut design)?;
         }
 
         compile(&design)?;
+        // A fix may have given the target a different check than `self.guard`.
         if let Some(answers) = self.with_check_of(&design) {
             design.summary = answers.summary();
         }
@@ -262,11 +269,13 @@ impl Questionnaire {
 
     fn rival_start(&self, service: &Service) -> Instant {
         let ttl = service.effective_ttl();
+        // Zero attempts means no limit.
         let gives_up = service.default_client(ttl).retry.acquire_attempts > 0;
         let delay = if gives_up || self.preset().is_some_and(|preset| preset.tries_once) {
             // A rival that does not keep waiting must arrive when the lock is free.
             ttl.duration().unwrap_or(self.duration) + SECOND
         } else {
+            // Any other rival arrives early in the holder's work, and waits.
             SECOND.min(self.duration.divided_by(4))
         };
         Instant::ZERO + delay
@@ -281,16 +290,18 @@ impl Questionnaire {
             name: if is_effect { "api" } else { "storage" }.into(),
             check: Some(self.guard.check().into()),
             kind: Some(if is_effect { ResourceKind::Effects } else { ResourceKind::Register }),
-            initial: (self.work == Work::Update).then_some(100),
+            initial: (self.work == Work::Update).then_some(INITIAL_NUMBER),
             fence_on: (self.guard == TargetCheck::TokenOnReads).then_some(FenceOn::ReadsAndWrites),
             ..Resource::default()
         }]
     }
 
+    /// Returns a client that acquires the lock, reads if it must, works, writes and releases.
     fn client(&self, name: &str, job: u8) -> Client {
         let mut write = Write::default();
         match self.work {
             Work::Overwrite => write.value = format!("from {name}"),
+            // The clients add different amounts, so the total shows whose update was lost.
             Work::Update => write.add = Some(10 * i64::from(job)),
             Work::Effect => write.value = format!("order {job}"),
             Work::Failover => {}
@@ -320,14 +331,31 @@ impl Questionnaire {
     }
 }
 
-/// Lets the holder send its own order, and the rival the order with the given number.
-fn assign_orders(design: &mut Scenario, rival_order: u8) {
-    for (client, order) in design.clients.iter_mut().zip([HOLDER_JOB, rival_order]) {
+/// Has the rival repeat the holder's job only if a takeover means that the job is unfinished.
+/// Otherwise every run would have a duplicate, whatever the lock does.
+fn choose_rival_job(design: &mut Scenario) -> Result<(), Errors> {
+    // Try the same job, with no check to hide a duplicate.
+    assign_jobs(design, HOLDER_JOB);
+    let mut unguarded = without_faults(design);
+    unguarded.resources[TARGET].check = Some(Check::None.into());
+    let metrics = unguarded.run()?.report.metrics;
+
+    // Without a late write, the holder finished within its lease, so the lock is not to blame.
+    let repeats_finished_job = metrics.duplicate_effects > 0 && metrics.late_writes_accepted == 0;
+    if repeats_finished_job {
+        assign_jobs(design, RIVAL_JOB);
+    }
+    Ok(())
+}
+
+/// Makes the holder's write carry out its own job, and the rival's write `rival_job`.
+fn assign_jobs(design: &mut Scenario, rival_job: u8) {
+    for (client, job) in design.clients.iter_mut().zip([HOLDER_JOB, rival_job]) {
         for step in &mut client.steps {
             if let Action::Write(write) = &mut step.action {
-                write.value = format!("order {order}");
+                write.value = format!("order {job}");
                 if let Some(key) = &mut write.idempotency_key {
-                    *key = format!("job {order}");
+                    *key = format!("job {job}");
                 }
             }
         }
@@ -352,10 +380,11 @@ fn bare_design(scenario: &Scenario) -> serde_json::Value {
     })
 }
 
-/// Adds a schedule to the result of [`Questionnaire::design`]: the simplest schedule that does
-/// harm, or else a schedule in which the target's check prevents harm. If a crash leaves the lock
-/// stuck, or there is no target, the holder crashes instead. A design that does harm without faults
-/// is returned unchanged.
+/// Adds a schedule to the result of [`Questionnaire::design`].
+///
+/// That is the simplest schedule that does harm, or else one in which the target's check prevents
+/// harm. If a crash leaves the lock stuck, or there is no target, the holder crashes instead. A
+/// design that does harm without faults is returned unchanged.
 pub fn most_instructive(design: &Scenario) -> Scenario {
     find_schedule(design).unwrap_or_else(|| design.clone())
 }
@@ -367,7 +396,7 @@ fn find_schedule(design: &Scenario) -> Option<Scenario> {
     let work = work_duration(&design.clients[HOLDER.index()])?;
     let midway = middle_of_work(granted_at, work);
     let Some(target) = design.resources.first() else {
-        return Some(with_crash(design, midway, None));
+        return Some(with_crash(design, midway));
     };
 
     let pause_during_work = with_pause(design, work, PauseStart::At(midway), midway);
@@ -376,7 +405,7 @@ fn find_schedule(design: &Scenario) -> Option<Scenario> {
     let mut schedules: Vec<_> = pause_during_work.into_iter().chain(pause_after_work).collect();
     if schedules.is_empty() {
         // No pause lets the rival take over, so show what a crash does.
-        let crash = with_crash(design, midway, None);
+        let crash = with_crash(design, midway);
         let blocks_rival = grant_time(&crash.run().ok()?, RIVAL).is_none();
         return if blocks_rival { Some(crash) } else { counterexample(design).or(Some(crash)) };
     }
@@ -385,9 +414,11 @@ fn find_schedule(design: &Scenario) -> Option<Scenario> {
         && let Some(write) = run.report.history.writes.first()
     {
         // The holder crashes before it learns that its request took effect.
-        schedules.push(with_crash(design, write.decided_at, Some(SECOND)));
+        schedules.push(with_restart(design, write.decided_at));
     }
 
+    // Prefer a simple schedule that does harm, then any that the search finds. If there is no harm,
+    // show the check at work.
     let first_that = |matches: fn(&Scenario) -> bool| {
         schedules.iter().find(|schedule| matches(schedule)).cloned()
     };
@@ -427,6 +458,7 @@ fn with_pause(
     let long_pause = granted_ttl.duration().unwrap_or_default().times(3) + work + SECOND.times(90);
     let run = paused_for(long_pause).run().ok()?;
     let takeover = grant_time(&run, RIVAL)?.since(earliest);
+    // A rival that had to wait for the holder to wake up did not take over.
     if takeover >= long_pause {
         return None;
     }
@@ -437,11 +469,20 @@ fn with_pause(
     Some(paused_for(SECOND.times(seconds.max(1))))
 }
 
-fn with_crash(design: &Scenario, at: Instant, restart_after: Option<Duration>) -> Scenario {
+/// Crashes the holder for good.
+fn with_crash(design: &Scenario, at: Instant) -> Scenario {
     let process = design.clients[HOLDER.index()].name.clone();
-    Scenario { faults: vec![Fault::Crash { process, restart_after, at }], ..design.clone() }
+    Scenario { faults: vec![Fault::Crash { process, restart_after: None, at }], ..design.clone() }
 }
 
+/// Crashes the holder, and restarts it a second later.
+fn with_restart(design: &Scenario, at: Instant) -> Scenario {
+    let process = design.clients[HOLDER.index()].name.clone();
+    let crash = Fault::Crash { process, restart_after: Some(SECOND), at };
+    Scenario { faults: vec![crash], ..design.clone() }
+}
+
+/// Returns the time of the client's first grant, if it gets one.
 fn grant_time(run: &Run, client: ProcessId) -> Option<Instant> {
     run.report.history.grants.iter().find(|grant| grant.client == client).map(|grant| grant.at)
 }
@@ -453,8 +494,8 @@ fn does_harm(schedule: &Scenario) -> bool {
 /// Returns whether the schedule would do harm if the target checked nothing.
 fn needs_its_check(schedule: &Scenario) -> bool {
     let mut unguarded = schedule.clone();
-    unguarded.resources[0].check = None;
-    unguarded.resources[0].fence_on = None;
+    unguarded.resources[TARGET].check = None;
+    unguarded.resources[TARGET].fence_on = None;
     does_harm(&unguarded)
 }
 
