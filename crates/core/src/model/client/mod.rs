@@ -55,9 +55,7 @@ pub(crate) struct Client {
     /// Whether the current release step is waiting for the end of a renewal.
     is_release_blocked: bool,
     restart_count: u16,
-    /// The number of connections that have closed.
-    disconnect_count: u16,
-    /// The number of other messages sent outside of steps and renewals.
+    /// The number of messages sent outside of steps and renewals, except disconnects.
     event_count: u16,
     /// The number of releases that were not steps of the program.
     auto_release_count: u16,
@@ -71,7 +69,6 @@ clone_in_place!(Client {
     polling,
     is_release_blocked,
     restart_count,
-    disconnect_count,
     event_count,
     auto_release_count
 });
@@ -86,7 +83,6 @@ impl Client {
         self.polling = Polling::default();
         self.is_release_blocked = false;
         self.restart_count = 0;
-        self.disconnect_count = 0;
         self.event_count = 0;
         self.auto_release_count = 0;
     }
@@ -136,9 +132,9 @@ impl Client {
 
     /// Reports a closed connection. These reports are numbered apart from other events, so that the
     /// number tells the service which connection closed, even if an earlier report was lost.
-    fn send_disconnect(&mut self, cx: &mut Context<'_>) {
-        self.disconnect_count = self.disconnect_count.saturating_add(1);
-        let name = MessageName::new(cx.wiring.me, RequestKind::Event, self.disconnect_count);
+    fn send_disconnect(&self, cx: &mut Context<'_>) {
+        let closed_count = self.restart_count.saturating_add(1);
+        let name = MessageName::new(cx.wiring.me, RequestKind::Event, closed_count);
         cx.send(cx.wiring.service, Thread::Any, name, Payload::Disconnected);
     }
 
