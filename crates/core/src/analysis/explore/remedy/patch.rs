@@ -33,8 +33,14 @@ fn compare(from: &Value, to: &Value, path: &str, depth: u8, operations: &mut Vec
                 compare(from, to, &format!("{path}/{index}"), depth - 1, operations);
             }
         }
-        // `add` replaces an existing member.
-        _ => operations.push(json!({ "op": "add", "path": path, "value": to })),
+        _ => {
+            // `add` sets a member even if the author's file omits it, but it would insert an
+            // element into an array.
+            let is_element =
+                path.rsplit('/').next().is_some_and(|last| last.parse::<usize>().is_ok());
+            let op = if is_element { "replace" } else { "add" };
+            operations.push(json!({ "op": op, "path": path, "value": to }));
+        }
     }
 }
 
@@ -55,5 +61,31 @@ fn compare_objects(
             Some(old) => compare(old, new, &path, depth - 1, operations),
             None => operations.push(json!({ "op": "add", "path": path, "value": new })),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::scenario::Document;
+
+    #[test]
+    fn a_changed_replica_is_replaced_instead_of_inserted() {
+        let with_second_replica = |replica: Value| {
+            let file = json!({
+                "leaseline": 1,
+                "group": { "replicas": [{ "name": "A" }, replica, { "name": "C" }] },
+                "clients": [{ "name": "P", "steps": [{ "read": {} }] }],
+            });
+            Document::from_value(file).unwrap().scenario
+        };
+        let before = with_second_replica(json!({ "name": "B" }));
+        let after =
+            with_second_replica(json!({ "name": "B", "pauses": [{ "at": "1s", "for": "1s" }] }));
+
+        let patch: json_patch::Patch = serde_json::from_value(before.patch_to(&after)).unwrap();
+        let mut patched = print(&before);
+        json_patch::patch(&mut patched, &patch).unwrap();
+        assert_eq!(patched, print(&after));
     }
 }
