@@ -3,13 +3,16 @@
 //! each event, plus a million random pairs of these changes.
 //!
 //! Usage: `./dev explore-check [SCENARIO [SAMPLE_SIZE]]`. A full run takes hours. `SAMPLE_SIZE`
-//! limits the search to a random sample of single changes and pairs.
+//! limits the search to a random sample of single changes and pairs. `SCENARIO` may be `all`.
 
+use fastrand::Rng;
 use leaseline::analysis::explore::{Budget, Options};
 use leaseline::course::gallery::gallery;
 use leaseline::scenario::{Document, Errors, Scenario};
 use leaseline::sim::time::Duration;
-use leaseline_verify::brute_force::{BruteForce, ChangeSpace, Grid, MutablePlan, without_faults};
+use leaseline_verify::brute_force::{
+    BruteForce, Change, ChangeSpace, Grid, MutablePlan, without_faults,
+};
 use leaseline_verify::fixtures::{Version, versions};
 
 /// The number of random pairs to try, both with and without the scenario's own faults.
@@ -31,28 +34,36 @@ fn main() -> Result<(), Errors> {
         }
         let document = Document::parse(entry.json)?;
         for Version { variant, scenario, .. } in versions(&document) {
-            let result = compare(scenario, sample_size)?;
-            failure_count += usize::from(result.starts_with("FAILED"));
-            println!("{} {variant}: {result}", entry.name);
+            let Comparison { agrees, details } = compare(scenario, sample_size)?;
+            failure_count += usize::from(!agrees);
+            let status = if agrees { "ok" } else { "FAILED" };
+            println!("{} {variant}: {status}{details}", entry.name);
         }
     }
     println!("{failure_count} failed");
     std::process::exit(i32::from(failure_count > 0));
 }
 
-/// Compares the explorer with the brute-force search. Returns a line that starts with "ok" or
-/// "FAILED".
-fn compare(scenario: &Scenario, sample_size: Option<usize>) -> Result<String, Errors> {
+/// The result of comparing the explorer with the brute-force search.
+struct Comparison {
+    agrees: bool,
+    /// The text that follows "ok" or "FAILED" in the output.
+    details: String,
+}
+
+fn compare(scenario: &Scenario, sample_size: Option<usize>) -> Result<Comparison, Errors> {
     let budget = Budget { singles: BUDGET, pairs: BUDGET, shards: 1 };
     let conclusion = scenario.explore(Options::default().with_budget(budget))?;
     let title = conclusion.answer.title();
 
+    // If the explorer found harm, its counterexample must show that harm without further changes.
     let mut search = BruteForce::default();
     if let Some(counterexample) = &conclusion.counterexample {
-        let is_violated =
-            search.violates_safety(&mut MutablePlan::new(counterexample, Duration::ZERO), &[]);
-        let status = if is_violated { "ok" } else { "FAILED: the counterexample has no violation" };
-        return Ok(format!("{status}, {title}: {}", conclusion.sentence));
+        let mut plan = MutablePlan::new(counterexample, Duration::ZERO);
+        let agrees = search.violates_safety(&mut plan, &[]);
+        let complaint = if agrees { "" } else { ": the counterexample has no violation" };
+        let details = format!("{complaint}, {title}: {}", conclusion.sentence);
+        return Ok(Comparison { agrees, details });
     }
 
     // The explorer found no harm, so the brute-force search must not find any either.
@@ -60,32 +71,48 @@ fn compare(scenario: &Scenario, sample_size: Option<usize>) -> Result<String, Er
         step: Duration::from_millis(100),
         max_duration: conclusion.coverage.bounds.max_duration,
     };
-    let mut rng = fastrand::Rng::with_seed(1);
+    let mut rng = Rng::with_seed(1);
     for base in [without_faults(scenario), scenario.clone()] {
         while ChangeSpace::new(&base, &grid).count() > MAX_SINGLE_CHANGES {
             grid.step = grid.step.times(2);
         }
-        let changes = ChangeSpace::new(&base, &grid);
-        let mut plan = MutablePlan::new(&base, grid.max_duration);
-
-        for index in 0..sample_size.unwrap_or(changes.count()) {
-            let index = if sample_size.is_some() { rng.usize(..changes.count()) } else { index };
-            let change = [changes.get(index)];
-            if search.violates_safety(&mut plan, &change) {
-                return Ok(format!("FAILED, {title}, but found a violation: {change:?}"));
-            }
-        }
-
-        for _ in 0..sample_size.unwrap_or(PAIRS) {
-            let mut random_change = || changes.get(rng.usize(..changes.count()));
-            let pair = [random_change(), random_change()];
-            if search.violates_safety(&mut plan, &pair) {
-                return Ok(format!("FAILED, {title}, but found a violation: {pair:?}"));
-            }
+        if let Some(changes) = find_violation(&mut search, &mut rng, &base, &grid, sample_size) {
+            let details = format!(", {title}, but found a violation: {changes:?}");
+            return Ok(Comparison { agrees: false, details });
         }
     }
-    Ok(format!(
-        "ok, {title}: no violation in {} brute-force runs on a {} grid",
+
+    let details = format!(
+        ", {title}: no violation in {} brute-force runs on a {} grid",
         search.run_count, grid.step
-    ))
+    );
+    Ok(Comparison { agrees: true, details })
+}
+
+/// Tries single changes and then random pairs, and returns the first that violates safety.
+fn find_violation(
+    search: &mut BruteForce,
+    rng: &mut Rng,
+    scenario: &Scenario,
+    grid: &Grid,
+    sample_size: Option<usize>,
+) -> Option<Vec<Change>> {
+    let changes = ChangeSpace::new(scenario, grid);
+    let mut plan = MutablePlan::new(scenario, grid.max_duration);
+    let mut random_change = || changes.get(rng.usize(..changes.count()));
+
+    for index in 0..sample_size.unwrap_or(changes.count()) {
+        let change = if sample_size.is_some() { random_change() } else { changes.get(index) };
+        if search.violates_safety(&mut plan, &[change]) {
+            return Some(vec![change]);
+        }
+    }
+
+    for _ in 0..sample_size.unwrap_or(PAIRS) {
+        let pair = [random_change(), random_change()];
+        if search.violates_safety(&mut plan, &pair) {
+            return Some(pair.into());
+        }
+    }
+    None
 }

@@ -65,6 +65,8 @@ fn supervise(seeds: &Range<u64>, timeout: Duration) -> Result<Option<u64>> {
     let (sender, receiver) = channel();
     thread::Builder::new().spawn(move || lines.try_for_each(|line| sender.send(line)))?;
 
+    // Track the worker's last report, in the format of `check_seed`. If the worker then hangs or
+    // crashes, these say where.
     let mut seed = seeds.start;
     let mut stage = "startup".to_owned();
     let mut input = String::new();
@@ -78,6 +80,7 @@ fn supervise(seeds: &Range<u64>, timeout: Duration) -> Result<Option<u64>> {
                     }
                 }
                 ("input", text) => text.clone_into(&mut input),
+                // The only other kind of line is `stage NAME`.
                 (_, name) => name.clone_into(&mut stage),
             },
             Err(RecvTimeoutError::Timeout) => break "timed out",
@@ -89,10 +92,16 @@ fn supervise(seeds: &Range<u64>, timeout: Duration) -> Result<Option<u64>> {
     worker.kill()?;
     worker.wait()?;
 
+    let path = save_input(seed, &input)?;
+    println!("{path}: {stage} {failure}; reproduce with `./dev fuzz {seed} 1`");
+    Ok(Some(seed))
+}
+
+/// Saves a failing input, and returns its path relative to the workspace root.
+fn save_input(seed: u64, input: &str) -> Result<String> {
     let extension = if input.starts_with('#') { "link" } else { "json" };
     let path = format!("target/fuzz/{seed}.{extension}");
     fs::create_dir_all(files::root().join("target/fuzz"))?;
     fs::write(files::root().join(&path), input)?;
-    println!("{path}: {stage} {failure}; reproduce with `./dev fuzz {seed} 1`");
-    Ok(Some(seed))
+    Ok(path)
 }

@@ -1,7 +1,8 @@
 //! Checks the answer "Protected" on random designs, and prints a scenario file for each failure.
 //!
 //! Usage: `./dev guarantee-check [DESIGNS [SCHEDULES [FIRST_SEED [CHECK...]]]]` (defaults: 2000
-//! 1000 0, and every check but `thorough`).
+//! 1000 0, and every check but `thorough`). Each check is a function in
+//! `leaseline_verify::guarantees`, except for `control`, which only prints a statistic.
 
 use std::num::ParseIntError;
 use std::ops::Range;
@@ -15,11 +16,12 @@ use leaseline_verify::guarantees::{
 const DEFAULT_CHECKS: [&str; 5] = ["analysis", "soundness", "answer", "monitors", "control"];
 
 fn main() -> Result<ExitCode, ParseIntError> {
-    let argument = |index, default| std::env::args().nth(index).map_or(Ok(default), |n| n.parse());
-    let designs: u64 = argument(1, 2000)?;
-    let schedules = argument(2, 1000)? as usize;
-    let first_seed = argument(3, 0)?;
-    let mut checks: Vec<_> = std::env::args().skip(4).collect();
+    let mut arguments = std::env::args().skip(1);
+    let mut next_number_or = |default: u64| arguments.next().map_or(Ok(default), |n| n.parse());
+    let designs = next_number_or(2000)?;
+    let schedules = next_number_or(1000)? as usize;
+    let first_seed = next_number_or(0)?;
+    let mut checks: Vec<_> = arguments.collect();
     if checks.is_empty() {
         checks = DEFAULT_CHECKS.map(str::to_owned).into();
     }

@@ -1,7 +1,8 @@
 //! Checks Raft's safety properties and counts stale reads in random schedules.
 //!
 //! Usage: `./dev raft-check [COUNT [ASSUMPTION]]`. The default is 100,000 schedules per read mode.
-//! With `ASSUMPTION`, drops that assumption and prints a minimized scenario with a stale read.
+//! With `ASSUMPTION`, drops that assumption and prints a minimized scenario with a stale read. The
+//! assumption is `drift`, `running-clocks`, or the keyword of a safety rule.
 
 use leaseline::scenario::{Node, Scenario, json, print};
 use leaseline::sim::protocol::{ReadMode, SafetyRule};
@@ -29,7 +30,8 @@ fn main() {
             check_schedules(read_mode, count);
         // An unsafe mode must show a stale read, or else the schedules are too tame.
         let may_be_stale = matches!(read_mode, ReadMode::LeaseWithoutClock | ReadMode::Local);
-        failed |= may_be_stale != (stale_schedule_count > 0);
+        let has_stale_reads = stale_schedule_count > 0;
+        failed |= has_stale_reads != may_be_stale;
         println!(
             "{}: {count} schedules, {election_count} leaders, {response_count} responses, \
              {stale_schedule_count} schedules with a stale read",

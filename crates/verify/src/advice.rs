@@ -4,7 +4,8 @@ use leaseline::Scenario;
 use leaseline::analysis::assessment::{Detail, Fix};
 use leaseline::analysis::explore::{Budget, Options};
 
-/// Enough to rate a change by the analysis and by a run without faults.
+/// A budget without any search. It is enough to rate a change by the guarantee analysis and by a
+/// run without faults.
 pub const NO_SEARCH: Budget = Budget { singles: 0, pairs: 0, shards: 1 };
 
 /// Returns every change that the report on a scenario simulates, best first.

@@ -10,7 +10,7 @@ use leaseline::sim::kernel::{
 };
 use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::{PauseInfo, RecordKind};
+use leaseline::trace::{PauseInfo, RecordKind, Trace};
 
 /// The start times and durations to try.
 pub struct Grid {
@@ -111,9 +111,12 @@ impl MutablePlan {
         }
 
         let kernel = &mut self.plan.kernel;
+        // The kernel requires this order.
         kernel.message_faults.sort_by_key(|entry| entry.label);
-        // Each change can postpone the end of the work by up to `max_duration`.
-        kernel.until = self.base_end + self.max_duration.times(1 + changes.len() as u64);
+        // Each change can postpone the end of the work by up to `max_duration`. One more
+        // `max_duration` is a margin.
+        let added_time = self.max_duration.times(changes.len() as u64);
+        kernel.until = self.base_end + added_time + self.max_duration;
         &self.plan
     }
 
@@ -175,31 +178,12 @@ impl ChangeSpace {
         let plan = compile(scenario).expect("a valid scenario").plan;
         let trace = simulate(&plan);
 
-        let around = |at: Instant| [at.micros().saturating_sub(1), at.micros(), at.micros() + 1];
-        let events = trace.records.iter().flat_map(|record| around(record.at));
-        let on_grid = (0..plan.until().micros()).step_by(grid.step.micros() as usize);
-        let mut instants: Vec<u64> = events.chain(on_grid).collect();
-        instants.sort_unstable();
-        instants.dedup();
-
-        let names = trace.records.iter().filter_map(|record| match record.kind {
-            RecordKind::Sent { label, .. } => Some(MessageName::from_label(label)),
-            _ => None,
-        });
-        // Keep only the messages that the scenario format can refer to.
-        use RequestKind::{Acquire, Check, Read, Release, Renew, Write};
-        let kinds = [Acquire, Renew, Release, Check, Read, Write];
-        let mut messages: Vec<_> = names.filter(|name| kinds.contains(&name.kind)).collect();
-        messages.sort_unstable();
-        messages.dedup();
-
-        let duration_count = (grid.max_duration.micros() / grid.step.micros()) as usize;
         Self {
             client_count: scenario.clients.len(),
-            messages,
-            instants,
+            messages: addressable_messages(&trace),
+            instants: start_times(&trace, plan.until(), grid.step),
             step: grid.step,
-            duration_count,
+            duration_count: (grid.max_duration.micros() / grid.step.micros()) as usize,
         }
     }
 
@@ -232,9 +216,11 @@ impl ChangeSpace {
 
     /// Returns a crash or a pause. They are ordered by start time, then client, then duration.
     fn client_change(&self, index: usize) -> Change {
-        let start = index / self.changes_per_start();
-        let at = Instant::from_micros(self.instants[start / self.client_count]);
-        let client = ProcessId((start % self.client_count) as u8);
+        // Each combination of a start time and a client has a block of consecutive indexes.
+        let block = index / self.changes_per_start();
+        let at = Instant::from_micros(self.instants[block / self.client_count]);
+        // Clients are the first processes.
+        let client = ProcessId((block % self.client_count) as u8);
         match index % self.changes_per_start() {
             0 => Change::Crash { client, at },
             steps => Change::Pause { client, at, duration: self.duration(steps) },
@@ -255,4 +241,32 @@ impl ChangeSpace {
     fn duration(&self, steps: usize) -> Duration {
         self.step.times(steps as u64)
     }
+}
+
+/// Returns the multiples of `step` before `end`, and the times within a microsecond of each record.
+/// They are in microseconds, and sorted.
+fn start_times(trace: &Trace, end: Instant, step: Duration) -> Vec<u64> {
+    let around = |at: Instant| [at.micros().saturating_sub(1), at.micros(), at.micros() + 1];
+    let near_records = trace.records.iter().flat_map(|record| around(record.at));
+    let on_grid = (0..end.micros()).step_by(step.micros() as usize);
+
+    let mut times: Vec<u64> = near_records.chain(on_grid).collect();
+    times.sort_unstable();
+    times.dedup();
+    times
+}
+
+/// Returns the messages of a run that a fault in a scenario file can refer to, sorted by name.
+fn addressable_messages(trace: &Trace) -> Vec<MessageName> {
+    use RequestKind::{Acquire, Check, Read, Release, Renew, Write};
+    let kinds = [Acquire, Renew, Release, Check, Read, Write];
+    let sent = trace.records.iter().filter_map(|record| match record.kind {
+        RecordKind::Sent { label, .. } => Some(MessageName::from_label(label)),
+        _ => None,
+    });
+
+    let mut messages: Vec<_> = sent.filter(|name| kinds.contains(&name.kind)).collect();
+    messages.sort_unstable();
+    messages.dedup();
+    messages
 }

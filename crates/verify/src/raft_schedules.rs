@@ -1,4 +1,7 @@
 //! Generates random Raft schedules and checks their safety properties and linearizability.
+//!
+//! A *schedule* is a scenario in which three clients read and write while the replicas suffer
+//! pauses, clock drift and network faults.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -24,6 +27,8 @@ use crate::fixtures::has_finding;
 
 /// The clock drift that leader leases tolerate.
 const ALLOWANCE_PPM: usize = 100_000;
+/// A message fault hits one of the first this many messages that a replica sends to its peers.
+const MAX_PEER_MESSAGE: usize = 250;
 /// The duration of a schedule.
 const END_MS: u64 = 5000;
 /// The time at the end of a schedule in which no fault starts.
@@ -31,7 +36,8 @@ const QUIET_MS: u64 = 500;
 const REPLICAS: [&str; 5] = ["A", "B", "C", "D", "E"];
 const CLIENTS: [&str; 3] = ["P", "Q", "R"];
 
-/// The leader lease assumptions that a schedule may violate.
+/// The leader lease assumptions that a schedule may violate. Each flag is true if the assumption
+/// that it names is dropped.
 #[derive(Clone, Debug, Default)]
 pub struct DroppedAssumptions {
     /// Lets clocks drift by more than the allowance.
@@ -62,6 +68,7 @@ fn any_replica(rng: &mut Rng, names: &[&str]) -> ProcessName {
 /// Picks two different replicas.
 fn two_replicas(rng: &mut Rng, names: &[&str]) -> [ProcessName; 2] {
     let first = rng.usize(..names.len());
+    // Stepping ahead by less than a full turn gives a different replica.
     let second = (first + 1 + rng.usize(..names.len() - 1)) % names.len();
     [names[first].into(), names[second].into()]
 }
@@ -141,6 +148,7 @@ fn fault(rng: &mut Rng, names: &[&str]) -> Fault {
 
 fn client(rng: &mut Rng, name: &str, replicas: &[&str]) -> Client {
     let mut lease = LeaseOverrides::default();
+    // The outer `Some` overrides the default. An inner `None` would mean "never".
     lease.request_timeout = Some(Some(Duration::from_millis(600)));
     lease.retries = Some(2);
     Client {
@@ -175,9 +183,14 @@ fn plan(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions) -> Pla
     let first_replica = plan.run_info.service().0;
     for _ in 0..rng.usize(..60) {
         let replica = ProcessId(first_replica + rng.usize(..plan.run_info.node_count) as u8);
-        let n = 1 + rng.usize(..250) as u16;
-        let message =
-            MessageName { client: replica, kind: RequestKind::Peer, n, attempt: 1, reply: false };
+        let message = MessageName {
+            // For a peer message, this field is the sender.
+            client: replica,
+            kind: RequestKind::Peer,
+            n: 1 + rng.usize(..MAX_PEER_MESSAGE) as u16,
+            attempt: 1,
+            reply: false,
+        };
         let fault = match rng.usize(..3) {
             0 => MessageFault::Drop,
             1 => MessageFault::Delay(millis(rng, 1..1500)),
@@ -185,6 +198,7 @@ fn plan(rng: &mut Rng, read_mode: ReadMode, dropped: &DroppedAssumptions) -> Pla
         };
         plan.kernel.message_faults.push(MessageFaultSetup { label: message.label(), fault });
     }
+    // The kernel requires this order.
     plan.kernel.message_faults.sort_by_key(|entry| entry.label);
     plan
 }
@@ -228,7 +242,9 @@ fn run_and_check(simulator: &mut Simulator, plan: &Plan, totals: &mut Totals) {
             check_log_matching(replica.log(), other.log());
         }
     }
+
     if let Some(newest_leader) = leaders.values().next_back() {
+        // The replicas are numbered after the clients.
         let log = replicas[newest_leader.index() - plan.run_info.client_count].log();
         assert!(log.starts_with(&applied), "leader completeness: the newest leader lacks entries");
     }

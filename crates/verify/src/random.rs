@@ -12,10 +12,16 @@ use leaseline::sim::protocol::{LeaseOverrides, ReadMode, SafetyRule};
 use leaseline::sim::setting::{Keyword, Setting, SettingKind};
 use serde_json::{Value, json};
 
+// Some of the names and strings are awkward, to test quoting and parsing.
 const CLIENTS: [&str; 4] = ["A", "B", "worker 2.b", "Жロ"];
 const REPLICAS: [&str; 5] = ["R1", "R2", "R3", "R4", "R5"];
 const RESOURCES: [&str; 3] = ["storage", "storage1", "storage2"];
 const STRINGS: [&str; 5] = ["x", "", "two words", "\"quoted\" \\ \n", "ünï→code 🙂"];
+
+/// The deepest nesting of `repeat` steps.
+const MAX_REPEAT_DEPTH: usize = 2;
+/// The shortest interval between retries or renewals, in microseconds.
+const MIN_PERIOD_MICROS: usize = 200_000;
 
 /// The kind of system that coordinates a scenario's clients.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -30,15 +36,24 @@ pub enum Coordinator {
 pub fn document(coordinator: Coordinator, choices: &[u32]) -> Document {
     let mut file = Generator::new(coordinator, choices).scenario();
     remove_nulls(&mut file);
-    Document::from_value(file.clone()).unwrap_or_else(|_| {
-        // Some lock services reject some combinations of settings, but never their own defaults.
-        file.pointer_mut("/service/ttl").map(Value::take);
-        for client in file["clients"].as_array_mut().into_iter().flatten() {
-            client["lease"].take();
-        }
-        remove_nulls(&mut file);
-        Document::from_value(file.clone()).unwrap_or_else(|errors| panic!("{errors}\n{file}"))
-    })
+    if let Ok(document) = Document::from_value(file.clone()) {
+        return document;
+    }
+
+    // Some lock services reject some combinations of settings, but never their own defaults.
+    remove_lease_settings(&mut file);
+    Document::from_value(file.clone()).unwrap_or_else(|errors| panic!("{errors}\n{file}"))
+}
+
+/// Removes the TTL and each client's lease settings.
+fn remove_lease_settings(file: &mut Value) {
+    if let Some(ttl) = file.pointer_mut("/service/ttl") {
+        *ttl = Value::Null;
+    }
+    for client in file["clients"].as_array_mut().into_iter().flatten() {
+        client["lease"] = Value::Null;
+    }
+    remove_nulls(file);
 }
 
 /// Returns names by which a pause can refer to `steps`: labels, and kinds as in `write#1`.
@@ -69,11 +84,14 @@ pub(crate) fn remove_nulls(value: &mut Value) {
 }
 
 /// Builds a scenario file. Each decision consumes a choice, so the order of the calls matters.
+///
+/// A `None` becomes a `null`, which leaves its key out. In closures, `g` is this generator.
 #[derive(Default)]
 struct Generator<'a> {
     /// The choices that have not been used yet.
     choices: std::slice::Iter<'a, u32>,
     is_group: bool,
+    /// The lock service. Unused for a Raft group.
     system: System,
     /// The names of the clients.
     clients: &'static [&'static str],
@@ -136,9 +154,10 @@ impl<'a> Generator<'a> {
 
     /// Returns a positive number of microseconds. Raft works on a shorter time scale than locks do.
     fn micros(&mut self) -> usize {
+        // Round values make events coincide, so only some values get an odd part.
         let millis = [1000, 500, 100, 2000, 3000, 5000, 10_000, 250, 15_000, 60, 20_000, 1];
-        let fraction = if self.one_in(4) { self.below(1_000_000) } else { 0 };
-        let micros = self.pick(&millis) * 1000 + fraction;
+        let odd_part = if self.one_in(4) { self.below(1_000_000) } else { 0 };
+        let micros = self.pick(&millis) * 1000 + odd_part;
         if self.is_group { micros / 10 } else { micros }
     }
 
@@ -152,7 +171,7 @@ impl<'a> Generator<'a> {
 
     /// Returns an interval that is long enough not to flood the run with retries.
     fn period(&mut self) -> String {
-        format!("{}us", self.micros() + 200_000)
+        format!("{}us", self.micros() + MIN_PERIOD_MICROS)
     }
 
     fn duration(&mut self) -> String {
@@ -165,6 +184,7 @@ impl<'a> Generator<'a> {
 
     fn offset(&mut self) -> String {
         let sign = self.pick(&["", "-"]);
+        // One offset in three is far larger than the other durations.
         let micros = self.micros_or_zero() * self.pick(&[1, 1, 600]);
         format!("{sign}{micros}us")
     }
@@ -305,7 +325,7 @@ impl<'a> Generator<'a> {
     }
 
     fn client(&mut self, name: &str) -> Value {
-        let steps = self.up_to(7, |g| g.step(2));
+        let steps = self.up_to(7, |g| g.step(MAX_REPEAT_DEPTH));
         json!({
             "name": name,
             "steps": steps,
@@ -322,7 +342,10 @@ impl<'a> Generator<'a> {
     fn step(&mut self, depth: usize) -> Value {
         let has_storage = self.is_group || !self.resources.is_empty();
         // The first seven options need a lock service.
-        let option = if self.is_group { 7 + self.below(9) } else { self.below(16) };
+        let first_option = if self.is_group { 7 } else { 0 };
+        let option = first_option + self.below(16 - first_option);
+
+        // An option whose condition fails gives a `work` step.
         let mut step = match option {
             0 | 1 => json!({ "acquire": {
                 "retry_every": self.maybe(Self::period),
@@ -357,6 +380,7 @@ impl<'a> Generator<'a> {
         step
     }
 
+    /// Generates the body of a write: an addition, a plain value, or a value with options.
     fn write(&mut self) -> Value {
         if self.numeric.is_some() && self.one_in(2) {
             return json!({ "add": self.pick(&[50, 20, -7]), "to": self.numeric });
@@ -389,6 +413,7 @@ impl<'a> Generator<'a> {
         })
     }
 
+    /// Generates the name of a message, such as `A.write#2.reply`. The run may never send it.
     fn message(&mut self) -> String {
         let kinds = ["write", "read", "acquire", "renew", "check", "release"];
         // The clients of a Raft group only write and read.
@@ -430,18 +455,20 @@ impl<'a> Generator<'a> {
                 let client = self.pick(self.clients);
                 json!({ "at": at, "shutdown": { "process": client, "restart_after": duration } })
             }
-            _ => {
-                let fault = self.pick(&self.system.faults().collect::<Vec<_>>());
-                let has_duration =
-                    matches!(fault.effect, FaultEffect::Stall | FaultEffect::Restart);
-                json!({
-                    "at": at,
-                    "for": duration.filter(|_| has_duration),
-                    "service": fault.keyword,
-                    "node": self.maybe_pick(self.nodes),
-                    "by": (fault.effect == FaultEffect::StepClock).then(|| self.offset()),
-                })
-            }
+            _ => self.service_fault(&at, duration),
         }
+    }
+
+    /// Generates one of the lock service's own faults.
+    fn service_fault(&mut self, at: &str, duration: Option<String>) -> Value {
+        let fault = self.pick(&self.system.faults().collect::<Vec<_>>());
+        let has_duration = matches!(fault.effect, FaultEffect::Stall | FaultEffect::Restart);
+        json!({
+            "at": at,
+            "for": duration.filter(|_| has_duration),
+            "service": fault.keyword,
+            "node": self.maybe_pick(self.nodes),
+            "by": (fault.effect == FaultEffect::StepClock).then(|| self.offset()),
+        })
     }
 }

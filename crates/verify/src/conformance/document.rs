@@ -80,6 +80,7 @@ fn section(key: &str, recording: &Recording) -> Section {
     text += "| Behavior | Observed | Model | Verdict |\n|---|---|---|---|\n";
     let mut difference_count = 0;
     for observation in behaviors {
+        // An invalid scenario shows as a difference. `model_differences` reports its errors.
         let responses = recording.simulate(observation).unwrap_or_default();
         let verdict = if observation.differences(&responses).is_empty() {
             "same".to_owned()
@@ -109,7 +110,9 @@ fn section(key: &str, recording: &Recording) -> Section {
 /// Formats responses as a table cell, each preceded by the name of its client.
 fn cell(responses: &[Response]) -> String {
     let with_client = |response: &Response| {
-        format!("{} {response}", response.to.split('.').next().unwrap_or_default())
+        // The name of a request starts with its client, as in `A.acquire#1`.
+        let client = response.to.split('.').next().unwrap_or_default();
+        format!("{client} {response}")
     };
     responses.iter().map(with_client).collect::<Vec<_>>().join("; ")
 }

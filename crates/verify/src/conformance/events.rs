@@ -35,7 +35,8 @@ impl EventLog {
         at: Time,
         token: Option<u64>,
     ) -> &mut Response {
-        let prefix = format!("{client}.{}#", format!("{kind:?}").to_lowercase());
+        let kind = format!("{kind:?}").to_lowercase();
+        let prefix = format!("{client}.{kind}#");
         let number = 1 + self.0.iter().filter(|event| event.to.starts_with(&prefix)).count();
         let to = format!("{prefix}{number}");
         let answer = answer.to_owned();
@@ -60,6 +61,14 @@ struct ClientState {
     is_replacing: bool,
 }
 
+impl ClientState {
+    /// Returns whether the library tells the program about a grant that arrives now.
+    fn sees_grant(self) -> bool {
+        let is_hidden = self.is_replacing || self.is_releasing;
+        self.is_acquiring || !is_hidden
+    }
+}
+
 /// Returns the events that the clients of a simulated run would have seen.
 pub(super) fn of_run(run: &Run) -> Vec<Response> {
     let info = &run.plan.run_info;
@@ -75,7 +84,7 @@ pub(super) fn of_run(run: &Run) -> Vec<Response> {
         let state = &mut states[client.index()];
         match note {
             Note::StepStarted { .. } | Note::ProgramEnded | Note::Exited { .. } => {
-                // The step is over, and no grant has reset the flag.
+                // The previous step is over. A grant would have cleared this flag.
                 if state.is_acquiring {
                     push(client, EventKind::Acquire, "denied", None);
                 }
@@ -85,12 +94,12 @@ pub(super) fn of_run(run: &Run) -> Vec<Response> {
                     }
                     _ => None,
                 };
-                state.is_acquiring = next_step.is_some_and(|kind| kind.ends_with("acquire"));
+                state.is_acquiring = matches!(next_step, Some("acquire" | "try_acquire"));
                 state.is_releasing = next_step == Some("release");
             }
             Note::BeliefEnded { reason: BeliefEnd::Replaced, .. } => state.is_replacing = true,
             Note::BeliefStarted { token, .. } => {
-                if state.is_acquiring || !(state.is_replacing || state.is_releasing) {
+                if state.sees_grant() {
                     push(client, EventKind::Acquire, "granted", token.map(|token| token.0));
                 }
                 *state = ClientState::default();

@@ -1,4 +1,8 @@
 //! Compares the responses of real lock services with those of their models.
+//!
+//! A *behavior* is a scenario that tests one rule of a lock service. `./dev conformance` runs it on
+//! real servers, and saves what the clients saw as an *observation* in that system's *recording*.
+//! This module simulates the same scenario and lists the differences.
 
 mod document;
 mod events;
@@ -46,6 +50,7 @@ impl Recording {
     ///
     /// Returns the validation errors if the scenario is invalid.
     pub fn simulate(&self, observation: &Observation) -> Result<Vec<Response>, Errors> {
+        // Without a client library, the recording has every response of the server.
         if self.client.is_none() {
             return model_responses(&observation.scenario);
         }
@@ -70,52 +75,58 @@ impl Recording {
 /// Simulates a scenario and returns the responses that its clients received.
 fn model_responses(scenario: &Value) -> Result<Vec<Response>, Errors> {
     let Run { plan, report, .. } = Document::from_value(scenario.clone())?.scenario.run()?;
+    let info = &plan.run_info;
     let has_independent_nodes =
         plan.coordinator.lock().is_some_and(|service| service.system.has_independent_nodes);
-    let mut delivered: Vec<_> = report
-        .history
-        .messages
-        .iter()
-        .filter_map(|message| Some((message.arrival?.at, message)))
-        .collect();
-    delivered.sort_by_key(|(at, _)| *at);
+
+    // A message that never arrived has no arrival time, and is skipped below.
+    let mut messages: Vec<_> = report.history.messages.iter().collect();
+    messages.retain(|message| message.name.reply && info.role(message.to) == Role::Client);
+    messages.sort_by_key(|message| message.arrival.map(|arrival| arrival.at));
 
     let mut responses = Vec::new();
     let mut votes = Votes::default();
-    for (at, message) in delivered {
-        if plan.run_info.role(message.to) != Role::Client || !message.name.reply {
-            continue;
-        }
-        let is_vote = has_independent_nodes && plan.run_info.role(message.from) == Role::Service;
-        let (answer, token) = match message.payload {
-            Payload::Vote { .. } | Payload::Denied { .. } if is_vote => {
-                let node_count = plan.run_info.node_count;
-                let Some(answer) = votes.tally(message.name, message.payload, node_count) else {
-                    continue;
-                };
-                (answer, None)
-            }
-            Payload::Granted { token, .. } => ("granted", token),
-            Payload::Renewed { .. } => ("renewed", None),
-            Payload::Released { .. } | Payload::StillHeld { .. } => ("released", None),
-            Payload::Denied { .. } => ("refused", None),
-            Payload::WriteResponse { outcome: Outcome::Accepted, .. } => ("accepted", None),
-            Payload::WriteResponse { .. } => ("rejected", None),
-            _ => continue,
+    for message in messages {
+        let Some(arrival) = message.arrival else { continue };
+        let is_vote = has_independent_nodes
+            && info.role(message.from) == Role::Service
+            && matches!(message.payload, Payload::Vote { .. } | Payload::Denied { .. });
+        let answer = if is_vote {
+            votes.tally(message.name, message.payload, info.node_count)
+        } else {
+            answer_in(message.payload)
+        };
+        let Some(answer) = answer else { continue };
+        let token = match message.payload {
+            Payload::Granted { token, .. } => token,
+            _ => None,
         };
 
         // A recording names each response after the first attempt of its request.
         let request = MessageName { reply: false, attempt: 1, ..message.name };
         let response = Response {
-            to: request.format(plan.run_info.name(request.client)),
+            to: request.format(info.name(request.client)),
             answer: answer.to_owned(),
-            at: Arrival::At(Time(at.since(Instant::ZERO))),
+            at: Arrival::At(Time(arrival.at.since(Instant::ZERO))),
             token: token.map(|token| token.0),
             detail: None,
         };
         response.push_to(&mut responses);
     }
     Ok(responses)
+}
+
+/// Returns the word that a recording has for a response, or `None` if recordings leave it out.
+fn answer_in(payload: Payload) -> Option<&'static str> {
+    match payload {
+        Payload::Granted { .. } => Some("granted"),
+        Payload::Renewed { .. } => Some("renewed"),
+        Payload::Released { .. } | Payload::StillHeld { .. } => Some("released"),
+        Payload::Denied { .. } => Some("refused"),
+        Payload::WriteResponse { outcome: Outcome::Accepted, .. } => Some("accepted"),
+        Payload::WriteResponse { .. } => Some("rejected"),
+        _ => None,
+    }
 }
 
 /// Tallies the responses of independent nodes, as a Redlock client does.
@@ -188,6 +199,7 @@ impl Observation {
             response.map_or("nothing".to_owned(), Response::to_string)
         };
 
+        // Go through the recorded requests, and then those that only `actual` has.
         let unexpected = actual.iter().filter(|response| find(recorded, &response.to).is_none());
         let mut differences = Vec::new();
         for Response { to, .. } in recorded.iter().chain(unexpected) {
@@ -211,7 +223,7 @@ fn find<'a>(responses: &'a [Response], request: &str) -> Option<&'a Response> {
     responses.iter().find(|response| response.to == request)
 }
 
-/// Counts the responses with a lower token.
+/// Counts the responses with a lower token. Returns `None` if `response` has no token.
 fn token_rank(response: &Response, all: &[Response]) -> Option<usize> {
     let token = response.token?;
     Some(all.iter().filter_map(|other| other.token).filter(|other| *other < token).count())
@@ -231,6 +243,8 @@ pub fn model_differences() -> Vec<String> {
     all
 }
 
+/// Returns the differences of one behavior. If the behavior is marked as not modeled, differences
+/// are expected, and it is their absence that is reported.
 fn undeclared_differences(recording: &Recording, observation: &Observation) -> Vec<String> {
     let id = &observation.id;
     let differences = match recording.simulate(observation) {

@@ -11,7 +11,7 @@ use std::rc::Rc;
 use fastrand::Rng;
 use leaseline::analysis::explore::{Budget, Options};
 use leaseline::course::judge::{WorkBudget, judge_with_budget, verify_lesson_with_budget};
-use leaseline::report::{ReportHeader, compare};
+use leaseline::report::{Expectation, ReportHeader, compare};
 use leaseline::scenario::{link, print};
 use leaseline::trace::{ascii, listing};
 use leaseline::{Document, Run, Scenario};
@@ -24,6 +24,8 @@ const EXPLORE_BUDGET: u64 = 2_000;
 const MAX_DRAWING_ELEMENTS: usize = 30_000;
 /// The maximum size of a drawing as an SVG file, in bytes.
 const MAX_DRAWING_BYTES: usize = 4 << 20;
+/// The factor by which a lesson's searches get less than their usual budget.
+const LESSON_BUDGET_DIVISOR: u64 = 1000;
 /// The maximum work of judging one attempt, in records: the budget, and the run that exceeds it.
 const MAX_JUDGING_WORK: u64 = 750_000;
 
@@ -59,7 +61,7 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     stage("judge");
     assert_judges(&document);
     stage("lesson");
-    verify_lesson_with_budget(&document, Budget::QUICK.divided_by(1000));
+    verify_lesson_with_budget(&document, Budget::QUICK.divided_by(LESSON_BUDGET_DIVISOR));
 
     // The inverted seed makes these choices independent of those that built the input.
     let rng = &mut Rng::with_seed(!seed);
@@ -74,26 +76,38 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     let run = ok_or_check_error(scenario.run())?;
 
     stage("explain");
-    let Run { plan, trace, report, warnings, .. } = &run;
-    assert!(!report.headline.outcome.is_empty(), "the verdict has no explanation");
-    report.to_json(&plan.run_info, trace, &ReportHeader { title: "", variant: None, warnings });
-    ascii(&plan.run_info, trace, &report.history);
-    listing(&plan.run_info, trace, &report.history);
-    compare(&expect.unwrap_or_default(), report, &plan.run_info);
-
+    assert_explains(&run, &expect.unwrap_or_default());
     stage("draw");
-    // Time runs down in narrow layouts and across in wide ones.
-    for width in [rng.u32(320..=480), rng.u32(641..=1600)] {
-        let layout = if rng.bool() { Layout::full(width) } else { Layout::minimal(width) };
-        let view = if rng.bool() { ViewMode::Simple } else { ViewMode::Detailed };
-        assert_draws(&scenario, &run, &Layout { collapse: rng.bool(), ..layout.with_view(view) });
-    }
+    draw_in_random_layouts(rng, &scenario, &run);
 
+    // A search is slow, so only one input in four gets one.
     if rng.u8(..4) == 0 {
         stage("explore");
         explore(&scenario);
     }
     Some(document)
+}
+
+/// Asserts that the verdict has an explanation, and that no text output of the run panics.
+fn assert_explains(run: &Run, expect: &Expectation) {
+    let Run { plan, trace, report, warnings, .. } = run;
+    assert!(!report.headline.outcome.is_empty(), "the verdict has no explanation");
+
+    report.to_json(&plan.run_info, trace, &ReportHeader { title: "", variant: None, warnings });
+    ascii(&plan.run_info, trace, &report.history);
+    listing(&plan.run_info, trace, &report.history);
+    compare(expect, report, &plan.run_info);
+}
+
+/// Draws a run in a narrow layout, in which time runs down, and in a wide one.
+fn draw_in_random_layouts(rng: &mut Rng, scenario: &Scenario, run: &Run) {
+    let narrow_width = rng.u32(320..=480);
+    let wide_width = rng.u32(641..=1600);
+    for width in [narrow_width, wide_width] {
+        let layout = if rng.bool() { Layout::full(width) } else { Layout::minimal(width) };
+        let view = if rng.bool() { ViewMode::Simple } else { ViewMode::Detailed };
+        assert_draws(scenario, run, &Layout { collapse: rng.bool(), ..layout.with_view(view) });
+    }
 }
 
 /// Discards an error after checking that its message is printable.
@@ -117,6 +131,7 @@ fn assert_round_trips(scenario: &Scenario) {
 }
 
 /// Judges the start of a lesson's first task, and returns the feedback if it is not solved.
+/// Returns `None` if the document has no task.
 ///
 /// # Panics
 ///

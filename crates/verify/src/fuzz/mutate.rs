@@ -1,15 +1,17 @@
 //! Structure-aware mutation of scenario files.
 //!
 //! Most mutations keep the file's shape valid, so that the input reaches the simulator. A typical
-//! mutation splices in another file's value for the same key, or replaces a value with an extreme
-//! of the same type.
+//! mutation splices in a *donor*, which is another file's value for the same key, or replaces a
+//! value with an extreme of the same type.
+//!
+//! In the lists of options, an option that appears several times is that much more likely.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use fastrand::Rng;
 use leaseline::scenario::parse_duration;
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 
 use crate::random::{self, Coordinator};
 use crate::{files, hostile_links};
@@ -29,11 +31,14 @@ const SYNTAX: &str = "{ } [ ] : , \" \\ \\u \\ud800 0 - 1e9 . null % # \u{feff} 
 
 /// The first seed that may start from an expensive file. The tests use the seeds before it.
 const FIRST_EXPENSIVE_SEED: u64 = 200;
+/// From [`FIRST_EXPENSIVE_SEED`] on, every this many seeds start from an expensive file.
+const EXPENSIVE_SEED_INTERVAL: u64 = 16;
 /// The size beyond which [`grow`] adds no more items. It is a little above the limit for a file.
 const MAX_ARRAY_BYTES: usize = 300_000;
 
 static CORPUS: LazyLock<Corpus> = LazyLock::new(Corpus::load);
 
+/// The valid files from which inputs are made.
 struct Corpus {
     /// Everything in `scenarios/`.
     files: Vec<Value>,
@@ -47,8 +52,9 @@ impl Corpus {
         let parse = |path: String| serde_json::from_str(&files::read(&path)).expect("valid JSON");
         let files: Vec<Value> = paths.map(parse).collect();
         let generated: Vec<_> = (0..100).map(|seed| generate(&mut Rng::with_seed(seed))).collect();
+
         let mut donors = BTreeMap::<_, Vec<_>>::new();
-        for (pointer, value) in files.iter().chain(&generated).flat_map(descendants) {
+        for Descendant { pointer, value } in files.iter().chain(&generated).flat_map(descendants) {
             donors.entry(context(&pointer)).or_default().push(value.clone());
         }
         Self { files, donors }
@@ -70,21 +76,23 @@ pub fn input(seed: u64, is_valid: impl Fn(&str) -> bool) -> String {
 
     for remaining in (0..rng.u8(1..12)).rev() {
         let mut mutant = file.clone();
-        if rng.u8(..8) == 0 {
+        if one_in(rng, 8) {
             distort_time(rng, &mut mutant)
         } else {
             mutate(rng, &mut mutant)
         }
-        if remaining == 0 || is_valid(&mutant.to_string()) {
+        let is_last = remaining == 0;
+        if is_last || is_valid(&mutant.to_string()) {
             file = mutant;
         }
     }
 
     let mut text = file.to_string();
-    if rng.u8(..10) == 0 {
+    if one_in(rng, 10) {
+        // Test the file as a link.
         text = hostile_links::pack(text.as_bytes());
     }
-    if rng.u8(..10) == 0 {
+    if one_in(rng, 10) {
         corrupt(rng, &mut text);
     }
     text
@@ -92,21 +100,28 @@ pub fn input(seed: u64, is_valid: impl Fn(&str) -> bool) -> String {
 
 /// Picks the file to mutate: an expensive one, a lesson, any shipped file, or a random scenario.
 fn starting_file(rng: &mut Rng, seed: u64) -> Value {
-    match rng.u8(..8) {
-        _ if seed >= FIRST_EXPENSIVE_SEED && seed.is_multiple_of(16) => {
-            let files = hostile_links::long_runs().into_iter().chain(hostile_links::long_tasks());
-            let mut file = pick(rng, files).json;
-            if rng.bool() {
-                file["until"] = json!("1h");
-            }
-            file
-        }
+    let roll = rng.u8(..8);
+    if seed >= FIRST_EXPENSIVE_SEED && seed.is_multiple_of(EXPENSIVE_SEED_INTERVAL) {
+        return expensive_file(rng);
+    }
+    match roll {
         0 => pick(rng, CORPUS.files.iter().filter(|file| file["lesson"].is_object())).clone(),
         1..=3 => pick(rng, &CORPUS.files).clone(),
         _ => generate(rng),
     }
 }
 
+/// Picks a valid file that asks for more work than the page can do.
+fn expensive_file(rng: &mut Rng) -> Value {
+    let files = hostile_links::long_runs().into_iter().chain(hostile_links::long_tasks());
+    let mut file = pick(rng, files).json;
+    if rng.bool() {
+        file["until"] = json!("1h");
+    }
+    file
+}
+
+/// Generates a random valid scenario file.
 fn generate(rng: &mut Rng) -> Value {
     let choices: Vec<_> = (0..rng.usize(..500)).map(|_| rng.u32(..)).collect();
     random::document(pick(rng, [Coordinator::Lock, Coordinator::Raft]), &choices).value
@@ -116,20 +131,34 @@ fn pick<T>(rng: &mut Rng, options: impl IntoIterator<Item = T>) -> T {
     rng.choice(Vec::from_iter(options)).expect("at least one option")
 }
 
-/// Returns `root` and every value inside it, each with its JSON Pointer.
-fn descendants(root: &Value) -> Vec<(String, &Value)> {
-    let mut values = Vec::new();
-    let mut stack = vec![(String::new(), root)];
-    while let Some((pointer, value)) = stack.pop() {
+/// Returns true once in `n` calls on average.
+fn one_in(rng: &mut Rng, n: u8) -> bool {
+    rng.u8(..n) == 0
+}
+
+/// A value somewhere in a file.
+struct Descendant<'a> {
+    /// The value's JSON Pointer.
+    pointer: String,
+    value: &'a Value,
+}
+
+/// Returns `root` and every value inside it.
+fn descendants(root: &Value) -> Vec<Descendant<'_>> {
+    let mut found = Vec::new();
+    let mut stack = vec![Descendant { pointer: String::new(), value: root }];
+    while let Some(parent) = stack.pop() {
+        let Descendant { pointer, value } = &parent;
         for (index, item) in value.as_array().into_iter().flatten().enumerate() {
-            stack.push((format!("{pointer}/{index}"), item));
+            stack.push(Descendant { pointer: format!("{pointer}/{index}"), value: item });
         }
         for (key, item) in value.as_object().into_iter().flatten() {
-            stack.push((format!("{pointer}/{}", key.replace('~', "~0").replace('/', "~1")), item));
+            let escaped_key = key.replace('~', "~0").replace('/', "~1");
+            stack.push(Descendant { pointer: format!("{pointer}/{escaped_key}"), value: item });
         }
-        values.push((pointer, value));
+        found.push(parent);
     }
-    values
+    found
 }
 
 /// Returns the role of a value: `steps` for `/clients/0/steps`, and `steps[]` for its items.
@@ -145,48 +174,70 @@ fn donor(rng: &mut Rng, context: &str) -> Value {
     CORPUS.donors.get(context).and_then(|values| rng.choice(values)).cloned().unwrap_or_default()
 }
 
-/// Changes one random value. A roll of 0 to 4 replaces it with a donor. Other rolls change it in
-/// a way that depends on its type.
+/// Changes one random value.
 fn mutate(rng: &mut Rng, file: &mut Value) {
-    let (pointer, _) = pick(rng, descendants(file));
+    let pointer = pick(rng, descendants(file)).pointer;
     let context = context(&pointer);
     let value = value_at(file, &pointer);
-    match (rng.u8(..20), &mut *value) {
-        (0, _) => {
-            let unrelated = pick(rng, CORPUS.donors.keys());
-            *value = donor(rng, unrelated);
+
+    // A quarter of the rolls replace the value with a donor, whatever its type.
+    match rng.u8(..20) {
+        0 => {
+            let unrelated_context = pick(rng, CORPUS.donors.keys());
+            *value = donor(rng, unrelated_context);
         }
-        (1..=4, _) => *value = donor(rng, &context),
-        (5..=9, Value::Array(_)) if context == "steps" => nest_in_repeats(rng, value),
-        (5..=11, Value::Array(items)) if !items.is_empty() => grow(rng, items),
-        (12..=13, Value::Array(items)) => items.truncate(rng.usize(..=items.len())),
-        (_, Value::Array(items)) => {
-            items.insert(rng.usize(..=items.len()), donor(rng, &format!("{context}[]")));
-        }
-        (5..=7, Value::Object(map)) => map.retain(|_, _| rng.u8(..4) > 0),
-        (_, Value::Object(map)) => {
-            if let Value::Object(other) = donor(rng, &context) {
-                map.extend(other.into_iter().filter(|_| rng.bool()));
+        1..=4 => *value = donor(rng, &context),
+        roll => match value {
+            Value::Array(_) if context == "steps" && roll <= 9 => nest_in_repeats(rng, value),
+            Value::Array(items) => match roll {
+                5..=11 if !items.is_empty() => grow(rng, items),
+                12..=13 => items.truncate(rng.usize(..=items.len())),
+                _ => insert_donor(rng, items, &context),
+            },
+            Value::Object(map) => match roll {
+                5..=7 => map.retain(|_, _| !one_in(rng, 4)),
+                _ => merge_donor(rng, map, &context),
+            },
+            Value::String(text) if parse_duration(text.trim_start_matches('-')).is_ok() => {
+                *value = json!(pick(rng, DURATIONS.split(' ')));
             }
-        }
-        (_, Value::String(text)) if parse_duration(text.trim_start_matches('-')).is_ok() => {
-            *value = json!(pick(rng, DURATIONS.split(' ')));
-        }
-        (_, Value::String(_)) => {
-            let new = json!(pick(rng, STRINGS.split('|')).repeat(pick(rng, [1, 1, 1, 40, 1000])));
-            // Replace every occurrence, so that references to a renamed process stay valid.
-            let old = value.clone();
-            replace_all(file, &old, &new);
-        }
-        (_, Value::Bool(flag)) => *flag = !*flag,
-        _ => *value = pick(rng, NUMBERS.split(' ')).parse().expect("a JSON number"),
+            Value::String(_) => {
+                // Replace every occurrence, so that references to a renamed process stay valid.
+                let old = value.clone();
+                replace_all(file, &old, &awkward_string(rng));
+            }
+            Value::Bool(flag) => *flag = !*flag,
+            Value::Number(_) | Value::Null => {
+                *value = pick(rng, NUMBERS.split(' ')).parse().expect("a JSON number");
+            }
+        },
     }
+}
+
+/// Inserts an item that some file has in a list with the same `context`.
+fn insert_donor(rng: &mut Rng, items: &mut Vec<Value>, context: &str) {
+    let position = rng.usize(..=items.len());
+    items.insert(position, donor(rng, &format!("{context}[]")));
+}
+
+/// Copies about half of the keys of an object that some file has in the same `context`.
+fn merge_donor(rng: &mut Rng, map: &mut Map<String, Value>, context: &str) {
+    if let Value::Object(other) = donor(rng, context) {
+        map.extend(other.into_iter().filter(|_| rng.bool()));
+    }
+}
+
+/// Returns one of the [`STRINGS`], which is sometimes repeated to make it very long.
+fn awkward_string(rng: &mut Rng) -> Value {
+    let text = pick(rng, STRINGS.split('|'));
+    let count = pick(rng, [1, 1, 1, 40, 1000]);
+    json!(text.repeat(count))
 }
 
 /// Wraps a list of steps, or sometimes an empty list, in one or more `repeat` steps.
 fn nest_in_repeats(rng: &mut Rng, steps: &mut Value) {
     let times = pick(rng, [1, 2, 30, 1000]);
-    if rng.u8(..4) == 0 {
+    if one_in(rng, 4) {
         *steps = json!([]);
     }
     let depth = pick(rng, [1, 1, 2, 6, 50]);
@@ -196,7 +247,7 @@ fn nest_in_repeats(rng: &mut Rng, steps: &mut Value) {
 }
 
 fn replace_all(file: &mut Value, old: &Value, new: &Value) {
-    for (pointer, value) in descendants(&file.clone()) {
+    for Descendant { pointer, value } in descendants(&file.clone()) {
         if value == old {
             *value_at(file, &pointer) = new.clone();
         }
@@ -205,10 +256,10 @@ fn replace_all(file: &mut Value, old: &Value, new: &Value) {
 
 /// Sets many durations to valid extremes, because a single extreme rarely causes an overflow.
 fn distort_time(rng: &mut Rng, file: &mut Value) {
-    let one_in = rng.u8(1..6);
-    for (pointer, value) in descendants(&file.clone()) {
+    let rarity = rng.u8(1..6);
+    for Descendant { pointer, value } in descendants(&file.clone()) {
         let is_duration = value.as_str().is_some_and(|text| parse_duration(text).is_ok());
-        if is_duration && rng.u8(..one_in) == 0 {
+        if is_duration && one_in(rng, rarity) {
             *value_at(file, &pointer) =
                 json!(pick(rng, ["1us", "1us", "3us", "1ms", "100h", "720h"]));
         }
@@ -226,9 +277,11 @@ fn value_at<'a>(file: &'a mut Value, pointer: &str) -> &'a mut Value {
 /// Copies one item until the array is near one of the format's size limits.
 fn grow(rng: &mut Rng, items: &mut Vec<Value>) {
     let item = pick(rng, &*items).clone();
-    let len = pick(rng, [items.len() + 1, 7, 8, 64, 65, 250, 900]);
-    for index in items.len()..len.min(MAX_ARRAY_BYTES / item.to_string().len()) {
+    let wanted_len = pick(rng, [items.len() + 1, 7, 8, 64, 65, 250, 900]);
+    let max_len = MAX_ARRAY_BYTES / item.to_string().len();
+    for index in items.len()..wanted_len.min(max_len) {
         items.push(item.clone());
+        // A duplicate name would make the file invalid.
         if let Some(name) = items[index].get_mut("name") {
             *name = json!(format!("copy{index}"));
         }

@@ -4,6 +4,9 @@
 //! textbook program has no surprises. This generator starts from a textbook design and takes a
 //! random walk. It keeps every edit after which the design is still covered, so it ends up wherever
 //! the analysis is too generous.
+//!
+//! All durations are fractions of a *time scale*: the TTL, or a Raft group's election timeout. In
+//! the lists and ranges of options, repetition makes an option more likely.
 
 use fastrand::Rng;
 use leaseline::model::client::{Else, TokenChoice, WriteElse};
@@ -38,9 +41,13 @@ pub(super) const SCALES_PER_RUN: u64 = 8;
 /// The way the clients use a resource.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Usage {
+    /// Writes that replace the value, whatever it is.
     Overwrite,
+    /// Writes that are computed from a read.
     Update,
+    /// Additions to a number.
     Deposit,
+    /// Effects with an idempotency key, such as charges.
     Effect,
     /// Effects, most of which are computed from a read.
     DependentEffect,
@@ -76,7 +83,7 @@ fn is_covered(design: &Scenario) -> bool {
     design.guarantee().is_ok_and(|guarantee| guarantee.has_accesses() && guarantee.is_covered())
 }
 
-/// Returns whether the design does anything that a fault could spoil.
+/// Returns whether the design does anything that a fault could spoil. A Raft group is assumed to.
 fn gets_write_accepted(design: &Scenario) -> bool {
     design.group.is_some()
         || design.run().is_ok_and(|run| {
@@ -86,6 +93,7 @@ fn gets_write_accepted(design: &Scenario) -> bool {
 
 struct Generator {
     rng: Rng,
+    /// The lock service, or `None` for a Raft group.
     system: Option<System>,
     /// The usage of each resource. In a Raft group, the first entry is for the group's writes.
     usages: Vec<Usage>,
@@ -127,7 +135,6 @@ impl Generator {
     /// Starts with two clients that use one or two resources in a standard way.
     fn textbook(mut rng: Rng, system: Option<System>) -> Self {
         use Usage::{DependentEffect, Deposit, Effect, Overwrite, Update};
-        // A usage that is listed more often is more likely.
         let weighted_usages = [
             Overwrite,
             Overwrite,
@@ -139,8 +146,8 @@ impl Generator {
             Effect,
             DependentEffect,
         ];
-        let count = 1 + usize::from(rng.bool());
-        let usages = (0..count).map(|_| pick(&mut rng, &weighted_usages)).collect();
+        let resource_count = if rng.bool() { 2 } else { 1 };
+        let usages = (0..resource_count).map(|_| pick(&mut rng, &weighted_usages)).collect();
         let scale_ms = match system {
             Some(system) => {
                 system.ttl.duration().map_or(SCALE_WITHOUT_TTL_MS, |ttl| ttl.micros() / 1000)
@@ -187,13 +194,14 @@ impl Generator {
             "replicas": replicas.iter().map(|name| json!({ "name": name })).collect::<Value>(),
             "reads": self.keyword::<ReadMode>(),
             "drift_allowance_ppm": pick(&mut self.rng, &[0, 100_000, 300_000]),
-            "answers_in": self.rarely(3, "50ms"),
+            "answers_in": self.once_in(3, "50ms"),
             "without": one_in(&mut self.rng, 3).then(|| [self.keyword::<SafetyRule>()]),
-            "writes_to": self.rarely(3, RESOURCES[0]),
+            "writes_to": self.once_in(3, RESOURCES[0]),
             "start": { "leader": (!one_in(&mut self.rng, 5)).then_some(REPLICAS[0]) },
         })
     }
 
+    /// Returns a resource with checks that suit its usage.
     fn resource(&mut self, index: usize) -> Value {
         let usage = self.usages[index];
         let ordering_check = match usage {
@@ -218,6 +226,7 @@ impl Generator {
         })
     }
 
+    /// Returns a client that reads every resource, works, and then writes every resource.
     fn client(&mut self, name: &str) -> Value {
         let resources = 0..self.usages.len();
         let mut steps: Vec<_> = resources.clone().map(|index| self.read(index)).collect();
@@ -226,7 +235,8 @@ impl Generator {
         self.rng.shuffle(&mut writes);
         steps.extend(writes);
 
-        if self.system.is_some() {
+        let is_group = self.system.is_none();
+        if !is_group {
             let acquire = pick(&mut self.rng, &["acquire", "acquire", "try_acquire"]);
             steps.insert(0, json!({ acquire: {} }));
             steps.push(json!({ "release": {} }));
@@ -238,13 +248,13 @@ impl Generator {
 
         json!({
             "name": name,
-            "connects_to": self.system.is_none().then(|| pick(&mut self.rng, &REPLICAS[..3])),
+            "connects_to": is_group.then(|| pick(&mut self.rng, &REPLICAS[..3])),
             "starts": self.duration(),
             "lease": {
-                "request_timeout": self.system.is_none().then(|| self.duration()),
-                "retries": self.rarely(3, 1),
+                "request_timeout": is_group.then(|| self.duration()),
+                "retries": self.once_in(3, 1),
                 // A client that stops at its first rejection takes few of its paths.
-                "on_loss": self.rarely(2, "ignore").filter(|_| self.system.is_some()),
+                "on_loss": self.once_in(2, "ignore").filter(|_| !is_group),
             },
             "steps": steps,
         })
@@ -285,17 +295,22 @@ impl Generator {
                 steps.splice(range, [repeat]);
             }
             _ if steps.len() < MAX_STEPS => {
-                // A new step matters most right before a write.
-                let writes = (0..steps.len()).filter(|index| steps[*index].get("write").is_some());
-                let position = match self.rng.choice(writes.collect::<Vec<_>>()) {
-                    Some(write) if self.rng.bool() => write,
-                    _ => self.rng.usize(..=steps.len()),
-                };
+                let position = self.insertion_point(steps);
                 steps.splice(position..position, self.new_steps(CLIENTS[client]));
             }
             _ => {}
         }
         self.file["clients"][client]["steps"] = program;
+    }
+
+    /// Picks the index at which to insert a step. A new step matters most right before a write.
+    fn insertion_point(&mut self, steps: &[Value]) -> usize {
+        let is_write = |index: &usize| steps[*index].get("write").is_some();
+        let write_indexes: Vec<_> = (0..steps.len()).filter(is_write).collect();
+        match self.rng.choice(write_indexes) {
+            Some(index) if self.rng.bool() => index,
+            _ => self.rng.usize(..=steps.len()),
+        }
     }
 
     /// Returns a step of any kind, or two steps that make sense only together.
@@ -317,7 +332,7 @@ impl Generator {
             12 => json!({ "work": self.duration() }),
             13 => json!({ pick(&mut self.rng, &["wait", "wait_until"]): self.duration() }),
             14 => {
-                let from = self.rarely(2, RESOURCES[resource]);
+                let from = self.once_in(2, RESOURCES[resource]);
                 json!({ "fence_out": { "client": pick(&mut self.rng, &CLIENTS), "from": from } })
             }
             // Whatever follows an exit is wasted, so most programs get none.
@@ -337,6 +352,7 @@ impl Generator {
         json!({ "acquire": { "retry_every": retry_every, "give_up_after": give_up_after } })
     }
 
+    /// Sets one key of one of the client's writes, if it has any.
     fn edit_write(&mut self, client: usize) {
         let (key, value) = match self.rng.u8(..12) {
             0..=3 => ("else", json!(WriteElse::Again.keyword())),
@@ -344,7 +360,7 @@ impl Generator {
             5 => ("token", json!(self.keyword::<TokenChoice>())),
             6 => ("token", json!(TokenChoice::Reread.keyword())),
             7 | 8 => ("depends_on_read", json!(self.rng.bool())),
-            9 => ("add", json!(self.rarely(2, 20))),
+            9 => ("add", json!(self.once_in(2, 20))),
             10 => ("value", json!(self.value_or_key(CLIENTS[client]))),
             _ => ("idempotency_key", json!(self.value_or_key(CLIENTS[client]))),
         };
@@ -390,6 +406,7 @@ impl Generator {
         self.file["resources"][index] = resource;
     }
 
+    /// Adds or removes the last client, or changes the node or identity of `client`.
     fn edit_client(&mut self, client: usize) {
         let count = self.clients().len();
         match self.rng.u8(..4) {
@@ -403,6 +420,7 @@ impl Generator {
         }
     }
 
+    /// Changes a setting of the lock service, its number of nodes or its first token.
     fn edit_service(&mut self) {
         let Some(system) = self.system else { return };
         let (key, value) = match self.rng.choice(system.settings) {
@@ -426,7 +444,8 @@ impl Generator {
         }
     }
 
-    /// Returns the name of a resource, or `None` for the default resource or the Raft group.
+    /// Returns the name by which a step refers to the resource at `index`. For the first resource,
+    /// this is usually `None`, which means that resource or, if there is one, the Raft group.
     fn target(&mut self, index: usize) -> Option<&'static str> {
         (index > 0 || one_in(&mut self.rng, 5)).then_some(RESOURCES[index])
     }
@@ -442,7 +461,7 @@ impl Generator {
         let is_dependent = usage == Usage::Update
             || (usage == Usage::DependentEffect && !one_in(&mut self.rng, 3));
         let target = self.target(index);
-        let on_failure = self.rarely(3, WriteElse::Again.keyword());
+        let on_failure = self.once_in(3, WriteElse::Again.keyword());
         json!({
             "write": {
                 "value": value,
@@ -461,8 +480,8 @@ impl Generator {
         format!("{owner}-{}", self.rng.u8(..2))
     }
 
-    /// Returns `value` once in `n` calls on average.
-    fn rarely<T>(&mut self, n: usize, value: T) -> Option<T> {
+    /// Returns `value` once in `n` calls on average. `None` leaves the key out of the file.
+    fn once_in<T>(&mut self, n: usize, value: T) -> Option<T> {
         one_in(&mut self.rng, n).then_some(value)
     }
 

@@ -1,5 +1,9 @@
 //! Randomized checks of the answer "Protected". The tests run a sample, and `./dev guarantee-check`
 //! runs thousands of designs. See `docs/reference/guarantees.md`.
+//!
+//! A *design* is a scenario without faults, and a *schedule* adds start times, pauses and faults to
+//! it. A design is *covered* if the guarantee analysis finds that a check guards each of its reads
+//! and writes. The *oracle* judges harm independently of the monitors.
 
 mod design;
 mod oracle;
@@ -18,6 +22,7 @@ use leaseline::scenario::{Action, Step};
 use leaseline::sim::kernel::Observer as _;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Answer, Conclusion, Document, Options, Run, Scenario, Verdict};
+use serde_json::value::Index;
 use serde_json::{Value, json};
 
 use design::{covered_design, design};
@@ -42,6 +47,8 @@ pub fn check_soundness(seed: u64, count: usize) -> Result<(), String> {
     let excluded: Vec<_> =
         guarantee(&design).assumptions.iter().map(|assumption| assumption.breach).collect();
 
+    // A fault in a scenario is never assumed away, so the analysis of a harmful schedule must
+    // report a gap even if that schedule breaks an assumption.
     let within_assumptions = harmful_schedules(rng, &design, &excluded, count).next();
     let unrestricted = || {
         let mut attacks = harmful_schedules(rng, &design, &[], count / 10);
@@ -134,14 +141,13 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
     let design = generate(rng, system(seed));
     let varied = vary(seed, &design);
 
-    let mut explore = |scenario: &Scenario, moves| {
+    let mut explore = |scenario: &Scenario, options: Options| {
         let records = pick(rng, &[1, 2000, 20_000]);
         let budget = Budget { singles: records, pairs: records, shards: 1 };
-        let options = Options::default().with_moves(moves).with_budget(budget);
-        scenario.explore(options).expect("a valid design")
+        scenario.explore(options.with_budget(budget)).expect("a valid design")
     };
-    let first = explore(&design, 1);
-    let second = explore(&varied, 2);
+    let first = explore(&design, Options::default().with_moves(1));
+    let second = explore(&varied, Options::default().with_moves(2));
     if (first.answer == Answer::Protected) == (second.answer == Answer::Protected) {
         return Ok(());
     }
@@ -187,10 +193,10 @@ fn vary_work(rng: &mut Rng, steps: &mut [Step], max_micros: u64) {
 fn add_copy(scenario: &mut Scenario, client: usize) {
     let mut copy = scenario.clients[client].clone();
     copy.name = "copy".into();
-    let with_same_identity =
-        scenario.clients.iter().filter(|other| other.identity == copy.identity);
-    if with_same_identity.count() == 1 {
-        copy.identity = copy.identity.map(|_| "copy".to_owned());
+    let clients = scenario.clients.iter();
+    let is_shared = clients.filter(|other| other.identity == copy.identity).count() > 1;
+    if copy.identity.is_some() && !is_shared {
+        copy.identity = Some("copy".to_owned());
     }
     scenario.clients.push(copy);
 }
@@ -204,12 +210,14 @@ fn is_covered_and_harmed(scenario: &Scenario) -> bool {
         && scenario.run().is_ok_and(|run| run.report.verdict == Verdict::Violated)
 }
 
-/// Removes keys and list items from a scenario for as long as `fails` holds.
+/// Removes keys and list items from a scenario for as long as it stays valid and `fails` holds.
+/// Keeps the end of the run.
 fn minimize(mut scenario: Scenario, fails: impl Fn(&Scenario) -> bool) -> Scenario {
     loop {
         let files = removals(&json!(scenario)).into_iter();
-        let mut valid = files.filter_map(|file| Some(Document::from_value(file).ok()?.scenario));
-        match valid.find(|other| *other != scenario && other.until.is_some() && fails(other)) {
+        let valid = files.flat_map(Document::from_value).map(|document| document.scenario);
+        let mut candidates = valid.filter(|other| *other != scenario && other.until.is_some());
+        match candidates.find(|candidate| fails(candidate)) {
             Some(smaller) => scenario = smaller,
             None => return scenario,
         }
@@ -218,24 +226,37 @@ fn minimize(mut scenario: Scenario, fails: impl Fn(&Scenario) -> bool) -> Scenar
 
 /// Returns every value that results from removing one key or list item, at any depth.
 fn removals(value: &Value) -> Vec<Value> {
-    fn replace(parent: &Value, index: impl serde_json::value::Index, child: Value) -> Value {
-        let mut parent = parent.clone();
-        parent[index] = child;
-        parent
-    }
     let mut results = Vec::new();
-    if let Value::Array(items) = value {
-        for (index, item) in items.iter().enumerate() {
-            results.push([&items[..index], &items[index + 1..]].concat().into());
-            results.extend(removals(item).into_iter().map(|item| replace(value, index, item)));
+    match value {
+        Value::Array(items) => {
+            for (index, item) in items.iter().enumerate() {
+                let mut without_item = items.clone();
+                without_item.remove(index);
+                results.push(without_item.into());
+                results.extend(removals_within(value, index, item));
+            }
         }
-    } else if let Value::Object(map) = value {
-        for (key, item) in map {
-            results.push(map.clone().into_iter().filter(|(other, _)| other != key).collect());
-            results.extend(removals(item).into_iter().map(|item| replace(value, key, item)));
+        Value::Object(map) => {
+            for (key, item) in map {
+                let mut without_key = map.clone();
+                without_key.retain(|other, _| other != key);
+                results.push(without_key.into());
+                results.extend(removals_within(value, key, item));
+            }
         }
+        _ => {}
     }
     results
+}
+
+/// Returns a copy of `parent` for each of the [`removals`] from `child`, which is at `index`.
+fn removals_within(parent: &Value, index: impl Index, child: &Value) -> Vec<Value> {
+    let with_child = |smaller_child| {
+        let mut copy = parent.clone();
+        copy[&index] = smaller_child;
+        copy
+    };
+    removals(child).into_iter().map(with_child).collect()
 }
 
 /// Returns true once in `n` calls on average.

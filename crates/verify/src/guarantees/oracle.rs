@@ -2,6 +2,10 @@
 //!
 //! The oracle replays the writes that each resource applied. It knows nothing about checks, tokens,
 //! beliefs or time. It reports only data that is plainly wrong, so the monitors may report more.
+//!
+//! Each applied write creates a *version* of its resource: the first write creates version 1, and
+//! so on. A read-modify-write says in `computed_from` which version it read. Any other write is
+//! *blind*.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -62,7 +66,7 @@ impl Observer<Payload, Note> for Oracle {
 struct Term {
     client: ProcessId,
     /// The number of the write in the client's program.
-    n: u16,
+    write_number: u16,
     /// The number of times that the client had started over when it sent the write.
     restarts: u32,
 }
@@ -77,10 +81,7 @@ impl Oracle {
             let coarse_keys = coarse_keys(plan, index);
             for (position, write) in writes.iter().enumerate() {
                 let earlier = &writes[..position];
-                let is_blind = write.computed_from.is_none();
-                let is_old =
-                    write.grant.is_some() && earlier.iter().any(|other| other.grant > write.grant);
-                if kind != ResourceKind::Effects && is_blind && is_old {
+                if kind != ResourceKind::Effects && overwrites_later_grant(write, earlier) {
                     damage.insert(Damage::OldData);
                 }
                 if misses_other_client(write, earlier) {
@@ -95,21 +96,25 @@ impl Oracle {
         damage
     }
 
-    /// Returns the first damage to a number, by tracking which writes each version is made of.
+    /// Returns the first damage to a register's number.
+    ///
+    /// Each version is a sum, which is tracked as the list of its terms. An addition appends its
+    /// own term to the version that it read. That list must include all terms of the latest
+    /// version.
     fn wrong_sum(&self, plan: &Plan, writes: &[Decision]) -> Option<Damage> {
         // Indexed by version. The initial value contains no write.
         let mut versions: Vec<Vec<Term>> = vec![Vec::new()];
         for write in writes {
             let restarts = self.restarts_at_send.get(&write.request).copied().unwrap_or(0);
-            let term = Term { client: write.client, n: write.request.n, restarts };
-            let is_addition = plan.run_info.addition(term.client, term.n).is_some();
-            let Some(base) = write.computed_from.filter(|_| is_addition) else {
+            let term = Term { client: write.client, write_number: write.request.n, restarts };
+            let is_addition = plan.run_info.addition(term.client, term.write_number).is_some();
+            let Some(read_version) = write.computed_from.filter(|_| is_addition) else {
                 // Any other write replaces the number.
                 versions.push(vec![term]);
                 continue;
             };
 
-            let mut terms = versions[base as usize].clone();
+            let mut terms = versions[read_version as usize].clone();
             if terms.contains(&term) {
                 return Some(Damage::AddedTwice);
             }
@@ -124,19 +129,33 @@ impl Oracle {
     }
 }
 
+/// Returns whether `write` is blind, and follows a write that was sent under a later grant.
+fn overwrites_later_grant(write: &Decision, earlier: &[Decision]) -> bool {
+    let is_blind = write.computed_from.is_none();
+    // Grants are numbered in the order in which they were made.
+    is_blind && write.grant.is_some() && earlier.iter().any(|other| other.grant > write.grant)
+}
+
 /// Returns whether `write` was computed before another client's write that it now replaces.
 fn misses_other_client(write: &Decision, earlier: &[Decision]) -> bool {
-    let Some(base) = write.computed_from else { return false };
-    let is_copy = |a: &Decision, b: &Decision| {
-        a.client == b.client && a.request.n == b.request.n && a.computed_from == b.computed_from
-    };
-    if earlier.last().is_some_and(|previous| is_copy(previous, write)) {
+    let Some(read_version) = write.computed_from else { return false };
+    if repeats_last(write, earlier) {
         return false;
     }
     // The write at index `i` creates version `i + 1`, so these are the writes since the read.
-    (base as usize..earlier.len()).any(|index| {
-        let changes_nothing = index > 0 && is_copy(&earlier[index - 1], &earlier[index]);
-        earlier[index].client != write.client && !changes_nothing
+    let mut unseen = read_version as usize..earlier.len();
+    unseen.any(|index| {
+        let missed = &earlier[index];
+        missed.client != write.client && !repeats_last(missed, &earlier[..index])
+    })
+}
+
+/// Returns whether `write` is a copy of the write right before it, and so changes nothing.
+fn repeats_last(write: &Decision, earlier: &[Decision]) -> bool {
+    earlier.last().is_some_and(|last| {
+        last.client == write.client
+            && last.request.n == write.request.n
+            && last.computed_from == write.computed_from
     })
 }
 
@@ -149,6 +168,7 @@ fn is_same_operation(
 ) -> bool {
     let has_same_value = a.value == b.value;
     let shared_key = a.key.filter(|_| a.key == b.key);
+    // A key names one job, however its clients word the value, unless the key is too coarse.
     let is_same_job = shared_key.is_some_and(|key| has_same_value || !coarse_keys.contains(&key));
     match kind {
         ResourceKind::Register => false,
@@ -157,7 +177,8 @@ fn is_same_operation(
     }
 }
 
-/// Returns the keys that one program sends to the resource with different values.
+/// Returns the idempotency keys that are too coarse to name one job, because a single program
+/// sends them to the resource with different values.
 fn coarse_keys(plan: &Plan, resource: usize) -> BTreeSet<KeyId> {
     let mut keys = BTreeSet::new();
     for client in &plan.clients {
@@ -165,9 +186,12 @@ fn coarse_keys(plan: &Plan, resource: usize) -> BTreeSet<KeyId> {
             OpKind::Write(write) if write.store.index() == resource => Some(write),
             _ => None,
         });
-        for write in writes.clone() {
-            if writes.clone().any(|other| other.key == write.key && other.value != write.value) {
-                keys.extend(write.key);
+        let writes: Vec<_> = writes.collect();
+        for write in &writes {
+            if let Some(key) = write.key
+                && writes.iter().any(|other| other.key == Some(key) && other.value != write.value)
+            {
+                keys.insert(key);
             }
         }
     }

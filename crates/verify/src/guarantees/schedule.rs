@@ -1,5 +1,12 @@
 //! Attacks a design with random faults that are aimed at its accesses. Shares only the simulator
 //! and monitors with the explorer.
+//!
+//! An *access* is a grant, a read or a write. A *schedule* is the design plus start times, pauses
+//! and faults. Like a coverage-guided fuzzer, the attack keeps the schedules that put accesses in a
+//! new order, and adds further faults to them.
+//!
+//! Processes are given by their index in the plan: clients first, then nodes, then resources. In
+//! the lists and ranges of options, repetition makes an option more likely.
 
 use std::collections::BTreeSet;
 use std::mem;
@@ -23,9 +30,9 @@ use crate::guarantees::design::SCALES_PER_RUN;
 use crate::guarantees::oracle::{Damage, Oracle};
 use crate::guarantees::{add_copy, one_in, pick};
 
-/// The number of faults that are added to a schedule before the attack starts over.
+/// The number of faults that are added to a schedule in one *visit*, before the attack starts over.
 const FAULTS_PER_VISIT: usize = 4;
-/// The number of faults, other than pauses, from which a schedule is not extended again.
+/// A schedule with this many faults, not counting pauses, is not kept for later visits.
 const MAX_INHERITED_FAULTS: usize = 5;
 /// The number of steps, and of accesses, that a fault can aim at.
 const MAX_EVENTS: usize = 40;
@@ -69,6 +76,7 @@ pub fn harmful_schedules<'a>(
     };
     let mut simulator = Simulator::default();
     (0..count).filter_map(move |index| {
+        // A visit has one run of its starting schedule, and one run after each fault.
         if index % (FAULTS_PER_VISIT + 1) == 0 {
             attacker.start_over(design);
         } else {
@@ -111,8 +119,30 @@ struct Access {
     client: ProcessId,
     kind: RequestKind,
     /// The number of the read or write in its program, or 0 for a lock request.
-    n: u16,
+    number: u16,
     succeeds: bool,
+}
+
+impl Access {
+    /// Returns the access that a note of `process` reports, if any.
+    fn from_note(process: ProcessId, note: Note) -> Option<Self> {
+        let granted = |client, kind| Self { client, kind, number: 0, succeeds: true };
+        match note {
+            Note::Granted { client, .. } => Some(granted(client, RequestKind::Acquire)),
+            // A lease that comes back is rare, and worth exploring further.
+            Note::GrantRevived { .. } => Some(granted(process, RequestKind::Renew)),
+            Note::Denied { client, .. } => {
+                Some(Self { client, kind: RequestKind::Acquire, number: 0, succeeds: false })
+            }
+            Note::Decided(decision) => Some(Self {
+                client: decision.client,
+                kind: decision.request.kind,
+                number: decision.request.n,
+                succeeds: decision.outcome == Outcome::Accepted,
+            }),
+            _ => None,
+        }
+    }
 }
 
 /// The index of `Write` in [`KINDS`].
@@ -128,44 +158,43 @@ impl Observer<Payload, Note> for Events {
         self.monitors.observe(record);
         self.oracle.observe(record);
 
-        let access = match record.kind {
-            RecordKind::Sent { label, .. } => {
-                let name = MessageName::from_label(label);
-                if let Some(kind) = KINDS.iter().position(|kind| *kind == name.kind)
-                    && name.attempt <= MAX_ATTEMPT
-                {
-                    self.messages[kind].push(SentMessage { at: record.at, name });
-                }
-                return;
-            }
+        let Record { at, process, .. } = *record;
+        match record.kind {
+            RecordKind::Sent { label, .. } => self.add_message(at, MessageName::from_label(label)),
             RecordKind::Note { note: Note::StepStarted { step, .. }, .. } => {
-                if self.steps.len() < MAX_EVENTS {
-                    self.steps.push(StepStart { at: record.at, client: record.process, step });
+                self.add_step(StepStart { at, client: process, step });
+            }
+            RecordKind::Note { note, .. } => {
+                if let Some(access) = Access::from_note(process, note) {
+                    self.add_access(at, access);
                 }
-                return;
             }
-            RecordKind::Note { note: Note::Granted { client, .. }, .. } => {
-                Access { client, kind: RequestKind::Acquire, n: 0, succeeds: true }
-            }
-            // A lease that comes back is rare, and worth exploring further.
-            RecordKind::Note { note: Note::GrantRevived { .. }, .. } => {
-                Access { client: record.process, kind: RequestKind::Renew, n: 0, succeeds: true }
-            }
-            RecordKind::Note { note: Note::Denied { client, .. }, .. } => {
-                Access { client, kind: RequestKind::Acquire, n: 0, succeeds: false }
-            }
-            RecordKind::Note { note: Note::Decided(decision), .. } => Access {
-                client: decision.client,
-                kind: decision.request.kind,
-                n: decision.request.n,
-                succeeds: decision.outcome == Outcome::Accepted,
-            },
-            _ => return,
-        };
+            _ => {}
+        }
+    }
+}
+
+impl Events {
+    fn add_message(&mut self, at: Instant, name: MessageName) {
+        if let Some(kind_index) = KINDS.iter().position(|kind| *kind == name.kind)
+            && name.attempt <= MAX_ATTEMPT
+        {
+            self.messages[kind_index].push(SentMessage { at, name });
+        }
+    }
+
+    fn add_step(&mut self, step: StepStart) {
+        if self.steps.len() < MAX_EVENTS {
+            self.steps.push(step);
+        }
+    }
+
+    fn add_access(&mut self, at: Instant, access: Access) {
+        // The denials of a client that polls would soon fill the list.
         let is_repeated_failure = !access.succeeds && self.order.last() == Some(&access);
         if self.order.len() < MAX_EVENTS && !is_repeated_failure {
             self.order.push(access);
-            self.access_times.push(record.at);
+            self.access_times.push(at);
         }
     }
 }
@@ -193,17 +222,14 @@ impl Attacker<'_> {
     /// Runs the current schedule, and returns it if it does harm.
     fn run(&mut self, simulator: &mut Simulator) -> Option<Attack> {
         self.plan = compile(&self.scenario).expect("a valid schedule").plan;
-        self.events =
-            Events { monitors: mem::take(&mut self.events.monitors), ..Events::default() };
-        self.events.monitors.reset(&self.plan.run_info, &self.plan.config());
+        // Forget the last run, but reuse the allocations of its monitors.
+        let mut monitors = mem::take(&mut self.events.monitors);
+        monitors.reset(&self.plan.run_info, &self.plan.config());
+        self.events = Events { monitors, ..Events::default() };
+
         simulator.run(&self.plan, &mut self.events);
         self.events.monitors.finish();
-
-        let seen_count = self.seen.len();
-        self.seen.extend(self.events.order.windows(2).map(|pair| [pair[0], pair[1]]));
-        if self.seen.len() > seen_count && self.scenario.faults.len() < MAX_INHERITED_FAULTS {
-            self.corpus.push(self.scenario.clone());
-        }
+        self.keep_if_new();
 
         let is_violated = self.events.monitors.verdict() == Verdict::Violated;
         let damage = self.events.oracle.damage(&self.plan);
@@ -214,8 +240,19 @@ impl Attacker<'_> {
         })
     }
 
-    /// Returns to an earlier schedule, or removes all faults and makes the choices that do not
-    /// count as faults.
+    /// Adds the schedule to the corpus if its run put two accesses in a new order.
+    fn keep_if_new(&mut self) {
+        let mut is_new = false;
+        for pair in self.events.order.windows(2) {
+            is_new |= self.seen.insert([pair[0], pair[1]]);
+        }
+        if is_new && self.scenario.faults.len() < MAX_INHERITED_FAULTS {
+            self.corpus.push(self.scenario.clone());
+        }
+    }
+
+    /// Returns to a schedule in the corpus. Sometimes returns to the design instead, with a new
+    /// seed, new start times, and perhaps another instance of a client.
     fn start_over(&mut self, design: &Scenario) {
         if !self.corpus.is_empty() && !one_in(self.rng, 3) {
             self.scenario = pick(self.rng, &self.corpus);
@@ -253,6 +290,7 @@ impl Attacker<'_> {
         }
     }
 
+    /// Returns a clock error in either direction.
     fn offset(&mut self) -> Offset {
         Offset::from_micros(self.duration().micros() as i64 * pick(self.rng, &[-1, 1]))
     }
@@ -288,6 +326,7 @@ impl Attacker<'_> {
         let length = self.duration_from(at);
         let process_count = self.plan.run_info.names.len();
         let process = self.rng.usize(..process_count);
+        // Stepping ahead by less than a full turn gives a different process.
         let other = (process + self.rng.usize(1..process_count)) % process_count;
         let from = self.name(process);
         let to = self.name(other);
@@ -308,7 +347,8 @@ impl Attacker<'_> {
             23 => Some(Fault::Slow { between: [from, to], one_way: self.duration(), at, duration }),
             24 | 25 => Some(self.crash_or_shutdown(process, at, length)),
             26 => self.forget_fence(at),
-            _ if self.scenario.group.is_some() => return self.try_transfer(at),
+            27.. if self.scenario.group.is_some() => return self.try_transfer(at),
+            // The remaining faults need a lock service.
             27 => return self.try_clock_error(at, length),
             _ => self.service_fault(at, length),
         };
@@ -333,11 +373,14 @@ impl Attacker<'_> {
         }
     }
 
+    /// Drops, delays or duplicates a message of the last run.
     fn message_fault(&mut self) -> Option<Fault> {
         // The scenario format cannot name a message with the number 0.
         let SentMessage { at: sent_at, name } = self.message().filter(|sent| sent.name.n > 0)?;
         let message = name.format(&self.scenario.clients.get(name.client.index())?.name);
         let delay = self.duration_from(sent_at);
+
+        // The design may assume that the network never duplicates requests of this kind.
         let arrives_once = !name.reply
             && self.excluded.iter().any(|breach| breach.duplicated_request() == Some(name.kind));
         match self.rng.u8(..5) {
@@ -391,8 +434,10 @@ impl Attacker<'_> {
 
     fn try_pause(&mut self, process: usize, at: Instant, duration: Duration) -> bool {
         let is_client = process < self.scenario.clients.len();
+        // Only the clocks of replicas can be assumed to keep running.
         let may_stop_clock = is_client || !self.excluded.contains(&Breach::ClockStops);
         let scope = pick(self.rng, &[None, None, Some(Thread::Worker), Some(Thread::Renewer)]);
+
         let Some(pauses) = self.scenario.pauses_mut(process) else { return false };
         pauses.push(Pause {
             start: PauseStart::At(at),
@@ -422,6 +467,7 @@ impl Attacker<'_> {
         true
     }
 
+    /// Makes a resource forget its highest token, unless the design assumes that it never does.
     fn forget_fence(&mut self, at: Instant) -> Option<Fault> {
         let (index, resource) = self.rng.choice(self.scenario.resources.iter().enumerate())?;
         let breach = Breach::ResourceRestart(ResourceId(index as u8));
@@ -451,23 +497,29 @@ impl Attacker<'_> {
         // The nodes come right after the clients.
         let first_node = self.name(self.scenario.clients.len());
         let error_micros = self.scale.times(3).micros() as i64;
-        for (at, micros) in [(at, error_micros), (at + duration, -error_micros)] {
-            self.scenario.faults.push(Fault::Service {
-                fault: fault.keyword.to_owned(),
-                node: Some(first_node.clone()),
-                at,
-                duration: None,
-                by: Some(Offset::from_micros(micros)),
-            });
-        }
+        let clock_step = |at, micros| Fault::Service {
+            fault: fault.keyword.to_owned(),
+            node: Some(first_node.clone()),
+            at,
+            duration: None,
+            by: Some(Offset::from_micros(micros)),
+        };
+
+        self.scenario.faults.push(clock_step(at, error_micros));
+        self.scenario.faults.push(clock_step(at + duration, -error_micros));
         true
     }
 
+    /// Draws one of the lock service's own faults. Returns `None` if the design assumes it away.
     fn service_fault(&mut self, at: Instant, duration: Duration) -> Option<Fault> {
         let fault = pick(self.rng, &self.scenario.service.system.faults().collect::<Vec<_>>());
         let node = self.scenario.clients.len() + self.rng.usize(..self.plan.run_info.node_count);
+        if self.excluded.contains(&Breach::ServiceFault(fault.keyword)) {
+            return None;
+        }
+
         let has_duration = matches!(fault.effect, FaultEffect::Stall | FaultEffect::Restart);
-        (!self.excluded.contains(&Breach::ServiceFault(fault.keyword))).then(|| Fault::Service {
+        Some(Fault::Service {
             fault: fault.keyword.to_owned(),
             node: Some(self.name(node)),
             at,
