@@ -1,4 +1,8 @@
 //! The rules of the guarantee analysis, and the promises of the lock services behind them.
+//!
+//! The analysis decides without simulating whether a check guards every read and write. If so, the
+//! design is *covered*, perhaps under *assumptions* such as "the resource remembers its highest
+//! token". Otherwise, each unguarded access has a *gap*, which says why.
 
 use std::collections::BTreeSet;
 
@@ -45,7 +49,8 @@ fn does_harm(file: &Value) -> bool {
     parse(file.clone()).run().expect("a valid scenario").report.verdict == Verdict::Violated
 }
 
-/// Expands a program written as words. A duration stands for a `work` step.
+/// Expands a program written as words, with one step for each word. A duration stands for a `work`
+/// step, and `none` and `reread` for a write with that choice of token.
 fn steps(program: &str) -> Value {
     let step = |word| match word {
         "acquire" | "release" | "read" | "exit" => json!({ word: {} }),
@@ -108,7 +113,8 @@ fn a_fence_is_only_as_good_as_the_tokens() {
     for (service, expected) in cases {
         let mut file = design("generic", "token", "acquire write");
         file["service"] = service;
-        // Every fence also assumes that the resource remembers its highest token.
+        // The cases list only the faults that reset the tokens. Every fence also assumes that the
+        // resource remembers its highest token.
         let expected = expected.map(|resets| [resets, vec!["durable-fence"]].concat());
         assert_eq!(coverage(&file), expected, "{file}");
     }
@@ -197,11 +203,12 @@ fn an_effect_needs_one_key_that_is_never_forgotten() {
     assert_eq!(coverage(&b_writes("a", "2")), Err(Gap::KeysDiffer));
     assert_eq!(coverage(&b_writes("b", "1")), Ok(vec!["keys-kept"]));
 
-    // B now sends both values under one key.
+    // B now sends both values under one key: A's write takes the place of B's acquire.
     let mut file = b_writes("b", "1");
     file["clients"][1]["steps"][0] = file["clients"][0]["steps"][1].clone();
     assert_eq!(coverage(&file), Err(Gap::KeyReused));
 
+    // Both clients perform the same effect, which A computes from a read.
     let mut file = b_writes("a", "1");
     file["clients"][0]["steps"][1]["write"]["depends_on_read"] = json!(true);
     assert_eq!(coverage(&file), Ok(vec!["keys-kept"]));
@@ -315,6 +322,7 @@ fn a_classic_kafka_consumer_rejoins_only_when_it_polls() {
     file["service"]["protocol"] = json!("classic");
     assert_covered_and_harmless(&file, &["read-committed", "no-poll-before-commit"]);
 
+    // A consumer polls while it waits. Add a wait between the work and the write.
     file["clients"][0]["steps"].as_array_mut().unwrap().insert(2, json!({ "wait": "1s" }));
     assert_harmful_gap(&file, Gap::ComparesMembership);
 }
@@ -344,7 +352,8 @@ fn a_kubernetes_leader_that_silently_retakes_the_lease_keeps_its_token() {
     let mut file = design("kubernetes", "token", "acquire read 3s update release");
     file["resources"][0]["fence_on"] = json!("reads-and-writes");
     file["clients"][0]["pauses"] = json!([{ "at": "1s", "for": "100s" }]);
-    assert!(coverage(&file).is_ok() && !does_harm(&file));
+    assert!(coverage(&file).is_ok());
+    assert!(!does_harm(&file));
 }
 
 #[test]
@@ -356,7 +365,8 @@ fn a_restarted_client_does_not_inherit_its_advisory_lock() {
         { "at": "1s", "for": "2s", "partition": "A" },
         { "at": "2s", "crash": { "process": "A", "restart_after": "2s" } },
     ]);
-    assert!(coverage(&file).is_ok() && !does_harm(&file));
+    assert!(coverage(&file).is_ok());
+    assert!(!does_harm(&file));
 }
 
 #[test]
@@ -426,13 +436,15 @@ fn jumps_and_restarts_are_paths_like_any_other() {
     assert_eq!(gap("try write", json!({ "after_restart": "believe" })), Some(Gap::NoLock));
     assert_eq!(gap("acquire read update", json!({ "on_loss": "restart" })), None);
 
-    // Only the jump leads from the denial to the first write.
+    // If `try` is denied and the update fails, `again` jumps back to the read. Only that path
+    // reaches the first write without the lock.
     let mut file = design("generic", "token", "acquire read write release try update-again");
     let gaps: Vec<_> =
         analyze(&file).gaps().map(|(access, gap)| (access.step.index(), gap)).collect();
     let first_write = 2;
     assert!(gaps.contains(&(first_write, Gap::NoLock)), "{gaps:?}");
 
+    // Without the jump, only the update has a gap.
     file["clients"][0]["steps"] = steps("acquire read write release try update");
     file["clients"][1]["steps"] = steps("acquire write");
     let last_write = 5;
@@ -554,8 +566,9 @@ fn a_guarantee_that_depends_on_timing_does_not_claim_to_survive_every_delay() {
     );
 }
 
-/// The compiler checks the settings that are fields of a struct. This test also sees the settings
-/// and faults that a lock service declares in a table, and every new keyword.
+/// Whoever adds a key or keyword to the format must decide whether it affects the analysis, and
+/// record that in `analysis.txt`. The compiler forces this only for the fields of a struct. This
+/// test also sees the settings and faults that a lock service declares in a table.
 #[test]
 fn every_key_and_keyword_of_a_scenario_has_been_considered() {
     const LIST: &str = "crates/verify/tests/it/analysis.txt";
@@ -586,7 +599,8 @@ fn collect_terms(root: &Value, schema: &Value, path: &str, terms: &mut BTreeSet<
         return;
     }
 
-    // A repeat refers back to the type of its own step.
+    // Follow a reference to another type, unless a type refers to itself, as a step does in
+    // `repeat`.
     let referenced = schema["$ref"].as_str().and_then(|target| target.strip_prefix("#/$defs/"));
     if let Some(name) = referenced.filter(|name| !path.starts_with(&format!("{name}."))) {
         collect_terms(root, &root["$defs"][name], name, terms);
@@ -622,7 +636,8 @@ fn a_lock_that_is_regained_in_the_background_does_not_change_the_programs_token(
         { "delay": { "message": "A.renew#2.reply", "by": "6500ms" } },
         { "delay": { "message": "A.renew#4", "by": "2s" } },
     ]);
-    assert!(coverage(&file).is_ok() && !does_harm(&file));
+    assert!(coverage(&file).is_ok());
+    assert!(!does_harm(&file));
 }
 
 #[test]

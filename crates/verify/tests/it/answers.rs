@@ -1,4 +1,7 @@
 //! Tests that the answer describes the design rather than one timeline.
+//!
+//! A design is *Protected* if the analysis covers it, *Unsafe* if its own run does harm, and
+//! *Lucky* if only some other schedule does. The designs are the files in `answers/`.
 
 use leaseline::analysis::explore::{Answer, Budget, Conclusion, Options};
 use leaseline::check::{FindingId, Verdict};
@@ -15,7 +18,11 @@ fn design(name: &str) -> Scenario {
     load(&format!("crates/verify/tests/it/answers/{name}.json")).scenario
 }
 
-/// Explores on a fraction of the default budget, which is enough for the races.
+/// The number of records after which a search checks whether it knows the answer.
+const RECORDS_PER_STEP: u64 = 10_000;
+
+/// Explores on a fraction of the default budget. That is enough for the guided part of the search,
+/// which races each access against a rival.
 fn explore(scenario: &Scenario) -> Conclusion {
     let budget = Budget::QUICK.divided_by(20);
     let options = Options::default().with_moves(1).with_budget(budget);
@@ -104,7 +111,7 @@ fn every_gallery_design_has_a_known_answer() {
     let mut unknown = Vec::new();
     for NamedDocument { name, document } in gallery_documents() {
         for Version { variant, scenario, .. } in versions(&document) {
-            let conclusion = explore_until_known(scenario, Options::default(), 10_000);
+            let conclusion = explore_until_known(scenario, Options::default(), RECORDS_PER_STEP);
             if conclusion.answer == Answer::NotKnown {
                 unknown.push(format!("{name} {variant}"));
             }
@@ -144,6 +151,7 @@ fn unusual_programs_and_retries_are_lucky() {
         "retried-lock-request",
         "two-additions-in-one-session",
     ] {
+        // The `.harm` file has the same design with a schedule that does harm.
         let known_harm = design(&format!("{name}.harm"));
         let design = design(name);
         assert_eq!(known_harm.run().unwrap().report.verdict, Verdict::Violated, "{name}");
@@ -151,7 +159,7 @@ fn unusual_programs_and_retries_are_lucky() {
 
         let options = Options::default().with_moves(1);
         let Conclusion { answer, sentence, counterexample, .. } =
-            explore_until_known(&design, options, 50_000);
+            explore_until_known(&design, options, 5 * RECORDS_PER_STEP);
         assert_eq!(answer, Answer::Lucky, "{name}: {sentence}");
         assert_eq!(
             replay(&counterexample.unwrap()).verdict,

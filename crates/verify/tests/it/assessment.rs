@@ -1,8 +1,10 @@
 //! Tests the report on a design: its answers, its fixes, and how it is rendered.
+//!
+//! A report has two *cards*, which answer whether the data is safe and whether the work goes on. A
+//! *fix* is a design change that the report proposes, with a sentence that claims its effect.
 
 use std::collections::BTreeSet;
 
-use leaseline::Verdict;
 use leaseline::analysis::assessment::{DesignReport, Detail, Fix, MAX_FIXES, Question};
 use leaseline::analysis::availability::{AvailabilityMetric, Design, FigureValue, Tuning};
 use leaseline::analysis::explore::{Budget, Options, Rating};
@@ -12,13 +14,14 @@ use leaseline::scenario::{Library, Preset, Scenario, parse_duration};
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
+use leaseline::{Report, Verdict};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::{gallery_document, gallery_variant, load};
 use regex::Regex;
 
 use crate::cards::recordings_of;
 
-/// Enough for the races, which find the usual counterexamples.
+/// Enough for the guided part of the search, which finds the usual counterexamples.
 const BUDGET: Budget = Budget { singles: 10_000, pairs: 0, shards: 1 };
 /// The command line adds one line to the report, and must fit in 25.
 const MAX_LINES: usize = 24;
@@ -32,7 +35,8 @@ fn duration(text: &str) -> Duration {
     parse_duration(text).expect("a duration")
 }
 
-/// Answers the three questions. `lock` is a preset and its settings, as for `leaseline new`.
+/// Answers the three questions of *Check my design*. `lock` is a preset and its settings, as for
+/// `leaseline new`. For example: `redis-py timeout=5`.
 fn answers(lock: &str, work: Work, takes: &str) -> Questionnaire {
     let mut words = lock.split(' ');
     let mut library = Library::new(words.next().and_then(Preset::named).expect("a preset"));
@@ -192,6 +196,7 @@ fn the_report_ignores_pauses_but_not_a_fault_that_breaks_an_assumption() {
     assert_eq!(assess(&unfenced).safety.rating, Rating::Lucky);
     assert_eq!(assess(&unfenced).cards(), assess(&calm).cards());
 
+    // Here the lock service forgets its token counter, which the design assumes away.
     let reset = gallery_document("forgotten-counter").scenario;
     assert_eq!(reset.run().unwrap().report.verdict, Verdict::Violated);
     assert_eq!(assess(&reset).safety.rating, Rating::Lucky);
@@ -246,37 +251,38 @@ fn check_fix(design: &Scenario, fix: &Fix) {
     let is_covered = fix.scenario.guarantee().expect("a valid scenario").is_covered();
     assert_eq!(fix.rating.is_safe(), is_covered, "{context}");
 
-    let figure = |metric| Design::of(&fix.scenario).expect("a valid scenario").figure(metric);
+    assert!(is_claim_true(fix, &run.report, is_covered), "{context}: {}", fix.effect);
+}
+
+/// Returns whether a fix has the effect that it claims, given the report on its run. The first
+/// words of the claim tell what to measure.
+fn is_claim_true(fix: &Fix, report: &Report, is_covered: bool) -> bool {
     let effect = plain(&fix.effect);
-    if effect.starts_with("Protects the data") {
-        assert!(is_covered && run.report.verdict != Verdict::Violated, "{context}");
-    } else if effect.starts_with("The lock cannot get stuck") {
-        assert_eq!(figure(AvailabilityMetric::StuckLock).value, FigureValue::No, "{context}");
-    } else if effect.starts_with("The lease then lasts") {
-        assert_eq!(run.report.verdict, Verdict::Safe, "{context}");
-        assert_eq!(run.report.metrics.late_writes_accepted, 0, "{context}");
-    } else if effect.starts_with("A run without faults") {
-        assert_ne!(run.report.verdict, Verdict::Violated, "{context}");
-    } else if effect.starts_with("Every client can then write") {
-        let mut writes = run.report.history.writes.iter();
-        assert!(writes.all(|write| write.outcome == Outcome::Accepted), "{context}");
-    } else if effect.starts_with("The holder then survives") {
-        assert!(
-            effect.contains(&plain(&figure(AvailabilityMetric::OutageTolerance).text())),
-            "{context}"
-        );
-    } else if effect.starts_with("Failover after a shutdown") {
-        assert!(
-            effect.contains(&plain(&figure(AvailabilityMetric::CleanFailover).text())),
-            "{context}"
-        );
+    let claims = |words: &str| effect.starts_with(words);
+    let figure = |metric| Design::of(&fix.scenario).expect("a valid scenario").figure(metric);
+    let quotes_figure = |metric| effect.contains(&plain(&figure(metric).text()));
+
+    if claims("Protects the data") {
+        is_covered && report.verdict != Verdict::Violated
+    } else if claims("The lock cannot get stuck") {
+        figure(AvailabilityMetric::StuckLock).value == FigureValue::No
+    } else if claims("The lease then lasts") {
+        report.verdict == Verdict::Safe && report.metrics.late_writes_accepted == 0
+    } else if claims("A run without faults") {
+        report.verdict != Verdict::Violated
+    } else if claims("Every client can then write") {
+        report.history.writes.iter().all(|write| write.outcome == Outcome::Accepted)
+    } else if claims("The holder then survives") {
+        quotes_figure(AvailabilityMetric::OutageTolerance)
+    } else if claims("Failover after a shutdown") {
+        quotes_figure(AvailabilityMetric::CleanFailover)
     } else {
-        panic!("{context}: nothing checks the claim {effect:?}");
+        panic!("{}: nothing checks the claim {effect:?}", fix.title);
     }
 }
 
-/// Returns whether the card of a scenario's lock service has a snippet with this title.
-fn card_has(scenario: &Scenario, title: &str) -> bool {
+/// Returns whether the reference card of a scenario's lock service has a snippet with this title.
+fn has_snippet(scenario: &Scenario, title: &str) -> bool {
     let recordings = recordings_of(scenario.service.system);
     recordings
         .iter()
@@ -284,8 +290,9 @@ fn card_has(scenario: &Scenario, title: &str) -> bool {
         .any(|snippet| snippet.title == title)
 }
 
-/// Checks the report on each design, and returns the distinct sentences with their numbers masked.
+/// Checks the report on each design, and returns the distinct sentences with `T` for each duration.
 fn check_reports(designs: impl Iterator<Item = Questionnaire>) -> String {
+    // Matches durations such as "1.5 s", "2h10m" and "5 min 30 s".
     let time =
         Regex::new(r"\d[\d.]*( h| min| ms| s|ms|m|s|h)( ?\d+ ?(min|s|m))*\b").expect("a pattern");
     let mut sentences = BTreeSet::new();
@@ -305,7 +312,7 @@ fn check_reports(designs: impl Iterator<Item = Questionnaire>) -> String {
                 // Loading the recordings is slow, so each snippet is looked up only once.
                 let is_new =
                     checked_snippets.insert(format!("{}: {title}", design.service.system.keyword));
-                assert!(!is_new || card_has(&design, title), "{}: {title}", design.title);
+                assert!(!is_new || has_snippet(&design, title), "{}: {title}", design.title);
             }
             texts.push(format!("{}. {}", fix.title, fix.explanation()));
         }
@@ -336,7 +343,8 @@ fn check_report(answers: &Questionnaire, report: &DesignReport) {
     }
 }
 
-/// Checks that the form on the page stays after a fix that needs no second check or extra code.
+/// Checks that the questionnaire can still describe the design after a fix, so that the page keeps
+/// showing the form. A fix that needs a second check or extra client code is exempt.
 fn check_form_stays(answers: &Questionnaire, design: &Scenario, fix: &Fix) {
     let checks = fix.scenario.resources.first().and_then(|resource| resource.check.as_ref());
     let has_single_check = checks.is_none_or(|checks| checks.as_slice().len() == 1);
@@ -401,6 +409,8 @@ fn a_preset_declares_only_remedies_that_exist() {
     let catalog = files::read("crates/core/src/analysis/explore/remedy/catalog.rs");
     for preset in Preset::all() {
         for remedy in &preset.remedies {
+            // The catalog is private, so look for an entry such as `("renew", Role::` in its
+            // source.
             assert!(
                 catalog.contains(&format!("({:?}, Role::", remedy.id)),
                 "{preset:?}: {}",

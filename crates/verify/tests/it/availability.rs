@@ -1,4 +1,9 @@
 //! Checks the availability figures against plain sweeps that share no code with their search.
+//!
+//! A *figure* is a worst-case number for a design, such as its failover time, and comes with a
+//! schedule that reaches it. A *sweep* repeats a fault at many *phases*, which are different
+//! positions of the fault and the clients within a renewal cycle. No phase may be worse than the
+//! figure.
 
 use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, FigureValue};
 use leaseline::model::service::System;
@@ -16,6 +21,15 @@ use serde_json::{Value, json};
 
 /// The number of fault times that a sweep tries. It is prime, so every stride visits each phase.
 const PHASES: u64 = 23;
+/// The strides with which three times move through the phases. They differ, so that the times do
+/// not move in step.
+const FAULT_STRIDE: u64 = 1;
+const RIVAL_STRIDE: u64 = 5;
+const HOLDER_STRIDE: u64 = 7;
+
+// The positions of steps in the programs of a [`lock`] design.
+const ACQUIRE: usize = 0;
+const WORK: usize = 1;
 
 /// Returns a design in which A and B each hold the lock for 500 ms, with the same lease settings.
 fn lock(service: &Value, lease: &Value) -> Value {
@@ -92,7 +106,8 @@ fn events(scenario: &Scenario) -> Events {
     let mut events = Events { stop: None, loss: None, takeover: None };
     for record in &trace.records {
         let is_holder = record.process == holder;
-        // Neither an end after the holder has stopped nor a replica's initial role is a loss.
+        // A lease that ends after its holder has stopped is not a loss. Nor is the role that a
+        // replica takes at the start.
         let can_lose = events.stop.is_none() && record.at != Instant::ZERO;
         if is_stop(record, is_holder) {
             events.stop.get_or_insert(record.at);
@@ -142,19 +157,21 @@ struct Phase {
 /// Returns copies of `file` that spread the start times and the time of the fault evenly.
 fn phases(file: &Value) -> Vec<Phase> {
     let plan = compile(&parse(file)).expect("a valid scenario").plan;
+    // The times are fractions or multiples of the TTL, if there is one.
     let scale = design(file).ttl().unwrap_or(Duration::from_seconds(1));
     let renews = plan.clients[0].lease.renew_every.is_some() || file["group"].is_object();
     // The fault must come while A holds the lock, which is for 500 ms if A does not renew.
     let window = if renews { scale } else { Duration::from_millis(400) };
 
     let phase = |n: u64| {
-        // Different strides keep the three times from moving in step.
+        // Returns a fraction of `whole`. As `n` grows, it takes each multiple of 1 / PHASES once.
         let part =
             |whole: Duration, stride: u64| whole.times(n * stride % PHASES).divided_by(PHASES);
-        let holder_starts = part(scale, 7);
+        let holder_starts = part(scale, HOLDER_STRIDE);
+        // By this time, A's first request has been answered.
         let acquired = holder_starts + Duration::from_millis(10);
-        let until_fault = part(window, 1);
-        let rival_starts = acquired + part(until_fault, 5);
+        let until_fault = part(window, FAULT_STRIDE);
+        let rival_starts = acquired + part(until_fault, RIVAL_STRIDE);
 
         let mut file = file.clone();
         file["seed"] = json!(n);
@@ -164,7 +181,7 @@ fn phases(file: &Value) -> Vec<Phase> {
             file["clients"][1]["starts"] = json!(rival_starts);
             if renews {
                 // A works beyond the end of the run.
-                file["clients"][0]["steps"][1] = json!({ "work": scale.times(8) });
+                file["clients"][0]["steps"][WORK] = json!({ "work": scale.times(8) });
                 file["clients"][0]["lease"]["work_limit"] = json!("never");
             }
         }
@@ -208,10 +225,12 @@ fn the_holder_survives_each_tolerance_at_every_phase_and_fails_just_above_it() {
                 continue;
             };
 
+            // The figure's own schedule is barely longer than the tolerance, and loses the lease.
             let just_above = tolerance + Duration::from_millis(2);
             assert!(longest_disturbance(&worst) < just_above, "{metric:?} {file}");
             assert!(events(&worst).loss.is_some(), "{metric:?} {file}");
 
+            // A disturbance of exactly the tolerance never does. It cannot have a length of zero.
             if tolerance == Duration::ZERO {
                 continue;
             }
@@ -226,10 +245,24 @@ fn the_holder_survives_each_tolerance_at_every_phase_and_fails_just_above_it() {
 #[test]
 fn a_holder_that_exceeds_its_work_limit_tolerates_nothing() {
     let mut file = lock(&json!({ "system": "kafka-group" }), &json!({}));
-    file["clients"][0]["steps"][1] = json!({ "work": "6m" });
+    file["clients"][0]["steps"][WORK] = json!({ "work": "6m" });
     let figure = design(&file).figure(AvailabilityMetric::PauseTolerance);
     assert_eq!(figure.value, FigureValue::Never);
     assert!(events(&schedule(&figure)).loss.is_some());
+}
+
+/// Returns the phase's file, in which A crashes or hands over cleanly, depending on `metric`.
+fn with_holder_stopped(phase: Phase, metric: AvailabilityMetric) -> Value {
+    let Phase { mut file, fault_at: at } = phase;
+    if metric == AvailabilityMetric::Failover {
+        file["faults"] = json!([{ "at": at, "crash": { "process": "A" } }]);
+    } else if file["group"].is_object() {
+        file["group"]["transfers"] = json!([{ "at": at, "from": "A", "to": "B" }]);
+    } else {
+        // A's next step is its release.
+        file["clients"][0]["steps"][WORK] = json!({ "wait_until": at });
+    }
+    file
 }
 
 #[test]
@@ -246,15 +279,9 @@ fn each_failover_time_is_reached_but_never_exceeded() {
             assert_eq!(rounded, figure.value.duration(), "{metric:?} {file}");
 
             let FigureValue::Time(bound) = figure.value else { continue };
-            for Phase { mut file, fault_at: at } in phases(&file) {
-                if metric == AvailabilityMetric::Failover {
-                    file["faults"] = json!([{ "at": at, "crash": { "process": "A" } }]);
-                } else if file["group"].is_object() {
-                    file["group"]["transfers"] = json!([{ "at": at, "from": "A", "to": "B" }]);
-                } else {
-                    file["clients"][0]["steps"][1] = json!({ "wait_until": at });
-                }
-
+            for phase in phases(&file) {
+                let mut file = with_holder_stopped(phase, metric);
+                // This client gives up by default, but the figure is about one that does not.
                 if file["service"]["system"] == "dynamodb" {
                     assert!(figure.sentence.contains("Assumes that it keeps trying"), "{file}");
                     file["clients"][1]["lease"]["acquire_timeout"] = json!("never");
@@ -404,7 +431,7 @@ fn a_client_that_polls_does_not_benefit_from_the_services_queue() {
     for system in ["advisory-lock", "etcd", "redisson"] {
         let mut file = lock(&json!({ "system": system }), &json!({ "retry_every": "10s" }));
         let waiting = millis(&file, AvailabilityMetric::Failover);
-        file["clients"][1]["steps"][0] = json!({ "try_acquire": {} });
+        file["clients"][1]["steps"][ACQUIRE] = json!({ "try_acquire": {} });
         let polling = millis(&file, AvailabilityMetric::Failover);
         assert!(polling.abs_diff(waiting + 10_000) < 10, "{system}: {waiting}, {polling}");
     }
@@ -426,7 +453,7 @@ fn the_worst_client_decides() {
     // A's TTL of 20 s, plus B's retry interval of 3 s.
     assert_eq!(millis(&file, AvailabilityMetric::Failover), 23_000);
     // Just under B's TTL of 10 s, less 500 ms of work.
-    assert_eq!(millis(&file, AvailabilityMetric::PauseTolerance) / 10, 949);
+    assert!((9_490..9_500).contains(&millis(&file, AvailabilityMetric::PauseTolerance)));
 }
 
 #[test]
@@ -442,6 +469,7 @@ fn the_schedule_is_not_part_of_the_design() {
 #[test]
 fn a_shorter_ttl_leaves_time_to_retry_before_the_deadline() {
     let series = design(&lock(&json!({ "preset": "client-go" }), &json!({}))).ttl_series();
+    // The series starts with the shortest TTL.
     let tolerance = series[0].outage_tolerance.duration();
     assert!(tolerance > Some(Duration::from_seconds(1)), "{tolerance:?}");
 }
@@ -487,6 +515,7 @@ fn sentence(file: &Value, metric: AvailabilityMetric) -> String {
 /// Adds up the durations in a text, as a reader would.
 fn displayed_total(text: &str) -> Duration {
     let words: Vec<_> = text.split([' ', '\u{a0}']).collect();
+    // Any two adjacent words may be a number and its unit. Those that do not parse are prose.
     let part = |pair: &[&str]| {
         let &[number, unit] = pair else { return None };
         match unit {
@@ -521,9 +550,12 @@ fn the_displayed_parts_of_a_failover_time_add_up() {
             without_sum.push(preset);
             continue;
         }
-        let part =
-            |text: &str| displayed_total(text).times(if text.starts_with("Twice") { 2 } else { 1 });
-        let total = sum.split(", plus ").map(part).fold(Duration::ZERO, |sum, part| sum + part);
+
+        let mut total = Duration::ZERO;
+        for term in sum.split(", plus ") {
+            let factor = if term.starts_with("Twice") { 2 } else { 1 };
+            total += displayed_total(term).times(factor);
+        }
         assert_eq!(total, displayed_total(&figure.text()), "{sum}");
     }
 
@@ -651,9 +683,12 @@ fn callers_that_never_watch_a_whole_lease_leave_the_lock_stuck() {
 
     let report = files::read("crates/verify/tests/it/reports/single-attempts-never-take-over.json");
     let report: Value = serde_json::from_str(&report).expect("JSON");
-    // B gets the steps that the report's fix gives it.
+
+    // The report's fix replaces B's steps, so that B remembers what it saw between attempts.
     let mut remembers = report.clone();
-    remembers["clients"][1]["steps"] = report["variants"]["fixed"]["patch"][2]["value"].clone();
+    let patch = report["variants"]["fixed"]["patch"].as_array().expect("a list");
+    let replacement = patch.iter().find(|step| step["op"] == "replace").expect("new steps");
+    remembers["clients"][1]["steps"] = replacement["value"].clone();
     remembers["variants"] = json!({});
 
     let impatient = lock(&json!({ "system": "kubernetes" }), &json!({ "acquire_timeout": "10s" }));

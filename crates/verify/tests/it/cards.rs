@@ -72,6 +72,7 @@ fn every_card_has_snippets_and_only_executed_ones_have_results() {
             continue;
         }
 
+        // A system without recordings has handwritten snippets.
         let file: Value = files::read(&handwritten).parse().unwrap();
         for snippet in file["snippets"].as_array().unwrap() {
             let title = &snippet["title"];

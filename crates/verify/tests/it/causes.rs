@@ -175,6 +175,7 @@ fn the_text_timeline_marks_a_cached_read_as_a_read() {
         ],
     }));
     let text = ascii(&run.plan.run_info, &run.trace, &run.report.history);
+    // The lanes come before the first blank line. They mark a read with "r", and a check with "c".
     let lanes = text.split("\n\n").next().expect("the lanes");
     let has_mark = |mark| lanes.split([' ', '|', '\n']).any(|word| word == mark);
     assert!(has_mark("r") && !has_mark("c"), "{text}");
@@ -243,6 +244,7 @@ fn a_stale_write_is_not_blamed_on_the_rightful_holders_deadline() {
         "resources": [{ "name": "storage", "check": "none" }],
         "clients": [client("A", "0s"), client("B", "1s")],
     });
+    // `most_instructive` adds the schedule that best shows the design's weakness.
     let run = most_instructive(&parse(&design)).explain().unwrap();
     assert_eq!(run.report.verdict, Verdict::Violated);
     assert!(paths(&run).iter().all(|path| !path.starts_with("clients[1]")), "{:?}", paths(&run));

@@ -29,6 +29,7 @@ fn facts(name: &str, variant: Option<&str>) -> String {
     let document = Document::parse(json).expect("a valid scenario");
     let expect = variant.map_or(&file["expect"], |variant| &file["variants"][variant]["expect"]);
     assert!(expect.is_object(), "{name}, {variant:?} has no `expect`");
+
     let mut inputs = match variant {
         Some(variant) => print(&document.variant(variant).expect("a variant").scenario),
         None => print(&document.scenario),
@@ -52,7 +53,7 @@ fn every_number_in_a_caption_is_an_input_or_an_expected_outcome() {
         if let Some(variant) = between(caption, "<!-- Also checked by: ", " -->") {
             known += &facts(name, Some(variant));
         }
-        let unchecked = &numbers(caption) - &numbers(&known);
+        let unchecked: Vec<_> = numbers(caption).difference(&numbers(&known)).copied().collect();
         assert!(unchecked.is_empty(), "figure {number} claims {unchecked:?}");
     }
 }

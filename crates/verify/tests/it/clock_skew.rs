@@ -90,6 +90,8 @@ fn expected_handover(file: &Value, offset_of: impl Fn(&str) -> i64) -> Handover 
     let offset_by = |key: &str, client| {
         offset_of(if file["service"][key] == "client" { client } else { SERVICE })
     };
+
+    // A clock that is ahead stamps a later expiry, and reaches a given expiry earlier.
     let expiry = TTL_SECONDS + offset_by("stamped_by", HOLDER);
     let reads_timestamp = file["clients"][0]["lease"]["counted_from"] == "timestamp";
     Handover {
@@ -110,12 +112,15 @@ fn an_offset_moves_the_handover_or_causes_a_warning() {
                 let expected =
                     expected_handover(&file, |other| if other == process { offset } else { 0 });
                 assert_eq!(Handover::of(&run), expected, "{file}");
-                assert!(run.warnings.is_empty() || expected == unmoved, "{file}");
 
-                // The clients could swap roles, so the clock of each may matter.
+                // The clients could swap roles. So if the design reads the clock of either client,
+                // an offset that has no effect in this run need not get a warning.
                 let keys = ["stamped_by", "compared_by"];
-                let has_role = keys.iter().any(|key| file["service"][key] == "client");
-                if expected == unmoved && (process == SERVICE || !has_role) {
+                let reads_client_clock = keys.iter().any(|key| file["service"][key] == "client");
+                let could_matter = process != SERVICE && reads_client_clock;
+                if expected != unmoved {
+                    assert!(run.warnings.is_empty(), "{file}");
+                } else if !could_matter {
                     assert_eq!(run.warnings.len(), 1, "{file}");
                 }
             }
@@ -266,7 +271,7 @@ fn behavior(scenario: &Scenario) -> Vec<String> {
 /// Returns their number.
 fn assert_warnings_are_true(scenario: &Scenario) -> usize {
     let compiled = compile(scenario).expect("a valid scenario");
-    // The default end of a run allows for clock errors.
+    // The default end of a run depends on the clock errors, so give both runs the same end.
     let original = Scenario { until: Some(compiled.plan.until()), ..scenario.clone() };
 
     let mut corrected = original.clone();
@@ -303,7 +308,7 @@ fn every_lock_service_says_that_it_ignores_offsets_by_default() {
         for (process, offset) in PROCESSES.into_iter().zip(["-1h1ms", "7300ms", "-9100ms"]) {
             set_clock(&mut file, process, json!({ "offset": offset }));
         }
-        assert_eq!(assert_warnings_are_true(&parse(&file)), 3, "{system:?}");
+        assert_eq!(assert_warnings_are_true(&parse(&file)), PROCESSES.len(), "{system:?}");
     }
 }
 
@@ -316,6 +321,7 @@ fn an_offset_that_is_said_to_have_no_effect_has_none_in_random_scenarios() {
         let coordinator = if seed % 8 == 0 { Coordinator::Raft } else { Coordinator::Lock };
         count += assert_warnings_are_true(&random::document(coordinator, &choices).scenario);
     }
+    // The test proves little unless many offsets got the warning.
     assert!(count > 20, "{count}");
 }
 

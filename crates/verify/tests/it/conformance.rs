@@ -1,4 +1,7 @@
 //! Checks the models against the server responses that `./dev conformance` recorded.
+//!
+//! A *behavior* is a scenario that tests one rule of a lock service. An *observation* is its result
+//! on real servers, and a *recording* holds all observations of one system.
 
 use std::collections::BTreeSet;
 
@@ -37,6 +40,7 @@ fn each_behavior_fails_without_the_rule_it_tests() {
     for system in &recorded_systems() {
         let behaviors = Behavior::load(system);
         let recording = Recording::load(system);
+        // Load a second copy, whose scenarios can be changed.
         for mut observation in Recording::load(system).behaviors {
             if observation.not_modeled.is_some() {
                 continue;
@@ -116,14 +120,23 @@ fn counterexamples_and_remedies_work_on_real_servers() {
             assert_eq!(report.verdict == Verdict::Violated, is_harmful, "{system}/{id}");
         }
 
-        let scenario = parse(&find("failover").scenario);
-        let [Fault::Crash { at, .. }] = scenario.faults[..] else { panic!("{system}: no crash") };
-        let [_, latest_takeover] = events(find("failover"), "successor.acquire")[0].at.bounds();
-        let measured = latest_takeover.micros() - at.micros();
-        let predicted =
-            Design::of(&scenario).unwrap().figure(AvailabilityMetric::Failover).value.duration();
-        assert!(measured <= predicted.unwrap().micros(), "{system}: {measured} µs, {predicted:?}");
+        assert_failover_is_within_prediction(system, find("failover"));
     }
+}
+
+/// Asserts that a real successor took over no later than the failover figure predicts.
+fn assert_failover_is_within_prediction(system: &str, observation: &Observation) {
+    let scenario = parse(&observation.scenario);
+    let [Fault::Crash { at: crashed_at, .. }] = scenario.faults[..] else {
+        panic!("{system}: no crash")
+    };
+    let [_, latest_takeover] = events(observation, "successor.acquire")[0].at.bounds();
+    let measured = latest_takeover.micros() - crashed_at.micros();
+
+    let figure =
+        Design::of(&scenario).expect("a valid scenario").figure(AvailabilityMetric::Failover);
+    let predicted = figure.value.duration().expect("a failover time");
+    assert!(measured <= predicted.micros(), "{system}: {measured} µs, {predicted:?}");
 }
 
 #[test]
@@ -149,6 +162,8 @@ fn corrections_link_to_recorded_evidence() {
         let anchor = format!("<a id=\"{id}\"></a>");
         assert!(table.contains(&anchor), "docs/evidence/corrections.md: unknown anchor {id}");
     }
+
+    // Each correction is a list item that starts in italics.
     for correction in text.split("\n- *").skip(1) {
         assert!(
             correction.contains("(conformance.md#"),

@@ -65,6 +65,8 @@ fn pairs() -> Vec<Pair> {
             min_ratio,
         });
     };
+
+    // Each hue has a fill, and colors for text (`-ink`), text on the fill (`-on`) and outlines.
     for hue in ["a", "b", "c", "d", "e", "f"] {
         add(&format!("--{hue}-ink"), "--surface", TEXT);
         add(&format!("--{hue}-ink"), "--both", TEXT);

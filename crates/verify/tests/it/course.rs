@@ -2,9 +2,14 @@
 //!
 //! The command line's tests run `leaseline check` on the course. That command verifies each claim,
 //! that each task starts unsolved, and that each task's own answer solves it.
+//!
+//! A student solves a task by changing its scenario with *handles*, which set a value, and
+//! *switches*, which select an option. The result is an *attempt*. Some tasks then *attack* the
+//! attempt with further faults. Steps are named by number: "5.3" is the third step of lesson 5.
 
 use std::sync::LazyLock;
 
+use leaseline::Verdict;
 use leaseline::analysis::explore::{Budget, Options};
 use leaseline::course::gallery::course;
 use leaseline::course::judge::{attack, judge};
@@ -49,8 +54,7 @@ fn attempt(number: &str, values: Value) -> Scenario {
     changes.apply(&step(number).scenario).expect("a valid attempt")
 }
 
-/// Returns whether an attempt solves a task. An attack that is meant to succeed gets no search,
-/// because the step's text describes the task's own schedule.
+/// Returns whether an attempt solves a task.
 fn solves(task: &Task, attempt: &Scenario) -> bool {
     if judge(task, attempt, None).is_err() {
         return false;
@@ -58,9 +62,13 @@ fn solves(task: &Task, attempt: &Scenario) -> bool {
     if !task.has_attack() {
         return true;
     }
+
+    // Without a search, the attack has a result only if the task's own schedules decide it.
     if let Some(result) = attack(task, attempt, None) {
         return result.passed;
     }
+    // An attack that is meant to do harm must do so with those schedules, because the step's text
+    // describes them.
     if !task.wants_protection() {
         return false;
     }
@@ -75,6 +83,7 @@ fn solves(task: &Task, attempt: &Scenario) -> bool {
 #[test]
 fn every_step_has_one_instruction_and_claims_its_outcome() {
     for NumberedStep { number, step } in &*STEPS {
+        // The instruction is the bold part of the text.
         let instructions = step.say.iter().flatten().filter(|span| matches!(span, Span::Strong(_)));
         assert_eq!(instructions.count(), 1, "{number}");
         assert!(step.task.is_some() || !step.recap.is_empty(), "{number} has nothing to do");
@@ -271,11 +280,7 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
         // The last task of the step that is not a question.
         let task = step(number).tasks().filter(|task| task.ask.is_empty()).last().unwrap();
         let attempt = attempt(number, values.clone());
-        assert_ne!(
-            attempt.run().unwrap().report.verdict.keyword(),
-            "violated",
-            "{number}: {values}"
-        );
+        assert_ne!(attempt.run().unwrap().report.verdict, Verdict::Violated, "{number}: {values}");
         assert!(!solves(task, &attempt), "{number}: {values}");
     }
 }
@@ -294,13 +299,10 @@ fn a_guided_fix_names_what_is_missing_before_any_attack() {
 fn the_length_of_an_answer_does_not_give_it_away() {
     for NumberedStep { number, step } in &*STEPS {
         for task in step.tasks().filter(|task| !task.ask.is_empty()) {
-            let mut longest_right = None;
-            let mut longest_wrong = None;
-            for answer in &task.ask {
-                let length: usize = answer.answer.iter().map(|span| span.text().len()).sum();
-                let longest = if answer.right { &mut longest_right } else { &mut longest_wrong };
-                *longest = Some(length).max(*longest);
-            }
+            let length = |spans: &[Span]| spans.iter().map(|span| span.text().len()).sum::<usize>();
+            let (right, wrong): (Vec<_>, Vec<_>) = task.ask.iter().partition(|choice| choice.right);
+            let longest_right = right.iter().map(|choice| length(&choice.answer)).max();
+            let longest_wrong = wrong.iter().map(|choice| length(&choice.answer)).max();
             assert!(longest_right <= longest_wrong, "{number}");
         }
     }
@@ -316,6 +318,7 @@ struct Selection {
 fn solving_switches(number: &str, values: Value) -> Vec<Vec<&'static str>> {
     let task = step(number).task.as_ref().expect("a task");
     let mut selections = vec![Selection { labels: Vec::new(), scenario: attempt(number, values) }];
+    // Each switch multiplies the selections by its options.
     for switch in task.controls.iter().filter(|control| control.is_switch()) {
         for earlier in std::mem::take(&mut selections) {
             for (index, option) in switch.options.iter().enumerate() {

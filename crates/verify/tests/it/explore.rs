@@ -1,10 +1,12 @@
 //! Tests the explorer's conclusions and remedies for lock service scenarios.
+//!
+//! The explorer reruns a scenario with extra faults, called *moves*, to look for harm. Its answer
+//! is *Unsafe* if the scenario's own run does harm, and *Lucky* if only such a rerun does.
 
 use leaseline::analysis::explore::{Answer, Budget, Conclusion, Explorer, Options};
 use leaseline::check::{FindingId, Verdict};
 use leaseline::run::compile;
 use leaseline::scenario::{Fault, Pause, PauseStart, Scenario};
-use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::MessageFault;
 use leaseline::sim::time::Duration;
 use leaseline_verify::brute_force::{
@@ -106,6 +108,28 @@ fn brute_force_agrees_with_the_explorer() {
     }
 }
 
+/// Adds a change to a scenario as its author would: as a pause or a fault.
+fn add_change(scenario: &mut Scenario, change: Change) {
+    match change {
+        Change::Pause { client, at, duration } => {
+            let pause = Pause { start: PauseStart::At(at), duration, ..Pause::default() };
+            scenario.clients[client.index()].pauses.push(pause);
+        }
+        Change::Crash { client, at } => {
+            let process = scenario.clients[client.index()].name.clone();
+            scenario.faults.push(Fault::Crash { process, restart_after: None, at });
+        }
+        Change::Message(name, fault) => {
+            let message = name.format(&scenario.clients[name.client.index()].name);
+            scenario.faults.push(match fault {
+                MessageFault::Drop => Fault::Drop { message },
+                MessageFault::Delay(by) => Fault::Delay { message, by },
+                MessageFault::Duplicate(after) => Fault::Duplicate { message, after },
+            });
+        }
+    }
+}
+
 /// The brute-force search must only run plans that a scenario file can express.
 #[test]
 fn a_brute_force_change_equals_adding_a_pause_or_fault() {
@@ -119,26 +143,7 @@ fn a_brute_force_change_equals_adding_a_pause_or_fault() {
         let actual = plan.apply(&[change]);
 
         let mut expected = Scenario { until: Some(actual.until()), ..base.clone() };
-        let name = |client: ProcessId| actual.run_info.name(client).to_owned();
-        match change {
-            Change::Pause { client, at, duration } => {
-                let pause = Pause { start: PauseStart::At(at), duration, ..Pause::default() };
-                expected.clients[client.index()].pauses.push(pause);
-            }
-            Change::Crash { client, at } => {
-                let process = name(client).into();
-                expected.faults.push(Fault::Crash { process, restart_after: None, at });
-            }
-            Change::Message(message, fault) => {
-                let message = message.format(&name(message.client));
-                expected.faults.push(match fault {
-                    MessageFault::Drop => Fault::Drop { message },
-                    MessageFault::Delay(by) => Fault::Delay { message, by },
-                    MessageFault::Duplicate(after) => Fault::Duplicate { message, after },
-                });
-            }
-        }
-
+        add_change(&mut expected, change);
         let expected = compile(&expected).expect("a valid scenario").plan;
         assert_eq!(actual.kernel, expected.kernel, "{change:?}");
         assert_eq!(actual.run_info.pauses, expected.run_info.pauses, "{change:?}");
@@ -186,7 +191,11 @@ fn long_work_needs_longer_pauses() {
     for client in &mut scenario.clients {
         client.lease.renew_every = Some(Some(Duration::from_seconds(3)));
     }
-    assert_eq!(explore_until_known(&scenario, single_moves(), 100_000).answer, Answer::Lucky);
+    let records_per_step = 100_000;
+    assert_eq!(
+        explore_until_known(&scenario, single_moves(), records_per_step).answer,
+        Answer::Lucky
+    );
 }
 
 #[test]

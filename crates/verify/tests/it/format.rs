@@ -75,15 +75,14 @@ fn an_expected_token_may_be_a_range() {
     }
 }
 
-/// Collects the path of every key in a value, omitting array indexes.
-fn collect_key_paths(value: &Value, path: &str, paths: &mut BTreeSet<String>) {
+/// Collects every key in a value, at any depth.
+fn collect_keys(value: &Value, keys: &mut BTreeSet<String>) {
     match value {
-        Value::Array(items) => items.iter().for_each(|item| collect_key_paths(item, path, paths)),
-        Value::Object(map) => map.iter().for_each(|(key, item)| {
-            let path = format!("{path}.{key}");
-            paths.insert(path.clone());
-            collect_key_paths(item, &path, paths);
-        }),
+        Value::Array(items) => items.iter().for_each(|item| collect_keys(item, keys)),
+        Value::Object(map) => {
+            keys.extend(map.keys().cloned());
+            map.values().for_each(|item| collect_keys(item, keys));
+        }
         _ => {}
     }
 }
@@ -91,16 +90,14 @@ fn collect_key_paths(value: &Value, path: &str, paths: &mut BTreeSet<String>) {
 #[test]
 fn random_scenarios_use_every_key() {
     let mut runner = TestRunner::deterministic();
-    let mut paths = BTreeSet::new();
+    let mut used = BTreeSet::new();
     for _ in 0..2000 {
         let scenario = scenarios().new_tree(&mut runner).unwrap().current();
-        collect_key_paths(&print(&scenario), "", &mut paths);
+        collect_keys(&print(&scenario), &mut used);
     }
 
-    let used: BTreeSet<&str> =
-        paths.iter().filter_map(|path| path.rsplit_once('.')).map(|(_, key)| key).collect();
-
-    // Random scenarios have no variants, expectations or lessons.
+    // The schema types to leave out, by the start of their names. Most of them belong to variants,
+    // expectations and lessons, which random scenarios do not have.
     let skipped = [
         "Variant",
         "PatchStep",
@@ -119,10 +116,8 @@ fn random_scenarios_use_every_key() {
         "ValueRange",
         "Service",
     ];
-    let keys = crate::schema::vocabulary(
-        |name| !skipped.iter().any(|prefix| name.starts_with(prefix)),
-        "properties",
-    );
-    let missing: Vec<_> = keys.iter().filter(|key| !used.contains(key.as_str())).collect();
+    let is_skipped = |name: &str| skipped.iter().any(|prefix| name.starts_with(prefix));
+    let keys = crate::schema::keys_of(|name| !is_skipped(name));
+    let missing: Vec<_> = keys.difference(&used).collect();
     assert!(missing.is_empty(), "random scenarios never use {missing:?}");
 }

@@ -10,6 +10,7 @@ fn every_input_ends_in_a_result_or_a_clear_error() {
         catch_unwind(|| fuzz::check(seed, &|_| {}))
             .unwrap_or_else(|_| panic!("reproduce with `./dev fuzz {seed} 1`"))
     };
+    // `check` returns a document if the input is valid.
     let valid: Vec<_> = (0..200).filter_map(check).collect();
     // The sample must exercise both the error messages and the simulator.
     assert!((50..170).contains(&valid.len()), "{} of 200 inputs are valid", valid.len());

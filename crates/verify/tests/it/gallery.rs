@@ -96,35 +96,38 @@ fn facts(Run { plan, report, .. }: &Run) -> String {
 }
 
 /// Returns modified copies of a scenario, at least one of which should have a different outcome.
+/// Some of them may be invalid.
 fn mutants(scenario: &Scenario) -> [Scenario; 4] {
-    let change = |edit: fn(&mut Scenario)| {
-        let mut scenario = scenario.clone();
-        edit(&mut scenario);
-        scenario
-    };
-    [
-        change(|scenario| {
-            scenario
-                .resources
-                .iter_mut()
-                .for_each(|resource| resource.check = Some(Check::None.into()))
-        }),
-        change(|scenario| scenario.clients.iter_mut().for_each(|client| client.pauses.clear())),
-        change(|scenario| scenario.network.one_way = Some(Duration::from_millis(150))),
-        change(|scenario| {
-            scenario.clients.truncate(1);
-            scenario.clients[0].starts = Some(Instant::ZERO + Duration::from_millis(777));
-            scenario.faults.clear();
-            scenario.network.links.clear();
-        }),
-    ]
+    let mut unchecked = scenario.clone();
+    for resource in &mut unchecked.resources {
+        resource.check = Some(Check::None.into());
+    }
+
+    let mut unpaused = scenario.clone();
+    for client in &mut unpaused.clients {
+        client.pauses.clear();
+    }
+
+    let mut other_latency = scenario.clone();
+    other_latency.network.one_way = Some(Duration::from_millis(150));
+
+    // Faults and links may refer to the clients that are removed.
+    let mut single_client = scenario.clone();
+    single_client.clients.truncate(1);
+    single_client.clients[0].starts = Some(Instant::ZERO + Duration::from_millis(777));
+    single_client.faults.clear();
+    single_client.network.links.clear();
+
+    [unchecked, unpaused, other_latency, single_client]
 }
 
-/// A recorded expectation fails if and only if the outcome changes.
+/// `write_outcome` records the outcome of a run in the file's `expect` block. That expectation must
+/// fail if and only if the outcome changes.
 #[test]
 fn recorded_outcome_detects_changes() {
     for entry in gallery() {
         let json = write_outcome(entry.json).expect("a valid scenario");
+        // Recording the outcome again changes nothing.
         assert_eq!(write_outcome(&json).as_ref(), Ok(&json), "{}", entry.name);
         let base = Document::parse(&json).expect("a valid scenario");
 

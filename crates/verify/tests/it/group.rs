@@ -98,6 +98,7 @@ impl Schedule {
     }
 }
 
+/// In each of these runs, the leader A is replaced by B.
 const SCHEDULES: [Schedule; 3] = [
     Schedule {
         file: "drift-within-allowance",
@@ -201,7 +202,9 @@ fn format_run(run: &Run) -> String {
     let lines = listing
         .lines()
         .filter(|line| !heartbeat_patterns.iter().any(|pattern| line.contains(pattern)));
-    lines.for_each(|line| text += &format!("{line}\n"));
+    for line in lines {
+        text += &format!("{line}\n");
+    }
     plain(&text)
 }
 
@@ -296,13 +299,16 @@ faults[1].crash.restart_after: must be omitted: clients of a Raft group cannot r
 
 #[test]
 fn labels_stay_inside_the_drawing() {
+    /// The number of pixels by which a drawing may exceed the width of its timeline.
+    const MAX_OVERHANG: i32 = 60;
+
     for NamedDocument { name, document } in documents() {
         let run = document.scenario.run().unwrap();
         // The widths of the timeline on a phone and on a desktop.
         for width in [390, 1034] {
             let scene = Scene::new(&run, &Layout::full(width));
             let bounds = scene.frame.bounds();
-            assert!(bounds.w <= px(width as i32 + 60), "{name}: {bounds:?}");
+            assert!(bounds.w <= px(width as i32 + MAX_OVERHANG), "{name}: {bounds:?}");
             for label in scene.labels() {
                 assert!(bounds.covers(label.area()), "{name}, {width}: {label:?}");
             }

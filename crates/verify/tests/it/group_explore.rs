@@ -18,8 +18,13 @@ fn document(file: &str) -> Document {
     }
 }
 
-/// Explores races and a small sample of single moves.
-fn explore(scenario: &Scenario, clocks: Option<Clocks>) -> Conclusion {
+fn explore(scenario: &Scenario) -> Conclusion {
+    explore_with_clocks(scenario, None)
+}
+
+/// Runs the guided search and a small sample of single faults. `clocks` overrides the default
+/// limits on clock errors.
+fn explore_with_clocks(scenario: &Scenario, clocks: Option<Clocks>) -> Conclusion {
     let budget = Budget::QUICK.divided_by(10);
     let options = Options::default().with_moves(1).with_clocks(clocks).with_budget(budget);
     scenario.explore(options).expect("a valid scenario")
@@ -30,24 +35,27 @@ fn replay_counterexample(conclusion: &Conclusion) -> Report {
     replay(conclusion.counterexample.as_ref().expect("a counterexample"))
 }
 
-/// One scenario per leader lease assumption, with the clock bounds to explore. Exploring a
-/// scenario's "undisturbed" variant must find a stale read.
-const COUNTEREXAMPLES: [(&str, Option<Clocks>); 7] = [
-    ("vote-in-spite-of-leader", None),
-    ("forgotten-promise", None),
-    ("leader-transfer", None),
-    ("partitioned-leader", None),
-    ("slow-leader-clock", None),
-    ("clock-set-back", None),
-    ("clock-stands-still", Some(Clocks { drift_ppm: 100_000, may_stop: true })),
+/// One scenario per leader lease assumption. Each drops that assumption.
+const COUNTEREXAMPLES: [&str; 7] = [
+    "vote-in-spite-of-leader",
+    "forgotten-promise",
+    "leader-transfer",
+    "partitioned-leader",
+    "slow-leader-clock",
+    "clock-set-back",
+    "clock-stands-still",
 ];
 
 #[test]
 fn dropping_any_lease_assumption_allows_a_stale_read() {
-    for (file, clocks) in COUNTEREXAMPLES {
-        let stored = document(file);
-        let baseline = stored.variant("undisturbed").expect("the variant exists").scenario;
-        let conclusion = explore(&baseline, clocks);
+    // Start from each file's harmless variant, so that the explorer has to find the faults itself.
+    for file in COUNTEREXAMPLES {
+        // That variant has no stopped clock, so the explorer must be told to try one.
+        let stopping_clocks = Clocks { drift_ppm: 100_000, may_stop: true };
+        let clocks = (file == "clock-stands-still").then_some(stopping_clocks);
+
+        let baseline = document(file).variant("undisturbed").expect("the variant exists").scenario;
+        let conclusion = explore_with_clocks(&baseline, clocks);
         assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
         let report = replay_counterexample(&conclusion);
         assert!(has_finding(&report, FindingId::StaleRead), "{file}");
@@ -58,7 +66,7 @@ fn dropping_any_lease_assumption_allows_a_stale_read() {
 #[test]
 fn a_fast_clock_is_reported_as_a_cause() {
     let scenario = document("fast-follower-clock").scenario;
-    let sentence = explore(&scenario, None).sentence;
+    let sentence = explore(&scenario).sentence;
     assert!(
         sentence.contains("B's clock ran 30% fast, and the network was partitioned"),
         "{sentence}"
@@ -87,7 +95,7 @@ fn skipping_the_per_request_check_violates_safety() {
     for Case { file, variant, violation } in cases {
         let mut scenario = document(file).variant(variant).expect("the variant exists").scenario;
         scenario.group.iter_mut().for_each(|group| group.replicas[0].pauses.clear());
-        let conclusion = explore(&scenario, None);
+        let conclusion = explore(&scenario);
         assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
         let report = replay_counterexample(&conclusion);
         assert_eq!(report.verdict, Verdict::Violated, "{file}");
@@ -98,6 +106,7 @@ fn skipping_the_per_request_check_violates_safety() {
 /// Checks a sample. `leaseline check scenarios/group/*.json` checks the whole directory.
 #[test]
 fn the_explorer_confirms_protected_expectations() {
+    // An empty variant stands for the base scenario.
     for (file, variant) in [
         ("drift-within-allowance", ""),
         ("leader-paused", "check for each read"),
@@ -111,7 +120,7 @@ fn the_explorer_confirms_protected_expectations() {
         };
         let expect = document.expect.expect("an `expect` block");
         assert!(expect.protected.is_some(), "{file} {variant}");
-        let conclusion = explore(&document.scenario, None);
+        let conclusion = explore(&document.scenario);
         let answer = conclusion.answer;
         assert_eq!(answer, Answer::Protected, "{file} {variant}: {}", conclusion.sentence);
     }
@@ -134,7 +143,7 @@ fn read_index_prevents_a_stale_read_but_a_shorter_lease_does_not() {
 
 #[test]
 fn token_checks_do_not_depend_on_clocks() {
-    let conclusion = explore(&document("term-as-token").scenario, None);
+    let conclusion = explore(&document("term-as-token").scenario);
     assert_eq!(conclusion.answer, Answer::Protected, "{}", conclusion.sentence);
     assert!(conclusion.assumes.iter().all(|assumed| !assumed.sentence.contains("clock")));
 }
@@ -156,7 +165,7 @@ fn a_duplicate_write_forwarded_by_the_leader_is_unsafe() {
         "faults": [{ "duplicate": { "message": "w.write#1", "after": "100ms" } }],
     });
     let mut scenario = parse(&file);
-    assert_eq!(explore(&scenario, None).answer, Answer::Unsafe);
+    assert_eq!(explore(&scenario).answer, Answer::Unsafe);
     scenario.faults.clear();
-    assert_eq!(explore(&scenario, None).answer, Answer::Lucky);
+    assert_eq!(explore(&scenario).answer, Answer::Lucky);
 }

@@ -162,7 +162,8 @@ fn a_response_after_the_timeout_is_ignored() {
 }
 
 /// A heartbeat from term 7 reaches B after A has restarted and won term 8. Its round is higher than
-/// any round of term 8.
+/// any round of term 8. (A leader numbers its heartbeats in *rounds*, and a round that a quorum
+/// acknowledges extends the lease.)
 #[test]
 fn a_rejected_heartbeat_from_an_earlier_term_confirms_no_round() {
     let report = report(json!({

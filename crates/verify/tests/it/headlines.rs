@@ -1,5 +1,6 @@
 //! Headlines are short, and keep names as the user typed them.
 
+use leaseline::scenario::LessonStep;
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Headline, Scenario, Verdict};
 use leaseline_verify::files;
@@ -13,17 +14,26 @@ fn all_scenarios(document: &Document) -> Vec<Scenario> {
     let mut all = vec![document.scenario.clone()];
     all.extend(document.variants.iter().map(|variant| variant.scenario.clone()));
     for step in document.lesson.iter().flat_map(|lesson| &lesson.steps) {
-        let mut current = step.start(None);
-        all.push(current.clone());
-        all.extend(step.ask.iter().flat_map(|answer| answer.scenario(document, &current)));
-        for task in step.tasks() {
-            all.extend(task.ask.iter().flat_map(|answer| answer.scenario(document, &current)));
-            if let Some(answer) = &task.answer {
-                current = answer.apply(&current).expect("a valid answer");
-                all.push(current.clone());
-            }
-            all.extend(task.attack.iter().flatten().flat_map(|attack| attack.apply(&current)));
+        all.extend(scenarios_of_step(document, step));
+    }
+    all
+}
+
+/// Returns every run that a student who solves the step's tasks in order can see. Choices and
+/// attacks that give an invalid scenario are skipped.
+fn scenarios_of_step(document: &Document, step: &LessonStep) -> Vec<Scenario> {
+    let mut current = step.scenario.clone();
+    let mut all = vec![current.clone()];
+    // Each choice in a question can show a run of its own.
+    all.extend(step.ask.iter().flat_map(|choice| choice.scenario(document, &current)));
+
+    for task in step.tasks() {
+        all.extend(task.ask.iter().flat_map(|choice| choice.scenario(document, &current)));
+        if let Some(solution) = &task.answer {
+            current = solution.apply(&current).expect("a valid answer");
+            all.push(current.clone());
         }
+        all.extend(task.attack.iter().flatten().flat_map(|attack| attack.apply(&current)));
     }
     all
 }

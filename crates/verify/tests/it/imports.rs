@@ -1,4 +1,7 @@
 //! Enforces the layering of modules within a crate. Test code is exempt.
+//!
+//! In the core crate, a *layer* is a top-level module, or a child of one of the [`GROUPS`]. For
+//! example, `trace` and `sim::kernel` are the layers `trace` and `kernel`.
 
 use leaseline_verify::files;
 use regex::Regex;
@@ -16,8 +19,10 @@ fn may_use(module: &str, dependency: &str) -> bool {
         return BASE[..index].contains(&dependency);
     }
     match module {
+        // The top layer may use anything, and nothing may use it.
         "assessment" => true,
         _ if dependency == "assessment" => false,
+        // These two come right below it.
         "judge" | "questionnaire" => true,
         _ if matches!(dependency, "judge" | "questionnaire") => false,
         // These modules share only `BASE`, so a simulated process cannot inspect another's state.
@@ -28,6 +33,7 @@ fn may_use(module: &str, dependency: &str) -> bool {
         "check" => may_use("trace", dependency) || dependency == "trace",
         "report" => may_use("check", dependency) || dependency == "check",
         "gallery" => false,
+        // The rest are ordered: `scenario`, `run`, the three analyses, and `explore`.
         "scenario" => may_use("run", dependency) && dependency != "run",
         "run" => !["availability", "cause", "guarantee", "explore"].contains(&dependency),
         "availability" | "cause" | "guarantee" => dependency != "explore",
@@ -36,21 +42,35 @@ fn may_use(module: &str, dependency: &str) -> bool {
     }
 }
 
+/// Patterns for the source text that the scanner skips. The first one that matches wins.
+const IGNORED: [&str; 5] = [
+    // A comment.
+    r"//.*",
+    // An indented `use super::`. It is in an inline module, so it stays within the file.
+    r"^ +use super::",
+    // The character literal of a double quote, which does not start a string.
+    r#"'\\?"'"#,
+    // A string.
+    r#"(?s:"(\\.|[^"\\])*")"#,
+    // A test-only item. It ends with `;` on its first line, or with an unindented `}`.
+    r"^#\[cfg\((all\()?test\b.*\n(.*;$|(?s:.*?)^\})",
+];
+
 /// Finds paths that start at the crate root, in source code formatted by rustfmt.
 struct Scanner {
-    /// Comments, strings, test-only items, and `use super::` in inline modules.
+    /// Matches any of [`IGNORED`].
     ignored: Regex,
+    /// Matches `crate::`, or a chain of `super::`.
     prefix: Regex,
+    /// Matches a word or a single punctuation mark.
     token: Regex,
 }
 
 impl Scanner {
     fn new() -> Self {
-        let regex = |pattern| Regex::new(pattern).expect("a valid pattern");
+        let regex = |pattern: &str| Regex::new(pattern).expect("a valid pattern");
         Self {
-            ignored: regex(
-                r#"(?m)//.*|^ +use super::|'\\?"'|(?s:"(\\.|[^"\\])*")|^#\[cfg\((all\()?test\b.*\n(.*;$|(?s:.*?)^\})"#,
-            ),
+            ignored: regex(&format!("(?m){}", IGNORED.join("|"))),
             prefix: regex(r"\bcrate::|\b(super::)+"),
             token: regex(r"\w+|\S"),
         }
@@ -60,48 +80,62 @@ impl Scanner {
     fn imports(&self, source: &str, depth: usize) -> Vec<String> {
         let code = self.ignored.replace_all(source, "");
         let roots = ["crate::", &"super::".repeat(depth)];
-        let mut names = Vec::new();
-        for prefix in self.prefix.find_iter(&code).filter(|hit| roots.contains(&hit.as_str())) {
-            let mut braces = 0;
-            let mut previous = ",";
-            for token in self.token.find_iter(&code[prefix.end()..]).map(|hit| hit.as_str()) {
-                match token {
-                    "{" => braces += 1,
-                    "}" => braces -= 1,
-                    _ if braces <= 1 && matches!(previous, "{" | ",") => names.push(token.into()),
-                    _ => {}
-                }
-                if braces == 0 {
-                    break;
-                }
-                previous = token;
+        let prefixes = self.prefix.find_iter(&code).filter(|hit| roots.contains(&hit.as_str()));
+        prefixes.flat_map(|prefix| self.first_segments(&code[prefix.end()..])).collect()
+    }
+
+    /// Returns the first segment of each path at the start of `code`: `a` for `a::b`, or `a` and
+    /// `d` for `{a::{b, c}, d}`.
+    fn first_segments(&self, code: &str) -> Vec<String> {
+        let mut segments = Vec::new();
+        let mut open_braces = 0;
+        let mut starts_path = true;
+        for token in self.token.find_iter(code).map(|hit| hit.as_str()) {
+            match token {
+                "{" => open_braces += 1,
+                "}" => open_braces -= 1,
+                _ if starts_path && open_braces <= 1 => segments.push(token.to_owned()),
+                _ => {}
             }
+            if open_braces == 0 {
+                break;
+            }
+            starts_path = matches!(token, "{" | ",");
         }
-        names
+        segments
     }
 }
 
+/// Returns the path of a file's module, starting at its layer: `["kernel", "queue"]` for
+/// `sim/kernel/queue.rs`. Returns `None` unless the file is production code within a layer.
+fn module_path(file: &str) -> Option<Vec<&str>> {
+    let stem = file.strip_suffix(".rs")?;
+    let mut path: Vec<_> = stem.trim_end_matches("/mod").split('/').collect();
+    if GROUPS.split('|').any(|group| group == path[0]) {
+        path.remove(0);
+    }
+
+    let is_root = path.is_empty() || path == ["lib"];
+    let is_test = path.iter().any(|module| module.ends_with("tests") || *module == "trace_builder");
+    (!is_root && !is_test).then_some(path)
+}
+
+/// Asserts that each layer under the directory `src` imports only what `may_use` allows.
 fn assert_layers(src: &str, may_use: impl Fn(&str, &str) -> bool) {
     let scanner = Scanner::new();
-    let group = Regex::new(&format!(r"\b({GROUPS})::")).expect("a valid pattern");
+    let group_prefix = Regex::new(&format!(r"\b({GROUPS})::")).expect("a valid pattern");
+
     let mut violations = Vec::new();
     for file in files::walk(src) {
-        let Some(path) = file[src.len()..].strip_suffix(".rs") else { continue };
-        let mut path: Vec<_> = path.trim_end_matches("/mod").split('/').collect();
-        // Read the crate as if the children of each group were at its root.
-        if GROUPS.split('|').any(|group| group == path[0]) {
-            path.remove(0);
-        }
+        let Some(path) = module_path(&file[src.len()..]) else { continue };
+        let layer = path[0];
+
+        // Read the file as if the children of each group were at the root of the crate.
         let source = files::read(&file);
-        let source = group.replace_all(&source, "");
-        let is_test =
-            path.iter().any(|module| module.ends_with("tests") || *module == "trace_builder");
-        if path.is_empty() || path == ["lib"] || is_test {
-            continue;
-        }
-        for dependency in scanner.imports(&source, path.len()) {
-            if dependency != path[0] && !may_use(path[0], &dependency) {
-                violations.push(format!("{file}: `{}` must not use `{dependency}`", path[0]));
+        let flattened = group_prefix.replace_all(&source, "");
+        for dependency in scanner.imports(&flattened, path.len()) {
+            if dependency != layer && !may_use(layer, &dependency) {
+                violations.push(format!("{file}: `{layer}` must not use `{dependency}`"));
             }
         }
     }
@@ -133,5 +167,9 @@ mod inline {
 }
 fn f(_: super::Sibling) { g('"', "crate::string"); mycrate::other(); super::super::lease::h(); }
 "#;
-    assert_eq!(Scanner::new().imports(source, 2), ["time", "client", "kernel", "trace", "lease"]);
+    let depth = 2;
+    assert_eq!(
+        Scanner::new().imports(source, depth),
+        ["time", "client", "kernel", "trace", "lease"]
+    );
 }

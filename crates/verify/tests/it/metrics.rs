@@ -90,9 +90,12 @@ proptest! {
         let Run { plan, report, .. } = run(&scenario);
         for resource in plan.run_info.resources() {
             let balances = report.history.balances(resource);
+            // The first wrong balance must come from a write that is reported as harmful.
             if let Some(wrong) = balances.iter().find(|next| next.actual != next.expected) {
                 prop_assert!(wrong.write.and_then(|write| report.harm(write)).is_some());
             }
+
+            // A tally counts how often one effect happened.
             if plan.run_info.has_effects(resource) {
                 let tallies = report.history.tallies_at(resource, Instant::MAX);
                 let repeats: u32 = tallies.iter().map(|tally| tally.count.saturating_sub(1)).sum();
@@ -180,9 +183,9 @@ proptest! {
 /// Builds an `expect` block that describes the run as fully as possible.
 fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
     let header = ReportHeader { title: "", variant: None, warnings: &[] };
-    let object = report.to_json(&plan.run_info, trace, &header);
+    let report_json = report.to_json(&plan.run_info, trace, &header);
     let time = |micros: &Value| format!("{}us", micros.as_u64().expect("a number"));
-    let array = |key: &str| object[key].as_array().expect("a list").clone();
+    let array = |key: &str| report_json[key].as_array().expect("a list").clone();
 
     let expected_grant = |grant: &Value| {
         json!({
@@ -207,10 +210,10 @@ fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
     let finding_ids: Value =
         array("findings").iter().map(|finding| finding["id"].clone()).collect();
     let mut expect = json!({
-        "verdict": object["verdict"],
+        "verdict": report_json["verdict"],
         "grants": array("grants").iter().map(expected_grant).collect::<Value>(),
         "writes": array("writes").iter().map(expected_write).collect::<Value>(),
-        "data": object["data"],
+        "data": report_json["data"],
         "findings": { "has": finding_ids },
     });
 
@@ -220,15 +223,21 @@ fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
             if metric.is_duration() { json!(format!("{value}us")) } else { json!(value) };
     }
 
-    let mut holders = serde_json::Map::new();
-    for grant in report.history.grants.iter().filter(|grant| !grant.held[0].is_empty()) {
-        let at = grant.at;
-        // Skip a grant unless the history reports it as the current grant at its start time.
-        if report.history.holder_at(at).is_some_and(|holder| holder.id == grant.id) {
-            let name = plan.run_info.name(grant.client);
-            holders.insert(format!("{}us", at.since(Instant::ZERO).micros()), json!(name));
+    expect["holder_at"] = holders_at_grants(plan, report);
+    expect
+}
+
+/// Returns an object that maps the time of each grant to the name of its client.
+fn holders_at_grants(plan: &Plan, report: &Report) -> Value {
+    let mut holders = json!({});
+    for grant in &report.history.grants {
+        // Skip a grant that ends or is replaced at the instant at which it starts.
+        let lasts = !grant.held[0].is_empty();
+        let is_holder =
+            report.history.holder_at(grant.at).is_some_and(|holder| holder.id == grant.id);
+        if lasts && is_holder {
+            holders[format!("{}us", grant.at.micros())] = json!(plan.run_info.name(grant.client));
         }
     }
-    expect["holder_at"] = Value::Object(holders);
-    expect
+    holders
 }

@@ -1,4 +1,7 @@
 //! Checks the settings that are proposed for limits on availability.
+//!
+//! A *need* is such a limit, as in "fail over within 22 s". A *figure* is the design's actual worst
+//! case. Tuning finds settings whose figures meet all needs, or else reports a conflict.
 
 use leaseline::analysis::availability::{
     Availability, AvailabilityMetric, Design, FigureValue, Proposal, Tuning,
@@ -64,9 +67,12 @@ fn confirm(before: &Measured, proposal: &Proposal, needs: &AvailabilityLimits) {
     // No other figure turns bad, and the description mentions each one that gets worse.
     for (old, new) in before.availability.figures.iter().zip(&proposal.figures.figures) {
         assert!(old.is_bad() || !new.is_bad(), "{title}: {new:?}");
+
+        // A figure got worse if it fails a need that is set to its old value.
         let mut as_before = AvailabilityLimits::default();
         old.metric.set_need(&mut as_before, old.value.duration());
-        if new.meets(&as_before) == Some(false) && new.text() != old.text() {
+        let got_worse = new.meets(&as_before) == Some(false);
+        if got_worse && new.text() != old.text() {
             assert!(effect.contains(&new.text()), "{effect} omits {new:?}");
         }
     }
@@ -109,7 +115,7 @@ fn the_proposal_is_the_fix_of_the_public_report() {
         title: &'static str,
     }
 
-    let spilo = json!({ "name": "patroni", "ttl": 120, "loop_wait": 20, "retry_timeout": 10 });
+    let patroni = json!({ "name": "patroni", "ttl": 120, "loop_wait": 20, "retry_timeout": 10 });
     let cases = [
         Case {
             preset: openshift("controller-runtime"),
@@ -118,7 +124,7 @@ fn the_proposal_is_the_fix_of_the_public_report() {
             title: "Set `LeaderElectionReleaseOnCancel=true`",
         },
         Case {
-            preset: spilo,
+            preset: patroni,
             work: "4s",
             needs: json!({ "outage_tolerance": "40s" }),
             title: "Set `retry_timeout=45`",
@@ -146,6 +152,7 @@ fn the_proposal_is_the_fix_of_the_public_report() {
 fn conflicting_needs_get_an_option_for_each_side() {
     let design = Measured::new(&library(&json!("controller-runtime"), "4s"));
     let needs = json!({ "failover": "20s", "outage_tolerance": "60s" });
+    // The first text is the sentence about the conflict.
     assert_eq!(
         design.answer(&needs)[1..],
         ["Set `RetryPeriod=1s`", "Set `LeaseDuration=80s` and `RenewDeadline=70s`"]

@@ -33,11 +33,11 @@ fn every_file_meets_its_expectation() {
 
 /// Returns a scenario in which four clients compete, and the first keeps the lock for 6 s.
 fn queue(system: &str, seed: u64) -> Value {
-    let client = |(starts, name): (u32, &str)| {
+    let client = |name: &str, starts: &str| {
         let steps = json!([{ "acquire": {} }, { "wait": "6s" }, { "release": {} }]);
-        json!({ "name": name, "starts": format!("{starts}s"), "steps": steps })
+        json!({ "name": name, "starts": starts, "steps": steps })
     };
-    let clients: Vec<_> = (0..).zip(["P", "Q", "R", "S"]).map(client).collect();
+    let clients = [client("P", "0s"), client("Q", "1s"), client("R", "2s"), client("S", "3s")];
     json!({ "leaseline": 1, "seed": seed, "service": { "system": system }, "clients": clients })
 }
 
@@ -102,6 +102,8 @@ fn no_design_that_did_harm_is_protected_without_naming_the_assumption_it_broke()
         }
         harmful_count += 1;
 
+        // Without its faults, the design may be covered only if it lists an assumption that those
+        // faults broke.
         let broken = design.guarantee().unwrap().broken;
         let guarantee = without_faults(&design).guarantee().unwrap();
         let is_shown = |id| guarantee.assumptions.iter().any(|assumption| assumption.id == id);
@@ -109,7 +111,8 @@ fn no_design_that_did_harm_is_protected_without_naming_the_assumption_it_broke()
             failures.push(name);
         }
     }
-    assert!(harmful_count > 20 && failures.is_empty(), "{harmful_count}: {failures:?}");
+    assert!(harmful_count > 20, "only {harmful_count} runs did harm");
+    assert!(failures.is_empty(), "{failures:?}");
 }
 
 #[test]
@@ -185,6 +188,7 @@ fn a_kafka_transaction_lists_what_it_assumes_about_consumers() {
 fn the_search_finds_harm_that_needs_only_a_rebalance() {
     let service = json!({ "preset": "kafka-consumer" });
     let mut design = kafka_design(&service, "lock-key", &json!({ "wait": "20s" }));
+    // Only A waits. B writes right after it has acquired the lock.
     design.clients[1].steps.remove(1);
     // No pause of this length outlasts the session.
     let max_duration = Some(Duration::from_seconds(1));
@@ -198,14 +202,17 @@ fn the_search_finds_harm_that_needs_only_a_rebalance() {
 fn a_pause_defeats_the_generation_and_the_remedies_replace_its_check() {
     let service = json!({ "preset": "kafka-consumer" });
     let design = kafka_design(&service, "token", &json!({ "work": "4s" }));
+    // This adds the schedule that best shows the design's weakness.
     let harmful = most_instructive(&design);
-    assert_eq!((harmful.clients[0].pauses.len(), harmful.faults.len()), (1, 1));
+    assert_eq!(harmful.clients[0].pauses.len(), 1);
+    assert_eq!(harmful.faults.len(), 1);
 
     let conclusion = harmful.explore(Options::default().with_moves(1)).unwrap();
     assert!(conclusion.sentence.contains("cleaned up empty groups"), "{}", conclusion.sentence);
 
     let best = changes(&harmful, NO_SEARCH).remove(0);
-    assert_eq!((conclusion.answer, best.rating), (Answer::Unsafe, Rating::Protected));
+    assert_eq!(conclusion.answer, Answer::Unsafe);
+    assert_eq!(best.rating, Rating::Protected);
     assert!(!best.scenario.run().unwrap().report.history.writes.is_empty());
 }
 

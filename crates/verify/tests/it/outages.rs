@@ -111,6 +111,7 @@ fn a_design_without_writes_gets_remedies_for_its_outage() {
 
 #[test]
 fn an_unanswered_acquire_can_be_released_or_adopted() {
+    // Each system, and the response that tells A of its grant.
     for (system, response) in [
         ("redis", "A.acquire#1.reply"),
         ("redisson", "A.acquire#1.reply"),
@@ -135,7 +136,9 @@ fn releasing_or_adopting_leaves_another_clients_lock_alone() {
         let mut file = two_jobs(&json!({ "system": "redis", "ttl": "never" }), &lease, &faults);
         file["clients"][1]["steps"] = json!([{ "acquire": {} }, { "work": "20s" }]);
         let grants = report(&parse(&file)).history.grants;
-        assert_eq!((grants.len(), grants[0].ended), (1, None), "{mode}");
+        // B's grant is the only one, and it lasts.
+        assert_eq!(grants.len(), 1, "{mode}");
+        assert_eq!(grants[0].ended, None, "{mode}");
     }
 }
 

@@ -35,6 +35,7 @@ fn lease(scenario: &Scenario) -> LeaseOverrides {
     compile(scenario).expect("a valid scenario").plan.clients[0].lease.into()
 }
 
+/// Returns the compiled plan in a form that can be compared.
 fn plan_text(scenario: &Scenario) -> String {
     format!("{:?}", compile(scenario).expect("a valid scenario").plan)
 }
@@ -70,13 +71,16 @@ fn every_setting_takes_effect_or_is_reported_as_not_modeled() {
         assert_eq!(warnings(&default), "", "{preset:?}");
         for setting in &preset.settings {
             let changed = with_other_value(preset, setting);
+
+            // A setting that does not change the plan must be declared as not modeled.
             if plan_text(&changed) == plan_text(&default) {
                 assert!(warnings(&changed).contains("has no effect"), "{}", setting.name);
                 assert!(preset.not_modeled.contains(&setting.name), "{}", setting.name);
             }
             assert_eq!(Document::from_value(print(&changed)).unwrap().scenario, changed);
 
-            // A formula of the wrong type would be dropped.
+            // A preset computes lease settings with formulas. Each result must reach the client,
+            // which it would not if it had the wrong type.
             let actual = lease(&changed);
             for key in LeaseOverrides::KEYS {
                 let wanted = changed.service.preset_value(key);
@@ -175,6 +179,8 @@ fn errors_and_warnings_use_the_librarys_names_and_rules() {
 
 #[test]
 fn an_edit_becomes_a_library_setting_once_it_applies_to_every_holder() {
+    // `fold_into_preset` turns the edits since `before` into settings of the library, and returns
+    // those settings.
     let before = with_preset(&json!("curator"));
     let mut edited = before.clone();
     edited.clients[0].lease.on_doubt = Some(OnDoubt::Ignore);

@@ -30,11 +30,12 @@ fn the_schedule_does_harm_unless_the_design_is_protected() {
     }
 }
 
-/// Checks that the design is safe without faults, and that its schedule exposes any weakness.
+/// Checks that the design is safe without faults, and that the pauses and faults that the
+/// questionnaire adds to it (its *schedule*) expose any weakness.
 fn check_schedule(preset: &Preset, answers: &Questionnaire) {
     let design = answers.design().expect("valid answers");
     let healthy = design.run().expect("a valid design");
-    // A new producer takes over without waiting, so harm needs no fault.
+    // A new Kafka producer takes over without waiting, so harm needs no fault.
     let preempts = preset.system.keyword == "kafka";
     assert!(preempts || healthy.report.verdict == Verdict::Safe, "{answers:?}");
 
@@ -42,6 +43,7 @@ fn check_schedule(preset: &Preset, answers: &Questionnaire) {
     let run = scenario.run().expect("a valid scenario");
     assert!(run.warnings.is_empty(), "{answers:?}: {:?}", run.warnings);
 
+    // An advisory lock has no TTL, but ends with its connection.
     let crash_frees_lock = preempts || preset.system.keyword == "advisory-lock";
     if scenario.service.effective_ttl() == Ttl::Never && !crash_frees_lock {
         // The weakness of a lock that never expires is that a crash leaves it stuck.
@@ -79,7 +81,8 @@ fn an_update_under_a_librarys_own_check_has_a_known_answer() {
         let design = answers(Preset::named(preset).unwrap(), Work::Update, TargetCheck::LockKey)
             .design()
             .unwrap();
-        let conclusion = explore_until_known(&design, Options::default(), 10_000);
+        let records_per_step = 10_000;
+        let conclusion = explore_until_known(&design, Options::default(), records_per_step);
         assert_eq!(conclusion.answer, expected, "{preset}");
     }
 }

@@ -1,4 +1,7 @@
 //! A sample of `./dev guarantee-check`, which attacks the answer "Protected" on random designs.
+//!
+//! A design is *covered* if the guarantee analysis finds every access guarded. A *schedule* adds
+//! pauses and faults to it. The *oracle* judges harm independently of the monitors.
 
 use std::collections::BTreeSet;
 
@@ -36,9 +39,13 @@ fn protected_does_not_depend_on_timing_copies_or_the_search() {
 
 #[test]
 fn the_monitors_report_all_the_damage_that_the_oracle_sees() {
+    const SCHEDULES_PER_DESIGN: usize = 30;
     let mut seen = BTreeSet::new();
     for seed in 0..80 {
-        seen.extend(check_monitors(seed, 30).unwrap_or_else(|failure| panic!("{failure}")));
+        seen.extend(
+            check_monitors(seed, SCHEDULES_PER_DESIGN)
+                .unwrap_or_else(|failure| panic!("{failure}")),
+        );
     }
     // An oracle that sees nothing would agree with any monitor.
     assert!(

@@ -1,5 +1,15 @@
 //! A naive reference implementation of the metrics, used to check the single-pass monitors. It
 //! follows the definitions directly and rescans the trace for every instant.
+//!
+//! The terms that the definitions use:
+//!
+//! - A client *holds* the lock while the lock service considers its grant current. It *believes* in
+//!   a grant from when it learns of it until it releases it or notices its loss.
+//! - A write is *blind* unless it was computed from a read. An *addition* adds to the number that
+//!   its client has read.
+//! - Each applied write creates the next *version* of its resource.
+//! - A *copy* is a second delivery of a write, after a retry or a duplicated message.
+//! - A *run of a program* lasts until the client crashes, exits or starts over.
 
 use std::collections::BTreeSet;
 
@@ -29,6 +39,7 @@ pub(crate) struct Reference {
 
 /// Computes the expected results for a run.
 pub(crate) fn reference(plan: &Plan, trace: &Trace) -> Reference {
+    // The refusals are found by the same queries as everything else, so start without them.
     let checker = Checker {
         plan,
         run_info: &plan.run_info,
@@ -42,6 +53,7 @@ pub(crate) fn reference(plan: &Plan, trace: &Trace) -> Reference {
 /// The longest acceptable wait for a lock that has no TTL.
 const MAX_WAIT_WITHOUT_TTL: Duration = Duration::from_seconds(10);
 
+/// Answers questions about a trace. A copy with fewer `records` answers them about the past.
 #[derive(Clone, Copy)]
 struct Checker<'a> {
     plan: &'a Plan,
@@ -193,12 +205,16 @@ impl Checker<'_> {
         let blocks_while = |is_idle: &dyn Fn(Instant) -> bool| {
             self.intervals(|at| self.holds(holder, at) && is_idle(at) && self.has_waiter(at))
         };
+
+        // The periods in which the holder is dead, is paused, or does not know that it is the
+        // holder.
         let dead = blocks_while(&|at| self.is_dead(holder, at));
         let paused = blocks_while(&|at| !self.is_dead(holder, at) && self.is_paused(holder, at));
         let unaware = blocks_while(&|at| {
             self.can_run(holder, at) && self.believed_grant(holder, at).is_none()
         });
 
+        // An unaware holder can block others for exactly one TTL, which already counts.
         let max_wait = self.max_wait();
         if longest(&dead) > max_wait || longest(&paused) > max_wait || longest(&unaware) >= max_wait
         {
@@ -211,10 +227,10 @@ impl Checker<'_> {
         // Without a TTL, even a short wait counts if nothing is going to end it.
         let reaches_end =
             |ranges: &[TimeRange]| ranges.last().is_some_and(|last| last.to == self.end());
-        reaches_end(&paused)
-            || reaches_end(&unaware)
-            || (!dead.is_empty() && self.has_abandoned_lock(holder))
-            || unaware.last().is_some_and(|last| self.stays_unused(last.from))
+        let blocks_at_end = reaches_end(&paused) || reaches_end(&unaware);
+        let stays_dead = !dead.is_empty() && self.has_abandoned_lock(holder);
+        let stays_unaware = unaware.last().is_some_and(|last| self.stays_unused(last.from));
+        blocks_at_end || stays_dead || stays_unaware
     }
 
     /// Returns whether a client is dead at the end of the run, but still holds the lock.
@@ -248,7 +264,10 @@ impl<'a> Checker<'a> {
             |unseen: &&Decision| is_addition || unseen.client != write.decision.client;
         let misses_update =
             !self.is_copy(write) && self.unseen_writes(write).iter().any(must_be_seen);
-        misses_update || (!is_addition && self.erases_addition(write) && !self.is_stale(write))
+
+        // If the write is stale, it is counted as that instead.
+        let erases_addition = !is_addition && self.erases_addition(write) && !self.is_stale(write);
+        misses_update || erases_addition
     }
 
     /// Returns whether an accepted write needed the lock, which its client had been denied and
@@ -259,6 +278,8 @@ impl<'a> Checker<'a> {
         if !decision.lock_denied || !self.any_client(is_other_holder) {
             return false;
         }
+
+        // A new effect needs no lock, and neither does an update that has seen all earlier ones.
         let is_blind = decision.computed_from.is_none();
         !self.is_new_effect(write) && (is_blind || self.loses_update(write))
     }
@@ -273,26 +294,34 @@ impl<'a> Checker<'a> {
         original.is_some_and(|original| !self.aliases(write).contains(&original.value))
     }
 
-    /// Returns a write's value and every value linked to it by keys that name one operation.
+    /// Returns all the values that stand for the same operation as a write's value.
+    ///
+    /// Clients may word one operation differently, as in "sent by A" and "sent by B". Two values
+    /// are aliases if steps send them with the same idempotency key. The relation is transitive.
     fn aliases(&self, write: Operation<'_>) -> BTreeSet<ValueId> {
-        let steps = self.keyed_values(write.resource());
-        let pairs = || {
-            let all_pairs = steps.iter().flat_map(|a| steps.iter().map(move |b| (a, b)));
-            all_pairs.filter(|(a, b)| a.key == b.key)
-        };
+        let all_steps = self.keyed_values(write.resource());
 
         // A key that one program uses for two values does not name an operation.
-        let conflicts = pairs().filter(|(a, b)| a.client == b.client && a.value != b.value);
-        let coarse_keys: Vec<_> = conflicts.map(|(a, _)| a.key).collect();
-        let links = || pairs().filter(|(a, _)| !coarse_keys.contains(&a.key));
+        let has_conflict = |step: &KeyedValue| {
+            all_steps.iter().any(|other| {
+                other.key == step.key && other.client == step.client && other.value != step.value
+            })
+        };
+        let coarse_keys: BTreeSet<KeyId> =
+            all_steps.iter().filter(|step| has_conflict(step)).map(|step| step.key).collect();
+        let steps = || all_steps.iter().filter(|step| !coarse_keys.contains(&step.key));
 
+        // Go from values to their keys and back, until that finds no new value.
         let mut aliases = BTreeSet::from([write.decision.value]);
-        while let Some((_, linked)) =
-            links().find(|(a, b)| aliases.contains(&a.value) && !aliases.contains(&b.value))
-        {
-            aliases.insert(linked.value);
+        loop {
+            let known_steps = steps().filter(|step| aliases.contains(&step.value));
+            let keys: BTreeSet<KeyId> = known_steps.map(|step| step.key).collect();
+            let count_before = aliases.len();
+            aliases.extend(steps().filter(|step| keys.contains(&step.key)).map(|step| step.value));
+            if aliases.len() == count_before {
+                return aliases;
+            }
         }
-        aliases
     }
 
     /// Returns the steps that write to `resource` with a key. Keys link no values in a register.
@@ -335,8 +364,10 @@ impl<'a> Checker<'a> {
         !is_copy && since_last_set.any(|other| is_same_step(other) && was_read(other))
     }
 
-    /// Returns whether a write follows an addition that it has not read, although that write or a
-    /// later one from the same run of its program had already been applied.
+    /// Returns whether a write arrives again or out of order, and wipes out an addition.
+    ///
+    /// For example, a client sets the number to 100 and adds 50. A late copy of the first write
+    /// then sets the number back to 100.
     fn erases_addition(&self, write: Operation<'_>) -> bool {
         let decision = write.decision;
         let earlier = self.earlier_writes(write);
@@ -411,22 +442,28 @@ impl<'a> Checker<'a> {
     }
 
     /// Returns whether a write repeats an effect.
-    ///
-    /// A log entry with a key, or in an external log, is a duplicate if the same request or the
-    /// same key and operation were already accepted, or if only other clients have written its
-    /// value.
     fn is_duplicate(&self, write: Operation<'_>) -> bool {
+        let resource = write.resource();
+        match self.run_info.kinds[self.run_info.resource_index(resource)] {
+            ResourceKind::Register => false,
+            ResourceKind::Effects => {
+                let aliases = self.aliases(write);
+                self.earlier_writes(write).iter().any(|other| aliases.contains(&other.value))
+            }
+            ResourceKind::Log => {
+                let is_effect = write.decision.key.is_some()
+                    || self.run_info.has_check(resource, Check::External);
+                is_effect && self.repeats_log_entry(write)
+            }
+        }
+    }
+
+    /// Returns whether a log has already accepted the same request, or the same operation under the
+    /// same key, or whether only other clients have written the value so far.
+    fn repeats_log_entry(&self, write: Operation<'_>) -> bool {
         let decision = write.decision;
         let earlier = self.earlier_writes(write);
         let aliases = self.aliases(write);
-        let is_external = self.run_info.has_check(write.resource(), Check::External);
-        match self.run_info.kinds[self.run_info.resource_index(write.resource())] {
-            ResourceKind::Effects => {
-                return earlier.iter().any(|other| aliases.contains(&other.value));
-            }
-            ResourceKind::Log if is_external || decision.key.is_some() => {}
-            ResourceKind::Log | ResourceKind::Register => return false,
-        }
 
         let repeats_request = earlier
             .iter()
@@ -501,7 +538,9 @@ impl<'a> Checker<'a> {
             RecordKind::Sent { label, .. } => label != request.label(),
             _ => true,
         });
-        let end = since_sent.skip(1).find(|record| match record.kind {
+
+        // The wait ends with the response, with a failed request, or with the end of the program.
+        let end_of_wait = since_sent.skip(1).find(|record| match record.kind {
             RecordKind::Delivered { label, .. } => label == request.response().label(),
             RecordKind::Note { note: Note::RequestFailed { request: timed_out, .. }, .. } => {
                 timed_out == request
@@ -510,7 +549,8 @@ impl<'a> Checker<'a> {
             RecordKind::Crashed => true,
             _ => false,
         });
-        end.filter(|end| matches!(end.kind, RecordKind::Delivered { .. })).map(|end| end.number)
+        let response = end_of_wait.filter(|end| matches!(end.kind, RecordKind::Delivered { .. }));
+        response.map(|record| record.number)
     }
 
     fn operations(&self) -> impl Iterator<Item = Operation<'a>> {
@@ -531,7 +571,8 @@ impl<'a> Checker<'a> {
     }
 }
 
-// The state of the clients and the lock at an instant.
+// The state of the clients and the lock at an instant. Most of these methods look for the latest
+// record that turned the state on (`Some(true)`) or off (`Some(false)`).
 impl<'a> Checker<'a> {
     fn any_client(&self, predicate: impl Fn(ProcessId) -> bool) -> bool {
         self.run_info.clients().any(predicate)
@@ -572,18 +613,18 @@ impl<'a> Checker<'a> {
     }
 
     fn has_finished(&self, client: ProcessId, at: Instant) -> bool {
-        let change = self.client_records(client, at).find_map(|record| match record.kind {
+        let latest_change = self.client_records(client, at).find_map(|record| match record.kind {
             RecordKind::Note { note: Note::ProgramEnded, .. } => Some(true),
             RecordKind::Note { note: Note::ProgramRestarted, .. } | RecordKind::Restarted => {
                 Some(false)
             }
             _ => None,
         });
-        change == Some(true)
+        latest_change == Some(true)
     }
 
     fn is_current(&self, grant: GrantId, at: Instant) -> bool {
-        let change = self.records_newest_first(at).find_map(|record| {
+        let latest_change = self.records_newest_first(at).find_map(|record| {
             let RecordKind::Note { note, .. } = record.kind else { return None };
             match note {
                 Note::Granted { grant: started, .. } if started == grant => Some(true),
@@ -592,7 +633,7 @@ impl<'a> Checker<'a> {
                 _ => None,
             }
         });
-        change == Some(true)
+        latest_change == Some(true)
     }
 
     fn holds(&self, client: ProcessId, at: Instant) -> bool {
@@ -609,7 +650,7 @@ impl<'a> Checker<'a> {
     }
 
     fn is_waiting(&self, client: ProcessId, at: Instant) -> bool {
-        let change = self.client_records(client, at).find_map(|record| match record.kind {
+        let latest_change = self.client_records(client, at).find_map(|record| match record.kind {
             RecordKind::Note { note: Note::WaitStarted, .. } => Some(true),
             RecordKind::Note { note: Note::WaitEnded | Note::Exited { .. }, .. } => Some(false),
             RecordKind::Crashed => Some(false),
@@ -619,12 +660,12 @@ impl<'a> Checker<'a> {
             .refusals
             .iter()
             .any(|refusal| refusal.client == client && refusal.range.contains(at));
-        change == Some(true) || was_refused || self.is_blocked_by_transaction(client, at)
+        latest_change == Some(true) || was_refused || self.is_blocked_by_transaction(client, at)
     }
 
-    /// An open transaction blocks every other lock request until it ends.
+    /// Returns whether the client's lock request waits for another client's open transaction.
     fn is_blocked_by_transaction(&self, client: ProcessId, at: Instant) -> bool {
-        let change = self.records_newest_first(at).find_map(|record| {
+        let latest_change = self.records_newest_first(at).find_map(|record| {
             let RecordKind::Note { note, .. } = record.kind else { return None };
             match note {
                 Note::Blocked { client: blocked, .. } if blocked == client => Some(true),
@@ -632,7 +673,7 @@ impl<'a> Checker<'a> {
                 _ => None,
             }
         });
-        change == Some(true)
+        latest_change == Some(true)
     }
 
     /// Returns, for each `try_acquire`, the period for which the lock then stays held but unused.
@@ -655,6 +696,7 @@ impl<'a> Checker<'a> {
     /// Returns whether the lock is held, but not by a working client, after the record at `index`.
     fn is_unused_after(&self, index: usize) -> bool {
         let past = Self { records: &self.records[..=index], ..*self };
+        // The shortened trace ends at that record, so its final state is the one in question.
         let at = Instant::MAX;
         let holds = |client| past.holds(client, at);
         let works = |client| past.can_run(client, at) && past.believed_grant(client, at).is_some();
@@ -674,6 +716,7 @@ impl<'a> Checker<'a> {
             self.plan.coordinator.lock().is_some_and(|service| service.idle_timeout().is_some());
         let never_expires =
             lease.ttl.duration().is_none() && lease.renew_every.is_none() && !has_idle_timeout;
+        // A reentrant lock that was acquired more often than released.
         let is_partial_release = |record: &Record| {
             matches!(record.kind, RecordKind::Sent { to, payload: Payload::StillHeld { .. }, .. }
                 if to == end.process)
@@ -683,7 +726,7 @@ impl<'a> Checker<'a> {
 
     /// Returns whether a client has crashed, exited, or ended with a lock that it should release.
     fn is_dead(&self, client: ProcessId, at: Instant) -> bool {
-        let change = self.client_records(client, at).find_map(|record| match record.kind {
+        let latest_change = self.client_records(client, at).find_map(|record| match record.kind {
             RecordKind::Crashed | RecordKind::Note { note: Note::Exited { .. }, .. } => Some(true),
             RecordKind::Note { note: Note::ProgramEnded, .. } if self.leaks_lock(record) => {
                 Some(true)
@@ -693,13 +736,15 @@ impl<'a> Checker<'a> {
             }
             _ => None,
         });
-        change == Some(true)
+        latest_change == Some(true)
     }
 
+    /// Returns whether the client's program is stopped. Throttling only slows it down.
     fn is_paused(&self, client: ProcessId, at: Instant) -> bool {
         let stops_worker = |pause: u16| {
             let info = &self.run_info.pauses[pause as usize];
-            info.slices.is_none() && info.scope != Thread::Renewer
+            let is_throttle = info.slices.is_some();
+            !is_throttle && info.scope != Thread::Renewer
         };
         // Pauses can overlap, so count those that have started but not ended.
         let depth: i32 = self

@@ -18,10 +18,13 @@ fn gallery(name: &str, variant: &str) -> Value {
 
 /// Builds a design in which two clients do `steps` under the lock. `ME` is the client's name.
 fn design(system: &str, resource: &Value, steps: &[Value]) -> Value {
-    let steps = json!([&[json!({ "acquire": {} })], steps, &[json!({ "release": {} })]].concat());
+    let mut program = vec![json!({ "acquire": {} })];
+    program.extend_from_slice(steps);
+    program.push(json!({ "release": {} }));
+    let template = json!(program).to_string();
+
     let client = |name, starts| {
-        let steps: Value =
-            steps.to_string().replace("ME", name).parse().expect("the scenario is valid");
+        let steps: Value = template.replace("ME", name).parse().expect("valid JSON");
         json!({ "name": name, "starts": starts, "steps": steps })
     };
     let mut design = json!({
@@ -43,7 +46,7 @@ fn read_modify_write() -> Vec<Value> {
     vec![json!({ "read": {} }), json!({ "work": "1s" }), write]
 }
 
-/// Returns a file's remedies, after checking what must hold for every remedy.
+/// Returns a file's remedies, best first, after checking what must hold for every remedy.
 fn remedies(file: &Value, budget: Budget) -> Vec<Fix> {
     let scenario = parse(file);
     let remedies = changes(&scenario, budget);
@@ -173,12 +176,14 @@ fn a_design_without_a_lock_gets_only_compare_and_set() {
         file["clients"][client]["steps"] = json!(read_modify_write());
     }
     let remedies = remedies(&file, NO_SEARCH);
-    assert_eq!((protective(&remedies), remedies.len()), (vec!["compare-and-set"], 1));
+    assert_eq!(protective(&remedies), ["compare-and-set"]);
+    assert_eq!(remedies.len(), 1);
 }
 
 #[test]
 fn rejecting_a_stale_write_is_not_blocking() {
     let mut file = design("generic", &json!({}), &overwrite());
+    // A's work outlasts its lease, so a fence would reject its write even without faults.
     file["clients"][0]["steps"][1]["work"] = json!("15s");
     assert_eq!(protective(&remedies(&file, NO_SEARCH))[0], "token");
 }
@@ -222,7 +227,8 @@ fn a_blocked_design_gets_a_remedy_that_restores_progress() {
     }
     // A counter lets writes through, but can repeat after a failover.
     let redis = remedies(&fenced("redis"), NO_SEARCH);
-    assert_eq!((redis[0].id.as_str(), protective(&redis)[0]), ("token-source", "lock-store"));
+    assert_eq!(redis[0].id, "token-source");
+    assert_eq!(protective(&redis)[0], "lock-store");
 }
 
 #[test]

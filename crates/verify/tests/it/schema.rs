@@ -18,8 +18,14 @@ use crate::group;
 static VALIDATOR: LazyLock<Validator> =
     LazyLock::new(|| jsonschema::validator_for(&schema()).expect("the schema is valid"));
 
-/// Returns the keys (`properties`) or strings (`enum`) of the schema types that `include` accepts.
-pub(crate) fn vocabulary(include: impl Fn(&str) -> bool, keyword: &str) -> BTreeSet<String> {
+/// Returns the keys of the schema types whose names `include` accepts.
+pub(crate) fn keys_of(include: impl Fn(&str) -> bool) -> BTreeSet<String> {
+    vocabulary(include, "properties")
+}
+
+/// Collects the terms under the schema `keyword`, at any depth of the types that `include` accepts.
+/// `properties` gives the keys of objects, and `enum` the allowed strings.
+fn vocabulary(include: impl Fn(&str) -> bool, keyword: &str) -> BTreeSet<String> {
     let schema = schema();
     let types = schema["$defs"].as_object().into_iter().flatten();
     let mut pending: Vec<&Value> =
@@ -46,7 +52,7 @@ fn reference_mentions_every_key_and_keyword() {
     let is_mentioned = |term: &str| {
         [format!("`{term}`"), format!("\"{term}\"")].iter().any(|form| text.contains(form))
     };
-    let mut terms = vocabulary(|_| true, "properties");
+    let mut terms = keys_of(|_| true);
     terms.extend(schema()["properties"].as_object().unwrap().keys().cloned());
     terms.extend(vocabulary(|name| matches!(name, "Checks" | "ExpectedFindings"), "enum"));
 
@@ -63,11 +69,17 @@ fn reference_lists_every_finding_severity() {
     }
 }
 
+/// Returns the contents of the JSON code blocks in a Markdown text.
+fn json_blocks(markdown: &str) -> impl Iterator<Item = &str> {
+    markdown.split("```json\n").skip(1).filter_map(|rest| rest.split("```").next())
+}
+
 #[test]
 fn reference_examples_are_valid() {
     let text = files::read("docs/reference/scenario-format.md");
-    let examples = text.split("```json\n").skip(1).map(|rest| rest.split("```").next().unwrap());
-    let complete: Vec<&str> = examples.filter(|example| example.starts_with('{')).collect();
+    // The other examples are fragments of a file.
+    let complete: Vec<&str> =
+        json_blocks(&text).filter(|example| example.starts_with('{')).collect();
     assert_eq!(complete.len(), 2);
     for example in complete {
         Document::parse(example).unwrap_or_else(|errors| panic!("{example}\n{errors}"));
@@ -77,8 +89,8 @@ fn reference_examples_are_valid() {
 #[test]
 fn the_guides_exercises_can_be_solved() {
     let text = files::read("docs/guides/exercises.md");
-    let examples = text.split("```json\n").skip(1).filter_map(|rest| rest.split("```").next());
-    let problems = examples.map(|example| verify_lesson(&Document::parse(example).unwrap()));
+    let problems =
+        json_blocks(&text).map(|example| verify_lesson(&Document::parse(example).unwrap()));
     assert_eq!(problems.collect::<Vec<_>>(), [[], []], "two exercises without problems");
 }
 
@@ -128,7 +140,8 @@ fn gallery_matches_the_schema() {
 
 #[test]
 fn schema_accepts_everything_the_parser_accepts() {
-    // If no mutation counts as valid, only the last one is applied.
+    // The fuzzer keeps the mutations that its callback accepts, and the last one. Accepting none
+    // gives inputs with a single mutation, of which many are valid.
     let inputs = (0..1500).map(|seed| fuzz::input(seed, |_| false));
     let good: Vec<Document> = inputs.filter_map(|text| Document::parse(&text).ok()).collect();
     assert!(good.len() > 500, "too few inputs are valid");
@@ -146,17 +159,18 @@ fn count_objects(value: &Value) -> usize {
     }
 }
 
-/// Inserts an unknown key into the `n`th object, in preorder. Returns whether that object exists.
-fn insert_unknown_key(value: &mut Value, n: &mut usize) -> bool {
+/// Skips `to_skip` objects in preorder, counting down, and inserts an unknown key into the next.
+/// Returns whether that object exists.
+fn insert_unknown_key(value: &mut Value, to_skip: &mut usize) -> bool {
     match value {
-        Value::Array(items) => items.iter_mut().any(|item| insert_unknown_key(item, n)),
+        Value::Array(items) => items.iter_mut().any(|item| insert_unknown_key(item, to_skip)),
         Value::Object(map) => {
-            if *n == 0 {
+            if *to_skip == 0 {
                 map.insert("unknown".into(), json!(1));
                 return true;
             }
-            *n -= 1;
-            map.values_mut().any(|inner| insert_unknown_key(inner, n))
+            *to_skip -= 1;
+            map.values_mut().any(|inner| insert_unknown_key(inner, to_skip))
         }
         _ => false,
     }

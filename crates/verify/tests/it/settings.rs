@@ -3,6 +3,9 @@
 //! `settings.json` has a scenario for lock services and another for Raft groups. Each comes with
 //! *designs* in which to try the settings, and *situations* in which a setting may show its effect.
 //! Both are edits: objects that map JSON Pointers to new values.
+//!
+//! A setting that changes the events in no situation must cause an error or a warning. The values
+//! to try come from the tables of settings, and from the *samples* in `settings.json`.
 
 use std::sync::LazyLock;
 
@@ -98,7 +101,8 @@ struct Design {
 impl Design {
     fn new(name: String, file: Value, situations: &Value) -> Self {
         let warnings = compiled(file.clone()).expect(&name).warnings;
-        let situation = |(_, edit)| {
+        // A situation is invalid, and is left out, if the system does not support it.
+        let situation = |(_name, edit)| {
             let file = edited(&file, edit);
             behavior(file.clone()).map(|behavior| Situation { file, behavior })
         };
@@ -121,18 +125,17 @@ impl Design {
 
         let new_warning =
             warnings.iter().find(|text| text.contains(key) && !self.warnings.contains(text));
-        let claims_no_effect = |text: &str| text.contains(&format!("{key}: has no effect"));
-        let complaint = match new_warning {
-            None if !self.situations.iter().any(|situation| situation.is_affected_by(&edit)) => {
-                "is silently ignored"
-            }
+        let complaint = if let Some(warning) = new_warning {
+            let claims_no_effect = warning.contains(&format!("{key}: has no effect"));
             // Only the first situation is tried, to keep the test fast.
-            Some(text) if claims_no_effect(text) && self.situations[0].is_affected_by(&edit) => {
-                "has an effect despite its warning"
-            }
-            _ => return None,
+            let is_wrong = claims_no_effect && self.situations[0].is_affected_by(&edit);
+            is_wrong.then_some("has an effect despite its warning")
+        } else {
+            let has_effect =
+                self.situations.iter().any(|situation| situation.is_affected_by(&edit));
+            (!has_effect).then_some("is silently ignored")
         };
-        Some(format!("{}: {pointer} = {value} {complaint}", self.name))
+        complaint.map(|complaint| format!("{}: {pointer} = {value} {complaint}", self.name))
     }
 
     /// Tries every keyword of a setting except the `current` value, or else a sample value.
@@ -161,11 +164,13 @@ impl Design {
 
     /// Tries each value in `samples`, which maps JSON Pointers to lists of values.
     fn check_samples(&self, samples: &Value) -> Vec<String> {
-        let check = |(pointer, values): (&String, &Value)| -> Vec<String> {
-            let values = values.as_array().expect("a list of values").iter();
-            values.filter_map(|value| self.check(pointer, value)).collect()
-        };
-        entries(samples).flat_map(check).collect()
+        let mut complaints = Vec::new();
+        for (pointer, values) in entries(samples) {
+            for value in values.as_array().expect("a list of values") {
+                complaints.extend(self.check(pointer, value));
+            }
+        }
+        complaints
     }
 }
 
@@ -176,6 +181,7 @@ fn check_systems(design: &str, check: impl Fn(System, &Design) -> Vec<String>) {
     for system in System::ALL {
         let mut file = edited(&input["scenario"], &input["designs"][design]);
         file["service"]["system"] = system.keyword.into();
+        // Give the systems that have a TTL the same one. An object store has one only on request.
         if system.ttl.duration().is_some() || system.keyword == "object-store" {
             file["service"]["ttl"] = "15s".into();
         }
@@ -211,7 +217,8 @@ fn no_setting_is_silently_ignored_by_a_raft_group() {
         let design =
             Design::new(name.clone(), edited(&input["scenario"], edit), &input["situations"]);
         complaints.extend(design.check_samples(&input["samples"]));
-        // Clients and resources do not depend on the read mode.
+        // The designs differ in their read mode. Clients and resources do not depend on that, so
+        // their settings are tried only once.
         if index == 0 {
             complaints.extend(design.check_lease_settings());
             complaints.extend(design.check_samples(&INPUT["samples"]));
@@ -236,6 +243,7 @@ fn every_key_of_the_format_has_a_sample_or_a_reason_to_have_none() {
     let specific = System::ALL.iter().flat_map(|system| system.settings);
     known.extend(specific.map(|entry| format!("/service/{}/", entry.setting.key)));
 
+    // Each type of the schema, and the place at which the samples have a value of that type.
     for (name, parent) in [
         ("Service", "/service"),
         ("Group", "/group"),

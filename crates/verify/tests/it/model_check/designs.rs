@@ -56,6 +56,7 @@ impl Row {
         }
     }
 
+    /// Returns a design whose resource checks the token on reads and writes.
     fn fenced(title: &'static str) -> Self {
         Self::new(title, "token").fence_reads()
     }
@@ -79,6 +80,7 @@ impl Row {
         Self { edit, ..self }
     }
 
+    /// Builds the design for one cell of the row.
     pub(super) fn design(&self, usage: Usage) -> Scenario {
         let client = |index: usize| {
             let name = CLIENTS[index];
@@ -155,8 +157,10 @@ pub(super) fn variations() -> Vec<Row> {
     let start_over: Edit =
         |client, _| client["lease"] = json!({ "on_loss": "restart", "request_timeout": "never" });
     let owner_check = |title| Row::new(title, "lock-key").on("dynamodb", Lock::ComparesIdentity);
+
     let mut run_record = Row::new("No check; a run record is claimed first", "none");
     run_record.resources.push(json!({ "name": "runs", "kind": "register", "check": "version" }));
+
     vec![
         Row::fenced("Fence; `token: none`")
             .edit(|client, _| write(client)["token"] = json!("none")),
@@ -200,8 +204,8 @@ pub(super) fn variations() -> Vec<Row> {
         run_record.edit(|client, _| {
             let claim =
                 json!({ "to": "runs", "value": "x", "depends_on_read": true, "else": "exit" });
-            steps(client).insert(READ, json!({ "write": claim }));
-            steps(client).insert(READ, json!({ "read": { "from": "runs" } }));
+            let claim_run = [json!({ "read": { "from": "runs" } }), json!({ "write": claim })];
+            steps(client).splice(READ..READ, claim_run);
         }),
     ]
 }

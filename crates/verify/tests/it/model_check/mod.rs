@@ -1,5 +1,9 @@
 //! Compares the guarantee analysis with an exhaustive model check, and generates the tables in
 //! `docs/reference/guarantees.md`.
+//!
+//! Each cell of a checked table is one design. The analysis must *cover* the design, which means
+//! that it finds every access guarded, exactly if the model finds the design safe. It must also
+//! assume a fault away exactly if that fault leads to harm in the model.
 
 mod designs;
 mod model;
@@ -43,7 +47,8 @@ fn checked_table(heading: &str, rows: &[Row]) -> String {
     table
 }
 
-/// Asserts that the analysis and the model give the same answer, with the same assumptions.
+/// Asserts that the analysis and the model give the same answer, with the same assumptions. Returns
+/// the text of the cell, such as `**yes** if T, F (1234)`, where the number counts the states.
 fn checked_cell(row: &Row, usage: Usage) -> String {
     let design = row.design(usage);
     let guarantee = design.guarantee().expect("a valid design");
@@ -51,7 +56,8 @@ fn checked_cell(row: &Row, usage: Usage) -> String {
     let Exploration { finding, state_count } = explore(&design, row.lock, row.own_fault);
     let context = format!("{}, {usage:?}: {}", row.title, guarantee.reason);
     if row.unrecognized == Some(usage) {
-        assert_eq!((guarantee.is_covered(), finding), (false, Finding::Safe), "{context}");
+        assert!(!guarantee.is_covered(), "{context}");
+        assert_eq!(finding, Finding::Safe, "{context}");
         return "safe, but not covered".to_owned();
     }
     assert_eq!(guarantee.is_covered(), finding == Finding::Safe, "{context}\nModel: {finding:?}");
@@ -61,6 +67,7 @@ fn checked_cell(row: &Row, usage: Usage) -> String {
         Finding::Safe => {}
     }
 
+    // The design is safe without faults. Now try each fault in turn.
     let mut letters = Vec::new();
     for TableFault { fault, letter, is_relevant } in faults(&design, row.lock) {
         let finding = is_relevant.then(|| explore(&design, row.lock, Some(fault)).finding);
@@ -127,23 +134,12 @@ fn answer(design: &Scenario) -> String {
 fn service_table() -> String {
     let mut table = "| Lock service | `token` | `lock-key` |\n|---|---|---|\n".to_owned();
     for &system in System::ALL {
-        let cells = |settings: &[(&'static str, SettingValue)]| {
-            let cell = |check| {
-                let mut design = Row::new("", check).design(Usage::Overwrite);
-                design.service.system = system;
-                design.service.settings = settings.to_vec();
-                answer(&design)
-            };
-            let lock_key = system.supports_lock_key.then(|| cell("lock-key"));
-            format!("{} | {}", cell("token"), lock_key.as_deref().unwrap_or("unsupported"))
-        };
-
-        let default = cells(&[]);
+        let default = service_cells(system, None);
         table += &format!("| {} | {default} |\n", system.name);
         for SystemSetting { setting, .. } in system.settings {
             let SettingKind::Keyword(keywords) = setting.kind else { continue };
             for keyword in keywords() {
-                let cells = cells(&[(setting.key, SettingValue::Keyword(keyword))]);
+                let cells = service_cells(system, Some((setting.key, keyword)));
                 if cells != default {
                     table +=
                         &format!("| {}, `{}: {keyword}` | {cells} |\n", system.name, setting.key);
@@ -154,6 +150,21 @@ fn service_table() -> String {
     table
 }
 
+/// Returns the answers for `token` and for `lock-key`, as two cells. `setting` is the key and the
+/// keyword of one of the service's settings, which replaces the default.
+fn service_cells(system: System, setting: Option<(&'static str, &'static str)>) -> String {
+    let cell = |check| {
+        let mut design = Row::new("untitled", check).design(Usage::Overwrite);
+        design.service.system = system;
+        let setting = setting.map(|(key, keyword)| (key, SettingValue::Keyword(keyword)));
+        design.service.settings = setting.into_iter().collect();
+        answer(&design)
+    };
+    let lock_key = system.supports_lock_key.then(|| cell("lock-key"));
+    format!("{} | {}", cell("token"), lock_key.as_deref().unwrap_or("unsupported"))
+}
+
+/// Lists every read mode of a Raft group, with the safety rules that its answer depends on.
 fn read_mode_table() -> String {
     let mut table = "| `reads` | Covered | Rules that must be on |\n|---|---|---|\n".to_owned();
     for mode in ReadMode::ALL {

@@ -3,6 +3,12 @@
 //! The lock can pass to the next holder at any moment, and no holder ever notices. A write can
 //! arrive at any time after it was sent, twice, or never. The model judges harm by itself, so it
 //! shares nothing with the analysis or the monitors.
+//!
+//! A *holder* is one execution of a client's program, so a client that acquires the lock again is a
+//! second holder. Methods identify a holder by its `index` in [`State::holders`].
+//!
+//! To detect lost updates, the model gives each write step of each holder its own bit. A value is
+//! then the set of the updates that went into it.
 
 use std::num::NonZeroU32;
 
@@ -17,7 +23,8 @@ use leaseline::sim::time::{Duration, LocalTime};
 use stateright::{Checker as _, Model, Property};
 
 const HOLDERS: usize = 3;
-/// The client of each holder: three different clients, or a client that acquires the lock twice.
+/// The ways to assign a client to each holder: three different clients, or two clients of which
+/// one acquires the lock twice.
 const LINEUPS: [[u8; HOLDERS]; 3] = [[0, 1, 2], [0, 1, 0], [0, 0, 1]];
 /// The number of bits that each holder has in a set of updates: one for each step.
 const BITS_PER_HOLDER: usize = 8;
@@ -45,9 +52,13 @@ pub(super) enum Lock {
 /// A fault that an assumption can rule out. It happens at most once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Fault {
+    /// The lock service starts counting tokens from the beginning.
     ResetTokens,
+    /// The resource forgets the highest token that it has seen.
     ForgetFence,
+    /// The resource forgets its idempotency keys.
     ExpireKeys,
+    /// A client presents the same owner ID under a later grant.
     ReuseIdentity,
 }
 
@@ -86,6 +97,7 @@ struct Data {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 struct Holder {
     client: ProcessId,
+    /// An index into the program. It is past the end once the holder has exited.
     next_step: usize,
     grant: Option<GrantId>,
     token: Option<FencingToken>,
@@ -164,6 +176,7 @@ pub(super) struct Exploration {
 pub(super) fn explore(design: &Scenario, lock: Lock, fault: Option<Fault>) -> Exploration {
     let mut plan = compile(design).expect("a valid design").plan;
     if fault == Some(Fault::ExpireKeys) {
+        // Keys can expire only if the resource has a retention period.
         plan.resources[0].retention.get_or_insert(Duration::from_seconds(1));
     }
     let model = Untimed { clients: plan.clients, resources: plan.resources, lock, fault };
@@ -195,12 +208,17 @@ impl Model for Untimed {
             let client = &self.clients[holder.client.index()];
             let Some(op) = client.program.get(holder.next_step) else { continue };
             // Holders start in order, because the lineups cover the other orders.
-            if index == 0 || state.holders[index - 1].next_step > 0 {
+            let predecessor_has_started = index == 0 || state.holders[index - 1].next_step > 0;
+            if predecessor_has_started {
                 actions.push(Action::Step(index));
             }
-            if matches!(op.kind, OpKind::Write(_)) && holder.next_step + 1 < client.program.len() {
+
+            // The response to a write matters only if another step follows.
+            let is_last_step = holder.next_step + 1 == client.program.len();
+            if matches!(op.kind, OpKind::Write(_)) && !is_last_step {
                 actions.push(Action::ConfirmedWrite(index));
             }
+
             // Only the first grant can be replaced, which keeps the model finite.
             if client.lease.renewal.renewal_mode == RenewalMode::Reacquire
                 && holder.grant.is_some_and(|grant| grant.index() == 0)
@@ -249,6 +267,7 @@ impl Holder {
 }
 
 impl Untimed {
+    /// Runs a holder's next step. Everything but a write takes effect and is answered immediately.
     fn step(&self, state: &mut State, index: usize, response: Response) {
         let Holder { client, next_step, grant, token, seen, .. } = state.holders[index];
         // A client that starts over abandons its earlier execution.
@@ -265,7 +284,8 @@ impl Untimed {
                 }
             }
             OpKind::Read { from, cached: true } => {
-                state.is_harmed |= seen != state.stores[from.index()].data;
+                let is_stale = seen != state.stores[from.index()].data;
+                state.is_harmed |= is_stale;
             }
             OpKind::Read { from, cached: false } => {
                 let result = self.request(state, client, from, Payload::Read { grant, token });
@@ -291,12 +311,14 @@ impl Untimed {
     fn have_same_identity(&self, a: ProcessId, b: ProcessId) -> bool {
         let client = &self.clients[a.index()];
         if a == b {
+            // A program that starts over after a loss stays in the same process, and keeps its ID.
             !client.new_identity_on_restart || client.lease.loss.on_loss == OnLoss::Restart
         } else {
             client.identity == self.clients[b.index()].identity
         }
     }
 
+    /// Gives the lock to a holder, whoever has it now.
     fn grant(&self, state: &mut State, index: usize) {
         let holder = &mut state.holders[index];
         let keeps_token = self.lock == Lock::TokenPerIdentity
@@ -309,6 +331,7 @@ impl Untimed {
         holder.token = Some(FencingToken(state.last_token));
     }
 
+    /// Puts a write on the network. If the holder is to get the response, also delivers it.
     fn write(&self, state: &mut State, index: usize, write: &WriteOp, response: Response) {
         let Holder { client, next_step, grant, token, seen, has_failed_read } =
             state.holders[index];
@@ -332,29 +355,35 @@ impl Untimed {
         };
 
         let id = 1 << (BITS_PER_HOLDER * index + next_step);
+        // A blind write replaces the value, so it includes no updates.
         let updates = if write.depends_on_read { seen.updates | id } else { 0 };
         let message = Message { id, client, to: write.to, request, updates, was_applied: false };
+        // Keeping the network sorted merges states that differ only in the order of sending.
         let position = state.network.partition_point(|other| other.id < id);
         state.network.insert(position, message);
 
-        if response == Response::Received && self.deliver(state, position) {
+        let is_confirmed = response == Response::Received && self.deliver(state, position);
+        if is_confirmed {
             state.holders[index].seen = state.stores[write.to.index()].data;
         } else if write.on_failure == WriteElse::Exit {
             state.holders[index].exit();
         }
     }
 
-    /// Delivers a write, judges the result, and returns whether the write was applied.
-    fn deliver(&self, state: &mut State, index: usize) -> bool {
-        let Message { client, to, request, updates, was_applied, .. } = state.network[index];
+    /// Delivers the write at `position` in the network, judges the result, and returns whether the
+    /// write was applied.
+    fn deliver(&self, state: &mut State, position: usize) -> bool {
+        let Message { client, to, request, updates, was_applied, .. } = state.network[position];
         let response = self.request(state, client, to, Payload::Write(request));
         let Payload::WriteResponse { outcome: Outcome::Accepted, version, .. } = response else {
             return false;
         };
+
+        // A write stays on the network until it has been applied twice.
         if was_applied {
-            state.network.remove(index);
+            state.network.remove(position);
         } else {
-            state.network[index].was_applied = true;
+            state.network[position].was_applied = true;
         }
 
         let store = &mut state.stores[to.index()];
@@ -366,6 +395,7 @@ impl Untimed {
             // The write lacks an update that the value includes.
             store.data.updates & !updates != 0
         } else {
+            // A blind write replaces that of a later holder.
             request.grant < store.newest_writer
         };
 
@@ -384,20 +414,32 @@ impl Untimed {
         to: ResourceId,
         payload: Payload,
     ) -> Payload {
-        let fault = self.fault.filter(|_| state.is_faulty);
-        // The result of the lock service's own check, which `lock-key` uses.
-        let holds = state.lease.is_some_and(|Lease { grant: latest, owner }| match self.lock {
-            _ if matches!(payload, Payload::Write(write) if write.grant == Some(latest)) => true,
-            Lock::ComparesIdentity if fault == Some(Fault::ReuseIdentity) && owner == from => true,
-            Lock::ComparesIdentity => self.have_same_identity(owner, from),
-            Lock::ComparesMembership => true,
-            Lock::Strict | Lock::TokenPerIdentity => false,
-        });
+        let holds = self.passes_lock_check(state, from, payload);
 
-        let have_keys_expired = fault == Some(Fault::ExpireKeys);
+        // The model has no time. The resource's clock moves only to make its keys expire.
+        let have_keys_expired = state.is_faulty && self.fault == Some(Fault::ExpireKeys);
         let time = if have_keys_expired { AFTER_RETENTION } else { LocalTime::from_micros(0) };
         let now = Readings { monotonic: time, wall: time };
         let resource = &mut state.stores[to.index()].resource;
         resource.handle(&self.resources[to.index()], now, from, payload, holds).expect("a response")
+    }
+
+    /// Returns the result of the lock service's own check, which `lock-key` uses.
+    fn passes_lock_check(&self, state: &State, from: ProcessId, payload: Payload) -> bool {
+        let Some(lease) = state.lease else { return false };
+        if matches!(payload, Payload::Write(write) if write.grant == Some(lease.grant)) {
+            return true;
+        }
+
+        // The request is not a write under the latest grant, so only a weaker check can pass it.
+        match self.lock {
+            Lock::Strict | Lock::TokenPerIdentity => false,
+            Lock::ComparesMembership => true,
+            Lock::ComparesIdentity => {
+                let reuses_identity = state.is_faulty && self.fault == Some(Fault::ReuseIdentity);
+                (reuses_identity && lease.owner == from)
+                    || self.have_same_identity(lease.owner, from)
+            }
+        }
     }
 }

@@ -9,8 +9,10 @@ use leaseline::{Run, Verdict};
 use leaseline_verify::fixtures::{parse, run};
 use serde_json::{Value, json};
 
+use Outcome::{Granted, Refused, TimedOut};
+
 /// Returns the arrival times of the first three renewals in milliseconds, given a partition from
-/// 0.5 s to 2.7 s.
+/// 0.5 s to 2.7 s. A renewal that never arrives gives `None`.
 fn renewal_arrivals(transport: &str, timeout: &str) -> Vec<Option<u64>> {
     let lease = json!({
         "renew_every": "1s",
@@ -90,17 +92,27 @@ fn outage(duration: &str) -> Value {
     json!({ "at": "0s", "for": duration, "service": "restart" })
 }
 
-/// Lists the failed attempts and the grants that the clients saw, with times in milliseconds.
-fn outcomes(file: &Value) -> Vec<(u64, &'static str)> {
+/// The result of a lock request, as the client saw it.
+#[derive(Debug, PartialEq, Eq)]
+enum Outcome {
+    TimedOut { at_ms: u64 },
+    Refused { at_ms: u64 },
+    Granted { at_ms: u64 },
+}
+
+/// Lists the failed attempts and the grants that the clients saw.
+fn outcomes(file: &Value) -> Vec<Outcome> {
     let outcomes = run(file).trace.records.into_iter().filter_map(|record| {
         let RecordKind::Note { note, .. } = record.kind else { return None };
-        let outcome = match note {
-            Note::RequestFailed { error: RequestError::TimedOut, .. } => "timeout",
-            Note::RequestFailed { error: RequestError::ConnectionRefused, .. } => "refused",
-            Note::BeliefStarted { .. } => "granted",
-            _ => return None,
-        };
-        Some((record.at.micros() / 1000, outcome))
+        let at_ms = record.at.micros() / 1000;
+        match note {
+            Note::RequestFailed { error: RequestError::TimedOut, .. } => Some(TimedOut { at_ms }),
+            Note::RequestFailed { error: RequestError::ConnectionRefused, .. } => {
+                Some(Refused { at_ms })
+            }
+            Note::BeliefStarted { .. } => Some(Granted { at_ms }),
+            _ => None,
+        }
     });
     outcomes.collect()
 }
@@ -109,21 +121,21 @@ fn outcomes(file: &Value) -> Vec<(u64, &'static str)> {
 fn a_refused_request_is_retried_after_the_backoff_until_no_attempts_are_left() {
     let lease = json!({ "connect_attempts": 2, "retry_backoff": "8s", "retries": 5 });
     let outcomes = |downtime| outcomes(&one_request(lease.clone(), outage(downtime)));
-    assert_eq!(outcomes("2s"), [(1000, "refused"), (10_000, "granted")]);
-    assert_eq!(outcomes("12s"), [(1000, "refused"), (10_000, "refused")]);
+    assert_eq!(outcomes("2s"), [Refused { at_ms: 1000 }, Granted { at_ms: 10_000 }]);
+    assert_eq!(outcomes("12s"), [Refused { at_ms: 1000 }, Refused { at_ms: 10_000 }]);
 }
 
 #[test]
 fn a_client_without_a_limit_on_attempts_waits_for_the_server() {
     // A retransmission gets through after 1.68 s, and the round trip takes 1 s.
-    assert_eq!(outcomes(&one_request(json!({}), outage("2s"))), [(2680, "granted")]);
+    assert_eq!(outcomes(&one_request(json!({}), outage("2s"))), [Granted { at_ms: 2680 }]);
 }
 
 #[test]
 fn a_paused_client_sees_a_refusal_when_it_resumes() {
     let mut file = one_request(json!({ "connect_attempts": 1 }), outage("2s"));
     file["clients"][0]["pauses"] = json!([{ "at": "100ms", "for": "3s" }]);
-    assert_eq!(outcomes(&file), [(3100, "refused")]);
+    assert_eq!(outcomes(&file), [Refused { at_ms: 3100 }]);
 }
 
 #[test]
@@ -131,14 +143,17 @@ fn a_partition_hides_a_refusal() {
     let mut file = one_request(json!({ "connect_attempts": 1 }), outage("20s"));
     let partition = json!({ "at": "0s", "partition": { "from": "service", "to": "A" } });
     file["faults"] = json!([outage("20s"), partition]);
-    assert_eq!(outcomes(&file), [(5000, "timeout")]);
+    assert_eq!(outcomes(&file), [TimedOut { at_ms: 5000 }]);
 }
 
 #[test]
 fn a_response_that_arrives_during_the_backoff_is_ignored() {
     let lease = json!({ "retries": 1, "retry_backoff": "8s" });
     let delay = json!({ "delay": { "message": "A.acquire#1.reply", "by": "6s" } });
-    assert_eq!(outcomes(&one_request(lease, delay)), [(5000, "timeout"), (14_000, "granted")]);
+    assert_eq!(
+        outcomes(&one_request(lease, delay)),
+        [TimedOut { at_ms: 5000 }, Granted { at_ms: 14_000 }]
+    );
 }
 
 #[test]

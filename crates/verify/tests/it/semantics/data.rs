@@ -1,4 +1,6 @@
 //! Harm as seen in the data: balances, effects, and the kinds of resources.
+//!
+//! Unless a test says otherwise, a message takes 100 ms, the TTL is 10 s, and the run lasts 40 s.
 
 use leaseline::model::resource::ResourceKind;
 use leaseline::report::Report;
@@ -111,7 +113,8 @@ fn a_write_that_arrives_twice_counts_once() {
         scenario["faults"] = json!([{ "duplicate": { "message": "A.write#1", "after": after } }]);
         balances(&assert_scenario(scenario))
     };
-    // The copy arrives between B's read and B's write, and then after B's write.
+    // The copy arrives between B's read and B's write, and then after B's write. The first two
+    // balances, which are skipped, are the initial one and the one after A's original write.
     assert_eq!(run("2s", ends_with("safe", "$170"))[2..], [correct(150), correct(170)]);
     assert_eq!(
         run("9s", ends_with("violated", "$150"))[2..],
@@ -442,6 +445,7 @@ fn an_addition_that_runs_again_after_it_succeeded_is_counted_twice() {
         balances(&report),
         [correct(100), correct(150), Balance { actual: 200, expected: 150 }]
     );
+    // The writes are the original, its rejected retry, and the addition after a new read.
     assert_eq!(costs(&report), ["", "", "50 added twice"]);
     assert_eq!(
         report.headline.to_string(),
@@ -454,6 +458,7 @@ fn a_restart_or_the_next_round_of_a_loop_is_a_new_addition() {
     let mut restarted = unconfirmed_deposit(ends_with("safe", "200"));
     restarted["faults"] =
         json!([{ "at": "2s", "crash": { "process": "A", "restart_after": "1s" } }]);
+    // The balances are the initial one, and one after each of the two additions.
     assert_eq!(balances(&assert_scenario(restarted))[2], correct(200));
 
     let mut repeated = unconfirmed_deposit(ends_with("safe", "200"));

@@ -1,4 +1,6 @@
 //! Resource kinds and write checks.
+//!
+//! Unless a test says otherwise, a message takes 100 ms, the TTL is 10 s, and the run lasts 40 s.
 
 use serde_json::{Value, json};
 

@@ -1,4 +1,6 @@
 //! Session-based lock services: expiry, queueing and tokens.
+//!
+//! Unless a test says otherwise, a message takes 100 ms, the TTL is 10 s, and the run lasts 40 s.
 
 use leaseline::Report;
 use leaseline::scenario::Document;
@@ -30,6 +32,7 @@ fn crash_holder(service: Value, faults: &[Value], expect: Value) -> Report {
     }))
 }
 
+/// Returns an `expect` block in which A gets the lock at the start, and B at the given time.
 fn next_grant_at(at: &str) -> Value {
     json!({ "grants": [{ "client": "A", "at": "100ms" }, { "client": "B", "at": at }] })
 }
@@ -260,6 +263,8 @@ fn a_partitioned_session_is_suspended_and_then_lost() {
             },
         }))
     };
+    // By default, A steps down when its session is in doubt, which is before the session expires.
+    // If A ignores the doubt, it believes in its lease until it takes the session for lost.
     run(json!({ "in_flight": "cancel" }), "0s");
     let report = run(json!({ "in_flight": "cancel", "on_doubt": "ignore" }), "37.4s");
     let state_at = |millis| report.history.session_at(ProcessId(0), at(millis));

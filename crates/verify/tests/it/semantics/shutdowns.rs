@@ -1,4 +1,6 @@
 //! Clean shutdowns, and the release at an `exit` step.
+//!
+//! Unless a test says otherwise, a message takes 100 ms, the TTL is 10 s, and the run lasts 40 s.
 
 use leaseline::report::Report;
 use leaseline::scenario::Document;
