@@ -21,15 +21,16 @@ pub(crate) fn output() -> Result<String, Errors> {
     let unfenced = document.variant("fencing off")?.scenario.run()?.report;
     let Run { plan, report: fenced, .. } = document.scenario.run()?;
     let run_info = &plan.run_info;
-    let data =
-        |report: &Report| report.history.data_at(run_info.resource(ResourceId(0)), Instant::MAX);
-    let mut text = format!("without fencing: {}\n", format_list(&data(&unfenced)));
+    let storage = run_info.resource(ResourceId(0));
+    let final_data = |report: &Report| report.history.data_at(storage, Instant::MAX);
+
+    let mut text = format!("without fencing: {}\n", format_list(&final_data(&unfenced)));
     for write in fenced.history.writes.iter().filter(|write| write.outcome == Outcome::Rejected) {
         let client = run_info.name(write.client);
         let resource = run_info.name(write.resource);
         text += &format!("{client} rejected: {resource}: {}\n", lab_error(write.reason));
     }
-    text += &format!("with fencing: {}\n", format_list(&data(&fenced)));
+    text += &format!("with fencing: {}\n", format_list(&final_data(&fenced)));
     Ok(text)
 }
 
@@ -42,7 +43,7 @@ fn lab_error(reason: Option<Reason>) -> &'static str {
     }
 }
 
-/// Formats a list as the lab's programming language does.
+/// Formats a list as the lab does: `["a" "b"]`.
 fn format_list(values: &[String]) -> String {
     let quoted: Vec<String> = values.iter().map(|value| format!("{value:?}")).collect();
     format!("[{}]", quoted.join(" "))

@@ -3,7 +3,7 @@
 use super::{Decisions, plan};
 use criterion::{BenchmarkId, Criterion, Throughput};
 use leaseline::run::{Plan, Simulator};
-use leaseline::sim::time::{Duration, Instant};
+use leaseline::sim::time::Instant;
 use leaseline::trace::Trace;
 use std::hint::black_box;
 
@@ -12,10 +12,12 @@ const RECORDS: [u32; 4] = [30, 300, 3_000, 30_000];
 
 /// The format's limit on the total number of steps.
 const MAX_STEPS: usize = 1_000;
+/// The steps in one turn of a client: acquire, work, write and release.
+const STEPS_PER_TURN: usize = 4;
 
 /// Builds a plan in which clients take turns to acquire one lock, work and write.
 fn contention(client_count: usize) -> Plan {
-    let times = MAX_STEPS / 4 / client_count;
+    let times = MAX_STEPS / STEPS_PER_TURN / client_count;
     let clients: Vec<_> = (0..client_count)
         .map(|n| {
             format!(
@@ -34,21 +36,28 @@ fn contention(client_count: usize) -> Plan {
 
 /// Shortens the run to about `record_count` records. Returns `None` if it has fewer.
 fn truncate(mut plan: Plan, record_count: u32) -> Option<Plan> {
+    let full_length = plan.until().micros();
     let mut simulator = Simulator::default();
-    let mut records_until = |until: u64| {
-        plan.kernel.until = Instant::from_micros(until);
-        simulator.run(&plan, &mut Decisions::default())
+    let mut has_enough_records = |until_micros: u64| {
+        plan.kernel.until = Instant::from_micros(until_micros);
+        simulator.run(&plan, &mut Decisions::default()) >= record_count
     };
-    let mut low = 0;
-    let mut high = Duration::from_seconds(3600).micros();
-    if records_until(high) < record_count {
+    if !has_enough_records(full_length) {
         return None;
     }
-    while low + 1 < high {
-        let middle = low + (high - low) / 2;
-        if records_until(middle) < record_count { low = middle } else { high = middle }
+
+    // Bisect to find the earliest end that gives enough records.
+    let mut too_short = 0;
+    let mut long_enough = full_length;
+    while too_short + 1 < long_enough {
+        let middle = too_short.midpoint(long_enough);
+        if has_enough_records(middle) {
+            long_enough = middle;
+        } else {
+            too_short = middle;
+        }
     }
-    plan.kernel.until = Instant::from_micros(high);
+    plan.kernel.until = Instant::from_micros(long_enough);
     Some(plan)
 }
 
@@ -62,11 +71,13 @@ pub(super) fn growth(c: &mut Criterion) {
             let mut simulator = Simulator::default();
             let records = u64::from(simulator.run(&plan, &mut Decisions::default()));
             group.throughput(Throughput::Elements(records));
+
             let id =
                 |name| BenchmarkId::new(name, format!("{client_count} clients, {records} records"));
             group.bench_function(id("without trace"), |b| {
                 b.iter(|| simulator.run(black_box(&plan), &mut Decisions::default()));
             });
+
             let mut trace = Trace::default();
             group.bench_function(id("with trace"), |b| {
                 b.iter(|| {

@@ -4,24 +4,57 @@
 use std::cmp::Reverse;
 use std::collections::BinaryHeap;
 
+/// A millisecond. All times are in microseconds.
 const MS: u64 = 1000;
+
+// The clients, as indexes into the arrays below.
+const A: usize = 0;
+pub(super) const B: usize = 1;
+
+// The values in `scenarios/paused-holder.json`.
 const TTL: u64 = 10_000 * MS;
 const UNTIL: u64 = 22_000 * MS;
-const PAUSE: (u64, u64) = (4_200 * MS, 15_200 * MS);
+const FIRST_TOKEN: u64 = 33;
+const STARTS: [u64; 2] = [400 * MS, 1_700 * MS];
+const ONE_WAY_DELAY: [u64; 2] = [100 * MS, 300 * MS];
+const WORK: [u64; 2] = [3_400 * MS, 400 * MS];
+const RETRY_EVERY: u64 = 3_000 * MS;
+/// The time that A waits between its check and its write. B does neither.
+const WAIT_AFTER_CHECK: u64 = 4_800 * MS;
+/// The start of A's pause.
+const PAUSE_START: u64 = 4_200 * MS;
+const PAUSE_END: u64 = 15_200 * MS;
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Event {
     Start,
     AcquireArrives,
-    Granted(u64),
+    Granted { token: u64 },
     Denied,
     Retry,
     WorkDone,
     CheckArrives,
-    CheckResponse(bool),
+    CheckResponse { holds: bool },
     WaitDone,
-    WriteArrives(u64),
-    WriteResponse(bool),
+    WriteArrives { token: u64 },
+    WriteResponse { is_accepted: bool },
+}
+
+impl Event {
+    /// Returns whether the lock service or the storage handles the event, rather than the client.
+    fn is_at_server(self) -> bool {
+        matches!(self, Self::AcquireArrives | Self::CheckArrives | Self::WriteArrives { .. })
+    }
+}
+
+/// An event in the queue, which is ordered by time and then by the order of scheduling.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Scheduled {
+    time: u64,
+    sequence: u32,
+    /// The client that handles the event, or whose request it is.
+    client: usize,
+    event: Event,
 }
 
 #[derive(Clone, Copy, Default)]
@@ -33,7 +66,8 @@ struct Client {
 /// The state of the run, with a reusable queue.
 #[derive(Default)]
 pub(super) struct HandWritten {
-    queue: BinaryHeap<Reverse<(u64, u32, usize, Event)>>,
+    queue: BinaryHeap<Reverse<Scheduled>>,
+    /// The number of events scheduled so far.
     event_count: u32,
     /// The clients whose writes the storage accepted, in order.
     pub(super) accepted: Vec<usize>,
@@ -43,40 +77,40 @@ pub(super) struct HandWritten {
 impl HandWritten {
     fn schedule(&mut self, time: u64, client: usize, event: Event) {
         self.event_count += 1;
-        self.queue.push(Reverse((time, self.event_count, client, event)));
+        self.queue.push(Reverse(Scheduled { time, sequence: self.event_count, client, event }));
     }
 
-    /// Runs the scenario. Returns the number of events.
+    /// Runs the scenario. Returns the number of events handled.
     pub(super) fn run(&mut self) -> u32 {
         self.queue.clear();
         self.accepted.clear();
         self.event_count = 0;
         self.rejected_count = 0;
+
         let mut clients = [Client::default(); 2];
-        let delay = [100 * MS, 300 * MS];
-        let work = [3_400 * MS, 400 * MS];
+        // The state of the lock service.
         let mut holder = None;
         let mut expires = 0;
-        let mut next_token = 33;
-        let mut highest = 32;
-        let mut handled = 0;
-        self.schedule(400 * MS, 0, Event::Start);
-        self.schedule(1_700 * MS, 1, Event::Start);
-        while let Some(Reverse((now, _, client, event))) = self.queue.pop() {
+        let mut next_token = FIRST_TOKEN;
+        // The fence of the storage.
+        let mut highest_token = FIRST_TOKEN - 1;
+
+        let mut handled_count = 0;
+        self.schedule(STARTS[A], A, Event::Start);
+        self.schedule(STARTS[B], B, Event::Start);
+        while let Some(Reverse(Scheduled { time: now, client, event, .. })) = self.queue.pop() {
             if now > UNTIL {
                 break;
             }
-            let for_client = !matches!(
-                event,
-                Event::AcquireArrives | Event::CheckArrives | Event::WriteArrives(_)
-            );
             // Defer a paused client's events until it resumes.
-            if client == 0 && for_client && PAUSE.0 < now && now < PAUSE.1 {
-                self.schedule(PAUSE.1, client, event);
+            if client == A && !event.is_at_server() && PAUSE_START < now && now < PAUSE_END {
+                self.schedule(PAUSE_END, client, event);
                 continue;
             }
-            handled += 1;
-            let arrival = now + delay[client];
+
+            handled_count += 1;
+            // The time at which a request or response that is sent now arrives.
+            let arrival = now + ONE_WAY_DELAY[client];
             match event {
                 Event::Start | Event::Retry => {
                     clients[client].requested_at = now;
@@ -88,45 +122,46 @@ impl HandWritten {
                     } else {
                         holder = Some(client);
                         expires = now + TTL;
-                        self.schedule(arrival, client, Event::Granted(next_token));
+                        self.schedule(arrival, client, Event::Granted { token: next_token });
                         next_token += 1;
                     }
                 }
                 Event::Denied => {
-                    let retry_at = (clients[client].requested_at + 3_000 * MS).max(now);
+                    let retry_at = (clients[client].requested_at + RETRY_EVERY).max(now);
                     self.schedule(retry_at, client, Event::Retry);
                 }
-                Event::Granted(token) => {
+                Event::Granted { token } => {
                     clients[client].token = token;
-                    self.schedule(now + work[client], client, Event::WorkDone);
+                    self.schedule(now + WORK[client], client, Event::WorkDone);
                 }
-                Event::WorkDone if client == 0 => {
-                    self.schedule(arrival, client, Event::CheckArrives)
+                Event::WorkDone if client == A => {
+                    self.schedule(arrival, client, Event::CheckArrives);
                 }
                 Event::WorkDone | Event::WaitDone => {
-                    self.schedule(arrival, client, Event::WriteArrives(clients[client].token));
+                    let token = clients[client].token;
+                    self.schedule(arrival, client, Event::WriteArrives { token });
                 }
                 Event::CheckArrives => {
                     let holds = holder == Some(client) && now < expires;
-                    self.schedule(arrival, client, Event::CheckResponse(holds));
+                    self.schedule(arrival, client, Event::CheckResponse { holds });
                 }
-                Event::CheckResponse(true) => {
-                    self.schedule(now + 4_800 * MS, client, Event::WaitDone)
+                Event::CheckResponse { holds: true } => {
+                    self.schedule(now + WAIT_AFTER_CHECK, client, Event::WaitDone);
                 }
-                Event::CheckResponse(false) => {}
-                Event::WriteArrives(token) => {
-                    let passes = token >= highest;
-                    if passes {
-                        highest = token;
+                Event::WriteArrives { token } => {
+                    let is_accepted = token >= highest_token;
+                    if is_accepted {
+                        highest_token = token;
                         self.accepted.push(client);
                     } else {
                         self.rejected_count += 1;
                     }
-                    self.schedule(arrival, client, Event::WriteResponse(passes));
+                    self.schedule(arrival, client, Event::WriteResponse { is_accepted });
                 }
-                Event::WriteResponse(_) => {}
+                // The client's program ends.
+                Event::CheckResponse { holds: false } | Event::WriteResponse { .. } => {}
             }
         }
-        handled
+        handled_count
     }
 }

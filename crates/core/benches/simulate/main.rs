@@ -43,26 +43,24 @@ fn plan(json: &str) -> Plan {
 fn paused_holder(c: &mut Criterion) {
     let plan = plan(PAUSED_HOLDER);
     let mut group = c.benchmark_group("flagship");
+
+    // In both implementations, the storage must accept B's write and reject A's.
     let mut baseline = HandWritten::default();
     baseline.run();
-    assert_eq!(
-        (baseline.accepted.as_slice(), baseline.rejected_count),
-        (&[1][..], 1),
-        "outcomes differ"
-    );
+    assert_eq!(baseline.accepted, [hand_written::B], "outcomes differ");
+    assert_eq!(baseline.rejected_count, 1, "outcomes differ");
     group.bench_function("hand-written loop", |b| b.iter(|| black_box(&mut baseline).run()));
+
     let mut simulator = Simulator::default();
     group.bench_function("simulator", |b| {
         b.iter(|| {
             let mut decisions = Decisions::default();
             simulator.run(black_box(&plan), &mut decisions);
-            assert_eq!(
-                (decisions.accepted_count, decisions.rejected_count),
-                (1, 1),
-                "outcomes differ"
-            );
+            assert_eq!(decisions.accepted_count, 1, "outcomes differ");
+            assert_eq!(decisions.rejected_count, 1, "outcomes differ");
         });
     });
+
     let mut monitors = Monitors::new(&plan.run_info, &plan.config());
     group.bench_function("simulator and monitors", |b| {
         b.iter(|| {
@@ -72,6 +70,7 @@ fn paused_holder(c: &mut Criterion) {
             monitors.verdict()
         });
     });
+
     let mut trace = Trace::default();
     group.bench_function("simulator and stored trace", |b| {
         b.iter(|| {
@@ -82,7 +81,7 @@ fn paused_holder(c: &mut Criterion) {
     group.finish();
 }
 
-/// Searches all single moves, as the page does after each edit.
+/// Searches all schedules that add one fault (a *move*), as the page does after each edit.
 fn explore(c: &mut Criterion) {
     let scenario = Document::parse(PAUSED_HOLDER).expect("a valid scenario").scenario;
     let options = Options::default().with_moves(1);
@@ -102,7 +101,8 @@ fn replicas(c: &mut Criterion) {
                 { "name": "A" }, { "name": "B" }, { "name": "C" }, { "name": "D" }, { "name": "E" }
             ] },
             "clients": [ { "name": "P", "steps": [
-                { "repeat": { "times": 9, "every": "1s", "steps": [ { "write": "x" }, { "read": {} } ] } }
+                { "repeat": { "times": 9, "every": "1s",
+                              "steps": [ { "write": "x" }, { "read": {} } ] } }
             ] } ]
         }"#,
     );
