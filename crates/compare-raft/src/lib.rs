@@ -1,4 +1,7 @@
 //! A single-threaded raft-rs cluster. Time advances in ticks, and messages arrive instantly.
+//!
+//! The first node starts as the leader, and then suffers a [`Fault`]. A test writes to its
+//! successor and reads from the first node, to see whether a deposed leader serves stale data.
 
 use std::collections::VecDeque;
 
@@ -46,7 +49,7 @@ pub enum ReadResult {
 struct Node {
     raw: RawNode<MemStorage>,
     inbox: VecDeque<Message>,
-    /// The read index of each read that is ready to be served.
+    /// For each read that is ready to be served, the log index up to which it sees writes.
     read_indexes: Vec<u64>,
 }
 
@@ -145,8 +148,9 @@ impl Group {
     /// Writes to the new leader and returns its commit index. Returns `None` if there is no new
     /// leader, or if it drops the proposal.
     pub fn write(&mut self) -> Option<u64> {
-        let leader = (1..self.nodes.len()).find(|index| self.is_leader(*index))?;
-        self.nodes[leader].raw.propose(vec![], b"x = 2".to_vec()).ok()?;
+        let leader = (FIRST + 1..self.nodes.len()).find(|index| self.is_leader(*index))?;
+        let context = Vec::new();
+        self.nodes[leader].raw.propose(context, b"x = 2".to_vec()).ok()?;
         self.deliver_all();
         Some(self.nodes[leader].raw.raft.raft_log.committed)
     }
@@ -158,6 +162,8 @@ impl Group {
             self.fault = Fault::Healthy;
         }
 
+        // The bytes are a request ID. Send the resulting messages before any delivery, so that the
+        // node has not yet heard of a successor.
         self.nodes[FIRST].raw.read_index(b"read".to_vec());
         let messages = self.nodes[FIRST].take_ready();
         if self.fault != Fault::Partition {
@@ -177,12 +183,14 @@ impl Group {
     }
 }
 
+/// Converts the raft-rs ID of a message's recipient to an index.
 fn recipient_index(message: &Message) -> usize {
     message.to as usize - 1
 }
 
 impl Node {
-    /// Persists and applies the node's `Ready` state, and returns its outgoing messages.
+    /// Persists and applies the node's `Ready` state, and returns its outgoing messages. The steps
+    /// and their order are those that raft-rs requires of an application.
     fn take_ready(&mut self) -> Vec<Message> {
         let mut messages = Vec::new();
         while self.raw.has_ready() {

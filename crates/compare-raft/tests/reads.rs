@@ -33,7 +33,7 @@ struct FaultJson {
     leader_pause: String,
     partitions: String,
     transfer: String,
-    /// An extra client, with a trailing comma.
+    /// An extra client, whose read A is serving when its pause starts. It has a trailing comma.
     early_client: String,
 }
 
@@ -120,10 +120,12 @@ fn read_from_model(read_mode: &str, leader_fault: Fault, ticks: usize) -> ReadRe
     let report = document.scenario.run().expect("the scenario compiles").report;
     let group = report.history.group.expect("a Raft group");
     let read = group.reads().next_back().expect("at least one read");
-    match (read.completed_at, report.metrics.stale_reads) {
-        (None, _) => ReadResult::NoResponse,
-        (_, 0) => ReadResult::Fresh,
-        _ => ReadResult::Stale,
+    if read.completed_at.is_none() {
+        ReadResult::NoResponse
+    } else if report.metrics.stale_reads > 0 {
+        ReadResult::Stale
+    } else {
+        ReadResult::Fresh
     }
 }
 
@@ -160,10 +162,12 @@ fn both_agree_on_which_reads_can_be_stale() {
         ] {
             let library = read_at_each_tick(|ticks| read_from_raft_rs(option, leader_fault, ticks));
             let model = read_at_each_tick(|ticks| read_from_model(keyword, leader_fault, ticks));
+
             let has_stale = |results: &[ReadResult]| results.contains(&ReadResult::Stale);
             let context = format!("{keyword}, {leader_fault:?}:\n{library:?}\n{model:?}");
             assert!(are_stale_at_the_same_ticks(&library, &model), "{context}");
 
+            // Only a lease lets a deposed leader serve a read without asking its followers.
             let expects_stale =
                 option == ReadOnlyOption::LeaseBased && leader_fault != Fault::Healthy;
             assert_eq!(has_stale(&library), expects_stale, "{context}");

@@ -48,12 +48,14 @@ enum IfTaken {
 
 /// The state of the running client.
 struct Process<'a> {
+    /// This client's part of the scenario.
     script: &'a script::Client,
     lock: Box<dyn Client>,
     storage: Option<Storage>,
     ttl: Duration,
     /// The start of the run, which all clients share.
     start: Instant,
+    /// The time at which a renewal is due, or `None` if the client is not renewing.
     next_renewal: Option<Instant>,
     /// The number of requests of each kind so far.
     request_counts: BTreeMap<&'static str, usize>,
@@ -104,6 +106,7 @@ pub fn run(config: &Config) -> Result<()> {
     if process.next_renewal.is_none() {
         println!("{}", json!(Message::Done));
     }
+    // Keep renewing, or just keep the connections open. The length of each wait is arbitrary.
     loop {
         process.wait_until(Instant::now() + Duration::from_secs(3600));
     }
@@ -188,6 +191,7 @@ impl Process<'_> {
                     self.report("acquire", "refused", None);
                     return false;
                 }
+                // The lock is taken, or the server did not respond.
                 _ => sleep(self.script.lease.retry_every.map_or(POLL_INTERVAL, Time::to_std)),
             }
         }
@@ -205,6 +209,7 @@ impl Process<'_> {
 
     fn write(&mut self, value: &str) -> Result<()> {
         let accepted = match &mut self.storage {
+            // Without a token, the client sends the fence's initial value.
             Some(storage) => storage.write(value, self.token.unwrap_or(0))?,
             None => self.lock.write_guarded(value)?,
         };

@@ -12,6 +12,7 @@ use crate::systems::{System, database};
 pub struct Cluster {
     system: &'static System,
     nodes: Vec<Node>,
+    /// The directory of the servers' data, which is kept only to delete it on drop.
     _data: TempDir,
 }
 
@@ -51,7 +52,8 @@ impl Cluster {
         addresses
     }
 
-    /// Returns the addresses for one client. Unreachable nodes are replaced with a closed port.
+    /// Returns the addresses for one client. A node that a partition hides from the client is
+    /// replaced with a closed port, so such a partition lasts for the whole run.
     pub fn addresses_for(&self, client: &str, faults: &[Fault]) -> Vec<String> {
         let mut addresses = self.addresses();
         for fault in faults {
@@ -97,6 +99,7 @@ impl Cluster {
         self.nodes.iter().try_for_each(|node| node.signal("CONT"))
     }
 
+    /// Injects a fault into the servers. The caller handles the crash of a client.
     pub fn start_fault(&mut self, fault: &Fault) -> Result<()> {
         match &fault.kind {
             FaultKind::Crash { .. } => self.targets(fault).for_each(Node::kill),
@@ -119,6 +122,7 @@ impl Cluster {
                 "leader-change" | "failover" => {
                     let leader = self.leader()?;
                     self.nodes[leader].kill();
+                    // A cluster elects a new leader by itself, but a replica has to be promoted.
                     if name == "failover" {
                         (self.system.inject)(&self.addresses(), name)?;
                     }
@@ -129,6 +133,7 @@ impl Cluster {
         Ok(())
     }
 
+    /// Ends a fault that has a duration, and waits until the service has recovered.
     pub fn end_fault(&mut self, fault: &Fault) -> Result<()> {
         match &fault.kind {
             // The old leader stays down.

@@ -27,16 +27,17 @@ pub fn set_offset(pid: u32, seconds_ahead: i32) -> Result<()> {
         let Ok(vdso) = vdso_range(&pid.to_string()) else { continue };
         let memory = File::options().write(true).open(format!("/proc/{pid}/mem"))?;
         for (name, code) in replacement_functions(seconds_ahead) {
-            let offset = symbol_offset(&image, name).ok_or_else(|| anyhow!("no {name}"))?;
-            memory.write_all_at(&code, vdso.start + offset)?;
+            let position = symbol_offset(&image, name).ok_or_else(|| anyhow!("no {name}"))?;
+            memory.write_all_at(&code, vdso.start + position)?;
         }
     }
     Ok(())
 }
 
-/// Returns the address range of a process's vDSO.
+/// Returns the address range of a process's vDSO. `pid` may be `self`.
 fn vdso_range(pid: &str) -> Result<Range<u64>> {
     let maps = fs::read_to_string(format!("/proc/{pid}/maps"))?;
+    // The line has the form `START-END PERMISSIONS … [vdso]`.
     let line = maps.lines().find(|line| line.ends_with("[vdso]"));
     let range = line.and_then(|line| line.split(' ').next()?.split_once('-'));
     let (start, end) = range.context("the process has no vDSO")?;
@@ -80,7 +81,7 @@ fn replacement_functions(seconds: i32) -> [(&'static str, Vec<u8>); 3] {
     // `seconds` is the immediate operand of the last instruction in `before`.
     let code = |before: &[u8], after: &[u8]| [before, &seconds[..], after].concat();
     [
-        // Only for CLOCK_REALTIME (0) and CLOCK_REALTIME_COARSE (5).
+        // Adds the offset only for CLOCK_REALTIME (0) and CLOCK_REALTIME_COARSE (5).
         (
             "__vdso_clock_gettime",
             code(

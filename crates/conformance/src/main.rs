@@ -1,5 +1,12 @@
 //! Runs scenarios against real lock services, records their responses, and compares Leaseline's
 //! models with them. `./dev conformance` runs it.
+//!
+//! A *behavior* is a scenario that tests one rule of a lock service. There are two ways to run one:
+//!
+//! - [`runner`] uses this program's own clients in [`systems`], and records every response.
+//! - [`library`] uses a real client library, and records what a program would see through it.
+//!
+//! [`record`] chooses between them, and saves the results in `answers/`.
 
 mod client;
 mod cluster;
@@ -24,7 +31,7 @@ fn package_path(path: &str) -> PathBuf {
     PathBuf::from(env!("CARGO_MANIFEST_DIR")).join(path)
 }
 
-/// Records every target, even if an earlier one fails.
+/// Records every target, such as `etcd` or `etcd/expiry,crash`, even if an earlier one fails.
 fn record_all(targets: &[&str]) -> Result<()> {
     let mut failed = Vec::new();
     for &target in targets {

@@ -26,14 +26,15 @@ pub fn record(target: &str) -> Result<()> {
     };
 
     let mut behaviors = Behavior::load(key);
-    let order: Vec<_> = behaviors.iter().map(|behavior| behavior.id.clone()).collect();
+    let all_ids: Vec<_> = behaviors.iter().map(|behavior| behavior.id.clone()).collect();
     if let Some(ids) = ids {
         for id in ids.split(',') {
-            ensure!(order.iter().any(|known| known == id), "{key}: expected one of {order:?}");
+            ensure!(all_ids.iter().any(|known| known == id), "{key}: expected one of {all_ids:?}");
         }
         behaviors.retain(|behavior| ids.split(',').any(|id| id == behavior.id));
     }
 
+    // A key names either a client library's suite, or a system with a client in this program.
     let mut recording = match Suite::find(key) {
         Some(suite) => suite.record(&behaviors)?,
         None => record_requests(systems::find(key)?, &behaviors)?,
@@ -41,7 +42,7 @@ pub fn record(target: &str) -> Result<()> {
     if files::exists(&Recording::path(key)) {
         report_changes(key, &recording.behaviors);
         if ids.is_some() {
-            recording = merge(Recording::load(key), recording, &order);
+            recording = merge(Recording::load(key), recording, &all_ids);
         }
     }
     save(key, &recording)
@@ -49,6 +50,7 @@ pub fn record(target: &str) -> Result<()> {
 
 /// Records a system through the runner's own client, one request at a time.
 fn record_requests(system: &'static System, behaviors: &[Behavior]) -> Result<Recording> {
+    // Make each behavior a task of its own, because their durations differ widely.
     let runs = behaviors.par_iter().with_max_len(1).map(|behavior| {
         observe(system, behavior).with_context(|| format!("{}/{}", system.key, behavior.id))
     });
@@ -114,7 +116,7 @@ fn report_changes(key: &str, observations: &[Observation]) {
     }
 }
 
-/// Runs all rounds of a behavior.
+/// Runs a behavior as many times as it has rounds, and combines the results.
 fn observe(system: &'static System, behavior: &Behavior) -> Result<Observation> {
     let mut scenario = with_defaults(system, &behavior.scenario);
     let mut answers = runner::run(system, behavior, &mut scenario)?;
@@ -162,7 +164,11 @@ fn with_defaults(system: &System, partial: &Value) -> Value {
     scenario
 }
 
-/// Fills in placeholders: `{B.acquire#1}`, `{B.acquire#1 token}` and `{B.acquire#1 after 3s}`.
+/// Fills in the placeholders of a title:
+///
+/// - `{B.acquire#1}` is the answer to that request, such as "granted".
+/// - `{B.acquire#1 token}` is its token.
+/// - `{B.acquire#1 after 3s}` is the time from 3 s into the run until the response.
 ///
 /// A placeholder without a response stays as it is, so that the run is saved and a test reports it.
 pub fn render_title(template: &str, responses: &[Response]) -> String {

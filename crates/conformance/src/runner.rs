@@ -1,4 +1,8 @@
 //! Runs a scenario with real processes and injects its faults.
+//!
+//! Each client is a copy of this program, running [`crate::client`]. The runner starts the servers
+//! and the clients, tells the clients when to start, applies each pause and fault when it is due,
+//! and then collects the responses that the clients printed.
 
 use std::io::{BufRead as _, BufReader};
 use std::process::{Child, Stdio};
@@ -73,6 +77,7 @@ pub fn run(
             Event::ResumeFollowers => cluster.resume_all()?,
             Event::StartFault(index) => {
                 let fault = &script.faults[index];
+                // The only fault that names a client is its crash.
                 let is_target = |client: &Client| fault.target() == Some(&client.name);
                 match script.clients.iter().position(is_target) {
                     Some(client) => clients[client].kill(),
@@ -82,6 +87,8 @@ pub fn run(
             Event::EndFault(index) => {
                 let fault = &script.faults[index];
                 cluster.end_fault(fault)?;
+
+                // Replace the fault's planned duration with the one that it really had.
                 let measured = json!(Time::from_elapsed((start + fault.at.to_std()).elapsed()));
                 let recorded = &mut scenario["faults"][index];
                 match fault.kind {
@@ -140,6 +147,7 @@ fn collect(
         }
     }
 
+    // `push_to` compares each response with the earlier ones, so they must be in order.
     received.sort_by_key(|response| response.at.bounds());
     let mut responses = Vec::new();
     for response in received {
@@ -165,6 +173,7 @@ impl ClientProcess {
             .spawn()?;
         let stdout = BufReader::new(process.stdout.take().context("no pipe")?);
         let mut lines = stdout.lines().map_while(Result::ok);
+        // The first line only signals that the client is ready.
         ensure!(lines.next().is_some(), "a client failed to start");
         thread::spawn(move || lines.try_for_each(|line| output.send(line)));
         Ok(Self { process, is_killed: false })
@@ -172,6 +181,7 @@ impl ClientProcess {
 
     /// Signals the client together with any processes that it started.
     fn signal_group(&self, name: &str) -> Result<()> {
+        // A negative PID names the whole process group.
         signal(-i64::from(self.process.id()), name)
     }
 

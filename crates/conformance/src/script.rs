@@ -4,6 +4,7 @@ use leaseline_verify::conformance::Time;
 use serde::Deserialize;
 use serde_json::Value;
 
+/// A scenario. The fields have the names and meanings of `docs/reference/scenario-format.md`.
 #[derive(Default, Deserialize)]
 #[serde(default)]
 pub struct Script {
@@ -59,6 +60,7 @@ pub struct Lease {
     pub release_checks: String,
 }
 
+/// A duration, or the keyword `never`.
 #[derive(Default, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Interval {
@@ -107,6 +109,7 @@ impl Step {
     }
 }
 
+/// The body of a write: a plain value, or a value with options.
 #[derive(Deserialize)]
 #[serde(untagged)]
 pub enum Write {
@@ -120,7 +123,8 @@ impl Write {
         value
     }
 
-    /// Returns the command for a driver, whose arguments cannot contain spaces.
+    /// Returns the command `write VALUE TOKEN KEY` for a library's driver. Arguments cannot contain
+    /// spaces, and `-` stands for no key.
     pub fn command(&self) -> String {
         let (key, token) = match self {
             Self::Short(_) => (None, None),
@@ -163,6 +167,7 @@ pub enum FaultKind {
     Service(String),
 }
 
+/// The link that a partition cuts, in both directions or in one.
 #[derive(Deserialize)]
 #[serde(untagged)]
 pub enum Cut {

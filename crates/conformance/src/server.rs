@@ -23,6 +23,7 @@ pub fn free_ports(count: u16) -> u16 {
     const PORT_COUNT: u32 = 15_000;
     /// The number of places at which a search can start.
     const START_COUNT: u32 = 101;
+    /// The number of ports that this process has tried, so that it does not hand one out twice.
     static NEXT: AtomicU32 = AtomicU32::new(0);
 
     // Servers bind their ports later, so concurrent runners must search in different places.

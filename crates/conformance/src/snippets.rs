@@ -23,6 +23,7 @@ const MAX_LINES: usize = 14;
 
 /// Runs all snippets for a system.
 pub fn run(system: &'static System) -> Result<Vec<Snippet>> {
+    // Start as many servers as the model has by default.
     let model = service::System::ALL.iter().find(|model| model.keyword == system.key);
     let server_count = model.map_or(1, |model| model.nodes.default);
     let cluster = Cluster::start(system, server_count, &Service::default())?;
@@ -44,15 +45,24 @@ pub fn run(system: &'static System) -> Result<Vec<Snippet>> {
 
         // Each run of this program takes the lock and prints its token.
         let Some(take_lock) = find(system.key, "take_lock") else { continue };
-        let old = run_for_numbers(&take_lock, &addresses)?[0];
-        let new = run_for_numbers(&take_lock, &addresses)?[0];
-        ensure!(old < new, "{}: token {new} follows {old}", take_lock.display());
-        let result = format!("The first holder got token {old}, and a later one got {new}.");
+        let old_token = run_for_numbers(&take_lock, &addresses)?[0];
+        let new_token = run_for_numbers(&take_lock, &addresses)?[0];
+        ensure!(
+            old_token < new_token,
+            "{}: token {new_token} follows {old_token}",
+            take_lock.display()
+        );
+        let result =
+            format!("The first holder got token {old_token}, and a later one got {new_token}.");
         snippets.push(extract(&take_lock, "Get the token", &result)?);
 
         if let Some(fence) = find("database", "fence") {
-            check_only_first_applies(&fence, &[&storage, &new.to_string(), &old.to_string()])?;
-            let result = format!("Token {new} was accepted, then token {old} was rejected.");
+            check_only_first_applies(
+                &fence,
+                &[&storage, &new_token.to_string(), &old_token.to_string()],
+            )?;
+            let result =
+                format!("Token {new_token} was accepted, then token {old_token} was rejected.");
             snippets.push(extract(&fence, "Check it in a database", &result)?);
         }
         if let Some(own_store) = find(system.key, "own_store") {
@@ -89,7 +99,8 @@ pub fn run_probes(system: &'static System) -> Result<Vec<Probe>> {
     programs.into_iter().map(probe).collect()
 }
 
-/// Runs a program that writes twice, and fails unless only the first write is applied.
+/// Runs a program that writes twice, and fails unless only the first write is applied. The program
+/// prints 1 for each write that was applied, and 0 for each other.
 fn check_only_first_applies(program: &Path, arguments: &[&str]) -> Result<()> {
     let applied = run_for_numbers(program, arguments)?;
     ensure!(applied == [1, 0], "{}: expected [1, 0], found {applied:?}", program.display());

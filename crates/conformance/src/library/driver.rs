@@ -1,4 +1,8 @@
 //! The runner's side of the driver protocol, which `libraries/README.md` specifies.
+//!
+//! A *driver* is a small program around one client library. It reads one command per line, and
+//! prints one response for each. It also prints *events*, such as a lost lock, whenever they
+//! happen.
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::process::{ChildStdin, Stdio};
@@ -64,6 +68,7 @@ struct ReceivedLine {
 pub struct Driver {
     processes: ProcessGroup,
     stdin: ChildStdin,
+    /// The responses to commands, without the events.
     responses: Receiver<Result<Line>>,
     /// All output so far, including events.
     lines: Arc<Mutex<Vec<ReceivedLine>>>,
@@ -81,12 +86,15 @@ impl Driver {
         let (sender, responses) = channel();
         let lines = Arc::new(Mutex::new(Vec::new()));
         let log = Arc::clone(&lines);
+        // Read in the background, so that each line gets its true time of arrival.
         thread::spawn(move || {
             for text in stdout.lines().map_while(Result::ok) {
                 let line = Line::parse(&text).with_context(|| format!("unexpected {text:?}"));
                 log.lock()
                     .expect("the log is not poisoned")
                     .push(ReceivedLine { at: Instant::now(), text });
+
+                // Pass on responses, and also errors, which fail the pending request.
                 if !line.as_ref().is_ok_and(|line| line.is_event) {
                     // The run may be over already.
                     let _ = sender.send(line);

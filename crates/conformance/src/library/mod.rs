@@ -1,4 +1,8 @@
 //! Runs scenarios through real client libraries. See `libraries/README.md`.
+//!
+//! A *suite* is a directory with a script that starts the library's server, and a *driver*: a small
+//! program that calls the library as the runner commands. Each client of a scenario is one driver,
+//! and reaches the server through a *relay* that injects network faults.
 
 mod driver;
 mod process_group;

@@ -21,6 +21,8 @@ impl ProcessGroup {
         let mut command = Command::new("setsid");
         configure(command.args(command_line));
         let leader = command.spawn()?;
+
+        // `read` returns when this program closes the pipe. A negative PID names the whole group.
         let watchdog = Command::new("setsid")
             .args(["bash", "-c", &format!("read; kill -KILL -- -{}", leader.id())])
             .stdin(Stdio::piped())
@@ -51,6 +53,7 @@ pub struct Signaler {
 impl Signaler {
     /// Sends a signal such as `STOP`.
     pub fn send(self, name: &str) -> Result<()> {
+        // A negative PID names the whole group.
         signal(-i64::from(self.group_id), name)
     }
 }

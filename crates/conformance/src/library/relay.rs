@@ -2,6 +2,9 @@
 //!
 //! A partition is real packet loss. A socket filter makes the kernel discard the packets that reach
 //! the relay, so the sender's TCP stack retransmits them with its usual backoff.
+//!
+//! An *interception* loses or delays a single message. The relay cannot parse the protocol, so it
+//! picks the next request that contains given bytes, or the next response after that request.
 
 use std::io::{self, Read as _, Write as _};
 use std::net::{Ipv4Addr, Shutdown, SocketAddr, TcpListener, TcpStream};
@@ -54,6 +57,7 @@ struct State {
     links: Mutex<Links>,
 }
 
+/// The open connections, and the faults that currently apply to them.
 #[derive(Default)]
 struct Links {
     /// The socket that receives each direction of each connection.
@@ -99,6 +103,7 @@ impl Relay {
     pub fn partition(&self, directions: &[Direction]) -> Result<()> {
         let mut links = self.state.links();
         links.partitioned = directions.to_vec();
+        // A connection attempt is a packet in the direction of a request.
         set_filter(SockRef::from(&self.state.listener), directions.contains(&Direction::Request))?;
         Ok(links.apply_filters()?)
     }
@@ -132,6 +137,7 @@ impl Links {
     }
 }
 
+/// Attaches the filter that drops all packets, or detaches it if the socket has one.
 fn set_filter(socket: SockRef<'_>, drops_packets: bool) -> io::Result<()> {
     if drops_packets {
         return socket.attach_filter(&[DROP_ALL]);
@@ -191,7 +197,8 @@ impl State {
     }
 }
 
-/// Copies bytes until `from` closes.
+/// Copies bytes until `from` closes. Shows each chunk to `inspect`, and then applies a pending
+/// treatment to it, if there is one.
 fn forward(
     mut from: &TcpStream,
     mut to: &TcpStream,
@@ -209,6 +216,7 @@ fn forward(
                 let _ = io::copy(&mut from, &mut io::sink());
                 return;
             }
+            // No treatment is pending.
             Err(_) => {}
         }
         if to.write_all(&buffer[..length]).is_err() {

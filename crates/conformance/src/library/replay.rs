@@ -1,4 +1,8 @@
 //! Asks Leaseline for the schedule that a behavior replays on real servers.
+//!
+//! A *schedule* is a design with the pauses and faults that show its worst case. Leaseline's
+//! schedules are exact to the microsecond, so this module adds enough slack for real processes to
+//! produce the same order of events.
 
 use std::collections::BTreeMap;
 
@@ -19,7 +23,7 @@ use serde_json::{Value, json};
 const SLACK: Duration = Duration::from_millis(250);
 
 /// Returns the scenario to run, and the title with `{remedy}`, `{predicted}` and `{measured}`
-/// filled in.
+/// filled in. A behavior without `replay` runs its scenario as it is.
 pub fn scenario_and_title(behavior: &Behavior) -> Result<(Value, String)> {
     let mut design = json!({ "leaseline": 1 });
     for (key, value) in behavior.scenario.as_object().into_iter().flatten() {
@@ -50,6 +54,7 @@ pub fn scenario_and_title(behavior: &Behavior) -> Result<(Value, String)> {
             let title = title.replace("{predicted}", &figure.text());
             let mut schedule = figure.schedule.context("the failover time has no schedule")?;
             let crashes_at = adapt_failover(&mut schedule, jitter)?;
+            // The time is not known yet, so leave a placeholder that `render_title` fills in.
             let measured = format!("{{successor.acquire#1 after {crashes_at}}}");
             (schedule, title.replace("{measured}", &measured))
         }
@@ -68,6 +73,7 @@ fn counterexample(design: &Scenario) -> Result<Scenario> {
 
 /// Makes the pauses of a counterexample hit real processes at the same point in their programs.
 fn adapt_pauses(mut scenario: Scenario, margin: Duration) -> Result<Scenario> {
+    // Find out when each step ends if nothing is paused.
     let mut unpaused = scenario.clone();
     for client in &mut unpaused.clients {
         client.pauses.clear();
@@ -108,6 +114,7 @@ fn step_ends(run: &Run, client: usize) -> Vec<StepEnd> {
         if let RecordKind::Note { note: Note::StepStarted { step: next, .. }, .. } = record.kind
             && let finished @ [.., last] = &steps[..next.index()]
         {
+            // `last` is the step that has just ended.
             let number = finished.iter().filter(|step| step.kind == last.kind).count();
             ends.push(StepEnd { at: record.at, step_name: format!("{}#{number}", last.kind) });
         }
@@ -123,23 +130,26 @@ fn adapt_failover(schedule: &mut Scenario, jitter: Duration) -> Result<Instant> 
         bail!("expected a holder, a successor and a crash");
     };
 
-    // The crash must follow the holder's last request, and the successor's attempt must be early.
+    // The crash must follow the holder's last request.
     *at += SLACK;
+    // The successor starts `SLACK` earlier, so that its attempt is early, but it must still start
+    // well after the holder.
     let earliest = holder.starts.unwrap_or_default() + SLACK.times(2);
     successor.starts = successor.starts.map(|starts| starts.max(earliest + SLACK) - SLACK);
 
     let acquire = Action::Acquire { retry_every: None, give_up_after: None };
-    // A finished program keeps its lock. The successor's schedule spells out the worst random
-    // delays, but a library draws its own.
+    // A finished program keeps its lock, so a single step is enough.
     for client in [holder, &mut *successor] {
         client.steps = vec![Step { label: None, action: acquire.clone() }];
     }
+    // The schedule spells out the successor's worst random delays, but a library draws its own.
     if jitter > Duration::ZERO {
         successor.lease.retry_jitter = None;
     }
     Ok(*at)
 }
 
+/// Returns the time at which the last client finishes or exits in the model.
 fn end_of_last_program(scenario: &Scenario) -> Result<Instant> {
     // A program that has ended can still exit later, when it detects a loss. Keep the first end.
     let mut first_ends = BTreeMap::new();

@@ -1,4 +1,9 @@
 //! One run of a behavior: its drivers, their programs and the faults.
+//!
+//! Each client of the scenario is a *driver* process, which wraps the client library, and reaches
+//! each server through its own *relay*. One thread per client sends the steps to its driver.
+//! Meanwhile, the [`Injector`] pauses drivers with signals, and applies faults to the relays and
+//! the servers.
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -21,7 +26,8 @@ use super::server::Server;
 use crate::client::sleep_until;
 use crate::script::{self, Fault, FaultKind, Script, Step};
 
-/// The service faults that affect the whole server. An operator's driver injects all others.
+/// The service faults that affect the whole server. All others are injected by an *operator*,
+/// which is an extra driver that is not a client of the scenario.
 const SERVER_FAULTS: [&str; 2] = ["restart", "stall"];
 
 /// A run whose processes have started and are waiting for their first command.
@@ -98,6 +104,7 @@ impl<'a> PreparedRun<'a> {
             Driver::spawn(suite, &settings)
         };
 
+        // Start the servers, with an operator for each one that needs it.
         let mut nodes = Vec::new();
         for (index, shared_server) in shared_servers.iter_mut().enumerate() {
             let faults = script.faults.iter().filter(|fault| fault_node(fault) == Some(index));
@@ -110,6 +117,7 @@ impl<'a> PreparedRun<'a> {
             nodes.push(node);
         }
 
+        // Start the clients. Each gets its own host address, because relays keep the server's port.
         let mut drivers = Vec::new();
         let mut clients = BTreeMap::new();
         for (index, client) in script.clients.iter().enumerate() {
@@ -148,6 +156,8 @@ impl<'a> PreparedRun<'a> {
             driver.check_status()?;
             driver.append_events(&client.name, start, &mut log)?;
         }
+
+        // A relay that is still armed never saw the message that it was meant to lose or delay.
         let mut relays = injector.clients.values().flat_map(|client| &client.relays);
         ensure!(!relays.any(Relay::is_armed), "no request matched `intercept`");
 
@@ -207,9 +217,11 @@ fn run_program(
     end: Instant,
 ) -> Result<()> {
     sleep_until(start + client.starts.to_std());
+    // The number of finished steps of each kind, from which a step gets a name like `write#2`.
     let mut counts = BTreeMap::<&str, usize>::new();
     for (index, step) in client.steps.iter().enumerate() {
-        // A shutdown that is due during a pause waits in the driver's input, as a signal would.
+        // A release at a fixed time stands for a shutdown. Skip the round trip before it, so that
+        // during a pause the release waits in the driver's input, as a signal would.
         if let (Step::WaitUntil(at), Some(Step::Release {})) = (step, client.steps.get(index + 1)) {
             sleep_until((start + at.to_std()).min(end));
             continue;
@@ -232,11 +244,13 @@ fn run_program(
             break;
         }
         let Some(response) = driver.request(&command, end)? else { break };
+        // As in the model, a denial or a failed check ends the program.
         if matches!(response.answer.as_str(), "denied" | "not-held") && !step.ignores_failure() {
             driver.signaler().send("KILL")?;
             break;
         }
 
+        // Apply the pauses that are pinned to this step. The injector handles the timed ones.
         let count = counts.entry(step.keyword()).or_default();
         *count += 1;
         let name = format!("{}#{count}", step.keyword());
@@ -264,6 +278,7 @@ enum Phase {
 }
 
 impl Injector<'_> {
+    /// Applies each timed pause and each fault when it is due, until `end`.
     fn run(
         &mut self,
         behavior: &Behavior,
@@ -299,6 +314,7 @@ impl Injector<'_> {
     fn start_fault(&mut self, fault: &Fault, behavior: &Behavior, end: Instant) -> Result<()> {
         let node = self.node_of(fault)?;
         let Node { server, operator, .. } = &mut self.nodes[node];
+        // A node has a server of its own if one of its faults is in `SERVER_FAULTS`.
         match (&fault.kind, server) {
             (FaultKind::Crash { process, restart_after }, _) => {
                 ensure!(restart_after.is_none(), "use a second client instead of `restart_after`");
@@ -343,6 +359,7 @@ impl Injector<'_> {
 
     /// Starts or ends a partition between a client and either one node or the whole service.
     fn partition(&self, cut: &script::Cut, phase: Phase) -> Result<()> {
+        // In a one-way cut, the end that is a client determines the direction.
         let (client, peer, directions): (_, _, &[_]) = match cut {
             script::Cut::Between { between: [client, peer] } => {
                 (client, peer, &[Direction::Request, Direction::Response])
@@ -374,6 +391,8 @@ impl Injector<'_> {
         if intercept.by_driver {
             return Ok(());
         }
+
+        // A message has a name like `A.renew#1` or `A.renew#1.reply`.
         let client = message.split('.').next().unwrap_or_default();
         let is_response = message.ends_with(".reply");
         for relay in &self.client(client)?.relays {

@@ -1,4 +1,4 @@
-//! The server of a suite.
+//! The server that a client library talks to. The library's `suite.sh` says how to start it.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -25,6 +25,7 @@ pub struct Server<'a> {
     pub port: u16,
     suite: Suite<'a>,
     environment: BTreeMap<String, String>,
+    /// The server's processes, or `None` while it is stopped.
     processes: Option<ProcessGroup>,
     data: TempDir,
 }
@@ -77,6 +78,7 @@ impl<'a> Server<'a> {
         Ok(())
     }
 
+    /// Sends a signal such as `STOP`, unless the server is stopped.
     pub fn signal(&self, name: &str) -> Result<()> {
         self.processes.as_ref().map_or(Ok(()), |processes| processes.signaler().send(name))
     }

@@ -1,4 +1,5 @@
-//! Extracts the code that a card shows from the driver that ran it.
+//! Extracts the example code on a lock service's reference card from the *driver* that ran it,
+//! which is the program that wraps a client library.
 
 use anyhow::{Context as _, Result, ensure};
 use leaseline_verify::conformance::{Observation, Snippet};
@@ -23,6 +24,7 @@ pub fn extract(
 
     let list = |dir| files::walk(&format!("crates/conformance/libraries/{dir}"));
     let own_files = list(suite.name);
+    // The suite's own files tell the language of its driver.
     let (extension, language) = LANGUAGES
         .into_iter()
         .find(|(extension, _)| own_files.iter().any(|file| file.ends_with(extension)))

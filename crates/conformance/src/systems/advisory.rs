@@ -18,6 +18,7 @@ pub(super) const SYSTEM: System = System {
         (database::SYSTEM.is_ready)(address)?;
         Ok(connect(address)?.batch_execute("CREATE SEQUENCE IF NOT EXISTS fence")?)
     },
+    // Ends the holder's connection, whatever the fault.
     inject: |addresses, _| {
         let sql = "SELECT pg_terminate_backend(pid) FROM pg_locks
             WHERE locktype = 'advisory' AND granted";
@@ -44,6 +45,8 @@ impl LockClient {
     }
 }
 
+// The lock's key is 1. `SELECT WHERE condition` returns a row only if the condition is true.
+//
 // The lock ends with its connection, so after a grant, a connection error counts as a lost lock.
 impl Client for LockClient {
     fn acquire(&mut self, _: Duration) -> Result<Acquisition> {

@@ -46,6 +46,7 @@ pub(super) const SYSTEM: System = System {
             last_renewal: Instant::now(),
         })
     },
+    // Deletes the lock's key, whatever the fault.
     inject: |addresses, _| {
         with_failover(&mut addresses.to_vec(), |address| http(address, "DELETE", LOCK, ""))
             .map(|_| ())
@@ -104,6 +105,7 @@ impl LockClient {
         })
     }
 
+    /// Returns the session ID, or a placeholder that names no session.
     fn session(&self) -> &str {
         self.session.as_deref().unwrap_or("none")
     }
@@ -130,6 +132,8 @@ impl Client for LockClient {
         if !is_acquired {
             return Ok(Acquisition::Denied);
         }
+
+        // The token is the number of times that the key has been acquired.
         let entries = self.request("GET", LOCK, "")?.body;
         Ok(Acquisition::Granted { token: entries[0]["LockIndex"].as_u64() })
     }

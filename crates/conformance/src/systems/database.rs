@@ -32,6 +32,7 @@ pub const SYSTEM: System = System {
             version: 0,
         })
     },
+    // Deletes the lease row, whatever the fault.
     inject: |addresses, _| Ok(connect(&addresses[0])?.batch_execute("DELETE FROM lease")?),
 };
 
@@ -59,6 +60,7 @@ fn nodes(dir: &Path, _: usize, _: &Service) -> Result<Vec<Node>> {
 
     let port = free_port().to_string();
     let mut command = in_new_session("setpriv");
+    // Changing the user clears the signal that kills the server with its parent, so set it again.
     command.args(as_owner).args(["--pdeathsig", "KILL"]);
     command.arg(binary_path("postgres")?).args(["-h", "127.0.0.1", "-p", &port, "-k", ".."]);
     command
@@ -96,6 +98,7 @@ impl Session {
         Self { address: address.to_owned(), connection: None }
     }
 
+    /// Runs a statement. If it fails, the connection is dropped, and the next call reconnects.
     fn with_connection<T>(
         &mut self,
         run: impl FnOnce(&mut postgres::Client) -> Result<T, postgres::Error>,
@@ -127,6 +130,8 @@ struct LockClient {
 
 impl Client for LockClient {
     fn acquire(&mut self, ttl: Duration) -> Result<Acquisition> {
+        // Create the row, or take it over if it has expired or is already ours. Its version is the
+        // token.
         let sql =
             "INSERT INTO lease VALUES (1, $1, clock_timestamp() + make_interval(secs => $2), 1)
             ON CONFLICT (id) DO UPDATE SET holder = excluded.holder, expires = excluded.expires,

@@ -30,6 +30,7 @@ pub(super) const SYSTEM: System = System {
         let addresses = addresses.to_vec();
         Box::new(LockClient { addresses, lease: None, key: None, last_renewal: Instant::now() })
     },
+    // Deletes the holder's key, whatever the fault.
     inject: |addresses, _| {
         let mut addresses = addresses.to_vec();
         let first = with_failover(&mut addresses, |address| {
@@ -154,6 +155,7 @@ impl LockClient {
         });
 
         let response = self.request("kv/txn", &put)?;
+        // A new key has the revision of this transaction. An existing key has its own.
         let revision = if response["succeeded"] == true {
             parse_u64(&response["header"]["revision"])
         } else {
@@ -202,6 +204,7 @@ impl Client for LockClient {
 
     fn write_guarded(&mut self, value: &str) -> Result<bool> {
         let Some(QueueKey { name, create_revision }) = &self.key else { return Ok(false) };
+        // The key still has this creation revision only if it has not been deleted.
         let guard = json!([{
             "target": "CREATE", "key": encode(name), "create_revision": create_revision.to_string(),
         }]);

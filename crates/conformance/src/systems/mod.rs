@@ -31,10 +31,11 @@ pub struct System {
     pub is_ready: fn(&str) -> Result<()>,
     /// Returns the index of the leader's address.
     pub leader: fn(&[String]) -> Result<usize>,
-    /// Creates a client with the given name.
+    /// Creates a client, given the servers' addresses, its name and the service's settings.
     pub connect: fn(&[String], &str, &Service) -> Box<dyn Client>,
-    /// Injects the named fault. `failover` promotes a replica. The other faults delete the holder's
-    /// lock, which in some systems also resets the token counter.
+    /// Injects a fault, given the servers' addresses and the fault's name. `failover` promotes a
+    /// replica. The other faults delete the holder's lock, which in some systems also resets the
+    /// token counter.
     pub inject: fn(&[String], &str) -> Result<()>,
 }
 

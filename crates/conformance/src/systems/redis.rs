@@ -86,6 +86,7 @@ fn is_ready(address: &str) -> Result<()> {
     const CLOSED_PORT: u16 = 1;
     let mut server = connect(address)?;
     let info = replication_info(&mut server)?;
+    // A replica that points at the closed port has been through this function before.
     if info.contains("role:master") || info.contains(&format!("master_port:{CLOSED_PORT}\r")) {
         return Ok(());
     }
@@ -153,6 +154,7 @@ impl Client for LockClient {
     }
 
     fn release(&mut self) -> Result<bool> {
+        // This script needs no value.
         self.eval(RELEASE, &[LOCK], "")
     }
 

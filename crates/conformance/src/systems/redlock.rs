@@ -14,6 +14,7 @@ use crate::systems::{Acquisition, Client, System};
 pub(super) const SYSTEM: System = System {
     key: "redlock",
     name: "Redlock with Python's pottery on Redis",
+    // Each node is a primary of its own, without replicas.
     nodes: |dir, count, service| {
         let node = |number| {
             let node_dir = dir.join(format!("node-{number}"));
@@ -82,6 +83,7 @@ impl Client for Library {
         Ok(if is_granted { Acquisition::Granted { token: None } } else { Acquisition::Denied })
     }
 
+    /// Redlock has no queue, so a denied client has nothing to release.
     fn try_acquire(&mut self, ttl: Duration) -> Result<Acquisition> {
         self.acquire(ttl)
     }

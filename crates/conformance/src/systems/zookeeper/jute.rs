@@ -1,7 +1,10 @@
-//! The part of ZooKeeper's wire protocol that a lock needs.
+//! The part of ZooKeeper's wire protocol that a lock needs. Jute is its serialization format.
 //!
 //! A session outlives its connections. Until the session expires, a client can resume it with the
 //! session ID and password.
+//!
+//! Each message is a *frame*: a length, followed by big-endian fields. An `xid` matches a response
+//! to its request, and a `zxid` is the ID of a transaction on the server.
 
 use std::io::{Read as _, Write as _};
 use std::net::TcpStream;

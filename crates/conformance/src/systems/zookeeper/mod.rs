@@ -24,6 +24,7 @@ const ADMIN_TIMEOUT: Duration = Duration::from_secs(4);
 pub(super) const SYSTEM: System = System {
     key: "zookeeper",
     name: "ZooKeeper",
+    // The version is in the name of a file such as `zookeeper-3.8.0.jar`.
     version: || {
         let jars = std::fs::read_dir("/usr/share/java")?.flatten();
         let names = jars.map(|jar| jar.file_name().to_string_lossy().into_owned());
@@ -181,6 +182,7 @@ impl Client for LockClient {
             return Ok(Acquisition::Denied);
         }
 
+        // The token is the ID of the transaction that created the znode.
         Ok(match self.request(|session| session.czxid(&znode))? {
             Some(Ok(czxid)) => Acquisition::Granted { token: Some(czxid as u64) },
             _ => Acquisition::Denied,
