@@ -1,4 +1,7 @@
 //! Malformed and malicious links. The `hostile_links` example exports them to the browser tests.
+//!
+//! A link is `#`, the version of the encoding, a dot, and a compressed scenario file in URL-safe
+//! Base64.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
@@ -137,7 +140,9 @@ pub fn long_tasks() -> Vec<ExpensiveFile> {
 
 /// Encodes arbitrary bytes as a link.
 pub(crate) fn pack(content: &[u8]) -> String {
-    format!("#1.{}", URL_SAFE_NO_PAD.encode(compress_to_vec(content, 9)))
+    const COMPRESSION_LEVEL: u8 = 9;
+    let compressed = compress_to_vec(content, COMPRESSION_LEVEL);
+    format!("#1.{}", URL_SAFE_NO_PAD.encode(compressed))
 }
 
 /// Returns links that cannot be decoded.
@@ -172,6 +177,7 @@ fn invalid_encodings() -> Vec<HostileLink> {
 fn invalid_payloads() -> Vec<HostileLink> {
     let hostile = HostileLink::packed;
     let nested_arrays = |n| [vec![b'['; n], vec![b']'; n]].concat();
+    // Returns a file whose only client has the extra `fields`, each followed by a comma.
     let client = |fields: &str| {
         let text = format!(
             r#"{{"leaseline":1,"clients":[{{"name":"A",{fields}"steps":[{{"work":"1s"}}]}}]}}"#
@@ -224,7 +230,8 @@ fn invalid_payloads() -> Vec<HostileLink> {
     ]
 }
 
-/// Returns links to short files that would multiply their size.
+/// Returns links to short files that would multiply their size when parsed. For example, each
+/// variant and each step of a lesson is a full copy of the scenario.
 fn oversized_payloads() -> Vec<HostileLink> {
     let hostile = HostileLink::packed;
     // Returns a file of about 48 kB, with `value` at `key`.
@@ -239,12 +246,14 @@ fn oversized_payloads() -> Vec<HostileLink> {
         file.to_string().into_bytes()
     };
     let lesson = |step: Value, count| file("lesson", json!({ "steps": vec![step; count] }));
+
     let variants = (0..64).map(|i| (format!("v{i}"), json!({ "patch": [] }))).collect();
     let large_switch =
         json!({ "path": "/title", "options": vec![json!({ "label": "", "value": "" }); 16] });
     let copy = json!([{ "op": "copy", "from": "/clients/0/steps", "path": "/clients/0/pauses" }]);
     let clock = json!({ "steps": vec![json!({ "at": "1s", "by": "1s" }); 300] });
     let answers = vec![json!({ "answer": "a", "right": true }); 500];
+
     vec![
         hostile("large variants", file("variants", variants), "for each variant"),
         hostile("large lesson steps", lesson(json!({ "say": "" }), 100), "for each step"),

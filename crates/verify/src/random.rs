@@ -307,6 +307,7 @@ impl<'a> Generator<'a> {
         };
         let second = supported(self.pick(&[Check::Version, Check::IdempotencyKey, Check::LockKey]));
         let first = supported(self.pick(Check::VALUES));
+        // A check that does nothing cannot be combined with another.
         if self.one_in(3) && !first.is_noop() && first != second {
             json!([first.as_keyword(), second.as_keyword()])
         } else {
@@ -443,6 +444,7 @@ impl<'a> Generator<'a> {
                 let slow = json!({ "between": [from, to], "one_way": self.duration() });
                 json!({ "at": at, "for": duration, "slow": slow })
             }
+            // Option 6 is sometimes a resource that forgets its fence, and otherwise a crash.
             6 if let Some(resource) = self.maybe_pick(self.resources) => {
                 json!({ "at": at, "forget_fence": { "resource": resource } })
             }

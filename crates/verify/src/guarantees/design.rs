@@ -204,6 +204,7 @@ impl Generator {
     /// Returns a resource with checks that suit its usage.
     fn resource(&mut self, index: usize) -> Value {
         let usage = self.usages[index];
+        // A version check cannot order writes that are not computed from a read.
         let ordering_check = match usage {
             Usage::Overwrite => pick(&mut self.rng, &["token", "lock-key"]),
             _ => pick(&mut self.rng, &["token", "lock-key", "version"]),
@@ -236,14 +237,14 @@ impl Generator {
         steps.extend(writes);
 
         let is_group = self.system.is_none();
-        if !is_group {
-            let acquire = pick(&mut self.rng, &["acquire", "acquire", "try_acquire"]);
-            steps.insert(0, json!({ acquire: {} }));
-            steps.push(json!({ "release": {} }));
-        } else {
+        if is_group {
             // Repeated reads give a deposed leader a chance to serve a stale one.
             let round = json!([{ "wait": format!("{}ms", self.rng.u64(20..300)) }, self.read(0)]);
             steps.push(json!({ "repeat": { "times": 8, "steps": round } }));
+        } else {
+            let acquire = pick(&mut self.rng, &["acquire", "acquire", "try_acquire"]);
+            steps.insert(0, json!({ acquire: {} }));
+            steps.push(json!({ "release": {} }));
         }
 
         json!({
@@ -280,6 +281,7 @@ impl Generator {
 
     /// Swaps two steps, removes one, wraps some in a loop, or inserts new ones.
     fn edit_program(&mut self, client: usize) {
+        // Take the program out of the file, so that `self` can generate steps meanwhile.
         let mut program = self.file["clients"][client]["steps"].take();
         let steps = program.as_array_mut().expect("a list of steps");
         let index = self.rng.usize(..steps.len());
@@ -400,6 +402,7 @@ impl Generator {
             8 => resource["highest_token"] = json!(self.rng.u8(..3)),
             _ => resource["retention"] = json!(self.duration()),
         }
+        // The list of checks must not be empty.
         if resource["check"] == json!([]) {
             resource["check"] = json!(["none"]);
         }

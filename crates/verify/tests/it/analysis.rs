@@ -12,6 +12,9 @@ use leaseline::{Document, Options, Scenario, Verdict};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 
+/// The position of the write in the program "acquire write".
+const WRITE_STEP: usize = 1;
+
 fn parse(mut file: Value) -> Scenario {
     file["leaseline"] = json!(1);
     Document::from_value(file).unwrap_or_else(|errors| panic!("{errors}")).scenario
@@ -195,8 +198,10 @@ fn an_effect_needs_one_key_that_is_never_forgotten() {
     let b_writes = |value: &str, key: &str| {
         let mut file = design("redis", "idempotency-key", "acquire write");
         file["resources"][0]["kind"] = json!("effects");
-        file["clients"][0]["steps"][1]["write"] = json!({ "value": "a", "idempotency_key": "1" });
-        file["clients"][1]["steps"][1]["write"] = json!({ "value": value, "idempotency_key": key });
+        file["clients"][0]["steps"][WRITE_STEP]["write"] =
+            json!({ "value": "a", "idempotency_key": "1" });
+        file["clients"][1]["steps"][WRITE_STEP]["write"] =
+            json!({ "value": value, "idempotency_key": key });
         file
     };
 
@@ -205,12 +210,12 @@ fn an_effect_needs_one_key_that_is_never_forgotten() {
 
     // B now sends both values under one key: A's write takes the place of B's acquire.
     let mut file = b_writes("b", "1");
-    file["clients"][1]["steps"][0] = file["clients"][0]["steps"][1].clone();
+    file["clients"][1]["steps"][0] = file["clients"][0]["steps"][WRITE_STEP].clone();
     assert_eq!(coverage(&file), Err(Gap::KeyReused));
 
     // Both clients perform the same effect, which A computes from a read.
     let mut file = b_writes("a", "1");
-    file["clients"][0]["steps"][1]["write"]["depends_on_read"] = json!(true);
+    file["clients"][0]["steps"][WRITE_STEP]["write"]["depends_on_read"] = json!(true);
     assert_eq!(coverage(&file), Ok(vec!["keys-kept"]));
 
     file["resources"][0]["retention"] = json!("2h");
@@ -239,16 +244,16 @@ fn a_fault_in_the_scenario_is_not_assumed_away() {
     ];
 
     for Case { system, check, fault, assumption } in cases {
+        // Without the fault, the design is covered under the assumption.
         let mut file = paused_writer(system, check, "20s");
         file["clients"][1]["steps"] = steps("acquire write");
         file["clients"][1]["starts"] = json!("15s");
-        assert!(
-            coverage(&file).is_ok_and(|ids| ids.contains(&assumption)) && !does_harm(&file),
-            "{file}"
-        );
+        assert!(coverage(&file).is_ok_and(|ids| ids.contains(&assumption)), "{file}");
+        assert!(!does_harm(&file), "{file}");
 
         file["faults"] = json!([fault]);
-        assert!(coverage(&file).is_err() && does_harm(&file), "{file}");
+        assert!(coverage(&file).is_err(), "{file}");
+        assert!(does_harm(&file), "{file}");
         assert_eq!(analyze(&file).broken[0].id, assumption);
     }
 }
@@ -287,6 +292,7 @@ fn azure_accepts_a_write_from_an_earlier_lease_with_the_same_id() {
     file["faults"] = json!([{ "delay": { "message": "A.write#1", "by": "20s" } }]);
     assert_covered_and_harmless(&file, &["fresh-identity"]);
 
+    // A holds the lease again, under the same ID, when its delayed write arrives.
     file["clients"][0]["steps"] = steps("acquire write release 5s acquire");
     assert_harmful_gap(&file, Gap::ComparesIdentity);
 }
@@ -385,6 +391,7 @@ fn a_client_that_may_be_granted_the_lock_twice_cannot_rely_on_its_owner_id() {
         expected: Coverage,
     }
 
+    // A request that is sent again after a timeout can be granted a second time, with the same ID.
     let gap = Err(Gap::ComparesIdentity);
     let cases = [
         Case {
@@ -532,12 +539,12 @@ fn a_log_with_one_operation_needs_only_its_key() {
     let mut file = design("generic", "idempotency-key", "acquire write");
     file["resources"][0]["kind"] = json!("log");
     for (client, value) in ["mail from A", "mail from B"].into_iter().enumerate() {
-        file["clients"][client]["steps"][1]["write"] =
+        file["clients"][client]["steps"][WRITE_STEP]["write"] =
             json!({ "value": value, "idempotency_key": "mail" });
     }
     assert_eq!(coverage(&file), Ok(vec!["keys-kept"]));
 
-    file["clients"][1]["steps"][1]["write"]["idempotency_key"] = json!("another mail");
+    file["clients"][1]["steps"][WRITE_STEP]["write"]["idempotency_key"] = json!("another mail");
     assert_eq!(coverage(&file), Err(Gap::Unchecked));
 }
 

@@ -1,4 +1,8 @@
 //! Tests leases whose expiry is stamped with one machine's clock and compared with another's.
+//!
+//! The holder or the lock service *stamps* the lease with an expiry time, and a rival or the lock
+//! service later *compares* that time with its own clock. The holder counts its own deadline either
+//! from its request or from the timestamp.
 
 use fastrand::Rng;
 use leaseline::model::service::System;
@@ -274,6 +278,7 @@ fn assert_warnings_are_true(scenario: &Scenario) -> usize {
     // The default end of a run depends on the clock errors, so give both runs the same end.
     let original = Scenario { until: Some(compiled.plan.until()), ..scenario.clone() };
 
+    // `correct` removes the offset of the clock at `path` if a warning says that it has no effect.
     let mut corrected = original.clone();
     let mut count = 0;
     let mut correct = |path: String, clock: &mut Clock| {

@@ -23,7 +23,10 @@ pub(crate) fn assert_up_to_date(file: &str, text: &str) {
 
 #[test]
 fn the_schema_is_generated_from_the_types() {
-    assert_up_to_date(SCHEMA, &(pretty_print(&leaseline::scenario::schema(), 0, 0) + "\n"));
+    let indent = 0;
+    let column = 0;
+    let text = pretty_print(&leaseline::scenario::schema(), indent, column) + "\n";
+    assert_up_to_date(SCHEMA, &text);
 }
 
 #[test]
@@ -36,7 +39,7 @@ fn the_format_describes_every_setting_and_every_lock_service() {
     assert_up_to_date(FORMAT, &text);
 }
 
-/// Replaces the generated section called `name`.
+/// Replaces the generated section called `name`, which lies between two HTML comments.
 pub(crate) fn replace_section(text: &str, name: &str, section: &str) -> String {
     let start = format!("<!-- written from the source: {name} -->\n");
     let end = "<!-- end -->";
@@ -104,6 +107,7 @@ fn system_section(system: &Description) -> String {
     text
 }
 
+/// Lists each fault of a lock service once, with the systems that have it.
 fn fault_table() -> String {
     let mut table = "| Fault | Effect | Systems |\n|---|---|---|\n".to_owned();
     let mut seen: Vec<&str> = Vec::new();
@@ -117,6 +121,8 @@ fn fault_table() -> String {
         let names: Vec<&str> = supporting.map(|system| system.name).collect();
         let systems =
             if names.len() == System::ALL.len() { "all".to_owned() } else { names.join(", ") };
+
+        // A clock step is the only fault that needs an argument.
         let by = if fault.effect == FaultEffect::StepClock { ", \"by\": \"1h\"" } else { "" };
         let json = format!("`{{\"service\": \"{}\"{by}}}`", fault.keyword);
         table += &row([&json, fault.description, &systems]);

@@ -41,7 +41,7 @@ pub(crate) fn snapshot_settings(dir: &str) -> insta::Settings {
     settings
 }
 
-/// Renders the lanes of the timeline, followed by the list of events.
+/// Renders the lanes of the timeline, one for each process, followed by the list of events.
 fn timeline(run: &Run) -> String {
     ascii(&run.plan.run_info, &run.trace, &run.report.history)
 }
@@ -86,6 +86,7 @@ fn timelines_stay_within_100_columns() {
 
 #[test]
 fn a_band_shows_a_whole_token_or_none() {
+    // A band is the bar that shows one grant in the lock service's lane.
     for NamedDocument { name, document } in gallery_documents() {
         if document.scenario.group.is_some() {
             continue;

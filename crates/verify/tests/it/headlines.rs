@@ -121,6 +121,7 @@ fn a_long_job_is_blamed_on_the_limit_as_its_library_calls_it() {
         limit: &'static str,
     }
 
+    // For a preset, the limit's name is also the key that sets it.
     let preset = |name: &str, limit: &'static str| Case {
         service: json!({ "preset": { "name": name, limit: "20s" } }),
         limit,

@@ -37,6 +37,7 @@ fn a_run_that_is_too_long_to_draw_says_so() {
 
 #[test]
 fn a_long_run_is_drawn_in_full_while_its_renewals_are_folded() {
+    // Folding draws a series of repeated requests as one shape.
     let file = json!({
         "leaseline": 1,
         "resources": [{ "name": "db" }],

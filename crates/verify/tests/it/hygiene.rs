@@ -22,6 +22,7 @@ fn assert_absent(include: impl Fn(&str) -> bool, patterns: &[String], reason: &s
     assert!(violations.is_empty(), "{reason}:\n{}", violations.join("\n"));
 }
 
+/// Puts the patterns back together.
 fn join_halves(parts: &[(&str, &str)]) -> Vec<String> {
     parts.iter().map(|(head, tail)| format!("{head}{tail}")).collect()
 }

@@ -1,4 +1,7 @@
 //! Tests the findings and remedies for needless step-downs and stuck locks.
+//!
+//! A holder *steps down* when it gives up its lease. A *remedy* is a design change that the report
+//! proposes.
 
 use leaseline::analysis::assessment::Fix;
 use leaseline::analysis::availability::{AvailabilityMetric, Design};
@@ -71,6 +74,7 @@ fn reported_outages_are_flagged_and_their_real_fixes_are_among_the_first_remedie
             assert!(!fixed.history.writes.is_empty(), "{path}");
         }
 
+        // The real fix must be among the best three.
         let remedies = remedies(&document.scenario);
         let remedy = remedies.iter().take(3).find(|remedy| remedy.id == fix).expect(path);
         assert_eq!(report(&remedy.scenario).verdict, Verdict::Safe, "{path}");

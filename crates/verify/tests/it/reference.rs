@@ -214,7 +214,7 @@ impl Checker<'_> {
             self.can_run(holder, at) && self.believed_grant(holder, at).is_none()
         });
 
-        // An unaware holder can block others for exactly one TTL, which already counts.
+        // A grant whose response was lost lasts exactly one TTL, so the last bound is inclusive.
         let max_wait = self.max_wait();
         if longest(&dead) > max_wait || longest(&paused) > max_wait || longest(&unaware) >= max_wait
         {
@@ -354,6 +354,7 @@ impl<'a> Checker<'a> {
         let is_same_step = |other: &Decision| {
             self.is_same_run(other, addition) && other.request.n == addition.request.n
         };
+        // A copy of the addition writes the same number again, so it adds nothing.
         let is_copy = earlier
             .iter()
             .any(|other| is_same_step(other) && other.computed_from == addition.computed_from);
@@ -482,32 +483,33 @@ impl<'a> Checker<'a> {
         repeats_request || repeats_key || repeats_other_client
     }
 
-    /// Returns whether the resource had already accepted a write under a later grant. If the
-    /// operation was not accepted, a read that raised the fence also counts.
-    ///
-    /// An accepted operation is not stale if it is a read, is a new effect, or was
-    /// computed from a read that saw the later grant's writes.
+    /// Returns whether an operation under a later grant reached the resource first.
     fn is_stale(&self, op: Operation<'_>) -> bool {
         let Some(grant) = op.decision.grant else { return false };
-        if op.is_accepted() && (!op.decision.is_write || self.is_new_effect(op)) {
+        let mut overtakers = self
+            .accepted_operations(op.resource())
+            .filter(|other| other.record.number < op.record.number)
+            .map(|other| other.decision)
+            .filter(|other| other.grant > Some(grant));
+
+        // An operation that was not accepted can also be overtaken by a read that raised the fence.
+        if !op.is_accepted() {
+            let raised_fence = |other: &Decision| other.highest_after > other.highest_before;
+            return overtakers.any(|other| other.is_write || raised_fence(other));
+        }
+
+        // Reads and new effects replace nothing, so their order does not matter.
+        if !op.decision.is_write || self.is_new_effect(op) {
             return false;
         }
 
+        // A write is not stale if it was computed from a read that saw the later grant's writes.
         let is_blind = op.decision.computed_from.is_none();
         let first_unseen = self.unseen_writes(op).first().map(|write| write.version);
-        let supersedes = |other: &Decision| {
-            if op.is_accepted() {
-                let is_unseen =
-                    is_blind || first_unseen.is_some_and(|first| other.version >= first);
-                other.is_write && is_unseen
-            } else {
-                let raised_fence = other.highest_after > other.highest_before;
-                other.is_write || raised_fence
-            }
+        let is_unseen = |other: &Decision| {
+            is_blind || first_unseen.is_some_and(|version| other.version >= version)
         };
-        self.accepted_operations(op.resource())
-            .filter(|other| other.record.number < op.record.number)
-            .any(|other| other.decision.grant > Some(grant) && supersedes(other.decision))
+        overtakers.any(|other| other.is_write && is_unseen(other))
     }
 
     fn stale_cache_reads(&self) -> impl Iterator<Item = &'a Record> {
@@ -677,6 +679,7 @@ impl<'a> Checker<'a> {
     }
 
     /// Returns, for each `try_acquire`, the period for which the lock then stays held but unused.
+    /// The period is empty if the lock is free or in use.
     fn find_refusals(&self) -> Vec<Refusal> {
         let mut refusals = Vec::new();
         for (start, record) in self.records.iter().enumerate() {
@@ -711,6 +714,7 @@ impl<'a> Checker<'a> {
             return false;
         }
 
+        // Without a TTL, renewals or an idle timeout, only a release can end the lock.
         let lease = self.plan.clients[end.process.index()].lease;
         let has_idle_timeout =
             self.plan.coordinator.lock().is_some_and(|service| service.idle_timeout().is_some());

@@ -49,7 +49,8 @@ fn run_contended(system: System, until: &str) -> Run {
         "faults": [{ "at": "9s", "crash": { "process": "B" } }],
     });
     match system.keyword {
-        // An acknowledgment would leave no job for B.
+        // In a job queue, A's first release would acknowledge the job and leave none for B, so a
+        // wait takes its place.
         "job-queue" => {
             scenario["service"]["ttl"] = json!("5s");
             scenario["clients"][0]["steps"][3] = json!({ "wait": "1s" });

@@ -339,6 +339,7 @@ fn a_live_renewal_thread_keeps_a_stuck_workers_lease() {
             "expect": { "holder_at": { "20s": holder } },
         }));
     };
+    // A pause of only the worker leaves the renewal thread running.
     run("worker", "A");
     run("process", "B");
 }
@@ -368,6 +369,7 @@ fn a_worker_renews_only_between_steps() {
             "expect": { "holder_at": { "14s": holder } },
         }));
     };
+    // Three short steps leave room for renewals. One long step outlasts the TTL.
     run(
         json!([
             { "acquire": {} },
@@ -395,6 +397,7 @@ fn a_late_release_can_end_the_lease_of_the_next_holder() {
             "expect": { "holder_at": { "11s": "B", "13s": holder } },
         }));
     };
+    // A's release arrives after B has taken over. Only an unchecked release ends B's lease.
     run("none", json!(null));
     run("owner", json!("B"));
     run("grant", json!("B"));
@@ -473,6 +476,8 @@ fn an_event_notifies_the_old_holder_of_a_new_grant() {
 
 #[test]
 fn acquire_timeout_allows_one_last_attempt_unless_the_client_is_queued() {
+    // Q's timeout ends at 3 s, and P releases at about 4 s. With Redis, Q polls, and its last
+    // attempt at 6 s succeeds. With etcd, Q leaves the queue at the timeout, so the lock goes to R.
     for (system, holder) in [("redis", "Q"), ("etcd", "R")] {
         assert_scenario(json!({
             "service": { "system": system, "ttl": "30s" },

@@ -67,6 +67,7 @@ fn a_deadline_check_passes_after_a_suspend_but_not_on_the_wall_clock() {
         writes: Value,
     }
 
+    // A suspend or a migration stops the monotonic clock, so A does not notice the lost time.
     let cases = [
         Case {
             cause: "suspend",
@@ -114,6 +115,7 @@ fn the_clock_key_overrides_the_default_for_the_pause_cause() {
 
 #[test]
 fn a_pause_extends_work_but_not_a_wait() {
+    // Checks when the write that follows `step` arrives.
     let run = |step: Value, at: &str| {
         assert_scenario(json!({
             "clients": [{
@@ -157,6 +159,7 @@ fn a_throttled_process_runs_at_one_tenth_speed() {
 
 #[test]
 fn overlapping_throttles_merge_their_stalls() {
+    // Adds a second throttle, and checks when A's write arrives.
     let run = |second: Value, at: &str| {
         let first = json!({ "at": "200ms", "for": "15s", "cause": "cpu-throttle" });
         assert_scenario(json!({

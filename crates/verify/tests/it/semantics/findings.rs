@@ -343,6 +343,7 @@ fn holder_at_has_a_tolerance_of_one_millisecond() {
         scenario["expect"] = json!({ "holder_at": { at: holder } });
         assert_scenario(scenario);
     };
+    // Within a millisecond of either end, both answers are accepted.
     run("99ms", json!("A"));
     run("99ms", json!(null));
     run("5s", json!("A"));

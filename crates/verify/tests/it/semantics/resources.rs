@@ -295,6 +295,7 @@ fn one_writer_per_token_rejects_a_second_process() {
             },
         }));
     };
+    // The lock service loses its state, so B gets the same token as A.
     run("token", "accepted");
     run("token-one-writer", "rejected");
 }

@@ -99,6 +99,7 @@ fn etcd_has_a_min_ttl_of_two_seconds() {
 
 #[test]
 fn etcd_tokens_have_gaps_and_never_reset() {
+    // A token is a revision of the store, and the release in between uses up a revision too.
     assert_tokens(
         json!({ "system": "etcd" }),
         "1s",
@@ -225,6 +226,9 @@ fn zookeeper_expires_sessions_on_tick_boundaries() {
 #[test]
 fn zookeeper_tokens_depend_on_their_source() {
     let zookeeper = |token: &str| json!({ "system": "zookeeper", "token_from": token });
+
+    // A czxid is the ID of the transaction that created the lock node. Other transactions, such as
+    // creating its parents or deleting the node, use up IDs too.
     assert_tokens(zookeeper("czxid"), "1s", json!([]), Tokens::Increasing { first: 6, second: 9 });
 
     // The upper 32 bits of a zxid are the leader's epoch.
@@ -236,7 +240,8 @@ fn zookeeper_tokens_depend_on_their_source() {
         Tokens::Increasing { first: 6, second: (1 << 32) + 1 },
     );
 
-    // The sequence starts over once the empty parent node has been deleted.
+    // The sequence starts over once the empty parent node has been deleted, which the server
+    // does once a minute.
     assert_tokens(
         zookeeper("sequence"),
         "10s",
@@ -244,6 +249,8 @@ fn zookeeper_tokens_depend_on_their_source() {
         Tokens::Increasing { first: 0, second: 1 },
     );
     assert_tokens(zookeeper("sequence"), "70s", json!([]), Tokens::Repeated(0));
+
+    // The version of a new node is always 0.
     assert_tokens(zookeeper("version"), "1s", json!([]), Tokens::Repeated(0));
 }
 
@@ -292,6 +299,7 @@ fn consul_frees_a_lock_long_after_the_ttl() {
     assert_eq!(blocker_at(25_000), Some(LockBlocker::LockDelay { until: at(35_105) }));
     assert_eq!(blocker_at(35_200), None);
 
+    // B's request arrives at 1.1 s. It stops being a waiter soon after A's session has expired.
     let waiter_count = |millis| report.history.waiters_at(at(millis)).count();
     assert_eq!([1000, 1100, 20_200, 20_400].map(waiter_count), [0, 1, 1, 0]);
 
@@ -331,6 +339,7 @@ fn consul_rejects_a_ttl_below_ten_seconds() {
 
 #[test]
 fn consul_resets_the_lock_index_for_a_new_key() {
+    // Checks the token that B gets after A's session has expired.
     let run = |settings: Value, token: u64| {
         let mut consul = json!({ "system": "consul", "ttl": "10s", "lock_delay": "0s" });
         for (key, value) in settings.as_object().expect("an object") {

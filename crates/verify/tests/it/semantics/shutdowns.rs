@@ -64,7 +64,7 @@ fn a_program_with_a_release_step_releases_at_a_shutdown() {
 
 #[test]
 fn any_other_program_releases_only_with_auto_release() {
-    // The last renewal arrives at 3.3 s.
+    // The last renewal arrives at 3.3 s, so without a release the lease lasts until 13.3 s.
     for (auto_release, takeover) in [("off", "14100ms"), ("on-stop", "5100ms")] {
         assert_scenario(json!({
             "clients": [

@@ -33,6 +33,7 @@ fn only_the_difference_between_client_clocks_shortens_the_pause_tolerance() {
         a: &'static str,
         b: &'static str,
         database: &'static str,
+        /// `None` if the design tolerates no pause at all.
         seconds: Option<u64>,
     }
 
