@@ -24,7 +24,12 @@ fn at_millis(millis: u64) -> Instant {
 }
 
 /// C has promised not to vote for another leader for a while, and A's lease depends on that
-/// promise. C sees a newer term before the promise expires.
+/// promise. C sees a newer term before the promise expires:
+///
+/// - At 1.03 s B has become a candidate in term 8. Its vote requests are lost, and it pauses.
+/// - From 1.2 s A reaches C again, and each heartbeat renews C's promise.
+/// - At 3.06 s B resumes, tells C of term 8, and asks for C's pre-vote.
+/// - At 3.08 s A serves a read on its lease. Had C voted, B would have applied a write by then.
 #[test]
 fn a_replica_keeps_its_promise_after_seeing_a_newer_term() {
     let report = report(json!({
@@ -65,6 +70,8 @@ fn a_replica_keeps_its_promise_after_seeing_a_newer_term() {
             { "at": "1.025s", "for": "10ms", "partition": { "from": "B", "to": "C" } },
         ],
     }));
+    let read = history(&report).reads().next().expect("a read");
+    assert_eq!(read.completed_at, Some(at_millis(3085)));
     assert!(!has_finding(&report, FindingId::StaleRead), "{}", report.headline);
 }
 
@@ -151,14 +158,14 @@ fn a_response_after_the_timeout_is_ignored() {
         "clients": [{
             "name": "reader",
             "connects_to": "A",
-            "starts": "190ms",
+            "starts": "193ms",
             "steps": [{ "read": {} }, { "read": {} }],
         }],
     }));
-    // A answers when it resumes at 7.2 s, which is too late to complete a read.
-    for read in history(&report).reads() {
-        assert!(read.completed_at.is_none_or(|at| at < at_millis(7000)));
-    }
+    // The second read reaches A just as it pauses. The reader gives up at 5.2 s, and A sends the
+    // data at 7.2 s.
+    let completions: Vec<_> = history(&report).reads().map(|read| read.completed_at).collect();
+    assert_eq!(completions, [Some(at_millis(198)), None]);
 }
 
 /// A heartbeat from term 7 reaches B after A has restarted and won term 8. Its round is higher than
@@ -193,5 +200,6 @@ fn a_rejected_heartbeat_from_an_earlier_term_confirms_no_round() {
     // The real rounds keep extending the lease, so the read needs no round trip to a follower.
     let [read] = &history(&report).operations[..] else { panic!("expected one read") };
     assert_eq!(read.value, "x = 1");
-    assert_eq!(read.completed_at, Some(at_millis(9505)));
+    // The read takes 2 ms each way, and 1 ms at the leader.
+    assert_eq!(read.completed_at, Some(at_millis(9500 + 2 + 1 + 2)));
 }
