@@ -322,6 +322,11 @@ mod tests {
             r#"{ "x": { "patch": [ { "op": "add", "path": "/expect", "value": {} } ] } }"#,
             "variants.x.patch: must change the scenario, not its variants or expectations",
         );
+        // Suggesting `add` would be circular here.
+        assert_errors(
+            r#"{ "x": { "patch": [ { "op": "add", "path": "/clients/5", "value": {} } ] } }"#,
+            "variants.x.patch[0]: the scenario has no \"/clients/5\"",
+        );
     }
 
     #[test]

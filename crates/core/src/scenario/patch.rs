@@ -98,6 +98,7 @@ impl PatchStep {
             .map_err(|error| Errors::single(location, self.explain(&error.kind, scenario)))
     }
 
+    /// Returns `from`. Compiling the step has checked that a `move` or `copy` has one.
     fn source(&self) -> &str {
         self.from.as_deref().unwrap_or_default()
     }
@@ -113,6 +114,12 @@ impl PatchStep {
         inserted.map_or(Some(0), |value| size(value, remaining_depth))
     }
 
+    /// Returns whether this is an `add` that would work if its parent were added first.
+    fn is_add_below_missing_parent(&self, scenario: &Value) -> bool {
+        let parent = self.path.rsplit_once('/').map_or("", |(parent, _)| parent);
+        self.op == PatchOp::Add && scenario.pointer(parent).is_none()
+    }
+
     /// Formats the error message for this step's failure.
     fn explain(&self, error: &PatchErrorKind, scenario: &Value) -> String {
         let path = &self.path;
@@ -125,7 +132,7 @@ impl PatchStep {
                 format!("cannot move {} into itself", quoted(from))
             }
             PatchErrorKind::InvalidFromPointer => not_found(scenario, from),
-            _ if matches!(self.op, PatchOp::Add | PatchOp::Replace) => {
+            _ if self.op == PatchOp::Replace || self.is_add_below_missing_parent(scenario) => {
                 format!("{}; use \"add\" with this path to create it", not_found(scenario, path))
             }
             _ => not_found(scenario, path),
@@ -150,7 +157,7 @@ pub(super) fn compile(
             format!("must have at most {MAX_OPERATIONS} operations (found {})", patch.len());
         return Err(Errors::single(location, message));
     }
-    patch.iter().enumerate().map(|(i, operation)| operation.compile(&location.item(i))).collect()
+    patch.iter().enumerate().map(|(i, step)| step.compile(&location.item(i))).collect()
 }
 
 /// Applies a patch to `file`, after stripping its variants, expectation and lesson.
