@@ -8,14 +8,14 @@ use crate::{RequestId, WorkerResponse};
 
 /// A design that is being measured at several TTLs.
 #[derive(Debug)]
-pub(crate) struct TtlSweep {
+pub(crate) struct TtlSeriesJob {
     id: RequestId,
     design: Design,
     remaining: std::vec::IntoIter<Duration>,
     points: Vec<TtlPoint>,
 }
 
-impl TtlSweep {
+impl TtlSeriesJob {
     /// Starts a sweep, or returns `None` if the scenario is invalid.
     pub(crate) fn new(id: RequestId, scenario: &Scenario) -> Option<Self> {
         let design = Design::of(scenario).ok()?;

@@ -17,7 +17,7 @@ use leaseline::analysis::explore::{Explorer, Phase, safety_map};
 use leaseline::analysis::questionnaire::most_instructive;
 use leaseline::{Answer, Conclusion, Options, Scenario};
 
-use availability::TtlSweep;
+use availability::TtlSeriesJob;
 use exercise::Grading;
 use report::ReportJob;
 
@@ -36,7 +36,7 @@ pub struct Worker {
     // The jobs that stop while the worker is paused.
     exploration: Option<Exploration>,
     report: Option<ReportJob>,
-    ttl_sweep: Option<TtlSweep>,
+    ttl_series: Option<TtlSeriesJob>,
     is_paused: bool,
 
     // The jobs that run even then.
@@ -65,7 +65,8 @@ struct Exploration {
 }
 
 impl Worker {
-    /// Accepts a request. A request about an invalid scenario gets no response.
+    /// Accepts a request. A request about an invalid scenario gets no response, because the page
+    /// runs the scenario itself and shows the error.
     pub fn handle(&mut self, request: WorkerRequest) {
         match request {
             WorkerRequest::SetPaused(is_paused) => self.is_paused = is_paused,
@@ -75,7 +76,9 @@ impl Worker {
             WorkerRequest::Report(id, scenario) => {
                 self.report = ReportJob::new(id, &scenario, self.options, self.report.take());
             }
-            WorkerRequest::TtlSeries(id, scenario) => self.ttl_sweep = TtlSweep::new(id, &scenario),
+            WorkerRequest::TtlSeries(id, scenario) => {
+                self.ttl_series = TtlSeriesJob::new(id, &scenario)
+            }
             WorkerRequest::Map(id, input) => self.map = Some(Pending { id, input }),
             WorkerRequest::Schedule(id, design) => {
                 self.design_to_schedule = design.map(|input| Pending { id, input });
@@ -96,8 +99,8 @@ impl Worker {
             || self.exercise_to_verify.is_some()
             || self.grading.is_some();
         let has_pausable_job = self.exploration.is_some()
-            || self.open_report_id().is_some()
-            || self.ttl_sweep.is_some();
+            || self.unfinished_report_id().is_some()
+            || self.ttl_series.is_some();
         has_urgent_job || (has_pausable_job && !self.is_paused)
     }
 
@@ -129,15 +132,15 @@ impl Worker {
     }
 
     /// Returns the number of the request for a report, until that report is complete.
-    fn open_report_id(&self) -> Option<RequestId> {
+    fn unfinished_report_id(&self) -> Option<RequestId> {
         self.report.as_ref().filter(|report| !report.is_done()).map(|report| report.id)
     }
 
-    /// Advances the exploration or the report, whichever was requested last, or else the TTL chart.
+    /// Advances the exploration or the report, whichever was requested last, or else the TTL series.
     fn step_pausable_job(&mut self) -> Option<WorkerResponse> {
         // Later requests have higher numbers, and `None` is less than any number.
         let exploration_id = self.exploration.as_ref().map(|exploration| exploration.id);
-        if self.open_report_id() > exploration_id {
+        if self.unfinished_report_id() > exploration_id {
             return self.report.as_mut()?.step();
         }
 
@@ -149,9 +152,9 @@ impl Worker {
             return response;
         }
 
-        // A sweep responds only once, when it is done.
-        let response = self.ttl_sweep.as_mut()?.step()?;
-        self.ttl_sweep = None;
+        // A series responds only once, when it is done.
+        let response = self.ttl_series.as_mut()?.step()?;
+        self.ttl_series = None;
         Some(response)
     }
 }
@@ -180,8 +183,8 @@ impl From<&Explorer> for DesignState {
         let Conclusion { answer, sentence, assumes, counterexample, coverage, .. } =
             explorer.conclusion();
         let is_searching = explorer.phase() == Phase::Search;
-        // Protected comes from the analysis, so it can be shown early. Any other answer may change
-        // while the search runs, so the page gets an empty state instead.
+        // Protected comes from the analysis, so it is shown early, although the search can still
+        // overturn it. Any other answer depends on the search, so the page gets an empty state.
         if is_searching && answer != Answer::Protected {
             return Self::default();
         }

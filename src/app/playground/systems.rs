@@ -38,17 +38,18 @@ impl OpenDocument {
     /// Restores token checks that were removed because the previous lock service issued no tokens.
     /// `scenario` is the committed scenario, switched to a new lock service.
     pub(in crate::app) fn restore_token_checks(&self, scenario: &mut Scenario) {
-        let has_tokens = |scenario: &Scenario| {
+        let grants_a_token = |scenario: &Scenario| {
             Run::from_scenario(scenario).is_ok_and(|run| issues_tokens(&run) == Some(true))
         };
-        let regains_tokens = !has_tokens(&self.version().scenario) && has_tokens(scenario);
+        let regains_tokens = !grants_a_token(&self.version().scenario) && grants_a_token(scenario);
         if !regains_tokens {
             return;
         }
 
-        // The undo history still has the checks. Repeat their removal to see what it left behind.
+        // The undo history still has the checks. A resource is unedited if it equals the old one
+        // with fencing turned off.
         let mut past = self.history().past().map(|version| &version.scenario);
-        let Some(last_with_tokens) = past.find(|scenario| has_tokens(scenario)) else { return };
+        let Some(last_with_tokens) = past.find(|scenario| grants_a_token(scenario)) else { return };
         let mut unfenced = Scenario::clone(last_with_tokens);
         fencing::turn_off(&mut unfenced);
 
@@ -81,6 +82,7 @@ impl OpenDocument {
 /// Describes each side effect of switching lock services in one sentence.
 fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
     let name = after.service.system.name;
+    // A scenario that cannot run has no effects to compare. The page shows its error elsewhere.
     let (Ok(old), Ok(new)) = (Run::from_scenario(before), Run::from_scenario(after)) else {
         return String::new();
     };
@@ -120,15 +122,15 @@ fn describe_side_effects(before: &Scenario, after: &Scenario) -> String {
 
 /// Says that the lock service of `after` issues tokens, or does not, if that is a change.
 fn describe_token_change(after: &Scenario, old: &Run, new: &Run) -> Option<String> {
-    // A run without a grant counts as having tokens.
-    let has_tokens = |run: &Run| issues_tokens(run).unwrap_or(true);
-    if has_tokens(old) == has_tokens(new) {
+    // A run without a grant does not show that tokens are missing.
+    let may_have_tokens = |run: &Run| issues_tokens(run).unwrap_or(true);
+    if may_have_tokens(old) == may_have_tokens(new) {
         return None;
     }
 
     let name = after.service.system.name;
     let first_resource = after.resources.first();
-    if !has_tokens(new) {
+    if !may_have_tokens(new) {
         let storage = first_resource.map_or("storage", |resource| &resource.name);
         return Some(format!("{name} issues no tokens, so {storage} has nothing to check."));
     }
@@ -165,33 +167,33 @@ fn dropped_faults(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
     titles
 }
 
-/// Returns the keys of the settings that were reset to their defaults.
+/// Returns the names of the settings that were reset to their defaults.
 fn dropped_settings(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
     let old = &before.service;
     let new = &after.service;
-    let mut keys = Vec::new();
+    let mut names = Vec::new();
     if old.ttl.is_some() && new.ttl.is_none() {
-        keys.push("TTL");
+        names.push("TTL");
     }
     if old.preset.is_some() && new.preset.is_none() {
-        keys.push("preset");
+        names.push("preset");
     }
     if old.nodes.len() > new.nodes.len() {
-        keys.push("nodes");
+        names.push("nodes");
     }
     let is_kept = |key: &str| new.settings.iter().any(|(other, _)| *other == key);
-    keys.extend(old.settings.iter().map(|(key, _)| *key).filter(|key| !is_kept(key)));
+    names.extend(old.settings.iter().map(|(key, _)| *key).filter(|key| !is_kept(key)));
 
     for (old_client, new_client) in before.clients.iter().zip(&after.clients) {
         let is_dropped =
             |key: &&str| old_client.lease.get(key).is_some() && new_client.lease.get(key).is_none();
         for key in LeaseOverrides::KEYS.iter().copied().filter(is_dropped) {
-            if !keys.contains(&key) {
-                keys.push(key);
+            if !names.contains(&key) {
+                names.push(key);
             }
         }
     }
-    keys
+    names
 }
 
 #[cfg(test)]

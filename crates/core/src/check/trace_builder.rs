@@ -21,6 +21,11 @@ pub(crate) const C: ProcessId = ProcessId(2);
 pub(crate) const SERVICE: ProcessId = ProcessId(3);
 pub(crate) const STORAGE: ProcessId = ProcessId(4);
 
+/// The idempotency key "invoice-7".
+pub(crate) const FIRST_KEY: KeyId = KeyId(0);
+/// The idempotency key "invoice-8".
+pub(crate) const SECOND_KEY: KeyId = KeyId(1);
+
 // The pauses that every run declares, as indexes into `RunInfo::pauses`.
 pub(crate) const PROCESS_PAUSE: u16 = 0;
 pub(crate) const WORKER_PAUSE: u16 = 1;
@@ -195,7 +200,13 @@ impl TraceBuilder {
     }
 
     /// Starts one of the declared pauses, such as [`PROCESS_PAUSE`]. Only [`Self::resume`] ends it.
-    pub(crate) fn pause(&mut self, from: u64, client: ProcessId, pause: u16, to: u64) -> RecordId {
+    pub(crate) fn start_pause(
+        &mut self,
+        from: u64,
+        client: ProcessId,
+        pause: u16,
+        to: u64,
+    ) -> RecordId {
         let until = instant(to);
         self.event(from, client, RecordKind::PauseStarted { pause, until })
     }
@@ -270,9 +281,9 @@ impl TraceBuilder {
         self.event(at, client, RecordKind::Delivered { message, from: STORAGE, label })
     }
 
-    /// Adds an idempotency key to a write: 0 is "invoice-7" and 1 is "invoice-8".
-    pub(crate) fn keyed(decision: Decision, key: u16) -> Decision {
-        Decision { key: Some(KeyId(key)), ..decision }
+    /// Adds an idempotency key to a write.
+    pub(crate) fn keyed(decision: Decision, key: KeyId) -> Decision {
+        Decision { key: Some(key), ..decision }
     }
 
     pub(crate) fn monitors(&self) -> Monitors {
@@ -293,7 +304,7 @@ impl TraceBuilder {
         builder.start_belief(6, A, 1);
         builder.note(17, B, Note::WaitStarted);
         builder.note(42, A, Note::Checked { at_service: true, holds: true });
-        builder.pause(42, A, PROCESS_PAUSE, 152);
+        builder.start_pause(42, A, PROCESS_PAUSE, 152);
         builder.end_grant(105, 1, GrantEnd::Expiry);
         builder.grant_to(110, B);
         builder.note(113, B, Note::WaitEnded);

@@ -141,7 +141,7 @@ fn chain_mentions_that_the_client_learned_of_its_loss() {
         builder.start_belief(6, A, 1);
 
         if learns == Learns::BetweenPauseAndExpiry {
-            builder.pause(60, A, FIRST_PAUSE, 70);
+            builder.start_pause(60, A, FIRST_PAUSE, 70);
             builder.resume(70, A, FIRST_PAUSE);
         }
         if learns == Learns::BetweenExpiryAndPause {
@@ -155,7 +155,7 @@ fn chain_mentions_that_the_client_learned_of_its_loss() {
         builder.grant_to(110, B);
         builder.decide(115, write(B, 2));
         if learns == Learns::BetweenExpiryAndPause {
-            builder.pause(120, A, FIRST_PAUSE, 140);
+            builder.start_pause(120, A, FIRST_PAUSE, 140);
             builder.resume(140, A, FIRST_PAUSE);
         }
         let sent = builder.send_write(150, A, 1);
@@ -172,7 +172,7 @@ fn paused_waiter_is_blamed_for_its_own_wait() {
     let mut builder = TraceBuilder::new(400);
     builder.grant_to(5, A);
     builder.note(10, B, Note::WaitStarted);
-    builder.pause(15, B, FIRST_PAUSE, 300);
+    builder.start_pause(15, B, FIRST_PAUSE, 300);
     builder.end_grant(20, 1, GrantEnd::Release);
     builder.resume(300, B, FIRST_PAUSE);
     builder.grant_to(301, B);

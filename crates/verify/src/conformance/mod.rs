@@ -76,8 +76,8 @@ impl Recording {
 fn model_responses(scenario: &Value) -> Result<Vec<Response>, Errors> {
     let Run { plan, report, .. } = Document::from_value(scenario.clone())?.scenario.run()?;
     let info = &plan.run_info;
-    let has_independent_nodes =
-        plan.coordinator.lock().is_some_and(|service| service.system.has_independent_nodes);
+    let needs_client_quorum =
+        plan.coordinator.lock().is_some_and(|service| service.system.needs_client_quorum);
 
     // A message that never arrived has no arrival time, and is skipped below.
     let mut messages: Vec<_> = report.history.messages.iter().collect();
@@ -88,7 +88,7 @@ fn model_responses(scenario: &Value) -> Result<Vec<Response>, Errors> {
     let mut votes = Votes::default();
     for message in messages {
         let Some(arrival) = message.arrival else { continue };
-        let is_vote = has_independent_nodes
+        let is_vote = needs_client_quorum
             && info.role(message.from) == Role::Service
             && matches!(message.payload, Payload::Vote { .. } | Payload::Denied { .. });
         let answer = if is_vote {

@@ -2,11 +2,12 @@
 //!
 //! Times are in tenths of a second, and the TTL is 10 s. A number after a client is that of a
 //! grant: `write(A, 1)` is a write that A sent under the first grant. `TraceBuilder::new(200)`
-//! starts a run that ends at 20 s.
+//! starts a run that ends at 20 s. `start_pause` announces a pause's end, as the kernel does, but
+//! only `resume` ends it.
 
 use crate::check::trace_builder::{
-    A, B, C, PROCESS_PAUSE, RENEWER_PAUSE, SERVICE, THROTTLE, TraceBuilder, WORKER_PAUSE, grant,
-    read, rejected, write,
+    A, B, C, FIRST_KEY, PROCESS_PAUSE, RENEWER_PAUSE, SECOND_KEY, SERVICE, THROTTLE, TraceBuilder,
+    WORKER_PAUSE, grant, read, rejected, write,
 };
 use crate::check::{FindingId, Metrics, Verdict};
 use crate::model::resource::{Check, ResourceKind};
@@ -60,6 +61,7 @@ fn the_fence_makes_the_late_write_harmless() {
     assert_eq!(*monitors.metrics(), expected);
 
     let mut ids = ids(&builder);
+    // The trace never ends B's belief, which this test is not about.
     ids.retain(|id| *id != "never-stepped-down");
     assert_eq!(ids, ["overlap", "stale-write-rejected"]);
 
@@ -106,6 +108,7 @@ fn write_at_expiry_is_late_in_either_record_order() {
 fn write_at_the_last_instant_of_the_run_can_be_late() {
     let mut builder = TraceBuilder::new(105);
     builder.grant_to(5, A);
+    // Two writes wait to be classified at the same instant, and neither is late.
     builder.decide(104, write(A, 1));
     builder.decide(104, write(A, 1));
     builder.end_grant(105, 1, GrantEnd::Expiry);
@@ -190,8 +193,8 @@ fn a_deduplicated_stale_write_is_neither_accepted_nor_rejected() {
     builder.grant_to(5, A);
     builder.end_grant(8, 1, GrantEnd::AdminRelease);
     builder.grant_to(9, B);
-    builder.decide(10, TraceBuilder::keyed(write(B, 2), 0));
-    let duplicate = TraceBuilder::keyed(write(A, 1), 0);
+    builder.decide(10, TraceBuilder::keyed(write(B, 2), FIRST_KEY));
+    let duplicate = TraceBuilder::keyed(write(A, 1), FIRST_KEY);
     let value = write(B, 2).value;
     builder.decide(11, Decision { outcome: Outcome::Deduplicated, value, ..duplicate });
     assert_eq!(ids(&builder), NO_FINDINGS);
@@ -244,9 +247,9 @@ fn an_effect_is_duplicated_by_the_second_accepted_write_of_its_value() {
     let mut builder = TraceBuilder::new(200);
     builder.run_info.kinds = vec![ResourceKind::Effects];
     builder.grant_to(5, A);
-    builder.decide(10, TraceBuilder::keyed(write(A, 1), 0));
-    builder.decide(11, TraceBuilder::keyed(write(B, 1), 1));
-    let duplicate = TraceBuilder::keyed(write(B, 1), 0);
+    builder.decide(10, TraceBuilder::keyed(write(A, 1), FIRST_KEY));
+    builder.decide(11, TraceBuilder::keyed(write(B, 1), SECOND_KEY));
+    let duplicate = TraceBuilder::keyed(write(B, 1), FIRST_KEY);
     builder.decide(12, Decision { outcome: Outcome::Deduplicated, ..duplicate });
     builder.decide(13, rejected(duplicate, Reason::StaleToken));
     assert_eq!(metrics(&builder).duplicate_effects, 0);
@@ -300,7 +303,7 @@ fn repeated_write_to_an_external_api_is_a_duplicate_effect() {
             NO_FINDINGS,
             "nothing changed"
         );
-        let first_use = TraceBuilder::keyed(step(1, B), 0);
+        let first_use = TraceBuilder::keyed(step(1, B), FIRST_KEY);
         assert_eq!(
             findings_for(check, ResourceKind::Log, step(1, A), first_use),
             ["duplicate-effect"],
@@ -313,9 +316,9 @@ fn repeated_write_to_an_external_api_is_a_duplicate_effect() {
 fn a_write_whose_key_was_used_for_another_value_is_a_key_collision() {
     let mut builder = TraceBuilder::new(200);
     builder.grant_to(5, A);
-    builder.decide(10, TraceBuilder::keyed(write(A, 1), 0));
+    builder.decide(10, TraceBuilder::keyed(write(A, 1), FIRST_KEY));
     let deduplicated =
-        Decision { outcome: Outcome::Deduplicated, ..TraceBuilder::keyed(write(B, 1), 0) };
+        Decision { outcome: Outcome::Deduplicated, ..TraceBuilder::keyed(write(B, 1), FIRST_KEY) };
     builder.decide(11, Decision { value: write(A, 1).value, ..deduplicated });
     assert_eq!(ids(&builder), NO_FINDINGS);
 
@@ -521,12 +524,12 @@ fn running_holder_counts_as_available() {
     assert_eq!(metrics(&ended).longest_unavailable, Duration::ZERO, "still running");
 
     let renewer = with_waiter(|builder| {
-        builder.pause(20, A, RENEWER_PAUSE, 180);
+        builder.start_pause(20, A, RENEWER_PAUSE, 180);
     });
     assert_eq!(metrics(&renewer).longest_unavailable, Duration::ZERO);
 
     let throttled = with_waiter(|builder| {
-        builder.pause(20, A, THROTTLE, 180);
+        builder.start_pause(20, A, THROTTLE, 180);
     });
     assert_eq!(metrics(&throttled).longest_unavailable, Duration::ZERO, "only throttled");
 }
@@ -554,8 +557,8 @@ fn exactly_one_ttl_is_not_too_long() {
 #[test]
 fn pauses_nest() {
     let builder = with_waiter(|builder| {
-        builder.pause(20, A, PROCESS_PAUSE, 40);
-        builder.pause(30, A, WORKER_PAUSE, 60);
+        builder.start_pause(20, A, PROCESS_PAUSE, 40);
+        builder.start_pause(30, A, WORKER_PAUSE, 60);
         builder.resume(40, A, PROCESS_PAUSE);
         builder.resume(60, A, WORKER_PAUSE);
     });
@@ -566,13 +569,13 @@ fn pauses_nest() {
 #[test]
 fn holder_paused_longer_than_a_ttl_is_stuck() {
     let builder = with_waiter(|builder| {
-        builder.pause(20, A, WORKER_PAUSE, 140);
+        builder.start_pause(20, A, WORKER_PAUSE, 140);
         builder.resume(140, A, WORKER_PAUSE);
     });
     assert_eq!(ids(&builder), ["unavailable", "stuck-holder"]);
 
     let short = with_waiter(|builder| {
-        builder.pause(20, A, WORKER_PAUSE, 140);
+        builder.start_pause(20, A, WORKER_PAUSE, 140);
         builder.end_grant(105, 1, GrantEnd::Expiry);
         builder.grant_to(106, B);
         builder.resume(140, A, WORKER_PAUSE);
@@ -602,7 +605,7 @@ fn a_lease_that_outlives_its_holder_by_a_ttl_is_orphaned() {
 }
 
 #[test]
-fn lock_without_a_ttl_is_lost_when_its_holder_crashes() {
+fn lock_without_a_ttl_is_reported_if_its_holder_never_comes_back() {
     let without_ttl = |mut builder: TraceBuilder| {
         builder.config.ttl = None;
         builder
@@ -619,7 +622,7 @@ fn lock_without_a_ttl_is_lost_when_its_holder_crashes() {
     assert_eq!(ids(&passed_on), NO_FINDINGS, "the lock service noticed");
 
     let resumed = without_ttl(with_waiter(|builder| {
-        builder.pause(20, A, PROCESS_PAUSE, 110);
+        builder.start_pause(20, A, PROCESS_PAUSE, 110);
         builder.resume(110, A, PROCESS_PAUSE);
     }));
     assert_eq!(ids(&resumed), NO_FINDINGS, "a worker that resumes soon is not stuck");
@@ -629,7 +632,7 @@ fn lock_without_a_ttl_is_lost_when_its_holder_crashes() {
     stuck.grant_to(5, A);
     stuck.start_belief(5, A, 1);
     stuck.note(10, B, Note::WaitStarted);
-    stuck.pause(20, A, PROCESS_PAUSE, 500);
+    stuck.start_pause(20, A, PROCESS_PAUSE, 500);
     assert_eq!(ids(&stuck), ["unavailable", "stuck-holder"]);
 }
 
@@ -727,13 +730,13 @@ fn findings_name_the_records_that_prove_them() {
     assert_eq!(evidence.offending.map(time_of), Some(Instant::ZERO + tenths(153)));
 
     let all_records = monitors.findings().iter().flat_map(|finding| finding.evidence.records());
-    assert!(all_records.max() <= Some(RecordId::after(builder.trace.records.len() as u32)));
+    assert!(all_records.max() < Some(RecordId::after(builder.trace.records.len() as u32)));
 }
 
 #[test]
 fn harms_identify_the_write_and_its_time() {
     let mut builder = TraceBuilder::paused_holder(nth(2, write(A, 1)));
-    builder.decide(170, TraceBuilder::keyed(write(B, 2), 0));
+    builder.decide(170, TraceBuilder::keyed(write(B, 2), FIRST_KEY));
     let monitors = builder.monitors();
     let harms = monitors.harms().map(|harm| {
         let name = builder.run_info.name(harm.clients.iter().next().expect("a client"));

@@ -105,7 +105,7 @@ impl Acquisition {
     /// Remembers that the outcome of `request` is unknown.
     pub(super) fn record_timeout(&mut self, cx: &Context<'_>, request: &mut Request) {
         // With independent nodes, `record_failure` undoes every failed attempt.
-        if cx.has_independent_nodes() {
+        if cx.needs_client_quorum() {
             return;
         }
 
@@ -154,7 +154,7 @@ impl Acquisition {
         // A limit of 0 means "no limit", and never equals the count.
         self.is_last_attempt |= self.failure_count == cx.lease().retry.acquire_attempts;
 
-        if cx.has_independent_nodes() {
+        if cx.needs_client_quorum() {
             roll_back(cx, MessageName { kind: RequestKind::Event, ..request.name }, request.name);
         }
         self.release_unanswered(cx, request);

@@ -70,7 +70,7 @@ impl<'a> Context<'a> {
     }
 
     /// Returns whether each request goes to several nodes, which vote on it, as in Redlock.
-    pub(super) const fn has_independent_nodes(&self) -> bool {
+    pub(super) const fn needs_client_quorum(&self) -> bool {
         self.settings.fanout > 1
     }
 

@@ -36,7 +36,8 @@ impl Client {
             Ending::Shutdown => cx.settings.releases_at_shutdown,
             Ending::ExitStep => cx.lease().ownership.auto_release == AutoRelease::OnStop,
         };
-        // A reentrant lock needs one release for each hold.
+        // A reentrant lock needs one release for each hold. Each release either drops a hold or
+        // waits for a response, which ends the loop.
         while should_release && self.lease.is_believed() && !self.program.is_busy() {
             let name = self.next_auto_release_name(cx);
             self.program.start_final_release(name);
@@ -46,6 +47,7 @@ impl Client {
             return;
         }
 
+        // An `exit` step ends only the program. A shutdown also takes the process down.
         match ending {
             Ending::ExitStep => self.exit(cx, ExitCause::Step),
             Ending::Shutdown => {

@@ -114,7 +114,7 @@ impl Request {
                 votes.grant = votes.grant.or(grant);
             }
             // Once the vote is closed, a denial is the combined response from `close_vote`.
-            Payload::Denied { reason } if cx.has_independent_nodes() && !votes.is_closed => {
+            Payload::Denied { reason } if cx.needs_client_quorum() && !votes.is_closed => {
                 votes.no_count += 1;
                 votes.denial = Some(reason);
             }

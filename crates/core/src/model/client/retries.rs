@@ -24,7 +24,7 @@ impl Client {
     /// Handles a refused connection, unless the client has stopped waiting for `attempt`.
     pub(super) fn handle_refusal(&mut self, cx: &mut Context<'_>, attempt: MessageName) {
         let error = RequestError::ConnectionRefused;
-        if cx.has_independent_nodes() {
+        if cx.needs_client_quorum() {
             // An independent node that is down counts as a vote against the request.
             let denial = Payload::Denied { reason: DenialReason::Disconnected };
             self.handle_message(cx, attempt.response(), denial);

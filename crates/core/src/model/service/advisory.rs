@@ -36,7 +36,7 @@ pub(super) const DESCRIPTION: Description = Description {
         that it `connects_to`.",
     ttl: Ttl::Never,
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |settings| {
         let tokens = if has_sequence(settings) { Tokens::Counter } else { Tokens::Absent };
@@ -113,19 +113,21 @@ struct AdvisoryLock {
     latest_token: Option<FencingToken>,
 }
 
-/// The requests that a client has given up on. A connection delivers in order, so a slow request
-/// cannot outlive a later unlock or the end of its connection.
+/// The requests that a client has given up on.
+///
+/// A real connection delivers in order, so a slow request cannot outlive a later unlock or the end
+/// of its connection. Simulated messages can overtake each other, so the server drops these.
 #[derive(Clone, Copy, Debug, Default)]
 struct Abandoned {
     /// The incarnations below this number are known to have closed their connections.
-    closed_count: u16,
+    first_open_incarnation: u16,
     /// The last attempt that was rolled back.
     attempt: Option<Label>,
 }
 
 impl Abandoned {
     fn is_closed(self, identity: IdentityId) -> bool {
-        identity.incarnation < self.closed_count
+        identity.incarnation < self.first_open_incarnation
     }
 
     fn contains(self, identity: IdentityId, request: Label) -> bool {
@@ -265,6 +267,8 @@ impl AdvisoryLock {
             // The client gave up on this request before it arrived.
             Payload::Acquire { identity, .. }
                 if self.abandoned[client.index()].contains(identity, requester.label) => {}
+            // A request from before a restart must not replace that of the new connection.
+            Payload::Acquire { identity, .. } if self.has_newer_waiter(client, identity) => {}
             Payload::Acquire { identity, watch, waits, adopts, .. } => {
                 // A connection runs one statement at a time, so a new request cancels the old one.
                 self.dequeue(client, out);
@@ -309,18 +313,25 @@ impl AdvisoryLock {
         }
     }
 
+    /// Returns whether `client` is waiting on a connection that it opened after this one.
+    fn has_newer_waiter(&self, client: ProcessId, identity: IdentityId) -> bool {
+        self.queue.iter().any(|waiter| {
+            waiter.requester.client == client && waiter.identity.incarnation > identity.incarnation
+        })
+    }
+
     fn is_held_by(&self, client: ProcessId, identity: IdentityId) -> bool {
         self.holder.is_some_and(|holder| holder.is_connection(client, identity))
     }
 
     /// Removes the queue entry and ends the grant of a connection that has closed.
     fn handle_disconnect(&mut self, node: &Node<'_>, requester: Requester, out: &mut Effects) {
-        // A client numbers these messages by the count of its closed connections, so each also
-        // covers the earlier connections. The messages can arrive out of order.
+        // The message's number is that of the client's next incarnation, so it also covers all
+        // earlier connections. The messages can arrive out of order.
         let client = requester.client;
-        let closed_count = MessageName::from_label(requester.label).n;
+        let next_incarnation = MessageName::from_label(requester.label).n;
         let abandoned = &mut self.abandoned[client.index()];
-        abandoned.closed_count = abandoned.closed_count.max(closed_count);
+        abandoned.first_open_incarnation = abandoned.first_open_incarnation.max(next_incarnation);
 
         let abandoned = *abandoned;
         let is_closed = |owner, identity| owner == client && abandoned.is_closed(identity);
@@ -361,6 +372,7 @@ impl AdvisoryLock {
     /// Undoes `attempt` and the earlier attempts of that request, even if they have yet to arrive.
     fn roll_back(&mut self, node: &Node<'_>, client: ProcessId, attempt: Label, out: &mut Effects) {
         self.abandoned[client.index()].attempt = Some(attempt);
+        // A label includes its client, so only this client's requests can match.
         let is_match = |request| MessageName::is_attempt_up_to(request, attempt);
         if self.queue.iter().any(|waiter| is_match(waiter.requester.label)) {
             self.dequeue(client, out);
@@ -488,6 +500,17 @@ mod tests {
         faults.push(json!({ "at": "5.5s", "service": "admin-release" }));
         let log = run(json!([holder("A", "0s", "1m")]), json!(faults));
         assert_eq!(log[1..], ["5.5 ends A: admin-release", "6.1 grants A #2"]);
+    }
+
+    #[test]
+    fn late_request_of_an_old_connection_leaves_the_restarted_client_in_the_queue() {
+        // A queues again at 6.1 s. Its first request arrives at 8.1 s, and the disconnect at 10 s.
+        let mut faults = restart_with_late_disconnect("5s");
+        faults.push(json!({ "delay": { "message": "A.acquire#1", "by": "7s" } }));
+        let mut b = holder("B", "0s", "20s");
+        push_step(&mut b, json!({ "release": {} }));
+        let log = run(json!([holder("A", "1s", "1m"), b]), json!(faults));
+        assert_eq!(log[1..], ["6.1 queues A", "20.3 ends B: release", "20.3 grants A #2"]);
     }
 
     #[test]

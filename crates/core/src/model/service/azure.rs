@@ -41,7 +41,7 @@ pub(super) const DESCRIPTION: Description = Description {
         id, so a late write from its earlier lease is accepted once it holds the lease again.",
     ttl: Ttl::After(MAX_TTL),
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |_| Promises::new(Tokens::Absent, ComparedValue::Identity),
     owner: Owner::Process,

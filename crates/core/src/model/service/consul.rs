@@ -36,7 +36,7 @@ pub(super) const DESCRIPTION: Description = Description {
     ttl: Ttl::After(Duration::from_seconds(15)),
     first_token: 1,
     releases_on_disconnect: false,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |settings| {
         let tokens = if settings.is_set_to("index", "modify") {

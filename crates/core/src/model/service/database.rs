@@ -29,7 +29,7 @@ pub(super) const DESCRIPTION: Description = Description {
         and each uses its own clock.",
     ttl: Ttl::After(Duration::from_seconds(10)),
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |settings| {
         if has_version(settings) {

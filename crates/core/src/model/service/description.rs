@@ -26,7 +26,7 @@ pub struct Description {
     /// The default value of the first fencing token.
     pub first_token: u64,
     /// Whether the nodes are independent, so that clients must collect a quorum themselves.
-    pub has_independent_nodes: bool,
+    pub needs_client_quorum: bool,
     /// Whether a write to the system's own store can check the lock atomically (`lock-key`).
     pub supports_lock_key: bool,
     /// Returns what the tokens and the `lock-key` check promise with the given settings.

@@ -36,7 +36,7 @@ pub(super) const DESCRIPTION: Description = Description {
         does not identify a grant.",
     ttl: Ttl::After(Duration::from_seconds(20)),
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |settings| {
         let has_nonce = settings.is_set_to(CONDITION, "nonce");

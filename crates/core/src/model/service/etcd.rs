@@ -35,7 +35,7 @@ pub(super) const DESCRIPTION: Description = Description {
     ttl: Ttl::After(Duration::from_seconds(60)),
     first_token: 2,
     releases_on_disconnect: false,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |_| Promises::new(Tokens::Durable, ComparedValue::Grant),
     owner: Owner::Session,

@@ -22,7 +22,7 @@ pub(super) const DESCRIPTION: Description = Description {
         instead.",
     ttl: Ttl::After(Duration::from_seconds(10)),
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |_| Promises::new(Tokens::Counter, ComparedValue::Grant),
     owner: Owner::Name,

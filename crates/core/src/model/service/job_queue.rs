@@ -34,7 +34,7 @@ pub(super) const DESCRIPTION: Description = Description {
         queue are not simulated.",
     ttl: Ttl::After(Duration::from_seconds(30)),
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: false,
     promises: |_| Promises::new(Tokens::Absent, ComparedValue::Grant),
     owner: Owner::Process,

@@ -62,7 +62,7 @@ pub(super) const DESCRIPTION: Description = Description {
         has been idle for 7 days.",
     ttl: Ttl::Never,
     first_token: 0,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |settings| {
         let expires_early = settings.duration(ID_EXPIRY_KEY).is_some_and(|idle| idle < ID_EXPIRY);

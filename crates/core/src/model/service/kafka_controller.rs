@@ -27,7 +27,7 @@ pub(super) const DESCRIPTION: Description = Description {
         leader of a Raft group instead: see `raft-term`.",
     ttl: Ttl::After(Duration::from_seconds(18)),
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |_| Promises {
         checks_epoch: true,

@@ -88,7 +88,7 @@ pub(super) const DESCRIPTION: Description = Description {
         background thread, and keeps working after a loss.",
     ttl: Ttl::After(Duration::from_seconds(45)),
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises,
     owner: Owner::Session,

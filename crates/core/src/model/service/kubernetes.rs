@@ -32,7 +32,7 @@ pub(super) const DESCRIPTION: Description = Description {
         to start.",
     ttl: Ttl::After(Duration::from_seconds(15)),
     first_token: 0,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: false,
     promises: |settings| {
         let tokens = if settings.is_set_to("token_field", "resource-version") {

@@ -31,7 +31,7 @@ pub(super) const DESCRIPTION: Description = Description {
         the lock.",
     ttl: Ttl::Never,
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: false,
     promises: |settings| {
         let tokens = if has_epoch(settings) { Tokens::Counter } else { Tokens::Absent };

@@ -23,7 +23,7 @@ pub(super) const DESCRIPTION: Description = Description {
     description: "A lock service for tests.",
     ttl: Ttl::Never,
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |_| Promises::new(Tokens::Repeating, ComparedValue::Grant),
     owner: Owner::Name,

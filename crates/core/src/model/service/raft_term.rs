@@ -21,7 +21,7 @@ pub(super) const DESCRIPTION: Description = Description {
         the term themselves. One node represents the whole group.",
     ttl: Ttl::After(ELECTION_TIMEOUT),
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |_| Promises::new(Tokens::Durable, ComparedValue::Grant),
     owner: Owner::Name,

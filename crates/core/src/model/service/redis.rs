@@ -28,7 +28,7 @@ pub(super) const DESCRIPTION: Description = Description {
         A failover can lose the last write.",
     ttl: Ttl::After(Duration::from_seconds(30)),
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |settings| {
         let lock_key =

@@ -39,7 +39,7 @@ pub(super) const DESCRIPTION: Description = Description {
         lock takes a new token from a counter for each acquire.",
     ttl: WATCHDOG_TTL,
     first_token: 1,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |settings| promises(settings, ComparedValue::Identity),
     owner: Owner::Process,

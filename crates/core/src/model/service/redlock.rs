@@ -35,7 +35,7 @@ pub(super) const DESCRIPTION: Description = Description {
         `appendonly` is on.",
     ttl: Ttl::After(Duration::from_seconds(10)),
     first_token: 1,
-    has_independent_nodes: true,
+    needs_client_quorum: true,
     supports_lock_key: false,
     promises: |_| Promises::new(Tokens::Absent, ComparedValue::Grant),
     owner: Owner::Process,

@@ -45,7 +45,8 @@ impl Rules {
         let is_stamped_by_client = settings.is_set_to(STAMPED_BY_KEY, "client");
         let is_compared_by_client = settings.is_set_to(COMPARED_BY_KEY, "client");
         let clock = if is_compared_by_client {
-            // The server's clock only measures the TTL for the trace, so a step must not move it.
+            // The server's clock only measures the TTL for the trace, so a jump of its wall clock
+            // must not move it.
             ClockKind::Monotonic
         } else if is_stamped_by_client {
             ClockKind::Wall

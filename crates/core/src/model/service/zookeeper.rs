@@ -51,7 +51,7 @@ pub(super) const DESCRIPTION: Description = Description {
     // have been created.
     first_token: 6,
     releases_on_disconnect: false,
-    has_independent_nodes: false,
+    needs_client_quorum: false,
     supports_lock_key: true,
     promises: |settings| {
         let tokens = match rules(settings).token_source {

@@ -35,7 +35,7 @@ impl<'a> Compiler<'a> {
 
         // If the nodes are independent, as in Redlock, the client asks all of them, starting with
         // the first. Otherwise it talks to one node.
-        let uses_all_nodes = system.has_independent_nodes;
+        let uses_all_nodes = system.needs_client_quorum;
         let chosen_node = match &client.connects_to {
             Some(name) if !uses_all_nodes => self.names.node(name),
             _ => None,

@@ -36,7 +36,7 @@ impl Compiler<'_> {
         let list = root.key("clients");
         for (index, (client, settings)) in scenario.clients.iter().zip(clients).enumerate() {
             let path = list.item(index);
-            if client.connects_to.is_some() && self.service.system.has_independent_nodes {
+            if client.connects_to.is_some() && self.service.system.needs_client_quorum {
                 self.warn_no_effect(path.key("connects_to"), "the client connects to every node");
             }
             self.check_lease(&path, client, settings, features);
