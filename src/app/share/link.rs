@@ -27,6 +27,7 @@ impl Version {
         // files that contain the title.
         let quoted_title = serde_json::Value::from(document.scenario.title.as_str()).to_string();
         for entry in gallery().iter().filter(|entry| entry.json.contains(&quoted_title)) {
+            // Tests check that every entry parses. At worst, the scenario counts as a custom one.
             let Ok(Self { source, .. }) = Self::gallery(entry.name) else { continue };
             if source.document.scenario == document.scenario {
                 return Self::new(source, None);
@@ -58,9 +59,8 @@ impl Version {
     /// Encodes the scenario in a link, even if it is in the gallery. An unedited custom lesson is
     /// included.
     pub(crate) fn link(&self) -> Result<String, LinkError> {
-        let is_original = !self.edited && self.variant.is_none();
         match self.custom_lesson() {
-            Some(source) if is_original => link::encode_lesson(&source.document),
+            Some(source) if !self.edited => link::encode_lesson(&source.document),
             _ => link::encode(&self.scenario),
         }
     }
@@ -95,8 +95,7 @@ impl App {
         let version = self.document.version();
         match (self.shares_lesson(), version.custom_lesson()) {
             (Some(true), Some(source)) => link::encode_lesson(&source.document),
-            (Some(false), _) => link::encode(&version.scenario),
-            _ => version.link(),
+            _ => link::encode(&version.scenario),
         }
     }
 

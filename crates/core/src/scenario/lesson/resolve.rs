@@ -127,7 +127,7 @@ impl<'a> Resolver<'a> {
     }
 
     /// Checks the length of a list against [`MAX_ITEMS`].
-    fn check_length(&mut self, count: usize, path: Path<'_>) {
+    fn check_item_count(&mut self, count: usize, path: Path<'_>) {
         self.check_limit(count, MAX_ITEMS, path);
     }
 
@@ -188,8 +188,8 @@ impl<'a> Resolver<'a> {
             DrawingKeys { rows: &step.rows, window: step.window, hide: step.hide.as_deref() };
         self.check_drawing(drawing, &[scenario], path);
 
-        self.check_length(step.then.len(), path.key("then"));
-        self.check_length(step.recap.len(), path.key("recap"));
+        self.check_item_count(step.then.len(), path.key("then"));
+        self.check_item_count(step.recap.len(), path.key("recap"));
         if step.task.is_none() && !step.then.is_empty() {
             self.errors.add(path.key("then"), "must follow a \"task\"");
         }
@@ -332,7 +332,7 @@ impl<'a> Resolver<'a> {
         answers: Vec<TaskAnswer<String>>,
         path: &Path<'_>,
     ) -> Vec<TaskAnswer> {
-        self.check_length(answers.len(), *path);
+        self.check_item_count(answers.len(), *path);
         if !answers.is_empty() && !answers.iter().any(|answer| answer.right) {
             self.errors.add(path, "must have an answer marked \"right\"");
         }
@@ -432,12 +432,12 @@ impl<'a> Resolver<'a> {
         };
 
         self.check_task_expectation(&task.expect, &path.key("expect"));
-        self.check_length(task.goals.len(), path.key("goals"));
+        self.check_item_count(task.goals.len(), path.key("goals"));
         for (i, goal) in task.goals.iter().enumerate() {
             self.check_goal(goal, &path.key("goals").item(i));
         }
 
-        self.check_length(task.attack.as_ref().map_or(0, Vec::len), path.key("attack"));
+        self.check_item_count(task.attack.as_ref().map_or(0, Vec::len), path.key("attack"));
         for (i, schedule) in task.attack.iter().flatten().enumerate() {
             self.check_changes(Some(schedule), path.key("attack").item(i));
         }
@@ -469,7 +469,9 @@ impl<'a> Resolver<'a> {
             let message = "must not share a task with goals or an attack; move it to \"then\"";
             self.errors.add(path.key("ask"), message);
         }
-        if !is_question && !is_attack_or_playhead && task.controls.is_empty() {
+        // `resolve_controls` has already turned "change", or else "answer", into controls.
+        let has_editable_values = !task.controls.is_empty();
+        if !is_question && !is_attack_or_playhead && !has_editable_values {
             let message =
                 "must have an \"answer\" or list the editable values in \"change\" or \"controls\"";
             self.errors.add(path, message);
@@ -498,24 +500,26 @@ impl<'a> Resolver<'a> {
             self.errors
                 .add(path.key("expect").key("protected"), "belongs in the task's own \"expect\"");
         }
+
+        // In a file, `required_values` is called "has", and `sweep` is called "wherever".
         if goal.required_values.is_none() && goal.expect == Expectation::default() {
             self.errors.add(path, "must have \"expect\" or \"has\"");
         }
         self.check_changes(goal.required_values.as_ref(), path.key("has"));
-        if let Some(range) = &goal.sweep {
-            validate_pointer(&range.path, &path.key("wherever").key("path"), self.errors);
+        if let Some(sweep) = &goal.sweep {
+            validate_pointer(&sweep.path, &path.key("wherever").key("path"), self.errors);
             // List the values only for the errors.
-            self.errors.ok_or_append(range.values(&path.key("wherever")));
+            self.errors.ok_or_append(sweep.values(&path.key("wherever")));
         }
     }
 
     /// Checks a task's controls, and adds a control for each value in `change`.
     fn resolve_controls(&mut self, task: &mut Task, list: &Path<'_>) {
-        self.check_length(task.controls.len(), *list);
+        self.check_item_count(task.controls.len(), *list);
         for (i, control) in task.controls.iter().enumerate() {
             let path = list.item(i);
             control.validate(&path, self.errors);
-            self.check_length(control.options.len(), path.key("options"));
+            self.check_item_count(control.options.len(), path.key("options"));
             let names = Names::new(&self.scenario);
             if let Some(lane) = control.lane.as_ref().filter(|lane| names.process(lane).is_none()) {
                 let known: Vec<_> = names.processes().collect();

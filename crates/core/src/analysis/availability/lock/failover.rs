@@ -59,7 +59,7 @@ struct Handover {
 }
 
 /// Tries differently timed successors against one stop of the holder.
-struct Handovers<'a> {
+struct HandoverSearch<'a> {
     pair: &'a Pair<'a>,
     /// The experiment without a successor.
     scenario: &'a Scenario,
@@ -68,7 +68,7 @@ struct Handovers<'a> {
     runner: &'a mut Runner,
 }
 
-impl Handovers<'_> {
+impl HandoverSearch<'_> {
     /// Runs the handover to a successor that starts asking for the lock at `starts`.
     fn run(&mut self, starts: Instant) -> Result<Handover> {
         self.run_with_prelude(starts, Vec::new())
@@ -85,7 +85,7 @@ impl Handovers<'_> {
             prelude.extend([SINGLE_ATTEMPT, Action::Wait(wait)]);
         }
         if pair.has_client_side_expiry && alone.freed.is_none() {
-            prelude.extend(pair.shortcut());
+            prelude.extend(pair.steps_that_skip_idle_attempts());
         }
 
         let scenario = pair.with_successor(self.scenario, starts, prelude, interval);
@@ -131,7 +131,7 @@ impl Pair<'_> {
     ///
     /// This happens only with client-side expiry, where each successor starts timing the lease from
     /// zero.
-    pub(super) fn abandoned(
+    pub(super) fn figure_if_successors_give_up(
         &self,
         metric: AvailabilityMetric,
         runner: &mut Runner,
@@ -262,29 +262,29 @@ impl Pair<'_> {
     ) -> Result<Handover> {
         let scenario = self.with_worst_scan_phase(held_for, stop, runner)?;
         let alone = runner.run_to_end(&scenario)?;
-        let mut handovers = Handovers { pair: self, scenario: &scenario, alone: &alone, runner };
+        let mut search = HandoverSearch { pair: self, scenario: &scenario, alone: &alone, runner };
 
         let candidates = self.successor_starts(&alone);
-        let earliest = handovers.run(candidates.from)?;
+        let earliest = search.run(candidates.from)?;
         // No handover is worse than one that never happens.
         if earliest.time.is_none() {
             return Ok(earliest);
         }
-        let starts = handovers.worst_start(candidates)?;
+        let starts = search.worst_start(candidates)?;
         // In this handover, the successor's attempts are evenly spaced.
-        let steady = handovers.run(starts)?;
+        let steady = search.run(starts)?;
 
         let has_jitter = self.jitter > Duration::ZERO;
         if has_jitter && self.has_client_side_expiry && alone.freed.is_none() {
-            return self.with_worst_jitter(steady, starts, &mut handovers);
+            return self.with_worst_jitter(steady, starts, &mut search);
         }
         if has_jitter && let Some(takeover_at) = steady.takeover_at() {
             // If the service denies requests for a while after the lock is free, jitter can put an
             // attempt just before the end of that period.
             let last_period =
                 TimeRange::new((takeover_at - self.retry_period()).max(starts), takeover_at);
-            let late_start = handovers.worst_start(last_period)?;
-            let late = handovers.run(late_start)?;
+            let late_start = search.worst_start(last_period)?;
+            let late = search.run(late_start)?;
             // Both searches are precise only to a grain.
             if late.score() > steady.score() + GRAIN.times(2).micros() {
                 return Ok(late);
@@ -294,7 +294,7 @@ impl Pair<'_> {
         // Show the whole wait if starting whole intervals earlier gives the same result.
         let wait = starts.since(alone.stopped_at.unwrap_or(starts));
         let intervals = (wait.micros() / self.slowest_retry().micros()).min(MAX_ATTEMPTS);
-        let waiting = handovers.run(starts - self.slowest_retry().times(intervals))?;
+        let waiting = search.run(starts - self.slowest_retry().times(intervals))?;
         Ok(if waiting.score() >= steady.score() { waiting } else { steady })
     }
 
@@ -306,17 +306,17 @@ impl Pair<'_> {
         stop: Stop,
         runner: &mut Runner,
     ) -> Result<Scenario> {
-        let range = if stop == Stop::Release { Duration::ZERO } else { self.scan_interval };
+        let max_shift = if stop == Stop::Release { Duration::ZERO } else { self.scan_interval };
         // An earlier stop waits longer for the same scan, which is the sawtooth that `peak` needs.
-        let stopping = |earlier| self.stopping(range.saturating_sub(earlier), held_for, stop);
-        let earlier = peak(range, GRAIN, &mut |earlier| {
-            let watch = runner.run(&stopping(earlier), &|watch| watch.freed.is_some())?;
+        let stopping = |shift| self.stopping(max_shift.saturating_sub(shift), held_for, stop);
+        let worst_shift = peak(max_shift, GRAIN, &mut |shift| {
+            let watch = runner.run(&stopping(shift), &|watch| watch.freed.is_some())?;
             Ok(match (watch.stopped_at, watch.freed) {
                 (Some(stopped_at), Some(freed)) => freed.at.since(stopped_at).micros(),
                 _ => 0,
             })
         })?;
-        Ok(stopping(earlier))
+        Ok(stopping(worst_shift))
     }
 
     /// Returns a range of start times that covers every phase of a waiting successor's attempts.
@@ -335,14 +335,26 @@ impl Pair<'_> {
             None if self.ttl.is_none() => TimeRange::new(stopped, stopped),
             // The successor must time the lease, starting when it sees the last renewal.
             None => {
-                // The last renewal may still be in flight when the holder stops.
-                let last = stopped + self.holder.one_way() - self.successor.one_way();
-                // An even earlier attempt would get the lock before the holder.
-                let earliest = acquired - self.holder.one_way() - self.successor.one_way() + GRAIN;
+                let last = self.first_attempt_after_last_renewal(stopped);
+                let earliest = self.first_attempt_behind_holder(acquired);
                 let first = (last - period).max(earliest);
                 TimeRange::new(first, first + period.saturating_sub(GRAIN))
             }
         }
+    }
+
+    /// Returns the time from which the successor's requests reach the lock service no earlier than
+    /// the holder's last renewal, which may have been sent just as the holder `stopped`.
+    fn first_attempt_after_last_renewal(&self, stopped: Instant) -> Instant {
+        let renewal_arrives = stopped + self.holder.one_way();
+        renewal_arrives - self.successor.one_way()
+    }
+
+    /// Returns the time from which the successor's requests reach the lock service after that of
+    /// the holder, which learned of its grant at `acquired`. An earlier one would get the lock.
+    fn first_attempt_behind_holder(&self, acquired: Instant) -> Instant {
+        let granted = acquired - self.holder.one_way();
+        granted - self.successor.one_way() + GRAIN
     }
 
     /// Returns the longest time between two of the successor's requests.
@@ -361,7 +373,7 @@ impl Pair<'_> {
         &self,
         steady: Handover,
         starts: Instant,
-        handovers: &mut Handovers,
+        search: &mut HandoverSearch,
     ) -> Result<Handover> {
         let (Some(stopped), Some(takeover_at)) = (steady.alone.stopped_at, steady.takeover_at())
         else {
@@ -371,7 +383,7 @@ impl Pair<'_> {
         let period = self.retry_period();
 
         // The intervals stay at their longest until an attempt can see the last renewal.
-        let sees_renewal = stopped + self.holder.one_way() - self.successor.one_way();
+        let sees_renewal = self.first_attempt_after_last_renewal(stopped);
         let full_intervals = sees_renewal.since(starts).micros().div_ceil(period.micros());
         let all_intervals = takeover_at.since(starts).micros() / period.micros();
         // Jitter in this many intervals adds up to a whole period, so it can reach any phase.
@@ -383,8 +395,8 @@ impl Pair<'_> {
 
         // Search for the length of the short intervals. They all get the same length, so a change
         // of that length moves the later attempts `short_intervals` times as far.
-        let range = self.jitter.min(period.divided_by(short_intervals));
-        let shortest = slowest.saturating_sub(range);
+        let max_extra = self.jitter.min(period.divided_by(short_intervals));
+        let shortest = slowest.saturating_sub(max_extra);
         let prelude = |extra| {
             let mut steps = Vec::new();
             if full_intervals > 0 {
@@ -393,22 +405,23 @@ impl Pair<'_> {
             steps.push(attempts(short_intervals, shortest + extra));
             steps
         };
-        let extra = peak(range, GRAIN.divided_by(short_intervals), &mut |extra| {
-            Ok(handovers.run_with_prelude(starts, prelude(extra))?.score())
+        let extra = peak(max_extra, GRAIN.divided_by(short_intervals), &mut |extra| {
+            Ok(search.run_with_prelude(starts, prelude(extra))?.score())
         })?;
-        let jittered = handovers.run_with_prelude(starts, prelude(extra))?;
+        let jittered = search.run_with_prelude(starts, prelude(extra))?;
         Ok(if jittered.score() > steady.score() { jittered } else { steady })
     }
 
     /// Returns steps that replace most attempts during a long TTL with one sleep. A successor that
     /// times the lease itself learns nothing from those attempts.
-    fn shortcut(&self) -> Vec<Action> {
+    fn steps_that_skip_idle_attempts(&self) -> Vec<Action> {
         /// The number of attempts after which a successor has seen the last renewal.
         const FIRST_ATTEMPTS: u64 = 3;
         let attempts_per_ttl =
             self.awaited_ttl().unwrap_or_default().micros() / self.retry_period().micros();
-        // The other steps of the successor may make as many attempts as a schedule can show.
-        let skipped = attempts_per_ttl.saturating_sub(MAX_ATTEMPTS + 2 * FIRST_ATTEMPTS);
+        // Keep the first attempts, as many again to spare, and as many as a schedule can show.
+        let kept = 2 * FIRST_ATTEMPTS + MAX_ATTEMPTS;
+        let skipped = attempts_per_ttl.saturating_sub(kept);
         if skipped == 0 {
             return Vec::new();
         }
@@ -425,9 +438,9 @@ impl Pair<'_> {
             // Only whether the successor gets the lock matters, so one start time is enough.
             let earliest = self.acquired_at + self.margin();
             let starts = self.successor_starts(&alone).from.max(earliest);
-            let mut handovers =
-                Handovers { pair: self, scenario: &scenario, alone: &alone, runner };
-            let handover = handovers.run(starts)?;
+            let mut search =
+                HandoverSearch { pair: self, scenario: &scenario, alone: &alone, runner };
+            let handover = search.run(starts)?;
             if handover.time.is_none() && !handover.is_unnecessary() {
                 let wording = self.explain_stuck(mishap);
                 return Ok(Figure::new(metric, FigureValue::Yes, wording, handover.scenario));
@@ -482,7 +495,9 @@ impl Pair<'_> {
             Action::TryAcquire { on_failure: None }
         } else {
             // More frequent attempts would only make the run longer.
-            let interval = self.margin().max(self.ttl.unwrap_or_default().divided_by(5));
+            const ATTEMPTS_PER_TTL: u64 = 5;
+            let interval =
+                self.margin().max(self.ttl.unwrap_or_default().divided_by(ATTEMPTS_PER_TTL));
             Action::Acquire { retry_every: Some(interval), give_up_after: None }
         };
         let mut scenario = self.holding(Duration::ZERO, self.margin(), Finish::Release);

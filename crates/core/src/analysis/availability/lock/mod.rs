@@ -67,7 +67,7 @@ impl LockDesign {
         let mut abandoned = Vec::new();
         for successor in &self.contenders {
             let pair = Pair::new(&self.base, holder, successor, runner)?;
-            match pair.abandoned(metric, runner)? {
+            match pair.figure_if_successors_give_up(metric, runner)? {
                 Some(figure) => abandoned.push(figure),
                 None if metric == AvailabilityMetric::StuckLock => {
                     figures.push(pair.stuck_lock(runner)?)

@@ -43,12 +43,14 @@ fn offered_scenarios(
         }
 
         if let Some(index) = switch.selected_index(attempt) {
+            // If this combination is invalid, keeping the last valid one offers fewer scenarios.
             switched = switch.select(index, &switched).unwrap_or(switched);
             continue;
         }
         // A switch may match no option if it started that way, or another control changed it.
-        let is_excused = shares_values(switch, task) || switch.selected_index(start).is_none();
-        if !is_excused {
+        let may_match_no_option =
+            shares_values(switch, task) || switch.selected_index(start).is_none();
+        if !may_match_no_option {
             return Err(format!("{} is set to none of its options.", quoted(switch.name())));
         }
     }
@@ -84,18 +86,20 @@ impl Comparison<'_> {
             return Ok(());
         }
 
-        // Compare a container item by item. An object whose values are all defaults is not printed,
-        // so a missing one may be fine.
-        let is_container = match found {
-            Some(Value::Object(_)) | None => true,
+        let compares_children = match found {
+            Some(Value::Object(_)) => true,
+            // An object whose values are all defaults is not printed, so a missing one may be fine.
+            None => true,
+            // An emptied list is reported as one change, not item by item.
             Some(Value::Array(items)) => !items.is_empty(),
             Some(_) => false,
         };
         let mut keys = [child_keys(found), child_keys(original)].concat();
         keys.sort_unstable();
         keys.dedup();
-        if is_container && !keys.is_empty() {
+        if compares_children && !keys.is_empty() {
             let result = keys.iter().try_for_each(|key| self.check(&format!("{pointer}/{key}")));
+            // Name what was removed, instead of the first value inside it.
             if result.is_err() && found.is_none() {
                 return Err(format!("The locked value {pointer} was removed."));
             }

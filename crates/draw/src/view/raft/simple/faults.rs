@@ -9,6 +9,9 @@ use crate::view::fault::{self, Fault};
 use crate::view::raft::Replica;
 use crate::view::{Area, Canvas, Depth, Point, Priority, Px, Shape, Span, Tone, px};
 
+/// The distance from the center of a crash's cross up to its label.
+const CRASH_LABEL_RISE: Px = px(11);
+
 /// Draws each fault on the client that it involves, or else above each follower that it cuts off
 /// from the old leader, or else above one replica.
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
@@ -20,7 +23,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
         draw_crashes(canvas, replica);
     }
 
-    // The replicas' crashes are drawn above, and a resource draws its own faults.
+    // The replicas' crashes are already drawn, and a resource draws its own faults.
     let faults = fault::find(canvas, |span, fault| {
         fault.crashed.is_none_or(|process| info.role(process) == Role::Client)
             && !matches!(info.role(span.process), Role::Resource(_))
@@ -61,7 +64,8 @@ fn draw_crashes(canvas: &mut Canvas<'_>, replica: &Replica) {
     canvas.select_lane(Some(replica.process));
     for crash in fault::find(canvas, |_, fault| fault.crashed == Some(replica.process)) {
         let cross = Area::around(frame.point(crash.info.at, replica.role_bar.start), HANDLE_RADIUS);
-        let downtime = crash.info.duration.and_then(|_| frame.area(crash.range, replica.role_bar));
+        let restarts = crash.info.duration.is_some();
+        let downtime = frame.area(crash.range, replica.role_bar).filter(|_| restarts);
         crash.add_handle(canvas, downtime.unwrap_or(cross));
     }
 
@@ -69,7 +73,7 @@ fn draw_crashes(canvas: &mut Canvas<'_>, replica: &Replica) {
     for outage in outages.filter(|outage| frame.shows(outage.range.from)) {
         let at = frame.point(outage.range.from, replica.role_bar.start);
         canvas.add(Depth::Marks, Shape::cross(at, CROSS_RADIUS, "lost"));
-        let above_cross = at.shifted(Px::ZERO, px(-11));
+        let above_cross = at.shifted(Px::ZERO, Px::ZERO - CRASH_LABEL_RISE);
         label_beside(canvas, Priority::Fault, &[above_cross], Tone::Bad, texts!["crashes"]);
     }
 }
@@ -111,6 +115,7 @@ fn draw_fault(
     if !fault.info.is_instantaneous {
         canvas.add(Depth::Lines, Shape::lines([frame.line(fault.range, across)], "severed"));
     }
+    // The cross borrows the style of a request's line.
     canvas.add(Depth::Lines, Shape::cross(start, CROSS_RADIUS, "asks"));
     fault.add_handle(canvas, area);
 
