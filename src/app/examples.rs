@@ -95,6 +95,7 @@ fn searchable_text(document: &Document, keywords: &[&str]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use leaseline::model::service::System;
 
     #[test]
     fn a_search_needs_every_word_in_any_case() {
@@ -113,11 +114,16 @@ mod tests {
                     "clients":[{{"name":"A","steps":[]}}]}}"#
             )
         };
-        let json = format!("[{}]", ["redis", "database", "redis"].map(file).join(","));
+        // Any two lock services will do.
+        let [repeated, other, ..] = System::ALL else { panic!("fewer than two lock services") };
+        let json = format!(
+            "[{}]",
+            [repeated.keyword, other.keyword, repeated.keyword].map(file).join(",")
+        );
         let incidents = Example::incidents(&json).unwrap();
         assert_eq!(incidents.len(), 3);
         let groups = incidents.chunk_by(|first, next| first.group == next.group);
-        assert_eq!(groups.count(), 2, "the two Redis incidents are adjacent");
+        assert_eq!(groups.count(), 2, "the incidents of one lock service are adjacent");
     }
 
     #[test]

@@ -111,7 +111,7 @@ fn next_name(scenario: &Scenario) -> String {
     let letters = ('A'..='Z').skip(scenario.clients.len()).map(String::from);
     let generic = (scenario.clients.len() + 1..).map(|number| format!("client-{number}"));
     let mut candidates = continued.chain(letters).chain(generic);
-    candidates.find(|name| !taken.contains(name)).expect("`generic` never ends")
+    candidates.find(|name| !taken.contains(name)).expect("the numbered names never run out")
 }
 
 /// Replaces `old` with `new` if `text` starts or ends with that name, as "A's data" and "from A"
