@@ -13,8 +13,7 @@ use leaseline::trace::Trace;
 use leaseline::{Document, Options};
 use std::hint::black_box;
 
-const PAUSED_HOLDER: &str =
-    include_str!(concat!("../../", env!("SCENARIO_DIR"), "/paused-holder.json"));
+const PAUSED_HOLDER: &str = include_str!("../../../../scenarios/paused-holder.json");
 
 /// Counts accepted and rejected writes, as the hand-written loop does.
 #[derive(Default)]
