@@ -5,6 +5,8 @@ import path from "node:path";
 import { addContentSecurityPolicy } from "./hosting.mjs";
 
 export const CHAPTER = "www/chapter/leases-and-fencing.md";
+/** The files that `writeChapter` writes. */
+export const CHAPTER_FILES = ["chapter.html", path.basename(CHAPTER)];
 
 /** Returns the chapter's Markdown with its figures loaded from `home`, a URL that ends in a slash. */
 export function chapterFor(home) {
@@ -39,4 +41,21 @@ export function writeChapter(dir, { converter, home = "" }) {
     .replace("<!-- chapter -->", () => addPictures(body));
   writeFileSync(path.join(dir, "chapter.html"), addContentSecurityPolicy(html));
   writeFileSync(path.join(dir, path.basename(CHAPTER)), chapterFor(home));
+}
+
+/** Writes a chapter.html that reloads itself until `writeChapter` has replaced it. */
+export function writePendingChapter(dir) {
+  const html = `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark">
+<meta http-equiv="refresh" content="5">
+<link rel="icon" href="data:,">
+<title>Leaseline</title>
+<body style="max-width: 36em; margin: 20vh auto 0; padding: 16px; font: 16px/1.5 system-ui">
+<p>The chapter is still being built. It will appear here when it is ready.</p>
+<p><a href="./">Back to Leaseline</a></p>
+`;
+  writeFileSync(path.join(dir, "chapter.html"), html);
 }

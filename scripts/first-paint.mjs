@@ -1,19 +1,24 @@
 // Trunk's post-build hook. Prerenders the default scenario and the first lesson step into
 // index.html, so they show before the WebAssembly loads. Also adds the script that starts the app,
 // the gallery images and the content security policy, and compresses a release build.
-import { execFileSync, execSync, spawnSync } from "node:child_process";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+//
+// Prerendering needs a native build of the engine, which takes about as long as the page's own. So
+// `trunk serve` goes without placeholders, and leaves the pictures to scripts/background.mjs.
+import { execSync, spawn, spawnSync } from "node:child_process";
+import { cpSync, existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { writeCards } from "./cards.mjs";
-import { writeChapter } from "./chapter.mjs";
+import { CHAPTER_FILES, writeChapter, writePendingChapter } from "./chapter.mjs";
 import {
   setPreviewUrls,
   hashExplorerFiles,
   injectGallery,
   addContentSecurityPolicy,
+  isServedByTrunk,
   writeIncidents,
   writeStandaloneManifest,
 } from "./hosting.mjs";
+import { buildPrograms, run } from "./programs.mjs";
 
 const SCENARIO = "paused-holder";
 const IS_RELEASE = process.env.TRUNK_PROFILE === "release";
@@ -34,39 +39,6 @@ const inject = (name, text) => {
   html = html.replace(marker, () => text);
 };
 
-const stdio = ["ignore", "pipe", "inherit"];
-const run = (program, args) => {
-  try {
-    return execFileSync(program, args, { encoding: "utf8", stdio, maxBuffer: 1e9 });
-  } catch (error) {
-    return fail(error.message);
-  }
-};
-
-/** Builds the native programs that render the pictures, and returns their directory. */
-function buildPrograms() {
-  const profile = IS_RELEASE ? "dev" : "serve";
-  const messages = run("cargo", [
-    "build",
-    "--bin",
-    "leaseline",
-    "--bin",
-    "first-lesson",
-    "--bin",
-    "chapter",
-    "--profile",
-    profile,
-    "--message-format",
-    "json-render-diagnostics",
-  ]);
-  const artifact = messages
-    .trim()
-    .split("\n")
-    .map((line) => JSON.parse(line))
-    .find((message) => message.executable);
-  return path.dirname(artifact?.executable ?? fail("cargo built no program"));
-}
-
 /** Checks for xz and installs missing npm packages. Only a release build needs them. */
 function prepareReleaseTools() {
   if (spawnSync("xz", ["--version"]).error) {
@@ -78,33 +50,67 @@ function prepareReleaseTools() {
   if (!hasPackages) execSync("npm ci --include=dev --no-audit --no-fund", { stdio: "inherit" });
 }
 
+/** Fills in the placeholders, and writes the gallery's pictures and the chapter. */
+function prerender() {
+  const executable = buildPrograms();
+  const leaseline = (...args) => run(executable("leaseline"), args);
+
+  // CSS picks the wide or the narrow drawing.
+  const draw = (width) => {
+    const svg = leaseline("svg", SCENARIO, "--width", String(width));
+    const start = svg.indexOf("<svg");
+    if (start < 0) fail("the command line printed no picture");
+    // Strip the embedded styles, which the page already has.
+    return svg
+      .slice(start)
+      .replace(/<style\b[^>]*>[\s\S]*?<\/style>/g, "")
+      .trim();
+  };
+  inject(
+    "first-paint",
+    `<div class="ll-wide">${draw(1284)}</div><div class="ll-narrow">${draw(390)}</div>`,
+  );
+
+  inject("first-lesson", run(executable("first-lesson"), []).trim());
+
+  const gallery = JSON.parse(leaseline("pictures", path.join(staging, "pictures")));
+  html = injectGallery(html, gallery);
+  writeChapter(staging, { converter: executable("chapter"), home: process.env.LEASELINE_HOME });
+}
+
+/** Starts scripts/background.mjs. Until it is done, the previous build's pictures and chapter stay. */
+function prerenderInBackground() {
+  const dist = process.env.TRUNK_DIST_DIR;
+  const files = ["pictures", ...CHAPTER_FILES];
+  if (files.every((name) => existsSync(path.join(dist, name)))) {
+    for (const name of files) {
+      cpSync(path.join(dist, name), path.join(staging, name), { recursive: true });
+    }
+  } else {
+    console.log(
+      "Exports, the chapter and the pictures for embeds are being built in the background.",
+    );
+    writePendingChapter(staging);
+    // www/export.js looks for this element.
+    html = html.replace("</head>", '<meta name="pictures-pending"></head>');
+  }
+  // The process stays in Trunk's process group, so Ctrl-C ends it too.
+  const stdio = ["ignore", "inherit", "inherit"];
+  spawn(process.execPath, ["scripts/background.mjs", dist], { stdio }).unref();
+}
+
+function withoutPlaceholders(page) {
+  const bare = page.replace(/<!-- placeholders -->[\s\S]*<!-- \/placeholders -->/, "");
+  return bare === page ? fail("index.html must mark its placeholders") : bare;
+}
+
 if (IS_RELEASE) prepareReleaseTools();
 
-// `./dev test` has already built the programs, with features that would force a rebuild here.
-const programDirectory = process.env.LEASELINE_PROGRAM_DIR ?? buildPrograms();
-const executable = (name) => path.join(programDirectory, name);
-const leaseline = (...args) => run(executable("leaseline"), args);
+const isPrerendered = IS_RELEASE || !isServedByTrunk(html);
+if (isPrerendered) prerender();
+else prerenderInBackground();
 
-// CSS picks the wide or the narrow drawing.
-const draw = (width) => {
-  const svg = leaseline("svg", SCENARIO, "--width", String(width));
-  const start = svg.indexOf("<svg");
-  if (start < 0) fail("the command line printed no picture");
-  // Strip the embedded styles, which the page already has.
-  return svg
-    .slice(start)
-    .replace(/<style\b[^>]*>[\s\S]*?<\/style>/g, "")
-    .trim();
-};
-inject(
-  "first-paint",
-  `<div class="ll-wide">${draw(1284)}</div><div class="ll-narrow">${draw(390)}</div>`,
-);
-
-inject("first-lesson", run(executable("first-lesson"), []).trim());
-
-const gallery = JSON.parse(leaseline("pictures", path.join(staging, "pictures")));
-html = hashExplorerFiles(injectGallery(html, gallery), staging);
+html = hashExplorerFiles(html, staging);
 
 const wasm =
   readdirSync(staging).find((name) => /^leaseline-web-\w+_bg\.wasm$/.test(name)) ??
@@ -128,14 +134,14 @@ if (IS_RELEASE) {
   );
 }
 
-// Only link previews need the public URL.
-writeFileSync(file, addContentSecurityPolicy(setPreviewUrls(html, process.env.LEASELINE_HOME)));
 // The <lease-timeline> element shows its own picture. Every figure has its own URL, so each would
 // download the placeholders again.
-const frame = html.replace(/<!-- placeholders -->[\s\S]*<!-- \/placeholders -->/, "");
-if (frame === html) fail("index.html must mark its placeholders");
+const frame = withoutPlaceholders(html);
 writeFileSync(path.join(staging, "frame.html"), addContentSecurityPolicy(frame));
+// Only link previews need the public URL.
+const index = setPreviewUrls(isPrerendered ? html : frame, process.env.LEASELINE_HOME);
+writeFileSync(file, addContentSecurityPolicy(index));
 writeIncidents(staging);
 writeCards(staging);
-writeChapter(staging, { converter: executable("chapter"), home: process.env.LEASELINE_HOME });
-writeStandaloneManifest(staging);
+// The manifest lists some of the pictures' files.
+if (existsSync(path.join(staging, "pictures"))) writeStandaloneManifest(staging);

@@ -88,7 +88,7 @@ export function writeStandaloneManifest(dir) {
 }
 
 /** Returns the sorted paths of all files under `dir`, relative to `dir`. */
-function listFiles(dir) {
+export function listFiles(dir) {
   return readdirSync(dir, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
     .map((entry) =>
@@ -96,6 +96,9 @@ function listFiles(dir) {
     )
     .sort();
 }
+
+/** Returns whether `html` contains the reload script that `trunk serve` adds. */
+export const isServedByTrunk = (html) => html.includes("{{__TRUNK_");
 
 /**
  * Adds a content security policy as a meta tag, because GitHub Pages cannot set headers. Inline
@@ -107,7 +110,7 @@ export function addContentSecurityPolicy(html) {
   const hashes = scripts.map(
     ([, text]) => `'sha256-${createHash("sha256").update(text).digest("base64")}'`,
   );
-  const inlineSources = html.includes("{{__TRUNK_") ? "'unsafe-inline'" : hashes.join(" ");
+  const inlineSources = isServedByTrunk(html) ? "'unsafe-inline'" : hashes.join(" ");
   const policy = [
     "default-src 'none'",
     `script-src 'self' 'wasm-unsafe-eval' ${inlineSources}`.trim(),

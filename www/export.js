@@ -7,8 +7,10 @@
   const MIN_PNG_WIDTH = 2000;
   // XML 1.0 forbids these characters (section 2.2), but XMLSerializer passes them through.
   const NOT_XML = /[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
-  const RELOAD_ADVICE =
-    "Check your connection and reload the page, because the site may have been updated.";
+  // The first build of `trunk serve` adds this element (scripts/first-paint.mjs).
+  const LOAD_ADVICE = document.querySelector("meta[name=pictures-pending]")
+    ? "Leaseline is still building it. Try again when the terminal says that exports are ready."
+    : "Check your connection and reload the page, because the site may have been updated.";
   let objectUrl = "";
 
   // A sandbox without allow-downloads discards a download, and the page cannot tell. A tab can be
@@ -26,7 +28,7 @@
 
   /** Says what failed and what to do about it. */
   const explain = (failure, error) =>
-    `${failure}: ${error.message}. ${error instanceof LoadError ? RELOAD_ADVICE : "Try again, or choose other settings."}`;
+    `${failure}: ${error.message}. ${error instanceof LoadError ? LOAD_ADVICE : "Try again, or choose other settings."}`;
 
   const element = (name, text, attributes = {}) => {
     const node = document.createElementNS(SVG, name);
