@@ -41,11 +41,11 @@ need_wasm_target() {
   fi
 }
 
-# cargo_tool COMMAND VERSION CRATE MINUTES [CARGO OPTIONS]: installs a tool globally, or into
+# cargo_tool COMMAND VERSION CRATE [CARGO OPTIONS]: installs a tool globally, or into
 # .tools/ if another version is already installed.
 cargo_tool() {
-  local command=$1 version=$2 crate=$3 minutes=$4 root=()
-  shift 4
+  local command=$1 version=$2 crate=$3 root=()
+  shift 3
   [ "$("$command" --version 2>/dev/null | cut -d' ' -f2)" = "$version" ] && return
   if on_path "$command"; then root=(--root .tools); fi
   if on_path cargo-binstall; then
@@ -56,7 +56,7 @@ cargo_tool() {
     fi
     echo "The download failed. Building from source instead."
   fi
-  start_step "Building $crate $version from source (about $minutes minutes, once)" \
+  start_step "Building $crate $version from source (a few minutes, once)" \
     "Try again; a download may have failed. By hand: cargo install $crate --version $version"
   # An unoptimized build compiles in a third of the time and is fast enough.
   env -u CARGO_TARGET_DIR CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=false \
@@ -89,7 +89,7 @@ need_page_tools() {
     cp package-lock.json node_modules/.locked
   fi
   download_trunk
-  cargo_tool trunk "$TRUNK_VERSION" trunk 3 --locked
+  cargo_tool trunk "$TRUNK_VERSION" trunk --locked
   local bindgen
   bindgen=$(sed -n '/^name = "wasm-bindgen"$/{n;s/^version = "\(.*\)"/\1/p;}' Cargo.lock)
   # No --locked, because its lock file lists yanked versions. Optimizing the crates that process
@@ -98,7 +98,7 @@ need_page_tools() {
   for crate in walrus wasmparser wasm-bindgen-cli-support; do
     overrides+=(--config "profile.release.package.$crate.opt-level=1")
   done
-  cargo_tool wasm-bindgen "$bindgen" wasm-bindgen-cli 2 "${overrides[@]}"
+  cargo_tool wasm-bindgen "$bindgen" wasm-bindgen-cli "${overrides[@]}"
 }
 
 first_on_path() {
