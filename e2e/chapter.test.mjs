@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PHONE, useBrowser } from "./support/browser.mjs";
 import { press, verdict } from "./support/leaseline.mjs";
+import { stopFrameClock } from "./support/time.mjs";
 
 const open = useBrowser();
 
@@ -52,6 +53,7 @@ test("a figure hides its ending until it comes into view and plays", async (t) =
   await figure.and(page.locator("[live]")).waitFor();
   const frame = await (await figure.locator("iframe").elementHandle()).contentFrame();
   assert.doesNotMatch(await frame.locator("main").innerText(), /rejected/);
+  await stopFrameClock(frame);
   await scrollTo(page, 4);
   await frame.locator(".stage.is-playing").click({ position: { x: 20, y: 10 } });
   await frame.evaluate(() => window.leaseline.idle());

@@ -8,39 +8,43 @@ import { center, drag, period, pixelsPerSecond, press, select } from "./support/
 
 const open = useBrowser();
 
-for (const view of ["detailed", "simple"]) {
-  test(`the lease's end sets the TTL in the ${view} view`, async (t) => {
-    const page = await open(t, { query: "?scenario=two-holders", hasTouch: true });
-    await press(page, `view-${view}`);
-    const knob = page.getByTestId("control-service-ttl");
-    const ttl = () => knob.getAttribute("data-value");
-    const [start, end] = await period(page, "pause-A-1");
+test("the lease's end sets the TTL", async (t) => {
+  const page = await open(t, { query: "?scenario=two-holders", hasTouch: true });
+  const knob = page.getByTestId("control-service-ttl");
+  const ttl = () => knob.getAttribute("data-value");
+  const [start, end] = await period(page, "pause-A-1");
+  const twoSecondsEarlier = async () => {
     const scale = await pixelsPerSecond(page, "pause-A-1", end - start);
-    const earlier = { x: -2 * scale.x, y: 0 };
+    return { x: -2 * scale.x, y: 0 };
+  };
 
-    await drag(page, knob, earlier, async () => {
-      assert.equal(await ttl(), "8s", "while dragging");
-      await page.keyboard.press("Escape");
-    });
-    assert.equal(await ttl(), "10s", "Escape cancels the drag");
-    await drag(page, knob, earlier);
-    await press(page, "undo");
-    assert.equal(await ttl(), "10s", "a drag is one undo step");
+  await press(page, "view-detailed");
+  await drag(page, knob, await twoSecondsEarlier());
+  assert.equal(await ttl(), "8s", "in the Detailed view");
+  await press(page, "undo");
+  assert.equal(await ttl(), "10s", "a drag is one undo step");
 
-    await swipe(page, await center(knob), earlier);
-    assert.equal(await ttl(), "8s", "by touch");
-
-    for (const [key, value] of [
-      ["ArrowRight", "8.1s"],
-      ["Shift+ArrowLeft", "7.1s"],
-      ["End", "never"],
-    ]) {
-      await page.keyboard.press(key);
-      await idle(page);
-      assert.equal(await ttl(), value, key);
-    }
+  await press(page, "view-simple");
+  const earlier = await twoSecondsEarlier();
+  await drag(page, knob, earlier, async () => {
+    assert.equal(await ttl(), "8s", "while dragging");
+    await page.keyboard.press("Escape");
   });
-}
+  assert.equal(await ttl(), "10s", "Escape cancels the drag");
+
+  await swipe(page, await center(knob), earlier);
+  assert.equal(await ttl(), "8s", "by touch");
+
+  for (const [key, value] of [
+    ["ArrowRight", "8.1s"],
+    ["Shift+ArrowLeft", "7.1s"],
+    ["End", "never"],
+  ]) {
+    await page.keyboard.press(key);
+    await idle(page);
+    assert.equal(await ttl(), value, key);
+  }
+});
 
 test("a client's switch changes its setting", async (t) => {
   const page = await open(t, { query: "?scenario=two-holders" });

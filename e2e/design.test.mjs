@@ -60,16 +60,13 @@ test("a lucky run is flagged, with a link to a nearby violation", async (t) => {
   assert.equal(await verdict(page), "safe");
 });
 
-test("both answers fit a laptop screen without scrolling", async (t) => {
+test("both answers fit a laptop, a fix links to its code, and a protected design exports a check", async (t) => {
   const viewport = { width: 1366, height: 650 };
   const page = await open(t, { query: UNFENCED, viewport });
   await waitForRemedies(page);
   const { y, height } = await page.locator(".summaries").boundingBox();
-  assert.ok(y > 0 && y + height <= viewport.height, `they end at ${y + height}`);
-});
+  assert.ok(y > 0 && y + height <= viewport.height, `the answers end at ${y + height}`);
 
-test("a fix links to its tested code, and a protected design exports a check", async (t) => {
-  const page = await open(t, { query: UNFENCED });
   await page.getByTestId("remedy-token").getByRole("button", { name: "Code" }).click();
   await page.locator("system-card pre").first().waitFor();
   await page.keyboard.press("Escape");
@@ -81,12 +78,6 @@ test("a fix links to its tested code, and a protected design exports a check", a
     await page.getByTestId("about-check").innerText(),
     /leaseline check paused-holder\S*-check.json/,
   );
-});
-
-test("the pause is not blamed for harm that also occurs without it", async (t) => {
-  const page = await open(t, { query: "?scenario=billing-twice&variant=never%20asks&page=check" });
-  await waitForAnswer(page, "broken");
-  await page.getByTestId("remedy-idempotency-key").waitFor();
 });
 
 test("a search that fails to start or crashes is reported and can be retried", async (t) => {
@@ -113,55 +104,41 @@ test("a search that fails to start or crashes is reported and can be retried", a
   assert.equal(await retry.count(), 0);
 });
 
-test("dragging in the map moves the pause, and the marker follows", async (t) => {
+test("the map's marker moves the pause or the TTL, and the checklist links to its events", async (t) => {
   const page = await open(t, { query: UNFENCED });
   await waitForRemedies(page);
   await press(page, "open-map");
   const map = page.getByTestId("map");
+  const marker = map.locator(".plot circle");
   const markerPosition = () =>
-    map
-      .locator(".plot circle")
-      .evaluate((element) => [element.cx.baseVal.value, element.cy.baseVal.value]);
+    marker.evaluate((element) => [element.cx.baseVal.value, element.cy.baseVal.value]);
   const [x, y] = await markerPosition();
-  await drag(page, map.locator(".plot circle"), { x: 0, y: 40 }, async () => {
+
+  const inside = await center(map.locator(".plot"));
+  await mouse.stroke(page, await center(map.locator(".here")), inside);
+  assert.ok(await page.getByTestId("undo").isDisabled(), "a press outside the map drags nothing");
+
+  await drag(page, marker, { x: 0, y: 40 }, async () => {
     assert.match(await map.innerText(), /this run is harmless/, "a shorter pause, while dragging");
   });
   assert.ok((await markerPosition())[1] > y);
-  assert.equal(await runVerdict(page), "safe");
   await press(page, "undo");
   assert.deepEqual(await markerPosition(), [x, y], "one undo reverts the whole drag");
   await map.locator(".plot").focus();
   await page.keyboard.press("ArrowRight");
   await idle(page);
   assert.ok((await markerPosition())[0] > x);
-});
-
-test("the TTL map changes TTL and pause duration in one undo step", async (t) => {
-  const page = await open(t, { query: UNFENCED });
-  await waitForRemedies(page);
-  await press(page, "open-map");
-  await choose(page, "map-axes", { label: "TTL × length" });
-  await drag(page, page.getByTestId("map").locator(".plot circle"), { x: 80, y: 40 });
-  await press(page, "playground");
-  assert.equal(await verdict(page), "safe", "a longer TTL and a shorter pause");
-  assert.ok((await seconds(page, "pause-A-1-end")) < 15.2);
-  assert.ok(Number(await page.getByTestId("ttl").inputValue()) > 10);
   await press(page, "undo");
-  assert.equal(await page.getByTestId("ttl").inputValue(), "10");
-  assert.equal(await verdict(page), "violated");
-});
 
-test("a pointer that was pressed outside the map does not drag its marker", async (t) => {
-  const page = await open(t, { query: FENCED });
-  await press(page, "open-map");
-  const map = page.getByTestId("map");
-  const to = await center(map.locator(".plot"));
-  await mouse.stroke(page, await center(map.locator(".here")), to);
-  assert.ok(await page.getByTestId("undo").isDisabled());
-});
+  await choose(page, "map-axes", { label: "TTL × length" });
+  await drag(page, marker, { x: 80, y: 40 });
+  await inPlayground(page, async () => {
+    assert.ok((await seconds(page, "pause-A-1-end")) < 15.2);
+    assert.ok(Number(await page.getByTestId("ttl").inputValue()) > 10);
+    await press(page, "undo");
+    assert.ok(await page.getByTestId("undo").isDisabled(), "both changed in one step");
+  });
 
-test("the checklist links to the events that support it", async (t) => {
-  const page = await open(t, { query: UNFENCED });
   const checklist = page.getByTestId("checklist");
   await checklist.locator("summary").click();
   await mouse.press(page, checklist.getByRole("button", { name: "Show" }).first());

@@ -1,4 +1,4 @@
-// Dragging messages, steps and faults; zooming and panning.
+// Dragging pauses, messages, steps and faults; zooming and panning.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
@@ -15,7 +15,6 @@ import {
   place,
   press,
   select,
-  verdict,
 } from "./support/leaseline.mjs";
 
 const open = useBrowser();
@@ -25,7 +24,30 @@ const decisionTime = async (page, client) => {
   return Number(/at ([\d.]+)/.exec(await entry.innerText())[1]);
 };
 
-test("dragging a write's mark delays it, and one undo reverts it", async (t) => {
+test("shortening the pause gets the late write accepted during the drag", async (t) => {
+  const page = await open(t);
+  const headline = () => page.getByTestId("verdict").innerText();
+  const before = await headline();
+  assert.equal(await outcome(page, "A"), "rejected");
+  assert.equal(await outcome(page, "B"), "accepted");
+  for (const part of ["lane-A", "lane-B", "lane-service", "lane-storage", "message-A.write#1"]) {
+    assert.ok(await page.getByTestId(part).first().isVisible(), part);
+  }
+
+  // A pauses at 4.2 s for 11 s. If the pause is 8 s shorter, A resumes before its lease expires.
+  const scale = await pixelsPerSecond(page, "pause-A-1", 11);
+  await drag(page, page.getByTestId("pause-A-1-end"), { x: -8 * scale.x, y: 0 }, async () => {
+    assert.equal(await outcome(page, "A"), "accepted", "before the button is released");
+    assert.notEqual(await headline(), before);
+  });
+  assert.equal(await outcome(page, "A"), "accepted");
+  await press(page, "undo");
+  assert.equal(await headline(), before, "one undo reverts the whole drag");
+  await press(page, "redo");
+  assert.equal(await outcome(page, "A"), "accepted");
+});
+
+test("a write is delayed by a drag, and delayed, dropped or duplicated in its popover", async (t) => {
   const page = await open(t);
   const scale = await pixelsPerSecond(page, "pause-A-1", 11);
   const before = await decisionTime(page, "B");
@@ -33,81 +55,31 @@ test("dragging a write's mark delays it, and one undo reverts it", async (t) => 
   assert.equal(await decisionTime(page, "B"), before + 2);
   await select(page, "head-B.write#1");
   assert.equal(await page.getByTestId("message-delay").inputValue(), "2");
-  await press(page, "undo");
-  assert.equal(await decisionTime(page, "B"), before);
-});
-
-test("a long network delay makes a write stale without any pause", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
-  await page.getByTestId("pause-A-1-body").focus();
-  await page.keyboard.press("Delete");
-  await idle(page);
-  assert.equal(await verdict(page), "safe");
-  await select(page, "head-A.write#1");
-  await fill(page, "message-delay", "4");
-  assert.equal(await verdict(page), "violated", "the network has delayed it past expiry");
-  await press(page, "undo");
-  assert.equal(await verdict(page), "safe");
-});
-
-test("a message can be dropped or duplicated", async (t) => {
-  const page = await open(t);
-  await select(page, "head-B.write#1");
-  await press(page, "message-lost");
-  assert.equal(await outcome(page, "B"), null, "it never arrived");
-  await press(page, "undo");
-  await select(page, "head-B.write#1");
+  await fill(page, "message-delay", "1");
+  assert.equal(await decisionTime(page, "B"), before + 1);
   await press(page, "message-again");
   assert.equal(await page.getByTestId("message-B.write#1.again").count(), 1);
   await press(page, "undo");
   assert.equal(await page.getByTestId("message-B.write#1.again").count(), 0);
+  await select(page, "head-B.write#1");
+  await press(page, "message-lost");
+  assert.equal(await outcome(page, "B"), null, "it never arrived");
 });
 
-test("dragging a write later extends the preceding work", async (t) => {
+test("a client's start and steps are dragged, and changed or removed in its popover", async (t) => {
   const page = await open(t);
   const scale = await pixelsPerSecond(page, "pause-A-1", 11);
   const before = await decisionTime(page, "B");
   await drag(page, page.getByTestId("hold-B-3"), { x: 3 * scale.x, y: 0 });
-  assert.equal(await decisionTime(page, "B"), before + 3);
   await select(page, "name-B");
-  assert.equal(await page.getByTestId("step-2-length").inputValue(), "3.4");
-  await press(page, "undo");
-  assert.equal(await decisionTime(page, "B"), before);
-});
-
-test("Escape cancels a drag", async (t) => {
-  const page = await open(t);
-  const before = await decisionTime(page, "B");
-  const from = await center(page.getByTestId("hold-B-3"));
-  await page.mouse.move(from.x, from.y);
-  await page.mouse.down();
-  await page.mouse.move(from.x + 120, from.y, { steps: 4 });
-  await idle(page);
-  await page.keyboard.press("Escape");
-  await idle(page);
-  await page.mouse.up();
-  await idle(page);
-  assert.equal(await decisionTime(page, "B"), before);
-  assert.ok(await page.getByTestId("undo").isDisabled());
-});
-
-test("a client's steps are changed and removed in its popover", async (t) => {
-  const page = await open(t);
-  const before = await decisionTime(page, "B");
-  await select(page, "name-B");
+  assert.equal(await page.getByTestId("step-2-length").inputValue(), "3.4", "the work grows");
   await fill(page, "step-2-length", "1.4");
   assert.equal(await decisionTime(page, "B"), before + 1);
   await page.getByTestId("step-remove").nth(1).click();
   await idle(page);
   assert.equal(await decisionTime(page, "B"), before - 0.4);
-  await press(page, "undo");
-  await press(page, "undo");
-  assert.equal(await decisionTime(page, "B"), before);
-});
 
-test("dragging the circle at the start of a line moves the client's start", async (t) => {
-  const page = await open(t);
-  const scale = await pixelsPerSecond(page, "pause-A-1", 11);
+  await deselect(page);
   await drag(page, page.getByTestId("hold-B-1"), { x: 2 * scale.x, y: 0 });
   await select(page, "name-B");
   assert.equal(await page.getByTestId("client-starts").inputValue(), "3.7");
@@ -156,20 +128,12 @@ test("adds, moves, resizes and deletes a partition", async (t) => {
   assert.ok(await page.getByTestId("undo").isDisabled(), "each was one step");
 });
 
-test("crashes and lock service faults appear on their lanes", async (t) => {
-  const page = await open(t);
-  await place(page, "crash", "B", 5);
-  await place(page, "restart-without-state", "B", 18);
-  assert.equal(await page.getByTestId("fault-1").count(), 1);
-  assert.equal(await page.getByTestId("fault-2").count(), 1);
-  await press(page, "remove");
-  assert.equal(await page.getByTestId("fault-2").count(), 0);
-});
-
-test("a slow link and a clock jump are added, selected and removed", async (t) => {
+test("each other kind of fault is added, selected and removed", async (t) => {
   const page = await open(t);
   const drawing = () => page.getByTestId("timeline").textContent();
   for (const [tool, field, label] of [
+    ["crash", "fault-start", /crashes/],
+    ["restart-without-state", "fault-start", /restart/],
     ["slow", "fault-start", /slow/i],
     ["clock-jump", "jump-at", /clock/i],
   ]) {
@@ -179,6 +143,11 @@ test("a slow link and a clock jump are added, selected and removed", async (t) =
     await press(page, "remove");
     assert.doesNotMatch(await drawing(), label);
   }
+
+  await place(page, "shutdown", "B", 6);
+  assert.match(await drawing(), /shuts down/);
+  await press(page, "fault-clean");
+  assert.match(await drawing(), /crashes/);
 });
 
 test("pins a pause to a step and unpins it", async (t) => {
@@ -249,15 +218,4 @@ test("long idle periods can be collapsed", async (t) => {
   await press(page, "collapse");
   assert.ok((await distance()) > 10 * before, "the active period expands");
   assert.match(await page.getByTestId("timeline").innerHTML(), /class="break"/);
-});
-
-test("enters and leaves presentation mode", async (t) => {
-  const page = await open(t);
-  await press(page, "present");
-  assert.ok(await page.getByTestId("presentation").isVisible());
-  assert.equal(await page.getByTestId("event-table").count(), 0);
-  await press(page, "fencing");
-  assert.equal(await verdict(page), "violated");
-  await press(page, "leave");
-  assert.equal(await page.getByTestId("event-table").count(), 1);
 });

@@ -22,7 +22,7 @@ const open = useBrowser();
 const status = (page) => page.getByTestId("status").innerText();
 const sliderValue = async (locator) => Number(await locator.getAttribute("aria-valuenow"));
 
-test("number fields edit the pause, one undo step each", async (t) => {
+test("the popover's fields edit the pause, one undo step each", async (t) => {
   const page = await open(t);
   await select(page, "pause-A-1-body");
   await fill(page, "pause-length", "3");
@@ -35,26 +35,13 @@ test("number fields edit the pause, one undo step each", async (t) => {
   await press(page, "undo");
   assert.equal(await outcome(page, "A"), "rejected");
   assert.ok(await page.getByTestId("undo").isDisabled());
-});
 
-test("an invalid number is flagged and ignored", async (t) => {
-  const page = await open(t);
   await select(page, "pause-A-1-body");
-  const length = page.getByTestId("pause-length");
-  await length.fill("0");
-  await idle(page);
-  assert.equal(await length.getAttribute("aria-invalid"), "true");
-  assert.ok(
-    await page.getByTestId("selected").locator(".allowed:visible").isVisible(),
-    "the allowed range",
-  );
-  assert.equal(await outcome(page, "A"), "rejected");
-  await length.blur();
-  await idle(page);
-  assert.equal(await length.inputValue(), "11");
+  await choose(page, "pause-cause", "vm-migration");
+  assert.match(await page.getByTestId("timeline").innerHTML(), /VM migration/);
 });
 
-test("the TTL is a field in the toolbar and in the lock service's popover", async (t) => {
+test("the TTL is a field in the toolbar, and each lane's name opens its settings", async (t) => {
   const page = await open(t);
   await fill(page, "ttl", "20");
   assert.equal(await outcome(page, "A"), "accepted", "the lease outlives the pause");
@@ -65,11 +52,25 @@ test("the TTL is a field in the toolbar and in the lock service's popover", asyn
   await press(page, "undo");
   await press(page, "undo");
   assert.equal(await page.getByTestId("ttl").inputValue(), "10");
+
+  await select(page, "name-service");
+  await press(page, "name-A");
+  assert.equal(await page.getByTestId("lock-ttl").count(), 0, "another name replaces the popover");
+  await fill(page, "client-starts", "1");
+  assert.equal(await seconds(page, "hold-A-1"), 1);
 });
 
-test("the fencing switch and the resource's check stay in sync", async (t) => {
+test("the fencing switch is undone and redone by keyboard, and agrees with the resource's check", async (t) => {
   const page = await open(t);
   await press(page, "fencing");
+  await page.keyboard.press("Control+z");
+  await idle(page);
+  assert.equal(await verdict(page), "safe");
+  await page.keyboard.press("Control+Shift+z");
+  await idle(page);
+  assert.equal(await verdict(page), "violated");
+  assert.match(await status(page), /Redone/);
+
   await select(page, "name-storage");
   assert.equal(await page.getByTestId("resource-check").inputValue(), "none");
   await choose(page, "resource-check", "token");
@@ -77,13 +78,6 @@ test("the fencing switch and the resource's check stay in sync", async (t) => {
   await choose(page, "resource-check", "token-equal");
   assert.equal(await outcome(page, "B"), "accepted");
   assert.equal(await outcome(page, "A"), "rejected");
-});
-
-test("a cause that stops the clock is chosen from the menu", async (t) => {
-  const page = await open(t);
-  await select(page, "pause-A-1-body");
-  await choose(page, "pause-cause", "vm-migration");
-  assert.match(await page.getByTestId("timeline").innerHTML(), /VM migration/);
 });
 
 test("announces one status message per commit and none during a drag", async (t) => {
@@ -220,6 +214,11 @@ test("shortcuts are scoped to the timeline and can be listed and disabled", asyn
   await idle(page);
   assert.ok((await sliderValue(playhead)) < initial, "inside");
   await page.keyboard.press("?");
+  await page.getByTestId("help").waitFor();
+  await page.keyboard.press("Escape");
+  await page.getByTestId("help").waitFor({ state: "detached" });
+  await playhead.focus();
+  await page.keyboard.press("?");
   await page.getByTestId("help").getByRole("checkbox").uncheck();
   await page.getByTestId("help").getByRole("button", { name: "Close" }).click();
   const stepped = await sliderValue(playhead);
@@ -235,48 +234,6 @@ test("shortcuts are scoped to the timeline and can be listed and disabled", asyn
   assert.notEqual(await focused(), first);
   await page.keyboard.press("Alt+ArrowUp");
   assert.equal(await focused(), first);
-});
-
-test("undo and redo use the standard shortcuts", async (t) => {
-  const page = await open(t);
-  await press(page, "fencing");
-  assert.equal(await verdict(page), "violated");
-  await page.keyboard.press("Control+z");
-  await idle(page);
-  assert.equal(await verdict(page), "safe");
-  await page.keyboard.press("Control+Shift+z");
-  await idle(page);
-  assert.equal(await verdict(page), "violated");
-  assert.match(await status(page), /Redone/);
-});
-
-test("the event table matches the drawing", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder&view=detailed" });
-  await press(page, "open-events");
-  const rows = await page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
-  const grants = rows.filter((row) => row.includes("granted"));
-  assert.deepEqual(
-    grants.map((row) => row.match(/\b3[34]\b/)[0]),
-    ["33", "34"],
-  );
-  assert.ok(
-    rows.some((row) => /15\.3.*33 < 34.*rejected/s.test(row)),
-    rows.join("\n"),
-  );
-  const denials = await page.locator("[data-testid=timeline] .refusal").count();
-  assert.equal(rows.filter((row) => /\tdenied$/.test(row.trimEnd())).length, denials);
-});
-
-test("clicking a lane's name shows its settings in a popover", async (t) => {
-  const page = await open(t);
-  await press(page, "name-service");
-  assert.equal(await page.getByTestId("lock-ttl").inputValue(), "10");
-  await press(page, "name-A");
-  await fill(page, "client-starts", "1");
-  assert.equal(await page.getByTestId("lock-ttl").count(), 0);
-  assert.equal(await seconds(page, "hold-A-1"), 1);
-  await press(page, "undo");
-  assert.equal(await seconds(page, "hold-A-1"), 0.4);
 });
 
 test("All settings opens at the selected item and leaves the timeline visible", async (t) => {

@@ -87,12 +87,16 @@ const height = (page) =>
     () => document.querySelector("lease-timeline").shadowRoot.querySelector("iframe").offsetHeight,
   );
 
-/** Posts a message from the frame and waits for the host page to render. */
+/** Posts a message from the frame, and returns once the host page has handled it. */
 async function postFromFrame(page, frame, payload) {
-  await frame.evaluate((data) => window.send(data), payload);
-  await page.evaluate(
-    () => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))),
-  );
+  // Messages arrive in order, so a second one shows that the first has been handled.
+  await page.evaluate(() => {
+    window.handled = new Promise((resolve) =>
+      addEventListener("message", ({ data }) => data === "done" && resolve()),
+    );
+  });
+  await frame.evaluate((data) => [data, "done"].forEach(window.send), payload);
+  await page.evaluate(() => window.handled);
 }
 
 test("embed.js is at most 5 kB gzipped", () => {

@@ -6,7 +6,7 @@ import path from "node:path";
 import { test } from "node:test";
 import { inflateRawSync } from "node:zlib";
 import { ready, useBrowser } from "./support/browser.mjs";
-import { press } from "./support/leaseline.mjs";
+import { choose, press } from "./support/leaseline.mjs";
 import { runCli } from "./support/programs.mjs";
 
 const open = useBrowser();
@@ -50,12 +50,12 @@ const flattenSvg = (page, svg) =>
 
 const renderWithCli = (...args) => runCli("svg", ...args);
 
-for (const theme of ["light", "dark", "print"]) {
-  test(`the exported SVG matches the CLI's: ${theme}`, async (t) => {
-    const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
-    await press(page, "export");
-    assert.equal(await page.getByTestId("export-theme").inputValue(), "light", "the default theme");
-    await page.getByTestId("export-theme").selectOption(theme);
+test("the exported SVG matches the CLI's in every theme", async (t) => {
+  const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
+  await press(page, "export");
+  assert.equal(await page.getByTestId("export-theme").inputValue(), "light", "the default theme");
+  for (const theme of ["light", "dark", "print"]) {
+    await choose(page, "export-theme", theme);
     const { name, bytes } = await clickAndDownload(page, page.locator("[data-picture=svg]"));
     assert.equal(name, "paused-holder-fencing-off.svg");
     const svg = bytes.toString("utf8");
@@ -70,9 +70,9 @@ for (const theme of ["light", "dark", "print"]) {
       "--width",
       "12cm",
     );
-    assert.deepEqual(await flattenSvg(page, svg), await flattenSvg(page, expected));
-  });
-}
+    assert.deepEqual(await flattenSvg(page, svg), await flattenSvg(page, expected), theme);
+  }
+});
 
 test("the PNG is a magnified figure of the chosen width", async (t) => {
   const page = await open(t, { query: "?scenario=tokens-33-34" });

@@ -59,7 +59,7 @@ async function mountSandbox(page, address, size) {
       for (const [name, value] of Object.entries(attributes)) frame.setAttribute(name, value);
       document.body.replaceChildren(frame);
     },
-    { sandbox: "allow-scripts", src: new URL(address, page.url()).href, ...size },
+    { sandbox: "allow-scripts", src: new URL(`./${address}`, page.url()).href, ...size },
   );
   const frame = await (await page.waitForSelector("iframe")).contentFrame();
   await ready(frame);
@@ -67,7 +67,7 @@ async function mountSandbox(page, address, size) {
 }
 
 test("a sandboxed frame does not claim to have copied or saved", async (t) => {
-  const page = await open(t, { expectErrors: true });
+  const page = await open(t, { expectErrors: true, isHost: true });
   const playground = await mountSandbox(page, "?scenario=paused-holder", {
     width: 1200,
     height: 900,

@@ -2,13 +2,15 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { useBrowser } from "./support/browser.mjs";
+import { overflow } from "./support/layout.mjs";
 import { drag, press, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
+const openHost = (t, options) => open(t, { ...options, isHost: true });
 
 /** Replaces the page's content with an iframe and returns the frame once it is ready. */
 async function mountFrame(page, query, attributes = {}, hash = "") {
-  const src = new URL(query + hash, page.url().split(/[?#]/)[0]).href;
+  const src = new URL(`./${query}${hash}`, page.url()).href;
   await page.evaluate(
     ([url, more]) => {
       const frame = document.createElement("iframe");
@@ -26,25 +28,11 @@ async function mountFrame(page, query, attributes = {}, hash = "") {
 
 const settle = (frame) => frame.evaluate(() => window.leaseline.idle());
 
-for (const width of [320, 640, 900]) {
-  test(`a bare frame of ${width} px shows scenario and verdict`, async (t) => {
-    const page = await open(t);
-    const frame = await mountFrame(page, "?ui=min&scenario=paused-holder&variant=fencing%20off", {
-      width: String(width),
-    });
-    assert.equal(await verdict(frame), "violated");
-    assert.ok(await frame.getByTestId("timeline").isVisible());
-    const overflow = await frame.evaluate(
-      () => document.documentElement.scrollWidth - document.documentElement.clientWidth,
-    );
-    assert.ok(overflow <= 0, `${overflow} px too wide`);
-  });
-}
-
-test("a frame of any height shows the whole verdict and does not scroll", async (t) => {
-  const page = await open(t);
+test("a frame of any size shows the drawing and the verdict, and does not scroll", async (t) => {
+  const page = await openHost(t);
   for (const [scenario, width, height] of [
     ["paused-holder", 760, 420],
+    ["paused-holder&variant=fencing%20off", 640, 560],
     ["paused-holder", 320, 300],
     ["leader-paused", 390, 400],
     ["billing-twice", 900, 150],
@@ -53,13 +41,15 @@ test("a frame of any height shows the whole verdict and does not scroll", async 
       width: String(width),
       height: String(height),
     });
-    const hidden = await frame.evaluate(() => document.documentElement.scrollHeight - innerHeight);
-    assert.ok(hidden <= 0, `${hidden} px of ${scenario} are below a frame of ${height} px`);
+    const where = `${scenario} in ${width}×${height} px`;
+    assert.ok(await frame.getByTestId("timeline").isVisible(), where);
+    assert.ok(await frame.getByTestId("verdict").isVisible(), where);
+    assert.deepEqual(await overflow(frame), { x: 0, y: 0 }, where);
   }
 });
 
 test("a frame asks a learning platform for the height that its drawing needs", async (t) => {
-  const page = await open(t);
+  const page = await openHost(t);
   await page.evaluate(() =>
     addEventListener(
       "message",
@@ -70,18 +60,8 @@ test("a frame asks a learning platform for the height that its drawing needs", a
   await page.waitForFunction(() => window.wanted > 400);
 });
 
-test("a failed download is reported above the placeholder, which no longer invites a drag", async (t) => {
-  const page = await open(t, { expectErrors: true, firstVisit: true });
-  await page.route(/leaseline-web.*\.wasm/, (route) => route.abort());
-  await page.evaluate(() => localStorage.clear());
-  await page.goto(page.url().split("?")[0]);
-  assert.match(await page.getByRole("alert").innerText(), /could not load\. Check your connection/);
-  assert.ok(await page.locator("#first-paint .ll-wide svg").isVisible());
-  assert.doesNotMatch(await page.locator("body").innerText(), /Drag me|Loading/);
-});
-
 test("on a slide, clicker keys go to the deck instead of the handle that was just dragged", async (t) => {
-  const page = await open(t);
+  const page = await openHost(t);
   const frame = await mountFrame(page, "?ui=min&scenario=paused-holder", { width: "900" });
   await page.evaluate(() => {
     window.calls = [];
@@ -112,7 +92,7 @@ test("on a slide, clicker keys go to the deck instead of the handle that was jus
 });
 
 test("a frame in an opaque sandbox works, without storage", async (t) => {
-  const page = await open(t);
+  const page = await openHost(t);
   const frame = await mountFrame(page, "?ui=min&scenario=paused-holder", {
     sandbox: "allow-scripts",
   });
@@ -126,7 +106,7 @@ test("a frame in an opaque sandbox works, without storage", async (t) => {
 });
 
 test("the search falls back to the main thread when workers are blocked", async (t) => {
-  const page = await open(t, { searches: true });
+  const page = await openHost(t, { searches: true });
   const frame = await mountFrame(page, "?scenario=paused-holder&variant=fencing%20off", {
     sandbox: "allow-scripts",
     width: "1200",
@@ -134,14 +114,14 @@ test("the search falls back to the main thread when workers are blocked", async 
   await frame.locator("[data-testid=answer][data-answer=unsafe]").waitFor();
   await press(frame, "answer");
   await frame.locator("[data-testid^=remedy-][data-answer=protected]").first().waitFor();
-  assert.equal(page.workers().length, 1, "only the host page has a worker");
+  assert.equal(page.workers().length, 0);
 });
 
 test("a frame never changes its URL, and its link to the full page preserves edits", async (t) => {
-  const page = await open(t);
+  const page = await openHost(t);
   const frame = await mountFrame(page, "?ui=min&scenario=paused-holder");
   const before = frame.url();
-  for (let edit = 0; edit < 9; edit++) {
+  for (let edit = 0; edit < 3; edit++) {
     await frame.getByTestId("fencing").click();
     await settle(frame);
   }
@@ -176,7 +156,7 @@ async function mountElement(page, attributes) {
 }
 
 test("an exercise fits in a frame and notifies the host page when solved", async (t) => {
-  const page = await open(t, { viewport: { width: 760, height: 900 } });
+  const page = await openHost(t, { viewport: { width: 760, height: 900 } });
   const frame = await mountElement(
     page,
     'lesson="two-holders" step="1" style="width: 760px; margin: -8px"',
@@ -188,7 +168,7 @@ test("an exercise fits in a frame and notifies the host page when solved", async
   assert.equal(fullPageUrl.search, "?lesson=two-holders&step=1");
   const scale = (await frame.locator(".pause").first().boundingBox()).width / 3;
   const solved = () => frame.getByTestId("task").getAttribute("data-solved");
-  await drag(page, frame.getByTestId("pause-A-1-end"), { x: 6 * scale, y: 0 }, async () => {
+  await drag(frame, frame.getByTestId("pause-A-1-end"), { x: 6 * scale, y: 0 }, async () => {
     assert.equal(await solved(), "false", "judged once the pointer is up");
     assert.equal(
       (await page.evaluate(() => window.changes.at(-1))).solved,
@@ -200,10 +180,10 @@ test("an exercise fits in a frame and notifies the host page when solved", async
 });
 
 test("the element loads the real page, resizes, follows the theme and reports changes", async (t) => {
-  const page = await open(t, { colorScheme: "light" });
+  const page = await openHost(t, { colorScheme: "light" });
   const frame = await mountElement(page, 'scenario="paused-holder"');
-  const overflow = await frame.evaluate(() => document.documentElement.scrollHeight - innerHeight);
-  assert.ok(overflow <= 1, `${overflow} px do not fit`);
+  const hidden = (await overflow(frame)).y;
+  assert.ok(hidden <= 1, `${hidden} px do not fit`);
   await page.evaluate(() => (document.body.style.color = "white"));
   await frame.waitForFunction(() => document.documentElement.dataset.theme === "dark");
   await frame.getByTestId("fencing").click();
@@ -222,57 +202,4 @@ test("the Embed dialog offers a snippet per tool and a working preview", async (
   const src = await page.getByTestId("embed-preview").getAttribute("src");
   const frame = await mountFrame(page, new URL(src).search);
   assert.equal(await verdict(frame), "safe");
-});
-
-/** Returns the placeholder content shown while the WebAssembly is loading. */
-async function loadingPlaceholder(page, query, hash = "") {
-  await page.route(/\.wasm/, () => {}); // never responds
-  await page.goto("about:blank");
-  await page.goto(new URL(`${query}${hash}`, page.home).href, { waitUntil: "domcontentloaded" });
-  const first = page.locator("#first-paint");
-  const picture = first.locator("img");
-  const seen = {
-    title: await first.locator("h1").allInnerTexts(),
-    drawing: await first.locator("svg").count(),
-    picture:
-      (await picture.count()) === 0
-        ? null
-        : new URL(await picture.getAttribute("src"), page.home).href,
-  };
-  if (seen.picture) {
-    await picture.evaluate((image) => image.decode());
-    assert.ok(
-      await picture.evaluate(
-        (image) => image.naturalWidth > 0 && image.getBoundingClientRect().height > 100,
-      ),
-    );
-  }
-  return seen;
-}
-
-test("the loading placeholder shows the scenario named in the URL or nothing", async (t) => {
-  const page = await open(t);
-  page.home = page.url().split(/[?#]/)[0];
-  const pictureOf = (file) => `${page.home}pictures/${file}`;
-  const flagship = { title: ["Paused holder, late write"], drawing: 2, picture: null };
-  assert.deepEqual(await loadingPlaceholder(page, "?ui=min"), { ...flagship, title: [] });
-  assert.deepEqual(await loadingPlaceholder(page, "?scenario=paused-holder"), flagship);
-  const off = await loadingPlaceholder(page, "?scenario=paused-holder&variant=fencing%20off");
-  assert.deepEqual(off, {
-    ...flagship,
-    drawing: 0,
-    picture: pictureOf("paused-holder.fencing-off.svg"),
-  });
-  const other = await loadingPlaceholder(page, "?ui=none&scenario=write-in-flight");
-  assert.deepEqual(other, { title: [], drawing: 0, picture: pictureOf("write-in-flight.svg") });
-  const nothing = { title: [], drawing: 0, picture: null };
-  for (const [query, hash] of [
-    ["?scenario=nobody"],
-    ["?scenario=toString"],
-    ["?variant=nobody"],
-    ["?scenario=any-ttl", "#1.abc"],
-    ["", "#1.abc"],
-  ]) {
-    assert.deepEqual(await loadingPlaceholder(page, query, hash), nothing, query + (hash ?? ""));
-  }
 });

@@ -26,7 +26,7 @@ async function openGroup(t, name, { view = "simple", ...options } = {}) {
   return page;
 }
 
-test("a shorter leader pause or a quorum read prevents the stale read", async (t) => {
+test("a shorter leader pause, a quorum read or an earlier read prevents the stale read", async (t) => {
   const page = await openGroup(t, "leader-paused");
   assert.equal(await verdict(page), "violated");
   const scale = await pixelsPerSecond(page, "pause-A-1", 1.3975);
@@ -38,6 +38,9 @@ test("a shorter leader pause or a quorum read prevents the stale read", async (t
   await page.getByTestId("reads").selectOption("read-index");
   await idle(page);
   assert.equal(await verdict(page), "safe");
+  await press(page, "undo");
+  await drag(page, page.getByTestId("hold-reader-1"), { x: -0.4 * scale.x, y: 0 });
+  assert.equal(await verdict(page), "safe", "sent at 1.1 s; confirmed at 1.24 s");
 });
 
 test("in the Detailed view on a phone, time runs down, and the leader's pause is dragged by touch", async (t) => {
@@ -87,28 +90,6 @@ test("a replica's pause is added by a click or a key, and removed", async (t) =>
   assert.equal(await pause.count(), 0);
 });
 
-test("a read that is sent before the newer value was confirmed may miss it", async (t) => {
-  const page = await openGroup(t, "leader-paused");
-  const scale = await pixelsPerSecond(page, "pause-A-1", 1.3975);
-  const handle = page.getByTestId("hold-reader-1");
-  await drag(page, handle, { x: -0.4 * scale.x, y: 0 });
-  assert.equal(await verdict(page), "safe", "sent at 1.1 s; confirmed at 1.24 s");
-  await press(page, "undo");
-  assert.equal(await verdict(page), "violated");
-  await page.getByTestId("election-timeout").fill("3");
-  await idle(page);
-  assert.equal(await verdict(page), "safe", "no new leader is elected while A is paused");
-});
-
-test("delaying a partition prevents an election before the read", async (t) => {
-  const page = await openGroup(t, "fast-follower-clock");
-  assert.equal(await verdict(page), "violated");
-  await mouse.shift(page, page.getByTestId("fault-2").locator(".pill"), 0.5);
-  assert.equal(await verdict(page), "safe");
-  await press(page, "undo");
-  assert.equal(await verdict(page), "violated");
-});
-
 test("dragging a promise's end changes the clock rate, and dragging the lease's end shortens it", async (t) => {
   const page = await openGroup(t, "drift-within-allowance");
   assert.equal(await verdict(page), "safe");
@@ -153,12 +134,6 @@ test("a pause dropped near the lease check snaps to just after it", async (t) =>
   assert.equal(await start(), 0.2525);
 });
 
-test("the legend explains replica group marks", async (t) => {
-  const page = await openGroup(t, "term-as-token", { view: "detailed" });
-  await press(page, "key");
-  assert.match(await page.getByTestId("legend").innerText(), /lower terms are rejected/);
-});
-
 test("adds, drags and removes a leader transfer", async (t) => {
   const page = await openGroup(t, "leader-paused");
   const mark = page.getByTestId("transfer-1");
@@ -171,4 +146,13 @@ test("adds, drags and removes a leader transfer", async (t) => {
   assert.ok(moved > 0.1 && moved < 0.2, `${moved}`);
   await press(page, "remove");
   assert.equal(await mark.count(), 0);
+});
+
+test("a partition is dragged in the Detailed view, whose legend explains the marks", async (t) => {
+  const page = await openGroup(t, "fast-follower-clock", { view: "detailed" });
+  assert.equal(await verdict(page), "violated");
+  await mouse.shift(page, page.getByTestId("fault-2").locator(".pill"), 0.5);
+  assert.equal(await verdict(page), "safe");
+  await press(page, "key");
+  assert.match(await page.getByTestId("legend").innerText(), /votes for nobody else/);
 });

@@ -38,6 +38,7 @@ test("Escape cancels dragging an unselected pause, which keeps keyboard focus", 
     await idle(page);
   });
   assert.equal(await body.getAttribute("aria-valuenow"), initial);
+  assert.ok(await page.getByTestId("undo").isDisabled(), "there is nothing to undo");
   assert.equal(await focused(page), "pause-A-1-body");
   await page.keyboard.press("ArrowLeft");
   await idle(page);
@@ -143,17 +144,6 @@ test("a fault added at the playhead starts at a rounded time", async (t) => {
   assert.ok(Math.abs(shown - playhead) <= 0.05, shown);
 });
 
-test("Escape closes the shortcut list", async (t) => {
-  const page = await open(t);
-  await page.getByTestId("time-axis").focus();
-  await page.keyboard.press("?");
-  await idle(page);
-  assert.ok(await page.getByTestId("help").isVisible());
-  await page.keyboard.press("Escape");
-  await idle(page);
-  assert.equal(await page.getByTestId("help").count(), 0);
-});
-
 test("delaying one message does not change the lane's latency label", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&view=detailed" });
   const latencyLabel = async () =>
@@ -179,6 +169,10 @@ test("an out-of-range number shows the range and reverts partial input", async (
   assert.equal(await field.inputValue(), "11");
   assert.equal(await page.getByTestId("pause-A-1-end").getAttribute("aria-valuenow"), "15.2");
   assert.equal(await page.getByTestId("undo").isDisabled(), true);
+
+  await field.fill("0");
+  await idle(page);
+  assert.equal(await field.getAttribute("aria-invalid"), "true", "too short");
 });
 
 test("a pause that outlasts the run is labeled with its full duration", async (t) => {

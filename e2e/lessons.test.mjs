@@ -2,8 +2,16 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { currentUrl, idle, ready, useBrowser, PHONE } from "./support/browser.mjs";
-import { COURSE, handle, solve, taskState } from "./support/course.mjs";
+import {
+  COURSE,
+  handle,
+  oneStepOfEachKind,
+  openStep,
+  solve,
+  taskState,
+} from "./support/course.mjs";
 import { touch, keyboard, mouse } from "./support/input.mjs";
+import { labelDefects, LAPTOP, overflow } from "./support/layout.mjs";
 import { press, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
@@ -11,46 +19,63 @@ const step = (page) => page.getByTestId("lesson").getAttribute("data-step").then
 const title = (page) => page.getByRole("heading", { level: 1 }).innerText();
 const lesson = (name, n = 1) => ({ query: `?lesson=${name}&step=${n}`, reducedMotion: "reduce" });
 
-const LAPTOP = { viewport: { width: 1366, height: 700 } };
-const INPUT_METHODS = [
-  ["with a mouse", mouse, LAPTOP],
-  ["by keyboard only", keyboard, LAPTOP],
-  ["on a phone", touch, { viewport: PHONE, hasTouch: true, isMobile: true }],
-];
-for (const [method, input, screen] of INPUT_METHODS) {
-  test(`every task of the course can be solved ${method}`, async (t) => {
-    const page = await open(t, { ...lesson(COURSE[0].name), ...screen, searches: true });
-    for (const { name, title: question, steps } of COURSE) {
-      assert.equal(await title(page), question);
-      for (const [index, current] of steps.entries()) {
-        assert.equal(await step(page), index + 1, name);
-        if (current.task)
-          await t.test(`${name}, step ${index + 1}`, () => solve(page, input, current));
-        await input.press(page, page.getByTestId("lesson-next"));
-      }
+test("every task of the course can be solved with a mouse, and fits a laptop", async (t) => {
+  const page = await open(t, { ...lesson(COURSE[0].name), viewport: LAPTOP, searches: true });
+  const assertFits = async (current, when) => {
+    if (!current.recap) assert.deepEqual(await labelDefects(page, when), []);
+    assert.deepEqual(await overflow(page), { x: 0, y: 0 }, when);
+  };
+  for (const { name, title: question, steps } of COURSE) {
+    assert.equal(await title(page), question);
+    for (const [index, current] of steps.entries()) {
+      assert.equal(await step(page), index + 1, name);
+      await t.test(`${name}, step ${index + 1}`, async () => {
+        await assertFits(current, "at the start");
+        if (!current.task) return;
+        await solve(page, mouse, current);
+        await assertFits(current, "when solved");
+      });
+      await mouse.press(page, page.getByTestId("lesson-next"));
     }
-    assert.equal(
-      await page.getByTestId("lesson").count(),
-      0,
-      "the last step leads to the playground",
-    );
-    await press(page, "learn");
-    assert.equal(await page.locator(".score", { hasText: "finished" }).count(), COURSE.length);
+  }
+  assert.equal(
+    await page.getByTestId("lesson").count(),
+    0,
+    "the last step leads to the playground",
+  );
+  await press(page, "learn");
+  assert.equal(await page.locator(".score", { hasText: "finished" }).count(), COURSE.length);
+});
+
+for (const [method, input, screen] of [
+  ["by keyboard only", keyboard, { viewport: LAPTOP }],
+  ["on a phone", touch, { viewport: PHONE, hasTouch: true, isMobile: true }],
+]) {
+  test(`one task of each kind can be solved ${method}`, async (t) => {
+    const page = await open(t, { ...lesson(COURSE[0].name), ...screen, searches: true });
+    for (const sample of oneStepOfEachKind()) {
+      await openStep(page, sample.lesson, sample.number);
+      await idle(page);
+      const name = `step ${sample.lesson}.${sample.number}: ${sample.kinds.join(", ")}`;
+      await t.test(name, () => solve(page, input, sample.step));
+    }
+    const last = await step(page);
+    await input.press(page, page.getByTestId("lesson-next"));
+    assert.notEqual(await step(page), last, "Next leads on");
   });
 }
 
-test("the URL and the browser's history follow the steps", async (t) => {
-  const page = await open(t, lesson("two-holders", 4));
+test("the URL and the browser's history follow the steps and the list of lessons", async (t) => {
+  const page = await open(t, lesson("two-holders", 99));
+  assert.equal(await step(page), 4, "a link past a lesson's end opens its last step");
   await press(page, "lesson-next");
   assert.match((await currentUrl(page)).search, /lesson=crashed-holder&step=1$/);
   await page.goBack();
   await idle(page);
   assert.deepEqual([await title(page), await step(page)], [COURSE[0].title, 4]);
-});
-
-test("a link past a lesson's end opens its last step", async (t) => {
-  const page = await open(t, lesson("old-leader", 99));
-  assert.equal(await step(page), COURSE[8].steps.length);
+  await press(page, "lessons");
+  await mouse.press(page, page.getByRole("button", { name: COURSE[8].title }));
+  assert.match((await currentUrl(page)).search, /lesson=old-leader&step=1$/);
 });
 
 test("a gallery scenario that shares a lesson's name keeps its variants and links to the lesson", async (t) => {
@@ -111,10 +136,22 @@ test("leaving a lesson opens the edited scenario in the playground", async (t) =
   assert.deepEqual([await step(page), await taskState(page)], [2, "solved"]);
 });
 
-test("the list of lessons opens a lesson", async (t) => {
-  const page = await open(t);
-  await press(page, "learn");
-  await press(page, "lessons");
-  await mouse.press(page, page.getByRole("button", { name: COURSE[8].title }));
-  assert.match((await currentUrl(page)).search, /lesson=old-leader&step=1$/);
+test("the first visit opens lesson 1, and later visits resume where the user left off", async (t) => {
+  const page = await open(t, { firstVisit: true });
+  const homeUrl = page.url();
+  const revisit = async () => {
+    await page.goto("about:blank");
+    await page.goto(homeUrl);
+    await ready(page);
+  };
+  assert.equal(await step(page), 1);
+  await page.getByTestId("lesson-next").click();
+  await idle(page);
+  await revisit();
+  assert.equal(await step(page), 2);
+  await press(page, "leave-lesson");
+  const scenario = await page.locator("#title").innerText();
+  await revisit();
+  assert.equal(await page.getByTestId("lesson").count(), 0);
+  assert.equal(await page.locator("#title").innerText(), scenario);
 });

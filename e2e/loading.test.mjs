@@ -1,9 +1,11 @@
 // What happens while the WebAssembly is still on its way.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import path from "node:path";
 import { test } from "node:test";
-import { launch, ready, useBrowser } from "./support/browser.mjs";
+import { ready, useBrowser } from "./support/browser.mjs";
 import { center } from "./support/leaseline.mjs";
-import { serve } from "./support/server.mjs";
+import { SITE } from "./support/server.mjs";
 
 const open = useBrowser();
 
@@ -77,47 +79,90 @@ test("an early drag on an embed's picture moves the pause", async (t) => {
   );
 });
 
-test("frames that start together download one module, once", async (t) => {
-  const queries = [
-    "scenario=paused-holder",
-    "scenario=write-in-flight",
-    "scenario=leader-paused",
-    "lesson=two-holders",
-    "lesson=two-holders&step=2",
-  ];
-  const frames = queries.map((query) => `<iframe src="./?ui=min&${query}"></iframe>`);
-  // Playwright's routes turn the browser's cache off, so a server must provide the host page.
-  const server = await serve(undefined, {
-    overrides: { "notes.html": `<!doctype html><link rel="icon" href="data:,">${frames.join("")}` },
-  });
-  const browser = await launch();
-  t.after(async () => {
-    await browser.close();
-    await server.close();
-  });
-  const page = await browser.newPage();
-  await page.goto(`${server.url}notes.html`);
-  assert.equal(page.mainFrame().childFrames().length, queries.length);
-  for (const frame of page.mainFrame().childFrames()) await ready(frame);
-  const modules = server.requests.filter((path) => path.includes(".wasm"));
-  assert.match(modules.join(" "), /^\S+\/leaseline-web-\w+\.wasm\.xz$/);
+test("the HTML contains a prerendered timeline", () => {
+  const html = readFileSync(path.join(SITE, "index.html"), "utf8");
+  assert.doesNotMatch(html, /<!-- first-paint -->/);
+  assert.match(html, /<svg[\s\S]*?33[\s\S]*?34[\s\S]*?<\/svg>/);
+  assert.doesNotMatch(
+    html,
+    /\sstyle=/,
+    "no inline style: a strict content security policy forbids it",
+  );
 });
 
-test("the page starts from the plain module if the xz file is missing or damaged", async (t) => {
-  const page = await open(t, { expectErrors: true });
-  const firstHalf = async (route) => {
-    const body = await (await route.fetch()).body();
-    return route.fulfill({ body: body.subarray(0, body.length / 2) });
-  };
-  const failures = [
-    (route) => route.fulfill({ status: 404, body: "not found" }),
-    (route) => route.fulfill({ body: "" }),
-    (route) => route.abort(),
-    firstHalf,
+test("the first lesson step is prerendered without a layout shift", async (t) => {
+  const page = await open(t, { firstVisit: true });
+  const text = page.locator(".lesson-text > p").first();
+  const snapshot = async () => [
+    await page.locator(".lesson-head").innerText(),
+    await text.innerText(),
+    await text.boundingBox(),
   ];
-  for (const failure of failures) {
-    await page.route(/\.xz$/, failure, { times: 1 });
-    await Promise.all([page.waitForResponse(/leaseline-web-\w+\.wasm$/), page.reload()]);
-    await ready(page);
+  const drawn = await snapshot();
+  await page.route(/\.wasm/, () => {}); // never responds
+  await page.reload({ waitUntil: "domcontentloaded" });
+  assert.deepEqual(await snapshot(), drawn);
+});
+
+test("a failed download is reported above the placeholder, which no longer invites a drag", async (t) => {
+  const page = await open(t, { expectErrors: true, firstVisit: true });
+  await page.route(/leaseline-web.*\.wasm/, (route) => route.abort());
+  await page.evaluate(() => localStorage.clear());
+  await page.goto(page.url().split("?")[0]);
+  assert.match(await page.getByRole("alert").innerText(), /could not load\. Check your connection/);
+  assert.ok(await page.locator("#first-paint .ll-wide svg").isVisible());
+  assert.doesNotMatch(await page.locator("body").innerText(), /Drag me|Loading/);
+});
+
+/** Returns the placeholder content shown while the WebAssembly is loading. */
+async function loadingPlaceholder(page, query, hash = "") {
+  await page.route(/\.wasm/, () => {}); // never responds
+  await page.goto("about:blank");
+  await page.goto(new URL(`${query}${hash}`, page.home).href, { waitUntil: "domcontentloaded" });
+  const first = page.locator("#first-paint");
+  const picture = first.locator("img");
+  const seen = {
+    title: await first.locator("h1").allInnerTexts(),
+    drawing: await first.locator("svg").count(),
+    picture:
+      (await picture.count()) === 0
+        ? null
+        : new URL(await picture.getAttribute("src"), page.home).href,
+  };
+  if (seen.picture) {
+    await picture.evaluate((image) => image.decode());
+    assert.ok(
+      await picture.evaluate(
+        (image) => image.naturalWidth > 0 && image.getBoundingClientRect().height > 100,
+      ),
+    );
+  }
+  return seen;
+}
+
+test("the loading placeholder shows the scenario named in the URL or nothing", async (t) => {
+  const page = await open(t);
+  page.home = page.url().split(/[?#]/)[0];
+  const pictureOf = (file) => `${page.home}pictures/${file}`;
+  const flagship = { title: ["Paused holder, late write"], drawing: 2, picture: null };
+  assert.deepEqual(await loadingPlaceholder(page, "?ui=min"), { ...flagship, title: [] });
+  assert.deepEqual(await loadingPlaceholder(page, "?scenario=paused-holder"), flagship);
+  const off = await loadingPlaceholder(page, "?scenario=paused-holder&variant=fencing%20off");
+  assert.deepEqual(off, {
+    ...flagship,
+    drawing: 0,
+    picture: pictureOf("paused-holder.fencing-off.svg"),
+  });
+  const other = await loadingPlaceholder(page, "?ui=none&scenario=write-in-flight");
+  assert.deepEqual(other, { title: [], drawing: 0, picture: pictureOf("write-in-flight.svg") });
+  const nothing = { title: [], drawing: 0, picture: null };
+  for (const [query, hash] of [
+    ["?scenario=nobody"],
+    ["?scenario=toString"],
+    ["?variant=nobody"],
+    ["?scenario=any-ttl", "#1.abc"],
+    ["", "#1.abc"],
+  ]) {
+    assert.deepEqual(await loadingPlaceholder(page, query, hash), nothing, query + (hash ?? ""));
   }
 });

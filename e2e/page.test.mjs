@@ -1,9 +1,9 @@
-// The page as a whole: layout, accessibility, first paint.
+// The page as a whole: layout and accessibility.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { axeViolationsInBothThemes } from "./support/axe.mjs";
 import { DESKTOP, PHONE, idle, useBrowser } from "./support/browser.mjs";
+import { overflow } from "./support/layout.mjs";
 import { place, press, select, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
@@ -113,49 +113,35 @@ test("axe reports no violations in any tab on a phone", async (t) => {
   }
 });
 
-for (const width of [1440, 1024, 390, 320]) {
-  test(`nothing is wider than a window of ${width} px`, async (t) => {
-    // Long names of variants and of a resource.
-    const page = await open(t, {
-      viewport: { width, height: 900 },
-      query: "?scenario=external-api",
-      searches: true,
-    });
-    const assertFits = async (where) => {
-      const overflow = await page.evaluate(() => {
-        const { scrollWidth, clientWidth } = document.documentElement;
-        return scrollWidth - clientWidth;
-      });
-      assert.ok(overflow <= 0, `${where}: ${overflow} px too wide`);
-    };
-    await assertFits("as opened");
-    assert.ok(await page.getByTestId("timeline").isVisible());
-    assert.ok(await page.getByTestId("verdict").isVisible());
-    await press(page, "open-story");
-    const tabs = page.locator(".tabs button");
-    for (const tab of await tabs.all()) {
-      await tab.click();
-      await assertFits(await tab.innerText());
+test("nothing is wider than the window", async (t) => {
+  // Long names of variants and of a resource.
+  const page = await open(t, { query: "?scenario=external-api", searches: true });
+  const resize = async (width) => {
+    await page.setViewportSize({ width, height: 900 });
+    await idle(page);
+  };
+  const assertFits = async (where, widths = [1440, 1024, 390, 320]) => {
+    for (const width of widths) {
+      await resize(width);
+      assert.equal((await overflow(page)).x, 0, `${where} at ${width} px`);
     }
-    await press(page, "open-setup");
-    await page.locator("details.fold").evaluateAll((folds) => {
-      for (const fold of folds) fold.open = true;
-    });
-    await assertFits("the whole setup");
-    await press(page, "close-settings");
-    await press(page, "check-design");
-    await page.locator("[data-testid=results][aria-busy=false]").waitFor();
-    await assertFits("the report");
+  };
+  await assertFits("as opened");
+  await press(page, "open-story");
+  await assertFits("the story");
+  const tabs = await page.locator(".tabs button").all();
+  assert.ok(tabs.length > 0, "a phone has tabs");
+  for (const tab of tabs) {
+    await tab.click();
+    await assertFits(await tab.innerText(), [390, 320]);
+  }
+  await press(page, "open-setup");
+  await page.locator("details.fold").evaluateAll((folds) => {
+    for (const fold of folds) fold.open = true;
   });
-}
-
-test("the HTML contains a prerendered timeline", () => {
-  const html = readFileSync("dist/index.html", "utf8");
-  assert.doesNotMatch(html, /<!-- first-paint -->/);
-  assert.match(html, /<svg[\s\S]*?33[\s\S]*?34[\s\S]*?<\/svg>/);
-  assert.doesNotMatch(
-    html,
-    /\sstyle=/,
-    "no inline style: a strict content security policy forbids it",
-  );
+  await assertFits("the whole setup");
+  await press(page, "close-settings");
+  await press(page, "check-design");
+  await page.locator("[data-testid=results][aria-busy=false]").waitFor();
+  await assertFits("the report");
 });

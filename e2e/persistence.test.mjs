@@ -4,6 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
 import { openExample, period } from "./support/leaseline.mjs";
+import { holdTimers, releaseTimers } from "./support/time.mjs";
 
 const open = useBrowser();
 const GALLERY = { query: "?scenario=paused-holder" };
@@ -13,22 +14,10 @@ const pauseLength = (page) =>
 const title = (page, text) =>
   page.locator("#title", { hasText: text }).waitFor({ state: "attached" });
 
-/** Holds back timers until `releaseTimers()`. Zero delays still run, because Yew renders with them. */
-async function holdTimers(page) {
+/** Leaves the page no later chance to save: holds back its timers and suppresses its unload events. */
+async function freeze(page) {
+  await holdTimers(page);
   await page.evaluate(() => {
-    const { setTimeout, clearTimeout } = window;
-    const held = new Map();
-    let lastId = 0;
-    window.setTimeout = (callback, delay) => {
-      if (!delay) return setTimeout(callback);
-      held.set(--lastId, callback);
-      return lastId;
-    };
-    window.clearTimeout = (id) => held.delete(id) || clearTimeout(id);
-    window.releaseTimers = () => {
-      window.setTimeout = setTimeout;
-      for (const callback of held.values()) callback();
-    };
     for (const type of ["beforeunload", "pagehide", "visibilitychange"]) {
       addEventListener(type, (event) => event.stopImmediatePropagation(), { capture: true });
     }
@@ -63,7 +52,7 @@ async function newTab(page, url) {
 for (const [name, options] of Object.entries({ "the home page": {}, "a gallery URL": GALLERY })) {
   test(`edits survive a reload of ${name}`, async (t) => {
     const page = await open(t, options);
-    await holdTimers(page);
+    await freeze(page);
     await edit(page, "3", "4");
     assert.equal(await lengthAfterReload(page), "4");
     assert.equal(await page.evaluate(() => sessionStorage.length), 0, "the log is cleaned up");
@@ -76,7 +65,7 @@ test("edits to a shared link survive a reload and do not affect the link", async
   await idle(author);
   const link = await currentUrl(author);
   const page = await open(t, { hash: link.hash });
-  await holdTimers(page);
+  await freeze(page);
   await edit(page, "3", "4");
   assert.equal(await lengthAfterReload(page), "4");
   assert.equal(await pauseLength(await newTab(page, link.href)), "7");
@@ -85,7 +74,7 @@ test("edits to a shared link survive a reload and do not affect the link", async
 test("each tab keeps its own edits", async (t) => {
   const first = await open(t);
   const second = await newTab(first, first.url());
-  await Promise.all([first, second].map(holdTimers));
+  await Promise.all([first, second].map(freeze));
   await edit(first, "3", "4");
   await edit(second, "5", "6");
   assert.equal(await lengthAfterReload(first), "4");
@@ -95,7 +84,7 @@ test("each tab keeps its own edits", async (t) => {
 test("a typed value survives closing the tab before Enter is pressed", async (t) => {
   const page = await open(t);
   const home = page.url();
-  await holdTimers(page);
+  await freeze(page);
   await openPopover(page);
   await field(page).fill("4");
   await page.close();
@@ -104,7 +93,7 @@ test("a typed value survives closing the tab before Enter is pressed", async (t)
 
 test("an arrow-key edit survives a reload", async (t) => {
   const page = await open(t, GALLERY);
-  await holdTimers(page);
+  await freeze(page);
   await page.getByTestId("pause-A-1-end").press("ArrowRight");
   assert.equal(await lengthAfterReload(page), "11.1");
 });
@@ -113,11 +102,11 @@ test("edits survive Back and Forward", async (t) => {
   const page = await open(t, { query: "?scenario=any-ttl" });
   await openExample(page, "paused-holder");
   const entries = await page.evaluate(() => history.length);
-  await holdTimers(page);
+  await freeze(page);
   await edit(page, "3", "4");
   await page.evaluate(() => history.go(-2)); // past the Examples page
   await title(page, "No TTL");
-  await page.evaluate(() => releaseTimers());
+  await releaseTimers(page);
   await idle(page);
   assert.equal((await currentUrl(page)).search, "?scenario=any-ttl");
   await page.evaluate(() => history.go(2));
@@ -128,21 +117,21 @@ test("edits survive Back and Forward", async (t) => {
 
 test("a burst of edits is throttled, and survives a browser that drops history updates", async (t) => {
   const page = await open(t, GALLERY);
-  await holdTimers(page);
+  await freeze(page);
   await page.evaluate(() => {
     window.updates = 0;
     history.replaceState = () => window.updates++;
   });
   await edit(page, "1", "2", "3", "4");
   assert.ok((await page.evaluate(() => window.updates)) <= 1);
-  await page.evaluate(() => releaseTimers());
+  await releaseTimers(page);
   assert.equal(await lengthAfterReload(page), "4");
   assert.match((await currentUrl(page)).hash, /^#1\./, "the URL catches up");
 });
 
 test("edits survive a reload when storage is full", async (t) => {
   const page = await open(t, GALLERY);
-  await holdTimers(page);
+  await freeze(page);
   await page.evaluate(() => {
     Storage.prototype.setItem = () => {
       throw new DOMException("full", "QuotaExceededError");
@@ -155,7 +144,7 @@ test("edits survive a reload when storage is full", async (t) => {
 test("an edit survives a panic while it is rendered, even if another tab saves later", async (t) => {
   const page = await open(t, { expectErrors: true });
   const other = await newTab(page, page.url());
-  await holdTimers(page);
+  await freeze(page);
   await page.evaluate(() => {
     const { setAttribute } = Element.prototype;
     Element.prototype.setAttribute = function (name, value) {

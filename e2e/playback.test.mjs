@@ -3,19 +3,11 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
 import { drag, press, verdict } from "./support/leaseline.mjs";
+import { fireTimers, holdTimers, stopFrameClock } from "./support/time.mjs";
 
 const open = useBrowser();
 const caption = (page) => page.getByTestId("caption").textContent();
-const captionIs = (page, text) => page.getByTestId("caption").filter({ hasText: text }).waitFor();
 const drawing = (page) => page.getByTestId("timeline").textContent();
-
-/** Stops the clock of animation frames, so that playback barely moves however slow the test is. */
-function slowDownFrames(page) {
-  return page.evaluate(() => {
-    const request = requestAnimationFrame;
-    window.requestAnimationFrame = (callback) => request(() => callback(0));
-  });
-}
 
 async function click(page, key, times = 1) {
   for (let count = 0; count < times; count++) {
@@ -28,43 +20,48 @@ test("playback hides the ending, announces each event, and ends on the whole run
   const page = await open(t, { reducedMotion: "reduce" });
   const before = await page.getByTestId("play").boundingBox();
   assert.equal(await page.getByTestId("caption").getAttribute("aria-live"), "polite");
+  // With reduced motion, a timer of more than a second leads from each event to the next.
+  await holdTimers(page, 1000);
+  const nextCaption = async () => {
+    await fireTimers(page);
+    await idle(page);
+    return caption(page);
+  };
   await press(page, "play");
-  await captionIs(page, "A gets the lock");
+  assert.match(await nextCaption(), /A gets the lock/);
   await press(page, "play");
   assert.deepEqual(await page.getByTestId("play").boundingBox(), before, "the button stays put");
   assert.match(await drawing(page), /s left/);
   assert.doesNotMatch(await page.locator("main").innerText(), /rejected|Protected/);
 
   await press(page, "play");
-  await captionIs(page, "A’s write is rejected");
-  await page.getByTestId("playhead").waitFor({ state: "detached" });
-  assert.equal(await caption(page), "");
+  const captions = [];
+  for (let text; (text = await nextCaption()); ) {
+    assert.ok(!captions.includes(text), `playback is stuck at “${text}”`);
+    captions.push(text);
+  }
+  assert.match(captions.join("\n"), /A’s write is rejected/);
+  assert.equal(await page.getByTestId("playhead").count(), 0);
   assert.match(await drawing(page), /rejected/);
 });
 
-for (const [name, interrupt] of [
-  ["a key", (page) => page.keyboard.press("Shift")],
-  [
-    "a press on the drawing",
-    (page) => page.getByTestId("timeline").click({ position: { x: 5, y: 5 } }),
-  ],
-]) {
-  test(`a lesson step plays until ${name} ends it`, async (t) => {
-    const page = await open(t, { query: "?lesson=two-holders&step=1" });
-    assert.equal(
-      await page.getByTestId("play").getAttribute("aria-label"),
-      "Play",
-      "the first screen is ready",
-    );
-    await slowDownFrames(page);
+test("a lesson step plays until a key or a press on the drawing ends it", async (t) => {
+  const page = await open(t, { query: "?lesson=two-holders&step=1" });
+  const button = () => page.getByTestId("play").getAttribute("aria-label");
+  assert.equal(await button(), "Play", "the first screen is ready");
+  await stopFrameClock(page);
+  for (const interrupt of [
+    () => page.keyboard.press("Shift"),
+    () => page.getByTestId("timeline").click({ position: { x: 5, y: 5 } }),
+  ]) {
     await press(page, "play");
     assert.equal(await page.locator("[data-control]").count(), 0);
-    await interrupt(page);
+    await interrupt();
     await idle(page);
-    assert.equal(await page.getByTestId("play").getAttribute("aria-label"), "Play");
+    assert.equal(await button(), "Play");
     assert.equal(await page.locator("[data-control]").count(), 1);
-  });
-}
+  }
+});
 
 test("a clicker goes from event to event, and never edits", async (t) => {
   const page = await open(t, { reducedMotion: "reduce" });
@@ -84,6 +81,12 @@ test("a clicker goes from event to event, and never edits", async (t) => {
     [await end.getAttribute("aria-valuenow"), await verdict(page)],
     [length, outcome],
   );
+
+  await press(page, "fencing");
+  assert.equal(await page.getByTestId("fencing").getAttribute("aria-checked"), "false");
+  assert.equal(await page.getByTestId("event-table").count(), 0);
+  await press(page, "leave");
+  assert.equal(await page.getByTestId("event-table").count(), 1);
 });
 
 const PRESENTED = [

@@ -4,7 +4,9 @@ import { test } from "node:test";
 import { axeViolations } from "./support/axe.mjs";
 import { idle, ready, useBrowser, PHONE } from "./support/browser.mjs";
 import { COURSE, handle, taskState } from "./support/course.mjs";
+import { overflow } from "./support/layout.mjs";
 import { drag, press } from "./support/leaseline.mjs";
+import { stopFrameClock } from "./support/time.mjs";
 
 const open = useBrowser();
 const lesson = (name, step = 1) => ({
@@ -14,19 +16,24 @@ const lesson = (name, step = 1) => ({
 const step = (page) => page.getByTestId("lesson").getAttribute("data-step").then(Number);
 const focused = (page) =>
   page.evaluate(() => document.activeElement.dataset.testid ?? document.activeElement.id);
-const overflow = (page) =>
-  page.evaluate(() => {
-    const { scrollWidth, scrollHeight } = document.documentElement;
-    return { x: scrollWidth - innerWidth, y: scrollHeight - innerHeight };
-  });
 
 async function key(page, name) {
   await page.keyboard.press(name);
   await idle(page);
 }
 
-test("the balance follows a drag, and the success text waits for the release", async (t) => {
+test("a word lights up its shape, the balance follows a drag, and success waits for the release", async (t) => {
   const page = await open(t, lesson("two-holders"));
+  await page.locator(".points", { hasText: "pause" }).hover();
+  await idle(page);
+  const [light, pause] = await Promise.all(
+    [".spotlight", ".pause"].map((shape) => page.locator(shape).first().boundingBox()),
+  );
+  for (const side of ["x", "y", "width"]) assert.ok(Math.abs(light[side] - pause[side]) < 10, side);
+  await page.mouse.move(0, 0);
+  await idle(page);
+  assert.equal(await page.getByTestId("spotlight").count(), 0);
+
   await drag(page, handle(page, "/clients/0/pauses/0/for"), { x: 340, y: 0 }, async () => {
     assert.match(await page.getByTestId("data-summary").innerText(), /should be \$170/);
     assert.equal(await page.getByTestId("result").count(), 0);
@@ -38,8 +45,8 @@ for (const [button, number] of [
   ["show-me", 1],
   ["attack", 4],
 ]) {
-  test(`${button} changes the pause frame by frame, unless motion is reduced`, async (t) => {
-    for (const reducedMotion of ["no-preference", "reduce"]) {
+  for (const reducedMotion of ["no-preference", "reduce"]) {
+    test(`${button} changes the pause frame by frame, unless motion is reduced: ${reducedMotion}`, async (t) => {
       const page = await open(t, { ...lesson("two-holders", number), reducedMotion });
       // Frames are 200 ms apart on this clock, however fast the machine is.
       await page.evaluate(() => {
@@ -55,22 +62,20 @@ for (const [button, number] of [
       await press(page, button);
       assert.equal((await page.evaluate(() => window.widths.size)) > 2, reducedMotion !== "reduce");
       assert.deepEqual([await taskState(page), await focused(page)], ["solved", "lesson-next"]);
-    }
-  });
+    });
+  }
 }
 
-test("a key or a press on the drawing ends an attack, and only its result is announced", async (t) => {
-  const skips = [
-    (page) => page.keyboard.press("ArrowRight"),
+for (const [input, skip] of [
+  ["a key", (page) => page.keyboard.press("ArrowRight")],
+  [
+    "a press on the drawing",
     (page) => page.locator(".drawing-top").click({ position: { x: 8, y: 8 } }),
-  ];
-  for (const skip of skips) {
+  ],
+]) {
+  test(`${input} ends an attack, and only its result is announced`, async (t) => {
     const page = await open(t, { ...lesson("two-holders", 4), reducedMotion: "no-preference" });
-    await page.evaluate(() => {
-      // Stop the animation's clock, so that the attack cannot end by itself.
-      const request = requestAnimationFrame;
-      window.requestAnimationFrame = (callback) => request(() => callback(0));
-    });
+    await stopFrameClock(page);
     await page.getByTestId("attack").click();
     assert.match(await page.getByTestId("attack-line").innerText(), /^Attack 1: /);
     assert.equal(await page.getByRole("status").innerText(), "");
@@ -78,21 +83,8 @@ test("a key or a press on the drawing ends an attack, and only its result is ann
     await idle(page);
     assert.equal(await taskState(page), "solved");
     assert.match(await page.getByRole("status").innerText(), /^Solved\. /);
-  }
-});
-
-test("hovering a word lights up its shape", async (t) => {
-  const page = await open(t, lesson("two-holders"));
-  await page.locator(".points", { hasText: "pause" }).hover();
-  await idle(page);
-  const [light, pause] = await Promise.all(
-    [".spotlight", ".pause"].map((shape) => page.locator(shape).first().boundingBox()),
-  );
-  for (const side of ["x", "y", "width"]) assert.ok(Math.abs(light[side] - pause[side]) < 10, side);
-  await page.mouse.move(0, 0);
-  await idle(page);
-  assert.equal(await page.getByTestId("spotlight").count(), 0);
-});
+  });
+}
 
 test("arrow keys move between steps and answers, and only chosen answers are revealed", async (t) => {
   const page = await open(t, lesson("check-then-write", 3));
@@ -143,29 +135,29 @@ test("a recap card opens its lesson", async (t) => {
   assert.equal(await page.getByRole("heading", { level: 1 }).innerText(), COURSE[2].title);
 });
 
-for (const [screen, ui, width, height] of [
-  ["a laptop", "full", 1366, 700],
-  ["the embed snippet's frame", "min", 760, 660],
-]) {
-  test(`every step fits ${screen}, before and after Show me`, async (t) => {
-    const page = await open(t, { ...lesson("two-holders"), viewport: { width, height } });
-    const pressIfPresent = (id) =>
-      page.evaluate((id) => {
-        document.querySelector(`[data-testid=${id}]`)?.click();
-        return window.leaseline.idle();
-      }, id);
-    for (const { name, steps } of COURSE) {
-      await page.goto(new URL(`?ui=${ui}&lesson=${name}`, page.url()).href);
-      await ready(page);
-      for (let number = 1; number <= steps.length; number++) {
-        for (const button of ["show-me", "lesson-next"]) {
-          assert.deepEqual(await overflow(page), { x: 0, y: 0 }, `${name}, step ${number}`);
-          await pressIfPresent(button);
-        }
+test("every step fits the embed snippet's frame, before and after Show me", async (t) => {
+  const embedded = (name) => `?ui=min&lesson=${name}`;
+  const page = await open(t, {
+    query: embedded(COURSE[0].name),
+    reducedMotion: "reduce",
+    viewport: { width: 760, height: 660 },
+  });
+  const pressIfPresent = (id) =>
+    page.evaluate((id) => {
+      document.querySelector(`[data-testid=${id}]`)?.click();
+      return window.leaseline.idle();
+    }, id);
+  for (const { name, steps } of COURSE) {
+    await page.goto(new URL(embedded(name), page.url()).href);
+    await ready(page);
+    for (let number = 1; number <= steps.length; number++) {
+      for (const button of ["show-me", "lesson-next"]) {
+        assert.deepEqual(await overflow(page), { x: 0, y: 0 }, `${name}, step ${number}`);
+        await pressIfPresent(button);
       }
     }
-  });
-}
+  }
+});
 
 test("on a phone, the feedback scrolls into view above Next", async (t) => {
   const page = await open(t, {
@@ -188,9 +180,11 @@ test("each kind of task passes axe", async (t) => {
     ["challenges", 2, "attack", { viewport: PHONE, colorScheme: "dark" }],
     ["challenges", 3, "lesson-next", {}],
   ]) {
-    const page = await open(t, { ...lesson(name, number), ...screen });
-    await press(page, button);
-    assert.deepEqual(await axeViolations(page), [], `${name}, step ${number}`);
-    assert.equal((await overflow(page)).x, 0);
+    await t.test(`${name}, step ${number}`, async (t) => {
+      const page = await open(t, { ...lesson(name, number), ...screen });
+      await press(page, button);
+      assert.deepEqual(await axeViolations(page), []);
+      assert.equal((await overflow(page)).x, 0);
+    });
   }
 });

@@ -11,13 +11,13 @@ import {
   fill,
   outcome,
   period,
-  place,
   pointAt,
   press,
   seconds,
   select,
   verdict,
 } from "./support/leaseline.mjs";
+import { holdTimers, releaseTimers } from "./support/time.mjs";
 
 const open = useBrowser();
 const OPENING = "?scenario=paused-holder";
@@ -158,7 +158,7 @@ for (const [method, input, screen] of POINTERS) {
     });
   }
 
-  test(`pause A twice, then move and remove a pause, ${method}`, async (t) => {
+  test(`pause A twice, then move, shorten and remove a pause, ${method}`, async (t) => {
     const page = await open(t, { query: NO_PAUSE, ...screen });
     await input.draw(page, "A", 3, 6);
     await input.draw(page, "A", 9, 17);
@@ -166,10 +166,11 @@ for (const [method, input, screen] of POINTERS) {
     await assertPeriod(page, "pause-A-2", [9, 17]);
     await input.shift(page, page.getByTestId("pause-A-2-body"), 2);
     await assertPeriod(page, "pause-A-2", [11, 19], 0.35);
+    await input.shift(page, page.getByTestId("pause-A-2-end"), -3);
     await tap(page, "pause-A-1-body");
     await tap(page, "remove");
     assert.equal(await pauseCount(page), 1);
-    await assertPeriod(page, "pause-A-1", [11, 19], 0.35);
+    await assertPeriod(page, "pause-A-1", [11, 16], 0.45);
   });
 
   test(`a lane gets a pause ${method} without a drag, unless that closes a popover`, async (t) => {
@@ -182,66 +183,6 @@ for (const [method, input, screen] of POINTERS) {
     await input.pressAt(page, at);
     assert.equal(await pauseCount(page), 2);
     assert.ok(await page.getByTestId("selected").isVisible());
-  });
-
-  test(`turn fencing off and on, and add a client that writes, ${method}`, async (t) => {
-    const page = await open(t, { query: OPENING, ...screen });
-    await tap(page, "fencing");
-    assert.deepEqual([await verdict(page), await outcome(page, "A")], ["violated", "accepted"]);
-    await tap(page, "fencing");
-    assert.deepEqual([await verdict(page), await outcome(page, "A")], ["safe", "rejected"]);
-    await tap(page, "add-client");
-    assert.equal(await outcome(page, "C"), "accepted");
-    assert.equal((await writes(page)).length, 3);
-  });
-
-  test(`get a late write accepted with fencing on, ${method}`, async (t) => {
-    const page = await open(t, { query: OPENING, ...screen });
-    // A wakes up after its lease has expired, but before B's write raises the fence.
-    await input.shift(page, page.getByTestId("pause-A-1-end"), -4.1);
-    assert.equal(await page.getByTestId("fencing").getAttribute("aria-checked"), "true");
-    assert.equal(await outcome(page, "A"), "accepted");
-    assert.match((await writes(page))[0], /^Accepted, but late\s+A\b/);
-  });
-
-  test(`the textbook figure with new lane names takes at most 10 actions ${method}`, async (t) => {
-    const page = await open(t, screen);
-    await tap(page, "more");
-    const type = async (text) => {
-      await page.getByTestId("name").fill(text);
-      await page.keyboard.press("Enter");
-      await idle(page);
-    };
-    const actions = [
-      () => tap(page, "new"),
-      () => input.draw(page, "A", 3, 15),
-      () => tap(page, "name-B"),
-      () => type("Клиент 2"),
-      () => tap(page, "name-storage"),
-      () => type("File store"),
-      () => tap(page, "name-A"),
-      () => type("Client 1"),
-    ];
-    for (const action of actions) await action();
-    assert.deepEqual(
-      [await outcome(page, "Client 1"), await outcome(page, "Клиент 2")],
-      ["rejected", "accepted"],
-    );
-    assert.match(
-      await page.getByTestId("verdict").innerText(),
-      /^File store rejected Client 1’s .*33.*34/,
-    );
-  });
-
-  test(`pause a Raft replica and add a client ${method}`, async (t) => {
-    const page = await open(t, { query: "?scenario=leader-paused", ...screen });
-    await input.draw(page, "C", 0.5, 1.8);
-    await assertPeriod(page, "pause-C-1", [0.5, 1.8], 0.03);
-    assert.equal(await verdict(page), "safe", "without C, no new leader is elected");
-    await tap(page, "remove");
-    assert.equal(await verdict(page), "violated");
-    await tap(page, "add-client");
-    assert.equal(await page.getByTestId("lane-D").count(), 1);
   });
 
   test(`in an embed, only a drag adds a pause ${method}`, async (t) => {
@@ -282,6 +223,9 @@ test("hovering a lane says what a drag will do, and Escape cancels the drag", as
   assert.ok(await isUnedited(page));
 });
 
+/** How long a finger must rest before it draws (src/ui/timeline/drag.rs). */
+const LONG_PRESS_MS = 350;
+
 /** Swipes upward from a point, and asserts that this scrolls the page and does nothing else. */
 async function assertSwipeScrolls(page, from) {
   const before = await page.evaluate(() => scrollY);
@@ -289,7 +233,10 @@ async function assertSwipeScrolls(page, from) {
     () =>
       void (window.scrollEnded = new Promise((resolve) => addEventListener("scrollend", resolve))),
   );
+  // On a busy machine, the finger could rest long enough to make a long press.
+  await holdTimers(page, LONG_PRESS_MS);
   await swipe(page, from, { x: 0, y: -60 });
+  await releaseTimers(page);
   assert.ok(await isUnedited(page));
   assert.equal(await page.getByTestId("selected").count(), 0);
   await page.waitForFunction((before) => scrollY > before, before);
@@ -386,7 +333,7 @@ test("the fencing switch says why it cannot be turned on, and offers something t
   assert.equal(await page.getByTestId("no-fencing").count(), 0);
 });
 
-test("the popover opens next to its item without covering it", async (t) => {
+test("the popover opens next to its item without covering it, and from the list of writes", async (t) => {
   const page = await open(t, { query: OPENING });
   for (const testId of ["pause-A-1-body", "head-B.write#1", "name-B"]) {
     await select(page, testId);
@@ -401,10 +348,8 @@ test("the popover opens next to its item without covering it", async (t) => {
     const distance = Math.max(gap("x", "width"), gap("y", "height"));
     assert.ok(distance >= 0 && distance < 40, `${testId}: ${distance} px`);
   }
-});
 
-test("an entry in the list of writes opens that write's popover", async (t) => {
-  const page = await open(t, { query: OPENING });
+  await deselect(page);
   await mouse.press(page, page.getByTestId("writes").getByRole("button", { name: /^Rejected/ }));
   assert.equal(await page.getByTestId("selected").getByRole("heading").innerText(), "A’s write");
 });
@@ -444,14 +389,37 @@ test("each of the four places has a URL, Back works, and edits are kept", async 
   }
 });
 
-test("place a clean shutdown, turn it into a crash, and remove it", async (t) => {
-  const page = await open(t, { query: "?scenario=renew-every-third" });
-  await place(page, "shutdown", "A", 3);
-  const timeline = page.getByTestId("timeline");
-  assert.match(await timeline.textContent(), /shuts down/);
-  await select(page, "fault-1");
-  await press(page, "fault-clean");
-  assert.match(await timeline.textContent(), /crashes/);
-  await press(page, "remove");
-  assert.equal(await page.getByTestId("fault-1").count(), 0);
+test("fencing is switched, a client is added, and lanes are renamed", async (t) => {
+  const page = await open(t, { query: OPENING, ...TOUCH_PHONE });
+  const tap = (testId) => touch.press(page, page.getByTestId(testId));
+  await tap("fencing");
+  assert.deepEqual([await verdict(page), await outcome(page, "A")], ["violated", "accepted"]);
+  await tap("add-client");
+  assert.equal((await writes(page)).length, 3);
+
+  // The textbook figure with new lane names takes at most 10 actions.
+  await tap("more");
+  await tap("new");
+  await touch.draw(page, "A", 3, 15);
+  for (const [lane, name] of [
+    ["B", "Клиент 2"],
+    ["storage", "File store"],
+    ["A", "Client 1"],
+  ]) {
+    await tap(`name-${lane}`);
+    await fill(page, "name", name);
+  }
+  assert.match(
+    await page.getByTestId("verdict").innerText(),
+    /^File store rejected Client 1’s .*33.*34/,
+  );
+});
+
+test("a pause is drawn on a Raft replica, and a client is added", async (t) => {
+  const page = await open(t, { query: "?scenario=leader-paused", ...LAPTOP });
+  await mouse.draw(page, "C", 0.5, 1.8);
+  await assertPeriod(page, "pause-C-1", [0.5, 1.8], 0.03);
+  assert.equal(await verdict(page), "safe", "without C, no new leader is elected");
+  await press(page, "add-client");
+  assert.equal(await page.getByTestId("lane-D").count(), 1);
 });

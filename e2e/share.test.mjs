@@ -17,6 +17,10 @@ test("the URL updates on every edit and restores the scenario", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&theme=dark" });
   assert.equal(await fragment(page), "");
   await press(page, "fencing");
+  await press(page, "undo");
+  assert.equal(await fragment(page), "", "undoing all edits restores the gallery URL");
+  assert.equal((await currentUrl(page)).searchParams.get("scenario"), "paused-holder");
+  await press(page, "redo");
   const { href } = await currentUrl(page);
   assert.match(href, /\?theme=dark#1\.[\w-]+$/, "the fragment replaces the scenario parameter");
   await page.goto("about:blank");
@@ -26,15 +30,6 @@ test("the URL updates on every edit and restores the scenario", async (t) => {
   assert.equal(await outcome(page, "A"), "accepted");
   await press(page, "fencing");
   assert.notEqual((await currentUrl(page)).href, href);
-});
-
-test("undoing all edits restores the gallery URL", async (t) => {
-  const page = await open(t);
-  await press(page, "fencing");
-  assert.match(await fragment(page), /^#1\./);
-  await press(page, "undo");
-  assert.equal(await fragment(page), "");
-  assert.equal((await currentUrl(page)).searchParams.get("scenario"), "paused-holder");
 });
 
 test("Share copies a link that opens", async (t) => {
@@ -50,20 +45,9 @@ test("Share copies a link that opens", async (t) => {
   assert.equal(await page.getByTestId("sheet").count(), 0);
 });
 
-test("opens a link pasted into the address bar", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder" });
-  await press(page, "fencing");
-  const link = await fragment(page);
-  await press(page, "undo");
-  assert.equal(await verdict(page), "safe");
-  await page.evaluate((hash) => location.assign(hash), link);
-  await page.waitForFunction(
-    () => document.querySelector('[data-testid="verdict"]').dataset.verdict === "violated",
-  );
-});
-
 test("malicious links show an error and leave the page usable", async (t) => {
-  const page = await open(t);
+  const page = await open(t, { query: "?scenario=tokens-33-34", hash: "#1.abc" });
+  assert.match(await page.getByRole("alert").first().innerText(), /could not be opened/, "on load");
   let slowest = [0, ""];
   for (const { name, link } of hostileLinks()) {
     // Browsers remove control characters from URLs; the rest is tried anyway.
@@ -97,12 +81,6 @@ test("a run that is too long to draw shows its beginning and a part of its write
   assert.equal(await page.locator("button.write").count(), 200);
   const elements = await page.evaluate(() => document.querySelectorAll("*").length);
   assert.ok(elements < 30_000, `${elements} elements`);
-});
-
-test("a corrupt link shows an error and falls back to the named scenario", async (t) => {
-  const page = await open(t, { query: "?scenario=tokens-33-34", hash: "#1.abc" });
-  assert.match(await page.getByRole("alert").first().innerText(), /could not be opened/);
-  assert.equal(await verdict(page), "safe");
 });
 
 test("Back returns to the previous scenario with its edits", async (t) => {

@@ -45,8 +45,8 @@ test("an unset field shows its default", async (t) => {
   );
 });
 
-test("the card describes the token and marks untested code", async (t) => {
-  const page = await open(t);
+test("the card describes the token, marks untested code and fits a phone", async (t) => {
+  const page = await open(t, { viewport: PHONE });
   await openCard(page, "kubernetes");
   const card = page.getByTestId("system");
   const close = () =>
@@ -68,11 +68,13 @@ test("the card describes the token and marks untested code", async (t) => {
   await openCard(page, "redis");
   await card.getByRole("heading", { name: /^Checked against Redis .* with redis-py/ }).waitFor();
   assert.equal(await card.getByText("leaseTransitions").count(), 0);
+  const box = await card.boundingBox();
+  assert.ok(box.x >= 0 && box.x + box.width <= PHONE.width, "it fits");
   await close();
   assert.equal(await card.count(), 0);
 });
 
-test("every lock service has a card that can be loaded", async (t) => {
+test("every lock service has a card, and shows the run in a comparison that can open it", async (t) => {
   const page = await open(t);
   const tokens = await page.evaluate(
     async (cards) =>
@@ -90,10 +92,7 @@ test("every lock service has a card that can be loaded", async (t) => {
     .locator("option")
     .evaluateAll((all) => all.map((item) => item.value));
   assert.deepEqual([...offered].sort(), [...cards].sort());
-});
 
-test("the run is shown with every lock service, and one of them can be opened", async (t) => {
-  const page = await open(t);
   await select(page, "name-service");
   await press(page, "about-system");
   await press(page, "every-system");
@@ -108,16 +107,4 @@ test("the run is shown with every lock service, and one of them can be opened", 
   assert.equal(await page.getByTestId("service").inputValue(), "dynamodb");
   await press(page, "undo");
   assert.equal(await page.getByTestId("service").inputValue(), "generic");
-});
-
-test("the card fits a phone", async (t) => {
-  const page = await open(t, { viewport: PHONE, hasTouch: true });
-  await openCard(page, "redis");
-  const card = page.getByTestId("system");
-  await card
-    .getByRole("heading", { name: /^Checked against/ })
-    .first()
-    .waitFor();
-  const box = await card.boundingBox();
-  assert.ok(box.x >= 0 && box.x + box.width <= PHONE.width, "it fits");
 });

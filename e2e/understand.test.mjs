@@ -2,25 +2,10 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
-import {
-  choose,
-  fill,
-  outcome,
-  press,
-  seconds,
-  select,
-  setPauseLength,
-} from "./support/leaseline.mjs";
+import { choose, outcome, press, seconds, select, setPauseLength } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const highlighted = (page, role) => page.locator(`.stage [data-light="${role}"]`);
-
-test("hovering over a mark fades nothing", async (t) => {
-  const page = await open(t);
-  await page.getByTestId("head-A.write#1").hover();
-  await idle(page);
-  assert.equal(await page.locator("[data-light]").count(), 0);
-});
 
 test("a click expands grouped requests, and Escape collapses them", async (t) => {
   const page = await open(t, { query: "?scenario=stop-before-expiry&view=detailed" });
@@ -41,7 +26,14 @@ test("a click expands grouped requests, and Escape collapses them", async (t) =>
 
 test("clicking a sentence of the story describes its event and highlights its causes", async (t) => {
   const page = await open(t);
+  await page.getByTestId("head-A.write#1").hover();
+  await idle(page);
+  assert.equal(await page.locator("[data-light]").count(), 0, "hovering fades nothing");
   await press(page, "open-story");
+  assert.match(
+    await page.getByTestId("data-summary").textContent(),
+    /1 write accepted, 1 rejected/,
+  );
   await page.locator(".chain button").last().click();
   await idle(page);
   assert.match(await page.getByTestId("current-event").innerText(), /rejects A’s write/);
@@ -50,6 +42,9 @@ test("clicking a sentence of the story describes its event and highlights its ca
   assert.equal(await light("pause-A-1"), "cause");
   assert.equal(await light("grant-1"), "cause", "the write carries its token");
   assert.equal(await light("write-B-1"), null, "B's write is unrelated");
+
+  await press(page, "fencing");
+  assert.equal(await page.getByTestId("data-cost").count(), 1, "the summary follows an edit");
 });
 
 test("marks can be navigated chronologically and edited by keyboard", async (t) => {
@@ -71,14 +66,6 @@ test("marks can be navigated chronologically and edited by keyboard", async (t) 
   assert.equal(await seconds(page, "hold-B-3"), 11.8);
   await press(page, "undo");
   assert.equal(await seconds(page, "hold-B-3"), 11.7);
-});
-
-test("an edit extends the run as far as it needs", async (t) => {
-  const page = await open(t);
-  await fill(page, "ttl", "60");
-  await setPauseLength(page, "90");
-  assert.equal(await page.getByTestId("cut-off").count(), 0);
-  assert.equal(await outcome(page, "A"), "rejected");
 });
 
 test("a truncated run is flagged and can be extended", async (t) => {
@@ -118,6 +105,7 @@ test("the event table can be filtered", async (t) => {
   await press(page, "open-events");
   const rows = () => page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
   const all = await rows();
+  assert.match(all.join("\n"), /15\.3.*33 < 34.*rejected/);
   await page.getByTestId("filter-kind").selectOption("storage");
   await idle(page);
   const storage = await rows();

@@ -1,4 +1,4 @@
-// The Simple and Detailed views, and the summary of the data.
+// The Simple and Detailed views.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { currentUrl, ready, useBrowser } from "./support/browser.mjs";
@@ -35,17 +35,6 @@ test("the view survives a reload and carries over to links, images and embeds", 
 
   await press(page, "view-simple");
   assert.equal((await currentUrl(page)).search, "?scenario=paused-holder");
-});
-
-test("the summary follows an edit", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder" });
-  await press(page, "open-story");
-  assert.match(
-    await page.getByTestId("data-summary").textContent(),
-    /1 write accepted, 1 rejected/,
-  );
-  await press(page, "fencing");
-  assert.equal(await page.getByTestId("data-cost").count(), 1);
 });
 
 test("an embed switches views, and its link to the full page follows", async (t) => {

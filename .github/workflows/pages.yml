@@ -36,7 +36,7 @@ jobs:
       - uses: actions/setup-node@v4
         with:
           node-version: 22
-      - run: ./dev test
+      - run: ./dev test --full
       - run: ./dev build
         env:
           # Link previews need absolute URLs.

@@ -21,7 +21,7 @@ jobs:
       - name: Check that the tag matches the version in Cargo.toml
         if: github.ref_type == 'tag'
         run: grep -Fx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
-      - run: ./dev test
+      - run: ./dev test --full
       - run: ./dev release
       - uses: actions/upload-artifact@v4
         with:

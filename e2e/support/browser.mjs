@@ -1,30 +1,16 @@
-// One browser and one server for each test file, and a new page for each test. Nothing waits for a
-// fixed time: the page signals when it is ready and when nothing is pending.
+// Opens the page for a test. Nothing waits for a fixed time: the page signals when it is ready and
+// when nothing is pending.
 import assert from "node:assert/strict";
-import { after, before } from "node:test";
-import { chromium } from "playwright-core";
-import { serve } from "./server.mjs";
+import { after } from "node:test";
+import { BLANK_PAGE, borrowContext, closePool } from "./pool.mjs";
+
+export { launch } from "./pool.mjs";
 
 export const DESKTOP = { width: 1440, height: 1000 };
 export const PHONE = { width: 390, height: 844 };
 
-/** The stored draft of a returning visitor, which opens the playground instead of a lesson. */
-const SAVED_DRAFT = { name: "leaseline.draft.1", value: '{"draft":1,"of":"paused-holder"}' };
-
-const ARGUMENTS = [
-  "--no-sandbox",
-  "--disable-gpu",
-  "--no-first-run",
-  "--disable-background-networking",
-  "--disable-component-update",
-  "--disable-sync",
-  "--font-render-hinting=none",
-];
-
-export function launch() {
-  const executablePath = process.env.HEADLESS_SHELL ?? process.env.CHROMIUM ?? "/usr/bin/chromium";
-  return chromium.launch({ executablePath, args: ARGUMENTS });
-}
+/** The storage of a returning visitor, who gets the playground instead of a lesson. */
+const SAVED_DRAFT = { "leaseline.draft.1": '{"draft":1,"of":"paused-holder"}' };
 
 /** Init script that stubs out the schedule search, which would keep a CPU busy. */
 export function disableSearch() {
@@ -32,19 +18,12 @@ export function disableSearch() {
   Object.defineProperty(window, "leaselineExplorer", { get: () => () => send, set: () => {} });
 }
 
-/** Runs a browser and a server for this file's tests. `searches` enables the schedule search. */
+/** Returns the `open` function for a file's tests. `searches` enables the schedule search. */
 export function useBrowser(defaults = {}) {
-  const shared = {};
-  before(async () => {
-    shared.server = await serve();
-    shared.browser = await launch();
-  });
-  after(async () => {
-    await shared.browser?.close();
-    await shared.server?.close();
-  });
+  after(closePool);
   /** Opens the page for one test. Errors and cross-origin requests fail the test unless
-      `expectErrors` is set. Simulates a returning visitor unless `firstVisit` is set. */
+      `expectErrors` is set. Simulates a returning visitor unless `firstVisit` is set. With
+      `isHost`, opens an empty page of the same site instead, for a test to put frames in. */
   return async function open(
     t,
     {
@@ -52,30 +31,31 @@ export function useBrowser(defaults = {}) {
       hash = "",
       expectErrors = false,
       firstVisit = false,
+      isHost = false,
       searches = defaults.searches,
-      ...context
+      viewport = DESKTOP,
+      hasTouch = false,
+      isMobile = false,
+      permissions,
+      ...media
     } = {},
   ) {
-    const { origin } = new URL(shared.server.url);
-    const storageState = {
-      cookies: [],
-      origins: firstVisit ? [] : [{ origin, localStorage: [SAVED_DRAFT] }],
-    };
-    const browserContext = await shared.browser.newContext({
-      viewport: DESKTOP,
-      storageState,
-      ...context,
+    const { context, url } = await borrowContext(t, {
+      device: { hasTouch, isMobile },
+      storage: firstVisit ? {} : SAVED_DRAFT,
+      initScript: searches ? null : disableSearch,
     });
-    const page = await browserContext.newPage();
-    const errors = collectErrors(page, origin);
-    if (!searches) await browserContext.addInitScript(disableSearch);
-    t.after(async () => {
-      await browserContext.close();
+    if (permissions) await context.grantPermissions(permissions);
+    const page = await context.newPage();
+    await page.setViewportSize(viewport);
+    await page.emulateMedia(media);
+    const errors = collectErrors(page, new URL(url).origin);
+    t.after(() => {
       if (expectErrors) assert.notDeepEqual(errors, [], "expected the page to report an error");
       else assert.deepEqual(errors, [], "unexpected errors or cross-origin requests");
     });
-    await page.goto(shared.server.url + query + hash, { waitUntil: "load" });
-    await ready(page);
+    await page.goto(url + (isHost ? BLANK_PAGE : query + hash));
+    if (!isHost) await ready(page);
     return page;
   };
 }

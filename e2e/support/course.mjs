@@ -1,6 +1,8 @@
 // The built-in lessons, and a student who solves their tasks from the answers in the files.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
+import { click } from "./layout.mjs";
+import { press } from "./leaseline.mjs";
 
 const NAMES = [
   "two-holders",
@@ -28,6 +30,43 @@ export const taskState = (page) => page.getByTestId("task").getAttribute("data-s
 export const handle = (page, pointer) => page.locator(`[data-control="${pointer}"]`);
 const option = (page, group, name) =>
   page.getByRole("group", { name: group, exact: true }).getByRole("button", { name, exact: true });
+
+/** Goes from any lesson to a step, without loading the page again. Both numbers count from 1. */
+export async function openStep(page, lesson, step) {
+  const current = await page.getByRole("heading", { level: 1 }).innerText();
+  if (current !== COURSE[lesson - 1].title) {
+    await press(page, "lessons");
+    await page.locator(`#lesson-list li:nth-child(${lesson}) button`).first().click();
+  }
+  await click(page, `[data-testid=step-${step}]`);
+}
+
+/** Names the kinds of input that a step's tasks need. A handle's kind is the key that it sets. */
+function kindsOfInput({ task: first, then = [] }) {
+  const kindOfControl = ({ path, options }) => (options ? "switch" : path.split("/").at(-1));
+  return [first, ...then].flatMap((task) => {
+    const kinds = task.answer ? task.controls.map(kindOfControl) : [];
+    if (task.ask?.some(({ lane }) => lane)) kinds.push("guard");
+    else if (task.ask) kinds.push(task.label ? "choice" : "question");
+    if (task.playhead) kinds.push("playhead");
+    if (task.attack) kinds.push("attack");
+    return kinds;
+  });
+}
+
+/** Returns the first step with each kind of input, as `{ lesson, number, step, kinds }`. */
+export function oneStepOfEachKind() {
+  const seen = new Set();
+  const sample = [];
+  for (const [lesson, { steps }] of COURSE.entries()) {
+    for (const [index, step] of steps.entries()) {
+      const kinds = step.task ? kindsOfInput(step).filter((kind) => !seen.has(kind)) : [];
+      if (kinds.length > 0) sample.push({ lesson: lesson + 1, number: index + 1, step, kinds });
+      for (const kind of kinds) seen.add(kind);
+    }
+  }
+  return sample;
+}
 
 /** Converts a file's value to a slider's: seconds, percent, or the far end for any other value. */
 function sliderValue(value) {

@@ -31,17 +31,17 @@ export async function pixelsPerSecond(page, pause, duration) {
   return { x: (end.x - start.x) / duration, y: (end.y - start.y) / duration };
 }
 
-/** Drags an element with the mouse; `during` runs before the release. */
+/** Drags an element of a page or a frame with the mouse; `during` runs before the release. */
 export async function drag(page, locator, by, during = async () => {}) {
+  const { mouse } = page.page?.() ?? page;
   const from = await center(locator);
-  await page.mouse.move(from.x, from.y);
-  await page.mouse.down();
+  await mouse.move(from.x, from.y);
+  await mouse.down();
   // Every move costs a frame, so three moves stand for the start, the middle and the end.
-  for (const part of [0.1, 0.5, 1])
-    await page.mouse.move(from.x + by.x * part, from.y + by.y * part);
+  for (const part of [0.1, 0.5, 1]) await mouse.move(from.x + by.x * part, from.y + by.y * part);
   await idle(page);
   await during();
-  await page.mouse.up();
+  await mouse.up();
   await idle(page);
 }
 

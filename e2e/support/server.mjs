@@ -6,7 +6,11 @@ import path from "node:path";
 import { gzipSync } from "node:zlib";
 import { fileURLToPath } from "node:url";
 
-const DIST = fileURLToPath(new URL("../../dist/", import.meta.url));
+/** The directory of the site under test. */
+export const SITE = path.resolve(
+  fileURLToPath(new URL("../../", import.meta.url)),
+  process.env.LEASELINE_SITE ?? "dist",
+);
 const BASE_PATH = "/notes/leaseline/";
 const TYPES = {
   ".css": "text/css",
@@ -23,7 +27,7 @@ const TYPES = {
  * Serves `root` on a free loopback port and returns `{ url, requests, close }`. `requests` lists the
  * requested paths. `overrides` maps relative paths to contents that are served in place of the files.
  */
-export async function serve(root = DIST, { gzip = false, overrides = {} } = {}) {
+export async function serve(root = SITE, { gzip = false, overrides = {} } = {}) {
   const requests = [];
   const compressed = new Map();
   const server = createServer(async (request, response) => {

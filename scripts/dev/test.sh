@@ -2,7 +2,8 @@
 # `./dev test` and `./dev quick`
 
 LOG=target/dev.log
-PAGE_LOG=target/page-build.log
+BACKGROUND_LOG=target/background.log
+TEST_PAGE=target/test-page
 
 # step TITLE COMMAND…: runs one test stage and logs its output for the summary.
 step() {
@@ -20,27 +21,28 @@ summary() {
     grep -E '^test result: |^(# |ℹ )(tests|pass|fail|cancelled|skipped)' || true
 }
 
-# Builds the page in the background. Linking and wasm-opt use only one processor, so tests can run
-# in the meantime.
-start_page_build() {
-  # Job control gives the build its own process group, so that stop_page_build reaches its children.
+# start_background COMMAND…: runs a build beside the next steps, to use the processor time that
+# they leave idle. Only one runs at a time.
+start_background() {
+  # Job control gives the build its own process group, so that stop_background reaches its children.
   set -m
-  (trap - ERR && build_page) </dev/null >"$PAGE_LOG" 2>&1 &
-  page_build=$!
+  (trap - ERR && "$@") </dev/null >"$BACKGROUND_LOG" 2>&1 &
+  background=$!
   set +m
 }
 
-finish_page_build() {
-  start_step "Release build" "To rerun only the failed stage: ./dev build"
+# finish_background TITLE FAILURE_HINT: waits for the build and shows its output.
+finish_background() {
+  start_step "$1" "$2"
   local code=0
-  wait "$page_build" || code=$?
-  page_build=""
-  tee -a "$LOG" <"$PAGE_LOG"
+  wait "$background" || code=$?
+  background=""
+  tee -a "$LOG" <"$BACKGROUND_LOG"
   return "$code"
 }
 
-stop_page_build() {
-  [ -z "${page_build:-}" ] || kill -- "-$page_build" 2>/dev/null || true
+stop_background() {
+  [ -z "${background:-}" ] || kill -- "-$background" 2>/dev/null || true
 }
 
 # Skips the command-line tests, the doctests, the fuzzer, and the tests that search many schedules.
@@ -49,32 +51,62 @@ quick_tests() {
   cargo test --lib --test it -- --skip explore:: --skip fuzz:: "$@"
 }
 
+# Compiles the page and its worker exactly as Trunk will, and checks that WebAssembly produces the
+# native traces. All three share one build of the engine.
+build_and_test_wasm() {
+  local options=(--target wasm32-unknown-unknown --profile serve)
+  cargo build "${options[@]}" --bin leaseline-web
+  cargo build "${options[@]}" --bin explorer --package leaseline-worker
+  cargo test "${options[@]}" --test web
+}
+
+# browser_tests TITLE SITE FILE…: runs browser tests against the site in a directory.
+browser_tests() {
+  local title=$1 site=$2
+  shift 2
+  step "$title" env "LEASELINE_SITE=$site" node --test-reporter=spec e2e/run.mjs "$@"
+}
+
 run_tests() {
+  local full=""
+  case $* in
+    "") ;;
+    --full) full=yes ;;
+    *) fail "\`./dev test\` takes only the option --full, but got \`$*\`. To run some tests by name: ./dev quick FILTER" ;;
+  esac
+
   need_page_tools
   need_browser
+  if [ "$full" ]; then need_xz; fi
   mkdir -p target
   : >"$LOG"
-  trap 'stop_page_build; summary' EXIT
+  trap 'stop_background; summary' EXIT
+  # Filling the incremental caches would make the first build of each crate about 60% slower.
+  export CARGO_INCREMENTAL=${CARGO_INCREMENTAL:-0}
+
   step "Formatting" cargo fmt --all --check
   step "Formatting and lints of JavaScript and CSS" biome ci --error-on-warnings
+
+  start_background build_and_test_wasm
   # Includes the page, which also compiles natively.
   local cargo=(env "RUSTC_WORKSPACE_WRAPPER=$PWD/scripts/dev/rustc-with-lints" cargo)
-  step "Native build and lints" "${cargo[@]}" build --workspace --all-targets
+  step "Native build and lints" "${cargo[@]}" build ${full:+--workspace} --all-targets
   local target_dir
   target_dir=$(cargo metadata --no-deps --format-version 1 | node -p 'JSON.parse(fs.readFileSync(0)).target_directory')
   export LEASELINE_PROGRAM_DIR=$target_dir/debug
-  start_page_build
-  # A low priority keeps these steps from delaying the release build, which takes longer.
-  step "Native tests of every package, including the comparison with raft-rs" \
-    nice "${cargo[@]}" test --workspace
-  step "Trace determinism in WebAssembly" \
-    nice cargo test --target wasm32-unknown-unknown --package leaseline-verify --test web
-  finish_page_build
-  # Each file runs its own browser, which often waits for a frame or a timer.
-  local processors
-  processors=$(getconf _NPROCESSORS_ONLN)
-  step "End-to-end tests" node --test --test-reporter=spec \
-    --test-concurrency=$((processors > 3 ? processors - 1 : 3)) e2e/*.test.mjs
+  finish_background "WebAssembly build and trace determinism" "See the output above."
+
+  start_background trunk build --offline --dist "$TEST_PAGE"
+  step "Native tests" "${cargo[@]}" test ${full:+--workspace}
+  finish_background "Page for the browser tests" "To rerun only the failed stage: trunk build --dist $TEST_PAGE"
+
+  if [ "$full" ]; then start_background nice trunk build --release --offline; fi
+  browser_tests "Browser tests" "$TEST_PAGE" e2e/*.test.mjs
+  if [ "$full" ]; then
+    finish_background "Release build" "To rerun only the failed stage: ./dev build"
+    # A release build starts differently, so the tests of loading run again.
+    browser_tests "Browser tests of the release build" dist e2e/release/*.test.mjs e2e/loading.test.mjs
+  fi
   end_step
   heading "All passed"
 }

@@ -5,9 +5,9 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
 import { pathToFileURL } from "node:url";
-import { idle, ready, useBrowser } from "./support/browser.mjs";
-import { taskState } from "./support/course.mjs";
-import { drag, press } from "./support/leaseline.mjs";
+import { idle, ready, useBrowser } from "../support/browser.mjs";
+import { taskState } from "../support/course.mjs";
+import { drag, press } from "../support/leaseline.mjs";
 
 const open = useBrowser({ searches: true });
 const TITLE = `</title></script><!-- "Zoë" $& \${x}`;
@@ -30,7 +30,7 @@ async function download(page, directory, contents) {
 test("a downloaded scenario works offline, and its exercise works in a sandbox", async (t) => {
   const directory = await mkdtemp(path.join(tmpdir(), "leaseline-"));
   t.after(() => rm(directory, { recursive: true }));
-  const guide = await readFile(new URL("../docs/guides/exercises.md", import.meta.url), "utf8");
+  const guide = await readFile(new URL("../../docs/guides/exercises.md", import.meta.url), "utf8");
   const exercise = { ...JSON.parse(/```json\n(.*?)```/s.exec(guide)[1]), title: TITLE };
   const page = await open(t);
   await page.getByTestId("open-file").setInputFiles({
@@ -38,6 +38,7 @@ test("a downloaded scenario works offline, and its exercise works in a sandbox",
     mimeType: "application/json",
     buffer: Buffer.from(JSON.stringify(exercise)),
   });
+  await idle(page);
   await press(page, "export");
   const url = await download(page, directory, "scenario");
 
@@ -60,8 +61,7 @@ test("a downloaded scenario works offline, and its exercise works in a sandbox",
   await page.goto(pathToFileURL(platform).href);
   const frame = page.frames()[1];
   await ready(frame);
-  const input = { mouse: page.mouse, evaluate: (script) => frame.evaluate(script) };
-  await drag(input, frame.locator('[data-control="/clients/0/pauses/0/for"]'), { x: 250, y: 0 });
+  await drag(frame, frame.locator('[data-control="/clients/0/pauses/0/for"]'), { x: 250, y: 0 });
   assert.equal(await taskState(frame), "solved");
   assert.equal(await frame.getByText(/playground/i).count(), 0);
   await press(frame, "copy-solution");

@@ -7,9 +7,10 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
-import { setPreviewUrls, injectGallery, addContentSecurityPolicy } from "../scripts/hosting.mjs";
+import { setPreviewUrls, injectGallery, addContentSecurityPolicy } from "../../scripts/hosting.mjs";
+import { SITE } from "../support/server.mjs";
 
-const SITE = fileURLToPath(new URL("../scripts/site.mjs", import.meta.url));
+const ASSEMBLER = fileURLToPath(new URL("../../scripts/site.mjs", import.meta.url));
 
 test("the policy allows inline scripts by hash only", () => {
   const inlineScript = "import init from './a.js'; init();";
@@ -55,12 +56,11 @@ test("preview URLs are absolute when the home URL is known", () => {
 });
 
 test("the link preview and the touch icon exist and have their declared sizes", () => {
-  const dist = new URL("../dist/", import.meta.url);
-  const html = readFileSync(new URL("index.html", dist), "utf8");
+  const html = readFileSync(path.join(SITE, "index.html"), "utf8");
   const meta = (name) => new RegExp(`property="og:${name}" content="([^"]+)"`).exec(html)[1];
   /** Reads the dimensions from a PNG header. */
   const size = (file) => {
-    const bytes = readFileSync(new URL(file, dist));
+    const bytes = readFileSync(path.join(SITE, file));
     assert.equal(bytes.toString("latin1", 1, 4), "PNG", file);
     assert.ok(bytes.length < 200_000, `${file} has ${bytes.length} bytes`);
     return `${bytes.readUInt32BE(16)}x${bytes.readUInt32BE(20)}`;
@@ -84,7 +84,7 @@ test("publishing a version preserves older ones and redirects the root", (t) => 
   };
   const site = (name) => path.join(dir, name);
   const assemble = (...args) =>
-    execFileSync(process.execPath, [SITE, ...args], { encoding: "utf8", stdio: "pipe" });
+    execFileSync(process.execPath, [ASSEMBLER, ...args], { encoding: "utf8", stdio: "pipe" });
   const [one, two] = [build("v1", "first \0 bytes"), build("v2", "second")];
   assemble(site("before"), "v1", one);
   assemble(site("after"), "v2", one, two);
