@@ -8,8 +8,8 @@ use crate::app::run::Run;
 use leaseline::model::resource::Check;
 use leaseline::model::service::System;
 use leaseline::run::compile;
-use leaseline::scenario::{Fault, Library, Preset, Resource, Scenario, settings_error};
-use leaseline::sim::protocol::LeaseOverrides;
+use leaseline::scenario::{Fault, Library, Preset, Resource, Scenario, Service, settings_error};
+use leaseline::sim::protocol::{LeaseOverrides, Ttl};
 use leaseline::sim::setting::{SettingKind, SettingValue};
 
 /// Switches to `system` and drops the settings and faults that it does not support. If `system`
@@ -40,8 +40,15 @@ pub(in crate::app) fn set(scenario: &mut Scenario, system: System) {
     }
     drop_invalid_faults(scenario);
 
-    if Run::from_scenario(scenario).is_ok_and(|run| issues_tokens(&run) == Some(false)) {
+    let Ok(run) = Run::from_scenario(scenario) else { return };
+    if issues_tokens(&run) == Some(false) {
         fencing::turn_off(scenario);
+    }
+    // A TTL that the lock ignores would still be shown as its expiry.
+    let never_expires = run.report.history.grants.first().is_some_and(|it| it.expires_at.is_none());
+    let without_ttl = Service { ttl: None, ..scenario.service.clone() };
+    if never_expires && without_ttl.effective_ttl() == Ttl::Never {
+        scenario.service = without_ttl;
     }
 }
 
@@ -129,6 +136,17 @@ mod tests {
             let remaining: Vec<_> =
                 scenario.resources.into_iter().map(|resource| resource.check).collect();
             assert_eq!(remaining, [checks(&[Check::Version]), None], "{}", system.keyword);
+        }
+    }
+
+    #[test]
+    fn a_lock_that_never_expires_keeps_no_ttl() {
+        let page = crate::app::page("two-deposits");
+        for system in System::ALL {
+            let mut scenario = Scenario::clone(page.scenario());
+            set(&mut scenario, *system);
+            let warnings = format!("{:?}", scenario.run().unwrap().warnings);
+            assert!(!warnings.contains("never expires"), "{}: {warnings}", system.keyword);
         }
     }
 
