@@ -60,6 +60,7 @@ fn action_title(key: &str, argument: &Value) -> String {
     };
     match detail {
         Some(Value::String(text)) => format!("{action}: {text}"),
+        Some(amount) if argument.get("add") == Some(amount) => format!("{action}: add {amount}"),
         Some(other) => format!("{action}: {other}"),
         None => action,
     }
@@ -302,6 +303,7 @@ mod tests {
         assert_eq!(item_title("Step", 2, &json!({ "label": "l", "work": "3s" })), "Work: 3s");
         let write = json!({ "write": { "value": "x", "token": "none" } });
         assert_eq!(item_title("Step", 2, &write), "Write: x");
+        assert_eq!(item_title("Step", 2, &json!({ "write": { "add": 20 } })), "Write: add 20");
         assert_eq!(item_title("Fault", 0, &new_fault("drop", "A")), "Drop: A.write#1");
         assert_eq!(item_title("Pause", 0, &json!({ "at": "1s" })), "Pause at 1s");
     }
