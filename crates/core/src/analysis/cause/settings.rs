@@ -229,8 +229,11 @@ impl Suspects<'_> {
         let idle_timeout = self.run.plan.coordinator.lock().and_then(|lock| lock.idle_timeout());
         let Some(ttl) = idle_timeout.or(lease.ttl.duration()) else { return };
         let third_of_ttl = ttl.divided_by(3);
+        // A scenario may keep a TTL that its lock service ignores.
+        let can_expire = self.run.report.history.grants.iter().any(|it| it.expires_at.is_some());
+        let can_expire = can_expire || idle_timeout.is_some();
         match lease.renew_every {
-            None if is_fault_free => {
+            None if is_fault_free && can_expire => {
                 let key = if idle_timeout.is_some() { "idle_timeout" } else { "ttl" };
                 let is_alike =
                     |other: &LeaseSettings| other.renew_every.is_none() && other.ttl == lease.ttl;
