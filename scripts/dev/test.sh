@@ -81,7 +81,7 @@ run_tests() {
   mkdir -p target
   : >"$LOG"
   trap 'stop_background; summary' EXIT
-  # Filling the incremental caches would make the first build of each crate about 60% slower.
+  # Filling the incremental caches would slow down the first build of each crate.
   export CARGO_INCREMENTAL=${CARGO_INCREMENTAL:-0}
 
   step "Formatting" cargo fmt --all --check
