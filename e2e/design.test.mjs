@@ -1,17 +1,9 @@
-// The report: search results, remedies and the safety map.
+// The report: search results and remedies.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { DESKTOP, PHONE, idle, ready, useBrowser } from "./support/browser.mjs";
 import { mouse } from "./support/input.mjs";
-import {
-  center,
-  choose,
-  drag,
-  press,
-  seconds,
-  setPauseLength,
-  verdict,
-} from "./support/leaseline.mjs";
+import { press, setPauseLength, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser({ searches: true });
 const waitForAnswer = (page, answer) =>
@@ -52,7 +44,6 @@ test("a lucky run is flagged, with a link to a nearby violation", async (t) => {
   await setPauseLength(page, "3");
   assert.equal(await verdict(page), "safe");
   await waitForAnswer(page, "lucky");
-  assert.match(await page.getByTestId("limit").textContent(), /longer does harm/);
   await press(page, "answer");
   await press(page, "show-harm");
   assert.equal(await verdict(page), "violated");
@@ -104,41 +95,9 @@ test("a search that fails to start or crashes is reported and can be retried", a
   assert.equal(await retry.count(), 0);
 });
 
-test("the map's marker moves the pause or the TTL, and the checklist links to its events", async (t) => {
+test("the checklist links to its events", async (t) => {
   const page = await open(t, { query: UNFENCED });
   await waitForRemedies(page);
-  await press(page, "open-map");
-  const map = page.getByTestId("map");
-  const marker = map.locator(".plot circle");
-  const markerPosition = () =>
-    marker.evaluate((element) => [element.cx.baseVal.value, element.cy.baseVal.value]);
-  const [x, y] = await markerPosition();
-
-  const inside = await center(map.locator(".plot"));
-  await mouse.stroke(page, await center(map.locator(".here")), inside);
-  assert.ok(await page.getByTestId("undo").isDisabled(), "a press outside the map drags nothing");
-
-  await drag(page, marker, { x: 0, y: 40 }, async () => {
-    assert.match(await map.innerText(), /this run is harmless/, "a shorter pause, while dragging");
-  });
-  assert.ok((await markerPosition())[1] > y);
-  await press(page, "undo");
-  assert.deepEqual(await markerPosition(), [x, y], "one undo reverts the whole drag");
-  await map.locator(".plot").focus();
-  await page.keyboard.press("ArrowRight");
-  await idle(page);
-  assert.ok((await markerPosition())[0] > x);
-  await press(page, "undo");
-
-  await choose(page, "map-axes", { label: "TTL × length" });
-  await drag(page, marker, { x: 80, y: 40 });
-  await inPlayground(page, async () => {
-    assert.ok((await seconds(page, "pause-A-1-end")) < 15.2);
-    assert.ok(Number(await page.getByTestId("ttl").inputValue()) > 10);
-    await press(page, "undo");
-    assert.ok(await page.getByTestId("undo").isDisabled(), "both changed in one step");
-  });
-
   const checklist = page.getByTestId("checklist");
   await checklist.locator("summary").click();
   await mouse.press(page, checklist.getByRole("button", { name: "Show" }).first());

@@ -199,8 +199,8 @@ for (const [method, input, options] of [
     for (const id of ["more", "new", "more", "open-setup"]) await activate(page.getByTestId(id));
     for (const path of ["clients", "clients[0]", "clients[0].steps"]) await unfold(path);
     await activate(page.getByTestId("add-clients[0].steps"));
-    await unfold("clients[0].steps[4]");
-    await field("clients[0].steps[4]").selectOption("write");
+    await unfold("clients[0].steps[6]");
+    await field("clients[0].steps[6]").selectOption("write");
     await idle(page);
     assert.notEqual(await outcome(page, "A", 2), null, "the new step is a write");
 
@@ -215,7 +215,6 @@ for (const [method, input, options] of [
       await page.keyboard.press("Enter");
       await idle(page);
     }
-    await activate(page.getByTestId("fencing"));
     assert.equal(await verdict(page), "violated");
   });
 }

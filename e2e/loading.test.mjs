@@ -144,12 +144,12 @@ test("the loading placeholder shows the scenario named in the URL or nothing", a
   const page = await open(t);
   page.home = page.url().split(/[?#]/)[0];
   const pictureOf = (file) => `${page.home}pictures/${file}`;
-  const flagship = { title: ["Paused holder, late write"], drawing: 2, picture: null };
+  const flagship = { title: ["A pauses between read and write"], drawing: 2, picture: null };
   assert.deepEqual(await loadingPlaceholder(page, "?ui=min"), { ...flagship, title: [] });
-  assert.deepEqual(await loadingPlaceholder(page, "?scenario=paused-holder"), flagship);
+  assert.deepEqual(await loadingPlaceholder(page, "?scenario=two-deposits"), flagship);
   const off = await loadingPlaceholder(page, "?scenario=paused-holder&variant=fencing%20off");
   assert.deepEqual(off, {
-    ...flagship,
+    title: ["Paused holder, late write"],
     drawing: 0,
     picture: pictureOf("paused-holder.fencing-off.svg"),
   });

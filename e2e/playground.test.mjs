@@ -78,11 +78,12 @@ function measureClutter() {
 
 test("the first screen has at most 130 words and 25 controls, and nothing in it scrolls", async (t) => {
   const page = await open(t, {
-    query: OPENING,
+    query: "?page=playground",
+    firstVisit: true,
     viewport: { width: 1366, height: 768 },
     searches: true,
   });
-  await page.locator("[data-testid=answer][data-answer=protected]").waitFor();
+  await page.locator(".strip:not(.is-pending) .harm").waitFor();
   const { words, controls, scrolling } = await page.evaluate(measureClutter);
   assert.ok(words > 50 && words <= 130, `${words} words`);
   assert.ok(controls > 10 && controls <= 25, `${controls} controls`);
@@ -397,9 +398,10 @@ test("fencing is switched, a client is added, and lanes are renamed", async (t) 
   await tap("add-client");
   assert.equal((await writes(page)).length, 3);
 
-  // The textbook figure with new lane names takes at most 10 actions.
+  // The textbook figure, with new lane names.
   await tap("more");
   await tap("new");
+  await tap("fencing");
   await touch.draw(page, "A", 3, 15);
   for (const [lane, name] of [
     ["B", "Клиент 2"],
@@ -408,6 +410,8 @@ test("fencing is switched, a client is added, and lanes are renamed", async (t) 
   ]) {
     await tap(`name-${lane}`);
     await fill(page, "name", name);
+    // A client's sheet covers the lower lanes.
+    await deselect(page);
   }
   assert.match(
     await page.getByTestId("verdict").innerText(),

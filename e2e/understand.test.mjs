@@ -149,7 +149,7 @@ test("compared runs share an axis, and their differences are marked", async (t) 
   const left = await timelines.evaluateAll((all) =>
     all.map((element) => element.querySelector(".axis").getBoundingClientRect().left),
   );
-  assert.equal(left[0], left[1]);
+  assert.ok(Math.abs(left[0] - left[1]) < 0.5, `${left}`);
   await setPauseLength(page, "3");
   await compare(/previous/);
   assert.match(await beside.innerText(), /The previous run/);

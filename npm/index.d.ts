@@ -25,6 +25,8 @@ export interface LeaseTimelineAttributes {
   theme?: "auto" | "light" | "dark";
   /** The initial view of the timeline. */
   view?: "detailed" | "simple";
+  /** `1` adds the strip that shows the outcome for every position of a handle. */
+  strip?: "1";
   /** `0` makes the scenario read-only. */
   edit?: "0";
   /** `0` keeps students in the lesson. */

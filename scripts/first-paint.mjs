@@ -20,7 +20,7 @@ import {
 } from "./hosting.mjs";
 import { buildPrograms, run } from "./programs.mjs";
 
-const SCENARIO = "paused-holder";
+const SCENARIO = "two-deposits";
 const IS_RELEASE = process.env.TRUNK_PROFILE === "release";
 
 const fail = (reason) => {

@@ -13,6 +13,7 @@
     "ui",
     "edit",
     "view",
+    "strip",
     "t",
     "workbench",
   ];

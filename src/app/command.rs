@@ -10,6 +10,7 @@ use crate::app::route::Theme;
 use crate::app::state::ExerciseCommand;
 use crate::app::{DesignForm, Place, Tool};
 use leaseline::Scenario;
+use leaseline::analysis::sweep::Parameter;
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::{Folding, ViewMode};
@@ -84,6 +85,8 @@ pub(crate) enum Command {
     SetSpeed(Speed),
     /// Sets what a drag on a lane draws.
     SetTool(Tool),
+    /// Makes the strip below the time axis follow a handle.
+    Follow(Parameter),
     /// Sets or clears the selection.
     Select(Option<Selection>),
     /// Highlights a record with its causes and effects, or clears the highlight.

@@ -57,11 +57,12 @@ pub(crate) use playground::selection::{
     Selection, editable_processes, gesture_edit, item_span, process_name, sending_step,
 };
 pub(crate) use playground::source::{Problem, SourceText};
+pub(crate) use playground::strip::{item_parameter, slider_parameter};
 pub(crate) use playground::systems::SystemRun;
 pub(crate) use playground::tool::Tool;
 pub(crate) use playground::writes::{WriteEntry, write_entries};
 pub(crate) use report::checklist::Advice;
-pub(crate) use report::{DesignForm, Lock, MapAxes, MapPoint, MapPosition, SafetyMap, pause_limit};
+pub(crate) use report::{DesignForm, Lock};
 pub(crate) use route::{Route, Theme};
 pub use route::{Settings, Ui};
 pub(crate) use run::{Run, ShownScenario};

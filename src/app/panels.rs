@@ -1,5 +1,6 @@
 //! The state of the panels around the timeline. It is not part of the scenario.
 
+use crate::app::DesignForm;
 use crate::app::command::Command;
 use crate::app::document::version::Version;
 use crate::app::edit::fencing::Refusal;
@@ -9,7 +10,6 @@ use crate::app::playground::source::SourceText;
 use crate::app::route::{Settings, Ui};
 use crate::app::share::snippet::Tool;
 use crate::app::share::standalone::FileContents;
-use crate::app::{DesignForm, MapAxes};
 use leaseline::Scenario;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::setting::{SettingType as _, keyword_enums};
@@ -130,8 +130,6 @@ pub(crate) struct PanelState {
     pub all_writes: bool,
     /// Whether the TTL chart is open.
     pub ttl_chart: bool,
-    /// Whether the safety map is open.
-    pub safety_map: bool,
     /// The selected detail tab.
     pub detail: Detail,
     /// Whether the clock readings are expanded.
@@ -140,8 +138,6 @@ pub(crate) struct PanelState {
     pub search: String,
     /// The event table's filter.
     pub filter: Filter,
-    /// The axes of the safety map. `None` chooses them automatically.
-    pub map_axes: Option<MapAxes>,
     /// The run to compare with.
     pub compare: Compare,
     /// Whether presentation mode is on, which shows only an enlarged timeline.
@@ -266,12 +262,10 @@ impl Default for PanelState {
             story: false,
             all_writes: false,
             ttl_chart: false,
-            safety_map: false,
             detail: Detail::Code,
             clocks: false,
             search: String::new(),
             filter: Filter::default(),
-            map_axes: None,
             compare: Compare::Nothing,
             presenting: false,
             embed: Embed {

@@ -49,6 +49,8 @@ pub struct Settings {
     pub playground: bool,
     /// The view of the timeline. Lesson steps choose their own view.
     pub view: ViewMode,
+    /// Whether an embedded timeline has the strip of outcomes. The playground always has it.
+    pub strip: bool,
 }
 
 /// A parsed URL. Invalid values are ignored.
@@ -82,6 +84,7 @@ impl Default for Settings {
             edit: true,
             playground: true,
             view: ViewMode::Simple,
+            strip: false,
         }
     }
 }
@@ -170,6 +173,7 @@ impl Route {
                 view: query("view")
                     .and_then(|text| ViewMode::from_keyword(&text))
                     .unwrap_or(Settings::default().view),
+                strip: query("strip").as_deref() == Some("1"),
             },
         }
     }
@@ -203,6 +207,7 @@ mod tests {
                 ("ui", "min"),
                 ("edit", "0"),
                 ("view", "simple"),
+                ("strip", "1"),
             ],
             Route {
                 link: None,
@@ -219,6 +224,7 @@ mod tests {
                     edit: false,
                     playground: true,
                     view: ViewMode::Simple,
+                    strip: true,
                 },
             },
         );

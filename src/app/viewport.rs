@@ -9,6 +9,7 @@ use crate::app::playback::{Playback, Speed};
 use crate::app::playground::selection::Selection;
 use crate::app::playground::tool::Tool;
 use crate::app::run::{Run, ShownScenario};
+use leaseline::analysis::sweep::Parameter;
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline_draw::view::{Folding, Px, Story, TimeScale, px};
@@ -34,6 +35,8 @@ pub(crate) struct Viewport {
     pub collapses_gaps: bool,
     /// The kinds of repeated requests that are drawn as one bracket.
     pub folding: Folding,
+    /// The handle that was held or focused last, for which the strip shows the outcomes.
+    pub(super) followed: Option<Parameter>,
     /// The item whose popover is open.
     pub(super) selection: Option<Selection>,
     /// The time range that the user has zoomed in on. It can extend past `end`.
@@ -59,6 +62,7 @@ impl Viewport {
             highlighted: None,
             collapses_gaps: false,
             folding: Folding::Repeats,
+            followed: None,
             selection: None,
             window: None,
             is_at_rest: true,

@@ -14,8 +14,4 @@ impl ScreenPoint {
     pub(super) fn of(event: &MouseEvent) -> Self {
         Self { x: f64::from(event.client_x()), y: f64::from(event.client_y()) }
     }
-
-    pub(super) fn distance(self, other: Self) -> f64 {
-        (self.x - other.x).hypot(self.y - other.y)
-    }
 }

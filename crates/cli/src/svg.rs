@@ -10,7 +10,7 @@ use leaseline::scenario::{self, Scenario};
 use leaseline::sim::time::Instant;
 use leaseline_draw::Width;
 use leaseline_draw::pictures::{self, Picture, Theme};
-use leaseline_draw::view::{SceneOptions, ViewMode};
+use leaseline_draw::view::{SceneOptions, Strip, ViewMode};
 
 use crate::input::{Input, ScenarioArgs, keyword};
 use crate::output::{Output, create_directory, write_file};
@@ -34,6 +34,9 @@ pub(crate) struct Arguments {
     /// Leave out the heading, which states the final value of the data.
     #[arg(long, conflicts_with = "story")]
     no_heading: bool,
+    /// Add a strip that shows the outcome for every position of the end of the first pause.
+    #[arg(long, conflicts_with_all = ["at", "story"])]
+    strip: bool,
     /// Hide everything after this time: a duration such as 15.3s, a time of day such as 03:00:07 if
     /// the scenario sets `began`, or `verdict` for the deciding moment.
     #[arg(long, value_name = "TIME", value_parser = parse_playhead)]
@@ -84,12 +87,13 @@ fn parse_playhead(text: &str) -> Result<Playhead, String> {
 }
 
 pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
-    let Arguments { view, width, theme, at, no_heading, .. } = *arguments;
+    let Arguments { view, width, theme, at, no_heading, strip, .. } = *arguments;
     let input = arguments.input.load()?;
     if let Some(directory) = &arguments.story {
         return write_story(&input, arguments, directory);
     }
-    let mut output = draw(&input, Style { width, view, theme, has_heading: !no_heading }, at)?;
+    let style = Style { width, view, theme, has_heading: !no_heading, has_strip: strip };
+    let mut output = draw(&input, style, at)?;
     if let Some(file) = &arguments.output {
         write_file(file, &std::mem::take(&mut output.stdout))?;
     }
@@ -137,6 +141,7 @@ pub(crate) fn preview(input: &Input<'_>) -> Result<String> {
         view: ViewMode::Simple,
         theme: Theme::Auto,
         has_heading: true,
+        has_strip: false,
     };
     Ok(draw(input, style, None)?.stdout)
 }
@@ -148,10 +153,11 @@ struct Style {
     view: ViewMode,
     theme: Theme,
     has_heading: bool,
+    has_strip: bool,
 }
 
 fn draw(input: &Input<'_>, style: Style, at: Option<Playhead>) -> Result<Output> {
-    let Style { width, view, theme, has_heading } = style;
+    let Style { width, view, theme, has_heading, has_strip } = style;
     let scenario = &input.document.scenario;
     let run = input.run(scenario)?;
     // The picture of a Raft group compares its read modes.
@@ -161,7 +167,12 @@ fn draw(input: &Input<'_>, style: Style, at: Option<Playhead>) -> Result<Output>
     }
 
     let playhead = at.map(|at| at.resolve(scenario, &run)).transpose()?;
+    if has_strip && run.report.history.pauses.is_empty() {
+        return Err(Error("--strip: the run has no pause whose end could move".to_owned()));
+    }
+    let strip = has_strip.then(|| Strip::of_first_pause(scenario, &run));
     let options = SceneOptions {
+        strip: strip.as_ref(),
         read_modes: &read_mode_runs,
         shows_summary: has_heading,
         ..SceneOptions::default()

@@ -1,12 +1,12 @@
 //! Formats a report for the terminal.
 
-use leaseline::Run;
 use leaseline::report::ReportHeader;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
 use leaseline::trace::history::{Grant, GrantEnding, Operation, RegisterOperation, RoleSpan};
+use leaseline::{MissingWrites, Run};
 
 /// Formats a run's report, omitting empty sections.
 pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
@@ -14,14 +14,14 @@ pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
     let history = &report.history;
     let variant = header.variant.map_or(String::new(), |name| format!(" ({name})"));
     let mut text = format!("{}{variant}\n", header.title);
-    text += &format!("{}: {}\n", report.verdict.title(), report.headline);
+    text += &format!("{}: {}\n", report.title(), report.headline);
 
     let causes = report.causes.iter().map(|cause| format!("{cause} ({})", cause.path));
     let untested = report
         .has_untested_causes
         .then(|| "The scenario is too large to test every fault and setting.".to_owned());
     text += &section("Causes", causes.chain(untested));
-    let events = report.chain.iter().map(|link| link.sentence.clone());
+    let events = report.story(&run.plan.run_info).into_iter().map(|link| link.sentence);
     text += &section("What happened", events.chain(report.notes.iter().cloned()));
 
     if let Some(group) = &history.group {
@@ -30,7 +30,9 @@ pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
         text += &section("Register", operations);
     }
     text += &section("Grants", history.grants.iter().map(|grant| grant_line(run, grant)));
-    text += &section("Writes", history.writes.iter().map(|write| operation_line(run, write)));
+    let handled = history.writes.iter().map(|write| operation_line(run, write));
+    let missing = report.missing_writes.iter().map(|writes| missing_line(run, writes));
+    text += &section("Writes", handled.chain(missing));
     text += &section("Reads", history.reads.iter().map(|read| operation_line(run, read)));
 
     let resources = run.plan.run_info.resources();
@@ -98,6 +100,11 @@ fn grant_line(run: &Run, grant: &Grant) -> String {
         [_, later @ ..] => format!("; revived {} times", later.len()),
     };
     format!("{token}  {}  from {from} {end}{revivals}", run_info.name(grant.client))
+}
+
+fn missing_line(run: &Run, writes: &MissingWrites) -> String {
+    let at = run.plan.run_info.time.instant(writes.at);
+    format!("{at:>8}  {}: {}", writes.clause(), writes.reason)
 }
 
 /// Formats a read or a write of a resource.

@@ -88,7 +88,10 @@ pub use {
 #[doc(inline)]
 pub use {
     check::{FindingId, Metric, Metrics, Severity, Verdict},
-    report::{Cause, CauseKind, ChainLink, Finding, Headline, Overlap, Report},
+    report::{
+        Cause, CauseKind, ChainLink, Fate, FaultImpact, Finding, Headline, MissingWrites, Overlap,
+        Report,
+    },
     run::Run,
     sim::id::{FencingToken, ProcessId, RecordId},
     sim::protocol::{Outcome, Reason},

@@ -13,17 +13,16 @@ mod report;
 
 use std::rc::Rc;
 
-use leaseline::analysis::explore::{Explorer, Phase, safety_map};
+use leaseline::analysis::explore::{Explorer, Phase};
 use leaseline::analysis::questionnaire::most_instructive;
+use leaseline::analysis::sweep::Sweeper;
 use leaseline::{Answer, Conclusion, Options, Scenario};
 
 use availability::TtlSeriesJob;
 use exercise::Grading;
 use report::ReportJob;
 
-pub use message::{
-    DesignState, MapRequest, RequestId, WorkerRequest, WorkerResponse, decode, encode,
-};
+pub use message::{DesignState, RequestId, WorkerRequest, WorkerResponse, decode, encode};
 
 /// The number of trace records simulated per step. A step takes less than a millisecond.
 const STEP_RECORDS: u64 = 5_000;
@@ -40,7 +39,7 @@ pub struct Worker {
     is_paused: bool,
 
     // The jobs that run even then.
-    map: Option<Pending<MapRequest>>,
+    sweep: Option<Pending<Sweeper>>,
     /// A new design that still needs the pause or crash that best shows how it behaves.
     design_to_schedule: Option<Pending<Rc<Scenario>>>,
     /// A scenario file, as JSON.
@@ -48,7 +47,7 @@ pub struct Worker {
     grading: Option<Grading>,
 }
 
-/// A request that is waiting to be served in a single step.
+/// A request that is waiting for its only response.
 #[derive(Debug)]
 struct Pending<T> {
     id: RequestId,
@@ -79,7 +78,9 @@ impl Worker {
             WorkerRequest::TtlSeries(id, scenario) => {
                 self.ttl_series = TtlSeriesJob::new(id, &scenario)
             }
-            WorkerRequest::Map(id, input) => self.map = Some(Pending { id, input }),
+            WorkerRequest::Sweep(id, sweep) => {
+                self.sweep = Some(Pending { id, input: Sweeper::new(Rc::unwrap_or_clone(sweep)) });
+            }
             WorkerRequest::Schedule(id, design) => {
                 self.design_to_schedule = design.map(|input| Pending { id, input });
             }
@@ -94,7 +95,7 @@ impl Worker {
 
     /// Returns whether [`Worker::step`] has work to do.
     pub fn is_busy(&self) -> bool {
-        let has_urgent_job = self.map.is_some()
+        let has_urgent_job = self.sweep.is_some()
             || self.design_to_schedule.is_some()
             || self.exercise_to_verify.is_some()
             || self.grading.is_some();
@@ -117,17 +118,16 @@ impl Worker {
             send(WorkerResponse::Schedule(id, Rc::new(most_instructive(&input))));
         }
 
-        // Explore before computing the map: the first response is faster to produce, and the page
-        // needs it sooner.
-        if !self.is_paused
+        // A sweep goes before a search, because it is much shorter and the user may be dragging.
+        if let Some(Pending { id, input: sweeper }) = &mut self.sweep {
+            if !sweeper.step() {
+                send(WorkerResponse::Stretches(*id, sweeper.stretches()));
+                self.sweep = None;
+            }
+        } else if !self.is_paused
             && let Some(response) = self.step_pausable_job()
         {
             send(response);
-        }
-        if let Some(Pending { id, input: map }) = self.map.take()
-            && let Some(cells) = safety_map(&map.scenario, &map.target, map.grid)
-        {
-            send(WorkerResponse::Map(id, cells));
         }
     }
 

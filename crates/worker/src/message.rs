@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use leaseline::analysis::assessment::DesignReport;
 use leaseline::analysis::availability::TtlPoint;
-use leaseline::analysis::explore::{Cell, MapGrid, MapTarget, TestedAssumption};
+use leaseline::analysis::explore::TestedAssumption;
+use leaseline::analysis::sweep::{Stretch, Sweep};
 use leaseline::course::judge::Grade;
-use leaseline::sim::time::Instant;
 use leaseline::{Answer, Scenario};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -26,8 +26,8 @@ pub enum WorkerRequest {
     /// Finds the most instructive schedule for a new design, even while paused. `None` only cancels
     /// the previous request.
     Schedule(RequestId, Option<Rc<Scenario>>),
-    /// Computes a safety map, even while paused.
-    Map(RequestId, MapRequest),
+    /// Finds the outcome for every position of one handle, even while paused.
+    Sweep(RequestId, Rc<Sweep>),
     /// Pauses or resumes exploring and measuring, to keep drags and playback smooth.
     SetPaused(bool),
     /// Verifies the lesson in a scenario file, given as JSON.
@@ -54,26 +54,12 @@ pub enum WorkerResponse {
     TtlSeries(RequestId, Vec<TtlPoint>),
     /// A new design at its most instructive schedule.
     Schedule(RequestId, Rc<Scenario>),
-    /// The cells of a safety map.
-    Map(RequestId, Vec<Cell>),
+    /// The result of a sweep.
+    Stretches(RequestId, Vec<Stretch>),
     /// The problems of a lesson.
     Problems(RequestId, Vec<leaseline::scenario::Error>),
     /// A grade for each submission, or the reason that nothing can be graded.
     Grades(RequestId, Result<Vec<Grade>, String>),
-}
-
-/// The parameters of a [safety map](leaseline::analysis::explore::safety_map).
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct MapRequest {
-    /// The scenario, with the varied values normalized so that a drag needs no new request.
-    pub scenario: Rc<Scenario>,
-    /// The fault to vary.
-    pub target: MapTarget,
-    /// The send time of each write. Only the page uses it, to label the columns.
-    #[serde(skip)]
-    pub send_times: Vec<Instant>,
-    /// The axes and the number of cells.
-    pub grid: MapGrid,
 }
 
 /// The state of an exploration, ready for display.

@@ -1,9 +1,9 @@
 //! Drives a [`Worker`] as the page would. The first field of a message is its request ID.
 
 use leaseline::analysis::assessment::Detail;
-use leaseline::analysis::explore::{Cell, MapGrid, MapTarget};
+use leaseline::analysis::sweep::{Parameter, Sweep};
 use leaseline::course::gallery::{gallery, gallery_entry};
-use leaseline::sim::time::Duration;
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Document, Scenario, Verdict};
 
 use super::*;
@@ -72,24 +72,23 @@ fn a_new_request_supersedes_the_old_one() {
 }
 
 #[test]
-fn pausing_stops_the_search_but_not_the_map() {
+fn pausing_stops_the_search_but_not_a_sweep() {
     let scenario = unfenced();
     let mut page = Page::exploring(scenario.clone());
     page.send(WorkerRequest::SetPaused(true));
     assert!(!page.worker.is_busy());
 
-    let grid = MapGrid {
-        max_x: Duration::from_seconds(12),
-        max_y: Duration::from_seconds(16),
-        columns: 4,
-        rows: 2,
+    let sweep = Sweep {
+        scenario: Scenario::clone(&scenario),
+        parameter: Parameter::Start { client: 1 },
+        span: [Instant::ZERO; 2],
+        axis_end: Instant::ZERO + Duration::from_seconds(20),
+        step: Duration::from_seconds(1),
+        extent: None,
     };
-    let target = MapTarget::Pause { client: 0, index: 0, over_ttl: false };
-    let request = MapRequest { scenario, target, send_times: vec![], grid };
-    page.send(WorkerRequest::Map(2, request));
-    let WorkerResponse::Map(2, cells) = page.receive() else { panic!("expected a map") };
-    assert_eq!(cells.len(), grid.columns * grid.rows);
-    assert!(cells.contains(&Cell::Harmful));
+    page.send(WorkerRequest::Sweep(2, Rc::new(sweep.clone())));
+    assert_eq!(page.receive(), WorkerResponse::Stretches(2, sweep.run()));
+    assert!(!page.worker.is_busy());
 
     page.send(WorkerRequest::SetPaused(false));
     assert!(page.worker.is_busy());

@@ -4,9 +4,9 @@
 //! `/clients/0/pauses/1/for` goes through [`Resolver::client`] and then [`Resolver::pause`].
 //! `None` always means that the value has no knob, because it does not exist or is not drawn.
 
-use crate::app::edit::{FaultTime, fault_time, is_same_message};
+use crate::app::edit::is_same_message;
 use crate::app::{PPM_PER_PERCENT, RateSetting, ShownScenario};
-use leaseline::scenario::{Action, Client, Fault, step_path};
+use leaseline::scenario::{Action, Client, Fault, FaultTime, step_path};
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::capitalized;
@@ -175,7 +175,7 @@ impl Resolver<'_> {
             return self.delay(message, *by);
         }
 
-        let FaultTime { start, duration } = fault_time(fault)?;
+        let FaultTime { start, duration } = fault.time()?;
         let item = TimelineItem::Fault(index);
         let name =
             capitalized(&info.faults.iter().rfind(|fault| fault.index == index)?.description);

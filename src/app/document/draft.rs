@@ -421,7 +421,7 @@ mod tests {
     fn a_draft_without_a_valid_document_only_shows_a_notice() {
         for json in [r#"{"draft":1}"#, r#"{"draft":1,"of":"gone"}"#, r#"{"draft":1,"base":7}"#] {
             let app = load(json);
-            assert_eq!(app.scenario(), page("paused-holder").scenario(), "{json}");
+            assert_eq!(app.scenario(), page("two-deposits").scenario(), "{json}");
             assert!(app.panels.notice.is_some(), "{json}");
         }
     }

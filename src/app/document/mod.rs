@@ -84,6 +84,16 @@ impl OpenDocument {
         &self.shown
     }
 
+    /// Returns the committed scenario with its run.
+    pub(in crate::app) fn committed(&self) -> &Shared<ShownScenario> {
+        self.preview.as_ref().map_or(&self.shown, |preview| &preview.before)
+    }
+
+    /// Returns the edit in progress.
+    pub(in crate::app) fn previewed_edit(&self) -> Option<&Edit> {
+        self.preview.as_ref().map(|preview| &preview.edit)
+    }
+
     pub(in crate::app) fn history(&self) -> &History<Version> {
         &self.history
     }

@@ -7,7 +7,7 @@ use leaseline::scenario::{
 };
 use leaseline::sim::time::{Duration, Instant};
 
-use crate::app::edit::operation::{for_each_write, writes};
+use crate::app::edit::operation::{for_each_write, neutral_amount, neutral_value, writes};
 use crate::app::edit::{EditError, not_found};
 use crate::app::form::process_names;
 
@@ -42,27 +42,31 @@ pub(crate) fn new_client(scenario: &Scenario) -> Client {
 
 /// Adapts the values and idempotency keys in `steps`, copied from `model`, to the client `name`.
 ///
-/// A text that names the model is renamed: "B's data" becomes "C's data". A text that only the
-/// model writes, while others write their own, gets the name appended: "data (C)". Any other text
-/// stands for a job that the clients share, and stays as it is.
+/// A value that is the model's own becomes a neutral one, "C's data", because its words may tell of
+/// the model's part in the story. Its key gets the new name. Any other text stands for a job that
+/// the clients share, and stays as it is.
 fn personalize_writes(steps: &mut [Step], scenario: &Scenario, model: &Client, name: &str) {
     let others = scenario.clients.iter().filter(|client| client.name != model.name);
     let other_writes: Vec<&Write> = others.flat_map(|client| writes(&client.steps)).collect();
     let is_only_writer = other_writes.is_empty();
 
-    let personalize = |text: &mut String, is_shared: bool| {
-        let was_renamed = replace_name(text, &model.name, name);
-        if !was_renamed && !is_shared && !text.is_empty() {
-            *text = format!("{text} ({name})");
-        }
-    };
+    let mut count = 0;
     for_each_write(steps, &mut |write| {
         let shares_value = other_writes.iter().any(|other| other.value == write.value);
+        let names_model = replace_name(&mut write.value, &model.name, name);
+        if !write.value.is_empty() && (names_model || !(is_only_writer || shares_value)) {
+            write.value = neutral_value(scenario, write, name, count);
+            count += 1;
+        }
+        write.add = write.add.map(neutral_amount);
+
         let shares_key =
             other_writes.iter().any(|other| other.idempotency_key == write.idempotency_key);
-        personalize(&mut write.value, is_only_writer || shares_value);
-        if let Some(key) = &mut write.idempotency_key {
-            personalize(key, is_only_writer || shares_key);
+        if let Some(key) = &mut write.idempotency_key
+            && !replace_name(key, &model.name, name)
+            && !(is_only_writer || shares_key)
+        {
+            *key = format!("{key} ({name})");
         }
     });
 }

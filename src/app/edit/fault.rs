@@ -18,53 +18,21 @@ pub(crate) enum FaultEdit {
     Clean(bool),
 }
 
-/// When a fault happens.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct FaultTime {
-    pub start: Instant,
-    /// The time until the fault ends or the process restarts. `None` if the fault has no end.
-    pub duration: Option<Duration>,
-}
-
-/// Returns a fault's timing, or `None` for a message fault.
-pub(crate) fn fault_time(fault: &Fault) -> Option<FaultTime> {
-    match *fault {
-        Fault::Delay { .. } | Fault::Drop { .. } | Fault::Duplicate { .. } => None,
-        Fault::Partition { at, duration, .. }
-        | Fault::Slow { at, duration, .. }
-        | Fault::Service { at, duration, .. }
-        | Fault::Crash { at, restart_after: duration, .. }
-        | Fault::Shutdown { at, restart_after: duration, .. } => {
-            Some(FaultTime { start: at, duration })
-        }
-        Fault::ForgetFence { at, .. } => Some(FaultTime { start: at, duration: None }),
-    }
-}
-
 impl FaultEdit {
     /// Changes the fault at `index`. A message fault has no timing, so it stays as it is.
     pub(crate) fn apply(self, scenario: &mut Scenario, index: usize) -> Result<(), EditError> {
         let fault = scenario.faults.get_mut(index).ok_or_else(|| not_found("fault"))?;
-        let (at, duration) = match fault {
-            Fault::Delay { .. } | Fault::Drop { .. } | Fault::Duplicate { .. } => return Ok(()),
-            Fault::Partition { at, duration, .. }
-            | Fault::Slow { at, duration, .. }
-            | Fault::Service { at, duration, .. } => (at, duration),
-            Fault::Crash { at, restart_after, .. } | Fault::Shutdown { at, restart_after, .. } => {
-                (at, restart_after)
-            }
-            // This fault has no duration, so a new one is discarded.
-            Fault::ForgetFence { at, .. } => (at, &mut None),
-        };
+        let Some(mut time) = fault.time() else { return Ok(()) };
         match self {
-            Self::Move(to) => *at = clamp_instant(to),
-            Self::Duration(new) => *duration = new.map(clamp_duration),
+            Self::Move(to) => time.start = clamp_instant(to),
+            Self::Duration(new) => time.duration = new.map(clamp_duration),
             Self::Range(range) => {
-                *at = clamp_instant(range.from);
-                *duration = Some(clamp_duration(range.duration()));
+                time.start = clamp_instant(range.from);
+                time.duration = Some(clamp_duration(range.duration()));
             }
             Self::Clean(is_clean) => set_clean(fault, is_clean),
         }
+        fault.set_time(time);
         Ok(())
     }
 }
@@ -84,6 +52,7 @@ fn set_clean(fault: &mut Fault, is_clean: bool) {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use leaseline::scenario::FaultTime;
 
     fn seconds(n: u64) -> Instant {
         Instant::from_micros(n * 1_000_000)
@@ -109,7 +78,7 @@ mod tests {
         let mut scenario = Scenario { faults: vec![crash], ..Default::default() };
         let range = TimeRange::new(seconds(3), seconds(8));
         FaultEdit::Range(range).apply(&mut scenario, 0).expect("applies");
-        let timing = fault_time(&scenario.faults[0]);
+        let timing = scenario.faults[0].time();
         assert_eq!(
             timing,
             Some(FaultTime { start: seconds(3), duration: Some(Duration::from_seconds(5)) })
@@ -117,7 +86,7 @@ mod tests {
         FaultEdit::Move(seconds(4)).apply(&mut scenario, 0).expect("applies");
         FaultEdit::Duration(None).apply(&mut scenario, 0).expect("applies");
         assert_eq!(
-            fault_time(&scenario.faults[0]),
+            scenario.faults[0].time(),
             Some(FaultTime { start: seconds(4), duration: None })
         );
         assert!(FaultEdit::Move(seconds(4)).apply(&mut scenario, 1).is_err());

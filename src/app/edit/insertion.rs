@@ -56,6 +56,11 @@ impl Insertion {
         }
     }
 
+    /// Returns the same insertion for another stroke.
+    pub(crate) fn with_stroke(&self, stroke: Stroke) -> Self {
+        Self { stroke, ..self.clone() }
+    }
+
     pub(super) fn apply(&self, scenario: &mut Scenario) -> Result<(), EditError> {
         let process = self.process.index();
         let name = ProcessName::from(process_name(scenario, process));

@@ -52,6 +52,18 @@ pub(crate) fn message_faults(scenario: &Scenario, message: MessageName) -> Messa
     faults
 }
 
+/// Returns the positions of a message's faults in the scenario's list.
+pub(crate) fn message_fault_indexes(scenario: &Scenario, message: MessageName) -> Vec<usize> {
+    let Some(name) = name(scenario, message) else { return Vec::new() };
+    let is_on_message = |index: &usize| match &scenario.faults[*index] {
+        Fault::Delay { message, .. }
+        | Fault::Drop { message }
+        | Fault::Duplicate { message, .. } => is_same_message(message, &name),
+        _ => false,
+    };
+    (0..scenario.faults.len()).filter(is_on_message).collect()
+}
+
 impl MessageEdit {
     pub(crate) fn apply(self, scenario: &mut Scenario, id: MessageName) -> Result<(), EditError> {
         let Some(message) = name(scenario, id) else {

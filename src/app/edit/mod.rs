@@ -18,9 +18,9 @@ pub(super) mod system;
 mod value;
 
 pub(crate) use client::new_client;
-pub(crate) use fault::{FaultEdit, FaultTime, fault_time};
+pub(crate) use fault::FaultEdit;
 pub(crate) use insertion::Insertion;
-pub(crate) use message::{MessageEdit, is_same_message, message_faults};
+pub(crate) use message::{MessageEdit, is_same_message, message_fault_indexes, message_faults};
 pub(crate) use moment::{Moment, Period, TypedTime, takeover_notice};
 pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef};
 pub(crate) use step::{WorkBefore, moved_step, work_before};
@@ -31,7 +31,7 @@ use crate::app::playground::group::describe_group_edit;
 use crate::app::{control, describe, process_name};
 use leaseline::model::resource::Check;
 use leaseline::model::service::System;
-use leaseline::scenario::{Errors, Preset, Scenario};
+use leaseline::scenario::{Errors, Fault, FaultTime, Preset, Scenario};
 use leaseline::sim::id::StepId;
 use leaseline::sim::protocol::{MessageName, Ttl};
 use leaseline::sim::time::Instant;
@@ -256,7 +256,7 @@ fn describe_value_edit(scenario: &Scenario, path: &Path, edit: &ValueEdit) -> St
 
 /// Says when the fault at `index` happens. The result is empty for a fault without a time.
 fn describe_fault_time(scenario: &Scenario, index: usize) -> String {
-    let Some(FaultTime { start, duration }) = scenario.faults.get(index).and_then(fault_time)
+    let Some(FaultTime { start, duration }) = scenario.faults.get(index).and_then(Fault::time)
     else {
         return String::new();
     };

@@ -21,7 +21,7 @@ use crate::app::edit::{EditError, not_found};
 /// The distance that a moved step keeps from the edge of a pause, so that their order is certain.
 const PAUSE_CLEARANCE: Duration = Duration::from_millis(1);
 
-/// The amount that a new write adds to a number, if no other write shows what is usual.
+/// The amount that a new write adds to a number, unless a smaller one is usual.
 const DEFAULT_AMOUNT: i64 = 10;
 
 /// Makes a client read or write at `at`, or as soon afterward as it can.
@@ -197,31 +197,49 @@ fn new_operation(scenario: &Scenario, client: usize, kind: RequestKind) -> Vec<A
         return vec![read];
     }
 
-    // A write without a target goes to the first resource. One with an initial value is a number.
-    let is_target =
-        |resource: &Resource| write.to.as_ref().is_none_or(|name| *name == resource.name);
-    let target = scenario.resources.iter().position(is_target);
+    let target = target_of(scenario, &write);
     let is_number = target.is_some_and(|index| scenario.resources[index].initial.is_some());
-    let has_effects =
-        target.is_some_and(|index| scenario.resource_kind(index) == ResourceKind::Effects);
-
-    let name = &scenario.clients[client].name;
-    let noun = if has_effects { "request" } else { "data" };
-    write.value = match own_writes.len() {
-        0 => format!("{name}'s {noun}"),
-        count => format!("{name}'s {noun} {}", count + 1),
-    };
+    write.value = neutral_value(scenario, &write, &scenario.clients[client].name, own_writes.len());
     // With the model's key, the new write would be deduplicated.
     if write.idempotency_key.is_some() {
         write.idempotency_key = Some(write.value.clone());
     }
     if is_number {
         write.value.clear();
-        write.add = write.add.or(Some(DEFAULT_AMOUNT));
+        write.add = Some(write.add.map_or(DEFAULT_AMOUNT, neutral_amount));
     }
 
     let needs_read = is_number || write.depends_on_read == Some(true);
     if needs_read { vec![read, Action::Write(write)] } else { vec![Action::Write(write)] }
+}
+
+/// Returns the index of a write's resource. A write without a target goes to the first one.
+fn target_of(scenario: &Scenario, write: &Write) -> Option<usize> {
+    let is_target =
+        |resource: &Resource| write.to.as_ref().is_none_or(|name| *name == resource.name);
+    scenario.resources.iter().position(is_target)
+}
+
+/// Returns a value for a new write that says only whose it is, such as "C's data". `earlier_count`
+/// is the number of writes that the client already has.
+pub(super) fn neutral_value(
+    scenario: &Scenario,
+    write: &Write,
+    client: &str,
+    earlier_count: usize,
+) -> String {
+    let kind = target_of(scenario, write).map(|index| scenario.resource_kind(index));
+    let noun = if kind == Some(ResourceKind::Effects) { "request" } else { "data" };
+    match earlier_count {
+        0 => format!("{client}'s {noun}"),
+        count => format!("{client}'s {noun} {}", count + 1),
+    }
+}
+
+/// Returns the amount for a new write that is modeled on one that adds `amount`. A small amount is
+/// what the job does, such as taking one item from stock. A larger one belongs to its own client.
+pub(super) fn neutral_amount(amount: i64) -> i64 {
+    amount.clamp(-DEFAULT_AMOUNT, DEFAULT_AMOUNT)
 }
 
 /// Lists the writes of a program, including those in repeats.

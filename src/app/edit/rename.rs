@@ -59,7 +59,7 @@ fn replace(value: &mut Value, field: Field, old: &str, new: &str) {
 
 #[cfg(test)]
 mod tests {
-    use crate::app::{App, Command, Edit, Path, Route, ValueEdit};
+    use crate::app::{App, Command, Edit, Path, ValueEdit, page};
     use leaseline::course::gallery::gallery;
     use leaseline::scenario::{Document, print};
 
@@ -90,7 +90,7 @@ mod tests {
 
     /// Renames the first item of `list`, and returns the app and its scenario as JSON.
     fn renamed(list: &str, name: &str) -> (App, String) {
-        let mut app = App::new(&Route::default());
+        let mut app = page("paused-holder");
         app.apply(Command::Load(SCENARIO.to_owned()));
         let path = Path::default().key(list).item(0).key("name");
         app.apply(Command::Edit(Edit::Value(path, ValueEdit::Put(name.into()))));

@@ -302,11 +302,11 @@ fn make_object(node: &mut Value, field: Field) -> Option<&mut Map<String, Value>
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::course::gallery::{DEFAULT_SCENARIO, gallery_entry};
+    use leaseline::course::gallery::gallery_entry;
     use serde_json::json;
 
     fn default_scenario() -> Scenario {
-        Document::parse(gallery_entry(DEFAULT_SCENARIO).expect("in the gallery").json)
+        Document::parse(gallery_entry("paused-holder").expect("in the gallery").json)
             .expect("the gallery is valid")
             .scenario
     }

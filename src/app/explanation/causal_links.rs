@@ -106,11 +106,11 @@ fn find_last<T: PartialEq>(entries: &[(T, RecordId)], key: T) -> Option<RecordId
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{App, Route};
+    use crate::app::page;
 
     #[test]
     fn rejected_write_is_caused_by_the_pause_and_causes_its_response() {
-        let app = App::new(&Route::default());
+        let app = page("paused-holder");
         let run = app.shown().run();
         let trace = &run.trace;
         let report = &run.report;

@@ -345,7 +345,7 @@ fn is_stopped_by(check: Check, operation: &Operation) -> bool {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{App, Command, Edit, Route, page};
+    use crate::app::{App, Command, Edit, page};
 
     /// A line that is executing.
     #[derive(Debug, PartialEq)]
@@ -361,7 +361,7 @@ mod tests {
     /// Returns the lines that are executing in the default scenario. In it, A gets the lock at
     /// 0.5 s, B is denied at 2 s, and A's stale write arrives at 15.3 s.
     fn highlighted(millis: u64) -> Vec<Highlight> {
-        highlighted_in(&App::new(&Route::default()), Instant::from_micros(millis * 1000))
+        highlighted_in(&page("paused-holder"), Instant::from_micros(millis * 1000))
     }
 
     fn highlighted_in(app: &App, at: Instant) -> Vec<Highlight> {
@@ -398,7 +398,7 @@ mod tests {
         let lines = highlighted_in(&app, at);
         assert!(lines.iter().any(|line| line.values.starts_with("expires ")), "{lines:?}");
 
-        let without_renewal = code(App::new(&Route::default()).shown().run(), at);
+        let without_renewal = code(page("paused-holder").shown().run(), at);
         assert!(
             without_renewal
                 .iter()

@@ -423,7 +423,7 @@ impl EventKind {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{App, Command, Direction, Filter, Route, Run, page};
+    use crate::app::{App, Command, Direction, Filter, Run, page};
     use leaseline::scenario::Document;
 
     fn matching_rows(app: &App, filter: &Filter) -> Vec<String> {
@@ -433,7 +433,7 @@ mod tests {
 
     #[test]
     fn filters_by_kind() {
-        let app = App::new(&Route::default());
+        let app = page("paused-holder");
         let rows_of = |kind| matching_rows(&app, &Filter { kind: Some(kind), ..Filter::default() });
         let all = matching_rows(&app, &Filter::default());
         assert_eq!(rows_of(EventKind::Pauses).len(), 2, "A pauses and resumes");
@@ -446,7 +446,7 @@ mod tests {
 
     #[test]
     fn filters_by_process_and_text() {
-        let app = App::new(&Route::default());
+        let app = page("paused-holder");
         let by_text = Filter { text: "LEASE".to_owned(), ..Filter::default() };
         let texts = matching_rows(&app, &by_text);
         assert!(!texts.is_empty());

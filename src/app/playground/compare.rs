@@ -107,10 +107,10 @@ fn only_in(one: &[Operation], other: &[Operation]) -> Vec<usize> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{App, Command, Edit, PanelState, Route};
+    use crate::app::{App, Command, Edit, PanelState, page};
 
     fn comparing(compare: Compare) -> App {
-        let mut app = App::new(&Route::default());
+        let mut app = page("paused-holder");
         app.apply(Command::SetPanels(PanelState { compare, ..PanelState::default() }));
         app
     }

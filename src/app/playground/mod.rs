@@ -1,10 +1,13 @@
 //! The model behind the playground: the selection, the tools, the text editor, the list of writes,
-//! edits to a Raft group, and comparisons with other runs and lock services.
+//! the strip of outcomes, edits to a Raft group, and comparisons with other runs and lock services.
 
 pub(super) mod compare;
+#[cfg(test)]
+mod drawn_tests;
 pub(super) mod group;
 pub(super) mod selection;
 pub(super) mod source;
+pub(super) mod strip;
 pub(super) mod systems;
 pub(super) mod tool;
 pub(super) mod writes;

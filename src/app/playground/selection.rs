@@ -13,7 +13,7 @@ use leaseline::scenario::{Fault, Scenario, Transfer};
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::Role;
+use leaseline::trace::{Role, describe};
 use leaseline_draw::view::control::{Knob, Target};
 use leaseline_draw::view::gesture::{Change, Part, TimelineItem};
 use std::ops::Range;
@@ -51,7 +51,7 @@ impl Selection {
             Self::Pause(pause) => pause.get(scenario).is_some(),
             Self::Message(name) => scenario.clients.len() > name.client.index(),
             // A fault without a time belongs to a message, and is selected through that message.
-            Self::Fault(index) => scenario.faults.get(index).and_then(edit::fault_time).is_some(),
+            Self::Fault(index) => scenario.faults.get(index).and_then(Fault::time).is_some(),
             Self::Transfer(_) => self.transfer(scenario).is_some(),
             Self::ClockJump { client, index } => {
                 scenario.clients.get(client).is_some_and(|client| index < client.clock.steps.len())
@@ -155,6 +155,38 @@ impl Selection {
             Self::Service => root.key("service"),
             Self::Resource(index) => root.key("resources").item(index),
         }
+    }
+
+    /// Returns what the selected pause or fault did, as full sentences. For a message, these are
+    /// about its faults, or say why it was not sent.
+    pub(crate) fn effects(self, shown: &ShownScenario) -> Vec<String> {
+        let scenario = &shown.scenario;
+        let run = shown.run();
+        let mut paths = Vec::new();
+        let mut sentences = Vec::new();
+        match self {
+            Self::Message(name) => {
+                let faults = edit::message_fault_indexes(scenario, name).into_iter();
+                paths.extend(faults.map(|index| Self::Fault(index).path(scenario)));
+                let missing = run.report.missing_writes.iter().find(|writes| {
+                    let is_write = name.kind == RequestKind::Write && !name.reply;
+                    is_write && writes.client == name.client && writes.numbers.contains(&name.n)
+                });
+                sentences.extend(missing.map(|writes| {
+                    let clause = format!("{}: {}", writes.clause(), writes.reason);
+                    describe::sentence(&run.plan.run_info, &clause)
+                }));
+            }
+            Self::Pause(_) | Self::Fault(_) | Self::Transfer(_) | Self::ClockJump { .. } => {
+                paths.push(self.path(scenario))
+            }
+            Self::Process(_) | Self::Service | Self::Resource(_) => {}
+        }
+
+        let paths: Vec<_> = paths.iter().map(Path::to_string).collect();
+        let faults = run.report.fault_impacts.iter().filter(|fault| paths.contains(&fault.path));
+        sentences.extend(faults.map(|fault| fault.effect.clone()));
+        sentences
     }
 
     /// Returns the process whose name the popover points at, if the item has no shape of its own.
@@ -314,7 +346,7 @@ pub(crate) fn item_span(
         // A step is dragged as the end of a span that starts with the run.
         TimelineItem::Step { .. } => Some((Instant::ZERO, at.since(Instant::ZERO))),
         TimelineItem::Fault(index) => {
-            let time = edit::fault_time(scenario.faults.get(index)?)?;
+            let time = scenario.faults.get(index)?.time()?;
             Some((time.start, time.duration.unwrap_or_default()))
         }
         TimelineItem::Transfer(_) => {

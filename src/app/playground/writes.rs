@@ -1,10 +1,11 @@
 //! The list of writes below the timeline.
 
-use leaseline::Run;
 use leaseline::sim::protocol::{MessageName, Outcome, RequestKind};
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::Instant;
+use leaseline::trace::describe::typeset;
 use leaseline::trace::history::{Message, Operation};
+use leaseline::{Fate, FindingId, MissingWrites, Run};
 use leaseline_draw::view::Sign;
 use std::collections::BTreeSet;
 
@@ -19,8 +20,10 @@ pub(crate) struct WriteEntry {
     pub outcome: String,
     /// The writer and its token, such as "A, token 33".
     pub sender: String,
-    /// The time of the decision, or else of sending.
+    /// The time of the decision, or else of sending, or else that at which the client stopped.
     pub at: Instant,
+    /// The reason that the write was not sent, if it was not.
+    pub unsent_reason: Option<String>,
 }
 
 impl WriteEntry {
@@ -58,8 +61,24 @@ pub(crate) fn write_entries(run: &Run) -> Vec<WriteEntry> {
             entries.push(entry);
         }
     }
+    entries.extend(run.report.missing_writes.iter().filter_map(unsent));
     entries.sort_compact_by_key(|entry| entry.at);
     entries
+}
+
+/// Describes a client's writes that were not sent. Returns `None` for writes that were.
+fn unsent(writes: &MissingWrites) -> Option<WriteEntry> {
+    if matches!(writes.fate, Fate::Lost | Fate::InFlight) {
+        return None;
+    }
+    Some(WriteEntry {
+        message: MessageName::new(writes.client, RequestKind::Write, *writes.numbers.first()?),
+        sign: None,
+        outcome: writes.fate.title().to_owned(),
+        sender: typeset(&writes.subject),
+        at: writes.at,
+        unsent_reason: Some(typeset(&writes.reason)),
+    })
 }
 
 /// Describes a write that reached a resource. Returns `None` if no message carried it.
@@ -67,8 +86,12 @@ fn decided(run: &Run, write: &Operation) -> Option<WriteEntry> {
     let info = &run.plan.run_info;
     let sign = Sign::from_operation(&run.report, write);
     let harm = run.report.harm(write.record).map(|harm| harm.cost.as_str());
+    let is_reordered = run.report.findings.iter().any(|finding| {
+        finding.id == FindingId::OwnWritesReordered && finding.records.last() == Some(&write.record)
+    });
     // The timing is "late" or "stale", or `None` for a write within its lease.
     let outcome = match (write.outcome, write.timing(), harm) {
+        (Outcome::Accepted, _, None) if is_reordered => "Accepted out of order".to_owned(),
         (Outcome::Accepted, Some(timing), _) => format!("Accepted, but {timing}"),
         (Outcome::Accepted, None, Some(cost)) => format!("Accepted: {cost}"),
         (Outcome::Accepted, None, None) => "Accepted".to_owned(),
@@ -85,7 +108,14 @@ fn decided(run: &Run, write: &Operation) -> Option<WriteEntry> {
         sender += &format!(", to {}", info.name(write.resource));
     }
     let message = run.report.history.message(write.sent_record?)?.name;
-    Some(WriteEntry { message, sign: Some(sign), outcome, sender, at: write.decided_at })
+    Some(WriteEntry {
+        message,
+        sign: Some(sign),
+        outcome,
+        sender,
+        at: write.decided_at,
+        unsent_reason: None,
+    })
 }
 
 /// Describes a write that a Raft group confirmed. Returns `None` for any other request.
@@ -101,14 +131,15 @@ fn committed(run: &Run, request: &Message) -> Option<WriteEntry> {
         outcome: harm.map_or("Accepted".to_owned(), |harm| format!("Accepted: {}", harm.cost)),
         sender: run.plan.run_info.name(write.client).to_owned(),
         at: write.completed_at?,
+        unsent_reason: None,
     })
 }
 
 /// Describes a write that was lost, is still in flight, or never got a response.
 fn undecided(run: &Run, request: &Message) -> Option<WriteEntry> {
     let outcome = match request.arrival {
-        None => "Still in flight",
-        Some(arrival) if arrival.loss.is_some() => "Lost",
+        None => Fate::InFlight.title(),
+        Some(arrival) if arrival.loss.is_some() => Fate::Lost.title(),
         // A client of a Raft group retries until a replica answers, which makes one write.
         Some(_) if request.name.attempt > 1 => return None,
         Some(_) => "No response",
@@ -120,5 +151,6 @@ fn undecided(run: &Run, request: &Message) -> Option<WriteEntry> {
         outcome: outcome.to_owned(),
         sender,
         at: request.sent_at,
+        unsent_reason: None,
     })
 }

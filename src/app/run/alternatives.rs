@@ -4,11 +4,10 @@
 //! writes by then.
 
 use crate::app::edit::fencing::is_fenced;
-use crate::app::edit::{Edit, Path, ValueEdit, fault_time};
+use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::run::{Run, ShownScenario};
-use leaseline::run::compile;
+use leaseline::run::Extent;
 use leaseline::scenario::Scenario;
-use leaseline::sim::time::{HORIZON, Instant};
 use leaseline::trace::describe;
 use leaseline_draw::Shared;
 
@@ -40,72 +39,18 @@ impl ShownScenario {
     /// Returns this scenario with a later end, if the edit that turned `before` into it pushed a
     /// read, a write, a pause or a fault past the end of the run.
     pub(in crate::app) fn extended_after_edit(&self, before: &Self) -> Option<Scenario> {
-        // An open end needs no help, and an end that the edit itself has set must stay.
-        let until = self.scenario.until?;
-        if before.scenario.until != Some(until) {
-            return None;
-        }
-
-        // If the edit has cut off a read or write, extend the run as the user would be offered to.
-        let was_complete = before.run().report.cut_off_clause.is_none();
-        if was_complete && let Some(cut_off) = self.cut_off() {
-            let mut longer = Scenario::clone(&self.scenario);
-            // `find_cut_off` has already applied this edit successfully.
-            return cut_off.edit.apply(&mut longer).is_ok().then_some(longer);
-        }
-
-        // Otherwise, extend it only if the edit has moved something to or past the end.
-        let last_end = self.last_scheduled_end()?;
-        let has_moved_later = before.last_scheduled_end().is_none_or(|old_end| old_end < last_end);
-        if last_end < until || !has_moved_later {
-            return None;
-        }
-
-        // Prefer a run without `until`, because its axis shrinks again when the pause does.
-        let open_ended = Scenario { until: None, ..Scenario::clone(&self.scenario) };
-        if was_complete && runs_past(&open_ended, last_end) {
-            return Some(open_ended);
-        }
-        let margin = last_end.since(Instant::ZERO).divided_by(10);
-        let until = (last_end + margin).min(Instant::ZERO + HORIZON);
-        Some(Scenario { until: Some(until), ..open_ended })
-    }
-
-    /// Returns the latest end of a pause, a fault or a write.
-    fn last_scheduled_end(&self) -> Option<Instant> {
-        let history = &self.run().report.history;
-        let pause_ends = history.pauses.iter().map(|pause| pause.ends_at);
-        let fault_times = self.scenario.faults.iter().filter_map(fault_time);
-        let fault_ends = fault_times.map(|time| time.start + time.duration.unwrap_or_default());
-        // The drawing needs some room after a write to show its data: 5% of the time so far.
-        let with_room = |at: Instant| at + at.since(Instant::ZERO).divided_by(20);
-        let write_ends = history.writes.iter().map(|write| with_room(write.decided_at));
-        pause_ends.chain(fault_ends).chain(write_ends).max()
+        Extent::of(&before.scenario, before.run()).extend(&self.scenario, self.run())
     }
 
     fn find_cut_off(&self) -> Option<CutOff> {
         let sentence =
             describe::sentence(&self.plan().run_info, self.run().report.cut_off_clause.as_ref()?);
-        let end = self.plan().until();
-
-        // Without `until`, the run lasts until the last program ends. If the programs never end,
-        // double the length of the run instead.
-        let doubled = Instant::ZERO + end.since(Instant::ZERO).times(2).min(HORIZON);
-        let path = Path::default().key("until");
-        let edits = [ValueEdit::Remove, ValueEdit::Put(doubled.to_string().into())];
-        let extends_run = |edit: &Edit| {
-            let mut longer = Scenario::clone(&self.scenario);
-            edit.apply(&mut longer).is_ok() && runs_past(&longer, end)
+        let change = match self.scenario.running_past(self.plan().until())?.until {
+            Some(until) => ValueEdit::Put(until.to_string().into()),
+            None => ValueEdit::Remove,
         };
-        let mut candidates = edits.into_iter().map(|edit| Edit::Value(path.clone(), edit));
-        let edit = candidates.find(extends_run)?;
-        Some(CutOff { sentence, edit })
+        Some(CutOff { sentence, edit: Edit::Value(Path::default().key("until"), change) })
     }
-}
-
-/// Returns whether a scenario is valid and its run ends after `at`.
-fn runs_past(scenario: &Scenario, at: Instant) -> bool {
-    compile(scenario).is_ok_and(|compiled| compiled.plan.until() > at)
 }
 
 #[cfg(test)]

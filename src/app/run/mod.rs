@@ -6,6 +6,7 @@ mod tests;
 
 use crate::app::explanation::event::Events;
 use crate::app::run::alternatives::CutOff;
+use leaseline::ChainLink;
 use leaseline::run::Plan;
 use leaseline::scenario::{Errors, Scenario};
 use leaseline::sim::id::ProcessId;
@@ -25,6 +26,7 @@ pub(crate) struct Run {
     /// `events` with repeated requests folded.
     folded: OnceCell<Events>,
     has_gaps: OnceCell<bool>,
+    story: OnceCell<Vec<ChainLink>>,
 }
 
 /// A compiled scenario with its lazily computed run and alternative runs.
@@ -41,7 +43,13 @@ pub(crate) struct ShownScenario {
 
 impl From<leaseline::Run> for Run {
     fn from(inner: leaseline::Run) -> Self {
-        Self { inner, events: OnceCell::new(), folded: OnceCell::new(), has_gaps: OnceCell::new() }
+        Self {
+            inner,
+            events: OnceCell::new(),
+            folded: OnceCell::new(),
+            has_gaps: OnceCell::new(),
+            story: OnceCell::new(),
+        }
     }
 }
 
@@ -63,6 +71,11 @@ impl Run {
     pub(crate) fn visible_events(&self, unfold: bool) -> &Events {
         let fold = || self.events().folded(&self.plan.run_info, &self.trace, &self.report);
         if unfold { self.events() } else { self.folded.get_or_init(fold) }
+    }
+
+    /// Returns the causal chain together with every fault and missing write.
+    pub(crate) fn story(&self) -> &[ChainLink] {
+        self.story.get_or_init(|| self.report.story(&self.plan.run_info))
     }
 
     /// Returns `true` if the run has long idle periods.

@@ -131,7 +131,7 @@ impl App {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::{Command, Edit, Route};
+    use crate::app::{Command, Edit, Route, page};
     use leaseline::sim::protocol::Ttl;
 
     fn open(link: &str) -> App {
@@ -143,7 +143,7 @@ mod tests {
     }
 
     fn edited() -> App {
-        let mut app = App::new(&Route::default());
+        let mut app = page("paused-holder");
         app.apply(Command::Edit(Edit::Fencing(false)));
         app.apply(Command::Edit(Edit::Ttl(Ttl::Never)));
         app
@@ -162,7 +162,7 @@ mod tests {
 
     #[test]
     fn recognizes_gallery_scenarios_and_variants() {
-        let mut app = App::new(&Route::default());
+        let mut app = page("paused-holder");
         let name = app.document.version().source.name.clone().unwrap();
         let variant = app.document.version().source.document.variants[0].name.clone();
         app.apply(Command::SelectVariant(Some(variant.clone())));

@@ -6,7 +6,7 @@ use crate::app::route::{Settings, Theme, Ui};
 use leaseline::Run;
 use leaseline::course::gallery::picture_name;
 use leaseline::sim::setting::keyword_enums;
-use leaseline_draw::view::{Layout, Scene};
+use leaseline_draw::view::{Layout, Scene, SceneOptions, Strip};
 use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, utf8_percent_encode};
 
 keyword_enums! {
@@ -76,7 +76,9 @@ const CHROME_HEIGHT: u32 = 98;
 pub(crate) fn height_for(run: &Run, settings: Settings) -> u32 {
     const COLUMN_WIDTH: u32 = 700;
     let layout = Layout { steady: true, ..Layout::minimal(COLUMN_WIDTH) }.with_view(settings.view);
-    let drawing = Scene::new(run, &layout).frame.size.y.get().ceil() as u32;
+    let strip = settings.strip.then(Strip::default);
+    let options = SceneOptions { strip: strip.as_ref(), ..SceneOptions::default() };
+    let drawing = Scene::with_options(run, &layout, options).frame.size.y.get().ceil() as u32;
     if settings.ui == Ui::Bare { drawing } else { drawing + CHROME_HEIGHT }
 }
 
@@ -108,11 +110,12 @@ impl LinkTarget {
 impl Snippet {
     /// Returns `ui` and the non-default settings as key-value pairs.
     fn settings(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
-        let Settings { theme, ui, edit, .. } = self.settings;
+        let Settings { theme, ui, edit, strip, .. } = self.settings;
         let view = self.settings.view_parameter().map(|view| ("view", view));
         let theme = (theme != Theme::Auto).then_some(("theme", theme.keyword()));
         let edit = (!edit).then_some(("edit", "0"));
-        [Some(("ui", ui.keyword())), theme, edit, view].into_iter().flatten()
+        let strip = strip.then_some(("strip", "1"));
+        [Some(("ui", ui.keyword())), theme, edit, view, strip].into_iter().flatten()
     }
 
     /// Returns the frame's URL.

@@ -67,7 +67,7 @@ impl StandaloneFile {
 mod tests {
     use super::*;
     use crate::app::document::version::built_in;
-    use crate::app::{Command, Draft, LessonCommand, Route};
+    use crate::app::{Command, Draft, LessonCommand, Route, page};
 
     /// Opens `file` at a URL that has the route `url`.
     fn open(file: &StandaloneFile, url: Route) -> App {
@@ -85,7 +85,7 @@ mod tests {
 
     #[test]
     fn scenario_file_opens_its_scenario_unless_the_url_names_another() {
-        let mut app = App::new(&Route::default());
+        let mut app = page("paused-holder");
         let custom = built_in("paused-holder").text();
         let variant = Command::SelectVariant(Some("fencing off".to_owned()));
         for command in [Command::Reset, Command::New, Command::Load(custom), variant] {

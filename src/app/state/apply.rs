@@ -6,19 +6,18 @@
 
 use crate::app::command::Command;
 use crate::app::document::history::MAX_UNDO;
-use crate::app::document::version::Version;
+use crate::app::document::version::{Version, built_in};
 use crate::app::document::{Gesture, OpenDocument, RunEnd};
 use crate::app::edit::{Edit, Path, ValueEdit, fencing};
 use crate::app::playground::selection::Selection;
 use crate::app::playground::source::SourceText;
+use crate::app::playground::strip::edited_parameter;
 use crate::app::state::App;
 use crate::app::viewport::Viewport;
 use crate::app::{PanelState, Place, Playback, Run};
-use leaseline::scenario::{Document, Errors, Scenario};
+use leaseline::course::gallery::DEFAULT_SCENARIO;
+use leaseline::scenario::{self, Document, Errors, Scenario};
 use std::rc::Rc;
-
-/// The scenario that "New" opens.
-const NEW_SCENARIO: &str = include_str!("new.json");
 
 impl App {
     /// Executes a command. Failures are reported in a notice.
@@ -33,7 +32,7 @@ impl App {
             Command::SelectVariant(variant) => self.open_variant(variant),
             Command::Reset => self.open_variant(self.document.version().variant.clone()),
             Command::Load(text) => self.load(&text),
-            Command::New => self.load(NEW_SCENARIO),
+            Command::New => self.load(&new_scenario()),
             Command::GoTo(place) => self.follow_link(place),
             Command::Answer(form) => self.answer(form),
             Command::ShowSchedule(scenario, description) => {
@@ -82,6 +81,7 @@ impl App {
             Command::Skip => self.change_playback(Playback::skip),
             Command::SetTool(tool) => viewport.tool = tool,
             Command::SetSpeed(speed) => viewport.playback.speed = speed,
+            Command::Follow(parameter) => viewport.followed = Some(parameter),
             Command::Select(selection) => self.select(selection),
             Command::Highlight(record) => {
                 // During a drag, panels can still refer to records of an earlier run.
@@ -249,6 +249,7 @@ impl App {
         let end = if is_lesson { RunEnd::Fixed } else { RunEnd::FollowsStory };
         match self.document.preview(edit.clone(), scenario, gesture, end) {
             Ok(()) => {
+                self.follow(&edit);
                 self.viewport.fit(self.document.shown());
                 // A playhead would hide the result of the edit.
                 if !is_lesson {
@@ -261,6 +262,16 @@ impl App {
             }
             Err(errors) => self.panels.reject(&edit, errors.to_string()),
         }
+    }
+
+    /// Makes the strip follow the handle that an edit moves, if there is one.
+    fn follow(&mut self, edit: &Edit) {
+        let followed = &mut self.viewport.followed;
+        *followed = match edit {
+            // The handle's index may now belong to another item.
+            Edit::RemovePause(_) | Edit::RemoveFault(_) | Edit::RemoveClient(_) => None,
+            _ => edited_parameter(edit, &self.document.version().scenario).or(*followed),
+        };
     }
 
     /// Ends the gesture in progress. In a lesson, its result is judged.
@@ -331,4 +342,13 @@ impl App {
         self.viewport = Viewport::new(self.shown(), self.viewport.playback.speed);
         self.panels.clear_errors();
     }
+}
+
+/// Returns the JSON of the scenario that "New" opens: the playground's own, without its pause.
+fn new_scenario() -> String {
+    let mut scenario = Rc::unwrap_or_clone(built_in(DEFAULT_SCENARIO).scenario);
+    scenario.title = "New scenario".to_owned();
+    scenario.summary.clear();
+    scenario.clients.iter_mut().for_each(|client| client.pauses.clear());
+    scenario::print(&scenario).to_string()
 }

@@ -2,7 +2,7 @@
 //!
 //! Most tests start from one of two scenarios, both with a TTL of 10 s:
 //!
-//! - In a new scenario, A gets token 33 and its write arrives at 5.7 s. B then gets token 34.
+//! - In a new scenario, A gets token 33 and its deposit arrives at 4 s. B then gets token 34.
 //! - In `paused-holder`, A is paused from 4.2 s to 15.2 s and then writes. B gets the lock at
 //!   11.3 s, and writes 0.4 s later.
 
@@ -49,8 +49,9 @@ fn writes(app: &App) -> Vec<String> {
 }
 
 #[test]
-fn one_pause_turns_a_new_scenario_into_the_textbook_figure() {
+fn fencing_and_one_pause_turn_a_new_scenario_into_the_textbook_figure() {
     let mut app = new_scenario();
+    app.apply(Command::Edit(Edit::Fencing(true)));
     assert_eq!(writes(&app), ["Accepted: A, token 33", "Accepted: B, token 34"]);
     rename(&mut app, 0, "Client 1");
     rename(&mut app, 1, "クライアント 2");
@@ -111,10 +112,11 @@ fn a_write_can_be_added_moved_and_removed() {
         writes.filter(|write| write.client == A).map(|write| write.decided_at).collect()
     };
     draw(&mut app, Tool::Write, A, 2000, 2000);
-    assert_eq!(times_of_a(&app), [at(2100), at(5700)], "the other write stays where it was");
+    assert_eq!(times_of_a(&app), [at(2300), at(4000)], "the other write stays where it was");
 
-    // A's program now starts with `acquire`, `work` and the new write. A write travels for 100 ms.
-    app.apply(Command::Edit(Edit::MoveStep { client: 0, step: StepId(2), to: at(3000) }));
+    // The new write follows `acquire`, `work`, `read`, `work` and its own read. It travels for
+    // 100 ms.
+    app.apply(Command::Edit(Edit::MoveStep { client: 0, step: StepId(5), to: at(3000) }));
     assert_eq!(times_of_a(&app)[0], at(3100));
     let removal = app.selection().and_then(|write| write.removal(app.scenario()));
     app.apply(Command::Edit(removal.unwrap()));
@@ -150,7 +152,7 @@ fn a_third_client_adds_to_the_balance_like_the_others() {
         app.shown().plan().run_info.resources().next().unwrap(),
         Instant::MAX,
     );
-    assert!(data.contains("190"), "{data}");
+    assert!(data.contains("180"), "{data}");
 }
 
 #[test]

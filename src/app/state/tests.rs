@@ -48,10 +48,10 @@ fn pause_for(millis: u64) -> Edit {
 #[test]
 fn opens_the_default_scenario_at_rest() {
     let app = App::new(&Route::default());
-    assert_eq!(app.document.version().source.name.as_deref(), Some("paused-holder"));
+    assert_eq!(app.document.version().source.name.as_deref(), Some("two-deposits"));
     assert_eq!(app.selection(), None);
     assert_eq!(app.viewport.visible_playhead(), None);
-    assert_eq!(app.viewport.playhead, at(15_300), "the decisive moment");
+    assert_eq!(app.viewport.playhead, at(17_000), "the decisive moment");
     assert!(!app.document.is_edited() && !app.document.can_undo() && !app.document.can_redo());
 }
 
@@ -60,7 +60,7 @@ fn unknown_scenario_shows_a_notice() {
     let route = Route { scenario: Some("no-such".to_owned()), ..Default::default() };
     let app = App::new(&route);
     assert!(app.panels.notice.as_ref().expect("a notice").contains("no-such"));
-    assert_eq!(app.document.version().source.name.as_deref(), Some("paused-holder"));
+    assert_eq!(app.document.version().source.name.as_deref(), Some("two-deposits"));
 }
 
 #[test]
@@ -298,7 +298,7 @@ fn page_load_prefers_url_then_draft_then_first_lesson() {
     let settings = Settings { ui: Ui::Minimal, ..Settings::default() };
     let embed = new_tab(&Route { settings, ..Route::default() }, None);
     assert_eq!(step(&embed), None);
-    assert_eq!(embed.scenario(), page().scenario());
+    assert_eq!(embed.document.version().source.name.as_deref(), Some("two-deposits"));
 }
 
 /// A broken link falls back to the default scenario. A draft of that same scenario must not count

@@ -11,7 +11,7 @@ use crate::ui::widgets::{Choice, input_text, menu, view_menu};
 use crate::web::session;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{SceneOptions, Slide, ViewMode};
+use leaseline_draw::view::{SceneOptions, Slide, Strip, ViewMode};
 use leaseline_draw::{Shared, Width};
 use serde::{Deserialize, Serialize};
 use std::rc::Rc;
@@ -45,6 +45,9 @@ struct Preferences {
     width: String,
     theme: String,
     has_heading: bool,
+    /// Preferences that were saved before the strip existed lack this.
+    #[serde(default)]
+    has_strip: bool,
 }
 
 impl Default for Preferences {
@@ -53,6 +56,7 @@ impl Default for Preferences {
             width: WIDTHS[0].value.to_owned(),
             theme: THEMES[0].value.to_owned(),
             has_heading: true,
+            has_strip: false,
         }
     }
 }
@@ -81,9 +85,14 @@ pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Htm
 
     // Lay out the image. An invalid width disables the downloads.
     let has_heading = preferences.has_heading;
+    let strip = use_memo((shown.clone(), preferences.has_strip), |(shown, has_strip)| {
+        has_strip.then(|| Strip::of_first_pause(&shown.scenario, shown.run()))
+    });
+    let has_pause = !shown.run().report.history.pauses.is_empty();
+    let strip = Option::as_ref(&strip).filter(|_| has_pause);
     let scene = width.ok().map(|width| {
         let run = shown.run();
-        let options = SceneOptions { shows_summary: has_heading, ..SceneOptions::default() };
+        let options = SceneOptions { shows_summary: has_heading, strip, ..SceneOptions::default() };
         Rc::new(width.lay_out_at(run, run.plan.until(), *view, options))
     });
     let problem = match width {
@@ -96,6 +105,9 @@ pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Htm
     let set_theme = setter(&preferences, |preferences, theme| preferences.theme = theme);
     let toggle_heading = setter(&preferences, |preferences, _: Event| {
         preferences.has_heading = !preferences.has_heading;
+    });
+    let toggle_strip = setter(&preferences, |preferences, _: Event| {
+        preferences.has_strip = !preferences.has_strip;
     });
     let oninput = set_width.reform(input_text::<InputEvent>);
     let themes = THEMES.map(|theme| Choice::new(theme.value, theme.label)).into();
@@ -127,6 +139,13 @@ pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Htm
                         onchange={toggle_heading} />
                     { "Heading" }
                 </label>
+                if has_pause {
+                    <label class="check">
+                        <input type="checkbox" data-testid="export-strip" checked={strip.is_some()}
+                            onchange={toggle_strip} />
+                        { "Strip of outcomes" }
+                    </label>
+                }
                 <button type="button" class="button" data-picture="svg" {disabled}>
                     { "Image (SVG)" }
                 </button>

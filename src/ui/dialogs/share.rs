@@ -238,6 +238,9 @@ fn embed_fields(
     let toggle_editing = embed_setter(panels, dispatch, |embed, _: Event| {
         embed.settings.edit = !embed.settings.edit;
     });
+    let toggle_strip = embed_setter(panels, dispatch, |embed, _: Event| {
+        embed.settings.strip = !embed.settings.strip;
+    });
     let has_answers = steps[first_step..].iter().any(LessonStep::has_solution);
     let toggle_answers =
         embed_setter(panels, dispatch, |embed, _: Event| embed.answers = !embed.answers);
@@ -255,6 +258,11 @@ fn embed_fields(
                 <label class="check">
                     <input type="checkbox" checked={settings.edit} onchange={toggle_editing} />
                     { "Allow editing" }
+                </label>
+                <label class="check">
+                    <input type="checkbox" data-testid="embed-strip" checked={settings.strip}
+                        onchange={toggle_strip} />
+                    { "Strip of outcomes" }
                 </label>
             } else if has_answers {
                 <label class="check">

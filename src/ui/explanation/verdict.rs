@@ -45,8 +45,8 @@ pub(crate) struct CausalChainProps {
 pub(crate) fn causal_chain(props: &CausalChainProps) -> Html {
     let run = props.shown.run();
     let reached_count = props.current.map_or(0, |index| index + 1);
-    let visible_count = if props.playing { reached_count } else { run.report.chain.len() };
-    let links = run.report.chain.iter().enumerate().take(visible_count).map(|(index, link)| {
+    let visible_count = if props.playing { reached_count } else { run.story().len() };
+    let links = run.story().iter().enumerate().take(visible_count).map(|(index, link)| {
         let onclick = show_record(&props.dispatch, link.at, Some(link.record));
         let is_current = props.current == Some(index);
         html! {

@@ -14,7 +14,7 @@ mod tools;
 mod writes;
 
 use crate::app::describe::typeset;
-use crate::app::{App, Command, Selection, pause_limit};
+use crate::app::{App, Command};
 use crate::ui::report::worst_case_bar;
 use crate::ui::shell::PageContext;
 use crate::ui::teacher::exercise_bar;
@@ -23,7 +23,6 @@ use crate::ui::widgets::click;
 use crate::web::session;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
-use leaseline_draw::render::HarmLimit;
 use popover::Popover;
 use story::Story;
 use yew::prelude::*;
@@ -81,14 +80,6 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
     let PageContext { settled, dispatch, .. } = context;
     let viewport = &app.viewport;
 
-    // The search may have found the duration at which a pause becomes harmful. That result is about
-    // the committed scenario, so it is hidden during a preview.
-    let design = context.explorer.design.as_ref().filter(|_| !app.document.is_previewing());
-    let limit = design.and_then(|design| {
-        let (pause, duration) = pause_limit(design, app.scenario())?;
-        Some(HarmLimit { pause: Selection::Pause(pause).item()?, duration })
-    });
-
     let help = app.panels.layout.update(|panels| panels.help = true);
     html! {
         <div class="editor">
@@ -98,7 +89,7 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
                 now={app.now()}
                 selection={app.selection()}
                 tool={viewport.tool}
-                {limit}
+                strip={context.explorer.strip.clone()}
                 compared={context.compared.clone()}
                 highlighted={viewport.highlighted}
                 window={viewport.window()}

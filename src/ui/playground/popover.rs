@@ -1,6 +1,7 @@
 //! The popover that shows the settings of the selected item next to that item.
 
 use super::inspector::{inspector, title};
+use crate::app::describe::typeset;
 use crate::app::{App, Command, Selection};
 use crate::ui::screen::ScreenPoint;
 use crate::ui::shell::{matches_media, use_window_event};
@@ -54,6 +55,7 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
         is_compact.then_some("is-compact"),
         is_hidden.then_some("is-hidden")
     );
+    let effect = typeset(&selection.effects(app.shown()).join(" "));
     let onclose = click(dispatch, Command::Select(None));
     html! {
         <div ref={node} {class} role="dialog" aria-labelledby="popover-title"
@@ -62,6 +64,7 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
                 <h2 id="popover-title">{ title(app.shown(), selection) }</h2>
                 { close_button("close-popover", onclose) }
             </div>
+            if !effect.is_empty() { <p class="effect" data-testid="effect">{ effect }</p> }
             { inspector(app, selection, dispatch) }
         </div>
     }
@@ -185,9 +188,15 @@ fn preferred_corner(
             ScreenPoint { x: right_of_item, y: item.top() - GAP }
         }
         // Everything else gets the popover below it, ending a little before the item does.
-        _ => ScreenPoint {
-            x: item.left().min(item.right() - popover.width() - 3.0 * GAP),
-            y: item.bottom() + GAP / 2.0,
-        },
+        // If it would cover the strip, which is about the same item, it goes above instead.
+        _ => {
+            let below = item.bottom() + GAP / 2.0;
+            let strip = web::find(".stage .strip").map(|strip| strip.get_bounding_client_rect());
+            let covers_strip = strip.is_some_and(|strip| below + popover.height() > strip.top());
+            ScreenPoint {
+                x: item.left().min(item.right() - popover.width() - 3.0 * GAP),
+                y: if covers_strip { item.top() - GAP / 2.0 - popover.height() } else { below },
+            }
+        }
     }
 }

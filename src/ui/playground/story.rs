@@ -55,7 +55,7 @@ fn why(AppProps { app, dispatch }: &AppProps) -> Html {
     let run = app.shown().run();
     let playhead = app.viewport.visible_playhead();
     let is_reached = |at| playhead.is_some_and(|playhead| at <= playhead);
-    let reached_count = run.report.chain.iter().filter(|link| is_reached(link.at)).count();
+    let reached_count = run.story().iter().filter(|link| is_reached(link.at)).count();
     let chain = CausalChainProps {
         shown: app.shown().clone(),
         current: reached_count.checked_sub(1),

@@ -90,6 +90,7 @@ fn write(EntryProps { entry, time, can_edit, dispatch }: &EntryProps) -> Html {
         Some(Sign::Accepted) => "is-accepted",
         Some(Sign::Harmful) => "is-harmful",
         Some(_) => "is-rejected",
+        None if entry.unsent_reason.is_some() => "is-missing",
         None => "is-undecided",
     };
     let command = if *can_edit {
@@ -101,8 +102,12 @@ fn write(EntryProps { entry, time, can_edit, dispatch }: &EntryProps) -> Html {
         <button type="button" class={classes!("write", class)} onclick={click(dispatch, command)}>
             { for entry.sign.map(sign_icon) }
             <span>
-                <b>{ &entry.outcome }</b>{ " " }{ &entry.sender }{ " " }
-                <span class="time">{ "at " }{ time.instant(entry.at) }</span>
+                <b>{ &entry.outcome }</b>{ " " }{ &entry.sender }
+                if let Some(reason) = &entry.unsent_reason {
+                    { format!(": {reason}") }
+                } else {
+                    { " " }<span class="time">{ "at " }{ time.instant(entry.at) }</span>
+                }
             </span>
         </button>
     }

@@ -2,8 +2,7 @@
 //! continues.
 //!
 //! The worker builds the report, so it arrives in parts and can be outdated while the user edits
-//! the design. Most sections render from `settled`, the state before the drag in progress. The
-//! safety map follows the drag, because its crosshair is what is being dragged.
+//! the design. The sections render from `settled`, the state before the drag in progress.
 
 mod actions;
 mod answer;
@@ -11,7 +10,6 @@ mod availability;
 mod checklist;
 mod fixes;
 mod form;
-mod map;
 mod read_modes;
 mod ttl_chart;
 
@@ -63,9 +61,8 @@ pub(super) fn report(app: &App, context: &PageContext) -> Html {
 /// Renders everything below the two answers. It all appears at the same time, so that nothing keeps
 /// pushing the later sections down. Until then, an outdated report keeps its place.
 fn sections(app: &App, context: &PageContext, shown: &ShownReport) -> Html {
-    let PageContext { settled, explorer, dispatch, .. } = context;
+    let PageContext { settled, dispatch, .. } = context;
     let report = &shown.report;
-    let can_do_harm = matches!(report.safety.rating, Rating::Lucky | Rating::Broken);
     let has_lock_and_data =
         app.scenario().group.is_none() && report.safety.rating != Rating::NoData;
 
@@ -95,9 +92,6 @@ fn sections(app: &App, context: &PageContext, shown: &ShownReport) -> Html {
                 { method(report) }
                 <div>{ ttl_chart::ttl_chart(settled, dispatch) }</div>
                 if has_lock_and_data {
-                    <div>
-                        { map::safety_map(app, explorer.map.as_ref(), can_do_harm, dispatch) }
-                    </div>
                     { checklist::checklist(settled.shown(), dispatch) }
                 }
             </div>

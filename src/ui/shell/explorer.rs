@@ -1,17 +1,19 @@
 //! Connects the page to the worker that explores the current scenario.
 //!
 //! This module makes three kinds of request: *design* (can another schedule harm this scenario?),
-//! *report* (everything in "Check my design") and *map* (the safety map). On each render, a
-//! [`Query`] says which of them the page needs, and the [`Connection`] sends those whose input has
+//! *report* (everything in "Check my design") and *sweep* (the strip of outcomes). On each
+//! render, a [`Query`] says which of them the page needs, and the [`Connection`] sends those whose input has
 //! changed. Responses arrive later and carry their request's id, so that a response to anything but
 //! the latest request of its kind can be ignored.
 
-use crate::app::{App, Card, MapPosition, OpenLesson, Place, SafetyMap};
+use crate::app::{App, Card, OpenLesson, Place};
 use crate::ui::worker::{self, Listener, Sender};
 use leaseline::analysis::assessment::DesignReport;
+use leaseline::analysis::sweep::{Stretch, Sweep};
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
-use leaseline_worker::{DesignState, MapRequest, RequestId, WorkerRequest, WorkerResponse, decode};
+use leaseline_draw::view::Strip;
+use leaseline_worker::{DesignState, RequestId, WorkerRequest, WorkerResponse, decode};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::*;
@@ -20,8 +22,8 @@ use yew::prelude::*;
 pub(crate) struct ExplorerResults {
     /// The state of the current scenario's exploration, once the first update has arrived.
     pub design: Option<Rc<DesignState>>,
-    /// The latest safety map. It may lag behind during a drag.
-    pub map: Option<Shared<SafetyMap>>,
+    /// The strip below the time axis, if the page has one.
+    pub strip: Option<Rc<Strip>>,
     /// The reports that have arrived while "Check my design" was open.
     pub reports: Reports,
     /// Restarts the worker. Present only after a failure.
@@ -90,7 +92,7 @@ struct Connection {
     /// The id of the latest request of any kind. Ids only increase.
     last_id: RequestId,
     design: Option<Sent<Rc<Scenario>>>,
-    map: Option<Sent<MapRequest>>,
+    sweep: Option<Sent<Rc<Sweep>>>,
     report: Option<Sent<Rc<Scenario>>>,
     /// Whether the worker has been told to pause its search.
     is_paused: bool,
@@ -107,13 +109,13 @@ struct Query {
     wants_answer: bool,
     /// Whether to build the report of "Check my design".
     wants_report: bool,
-    /// The safety map to compute, if its section is open.
-    map: Option<MapRequest>,
+    /// The sweep behind the strip, if there is a strip and a handle for it to follow.
+    sweep: Option<Rc<Sweep>>,
 }
 
 impl Query {
     /// Returns `None` if nothing on display depends on the worker.
-    fn of(app: &App) -> Option<Self> {
+    fn of(app: &App, sweep: Option<Rc<Sweep>>) -> Option<Self> {
         let panels = &app.panels.layout;
         let is_full_page = !app.settings.is_embedded() && !panels.presenting;
         let wants_report = is_full_page && app.place() == Place::Check;
@@ -123,17 +125,15 @@ impl Query {
         let exports_check = matches!(panels.card, Some(Card::Export | Card::CiCheck));
         let is_attacking = app.lesson().is_some_and(OpenLesson::is_searching);
         let wants_answer = is_playground || (wants_report && exports_check) || is_attacking;
-        if !wants_answer && !wants_report {
+        if !wants_answer && !wants_report && sweep.is_none() {
             return None;
         }
 
-        let wants_map = wants_report && panels.safety_map;
-        let position = if wants_map { MapPosition::new(app) } else { None };
         Some(Self {
             scenario: app.document.version().scenario.clone(),
             wants_answer,
             wants_report,
-            map: position.map(|position| position.request),
+            sweep,
         })
     }
 }
@@ -201,17 +201,37 @@ struct DesignUpdate {
     state: Rc<DesignState>,
 }
 
+/// A sweep and its result.
+#[derive(PartialEq)]
+struct SweepUpdate {
+    sweep: Rc<Sweep>,
+    stretches: Rc<Vec<Stretch>>,
+}
+
+/// Returns the strip for the current sweep. Until its result arrives, an earlier result for the
+/// same handle keeps its place, so that the strip does not flicker after each edit.
+fn strip(app: &App, sweep: &Rc<Sweep>, latest: Option<&SweepUpdate>) -> Strip {
+    let latest = latest.filter(|latest| latest.sweep.parameter == sweep.parameter);
+    let stretches = latest.map(|latest| latest.stretches.clone()).unwrap_or_default();
+    let strip = Strip::new(sweep, stretches, app.scenario(), app.shown().run());
+    let is_current = latest.is_some_and(|latest| latest.sweep == *sweep) && !app.has_left_strip();
+    if is_current { strip } else { strip.pending() }
+}
+
 /// Explores the current scenario while its answer is on display or an attack needs the search.
 #[hook]
 pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let connection = use_mut_ref(Connection::default);
     let design = use_state(|| None::<DesignUpdate>);
-    let map = use_state(|| None::<Shared<SafetyMap>>);
+    let swept = use_state(|| None::<SweepUpdate>);
     let report = use_state(|| None::<ReportUpdate>);
     let failed_scenario = use_state(|| None::<Rc<Scenario>>);
 
     let scenario = app.document.version().scenario.clone();
-    let query = Query::of(app);
+    let source = app.sweep_source();
+    let has_strip = source.is_some();
+    let sweep = use_memo(source, |source| source.as_ref()?.sweep().map(Rc::new));
+    let query = Query::of(app, Option::clone(&sweep));
     let wants_report = query.as_ref().is_some_and(|query| query.wants_report);
     let is_paused = app.document.is_previewing() || app.viewport.playback.playing;
     // Send requests now instead of in an effect, so that the worker searches during this render.
@@ -219,7 +239,7 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
 
     let setters = Setters {
         design: design.setter(),
-        map: map.setter(),
+        swept: swept.setter(),
         report: report.setter(),
         failed_scenario: failed_scenario.setter(),
     };
@@ -247,9 +267,10 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
     let reports = use_reports((*report).clone(), &scenario, wants_report);
     let has_failed = failed_scenario.as_ref() == Some(&scenario);
     let retry = Callback::from(move |()| failed_scenario.set(None));
+    let strip = Option::as_ref(&sweep).map(|sweep| strip(app, sweep, swept.as_ref()));
     ExplorerResults {
         design: current_design.map(|update| update.state.clone()),
-        map: (*map).clone(),
+        strip: has_strip.then(|| Rc::new(strip.unwrap_or_default())),
         reports,
         retry: has_failed.then_some(retry),
     }
@@ -258,7 +279,7 @@ pub(super) fn use_explorer(app: &App) -> ExplorerResults {
 /// The setters of the state that the worker's messages change.
 struct Setters {
     design: UseStateSetter<Option<DesignUpdate>>,
-    map: UseStateSetter<Option<Shared<SafetyMap>>>,
+    swept: UseStateSetter<Option<SweepUpdate>>,
     report: UseStateSetter<Option<ReportUpdate>>,
     /// The scenario that was being explored when the worker failed.
     failed_scenario: UseStateSetter<Option<Rc<Scenario>>>,
@@ -300,10 +321,10 @@ impl Connection {
                     setters.design.set(Some(update));
                 }
             }
-            Some(WorkerResponse::Map(id, cells)) => {
-                if let Some(request) = current_input(self.map.as_ref(), id) {
-                    let map = SafetyMap { request: request.clone(), cells };
-                    setters.map.set(Some(Shared::new(map)));
+            Some(WorkerResponse::Stretches(id, stretches)) => {
+                if let Some(sweep) = current_input(self.sweep.as_ref(), id) {
+                    let stretches = Rc::new(stretches);
+                    setters.swept.set(Some(SweepUpdate { sweep: sweep.clone(), stretches }));
                 }
             }
             Some(WorkerResponse::Report(id, report)) => {
@@ -339,7 +360,7 @@ impl Connection {
             sender.send(&WorkerRequest::SetPaused(should_pause));
         }
 
-        let Some(Query { scenario, wants_answer, wants_report, map }) = query else { return };
+        let Some(Query { scenario, wants_answer, wants_report, sweep }) = query else { return };
         if *wants_answer
             && let Some(id) = note_if_changed(&mut self.design, scenario, &mut self.last_id)
         {
@@ -350,10 +371,10 @@ impl Connection {
         {
             sender.send(&WorkerRequest::Report(id, scenario.clone()));
         }
-        if let Some(map) = map
-            && let Some(id) = note_if_changed(&mut self.map, map, &mut self.last_id)
+        if let Some(sweep) = sweep
+            && let Some(id) = note_if_changed(&mut self.sweep, sweep, &mut self.last_id)
         {
-            sender.send(&WorkerRequest::Map(id, map.clone()));
+            sender.send(&WorkerRequest::Sweep(id, sweep.clone()));
         }
     }
 }

@@ -39,7 +39,7 @@ pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> H
         <Stage shown={shown.clone()} playhead={app.viewport.playhead} now={app.now()} {previewing}
             magnified={app.panels.layout.presenting}
             {can_edit} embedded={settings.is_embedded()}
-            lesson={Rc::new(drawing)} {dispatch} />
+            strip={context.explorer.strip.clone()} lesson={Rc::new(drawing)} {dispatch} />
     };
 
     let figure = lesson_figure(app, lesson, timeline, dispatch);

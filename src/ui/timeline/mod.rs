@@ -35,8 +35,8 @@ use leaseline::sim::id::RecordId;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
-use leaseline_draw::render::{HarmLimit, TimelineProps, timeline};
-use leaseline_draw::view::{Folding, Layers, Layout, ViewMode, story_range};
+use leaseline_draw::render::{TimelineProps, timeline};
+use leaseline_draw::view::{Folding, Layers, Layout, Strip, ViewMode, story_range};
 use pointer::{StageState, use_wheel};
 use scene::{use_handle_scene, use_scene};
 use std::rc::Rc;
@@ -90,9 +90,9 @@ pub(crate) struct StageProps {
     /// The folding of repeated requests into brackets.
     #[prop_or_default]
     pub folding: Folding,
-    /// A pause and the duration at which it becomes harmful.
+    /// The strip below the time axis.
     #[prop_or_default]
-    pub limit: Option<HarmLimit>,
+    pub strip: Option<Rc<Strip>>,
     /// Whether the playhead is advancing by itself.
     #[prop_or_default]
     pub playing: bool,
@@ -193,7 +193,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let control_inputs =
         (props.shown.clone(), props.lesson.clone(), props.can_edit, props.selection);
     let controls = use_memo(control_inputs, |_| Controls::new(props));
-    let scene = use_scene(&props.shown, &props.lesson, &controls, layout, props.now);
+    let scene = use_scene(props, &controls, layout);
     // Keys and fields preview edits too, but only a pointer pins the axis.
     let is_dragging = props.previewing && pinned_range.is_some();
     let before_drag = use_handle_scene(is_dragging, &scene);
@@ -213,8 +213,11 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     use_wheel(&node, &stage);
     use_causal_links(&node, props.shown.run(), props.highlighted);
     let focused = use_focus_recovery(&node, &scene);
-    let onfocusin =
-        Callback::from(move |event: FocusEvent| *focused.borrow_mut() = event.target_dyn_into());
+    let follow_focus = stage.callback(StageState::follow);
+    let onfocusin = Callback::from(move |event: FocusEvent| {
+        *focused.borrow_mut() = event.target_dyn_into();
+        follow_focus.emit(event.into());
+    });
     use_gesture_cleanup(&stage);
 
     // Describe the drawing, with its differences from the run that it is compared with.
@@ -228,8 +231,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         playhead: props.playhead_line(),
         selected: props.selection.and_then(Selection::item),
         selected_lane: props.selection.and_then(|selection| selection.lane(&props.shown)),
-        // These two describe the whole run, whose end is hidden during playback.
-        limit: props.limit.filter(|_| !props.is_in_playback()),
+        // This describes the whole run, whose end is hidden during playback.
         original: if props.is_in_playback() { Rc::default() } else { outlines },
         differing: differing.unwrap_or_default(),
         editable: props.can_edit,

@@ -8,7 +8,9 @@
 //! `along` is a position along the time axis, in drawing pixels.
 
 use crate::app::edit::Insertion;
-use crate::app::{Command, Edit, Selection, item_span, lease_check_instants};
+use crate::app::{
+    Command, Edit, Selection, item_parameter, item_span, lease_check_instants, slider_parameter,
+};
 use crate::ui::screen::ScreenPoint;
 use crate::ui::timeline::StageProps;
 use crate::ui::timeline::drag::{Drag, Press, ScreenMap, Subject, Threshold};
@@ -132,6 +134,19 @@ impl StageState {
         self.scene.knobs.get(number_of::<usize>(target, "data-knob")?)
     }
 
+    /// Makes the strip follow the handle that is the target of an event, if it can.
+    pub(super) fn follow(&self, event: &Event) {
+        let Some(target) = event.target_dyn_into::<Element>() else { return };
+        let parameter = match (self.knob(&target), hit_test(&target)) {
+            (Some(knob), _) => slider_parameter(&knob.slider),
+            (None, Some(Hit::TimelineItem(item, part))) => item_parameter(item, part),
+            _ => None,
+        };
+        if let Some(parameter) = parameter.filter(|_| self.props.strip.is_some()) {
+            self.props.dispatch.emit(Command::Follow(parameter));
+        }
+    }
+
     pub(super) fn pointer_down(&self, event: &PointerEvent) {
         let Some(press) = self.press(event) else { return };
         let dispatch = &self.props.dispatch;
@@ -159,6 +174,8 @@ impl StageState {
         if let Some(target) = event.target_dyn_into::<Element>() {
             web::focus_closest(&target);
         }
+        // Some handles cannot take the focus, or have it already.
+        self.follow(event);
         // Capture now, because the pointer may leave the drawing before the next event.
         if let Some(element) = self.element() {
             web::capture_pointer(&element, event);

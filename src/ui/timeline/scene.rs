@@ -1,31 +1,24 @@
 //! Layout of the current run.
 
+use super::StageProps;
 use super::controls::Controls;
-use crate::app::ShownScenario;
-use crate::ui::lesson::LessonDrawing;
-use leaseline::sim::time::Instant;
-use leaseline_draw::Shared;
 use leaseline_draw::view::{Layout, Scene, SceneOptions};
 use std::rc::Rc;
 use yew::prelude::*;
 
 /// Lays out the run up to the instant `now`, sharing unchanged parts with the previous scene.
 #[hook]
-pub(super) fn use_scene(
-    shown: &Shared<ShownScenario>,
-    lesson: &Option<Rc<LessonDrawing>>,
-    controls: &Rc<Controls>,
-    layout: Layout,
-    now: Option<Instant>,
-) -> Rc<Scene> {
+pub(super) fn use_scene(props: &StageProps, controls: &Rc<Controls>, layout: Layout) -> Rc<Scene> {
+    let StageProps { shown, lesson, strip, now, .. } = props;
     let last = use_mut_ref(|| None::<Rc<Scene>>);
-    let inputs = (shown.clone(), lesson.clone(), controls.clone(), layout, now);
-    let scene = use_memo(inputs, |(shown, lesson, controls, layout, now)| {
+    let inputs = (shown.clone(), lesson.clone(), strip.clone(), controls.clone(), layout, *now);
+    let scene = use_memo(inputs, |(shown, lesson, strip, controls, layout, now)| {
         let options = SceneOptions {
             // The position of a knob would give away what happens later.
             sliders: if now.is_some() { &[] } else { &controls.sliders },
             emphasis: controls.emphasis,
             switch: controls.lane_switch_slot(),
+            strip: strip.as_deref(),
             ..SceneOptions::default()
         };
         let now = now.unwrap_or(shown.plan().until());

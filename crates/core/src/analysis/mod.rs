@@ -6,3 +6,4 @@ pub mod cause;
 pub mod explore;
 pub mod guarantee;
 pub mod questionnaire;
+pub mod sweep;

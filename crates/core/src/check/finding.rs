@@ -57,7 +57,7 @@ keyword_enums! {
         /// A running holder gave up or lost its lease, although the lock service was reachable
         /// before the lease would have expired.
         NeedlessStepDown = "needless-step-down",
-        /// A holder stopped because an outage cost it its lease, and nobody took over.
+        /// A fault ended a holder's work, and nobody took over in time.
         WorkStopped = "work-stopped",
         /// A lease lasted more than half a TTL past its expiry while clients waited.
         ExpiredLate = "expired-late",

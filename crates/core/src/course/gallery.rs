@@ -77,7 +77,7 @@ pub fn gallery_entry(name: &str) -> Option<&'static Entry> {
 }
 
 /// The scenario that the playground opens by default.
-pub const DEFAULT_SCENARIO: &str = "paused-holder";
+pub const DEFAULT_SCENARIO: &str = "two-deposits";
 
 /// Returns the file name of the picture of a scenario or variant. The build writes these files to
 /// the site's `pictures/` directory.

@@ -65,6 +65,10 @@ impl Cause {
     ) -> Self {
         Self { kind, path, topic, subject: subject.into(), predicate: predicate.into() }
     }
+
+    pub(crate) fn is_fault(&self) -> bool {
+        self.kind == CauseKind::Fault
+    }
 }
 
 impl fmt::Display for Cause {

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use crate::sim::id::ProcessId;
+
 /// What happened in a run, and at most one reason. Displays as one or two sentences: "Storage
 /// rejected A's late write. Token 33 is lower than 34."
 ///
@@ -13,6 +15,19 @@ pub struct Headline {
     pub outcome: String,
     /// The most telling reason for the outcome, as a full sentence.
     pub reason: Option<String>,
+}
+
+/// What a headline is about, as far as the search for causes needs to know.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Lead {
+    /// A write that was rejected, late or never made. The second sentence gives a wait.
+    WriteAndWait,
+    /// A client's missing writes, in a run without a wait.
+    Missing(ProcessId),
+    /// A run with a lock service in which nothing went wrong, except perhaps for an overlap.
+    Nothing,
+    /// Anything else.
+    Other,
 }
 
 impl Headline {

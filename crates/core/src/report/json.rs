@@ -34,8 +34,10 @@ struct Output<'a> {
     causes: Vec<Cause<'a>>,
     chain: Vec<Link>,
     notes: Vec<String>,
+    faults: Vec<FaultImpact<'a>>,
     grants: Vec<Grant<'a>>,
     writes: Vec<Operation<'a>>,
+    missing_writes: Vec<MissingWrites<'a>>,
     reads: Vec<Operation<'a>>,
     overlaps: Vec<Overlap<'a>>,
     unavailable: Vec<Range>,
@@ -67,6 +69,23 @@ struct Link {
     at_us: u64,
     sentence: String,
     record: u32,
+}
+
+#[derive(Serialize)]
+struct FaultImpact<'a> {
+    path: &'a str,
+    at_us: u64,
+    event: String,
+    effect: String,
+}
+
+#[derive(Serialize)]
+struct MissingWrites<'a> {
+    client: &'a str,
+    numbers: &'a [u16],
+    fate: &'a str,
+    at_us: u64,
+    reason: String,
 }
 
 #[derive(Serialize)]
@@ -151,10 +170,23 @@ impl Report {
     pub fn to_json(&self, run_info: &RunInfo, trace: &Trace, header: &ReportHeader<'_>) -> Value {
         let history = &self.history;
         let names = |ids: &[ProcessId]| ids.iter().map(|id| run_info.name(*id)).collect();
-        let chain = self.chain.iter().map(|link| Link {
+        let chain = self.story(run_info).into_iter().map(|link| Link {
             at_us: link.at.micros(),
             sentence: plain(&link.sentence),
             record: link.record.0.get(),
+        });
+        let faults = self.fault_impacts.iter().map(|fault| FaultImpact {
+            path: &fault.path,
+            at_us: fault.at.micros(),
+            event: plain(&fault.event),
+            effect: plain(&fault.effect),
+        });
+        let missing_writes = self.missing_writes.iter().map(|writes| MissingWrites {
+            client: run_info.name(writes.client),
+            numbers: &writes.numbers,
+            fate: writes.fate.keyword(),
+            at_us: writes.at.micros(),
+            reason: plain(&writes.reason),
         });
         let grants = history.grants.iter().map(|grant| Grant {
             ordinal: grant.id.0.get(),
@@ -194,8 +226,10 @@ impl Report {
             causes: self.causes.iter().map(Cause::from).collect(),
             chain: chain.collect(),
             notes: self.notes.iter().map(|note| plain(note)).collect(),
+            faults: faults.collect(),
             grants: grants.collect(),
             writes: history.writes.iter().map(|write| operation(run_info, write)).collect(),
+            missing_writes: missing_writes.collect(),
             reads: history.reads.iter().map(|read| operation(run_info, read)).collect(),
             overlaps: overlaps.collect(),
             unavailable: self.unavailable.iter().map(range).collect(),

@@ -9,7 +9,9 @@ mod expectation;
 mod explain;
 mod harm;
 mod headline;
+mod impact;
 mod json;
+mod missing;
 #[cfg(test)]
 mod parity_tests;
 #[cfg(test)]
@@ -25,15 +27,20 @@ pub use expectation::{
 pub use explain::{LeaderChange, OutdatedRead};
 pub use harm::Harm;
 pub use headline::Headline;
+pub(crate) use headline::Lead;
+pub use impact::FaultImpact;
 pub use json::ReportHeader;
+pub use missing::{Fate, MissingWrites};
 
 use std::cell::OnceCell;
 
 use crate::check::{FindingId, Metrics, Monitors, Verdict};
 use crate::report::explain::{Explanation, Facts};
 use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::protocol::Outcome;
+use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, TimeRange};
-use crate::trace::history::History;
+use crate::trace::history::{History, Operation};
 use crate::trace::{MonitorConfig, RunInfo, Trace, describe};
 
 /// A finding, with its explanation and evidence.
@@ -70,6 +77,16 @@ pub struct ChainLink {
     pub record: RecordId,
 }
 
+impl ChainLink {
+    /// Creates the link that says "At 4.2 s {clause}."
+    pub(crate) fn new(run_info: &RunInfo, at: Instant, record: RecordId, clause: &str) -> Self {
+        let time = describe::instant(run_info, at);
+        let text = describe::sentence(run_info, clause);
+        let sentence = format!("At {time} {clause}.");
+        Self { at, time, text, sentence, record }
+    }
+}
+
 /// An interval in which two or more clients believed they held the lease.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Overlap {
@@ -96,8 +113,15 @@ pub struct Report {
     pub has_untested_causes: bool,
     /// The headline's harm or hindrance, or else an overlap. The search for causes consumes it.
     pub(crate) problem: Option<Problem>,
+    /// What the headline is about, which decides how the search for causes may change it.
+    pub(crate) lead: Lead,
     /// The events that led to the verdict, in at most seven sentences.
     pub chain: Vec<ChainLink>,
+    /// The writes that no resource handled, in the order of their clients.
+    pub missing_writes: Vec<MissingWrites>,
+    /// What each pause and fault did, in chronological order. Only
+    /// [`Run::with_causes`](crate::Run::with_causes) finds that out.
+    pub fault_impacts: Vec<FaultImpact>,
     /// Sentences that conclude the chain with what the headline leaves out, such as further
     /// causes, repetitions and a wrong balance.
     pub notes: Vec<String>,
@@ -125,9 +149,20 @@ pub struct Report {
 }
 
 impl Report {
-    /// Checks and explains a stored run.
+    /// Checks and explains a stored run that may go on after its last record.
     #[doc(hidden)]
     pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
+        Self::with_cut_off(run_info, config, trace, None)
+    }
+
+    /// Like [`Self::new`]. `cut_off` lists the clients that would still read or write if the run
+    /// went on, if that is known.
+    pub(crate) fn with_cut_off(
+        run_info: &RunInfo,
+        config: &MonitorConfig,
+        trace: &Trace,
+        cut_off: Option<&[ProcessId]>,
+    ) -> Self {
         let monitors = &Monitors::replay(run_info, config, trace);
         let mut history = History::new(run_info, config, trace);
         // The history only indexes the trace. Copy in what the monitors decided about each
@@ -141,8 +176,11 @@ impl Report {
         }
 
         let counterexample = &OnceCell::new();
-        let facts = Facts { run_info, config, trace, history: &history, monitors, counterexample };
-        let Explanation { headline, chain, mut notes, problem } = facts.explain_verdict();
+        let facts =
+            Facts { run_info, config, trace, history: &history, monitors, cut_off, counterexample };
+        let missing_writes = facts.missing_writes();
+        let Explanation { headline, chain, mut notes, problem, lead } =
+            facts.explain_verdict(&missing_writes);
         notes.extend(harm::describe_wrong_balances(run_info, &history));
         let overlaps = monitors
             .overlaps()
@@ -157,7 +195,10 @@ impl Report {
             cause_clause: None,
             has_untested_causes: false,
             problem,
+            lead,
             chain,
+            missing_writes,
+            fault_impacts: Vec::new(),
             notes,
             findings: facts.explain_findings(),
             overlaps: overlaps.collect(),
@@ -172,11 +213,12 @@ impl Report {
             report.qualify("The run was too long to finish.".to_owned());
             report.notes.push(format!("The run was cut short at {end}; the rest is unknown."));
         }
+        report.note_cut_off(run_info, cut_off.unwrap_or_default());
         report
     }
 
     /// Notes that the run was cut off, unless `unfinished` is empty.
-    pub(crate) fn note_cut_off(&mut self, run_info: &RunInfo, unfinished: &[ProcessId]) {
+    fn note_cut_off(&mut self, run_info: &RunInfo, unfinished: &[ProcessId]) {
         const MAX_NAMES: usize = 4;
         let names: Vec<_> = unfinished.iter().map(|client| run_info.name(*client)).collect();
         let all = match names[..] {
@@ -198,7 +240,75 @@ impl Report {
         if self.verdict == Verdict::Safe {
             let old_reason = self.headline.reason.replace(caveat);
             self.notes.extend(old_reason);
+            self.lead = Lead::Other;
         }
+    }
+
+    /// Returns the verdict's display name, or "Out of order" if the only blemish of a safe run is
+    /// that a client's own writes were applied in the wrong order.
+    pub fn title(&self) -> &'static str {
+        let is_reordered = self.findings.iter().any(|it| it.id == FindingId::OwnWritesReordered);
+        if self.verdict == Verdict::Safe && is_reordered {
+            "Out of order"
+        } else {
+            self.verdict.title()
+        }
+    }
+
+    /// Returns the whole story in chronological order: the causal chain, together with the faults
+    /// and the writes that the chain leaves out.
+    #[doc(hidden)]
+    pub fn story(&self, run_info: &RunInfo) -> Vec<ChainLink> {
+        let mut links = self.chain.clone();
+        for fault in &self.fault_impacts {
+            // A link about the fault gains the fault's effect.
+            let position = self.chain.iter().position(|link| fault.records.contains(&link.record));
+            let own_link = ChainLink::new(run_info, fault.at, fault.record, &fault.event);
+            let index = position.unwrap_or(links.len());
+            match links.get_mut(index) {
+                None => links.push(own_link),
+                // The chain of a lock only has the title of a fault.
+                Some(link) if run_info.group.is_none() && self.starts_fault(link.record) => {
+                    *link = own_link;
+                }
+                Some(_) => {}
+            }
+            links[index].text += &format!(" {}", fault.effect);
+            links[index].sentence += &format!(" {}", fault.effect);
+        }
+        // The writes of a loop would bury the story.
+        const MAX_WRITES: usize = 8;
+        let writes = &self.history.writes;
+        for write in writes.iter().filter(|_| writes.len() <= MAX_WRITES) {
+            if links.iter().all(|link| link.record != write.record) {
+                let clause = self.decision_clause(run_info, write);
+                links.push(ChainLink::new(run_info, write.decided_at, write.record, &clause));
+            }
+        }
+        for writes in self.missing_writes.iter().filter(|writes| writes.fate.is_failure()) {
+            let clause = format!("{}: {}", writes.clause(), writes.reason);
+            links.push(ChainLink::new(run_info, writes.at, writes.record, &clause));
+        }
+        links.sort_compact_by_key(|link| (link.at, link.record));
+        links
+    }
+
+    /// Returns "storage accepted C's stale write: $30 lost".
+    fn decision_clause(&self, run_info: &RunInfo, write: &Operation) -> String {
+        let verb = match write.outcome {
+            Outcome::Accepted => "accepted",
+            Outcome::Rejected => "rejected",
+            Outcome::Deduplicated => "ignored",
+        };
+        let resource = run_info.name(write.resource);
+        let client = run_info.name(write.client);
+        let timing = write.timing().map_or(String::new(), |timing| format!("{timing} "));
+        let cost = self.harm(write.record).map_or(String::new(), |it| format!(": {}", it.cost));
+        format!("{resource} {verb} {client}'s {timing}write{cost}")
+    }
+
+    fn starts_fault(&self, record: RecordId) -> bool {
+        self.history.faults.iter().any(|fault| fault.start_record == record)
     }
 
     /// Returns the instant that the drawing initially shows: the last event of the causal chain.
@@ -214,7 +324,7 @@ impl Report {
     /// Returns the headline, chain and notes as one paragraph, the drawing's text alternative.
     #[doc(hidden)]
     pub fn description(&self) -> String {
-        let mut text = format!("{}: {}", self.verdict.title(), self.headline);
+        let mut text = format!("{}: {}", self.title(), self.headline);
         for sentence in self.chain.iter().map(|link| &link.sentence).chain(&self.notes) {
             text.push(' ');
             text.push_str(sentence);

@@ -56,13 +56,13 @@ fn register_keeps_the_last_value_and_log_keeps_all() {
 #[test]
 fn uneventful_runs_have_a_headline() {
     let mut builder = TraceBuilder::new(100);
-    assert_eq!(sentence(&builder), "safe: Nothing was written. Nobody got the lock.");
+    assert_eq!(sentence(&builder), "safe: No work was done. Nobody got the lock.");
 
     builder.grant_to(5, A);
-    assert_eq!(sentence(&builder), "safe: Nothing was written. No client has a write step.");
+    assert_eq!(sentence(&builder), "safe: No work was done.");
 
     builder.note(6, A, Note::Exited { reason: ExitCause::CheckFailed });
-    assert_eq!(sentence(&builder), "safe: Nothing was written. A exited because its check failed.");
+    assert_eq!(sentence(&builder), "safe: No work was done. A quit after a failed check.");
 
     builder.decide(7, write(A, 1));
     insta::assert_snapshot!("quiet", render(&builder.report()));

@@ -6,6 +6,7 @@
 mod compile;
 mod coordinator;
 mod ending;
+mod extension;
 mod outcome;
 mod plan;
 mod simulate;
@@ -13,6 +14,7 @@ mod simulate;
 pub(crate) use compile::service_fault;
 pub use compile::{Compiled, compile, unmatched_faults};
 pub use coordinator::Coordinator;
+pub use extension::Extent;
 pub use outcome::write_outcome;
 pub use plan::Plan;
 pub use simulate::{Quiescence, Simulator, simulate};
@@ -86,8 +88,8 @@ impl Plan {
         let mut trace = Trace::default();
         simulator.run(&self, &mut trace);
 
-        let mut report = Report::new(&self.run_info, &self.config(), &trace);
-        report.note_cut_off(&self.run_info, &cut_off_clients(&mut simulator, &self));
+        let cut_off = cut_off_clients(&mut simulator, &self);
+        let report = Report::with_cut_off(&self.run_info, &self.config(), &trace, Some(&cut_off));
         let simulated_records = simulator.kernel.record_count();
         Run { plan: self, trace, report, warnings: Vec::new(), simulated_records }
     }

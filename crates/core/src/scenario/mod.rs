@@ -28,9 +28,9 @@ pub use document::{Document, Variant};
 pub use error::{Error, ErrorKind, Errors};
 pub use format::{print, schema};
 pub use model::{
-    Action, CheckMethod, CheckStep, Client, Clock, ClockStep, Cut, Fault, FenceOn, FollowerStart,
-    Group, GroupStart, Link, Network, Node, Pause, PauseCause, PauseStart, Resource, Scenario,
-    ServedBy, Service, Source, Step, Transfer, Write,
+    Action, CheckMethod, CheckStep, Client, Clock, ClockStep, Cut, Fault, FaultTime, FenceOn,
+    FollowerStart, Group, GroupStart, Link, Network, Node, Pause, PauseCause, PauseStart, Resource,
+    Scenario, ServedBy, Service, Source, Step, Transfer, Write,
 };
 pub use names::ProcessName;
 pub use patch::{PatchOp, PatchStep};

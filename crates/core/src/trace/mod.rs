@@ -47,6 +47,8 @@ pub struct RunInfo {
     pub faults: Vec<FaultInfo>,
     /// The clients' programs, indexed by client and then by step.
     pub steps: Vec<Vec<StepInfo>>,
+    /// What each client's program sets out to do.
+    pub(crate) programs: Vec<ProgramInfo>,
     /// The checks of each resource, in order. Every resource has at least one check.
     pub checks: Vec<Vec<Check>>,
     /// The kind of each resource.
@@ -75,6 +77,32 @@ pub struct RunInfo {
     pub(crate) leases: Vec<LeaseInfo>,
     /// The periods in which the scenario's faults keep a client from reaching the lock service.
     pub(crate) outages: Vec<ServiceOutage>,
+}
+
+/// The writes and the timing of a client's program.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct ProgramInfo {
+    /// The writes before the first `exit` step, with loops unrolled.
+    pub(crate) writes: Vec<WriteInfo>,
+    /// The number of the write that completes the work, if only a release or an exit follows it.
+    pub(crate) final_write: Option<u16>,
+    /// The client's start, or its last restart after a crash or a shutdown.
+    pub(crate) last_start: Instant,
+    /// The time at which the program would end if it never had to wait.
+    pub(crate) earliest_end: Instant,
+    /// The library's name for the setting that limits a wait for the lock, if only one does.
+    pub(crate) wait_limit_name: Option<&'static str>,
+}
+
+/// The metadata of a write in a client's program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct WriteInfo {
+    /// The number of the write in the program, as in `A.write#2`.
+    pub(crate) n: u16,
+    /// The resource that applies it.
+    pub(crate) resource: ProcessId,
+    /// The number of times that a loop has run the same step before.
+    pub(crate) round: u16,
 }
 
 /// A write in a client's program.
@@ -306,6 +334,32 @@ impl RunInfo {
     /// Returns the amount that a client's `n`th write adds, or `None` if that write has no `add`.
     pub fn addition(&self, client: ProcessId, n: u16) -> Option<i64> {
         self.additions.get(&WriteStep { client, n }).copied()
+    }
+
+    pub(crate) fn write_info(&self, client: ProcessId, n: u16) -> Option<&WriteInfo> {
+        let writes = &self.programs.get(client.index())?.writes;
+        writes.get(writes.binary_search_by_key(&n, |write| write.n).ok()?)
+    }
+
+    /// Formats the amount of a client's `n`th write, if that write pays money into an account.
+    pub(crate) fn deposit(&self, client: ProcessId, n: u16) -> Option<String> {
+        let write = self.write_info(client, n)?;
+        let account = self.numeric(write.resource).filter(|number| number.is_money())?;
+        let amount = self.addition(client, n).filter(|amount| *amount > 0)?;
+        Some(account.format(amount))
+    }
+
+    /// Names a client's `n`th write: "second write", or just "write" if the client has no other.
+    pub(crate) fn write_noun(&self, client: ProcessId, n: u16) -> String {
+        let program = self.programs.get(client.index());
+        if program.is_none_or(|program| program.writes.len() <= 1) {
+            return "write".to_owned();
+        }
+        let ordinals = ["first", "second", "third", "fourth", "fifth"];
+        match ordinals.get(usize::from(n).wrapping_sub(1)) {
+            Some(ordinal) => format!("{ordinal} write"),
+            None => format!("write number\u{a0}{n}"),
+        }
     }
 
     /// Returns the settings of a register that holds a number, or `None` for any other resource.

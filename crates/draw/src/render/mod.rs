@@ -17,7 +17,7 @@ mod tests;
 use std::rc::Rc;
 
 use leaseline::sim::id::{ProcessId, RecordId};
-use leaseline::sim::time::{Duration, Instant};
+use leaseline::sim::time::Instant;
 use yew::{AttrValue, Html, html};
 
 use crate::Shared;
@@ -32,15 +32,6 @@ pub use glyphs::{badge_icon, sign_icon};
 pub use legend::legend;
 pub use shape::plain;
 pub use summary::summary;
-
-/// The duration at which a pause would cause harm.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct HarmLimit {
-    /// The pause.
-    pub pause: TimelineItem,
-    /// Its shortest harmful duration.
-    pub duration: Duration,
-}
 
 /// The properties of [`timeline`].
 #[derive(Clone, PartialEq)]
@@ -58,8 +49,6 @@ pub struct TimelineProps {
     pub selected_lane: Option<ProcessId>,
     /// The operations whose outcome differs in the compared run.
     pub differing: Rc<Vec<RecordId>>,
-    /// A pause and the duration at which it would cause harm.
-    pub limit: Option<HarmLimit>,
     /// Outlines of the unedited run.
     pub original: Rc<OriginalOverlay>,
     /// Whether to render handles.
@@ -83,7 +72,6 @@ impl TimelineProps {
             selected: None,
             selected_lane: None,
             differing: Rc::default(),
-            limit: None,
             original: Rc::default(),
             editable: false,
             knobs_only: false,
@@ -115,7 +103,6 @@ pub fn timeline(props: &TimelineProps) -> Html {
         chip: playhead.map(|at| frame.playhead_chip(at)).map(|(area, _)| area),
     };
     let chip = playhead.map(|at| ChipProps { frame: *frame, at, editable: *editable });
-    let limit = props.limit.and_then(|limit| scene.harmful_extension(limit.pause, limit.duration));
 
     html! {
         <svg class={frame.svg_class()} data-testid="timeline" width={size.x} height={size.y}
@@ -130,7 +117,6 @@ pub fn timeline(props: &TimelineProps) -> Html {
             <g class="quiet">{ draw(&[Guides, Text]) }</g>
             <g>{ draw(&[Folds]) }</g>
             { part(tick_labels, playhead::tick_labels) }
-            { plain(limit.as_slice()) }
             if **original != OriginalOverlay::default() {
                 <g class="as-written quiet" data-testid="as-written">
                     { plain(&original.pauses) }

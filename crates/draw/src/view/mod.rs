@@ -51,10 +51,12 @@ mod shape;
 mod slides;
 mod story;
 mod story_range;
+pub mod strip;
 mod stroke;
 mod summary;
 mod text;
 mod ticks;
+mod unsent;
 mod widescreen;
 
 #[cfg(test)]
@@ -78,6 +80,7 @@ pub use slides::Slide;
 pub(crate) use slides::slides;
 pub use story::{Beat, Story};
 pub use story_range::story_range;
+pub use strip::Strip;
 pub use stroke::{Stroke, StrokeDrag};
 pub use summary::Summary;
 

@@ -12,8 +12,8 @@ use leaseline::trace::{PauseInfo, describe};
 
 use super::gesture::TimelineItem;
 use super::{
-    Anchor, Area, Canvas, Depth, Figure, Handle, Hatch, Label, Lane, Point, Priority, Px, Room,
-    Scene, Shape, Site, Span, Tone, px,
+    Anchor, Area, Canvas, Depth, Figure, Handle, Hatch, Point, Priority, Px, Room, Shape, Site,
+    Span, Tone, px,
 };
 
 /// The thickness of the thinnest block that can hold text.
@@ -272,59 +272,4 @@ fn pause_symbol(center: Point) -> [Shape; 2] {
     let y = center.y - BAR_HEIGHT.half();
     let bar = |x| Shape::rect(Area { x, y, w: BAR_WIDTH, h: BAR_HEIGHT }, "sign");
     [bar(center.x - HALF_GAP - BAR_WIDTH), bar(center.x + HALF_GAP)]
-}
-
-impl Scene {
-    /// Draws the extension that would bring a pause to `harmful_duration`. Returns `None` if the
-    /// pause is already that long, or if the extension would end out of view.
-    pub(crate) fn harmful_extension(
-        &self,
-        item: TimelineItem,
-        harmful_duration: Duration,
-    ) -> Option<Shape> {
-        let TimelineItem::Pause { process, .. } = item else { return None };
-        let frame = &self.frame;
-        let lane = self.lane(process)?;
-        let pause = self.handle(item)?;
-        let end = pause.range.from + harmful_duration;
-        if end <= pause.range.to || !frame.shows(end) {
-            return None;
-        }
-
-        let across = frame.orientation.span_across(pause.area);
-        let area = frame.area(TimeRange::new(pause.range.to, end), across)?;
-        let extension = harmful_duration.saturating_sub(pause.duration?);
-        let text = format!("{} longer does harm", describe::duration(extension));
-
-        let mut shapes = vec![Shape::rect(area, "more")];
-        shapes.extend(self.callout(lane, area, &text).into_iter().flatten());
-        Some(Figure::new(shapes).class("limit").test_id("limit").title(text).into())
-    }
-
-    /// Returns a line from `extension` to a free spot in its lane, and the `text` at that spot.
-    fn callout(&self, lane: &Lane, extension: Area, text: &str) -> Option<[Shape; 2]> {
-        /// The distance by which the text may leave its lane.
-        const MAX_OVERHANG: Px = px(6);
-
-        // The scene is finished and has no placer, so check the callout against its labels.
-        let background = self.background.iter().filter_map(Shape::as_label);
-        let occupied: Vec<_> = lane.labels().chain(background).map(Label::area).collect();
-        let is_free = |area: Area| {
-            lane.area.grown(MAX_OVERHANG).covers(area)
-                && area.y >= Px::ZERO
-                && !occupied.iter().any(|other| other.overlaps(area))
-        };
-
-        let frame = &self.frame;
-        for placement in frame.orientation.strategy().placements(frame, Site::Limit(extension)) {
-            let label = Label::new(text, placement.at, placement.anchor, Tone::Outcome);
-            if let Some((from, to)) = placement.connector
-                && is_free(label.area())
-            {
-                let elbow = Point::new(from.x, to.y);
-                return Some([Shape::polyline(vec![from, elbow, to], "lead"), label.into()]);
-            }
-        }
-        None
-    }
 }

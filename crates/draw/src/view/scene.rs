@@ -21,8 +21,8 @@ use super::orientation::Content;
 use super::resource::ResourceTrack;
 use super::{
     Appearance, Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Heading,
-    Label, Layout, Metrics, Orientation, Point, Px, Shape, Span, Subject, Summary, axis, excerpt,
-    lock, motion, px, raft, story_range, summary,
+    Label, Layout, Metrics, Orientation, Point, Px, Shape, Span, Strip, Subject, Summary, axis,
+    excerpt, lock, motion, px, raft, story_range, strip, summary, unsent,
 };
 
 /// Everything that is drawn for one run.
@@ -148,6 +148,8 @@ pub struct SceneOptions<'a> {
     pub lease_bars: LeaseBars,
     /// The headings of thin, empty lanes that the Simple view of a lock adds before the resources.
     pub extra_lanes: &'a [String],
+    /// The strip below the time axis.
+    pub strip: Option<&'a Strip>,
 }
 
 /// The space that a switch needs on a lane.
@@ -297,9 +299,11 @@ impl Scene {
         let scale = metrics.scale;
         // The drawing grows downward to make room for a footer and the notice.
         let (timeline_size, axis) = orientation.strategy().size_and_axis(layout, &scale, lanes);
-        let summary_top = if footer > Px::ZERO { timeline_size.y } else { options.top_margin };
+        let strip_height = options.strip.map_or(Px::ZERO, |_| strip::height(orientation, &scale));
+        let summary_top =
+            if footer > Px::ZERO { timeline_size.y + strip_height } else { options.top_margin };
         let notice_height = notice.map_or(Px::ZERO, |_| excerpt::NOTICE_HEIGHT);
-        let size = timeline_size.shifted(Px::ZERO, footer + notice_height);
+        let size = timeline_size.shifted(Px::ZERO, strip_height + footer + notice_height);
         let frame = Frame {
             view: layout.view,
             zoom: layout.zoom(),
@@ -330,12 +334,19 @@ impl Scene {
             resource.draw(&mut canvas, |client| coordinator.follows_resources(client));
         }
         coordinator.draw(&mut canvas, &resources);
+        unsent::draw(&mut canvas);
+        if let Some(strip) = options.strip {
+            strip::draw(&mut canvas, strip, timeline_size.y);
+        }
         motion::draw(&mut canvas);
         let knobs = control::place_knobs(&mut canvas);
         let switch_area = control::reserve_switch_area(&mut canvas);
         let (background, lanes) = canvas.finish();
 
-        let summary = description(run, &frame, &lanes, notice);
+        let mut summary = description(run, &frame, &lanes, notice);
+        if let Some(text) = options.strip.and_then(|strip| strip.description(info.time)) {
+            summary = format!("{}. {text}", summary.trim_end_matches('.'));
+        }
         let extra_lanes = coordinator
             .extra_lanes()
             .iter()

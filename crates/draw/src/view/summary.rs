@@ -117,7 +117,7 @@ impl Resource<'_> {
         };
         let note = match cost {
             Some(_) => Some(format!("should be {}", numeric.format(balance.expected))),
-            None => self.describe_rejections().or_else(|| self.format_sum(numeric, balance.actual)),
+            None => self.describe_omissions().or_else(|| self.format_sum(numeric, balance.actual)),
         };
         let prefix = self.prefix("balance");
         let value = numeric.format(balance.actual);
@@ -177,7 +177,7 @@ impl Resource<'_> {
         Summary {
             prefix: self.prefix("value"),
             value: shortened(last.map_or("", |op| &op.value)),
-            note: self.describe_rejections().unwrap_or_default(),
+            note: self.describe_omissions().unwrap_or_default(),
             cost: self.harm(),
         }
     }
@@ -197,6 +197,7 @@ impl Resource<'_> {
         }
 
         let detail = match self.rejections().count() {
+            0 if let Some(missing) = self.describe_missing() => format!("; {missing}"),
             0 => self.describe_writers().map_or(String::new(), |writers| format!(" {writers}")),
             rejected => format!(", {rejected} rejected"),
         };
@@ -232,6 +233,25 @@ impl Resource<'_> {
         let mut seen = BTreeSet::new();
         seen.extend(self.with_outcome(Outcome::Accepted).map(identity));
         self.with_outcome(Outcome::Rejected).filter(move |op| seen.insert(identity(op)))
+    }
+
+    /// Names the rejected writes, or else those that were lost or never sent.
+    fn describe_omissions(&self) -> Option<String> {
+        self.describe_rejections().or_else(|| self.describe_missing())
+    }
+
+    fn describe_missing(&self) -> Option<String> {
+        let missing = self.run.report.missing_writes.iter().filter(|writes| {
+            writes.fate.is_failure() && writes.resource == self.id && writes.at <= self.now
+        });
+        match missing.collect::<Vec<_>>()[..] {
+            [] => None,
+            [writes] => Some(describe::typeset(&writes.clause())),
+            ref all => {
+                let count: usize = all.iter().map(|writes| writes.numbers.len()).sum();
+                Some(format!("{count} writes never arrived"))
+            }
+        }
     }
 
     /// Names the rejected writes.

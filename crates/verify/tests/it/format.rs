@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::course::gallery::{DEFAULT_SCENARIO, gallery, gallery_entry};
+use leaseline::course::gallery::{gallery, gallery_entry};
 use leaseline::run::compile;
 use leaseline::scenario::{Document, Scenario, print};
 use leaseline_verify::strategy::scenarios;
@@ -33,7 +33,7 @@ fn gallery_round_trips() {
 
 #[test]
 fn keys_are_printed_in_format_order() {
-    let document = Document::parse(gallery_entry(DEFAULT_SCENARIO).unwrap().json).unwrap();
+    let document = Document::parse(gallery_entry("paused-holder").unwrap().json).unwrap();
     let mut expected = document.value.clone();
     let map = expected.as_object_mut().unwrap();
     for key in ["variants", "expect", "faults"] {

@@ -68,7 +68,7 @@ fn a_fast_clock_is_reported_as_a_cause() {
     let scenario = document("fast-follower-clock").scenario;
     let sentence = explore(&scenario).sentence;
     assert!(
-        sentence.contains("B's clock ran 30% fast, and the network was partitioned"),
+        sentence.contains("the network was partitioned, and B's clock ran 30% fast"),
         "{sentence}"
     );
 }

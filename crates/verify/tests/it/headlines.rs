@@ -210,8 +210,8 @@ fn a_check_that_did_its_job_is_not_blamed_for_a_wait() {
         let report = parse(&file).explain().expect("a valid scenario").report;
         let text = plain(&report.headline.to_string());
         assert_eq!(report.verdict, Verdict::Degraded, "{check}: {text}");
-        assert!(!text.contains("Storage rejected A") && !text.contains("accepted"), "{text}");
-        assert!(report.notes.iter().any(|note| note.contains("A's")), "{:?}", report.notes);
+        assert!(report.headline.outcome.ends_with("A's late write."), "{text}");
+        assert!(text.contains(". No client could work for "), "{text}");
     }
 }
 
@@ -221,6 +221,5 @@ fn the_exam_question_blames_the_pause_for_the_wait_and_credits_the_guard() {
     let report = scenario.explain().expect("a valid scenario").report;
     let text = plain(&report.headline.to_string());
     assert!(text.contains("for 11 s") && text.contains("paused"), "{text}");
-    let note = "znode A rejected S1's late write, so it did no harm.";
-    assert!(report.notes.iter().any(|other| plain(other) == note), "{:?}", report.notes);
+    assert!(text.starts_with("znode A rejected S1's late write."), "{text}");
 }

@@ -33,10 +33,10 @@ fn may_use(module: &str, dependency: &str) -> bool {
         "check" => may_use("trace", dependency) || dependency == "trace",
         "report" => may_use("check", dependency) || dependency == "check",
         "gallery" => false,
-        // The rest are ordered: `scenario`, `run`, the three analyses, and `explore`.
+        // The rest are ordered: `scenario`, `run`, the four analyses, and `explore`.
         "scenario" => may_use("run", dependency) && dependency != "run",
-        "run" => !["availability", "cause", "guarantee", "explore"].contains(&dependency),
-        "availability" | "cause" | "guarantee" => dependency != "explore",
+        "run" => !["availability", "cause", "guarantee", "sweep", "explore"].contains(&dependency),
+        "availability" | "cause" | "guarantee" | "sweep" => dependency != "explore",
         "explore" => true,
         _ => panic!("add the module `{module}` to the layers in {}", file!()),
     }

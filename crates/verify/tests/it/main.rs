@@ -35,6 +35,7 @@ mod names;
 mod needs;
 mod observed;
 mod outages;
+mod outcomes;
 mod presets;
 mod questionnaire;
 mod random_designs;

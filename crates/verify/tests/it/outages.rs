@@ -218,7 +218,7 @@ fn an_outage_that_ends_the_only_holder_is_degraded_however_long_it_lasts() {
 }
 
 #[test]
-fn work_has_not_stopped_if_a_successor_takes_over_or_no_outage_is_to_blame() {
+fn work_has_not_stopped_if_a_successor_takes_over_or_no_fault_is_to_blame() {
     let lease = json!({ "renew_every": "3s", "loss_detection": "deadline", "on_loss": "stop" });
     let partition = json!([{ "at": "5s", "partition": "A" }]);
     let with_successor = |starts: &str| {
@@ -230,9 +230,13 @@ fn work_has_not_stopped_if_a_successor_takes_over_or_no_outage_is_to_blame() {
     assert!(!has(&with_successor("1s"), FindingId::WorkStopped));
     assert!(has(&with_successor("50s"), FindingId::WorkStopped));
 
-    let mut paused = leader("generic", &lease, &json!([]));
+    // After a pause, any takeover is in time.
+    let mut paused = with_successor("50s");
+    paused["faults"] = json!([]);
     paused["clients"][0]["pauses"] = json!([{ "at": "5s", "for": "20s" }]);
     assert!(!has(&paused, FindingId::WorkStopped));
+    paused["clients"].as_array_mut().expect("a list").pop();
+    assert!(has(&paused, FindingId::WorkStopped));
 
     let never_renews = json!({ "loss_detection": "deadline", "on_loss": "stop" });
     assert!(!has(&leader("generic", &never_renews, &partition), FindingId::WorkStopped));

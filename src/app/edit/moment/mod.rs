@@ -11,7 +11,7 @@ mod tests;
 pub(crate) use solve::takeover_notice;
 
 use crate::app::edit::{
-    EditError, FaultEdit, MessageEdit, PauseEdit, PauseRef, fault_time, message_faults, not_found,
+    EditError, FaultEdit, MessageEdit, PauseEdit, PauseRef, message_faults, not_found,
 };
 use crate::app::{Selection, describe, move_transfer, process_name};
 use leaseline::scenario::{FirstClient, Timestamp};
@@ -229,7 +229,7 @@ fn pause_start_in(run: &Run, pause: PauseRef) -> Option<Instant> {
 impl Period {
     fn start(self, scenario: &Scenario, run: &Run) -> Option<Instant> {
         match self {
-            Self::Fault(index) => Some(fault_time(scenario.faults.get(index)?)?.start),
+            Self::Fault(index) => Some(scenario.faults.get(index)?.time()?.start),
             // A pause that is pinned to a step has a start time only in the run.
             Self::Pause(pause) => {
                 pause.get(scenario)?.start.at().or_else(|| pause_start_in(run, pause))
@@ -239,7 +239,7 @@ impl Period {
 
     fn duration(self, scenario: &Scenario) -> Option<Duration> {
         match self {
-            Self::Fault(index) => fault_time(scenario.faults.get(index)?)?.duration,
+            Self::Fault(index) => scenario.faults.get(index)?.time()?.duration,
             Self::Pause(pause) => Some(pause.get(scenario)?.duration),
         }
     }

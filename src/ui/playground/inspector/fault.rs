@@ -1,7 +1,7 @@
 //! The settings of a fault, a leader transfer and a clock jump.
 
 use super::{Fields, moment, text_field};
-use crate::app::edit::{Moment, Period, fault_time};
+use crate::app::edit::{Moment, Period};
 use crate::app::{App, Command, Edit, FaultEdit, Path, ShownScenario};
 use crate::ui::widgets::{TimeField, click, time_field};
 use leaseline::scenario::{Fault, print};
@@ -18,7 +18,7 @@ pub(super) fn info(shown: &ShownScenario, index: usize) -> Option<&FaultInfo> {
 /// Returns the fields of the scenario's fault at `index`.
 pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index: usize) -> Fields {
     // A fault of a message has no time. It is edited through that message.
-    let Some(time) = shown.scenario.faults.get(index).and_then(fault_time) else {
+    let Some(time) = shown.scenario.faults.get(index).and_then(Fault::time) else {
         return Fields::default();
     };
     let period = Period::Fault(index);

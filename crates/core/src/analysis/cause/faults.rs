@@ -1,26 +1,26 @@
 //! A scenario's faults, pauses and clock errors as possible causes.
 
 use crate::analysis::cause::Suspect;
+use crate::analysis::cause::circumstance::{Incident, IncidentKind, Noun};
 use crate::model::service::FaultEffect;
 use crate::report::{Cause, CauseKind, Topic};
 use crate::run::Run;
 use crate::scenario::{Clock, Cut, Fault, Names, SERVICE, Scenario};
-use crate::sim::id::ProcessId;
+use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::Thread;
-use crate::sim::sort::SortCompact as _;
-use crate::sim::time::{Duration, Instant, Offset};
-use crate::trace::PauseInfo;
+use crate::sim::protocol::{MessageName, Note};
+use crate::sim::time::{Duration, Instant, Offset, TimeRange};
 use crate::trace::describe::{self, short_duration};
-use crate::trace::history::{Message, PauseSpan};
+use crate::trace::{RecordKind, Role, RunInfo};
 
-/// Returns the faults that took effect.
+/// Returns all faults, including those that never started.
 ///
 /// The items of each list in the scenario keep their order. Each suspect removes its item by index,
 /// so several must be removed from last to first.
 pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
     let mut suspects = process_suspects(scenario, run);
     suspects.extend(fault_suspects(scenario, run));
-    suspects.extend(transfer_suspects(scenario));
+    suspects.extend(transfer_suspects(scenario, run));
     suspects
 }
 
@@ -28,14 +28,14 @@ pub(super) fn suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
 fn process_suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
     let mut suspects = Vec::new();
     let service = describe::service(&run.plan.run_info);
-    suspects.extend(clock_suspects(&scenario.service.clock, "service", service, |scenario| {
+    suspects.extend(clock_suspects(run, &scenario.service.clock, "service", service, |scenario| {
         &mut scenario.service.clock
     }));
 
     for (index, client) in scenario.clients.iter().enumerate() {
         let path = format!("clients[{index}]");
-        suspects.extend(pause_suspects(run, index, &path));
-        suspects.extend(clock_suspects(&client.clock, &path, &client.name, move |scenario| {
+        suspects.extend(pause_suspects(scenario, run, index, &path));
+        suspects.extend(clock_suspects(run, &client.clock, &path, &client.name, move |scenario| {
             &mut scenario.clients[index].clock
         }));
     }
@@ -45,8 +45,8 @@ fn process_suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
         let path = format!("{list}[{index}]");
         // Processes are numbered with the clients first, and then the nodes.
         let process = scenario.clients.len() + index;
-        suspects.extend(pause_suspects(run, process, &path));
-        suspects.extend(clock_suspects(&node.clock, &path, &node.name, move |scenario| {
+        suspects.extend(pause_suspects(scenario, run, process, &path));
+        suspects.extend(clock_suspects(run, &node.clock, &path, &node.name, move |scenario| {
             let replicas = scenario.group.as_mut().map(|group| &mut group.replicas);
             &mut replicas.unwrap_or(&mut scenario.service.nodes)[index].clock
         }));
@@ -54,42 +54,156 @@ fn process_suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
 
     for (index, resource) in scenario.resources.iter().enumerate() {
         let path = format!("resources[{index}]");
-        suspects.extend(clock_suspects(&resource.clock, &path, &resource.name, move |scenario| {
-            &mut scenario.resources[index].clock
-        }));
+        suspects.extend(clock_suspects(
+            run,
+            &resource.clock,
+            &path,
+            &resource.name,
+            move |scenario| &mut scenario.resources[index].clock,
+        ));
     }
     suspects
 }
 
-/// Returns the entries of the scenario's `faults` that took effect.
+/// Returns the entries of the scenario's `faults`.
 fn fault_suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
     let mut suspects = Vec::new();
     for (index, fault) in scenario.faults.iter().enumerate() {
         let Some(Event { at, subject, predicate }) = describe_fault(scenario, run, fault) else {
             continue;
         };
+        let incident = fault_incident(scenario, run, index, at);
         let path = format!("faults[{index}]");
         let cause = Cause::new(CauseKind::Fault, topic(fault), path, subject, predicate);
-        suspects.push(Suspect::new(cause, at, move |scenario| {
+        let suspect = Suspect::new(cause, at, move |scenario| {
             scenario.faults.remove(index);
-        }));
+        });
+        suspects.push(suspect.with_incident(incident));
     }
     suspects
 }
 
+/// Returns the incident for the scenario's fault at `index`, which starts `at`.
+fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> Incident {
+    let run_info = &run.plan.run_info;
+    let history = &run.report.history;
+    let names = Names::new(scenario);
+    // A fault of the lock service can compile to several timed faults. The last one stands for it.
+    let info = run_info.faults.iter().rfind(|info| info.index == index);
+    let end = match info {
+        Some(info) if !info.is_instantaneous => info.duration.map_or(Instant::MAX, |it| at + it),
+        _ => at,
+    };
+    // Only the members of a Raft group matter one by one. The nodes of a lock service do not.
+    let member = |name: &str| {
+        names.client(name).or_else(|| names.node(name).filter(|_| scenario.group.is_some()))
+    };
+    let incident = |kind, noun, process| Incident {
+        process,
+        records: start_records(run, index),
+        ..Incident::new(kind, noun, TimeRange::new(at, end), history.end)
+    };
+
+    match &scenario.faults[index] {
+        fault @ (Fault::Delay { message, .. }
+        | Fault::Drop { message }
+        | Fault::Duplicate { message, .. }) => {
+            let noun = Noun::the(match fault {
+                Fault::Delay { .. } => "delay",
+                Fault::Drop { .. } => "lost message",
+                _ => "duplicate",
+            });
+            let Ok(name) = names.message(message) else {
+                return incident(IncidentKind::Other, noun, None);
+            };
+            let is_lost = matches!(fault, Fault::Drop { .. });
+            let incident =
+                incident(IncidentKind::Message { name, is_lost }, noun, Some(name.client));
+            match history.messages.iter().find(|sent| sent.name == name) {
+                Some(sent) => {
+                    let arrival = sent.arrivals().map(|arrival| arrival.at).max();
+                    Incident { range: TimeRange::new(at, arrival.unwrap_or(at)), ..incident }
+                }
+                None => incident.never_started(format!("a fault of {message} did not apply")),
+            }
+        }
+        Fault::Partition { cut, .. } => {
+            let process = match cut {
+                Cut::All(name) => member(name),
+                Cut::Between([from, to]) | Cut::OneWay { from, to } => member(from).or(member(to)),
+            };
+            let cuts = info.map(|info| info.cuts.clone()).unwrap_or_default();
+            incident(IncidentKind::Partition(cuts), Noun::the("partition"), process)
+        }
+        Fault::Slow { between: [one, other], one_way, .. } => incident(
+            IncidentKind::SlowLink(*one_way),
+            Noun::the("slow link"),
+            member(one).or(member(other)),
+        ),
+        Fault::Crash { process, .. } => {
+            let noun = Noun::of(&process_name(run, process), "crash");
+            incident(IncidentKind::Termination, noun, member(process))
+        }
+        Fault::Shutdown { process, .. } => {
+            incident(IncidentKind::Termination, Noun::of(process, "shutdown"), member(process))
+        }
+        Fault::ForgetFence { .. } => {
+            incident(IncidentKind::ForgottenFence, Noun::the("restart"), None)
+        }
+        Fault::Service { fault, .. } => {
+            let word = match scenario.service.system.fault(fault) {
+                Some(fault) if fault.effect == FaultEffect::StepClock => "clock jump",
+                Some(fault) => fault.short_title.unwrap_or(fault.title),
+                None => "fault",
+            };
+            incident(IncidentKind::Other, Noun::the(word), None)
+        }
+    }
+}
+
+/// Returns the records that start the scenario's fault at `index`, with the crash or the shutdown
+/// that follows from them.
+fn start_records(run: &Run, index: usize) -> Vec<RecordId> {
+    let faults = &run.plan.run_info.faults;
+    let spans = run.report.history.faults.iter();
+    let spans = spans.filter(|span| faults[usize::from(span.fault)].index == index);
+    let mut records: Vec<_> = spans.map(|span| span.start_record).collect();
+
+    for info in faults.iter().filter(|info| info.index == index) {
+        let all = &run.trace.records;
+        let from_start = &all[all.partition_point(|record| record.at < info.at)..];
+        let at_start = from_start.iter().take_while(|record| record.at == info.at);
+        let terminations = at_start.filter(|record| {
+            let is_termination = match record.kind {
+                RecordKind::Crashed => !info.is_shutdown,
+                RecordKind::Note { note: Note::ShutdownStarted, .. } => info.is_shutdown,
+                _ => false,
+            };
+            is_termination && info.crashed == Some(record.process)
+        });
+        records.extend(terminations.map(|record| record.number));
+    }
+    records
+}
+
 /// Returns the leadership transfers of a Raft group.
-fn transfer_suspects(scenario: &Scenario) -> Vec<Suspect> {
+fn transfer_suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
     let mut suspects = Vec::new();
     for (index, transfer) in scenario.group.iter().flat_map(|group| &group.transfers).enumerate() {
         let path = format!("group.transfers[{index}]");
         let predicate = format!("transferred leadership to {}", transfer.to);
         let subject = transfer.from.to_string();
         let cause = Cause::new(CauseKind::Fault, Topic::Surprise, path, subject, predicate);
-        suspects.push(Suspect::new(cause, transfer.at, move |scenario| {
+        let suspect = Suspect::new(cause, transfer.at, move |scenario| {
             if let Some(group) = &mut scenario.group {
                 group.transfers.remove(index);
             }
-        }));
+        });
+        let range = TimeRange::new(transfer.at, transfer.at);
+        let noun = Noun::the("transfer");
+        let incident = Incident::new(IncidentKind::Other, noun, range, run.report.history.end);
+        let process = Names::new(scenario).node(&transfer.from);
+        suspects.push(suspect.with_incident(Incident { process, ..incident }));
     }
     suspects
 }
@@ -109,49 +223,56 @@ const fn topic(fault: &Fault) -> Topic {
     }
 }
 
-/// A pause's settings, and one period for which it lasted.
-struct Pause<'a> {
-    info: &'a PauseInfo,
-    span: &'a PauseSpan,
-}
-
-/// Returns a suspect for each pause of a process that began during the run. `path` is the place of
-/// that process in the scenario.
-fn pause_suspects(run: &Run, process: usize, path: &str) -> Vec<Suspect> {
+/// Returns a suspect for each pause of a process. `path` is the place of that process in the
+/// scenario.
+fn pause_suspects(scenario: &Scenario, run: &Run, process: usize, path: &str) -> Vec<Suspect> {
     let run_info = &run.plan.run_info;
+    let history = &run.report.history;
     let id = ProcessId(process as u8);
-    let mut pauses = Vec::new();
-    for span in run.report.history.pauses_of(id) {
-        pauses
-            .extend(run_info.pauses.get(usize::from(span.pause)).map(|info| Pause { info, span }));
-    }
-    // A pause can have several spans, of which the first stands for the pause.
-    pauses.sort_compact_by_key(|pause| pause.info.index);
-    pauses.dedup_by_key(|pause| pause.info.index);
+    let name = describe::process(run_info, id);
+    let is_member = run_info.role(id) == Role::Client || run_info.group.is_some();
 
-    let suspects = pauses.into_iter().map(|Pause { info, span }| {
+    let mut suspects = Vec::new();
+    for (number, info) in run_info.pauses.iter().enumerate().filter(|(_, it)| it.process == id) {
         let index = info.index;
-        let at = span.range.from;
+        let pause = &scenario.pauses(process)[index];
+        // A pause can have several spans, of which the first stands for the pause.
+        let span = history.pauses.iter().find(|span| usize::from(span.pause) == number);
+        let at = span.map(|span| span.range.from).or(pause.start.at()).unwrap_or(history.end);
+
         let verb = if info.slices.is_some() { "throttled" } else { "paused" };
         let clock = if info.stops_clock { " with its clock stopped" } else { "" };
-        let predicate = format!("was {verb} for {}{clock}", short_duration(span.ends_at.since(at)));
-        let subject = describe::pause_subject(info, describe::process(run_info, id));
+        let predicate = format!("was {verb} for {}{clock}", short_duration(pause.duration));
+        let subject = describe::pause_subject(info, name);
         let path = format!("{path}.pauses[{index}]");
         let is_ordinary = !info.stops_clock && info.scope != Thread::Renewer;
         let topic = if is_ordinary { Topic::Pause } else { Topic::Surprise };
         let cause = Cause::new(CauseKind::Fault, topic, path, subject, predicate);
-        Suspect::new(cause, at, move |scenario| {
+
+        let noun = Noun::of(name, "pause");
+        let range = TimeRange::new(at, at + pause.duration);
+        let mut incident = Incident {
+            process: is_member.then_some(id),
+            records: Vec::from_iter(span.map(|span| span.start_record)),
+            ..Incident::new(IncidentKind::Pause, noun, range, history.end)
+        };
+        if span.is_none() {
+            incident = incident.never_started(format!("a pause of {name} did not happen"));
+        }
+        let suspect = Suspect::new(cause, at, move |scenario| {
             if let Some(pauses) = scenario.pauses_mut(process) {
                 pauses.remove(index);
             }
-        })
-    });
-    suspects.collect()
+        });
+        suspects.push(suspect.with_incident(incident));
+    }
+    suspects
 }
 
 /// Returns a suspect for a clock's drift, its offset and each of its steps. `clock_mut` locates
 /// the clock in a copy of the scenario.
 fn clock_suspects(
+    run: &Run,
     clock: &Clock,
     path: &str,
     owner: &str,
@@ -182,11 +303,26 @@ fn clock_suspects(
 
     for (index, step) in clock.steps.iter().enumerate() {
         let cause = cause(&format!("steps[{index}]"), clock_step_predicate(step.by));
-        suspects.push(Suspect::new(cause, step.at, move |scenario| {
+        let suspect = Suspect::new(cause, step.at, move |scenario| {
             clock_mut(scenario).steps.remove(index);
-        }));
+        });
+        suspects.push(suspect.with_incident(clock_step_incident(run, owner, step.at)));
     }
     suspects
+}
+
+/// Returns the incident for a step of the clock of the process called `owner`.
+fn clock_step_incident(run: &Run, owner: &str, at: Instant) -> Incident {
+    let run_info = &run.plan.run_info;
+    let history = &run.report.history;
+    let is_owner = |process: &ProcessId| describe::process(run_info, *process) == owner;
+    let jumps = history.clock_steps.iter().filter(|jump| jump.at == at && is_owner(&jump.process));
+    let noun = Noun::of(owner, "clock jump");
+    Incident {
+        process: run_info.clients().find(is_owner),
+        records: jumps.map(|jump| jump.record).collect(),
+        ..Incident::new(IncidentKind::Other, noun, TimeRange::new(at, at), history.end)
+    }
 }
 
 /// Rounds a clock's drift for a sentence. Beyond 1%, a tenth of a percent is precise enough.
@@ -213,7 +349,7 @@ struct Event {
     predicate: String,
 }
 
-/// Describes a fault. Returns `None` if its message was never sent.
+/// Describes a fault. The fault of a message that was never sent starts at the end of the run.
 fn describe_fault(scenario: &Scenario, run: &Run, fault: &Fault) -> Option<Event> {
     let name = |name: &str| process_name(run, name);
     let event = |at: &Instant, subject, predicate| Some(Event { at: *at, subject, predicate });
@@ -223,8 +359,10 @@ fn describe_fault(scenario: &Scenario, run: &Run, fault: &Fault) -> Option<Event
     };
     let message_event = |text: &str, predicate: String| {
         let name = Names::new(scenario).message(text).ok()?;
-        let message = run.report.history.messages.iter().find(|message| message.name == name)?;
-        event(&message.sent_at, describe_message(run, message), predicate)
+        let history = &run.report.history;
+        let message = history.messages.iter().find(|message| message.name == name);
+        let at = message.map_or(history.end, |message| message.sent_at);
+        event(&at, describe_message(&run.plan.run_info, name), predicate)
     };
 
     match fault {
@@ -251,7 +389,7 @@ fn describe_fault(scenario: &Scenario, run: &Run, fault: &Fault) -> Option<Event
             event(at, name(process), "crashed".to_owned())
         }
         Fault::Crash { process, restart_after, at } => {
-            event(at, name(process), lasting("was down", restart_after))
+            event(at, name(process), lasting("crashed and was down", restart_after))
         }
         Fault::Shutdown { process, at, .. } => event(at, name(process), "was shut down".to_owned()),
         Fault::ForgetFence { resource, at } => {
@@ -274,7 +412,7 @@ fn describe_fault(scenario: &Scenario, run: &Run, fault: &Fault) -> Option<Event
 }
 
 /// Names a message: "A's renewal", "the response to A's write".
-fn describe_message(run: &Run, Message { name, .. }: &Message) -> String {
+pub(super) fn describe_message(run_info: &RunInfo, name: MessageName) -> String {
     let prefix = if name.reply { "the response to " } else { "" };
-    format!("{prefix}{}'s {}", run.plan.run_info.name(name.client), describe::request(name.kind))
+    format!("{prefix}{}'s {}", run_info.name(name.client), describe::request(name.kind))
 }

@@ -8,26 +8,28 @@
 //!
 //! The *problem* is the finding in the headline, and a *suspect* is a fault or setting that may
 //! have caused it. An overlap that did no harm is explained only if wrong clocks caused it.
+//!
+//! Whether or not the run has a problem, `effects` then accounts for each fault by itself.
 
+mod circumstance;
+mod effects;
 mod faults;
 mod program;
+mod rerun;
 mod settings;
 
 use std::cmp::Reverse;
 
-use crate::check::{FindingId, Monitors, RawFinding};
-use crate::report::{Cause, CauseKind, Headline, Topic};
-use crate::run::{Run, Simulator, compile};
+use crate::analysis::cause::circumstance::Incident;
+use crate::analysis::cause::rerun::{RerunError, Reruns};
+use crate::check::{FindingId, RawFinding};
+use crate::report::{Cause, CauseKind, Headline, Lead, Problem, Topic};
+use crate::run::Run;
 use crate::scenario::{Errors, Scenario};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::describe;
 
-/// The maximum number of reruns for one run.
-const MAX_RERUNS: usize = 48;
-/// The number of records and compiled steps after which no further rerun starts. The page finds
-/// causes on every frame of a drag, so this budget is a few milliseconds of work.
-const MAX_WORK: usize = 60_000;
 /// The length in bytes beyond which a clause names no further causes.
 const MAX_CLAUSE_LENGTH: usize = 125;
 
@@ -44,17 +46,31 @@ impl Scenario {
 }
 
 impl Run {
-    /// Fills in the report's causes and gives the most telling one as the headline's reason.
-    /// `scenario` must be the scenario that produced this run. A run without harm, a long wait or
-    /// an overlap due to wrong clocks is returned unchanged.
+    /// Fills in the report's causes and the effect of each fault, and gives the most telling of them
+    /// as the headline's reason. `scenario` must be the scenario that produced this run.
     #[must_use]
     pub fn with_causes(mut self, scenario: &Scenario) -> Self {
-        let Some(problem) = self.report.problem.take() else { return self };
         // Removing a fault must not move the default end of the run.
         let scenario = &Scenario { until: Some(self.plan.until()), ..scenario.clone() };
-        let mut reruns = Reruns::new(&self, problem.finding);
-
         let faults = faults::suspects(scenario, &self);
+        let reruns = &mut Reruns::default();
+        if let Some(problem) = self.report.problem.take() {
+            self.add_causes(scenario, &faults, &problem, reruns);
+        }
+        self.add_fault_impacts(scenario, &faults, reruns);
+        self
+    }
+
+    /// Finds the causes of a harm, a long wait, or an overlap due to wrong clocks.
+    fn add_causes(
+        &mut self,
+        scenario: &Scenario,
+        faults: &[Suspect],
+        problem: &Problem,
+        reruns: &mut Reruns,
+    ) {
+        let mut search = Search::new(self, problem.finding, reruns);
+        let faults: Vec<_> = faults.iter().filter(|fault| fault.has_started()).collect();
         // Ignore faults that apply from time zero, such as clock drift: readers do not see them as
         // events.
         let has_timed_faults = faults.iter().any(|fault| fault.at > Instant::ZERO);
@@ -63,18 +79,18 @@ impl Run {
         // Whether the problem is known to occur without any of the faults.
         let mut is_fault_free = false;
         let causes = if is_overlap {
-            reruns.blame_clocks(scenario, faults)
+            search.blame_clocks(scenario, faults)
         } else {
             let Reduction { scenario: reduced, mut causes } =
-                reruns.reduce_faults(scenario, faults);
-            is_fault_free = causes.is_empty() && !reruns.has_untested_suspects;
-            let suspects = settings::suspects(&reduced, &self, &problem.finding, is_fault_free);
-            causes.extend(reruns.try_settings(&reduced, suspects));
+                search.reduce_faults(scenario, &faults);
+            is_fault_free = causes.is_empty() && !search.has_untested_suspects;
+            let suspects = settings::suspects(&reduced, self, &problem.finding, is_fault_free);
+            causes.extend(search.try_settings(&reduced, suspects));
             causes.extend(program::flaw(&self.plan, &self.report, &problem.finding, &causes));
             causes
         };
 
-        let is_in_headline = self.use_main_cause_as_reason(&causes, problem.reason_topic);
+        let is_in_headline = self.use_main_cause_as_reason(&causes, problem);
         let headline_says_all = is_in_headline && necessary(&causes).count() == 1;
 
         let report = &mut self.report;
@@ -82,7 +98,11 @@ impl Run {
         if let Some(clause) = &report.cause_clause
             && !headline_says_all
         {
-            let subject = if is_overlap { "The overlap" } else { "This" };
+            let subject = match report.lead {
+                _ if is_overlap => "The overlap",
+                Lead::WriteAndWait => "The wait",
+                _ => "This",
+            };
             report.notes.push(format!("{subject} happened because {clause}."));
         }
         if let Some(cause) = causes.iter().find(|cause| cause.kind == CauseKind::Aggravating) {
@@ -92,26 +112,35 @@ impl Run {
         }
 
         report.causes = causes;
-        report.has_untested_causes = reruns.has_untested_suspects;
-        self
+        report.has_untested_causes = search.has_untested_suspects;
     }
 
     /// Makes the main cause the headline's reason, if that cause fits and is more telling than the
-    /// current reason, whose rank is `reason_topic`. Returns whether it did.
-    fn use_main_cause_as_reason(&mut self, causes: &[Cause], reason_topic: Option<Topic>) -> bool {
+    /// current reason. Returns whether it did.
+    fn use_main_cause_as_reason(&mut self, causes: &[Cause], problem: &Problem) -> bool {
         let Some(cause) = main_cause(causes) else { return false };
-        if reason_topic.is_some_and(|topic| topic >= cause.topic) {
-            return false;
-        }
+        // One of several pauses would not have been enough, so it must not stand alone.
+        let clauses = pause_clauses(causes, cause).unwrap_or_else(|| vec![cause.to_string()]);
 
-        let reason = describe::sentence(&self.plan.run_info, &cause.to_string());
-        let outcome = self.report.headline.outcome.clone();
-        let headline = Headline { outcome, reason: Some(reason) };
-        let fits = headline.word_count() <= Headline::MAX_WORDS;
-        if fits {
-            self.report.headline = headline;
+        let Headline { outcome, reason } = &self.report.headline;
+        let wait = reason.as_ref().filter(|_| self.report.lead == Lead::WriteAndWait);
+        let Some(wait) = wait.map(|wait| wait.trim_end_matches('.').to_owned()) else {
+            let is_more_telling = problem.reason_topic.is_none_or(|topic| topic < cause.topic);
+            return is_more_telling && clauses.iter().any(|clause| self.try_reason(clause));
+        };
+
+        // Name the fault behind a wait, so that nobody blames the check that rejected the write.
+        // "A crashed and never wrote" has named it already.
+        if outcome.starts_with(&cause.to_string()) {
+            return true;
         }
-        fits
+        if problem.finding.id == FindingId::WorkStopped {
+            // A fault of the lock service stops the holder, but is not why nobody takes over.
+            let rest = wait.strip_prefix("Nobody").filter(|_| cause.topic == Topic::Surprise);
+            return rest.is_some_and(|rest| self.try_reason(&format!("{cause}, and nobody{rest}")));
+        }
+        let takes_cause = cause.is_fault() && !wait.contains("because");
+        takes_cause && clauses.iter().any(|it| self.try_reason(&format!("{wait}, because {it}")))
     }
 }
 
@@ -121,11 +150,21 @@ struct Suspect {
     /// The start of a fault. Settings apply from time zero.
     at: Instant,
     remove: Box<dyn Fn(&mut Scenario)>,
+    /// `None` for a setting, and for a clock that is wrong throughout the run.
+    incident: Option<Incident>,
 }
 
 impl Suspect {
     fn new(cause: Cause, at: Instant, remove: impl Fn(&mut Scenario) + 'static) -> Self {
-        Self { cause, at, remove: Box::new(remove) }
+        Self { cause, at, remove: Box::new(remove), incident: None }
+    }
+
+    fn with_incident(self, incident: Incident) -> Self {
+        Self { incident: Some(incident), ..self }
+    }
+
+    fn has_started(&self) -> bool {
+        self.incident.as_ref().is_none_or(Incident::has_started)
     }
 }
 
@@ -136,25 +175,21 @@ struct Reduction {
     causes: Vec<Cause>,
 }
 
-/// Reruns variations of a scenario within a budget, and measures the problem in each.
-struct Reruns {
+/// Measures the problem in variations of a scenario.
+struct Search<'a> {
     /// The problem in the original run.
     finding: RawFinding,
     /// The size of the problem with the faults that remain: the number of findings, or the longest
     /// wait in microseconds.
     size: u64,
-    simulator: Simulator,
-    monitors: Monitors,
-    /// The number of reruns so far.
-    count: usize,
-    /// The work so far, in the units of [`MAX_WORK`].
-    work: usize,
+    reruns: &'a mut Reruns,
     /// Whether a suspect went untested because a limit was reached.
     has_untested_suspects: bool,
 }
 
-impl Reruns {
-    fn new(run: &Run, finding: RawFinding) -> Self {
+impl<'a> Search<'a> {
+    fn new(run: &Run, finding: RawFinding, reruns: &'a mut Reruns) -> Self {
+        reruns.renew_budget(run);
         let similar = run.report.findings.iter().filter(|other| {
             other.id == finding.id
                 && (!is_client_specific(&finding)
@@ -163,10 +198,7 @@ impl Reruns {
         Self {
             finding,
             size: problem_size(similar.map(|other| other.duration)),
-            simulator: Simulator::default(),
-            monitors: Monitors::default(),
-            count: 0,
-            work: run.trace.records.len(),
+            reruns,
             has_untested_suspects: false,
         }
     }
@@ -174,24 +206,12 @@ impl Reruns {
     /// Returns the size of the problem in `scenario`, or `None` if the scenario is invalid or
     /// cannot be run to its end within the limits.
     fn measure(&mut self, scenario: &Scenario) -> Option<u64> {
-        if self.count == MAX_RERUNS || self.work > MAX_WORK {
-            self.has_untested_suspects = true;
-            return None;
-        }
-
-        self.count += 1;
-        let plan = compile(scenario).ok()?.plan;
-        self.monitors.reset(&plan.run_info, &plan.config());
-        self.work += self.simulator.run(&plan, &mut self.monitors) as usize;
-        self.work += plan.clients.iter().map(|client| client.program.len()).sum::<usize>();
-        self.monitors.finish();
-
-        if self.monitors.findings().iter().any(|other| other.id == FindingId::RunTruncated) {
-            self.has_untested_suspects = true;
-            return None;
-        }
+        let rerun = self.reruns.run(scenario).inspect_err(|error| {
+            self.has_untested_suspects |= *error == RerunError::TooLarge;
+        });
+        let rerun = rerun.ok()?;
         let finding = &self.finding;
-        let similar = self.monitors.findings().iter().filter(|other| {
+        let similar = rerun.findings.iter().filter(|other| {
             other.id == finding.id
                 && (!is_client_specific(finding) || other.clients == finding.clients)
         });
@@ -205,9 +225,11 @@ impl Reruns {
     }
 
     /// Removes each fault that the problem does not depend on, latest first.
-    fn reduce_faults(&mut self, scenario: &Scenario, faults: Vec<Suspect>) -> Reduction {
+    fn reduce_faults(&mut self, scenario: &Scenario, faults: &[&Suspect]) -> Reduction {
         let mut latest_first: Vec<usize> = (0..faults.len()).collect();
-        latest_first.sort_compact_by_key(|index| Reverse((faults[*index].at, *index)));
+        // Ties are broken by the wording, so that the order of the file does not matter.
+        let order = |fault: &Suspect| Reverse((fault.at, fault.cause.to_string()));
+        latest_first.sort_compact_by_key(|index| order(faults[*index]));
 
         let mut is_removed = vec![false; faults.len()];
         let mut reduction = Reduction { scenario: scenario.clone(), causes: Vec::new() };
@@ -234,7 +256,7 @@ impl Reruns {
 
     /// Returns the clock errors among `faults` that the problem depends on. There are none unless
     /// correct clocks would at least halve the problem.
-    fn blame_clocks(&mut self, scenario: &Scenario, mut faults: Vec<Suspect>) -> Vec<Cause> {
+    fn blame_clocks(&mut self, scenario: &Scenario, mut faults: Vec<&Suspect>) -> Vec<Cause> {
         faults.retain(|fault| fault.cause.topic == Topic::Clock);
         if faults.is_empty() {
             return Vec::new();
@@ -244,7 +266,7 @@ impl Reruns {
             (fault.remove)(&mut trial);
         }
         match self.measure(&trial) {
-            Some(size) if size <= self.size / 2 => self.reduce_faults(scenario, faults).causes,
+            Some(size) if size <= self.size / 2 => self.reduce_faults(scenario, &faults).causes,
             _ => Vec::new(),
         }
     }
@@ -306,6 +328,23 @@ fn main_cause(causes: &[Cause]) -> Option<&Cause> {
     if topic == Topic::LeaseSetting { candidates.next() } else { candidates.last() }
 }
 
+/// Returns a long and a short clause for all necessary pauses, if `main` is one of several.
+fn pause_clauses(causes: &[Cause], main: &Cause) -> Option<Vec<String>> {
+    let pauses: Vec<_> = necessary(causes).filter(|it| it.topic == Topic::Pause).cloned().collect();
+    if main.topic != Topic::Pause || pauses.len() < 2 {
+        return None;
+    }
+    let mut subjects: Vec<_> = pauses.iter().map(|pause| pause.subject.as_str()).collect();
+    subjects.sort_compact_by_key(|subject| *subject);
+    subjects.dedup();
+    let short = match subjects[..] {
+        [only] if pauses.len() == 2 => format!("{only} was paused twice"),
+        [only] => format!("{only} was paused {} times", describe::count(pauses.len())),
+        _ => format!("{} were paused", describe::clients(&subjects)),
+    };
+    Some(join_causes(&pauses).into_iter().chain([short]).collect())
+}
+
 /// Joins the causes into one clause that is short enough for a sentence.
 fn join_causes(causes: &[Cause]) -> Option<String> {
     /// The causes that share a subject, so that the subject is named once.
@@ -333,7 +372,13 @@ fn join_causes(causes: &[Cause]) -> Option<String> {
         if length > MAX_CLAUSE_LENGTH && !groups.is_empty() {
             suffix = " (among other causes)";
         } else if let Some(index) = position {
-            groups[index].predicates.push(predicate);
+            // "A was paused for 3 s and for 6 s" names the verb once.
+            let predicates = &mut groups[index].predicates;
+            let follows_pause = predicates
+                .last()
+                .is_some_and(|last| last.starts_with("was paused") || last.starts_with("for "));
+            let rest = predicate.strip_prefix("was paused ").filter(|_| follows_pause);
+            predicates.push(rest.unwrap_or(predicate));
         } else {
             groups.push(Group { subject, predicates: vec![predicate] });
         }

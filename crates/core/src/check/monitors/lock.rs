@@ -12,7 +12,7 @@ use crate::check::monitors::succession::Succession;
 use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::GrantId;
-use crate::sim::protocol::{Note, Payload};
+use crate::sim::protocol::{MessageName, Note, Payload};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{Record, RecordKind, RunInfo};
 
@@ -45,7 +45,7 @@ impl LockMonitor {
         self.availability.reset(run_info);
         self.step_downs.reset(run_info);
         self.handover = Handover::default();
-        self.succession = Succession::new(ttl.unwrap_or(MAX_WAIT_WITHOUT_TTL));
+        self.succession.reset(run_info, ttl.unwrap_or(MAX_WAIT_WITHOUT_TTL));
     }
 
     #[inline]
@@ -65,7 +65,13 @@ impl LockMonitor {
                 self.handover.on_notified(record, *to, findings)
             }
             RecordKind::Restarted => self.beliefs.on_restarted(record),
-            RecordKind::Crashed => self.beliefs.on_belief_ended(record),
+            RecordKind::Sent { label, payload: Payload::Write(_), .. } => {
+                self.succession.on_write_sent(MessageName::from_label(*label))
+            }
+            RecordKind::Crashed => {
+                self.beliefs.on_belief_ended(record);
+                self.succession.on_terminated(record);
+            }
             _ => {}
         }
     }

@@ -185,6 +185,16 @@ impl StepDowns {
         }
     }
 
+    /// Returns whether a client is paused, or has been since its next renewal became due.
+    pub(super) fn was_paused(&self, client: ProcessId, now: Instant) -> bool {
+        self.holders[client.index()].was_paused(now)
+    }
+
+    /// Returns whether no client can reach the lock service.
+    pub(super) fn is_unreachable_for_all(&self, at: Instant) -> bool {
+        (0..self.holders.len()).all(|index| !self.is_reachable(ProcessId(index as u8), at))
+    }
+
     /// Returns the client whose latest grant is `grant`.
     fn client_of(&self, grant: GrantId, grants: &GrantTable) -> Option<ProcessId> {
         let client = grants.get(grant)?.client;

@@ -589,7 +589,7 @@ fn a_lease_that_outlives_its_holder_by_a_ttl_is_orphaned() {
     let crashed = with_waiter(|builder| {
         builder.event(20, A, RecordKind::Crashed);
     });
-    assert_eq!(ids(&crashed), ["unavailable", "orphaned-lock"]);
+    assert_eq!(ids(&crashed), ["unavailable", "orphaned-lock", "work-stopped"]);
 
     let exited = with_waiter(|builder| {
         builder.note(20, A, Note::Exited { reason: ExitCause::Step });
@@ -600,7 +600,7 @@ fn a_lease_that_outlives_its_holder_by_a_ttl_is_orphaned() {
         builder.event(20, A, RecordKind::Crashed);
         builder.event(90, A, RecordKind::Restarted);
     });
-    assert_eq!(ids(&restarted), NO_FINDINGS);
+    assert_eq!(ids(&restarted), ["work-stopped"]);
     assert_eq!(metrics(&restarted).longest_unavailable, tenths(70));
 }
 
@@ -613,13 +613,13 @@ fn lock_without_a_ttl_is_reported_if_its_holder_never_comes_back() {
     let crashed = without_ttl(with_waiter(|builder| {
         builder.event(149, A, RecordKind::Crashed);
     }));
-    assert_eq!(ids(&crashed), ["orphaned-lock"]);
+    assert_eq!(ids(&crashed), ["orphaned-lock", "work-stopped"]);
 
     let passed_on = without_ttl(with_waiter(|builder| {
         builder.event(100, A, RecordKind::Crashed);
         builder.end_grant(101, 1, GrantEnd::Disconnected);
     }));
-    assert_eq!(ids(&passed_on), NO_FINDINGS, "the lock service noticed");
+    assert_eq!(ids(&passed_on), ["work-stopped"], "the lock service noticed");
 
     let resumed = without_ttl(with_waiter(|builder| {
         builder.start_pause(20, A, PROCESS_PAUSE, 110);

@@ -38,15 +38,20 @@ impl Numeric {
         value.replacen(&self.unit, "", 1).trim().parse::<i32>().ok().map(i64::from)
     }
 
+    /// Returns whether the unit is a currency sign.
+    pub(crate) fn is_money(&self) -> bool {
+        matches!(self.unit.as_str(), "$" | "€" | "£" | "¥" | "₹")
+    }
+
     /// Formats an amount. A currency sign precedes the digits (`-$20`), and any other unit follows
     /// them (`20 seats`).
     pub fn format(&self, amount: i64) -> String {
         let sign = if amount < 0 { "-" } else { "" };
-        match self.unit.as_str() {
-            unit @ ("" | "$" | "€" | "£" | "¥" | "₹") => {
-                format!("{sign}{unit}{}", amount.unsigned_abs())
-            }
-            unit => format!("{amount} {unit}"),
+        let unit = &self.unit;
+        if unit.is_empty() || self.is_money() {
+            format!("{sign}{unit}{}", amount.unsigned_abs())
+        } else {
+            format!("{amount} {unit}")
         }
     }
 }

@@ -34,6 +34,8 @@ pub(crate) struct Facts<'a> {
     pub(crate) trace: &'a Trace,
     pub(crate) history: &'a History,
     pub(crate) monitors: &'a Monitors,
+    /// The clients that would read or write if the run went on, or `None` if that is not known.
+    pub(crate) cut_off: Option<&'a [ProcessId]>,
     /// The linearizability counterexample that all stale reads share; it is expensive to find.
     pub(crate) counterexample: &'a OnceCell<Vec<RegisterOperation>>,
 }
@@ -116,10 +118,9 @@ impl<'a> Facts<'a> {
         self.newer_grant(write).filter(|_| has_passed && write.grant.is_some())
     }
 
-    /// Formats an instant. Raft runs use hundredths of a second, because elections are fast.
+    /// Formats an instant.
     pub(crate) fn time(&self, at: Instant) -> String {
-        let format = self.run_info.time;
-        if self.run_info.group.is_some() { format.hundredths(at) } else { format.instant(at) }
+        describe::instant(self.run_info, at)
     }
 
     /// Returns the noun for a fencing token: "term" in a Raft group, otherwise "token".
@@ -269,19 +270,52 @@ impl<'a> Facts<'a> {
     }
 
     /// Explains why a late write is not stale, or returns `None` if it is stale.
-    pub(crate) fn not_stale_reason(&self, write: &Operation) -> Option<&'static str> {
+    pub(crate) fn not_stale_reason(&self, write: &Operation) -> Option<String> {
         if write.stale {
             return None;
         }
+        if let Some(read) = self.decisive_read_after(write) {
+            return Some(format!("{} had not read yet", self.name(read.client)));
+        }
         let follows_newer_write =
             self.superseding_operation(write).is_some_and(|newer| newer.is_write);
-        Some(if !follows_newer_write {
+        let reason = if self.overtaking_write(write).is_some() {
+            "only its own newer write had arrived"
+        } else if !follows_newer_write {
             "no newer write had arrived yet"
         } else if self.run_info.has_effects(write.resource) {
             "that effect had not happened yet"
         } else {
-            "the write built on the newer data"
-        })
+            return Some(format!("{} had read the newer data first", self.name(write.client)));
+        };
+        Some(reason.to_owned())
+    }
+
+    /// Returns the read by a newer holder that a late write only just beat. Had the read come first,
+    /// it would have raised the fence, or its client would have missed the write.
+    fn decisive_read_after(&self, write: &Operation) -> Option<&'a Operation> {
+        let operations = self.history.reads.iter().chain(&self.history.writes);
+        let first_newer = operations
+            .filter(|other| other.resource == write.resource && other.sent_record.is_some())
+            .filter(|other| other.client != write.client && other.epoch() > write.epoch())
+            .min_by_key(|other| other.record)?;
+        let raises_fence = first_newer.highest_after > first_newer.highest_before;
+        let is_built_on = self.history.writes.iter().any(|later| {
+            later.client == first_newer.client
+                && later.resource == write.resource
+                && self.decision(later.record).is_some_and(|it| it.computed_from.is_some())
+        });
+        let is_later_read = !first_newer.is_write && first_newer.record > write.record;
+        (is_later_read && (raises_fence || is_built_on)).then_some(first_newer)
+    }
+
+    /// Returns the write that the same client sent after `write`, if it was applied before `write`.
+    pub(crate) fn overtaking_write(&self, write: &Operation) -> Option<&'a Operation> {
+        let reordering = self.monitors.findings().iter().find(|finding| {
+            finding.id == FindingId::OwnWritesReordered
+                && finding.evidence.offending == Some(write.record)
+        })?;
+        self.operation(reordering.evidence.earlier)
     }
 
     /// Returns whether an earlier write with the same idempotency key was accepted.
@@ -475,7 +509,17 @@ impl<'a> Facts<'a> {
         recorded_by.is_some_and(|process| finding.clients.contains(process))
     }
 
-    /// Explains why the holder in a `work-stopped` finding stopped. The earlier record of such a
+    /// Returns "crashed" or "shut down" if that is how the holder in a `work-stopped` finding
+    /// stopped, or `None` if it gave up.
+    pub(crate) fn stop_verb(&self, finding: &RawFinding) -> Option<&'static str> {
+        match self.trace.get(finding.evidence.earlier?).kind {
+            RecordKind::Crashed => Some("crashed"),
+            RecordKind::Note { note: Note::ShutdownStarted, .. } => Some("shut down"),
+            _ => None,
+        }
+    }
+
+    /// Explains why the holder in a `work-stopped` finding gave up. The earlier record of such a
     /// finding is the end of the holder's belief.
     pub(crate) fn stop_reason(&self, finding: &RawFinding) -> String {
         let Some(record) = finding.evidence.earlier else { return String::new() };
@@ -510,9 +554,17 @@ impl<'a> Facts<'a> {
     /// Explains why a client considered its lease lost, in its library's terms if there are any.
     pub(crate) fn loss_reason(&self, client: ProcessId, signal: LossSignal) -> String {
         let lease = self.run_info.leases.get(client.index());
+        let is_rejected =
+            |write: &Operation| write.client == client && write.outcome == Outcome::Rejected;
         match lease.and_then(|lease| lease.renew_deadline_name) {
             Some(name) if signal == LossSignal::Deadline => {
                 format!("no renewal succeeded within {name}")
+            }
+            // The signal does not tell a read from a write.
+            _ if signal == LossSignal::WriteRejected
+                && !self.history.writes.iter().any(is_rejected) =>
+            {
+                "its read was rejected".to_owned()
             }
             _ => describe::loss_signal(signal).to_owned(),
         }

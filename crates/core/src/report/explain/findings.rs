@@ -354,10 +354,13 @@ impl FindingFormatter<'_> {
         let facts = &self.facts;
         let name = facts.names(finding.clients);
         let at = self.at(finding.at);
-        let reason = facts.stop_reason(finding);
+        let stop = match facts.stop_verb(finding) {
+            Some(verb) => format!("{name} {verb}{at} with its work unfinished"),
+            None => format!("{name} gave up{at} because {}", facts.stop_reason(finding)),
+        };
         let gap = facts.time_to_takeover(finding).map(describe::duration);
         let gap = gap.unwrap_or_else(|| "the rest of the run".to_owned());
-        format!("{name} gave up{at} because {reason}, and nobody took the lock for {gap}")
+        format!("{stop}, and nobody took the lock for {gap}")
     }
 
     /// Describes the wait for a holder that had terminated.

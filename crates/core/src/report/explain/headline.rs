@@ -10,15 +10,17 @@ use std::collections::BTreeMap;
 
 use crate::check::{FindingId, RawFinding};
 use crate::model::resource::Check;
-use crate::report::Topic;
 use crate::report::explain::Facts;
 use crate::report::explain::facts::{StepDown, WaitCause};
+use crate::report::explain::missing::Stop;
 use crate::report::explain::verdict::Subject;
+use crate::report::{Fate, MissingWrites, Topic};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{ExitCause, Note, Outcome, Reason};
-use crate::sim::time::TimeRange;
+use crate::sim::time::{Instant, TimeRange};
+use crate::trace::WriteStep;
 use crate::trace::describe::{self, short_duration};
-use crate::trace::history::Operation;
+use crate::trace::history::{Grant, Operation};
 
 /// A headline as clauses, without capitalization or final periods.
 pub(super) struct Draft {
@@ -26,11 +28,13 @@ pub(super) struct Draft {
     pub(super) reason: Option<String>,
     /// How telling `reason` is. `None` lets any cause replace it.
     pub(super) reason_topic: Option<Topic>,
+    /// Whether `reason` already says why the work was held up.
+    pub(super) explains_wait: bool,
 }
 
 impl Draft {
     pub(super) fn new(outcome: impl Into<String>) -> Self {
-        Self { outcome: outcome.into(), reason: None, reason_topic: None }
+        Self { outcome: outcome.into(), reason: None, reason_topic: None, explains_wait: false }
     }
 
     pub(super) fn because(self, reason: impl Into<String>) -> Self {
@@ -56,7 +60,7 @@ pub(super) fn quoted_value(value: &str) -> String {
 
 impl Facts<'_> {
     /// Returns the headline about `subject`.
-    pub(super) fn draft_headline(&self, subject: Subject<'_>) -> Draft {
+    pub(super) fn draft_headline(&self, subject: Subject<'_>, missing: &[MissingWrites]) -> Draft {
         match subject {
             Subject::Finding(finding) => match self.operation(finding.evidence.offending) {
                 Some(operation) => self.operation_headline(finding, operation),
@@ -64,17 +68,22 @@ impl Facts<'_> {
                 None => self.lock_headline(finding),
             },
             Subject::Write(write) if write.outcome == Outcome::Rejected => self.rejection(write),
-            Subject::Write(write) => {
-                let resource = self.name(write.resource);
-                let client = self.name(write.client);
-                Draft::new(format!("{resource} ignored {client}'s repeated write"))
-                    .because("it recognized the idempotency key")
+            Subject::Write(write) => self.deduplication(write),
+            Subject::Missing(writes) => self.missing_headline(writes),
+            Subject::StepDown(finding, writes) => {
+                let draft = self.lock_headline(finding);
+                let outcome = format!("{} and {}", draft.outcome, self.omission(writes));
+                Draft { outcome, explains_wait: true, ..draft }
             }
+            Subject::SkippedRuns => self.skipped_runs_headline(),
             Subject::Nothing => {
-                let draft = self.raft().map_or_else(|| self.uneventful(), |raft| raft.uneventful());
-                match self.caveat().map(|finding| finding.id) {
-                    Some(FindingId::RepeatedWrite) => draft.because("one value was written twice"),
-                    Some(_) => draft.because("one client's writes arrived out of order"),
+                let draft = match self.raft() {
+                    Some(raft) => raft.uneventful(),
+                    None => self.uneventful(missing),
+                };
+                // Reordered writes would be the subject, so any caveat is a repeated write.
+                match self.caveat() {
+                    Some(_) => draft.because("one value was written twice"),
                     None => draft,
                 }
             }
@@ -93,7 +102,16 @@ impl Facts<'_> {
             FindingId::LateWriteAccepted => {
                 let sender = self.sender_name(operation);
                 let draft = Draft::new(format!("{resource} accepted {sender}'s late write"));
-                Draft { reason: self.not_stale_reason(operation).map(str::to_owned), ..draft }
+                Draft { reason: self.not_stale_reason(operation), ..draft }
+            }
+            FindingId::OwnWritesReordered => {
+                let effect = if self.run_info.keeps_one_value(operation.resource) {
+                    "replaced"
+                } else {
+                    "landed after"
+                };
+                Draft::new(format!("{client}'s older write {effect} its newer one"))
+                    .because("both came from one lease, so fencing cannot prevent that")
             }
             FindingId::WrittenWithoutLock => {
                 Draft::new(format!("{resource} accepted {client}'s write without the lock"))
@@ -101,6 +119,11 @@ impl Facts<'_> {
                     .ranked_as(Topic::Flaw)
             }
             FindingId::LostUpdate => match rival.map(|rival| self.name(rival)) {
+                Some(rival) if let count @ 2.. = self.lost_update_count() => {
+                    let others = if count == 2 { "other" } else { "others" };
+                    Draft::new(format!("{rival}'s update and {} {others} were lost", count - 1))
+                        .because(format!("{client} wrote without having read {rival}'s update"))
+                }
                 Some(rival) => Draft::new(format!("{rival}'s update was lost"))
                     .because(format!("{client} overwrote it without having read it")),
                 None => Draft::new(format!("{client} overwrote its own update"))
@@ -127,6 +150,10 @@ impl Facts<'_> {
             }
             _ => self.rejection(operation),
         }
+    }
+
+    fn lost_update_count(&self) -> usize {
+        self.monitors.findings().iter().filter(|it| it.id == FindingId::LostUpdate).count()
     }
 
     /// Describes an accepted stale write. The reason says why no check stopped it.
@@ -190,14 +217,31 @@ impl Facts<'_> {
         }
     }
 
-    /// Describes a rejected write. Its reasons are shorter than those of
-    /// [`Self::rejection_reason`].
+    /// Describes the writes that the resource of `first` skipped as duplicates.
+    fn deduplication(&self, first: &Operation) -> Draft {
+        let resource = self.name(first.resource);
+        let has_repeated = |client: &ProcessId| {
+            self.history.writes.iter().any(|write| {
+                write.client == *client
+                    && write.resource == first.resource
+                    && write.outcome == Outcome::Deduplicated
+            })
+        };
+        let clients = self.run_info.clients().filter(has_repeated);
+        let names: Vec<_> = clients.map(|client| self.name(client)).collect();
+        if let [only] = names[..] {
+            return Draft::new(format!("{resource} ignored {only}'s repeated write"))
+                .because("it recognized the idempotency key");
+        }
+        Draft::new(format!("{resource} ignored repeated writes by {}", describe::clients(&names)))
+            .because("it recognized the idempotency keys")
+    }
+
+    /// Describes a rejected write.
     fn rejection(&self, write: &Operation) -> Draft {
         let resource = self.name(write.resource);
         let sender = self.sender_name(write);
-        // The sender still had its grant or its term.
-        let is_rightful = write.epoch().is_some() && !write.late;
-        let outcome = if is_rightful {
+        let outcome = if write.is_rightful() {
             let role = if write.grant.is_some() { "the lock's holder" } else { "the leader" };
             format!("{resource} rejected a write by {sender}, {role}")
         } else {
@@ -205,13 +249,22 @@ impl Facts<'_> {
             format!("{resource} rejected {sender}'s {adjective}write")
         };
 
+        Draft::new(outcome).because(self.short_rejection_reason(write)).ranked_as(Topic::Flaw)
+    }
+
+    /// Like [`Self::rejection_reason`], but short enough for a headline.
+    pub(super) fn short_rejection_reason(&self, write: &Operation) -> String {
+        let sender = self.sender_name(write);
+        let is_rightful = write.is_rightful();
         let highest = write.highest_before;
         let noun = self.token_noun();
-        let reason = match (write.reason, write.token) {
+        match (write.reason, write.token) {
             (Some(Reason::StaleToken), Some(token)) if token < highest => {
                 format!("{noun} {token} is lower than {highest}")
             }
-            (Some(Reason::NoToken), _) => "the write carried no token".to_owned(),
+            (Some(Reason::NoToken), _) => {
+                format!("the {} carried no token", self.operation_noun(write))
+            }
             (Some(Reason::TokenDiffers), _) => format!("it accepts only {noun} {highest}"),
             (Some(Reason::VersionChanged), _) => match self.superseding_operation(write) {
                 // The check did its job. The holder was hindered by the write that came before.
@@ -226,8 +279,7 @@ impl Facts<'_> {
             (Some(Reason::NotTheHolder), _) if is_rightful => "the lock check failed".to_owned(),
             (Some(Reason::NotTheHolder), _) => format!("{sender} was not the lock's holder"),
             _ => self.rejection_reason(write),
-        };
-        Draft::new(outcome).because(reason).ranked_as(Topic::Flaw)
+        }
     }
 
     /// Describes an overlap, a step-down or a wait for the lock.
@@ -246,17 +298,27 @@ impl Facts<'_> {
             FindingId::NeedlessStepDown => {
                 let service = describe::service(self.run_info);
                 let verb = if self.gave_up(finding) { "gave up" } else { "lost" };
-                Draft::new(format!("{clients} {verb} its lease needlessly"))
-                    .because(format!("{service} was reachable before the lease ran out"))
+                let has_carried_on = self.history.writes.iter().any(|write| {
+                    write.grant == finding.grant && write.sent_at > finding.at && !write.late
+                });
+                let has_stopped = finding
+                    .clients
+                    .iter()
+                    .filter_map(|it| self.stop(it))
+                    .any(|it| it.fate.is_failure());
+                Draft::new(if has_carried_on && !has_stopped {
+                    format!("{clients} wrongly thought that it had lost its lease")
+                } else {
+                    format!("{clients} {verb} its lease needlessly")
+                })
+                .because(format!("{service} was reachable before the lease ran out"))
             }
             FindingId::WorkStopped => {
-                let reason = match self.time_to_takeover(finding) {
-                    Some(gap) => format!("nobody took the lock for {}", short_duration(gap)),
-                    None => "nobody took over".to_owned(),
+                let outcome = match self.stop_verb(finding) {
+                    Some(verb) => format!("{clients} {verb} with its work unfinished"),
+                    None => format!("{clients} gave up: {}", self.stop_reason(finding)),
                 };
-                Draft::new(format!("{clients} gave up: {}", self.stop_reason(finding)))
-                    .because(reason)
-                    .ranked_as(Topic::Flaw)
+                Draft::new(outcome).because(self.wait_clause(finding)).ranked_as(Topic::Flaw)
             }
             FindingId::OrphanedLock => {
                 let verb = self.last_termination(finding);
@@ -276,6 +338,9 @@ impl Facts<'_> {
                 let idle = format!("the lock sat unused for {duration}");
                 let reason = match self.step_down_before(finding) {
                     Some(_) => format!("{clients} stepped down but still held it"),
+                    None if self.was_granted_while_paused(finding) => {
+                        format!("{clients} got it while paused, and did not know")
+                    }
                     None => format!("{clients} held it without knowing"),
                 };
                 Draft::new(if is_stuck { "the lock is stuck" } else { &idle })
@@ -293,6 +358,11 @@ impl Facts<'_> {
                 .ranked_as(Topic::Flaw),
             _ => self.unavailability(finding, &clients),
         }
+    }
+
+    fn was_granted_while_paused(&self, finding: &RawFinding) -> bool {
+        self.grant(finding.grant)
+            .is_some_and(|grant| self.history.activity_at(grant.client, grant.at).pause.is_some())
     }
 
     /// Describes the wait for an idle holder. `reason` is given the words that refer to the
@@ -339,33 +409,175 @@ impl Facts<'_> {
         }
     }
 
+    /// Says in a few words how the work was held up, as the second sentence of a headline.
+    pub(super) fn wait_clause(&self, finding: &RawFinding) -> String {
+        if let Some(raft) = self.raft() {
+            return raft.headline(finding).outcome;
+        }
+        match finding.id {
+            FindingId::WorkStopped => match self.time_to_takeover(finding) {
+                Some(gap) => format!("nobody took the lock for {}", short_duration(gap)),
+                None => "nobody took over".to_owned(),
+            },
+            FindingId::NeedlessStepDown | FindingId::ExpiredLate | FindingId::LockDelay => {
+                self.lock_headline(finding).outcome
+            }
+            _ if self.stuck_grant(finding).is_some() => {
+                "the lock is stuck, because it has no TTL".to_owned()
+            }
+            FindingId::UnawareHolder => self.lock_headline(finding).outcome,
+            _ => self.no_work(self.whole_wait(finding)).outcome,
+        }
+    }
+
+    /// Like [`Self::wait_clause`], but also says who stopped, if the outcome is about another client.
+    pub(super) fn wait_after(&self, finding: &RawFinding, subject: Subject<'_>) -> String {
+        let wait = self.wait_clause(finding);
+        let is_named =
+            matches!(subject, Subject::Missing(it) if finding.clients.contains(it.client));
+        match finding.clients.iter().next() {
+            Some(client) if finding.id == FindingId::WorkStopped && !is_named => {
+                let verb = self.stop_verb(finding).unwrap_or("stopped");
+                format!("{} {verb} and {wait}", self.name(client))
+            }
+            _ => wait,
+        }
+    }
+
+    /// Describes writes that were lost or never sent.
+    fn missing_headline(&self, writes: &MissingWrites) -> Draft {
+        let client = writes.client;
+        let stop = self.stop(client).filter(|_| writes.fate == Fate::NeverSent);
+        let Some(Stop { event, detail, is_blocked, .. }) = stop else {
+            return Draft::new(writes.clause()).because(&writes.reason);
+        };
+        if is_blocked {
+            return Draft { reason: detail, explains_wait: true, ..Draft::new(event) };
+        }
+
+        let reason = detail.or_else(|| self.takeover(client, writes.at));
+        Draft { reason, ..Draft::new(format!("{event} and {}", self.omission(writes))) }
+    }
+
+    /// Returns a verb phrase for a client's unsent writes: "never made its deposit".
+    fn omission(&self, writes: &MissingWrites) -> String {
+        let has_written = !self.handled_writes(writes.client).is_empty();
+        match writes.numbers[..] {
+            [n] if !has_written && self.run_info.deposit(writes.client, n).is_some() => {
+                "never made its deposit".to_owned()
+            }
+            _ if !has_written => "never wrote".to_owned(),
+            [_] => "left a write unsent".to_owned(),
+            _ => format!("left {} writes unsent", writes.numbers.len()),
+        }
+    }
+
+    /// Says who got the lock after `client`, if that client believed it held it until `at`.
+    fn takeover(&self, client: ProcessId, at: Instant) -> Option<String> {
+        let beliefs = &self.history.clients[client.index()].beliefs;
+        let belief = beliefs.last().filter(|belief| belief.range.to >= at)?;
+        let next = self.history.grants.get(belief.grant.index() + 1)?;
+        let successor = self.name(next.client);
+        Some(if next.at > at {
+            format!("{successor} took over {} later", short_duration(next.at.since(at)))
+        } else {
+            format!("{successor} had already taken over")
+        })
+    }
+
+    /// Returns the abandoned grant that made a client exit, once for each such exit.
+    pub(super) fn skipped_runs(&self) -> impl Iterator<Item = &Grant> {
+        self.run_info.clients().flat_map(move |client| {
+            let notes = self.history.clients[client.index()].notes.iter();
+            notes
+                .filter(|entry| entry.note == Note::Exited { reason: ExitCause::NotGranted })
+                .filter_map(move |exit| {
+                    let holder = self.other_holder(client, exit.at)?;
+                    self.is_abandoned(holder, exit.at).then_some(holder)
+                })
+        })
+    }
+
+    fn skipped_runs_headline(&self) -> Draft {
+        let draft = Draft::new(match self.skipped_runs().count() {
+            1 => "a run was skipped".to_owned(),
+            count => format!("{count} runs were skipped"),
+        });
+        let Some(grant) = self.skipped_runs().min_by_key(|grant| grant.id) else { return draft };
+        let name = self.name(grant.client);
+        let termination = self.terminations(grant.client, grant.at, self.history.end).next();
+        let verb = termination.map_or("stopped", |termination| termination.verb);
+        let duration = match grant.ended_at().or(grant.expires_at) {
+            Some(end) => format!("for {}", short_duration(end.since(grant.at))),
+            None => "forever".to_owned(),
+        };
+        let reason = format!("{name} {verb}, and kept the lock {duration}");
+        Draft { explains_wait: true, ..draft.because(reason) }
+    }
+
     /// Describes a run with a lock service in which nothing went wrong.
-    fn uneventful(&self) -> Draft {
+    fn uneventful(&self, missing: &[MissingWrites]) -> Draft {
         let history = self.history;
         if let Some(write) = history.writes.iter().find(|write| write.grant.is_none()) {
             let client = self.name(write.client);
             return Draft::new(format!("{client} wrote without the lock, but did no harm"));
         }
         if !history.writes.is_empty() {
-            let draft = Draft::new("every write came from the lock's holder");
-            return match self.quiet_step_down() {
+            let reason = match self.quiet_step_down() {
                 Some(StepDown { client, .. }) => {
-                    draft.because(format!("{} stepped down early", self.name(client)))
+                    format!("{} stepped down early", self.name(client))
                 }
-                None => draft,
+                None => "every write came from the lock's holder".to_owned(),
             };
+            return Draft::new(self.accepted_writes(missing)).because(reason);
         }
 
-        let draft = Draft::new("nothing was written");
-        if history.grants.is_empty() {
-            return draft.because("nobody got the lock");
+        let has_write_steps = self.run_info.programs.iter().any(|it| !it.writes.is_empty());
+        let draft = match self.workers().filter(|_| !has_write_steps) {
+            Some(workers) => Draft::new(workers),
+            None if has_write_steps => Draft::new("nothing was written"),
+            None => Draft::new("no work was done"),
+        };
+        let reason = match missing.iter().find(|writes| writes.fate == Fate::InFlight) {
+            Some(writes) => Some(writes.clause()),
+            None if history.grants.is_empty() => Some("nobody got the lock".to_owned()),
+            None => self.first_early_exit(),
+        };
+        Draft { reason, ..draft }
+    }
+
+    /// Counts the writes of a run in which all that arrived were accepted in time.
+    fn accepted_writes(&self, missing: &[MissingWrites]) -> String {
+        let mut writes = Vec::new();
+        for client in self.run_info.clients() {
+            writes.extend(self.handled_writes(client).into_iter().map(|n| WriteStep { client, n }));
         }
-        let has_writes = self.run_info.steps.iter().flatten().any(|step| step.kind == "write");
-        match self.first_early_exit() {
-            Some(exit) => draft.because(exit),
-            None if has_writes => draft,
-            None => draft.because("no client has a write step"),
+        let are_deposits = writes.iter().all(|it| self.run_info.deposit(it.client, it.n).is_some());
+        let noun = if are_deposits { "deposit" } else { "write" };
+        let count = match writes[..] {
+            [only] => return format!("{}'s {noun} landed", self.name(only.client)),
+            _ if !missing.is_empty() => describe::count(writes.len()),
+            [_, _] => "both".to_owned(),
+            _ => format!("all {}", describe::count(writes.len())),
+        };
+        format!("{count} {noun}s landed")
+    }
+
+    /// Says who held the lock, in order. Returns `None` if nobody did.
+    fn workers(&self) -> Option<String> {
+        let mut names = Vec::new();
+        for grant in &self.history.grants {
+            let name = self.name(grant.client);
+            let knew_it = self.history.beliefs().any(|belief| belief.grant == grant.id);
+            if knew_it && !names.contains(&name) {
+                names.push(name);
+            }
         }
+        Some(match names[..] {
+            [] => return None,
+            [only] => format!("{only} did the work"),
+            _ => format!("{} did the work in turn", describe::clients(&names)),
+        })
     }
 
     /// Returns the first early step-down in a run with a lock service and at least one write.
@@ -376,20 +588,10 @@ impl Facts<'_> {
         self.history.beliefs().find_map(|belief| self.early_step_down(belief))
     }
 
-    /// Describes the first client that exited early, such as after a failed check.
+    /// Describes the first client that stopped early, unless it only left the work to another.
     fn first_early_exit(&self) -> Option<String> {
-        let exits = |client: ProcessId| {
-            let notes = self.history.clients[client.index()].notes.iter();
-            notes.filter_map(move |entry| match entry.note {
-                Note::Exited { reason } if reason != ExitCause::Step => Some(entry.record),
-                _ => None,
-            })
-        };
-        let record = self.run_info.clients().flat_map(exits).min()?;
-        let client = self.name(self.trace.get(record).process);
-        Some(match self.exit_reason(record) {
-            Some(reason) => format!("{client} exited because {reason}"),
-            None => format!("{client} was shut down"),
-        })
+        let stops = self.run_info.clients().filter_map(|client| self.stop(client));
+        let early = stops.filter(|stop| stop.fate == Fate::NeverSent && !stop.is_blocked);
+        Some(early.min_by_key(|stop| stop.record)?.event)
     }
 }

@@ -1,12 +1,14 @@
 //! Selects the event that explains the verdict, and tells its story.
 //!
-//! The verdict decides what that event can be: a *harm* in a violated run, a *hindrance* (something
-//! that kept a client from working) in a degraded run, and a close call in a safe run.
+//! The data comes first. The event is a *harm* if there is one; otherwise a write that was rejected,
+//! late or never made; and otherwise a *hindrance*, which is something that kept clients from
+//! working.
 
 use crate::check::{FindingId, RawFinding, Severity, Verdict};
 use crate::report::explain::findings::FindingFormatter;
 use crate::report::explain::{Facts, chain};
-use crate::report::{ChainLink, Headline, Problem, Topic};
+use crate::report::{ChainLink, Fate, Headline, Lead, MissingWrites, Problem, Topic};
+use crate::sim::id::ProcessId;
 use crate::sim::protocol::Outcome;
 use crate::trace::describe;
 use crate::trace::history::Operation;
@@ -17,6 +19,12 @@ pub(crate) enum Subject<'a> {
     Finding(&'a RawFinding),
     /// A rejected or deduplicated write, if nothing worse happened.
     Write(&'a Operation),
+    /// Writes that were lost or never sent.
+    Missing(&'a MissingWrites),
+    /// A needless step-down, and the writes that its client never sent as a result.
+    StepDown(&'a RawFinding, &'a MissingWrites),
+    /// Clients that exited because the lock's holder had stopped without releasing it.
+    SkippedRuns,
     /// An uneventful run.
     Nothing,
 }
@@ -28,18 +36,54 @@ pub(crate) struct Explanation {
     pub(crate) notes: Vec<String>,
     /// The harm or hindrance that the headline describes, or else an overlap.
     pub(crate) problem: Option<Problem>,
+    pub(crate) lead: Lead,
 }
 
 impl Facts<'_> {
     /// Returns the headline, the chain and the notes.
-    pub(crate) fn explain_verdict(&self) -> Explanation {
-        let subject = self.select_subject();
-        let draft = self.draft_headline(subject);
-        let problem = match subject {
-            Subject::Finding(finding) if finding.id.severity() != Severity::Remark => {
+    pub(crate) fn explain_verdict(&self, missing: &[MissingWrites]) -> Explanation {
+        let hindrance =
+            self.main_hindrance().filter(|_| self.monitors.verdict() == Verdict::Degraded);
+        let subject = self.select_subject(hindrance, missing);
+        let mut draft = self.draft_headline(subject, missing);
+
+        // If a write takes the place of the hindrance, the second sentence gives the hindrance.
+        let is_hindrance =
+            matches!(subject, Subject::Finding(raw) if raw.id.severity() == Severity::Hindrance);
+        let wait = hindrance.filter(|_| !is_hindrance);
+        let mut is_wait_the_reason = false;
+        if let Some(wait) = wait
+            && !draft.explains_wait
+        {
+            let mut clause = self.wait_after(wait, subject);
+            let both = Headline { outcome: draft.outcome.clone(), reason: Some(clause.clone()) };
+            if both.word_count() > Headline::MAX_WORDS
+                && let Some(comma) = clause.find(',')
+            {
+                clause.truncate(comma);
+            }
+            draft = draft.because(clause);
+            is_wait_the_reason = true;
+        }
+
+        let problem = match (wait, subject) {
+            (_, Subject::StepDown(finding, _)) => {
+                Some(Problem { finding: *finding, reason_topic: draft.reason_topic })
+            }
+            (Some(wait), _) => Some(Problem { finding: *wait, reason_topic: Some(Topic::Flaw) }),
+            (None, Subject::Finding(finding)) if finding.id.severity() != Severity::Remark => {
                 Some(Problem { finding: *finding, reason_topic: draft.reason_topic })
             }
             _ => self.overlap_problem(subject),
+        };
+        let lead = match subject {
+            _ if is_wait_the_reason => Lead::WriteAndWait,
+            Subject::Missing(writes) if wait.is_none() => Lead::Missing(writes.client),
+            _ if self.caveat().is_some() => Lead::Other,
+            Subject::Finding(raw) if raw.id == FindingId::Overlap => Lead::Nothing,
+            // For a Raft group, the reason that a read was not stale says more than any fault.
+            Subject::Nothing if self.raft().is_none() => Lead::Nothing,
+            _ => Lead::Other,
         };
         let sentence = |clause: &String| describe::sentence(self.run_info, clause);
         Explanation {
@@ -47,9 +91,10 @@ impl Facts<'_> {
                 outcome: sentence(&draft.outcome),
                 reason: draft.reason.as_ref().map(sentence),
             },
-            chain: chain::explain(*self, subject),
-            notes: self.notes(subject).iter().map(sentence).collect(),
+            chain: chain::explain(*self, subject, wait),
+            notes: self.notes(subject, wait).iter().map(sentence).collect(),
             problem,
+            lead,
         }
     }
 
@@ -62,7 +107,7 @@ impl Facts<'_> {
     }
 
     /// Returns clauses for what neither the headline nor the chain is sure to say.
-    fn notes(&self, subject: Subject<'_>) -> Vec<String> {
+    fn notes(&self, subject: Subject<'_>, wait: Option<&RawFinding>) -> Vec<String> {
         let formatter = FindingFormatter { facts: *self, with_times: false };
         let findings = self.monitors.findings();
         let mut notes = Vec::new();
@@ -79,32 +124,28 @@ impl Facts<'_> {
                     notes.push(format!("in all, {count} {}", plural(finding.id)));
                 }
             }
-            Subject::Write(_) => {}
+            Subject::Missing(writes) => {
+                notes.extend(self.overlap_of(writes.client).map(|it| formatter.clause(it)));
+            }
+            Subject::Write(_) | Subject::StepDown(..) | Subject::SkippedRuns => {}
             Subject::Nothing => notes.extend(self.quiet_step_down().map(|step_down| {
                 let name = self.name(step_down.client);
                 let reason = self.loss_reason(step_down.client, step_down.signal);
                 format!("{name} stepped down because {reason}")
             })),
         }
-        notes.extend(match self.monitors.verdict() {
-            Verdict::Safe => self.caveat().map(|finding| formatter.clause(finding)),
-            Verdict::Degraded => self.late_write_note(&formatter),
-            Verdict::Violated => None,
-        });
+        notes.extend(wait.map(|wait| formatter.clause(wait)));
+        if self.monitors.verdict() != Verdict::Violated {
+            notes.extend(self.caveat().map(|finding| formatter.clause(finding)));
+        }
         notes
     }
 
-    /// Says what became of a late write in a run whose headline is about a hindrance.
-    fn late_write_note(&self, formatter: &FindingFormatter<'_>) -> Option<String> {
-        let mut writes = self.history.writes.iter();
-        if let Some(write) = writes.find(|write| write.late && write.outcome == Outcome::Rejected) {
-            let resource = self.name(write.resource);
-            let sender = self.sender_name(write);
-            return Some(format!("{resource} rejected {sender}'s late write, so it did no harm"));
-        }
-        let mut findings = self.monitors.findings().iter();
-        let accepted = findings.find(|finding| finding.id == FindingId::LateWriteAccepted)?;
-        Some(formatter.clause(accepted))
+    /// Returns the first time at which another client shared the belief of `client` that it held
+    /// the lock.
+    pub(super) fn overlap_of(&self, client: ProcessId) -> Option<&RawFinding> {
+        let mut overlaps = self.monitors.findings().iter().filter(|it| it.id == FindingId::Overlap);
+        overlaps.find(|overlap| overlap.clients.contains(client))
     }
 
     /// Returns a finding that may be harmful, depending on what the writes mean.
@@ -135,13 +176,44 @@ const fn plural(id: FindingId) -> &'static str {
 
 impl<'a> Facts<'a> {
     /// Selects the earliest event of the most serious kind.
-    fn select_subject(&self) -> Subject<'a> {
-        let subject = match self.monitors.verdict() {
-            Verdict::Violated => self.main_harm().map(Subject::Finding),
-            Verdict::Degraded => self.main_hindrance().map(Subject::Finding),
-            Verdict::Safe => self.main_close_call(),
+    fn select_subject(
+        &self,
+        hindrance: Option<&'a RawFinding>,
+        missing: &'a [MissingWrites],
+    ) -> Subject<'a> {
+        let finding = |ids: &[FindingId]| self.first_finding(ids).map(Subject::Finding);
+        let write = |outcome: Outcome| {
+            self.history.writes.iter().find(|write| write.outcome == outcome).map(Subject::Write)
         };
-        subject.unwrap_or(Subject::Nothing)
+        let failures = || missing.iter().filter(|writes| writes.fate.is_failure());
+        let first_failure = failures().min_by_key(|writes| (writes.at, writes.record));
+        let about_missing = |writes: &'a MissingWrites| match hindrance {
+            Some(step_down)
+                if step_down.id == FindingId::NeedlessStepDown
+                    && step_down.clients.contains(writes.client)
+                    && writes.fate == Fate::NeverSent =>
+            {
+                Subject::StepDown(step_down, writes)
+            }
+            _ => Subject::Missing(writes),
+        };
+        // One client that misses its write is named. Several that skip their run are counted.
+        let skipped_count = self.skipped_runs().count();
+        let has_skipped_runs = skipped_count > usize::from(first_failure.is_some());
+
+        self.main_harm()
+            .map(Subject::Finding)
+            .or_else(|| finding(&[FindingId::KeyCollision, FindingId::ValidWriteRejected]))
+            .or_else(|| finding(&[FindingId::StaleWriteRejected]))
+            .or_else(|| write(Outcome::Rejected))
+            .or_else(|| finding(&[FindingId::OwnWritesReordered]))
+            .or_else(|| write(Outcome::Deduplicated))
+            .or_else(|| finding(&[FindingId::LateWriteAccepted]))
+            .or_else(|| has_skipped_runs.then_some(Subject::SkippedRuns))
+            .or(first_failure.map(about_missing))
+            .or(hindrance.map(Subject::Finding))
+            .or_else(|| finding(&[FindingId::Overlap]))
+            .unwrap_or(Subject::Nothing)
     }
 
     /// Returns the first finding of the first kind in `ids` that occurs in the run.
@@ -169,14 +241,11 @@ impl<'a> Facts<'a> {
         harms().filter(|harm| harm.evidence.offending == operation).max_by_key(|harm| harm.id)
     }
 
-    /// Returns the hindrance that the headline describes.
-    ///
-    /// A rejected late write does not qualify. The check did its job, so it must not stand where
-    /// the reader expects the cause.
+    /// Returns the hindrance that best explains why the work was held up.
     fn main_hindrance(&self) -> Option<&'a RawFinding> {
         use FindingId::{
-            ExpiredLate, KeyCollision, LockDelay, NeedlessStepDown, OrphanedLock, StuckHolder,
-            Unavailability, UnawareHolder, ValidWriteRejected, WorkStopped,
+            ExpiredLate, LockDelay, NeedlessStepDown, OrphanedLock, StuckHolder, Unavailability,
+            UnawareHolder, WorkStopped,
         };
 
         // A holder that gave up, and that nobody ever replaced.
@@ -192,21 +261,9 @@ impl<'a> Facts<'a> {
             .filter(|orphaned| step_down.is_none_or(|step_down| step_down.at > orphaned.at));
 
         orphaned_lock
-            .or_else(|| self.first_finding(&[KeyCollision, ValidWriteRejected, NeedlessStepDown]))
+            .or_else(|| self.first_finding(&[NeedlessStepDown]))
             .or(final_stop)
             .or_else(|| self.first_finding(&[StuckHolder, UnawareHolder]))
             .or_else(|| self.first_finding(&[Unavailability, ExpiredLate, LockDelay, WorkStopped]))
-    }
-
-    /// Returns the event that came closest to harm in a safe run.
-    fn main_close_call(&self) -> Option<Subject<'a>> {
-        let finding = |ids: &[FindingId]| self.first_finding(ids).map(Subject::Finding);
-        let write = |outcome: Outcome| {
-            self.history.writes.iter().find(|write| write.outcome == outcome).map(Subject::Write)
-        };
-        finding(&[FindingId::StaleWriteRejected])
-            .or_else(|| write(Outcome::Rejected))
-            .or_else(|| write(Outcome::Deduplicated))
-            .or_else(|| finding(&[FindingId::LateWriteAccepted, FindingId::Overlap]))
     }
 }

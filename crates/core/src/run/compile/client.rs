@@ -4,21 +4,25 @@
 //! its rounds. Requests are numbered by kind, and that number `n` appears in message names: the
 //! second write of client A is `A.write#2`.
 
+use std::collections::BTreeMap;
+
 use crate::model::client::{
     ClientSettings, Else, Op, OpKind, PinnedPause, TokenChoice, WriteElse, WriteOp,
 };
 use crate::model::service::Owner;
+use crate::run::compile::until::total_duration;
 use crate::run::compile::{Compiler, validated};
 use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
 use crate::scenario::{
-    Action, CheckMethod, CheckStep, Client, Pause, PauseCause, PauseStart, ServedBy, Write,
-    defaults,
+    Action, CheckMethod, CheckStep, Client, Fault, Pause, PauseCause, PauseStart, ServedBy, Step,
+    Write, defaults,
 };
 use crate::sim::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
 use crate::sim::kernel::{PauseSetup, Thread};
-use crate::sim::protocol::{AfterRestart, AutoRelease};
+use crate::sim::protocol::{AfterRestart, AutoRelease, LeaseSettings};
 use crate::sim::sort::SortCompact as _;
-use crate::trace::{PauseInfo, StepInfo, WriteStep};
+use crate::sim::time::Instant;
+use crate::trace::{PauseInfo, ProgramInfo, StepInfo, WriteInfo, WriteStep};
 
 impl<'a> Compiler<'a> {
     /// Compiles a client. Also adds its pauses to the kernel and its steps to the run's info.
@@ -32,6 +36,8 @@ impl<'a> Compiler<'a> {
         let system = self.scenario.service.system;
         let features = self.scenario.service.features();
         let lease = defaults::lease_settings(self.scenario, &client.lease);
+        let info = self.program_info(client, &flat, &program, &lease);
+        self.run_info.programs.push(info);
 
         // If the nodes are independent, as in Redlock, the client asks all of them, starting with
         // the first. Otherwise it talks to one node.
@@ -80,6 +86,59 @@ impl<'a> Compiler<'a> {
         }
         self.run_info.steps.push(flat.iter().map(step_info).collect());
         program
+    }
+
+    /// Describes what a client's program sets out to do. `program` is compiled from `flat`.
+    fn program_info(
+        &self,
+        client: &Client,
+        flat: &[FlatOp<'_>],
+        program: &[Op],
+        lease: &LeaseSettings,
+    ) -> ProgramInfo {
+        let reachable = || program.iter().take_while(|op| op.kind != OpKind::Exit);
+
+        // The rounds of a loop refer to the same step, so its address identifies it.
+        let mut rounds = BTreeMap::<*const Step, u16>::new();
+        let mut writes = Vec::new();
+        for (op, flat_op) in reachable().zip(flat) {
+            if let (OpKind::Write(write), FlatKind::Step(step)) = (&op.kind, flat_op.kind) {
+                let round = rounds.entry(step).or_default();
+                let resource = self.run_info.resource(write.store);
+                writes.push(WriteInfo { n: op.n, resource, round: *round });
+                *round += 1;
+            }
+        }
+
+        let last_op = reachable().filter(|op| op.kind != OpKind::Release).last();
+        let final_write = last_op.filter(|op| matches!(op.kind, OpKind::Write(_))).map(|op| op.n);
+
+        let starts = client.starts.unwrap_or_default();
+        let restarts = self.scenario.faults.iter().filter_map(|fault| match fault {
+            Fault::Crash { process, restart_after, at }
+            | Fault::Shutdown { process, restart_after, at }
+                if *process == client.name =>
+            {
+                Some(*at + (*restart_after)?)
+            }
+            _ => None,
+        });
+
+        let has_own_limit =
+            reachable().any(|op| matches!(op.kind, OpKind::Acquire { give_up_after: Some(_), .. }));
+        let wait_limit = match (lease.retry.acquire_attempts, lease.retry.acquire_timeout) {
+            _ if has_own_limit => None,
+            (1.., None) => Some("acquire_attempts"),
+            (0, Some(_)) => Some("acquire_timeout"),
+            _ => None,
+        };
+        ProgramInfo {
+            writes,
+            final_write,
+            last_start: restarts.fold(starts, Instant::max),
+            earliest_end: starts + total_duration(&client.steps),
+            wait_limit_name: wait_limit.and_then(|key| self.scenario.service.setting_name(key)),
+        }
     }
 
     /// Adds a client's pauses. Returns those that are pinned to a step rather than to a time, which

@@ -28,7 +28,7 @@ pub(super) fn estimate(scenario: &Scenario) -> Instant {
     }
 
     let clients = scenario.clients.iter().flat_map(client_times);
-    let faults = scenario.faults.iter().filter_map(fault_start);
+    let faults = scenario.faults.iter().filter_map(Fault::time).map(|time| time.start);
     let resources =
         scenario.resources.iter().flat_map(|resource| clock_step_times(&resource.clock));
     let service = clock_step_times(&scenario.service.clock)
@@ -81,7 +81,7 @@ fn clock_step_times(clock: &Clock) -> impl Iterator<Item = Instant> {
 }
 
 /// Sums a program's work and wait times, including the gaps between rounds of a timed repeat.
-fn total_duration(steps: &[Step]) -> Duration {
+pub(super) fn total_duration(steps: &[Step]) -> Duration {
     let mut total = Duration::ZERO;
     for step in steps {
         match &step.action {
@@ -105,16 +105,4 @@ fn latest_wait_until(steps: &[Step]) -> Option<Instant> {
         _ => None,
     };
     steps.iter().filter_map(latest).max()
-}
-
-fn fault_start(fault: &Fault) -> Option<Instant> {
-    match fault {
-        Fault::Delay { .. } | Fault::Drop { .. } | Fault::Duplicate { .. } => None,
-        Fault::Partition { at, .. }
-        | Fault::Slow { at, .. }
-        | Fault::Crash { at, .. }
-        | Fault::Shutdown { at, .. }
-        | Fault::ForgetFence { at, .. }
-        | Fault::Service { at, .. } => Some(*at),
-    }
 }

@@ -94,6 +94,10 @@ pub struct LessonStep<Text: Default = Vec<Paragraph>, Line: Default = Paragraph>
     /// of request (default: the lesson's list).
     #[schemars(extend("x-kind" = "json"))]
     pub hide: Option<Vec<String>>,
+    /// Whether to show the outcome for every position of the handle that the student holds, or else
+    /// of the end of the first pause.
+    #[serde(default)]
+    pub strip: bool,
     /// The possible answers to the question in the last paragraph.
     #[serde(default)]
     pub ask: Vec<TaskAnswer<Line>>,

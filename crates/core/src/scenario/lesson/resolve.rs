@@ -241,6 +241,7 @@ impl<'a> Resolver<'a> {
             view: step.view.or(self.lesson.view),
             window: step.window.or(self.lesson.window),
             hide: step.hide.or(lesson_hide),
+            strip: step.strip,
             ask: self.resolve_answers(step.ask, &path.key("ask")),
             task: step.task.map(|task| self.resolve_task(task, &path.key("task"))),
             then: then.map(|(i, task)| self.resolve_task(task, &then_path.item(i))).collect(),

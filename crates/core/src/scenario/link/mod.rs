@@ -238,10 +238,10 @@ fn excerpt(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::gallery::{DEFAULT_SCENARIO, gallery_entry};
+    use crate::course::gallery::gallery_entry;
 
-    fn default_scenario() -> Scenario {
-        Document::parse(gallery_entry(DEFAULT_SCENARIO).unwrap().json).unwrap().scenario
+    fn paused_holder() -> Scenario {
+        Document::parse(gallery_entry("paused-holder").unwrap().json).unwrap().scenario
     }
 
     fn link_from_bytes(bytes: &[u8]) -> String {
@@ -250,7 +250,7 @@ mod tests {
 
     #[test]
     fn decodes_urls_and_bare_fragments() {
-        let scenario = default_scenario();
+        let scenario = paused_holder();
         let link = encode(&scenario).unwrap();
         for form in [
             link.clone(),
@@ -270,7 +270,7 @@ mod tests {
 
     #[test]
     fn links_are_url_safe() {
-        let link = encode(&default_scenario()).unwrap();
+        let link = encode(&paused_holder()).unwrap();
         let plain = |c: char| c.is_ascii_alphanumeric() || ".-_".contains(c);
         assert!(link.chars().all(plain), "{link}");
     }
@@ -278,7 +278,7 @@ mod tests {
     #[test]
     fn highly_compressible_scenario_round_trips() {
         // Similar clients compress well: the JSON exceeds 64 KiB, but the link is short.
-        let mut scenario = default_scenario();
+        let mut scenario = paused_holder();
         let client = scenario.clients[0].clone();
         for i in 0..60 {
             let mut copy = client.clone();
@@ -303,7 +303,7 @@ mod tests {
 
     #[test]
     fn a_scenario_that_does_not_fit_has_no_link() {
-        let mut scenario = default_scenario();
+        let mut scenario = paused_holder();
         // Random characters compress poorly. These come from a linear congruential generator.
         let mut state = 1_u32;
         scenario.summary = (0..9_000)
@@ -318,14 +318,14 @@ mod tests {
 
     #[test]
     fn oversized_json_is_reported_even_if_it_compresses_well() {
-        let scenario = Scenario { summary: "a".repeat(MAX_FILE_BYTES), ..default_scenario() };
+        let scenario = Scenario { summary: "a".repeat(MAX_FILE_BYTES), ..paused_holder() };
         let error = encode(&scenario).unwrap_err();
         assert!(matches!(error, LinkError::JsonTooLarge(n) if n > MAX_FILE_BYTES), "{error}");
     }
 
     #[test]
     fn malformed_links_give_specific_errors() {
-        let good = encode(&default_scenario()).unwrap();
+        let good = encode(&paused_holder()).unwrap();
         // Base64 comes in groups of four characters. Cut the link in half, between two groups.
         let whole_groups = good.len() / 2 / 4;
         let cut = &good[.."1.".len() + whole_groups * 4];

@@ -97,6 +97,48 @@ pub enum Fault {
     },
 }
 
+/// When a fault happens.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct FaultTime {
+    /// The start.
+    pub start: Instant,
+    /// The time until the fault ends or the process restarts. `None` if the fault has no end.
+    pub duration: Option<Duration>,
+}
+
+impl Fault {
+    /// Returns the fault's timing, or `None` for a fault of a message.
+    pub const fn time(&self) -> Option<FaultTime> {
+        match *self {
+            Self::Delay { .. } | Self::Drop { .. } | Self::Duplicate { .. } => None,
+            Self::Partition { at, duration, .. }
+            | Self::Slow { at, duration, .. }
+            | Self::Service { at, duration, .. }
+            | Self::Crash { at, restart_after: duration, .. }
+            | Self::Shutdown { at, restart_after: duration, .. } => {
+                Some(FaultTime { start: at, duration })
+            }
+            Self::ForgetFence { at, .. } => Some(FaultTime { start: at, duration: None }),
+        }
+    }
+
+    /// Sets as much of the timing as this kind of fault has.
+    pub const fn set_time(&mut self, time: FaultTime) {
+        match self {
+            Self::Delay { .. } | Self::Drop { .. } | Self::Duplicate { .. } => {}
+            Self::Partition { at, duration, .. }
+            | Self::Slow { at, duration, .. }
+            | Self::Service { at, duration, .. }
+            | Self::Crash { at, restart_after: duration, .. }
+            | Self::Shutdown { at, restart_after: duration, .. } => {
+                *at = time.start;
+                *duration = time.duration;
+            }
+            Self::ForgetFence { at, .. } => *at = time.start,
+        }
+    }
+}
+
 // A fault as it appears in a file. Keys that several kinds share, such as `at`, sit next to the key
 // that names the kind: `{ "at": "1s", "crash": { "process": "A" } }`.
 #[derive(Serialize, Deserialize, JsonSchema)]

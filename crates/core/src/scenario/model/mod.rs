@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 pub use client::{
     Action, CheckMethod, CheckStep, Client, Pause, PauseCause, PauseStart, ServedBy, Step, Write,
 };
-pub use fault::{Cut, Fault};
+pub use fault::{Cut, Fault, FaultTime};
 pub use group::{FollowerStart, Group, GroupStart, Transfer};
 
 use crate::codec::is_default;

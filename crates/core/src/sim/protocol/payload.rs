@@ -497,7 +497,7 @@ const ATTEMPT_SHIFT: u32 = 8;
 
 impl MessageName {
     /// Returns the name of the first attempt of a request.
-    pub(crate) const fn new(client: ProcessId, kind: RequestKind, n: u16) -> Self {
+    pub const fn new(client: ProcessId, kind: RequestKind, n: u16) -> Self {
         Self { client, kind, n, attempt: 1, reply: false }
     }
 

@@ -17,7 +17,7 @@ use crate::sim::kernel::{LossCause, Thread};
 use crate::sim::protocol::{
     DenialReason, ErrorNames, ExitCause, GrantEnd, LossSignal, SessionNames,
 };
-use crate::sim::time::{Duration, Offset};
+use crate::sim::time::{Duration, Instant, Offset};
 use crate::trace::history::{Activity, ClientStatus, SessionState};
 use crate::trace::{PauseInfo, Role, RunInfo};
 
@@ -132,6 +132,12 @@ pub fn lower_first(text: &str) -> String {
         first.make_ascii_lowercase();
     }
     text
+}
+
+/// Formats an instant of a run. Raft runs use hundredths of a second, because elections are fast.
+pub(crate) fn instant(run_info: &RunInfo, at: Instant) -> String {
+    let format = run_info.time;
+    if run_info.group.is_some() { format.hundredths(at) } else { format.instant(at) }
 }
 
 /// Returns the lock service's name for use within a sentence.
@@ -262,6 +268,15 @@ pub(crate) const fn loss_cause(cause: LossCause) -> &'static str {
         LossCause::Partition => "because of a partition",
         LossCause::Dropped => "because the network dropped it",
         LossCause::ReceiverDown => "because the receiver was down",
+    }
+}
+
+/// Describes how a message was lost, as a clause about "it".
+pub(crate) const fn loss(cause: LossCause) -> &'static str {
+    match cause {
+        LossCause::Partition => "a partition blocked it",
+        LossCause::Dropped => "the network dropped it",
+        LossCause::ReceiverDown => "its receiver was down",
     }
 }
 

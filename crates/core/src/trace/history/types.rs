@@ -303,6 +303,11 @@ impl Operation {
         }
     }
 
+    /// Returns whether the sender still had its grant or its term when the operation was handled.
+    pub(crate) fn is_rightful(&self) -> bool {
+        self.epoch().is_some() && !self.late
+    }
+
     /// Returns the ordinal of the sender's grant or, for a forwarded write, the leader's term.
     pub(crate) fn epoch(&self) -> Option<u64> {
         match self.grant {

@@ -3,6 +3,7 @@
 //! A *knob* is the draggable handle of a [`Slider`]. Its event gives it a position on the time
 //! axis, and the event's [`Motion`] converts a new position back into a value.
 
+use leaseline::Run;
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::kernel::{Thread, readings_at};
 use leaseline::sim::protocol::{
@@ -153,15 +154,22 @@ fn first_renewal(canvas: &Canvas<'_>, client: ProcessId, interval: i64) -> Optio
 /// Returns the expiry of the client's first lease. For a lease that did not expire, returns the end
 /// of the countdown that came closest to running out.
 fn lease_end(canvas: &Canvas<'_>, client: ProcessId, ttl: i64) -> Option<Event> {
-    let grant = canvas.history.grants.iter().find(|grant| grant.client == client)?;
-    let service = canvas.info.service();
-    if grant.end_cause() == Some(GrantEnd::Expiry)
-        && let Some(at) = grant.expires_at
-        && ttl != ENDLESS
-    {
-        return Some(Event::new(service, at, Motion::Since(micros(at) - ttl)));
-    }
-    Some(Event::after(service, longest_renewal_gap_start(grant, canvas.frame.until), ttl))
+    let duration = (ttl != ENDLESS).then(|| Duration::from_micros(ttl as u64));
+    let start = lease_countdown_start(canvas.run, client, duration)?;
+    Some(Event::after(canvas.info.service(), start, ttl))
+}
+
+/// Returns the instant from which the knob of a client's `ttl` measures it.
+pub(in crate::view) fn lease_countdown_start(
+    run: &Run,
+    client: ProcessId,
+    ttl: Option<Duration>,
+) -> Option<Instant> {
+    let grant = run.report.history.grants.iter().find(|grant| grant.client == client)?;
+    Some(match grant.expires_at.zip(ttl) {
+        Some((expiry, ttl)) if grant.end_cause() == Some(GrantEnd::Expiry) => expiry - ttl,
+        _ => longest_renewal_gap_start(grant, run.plan.until()),
+    })
 }
 
 /// Returns the start of the longest interval in which a lease was not renewed.

@@ -15,7 +15,7 @@ use leaseline::trace::describe::{self, short_duration};
 use super::gesture::{DRAG_THRESHOLD, Precision, TimelineItem};
 use super::{Point, Shape, TimeScale};
 
-pub(super) use anchor::{Rail, RateBar, longest_renewal_gap_start};
+pub(super) use anchor::{Rail, RateBar, lease_countdown_start, longest_renewal_gap_start};
 pub(super) use draw::{place_knobs, reserve_switch_area};
 
 /// The value of a lease that never expires, or of keys that are kept forever.

@@ -210,13 +210,6 @@ impl Strategy for Horizontal {
             }
             // A horizontal pause has text only on its block.
             Site::Pause(_) => Vec::new(),
-            Site::Limit(area) => {
-                // A callout rises from near the top right corner.
-                let at = Point::new(area.x.max(area.right() - px(12)), area.y);
-                let placement =
-                    |dy| near(at, 12, dy + 4, Start).with_connector(at, at.shifted(px(8), px(dy)));
-                [-8, -14, -20, -26].map(placement).into()
-            }
             Site::Fault(area) => {
                 vec![below(area, area.x, 0, 11, Start), below(area, area.right(), 0, 11, End)]
             }

@@ -169,8 +169,6 @@ pub(super) enum Site {
     Belief(Area),
     /// A pause that is too short to contain its label.
     Pause(Area),
-    /// The extension that would make a pause harmful.
-    Limit(Area),
     /// The thin bar of a fault at the edge of a lane.
     Fault(Area),
     /// A shape that is labeled below its middle, or across its middle in a vertical layout.

@@ -190,11 +190,7 @@ impl Strategy for Vertical {
                 .map(|(dx, dy)| near(at, dx, dy, Start))
                 .into(),
             // A column has no room for these labels.
-            Site::Detail(_)
-            | Site::Limit(_)
-            | Site::Fault(_)
-            | Site::Values(..)
-            | Site::FenceStart(_) => Vec::new(),
+            Site::Detail(_) | Site::Fault(_) | Site::Values(..) | Site::FenceStart(_) => Vec::new(),
         }
     }
 

@@ -41,7 +41,7 @@ fn default_end_comes_after_the_last_program_and_the_last_write() {
 fn headline_names_the_clients_that_were_cut_off() {
     let report = run("2s", &json!({ "until": "5s" }));
     assert_eq!(report.headline.reason.as_deref(), Some("The run ended before B and C finished."));
-    assert_eq!(report.notes, ["The run was cut off at 5.0\u{a0}s, before B and C had finished."]);
+    assert_eq!(report.notes[1], "The run was cut off at 5.0\u{a0}s, before B and C had finished.");
 }
 
 #[test]

@@ -146,7 +146,7 @@ fn a_late_write_based_on_the_latest_value_is_safe() {
             "late_writes_accepted": 1,
         }),
     );
-    assert!(report.description().contains("The write built on the newer data"));
+    assert!(report.description().contains("had read the newer data first"));
 }
 
 #[test]

@@ -9,7 +9,7 @@
 
 use crate::analysis::explore::remedy::editor::{Editor, holders};
 use crate::analysis::explore::remedy::lock::{add_releases, set_ttl};
-use crate::check::{FindingId, Monitors, Verdict};
+use crate::check::{FindingId, Monitors, RawFinding, Verdict};
 use crate::run::{compile, simulate};
 use crate::scenario::Scenario;
 use crate::scenario::defaults::lease_settings;
@@ -62,9 +62,15 @@ impl Outage {
         };
         let step_downs = notes()
             .filter(|note| matches!(note, Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. }));
+        // No setting keeps a holder from crashing or shutting down.
+        let is_given_up = |finding: &RawFinding| {
+            let end = finding.evidence.earlier.map(|record| trace.get(record).kind);
+            finding.id == FindingId::WorkStopped
+                && matches!(end, Some(RecordKind::Note { note, .. }) if note != Note::ShutdownStarted)
+        };
         Some(Self {
             loses_holder: has_finding(FindingId::NeedlessStepDown)
-                || has_finding(FindingId::WorkStopped),
+                || monitors.findings().iter().any(is_given_up),
             step_down_count: step_downs.count(),
             wait: waits.filter_map(|finding| finding.duration).max().unwrap_or_default(),
             has_grant: notes().any(|note| matches!(note, Note::BeliefStarted { .. })),

@@ -110,6 +110,9 @@ impl<'a> Chain<'a> {
     pub(super) fn add_belief_end(&mut self, priority: Priority, belief: &Belief) {
         let Some(record) = belief.end_record else { return };
         let name = self.facts.name(belief.client);
+        if matches!(self.facts.trace.get(record).kind, RecordKind::Crashed) {
+            return self.add(priority, record, format!("{name} crashed"));
+        }
         let reason = self.facts.belief_end_reason(record);
         self.add(priority, record, format!("{name} stopped believing it held the lease: {reason}"));
     }

@@ -47,17 +47,26 @@ enum Priority {
 }
 
 /// Returns the most important links, in chronological order.
-pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> {
+///
+/// `wait` is the hindrance of a degraded run whose subject is a write.
+pub(super) fn explain(
+    facts: Facts<'_>,
+    subject: Subject<'_>,
+    wait: Option<&RawFinding>,
+) -> Vec<ChainLink> {
     let mut chain = Chain { facts, candidates: Vec::new() };
     let finding = match subject {
         Subject::Finding(finding) => Some(finding),
+        // Nothing happened to these at a resource, so the story is that of the lock.
+        Subject::Missing(writes) => wait.or_else(|| facts.overlap_of(writes.client)),
+        Subject::StepDown(..) | Subject::SkippedRuns => wait,
         Subject::Write(_) | Subject::Nothing => None,
     };
     // The read or write at a resource that the subject is about, if any.
     let operation = match subject {
         Subject::Finding(finding) => facts.operation(finding.evidence.offending),
         Subject::Write(write) => Some(write),
-        Subject::Nothing => None,
+        _ => None,
     };
 
     if let Some(operation) = operation {
@@ -70,11 +79,14 @@ pub(super) fn explain(facts: Facts<'_>, subject: Subject<'_>) -> Vec<ChainLink> 
         }
     } else if operation.is_none() {
         chain.add_lock(finding);
+    } else if wait.is_some() {
+        // Among links of equal priority, those about the write come first.
+        chain.add_lock(wait);
     }
 
     // A shutdown after the last link has no bearing on the subject.
     let last_link_at = match subject {
-        Subject::Nothing => None,
+        Subject::Missing(_) | Subject::SkippedRuns | Subject::Nothing => None,
         _ => chain.candidates.iter().map(|candidate| candidate.link.at).max(),
     };
     chain.add_shutdowns(last_link_at.unwrap_or(Instant::MAX));
@@ -109,10 +121,7 @@ impl Chain<'_> {
 
     /// Adds a link. If it already exists, it gets the higher of the two priorities.
     fn add_at(&mut self, priority: Priority, at: Instant, record: RecordId, clause: String) {
-        let time = self.facts.time(at);
-        let text = describe::sentence(self.facts.run_info, &clause);
-        let sentence = format!("At {time} {clause}.");
-        let link = ChainLink { at, time, text, sentence, record };
+        let link = ChainLink::new(self.facts.run_info, at, record, &clause);
         let order = self.candidates.len();
         match self.candidates.iter_mut().find(|candidate| candidate.link == link) {
             Some(existing) => existing.priority = existing.priority.min(priority),
@@ -120,9 +129,13 @@ impl Chain<'_> {
         }
     }
 
-    /// Adds "A was paused for 11.0 s (GC pause)".
+    /// Adds "A was paused for 11.0 s (GC pause)", unless a link already says that or more.
     fn add_pause(&mut self, priority: Priority, pause: Pause<'_>) {
-        self.add_pause_with_suffix(priority, pause, "");
+        let record = pause.span.start_record;
+        match self.candidates.iter_mut().find(|candidate| candidate.link.record == record) {
+            Some(existing) => existing.priority = existing.priority.min(priority),
+            None => self.add_pause_with_suffix(priority, pause, ""),
+        }
     }
 
     /// Like [`Self::add_pause`], but appends `suffix` to the clause.

@@ -5,6 +5,7 @@ use crate::report::explain::chain::Chain;
 use crate::report::explain::chain::Priority::{Essential, Helpful, Optional};
 use crate::sim::protocol::RequestKind;
 use crate::sim::time::TimeRange;
+use crate::trace::history::GrantRenewal;
 
 impl Chain<'_> {
     /// Adds the grant of a holder that gave up or lost its lease, and what kept it from renewing.
@@ -15,9 +16,13 @@ impl Chain<'_> {
         let name = facts.name(grant.client);
         self.add_grant(Essential, grant);
 
+        let renewed = |renewal: &GrantRenewal| match history.service_at(renewal.at).expires_at {
+            Some(until) => format!("renewed until {}", facts.time(until)),
+            None => "renewed".to_owned(),
+        };
         let last_renewal = grant.renewals.iter().rfind(|renewal| renewal.at <= finding.at);
         if let Some(renewal) = last_renewal {
-            self.add(Helpful, renewal.record, format!("{name}'s lease was last renewed"));
+            self.add(Helpful, renewal.record, format!("{name}'s lease was {}", renewed(renewal)));
         }
         self.add_lost_renewal(Essential, grant, finding.at);
 
@@ -27,7 +32,15 @@ impl Chain<'_> {
                 && message.name.kind == RequestKind::Renew
                 && message.record > extended_by
         });
-        if let Some(renewal) = next_renewal.filter(|renewal| renewal.sent_at >= finding.at) {
+        let first_period = grant.first_period();
+        let later_renewal = first_period.renewals.iter().find(|renewal| renewal.at > finding.at);
+        if let Some(renewal) = later_renewal {
+            let clause = format!(
+                "{name}'s lease had survived and was {}, but {name} had already stepped down",
+                renewed(renewal)
+            );
+            self.add(Essential, renewal.record, clause);
+        } else if let Some(renewal) = next_renewal.filter(|renewal| renewal.sent_at >= finding.at) {
             self.add(Essential, renewal.record, format!("{name} sent its next renewal, too late"));
         }
         self.add_wait_faults(TimeRange::new(grant.at, finding.at));

@@ -172,9 +172,9 @@ impl RaftFacts<'_> {
         // have checked its lease at any point in between.
         let covers = |range: &TimeRange| range.contains(read.sent_at) && range.contains(at);
         match exclusive_ranges.into_iter().flatten().find(covers) {
-            Some(range) if range.to >= end => "nobody else could be elected".to_owned(),
+            Some(range) if range.to >= end => "no newer leader could be elected".to_owned(),
             Some(range) => {
-                format!("nobody else could be elected before {}", self.facts.time(range.to))
+                format!("no newer leader could be elected before {}", self.facts.time(range.to))
             }
             None => "nobody knew of a newer value".to_owned(),
         }

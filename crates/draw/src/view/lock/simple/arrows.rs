@@ -7,10 +7,8 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::model::client::OpKind;
 use leaseline::model::resource::Check;
 use leaseline::sim::protocol::{MessageName, Outcome, Payload};
-use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
 use leaseline::trace::history::{Balance, History, Message, Operation};
 
@@ -111,7 +109,6 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
         }
         label_delay(canvas, request, arrow, style.tone);
     }
-    link.draw_unsent_writes(canvas);
 }
 
 impl Style {
@@ -362,45 +359,6 @@ impl Link<'_> {
         let is_shown = lines.iter().any(|line| is_value(line))
             || lines.windows(2).any(|pair| is_value(&pair.join(" ")));
         is_shown && op.is_some_and(|op| op.outcome == Outcome::Accepted)
-    }
-
-    /// Draws the outline of each write that the client was working toward when it went down.
-    fn draw_unsent_writes(&self, canvas: &mut Canvas<'_>) {
-        let Canvas { frame, history, .. } = *canvas;
-        let ProgramTrack { client, line, .. } = *self.program;
-        for outage in history.outages_of(client) {
-            let Some(due_at) = self.next_write_time(canvas, outage.range.from) else { continue };
-            if !outage.range.contains(due_at) || !frame.shows(due_at) {
-                continue;
-            }
-
-            let across = Span::new(line, self.resource.arrow_endpoint(history, None, line));
-            let (from, to) = frame.line_at(due_at, across);
-            let shapes = Shape::arrow(from, to, "m ghost unsent".into(), "tip unsent".into());
-            canvas.extend(Depth::Lines, shapes);
-            canvas.placer.avoid_line(from, to);
-            let site = Site::Beside(Area::around(self.label_point(from, to, 0), Px::ZERO));
-            let texts = texts!["would have written", "unsent"];
-            canvas.queue_label(Priority::Event, site, Tone::Faint, texts);
-        }
-    }
-
-    /// Returns the end of the work in progress at `at`, if a write to the resource follows the
-    /// work.
-    fn next_write_time(&self, canvas: &Canvas<'_>, at: Instant) -> Option<Instant> {
-        let history = canvas.history;
-        let client = self.program.client;
-        let step = history.clients[client.index()].steps.iter().rfind(|step| step.at < at)?;
-        let program = &canvas.run.plan.clients[client.index()].program;
-        let mut ops = program.iter().skip(step.step.index()).map(|op| &op.kind);
-        let (OpKind::Work(work), OpKind::Write(write)) = (ops.next()?, ops.next()?) else {
-            return None;
-        };
-
-        let is_for_this_resource = canvas.info.resource(write.to) == self.resource.process;
-        // A pause could stretch the work, and then its end is not known.
-        let may_be_paused = history.pauses_of(client).any(|pause| pause.range.to > step.at);
-        (is_for_this_resource && !may_be_paused).then(|| step.at + *work)
     }
 }
 

@@ -79,7 +79,7 @@ fn key_events_are_labeled() {
     let crash = r#"{"at":"3s","crash":{"process":"A"}}"#;
     assert_has_labels(
         &bank_run(Extras { faults: crash, ..PLAIN }),
-        &["crashes", "would have written"],
+        &["crashes", "write never sent"],
     );
 }
 

@@ -1,0 +1,117 @@
+//! Sorts runs into the few classes that a sweep tells apart.
+
+use serde::{Deserialize, Serialize};
+
+use crate::check::{FindingId, Verdict};
+use crate::report::Fate;
+use crate::run::Run;
+use crate::sim::id::ProcessId;
+use crate::sim::protocol::Outcome;
+
+/// The kind of a run's outcome, from the worst to the best. A run is in the first class that fits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum OutcomeClass {
+    /// The verdict is Unsafe.
+    Harm,
+    /// A write was rejected, lost or never sent.
+    Stopped,
+    /// A write was accepted after its lease had ended.
+    Late,
+    /// The verdict is Degraded.
+    Degraded,
+    /// None of the above.
+    Fine,
+}
+
+/// The class of a run, and a few words on it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RunOutcome {
+    /// The class.
+    pub class: OutcomeClass,
+    /// A clause in the present tense, such as "A's write is rejected".
+    pub label: String,
+    /// A word or two for where the label does not fit, such as "rejected".
+    pub short_label: String,
+}
+
+impl RunOutcome {
+    /// Classifies a run. Returns `None` if it reached the record limit before it did any harm.
+    pub fn of(run: &Run) -> Option<Self> {
+        let report = &run.report;
+        let writes = &report.history.writes;
+        let outcome = |class, label: &str, short_label: &str| {
+            Some(Self { class, label: label.to_owned(), short_label: short_label.to_owned() })
+        };
+        let stopped = |client: ProcessId, fate: &str| {
+            outcome(OutcomeClass::Stopped, &format!("{}'s write is {fate}", run.name(client)), fate)
+        };
+
+        if report.verdict == Verdict::Violated {
+            let harm = report.harms.iter().map(|harm| harm.finding).max();
+            return outcome(
+                OutcomeClass::Harm,
+                harm.map_or("harm", |it| harm_label(run, it)),
+                "harm",
+            );
+        }
+        if report.history.is_truncated {
+            return None;
+        }
+
+        if let Some(write) = writes.iter().find(|write| write.outcome == Outcome::Rejected) {
+            return stopped(write.client, "rejected");
+        }
+        if let Some(missing) = report.missing_writes.iter().find(|it| it.fate.is_failure()) {
+            let fate = if missing.fate == Fate::Lost { "lost" } else { "never sent" };
+            return stopped(missing.client, fate);
+        }
+        if let Some(write) = writes.iter().find(|it| it.late && it.outcome == Outcome::Accepted) {
+            let label = format!("{}'s write is late, but accepted", run.name(write.client));
+            return outcome(OutcomeClass::Late, &label, "late");
+        }
+
+        let has = |id| report.findings.iter().any(|finding| finding.id == id);
+        let degraded =
+            |label: &str, short_label| outcome(OutcomeClass::Degraded, label, short_label);
+        match report.verdict {
+            Verdict::Degraded if has(FindingId::WorkStopped) => degraded("the work stops", "stops"),
+            Verdict::Degraded if has(FindingId::NeedlessStepDown) => {
+                degraded("the holder steps down", "steps down")
+            }
+            Verdict::Degraded => degraded("no harm, but a long delay", "delay"),
+            _ => outcome(OutcomeClass::Fine, fine_label(run), "fine"),
+        }
+    }
+}
+
+fn has_account(run: &Run) -> bool {
+    run.plan.run_info.numeric.values().any(|number| number.is_money())
+}
+
+fn fine_label(run: &Run) -> &'static str {
+    let info = &run.plan.run_info;
+    let mut deposits = Vec::new();
+    for (client, program) in info.clients().zip(&info.programs) {
+        deposits.extend(program.writes.iter().map(|write| info.deposit(client, write.n)));
+    }
+    let are_deposits = deposits.iter().all(Option::is_some);
+    match deposits.len() {
+        _ if !run.report.missing_writes.is_empty() => "nothing goes wrong",
+        0 | 1 => "nothing goes wrong",
+        2 if are_deposits => "both deposits land",
+        2 => "both writes land",
+        _ if are_deposits => "all deposits land",
+        _ => "all writes land",
+    }
+}
+
+fn harm_label(run: &Run, finding: FindingId) -> &'static str {
+    match finding {
+        FindingId::LostUpdate if has_account(run) => "money is lost",
+        FindingId::LostUpdate => "an update is lost",
+        FindingId::DuplicateEffect => "work is done twice",
+        FindingId::StaleRead => "a read is stale",
+        FindingId::WrittenWithoutLock => "a write lacks the lock",
+        _ => "a stale write is accepted",
+    }
+}

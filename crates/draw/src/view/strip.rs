@@ -1,0 +1,374 @@
+//! The *strip* below the time axis, which shows the outcome for every position of one handle.
+//!
+//! Besides its color, each class of outcome has its own words, and its own height or outline.
+
+use std::rc::Rc;
+
+use leaseline::analysis::sweep::{Edge, OutcomeClass, Parameter, RunOutcome, Stretch, Sweep};
+use leaseline::run::Extent;
+use leaseline::scenario::Fault;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::time::{Instant, TimeRange};
+use leaseline::trace::describe::{self, TimeFormat};
+use leaseline::{Run, Scenario};
+
+use super::control::lease_countdown_start;
+use super::gesture::{Precision, default_tick};
+use super::labels::LINE_HEIGHT;
+use super::{
+    Anchor, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Hatch, Label, Orientation, Point, Px,
+    Shape, Span, TimeScale, Tone, px, story_range,
+};
+
+/// The space between the labels of the time axis and the bar, in which the pointer sits.
+const TOP_MARGIN: Px = px(3);
+const BAR_HEIGHT: Px = px(19);
+const BOTTOM_MARGIN: Px = px(5);
+
+/// The content of a strip. The default is an empty one, which takes the same space.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Strip {
+    /// The question that the strip answers, such as "If A wakes here".
+    heading: String,
+    stretches: Rc<Vec<Stretch>>,
+    /// The handle's current position.
+    pointer: Option<Instant>,
+    /// The outcome of the run on display.
+    actual: Option<RunOutcome>,
+    /// The process on whose lane the handle is.
+    process: Option<ProcessId>,
+    /// Whether the stretches are about to be replaced.
+    is_pending: bool,
+}
+
+impl Strip {
+    /// Creates the strip of a sweep, pointing at the handle's position in `scenario`.
+    pub fn new(sweep: &Sweep, stretches: Rc<Vec<Stretch>>, scenario: &Scenario, run: &Run) -> Self {
+        let process = match sweep.parameter {
+            Parameter::Pause { process, .. } | Parameter::Start { client: process } => {
+                Some(ProcessId(process as u8))
+            }
+            Parameter::Fault { index, .. } => {
+                let mut faults = run.plan.run_info.faults.iter();
+                faults.rfind(|fault| fault.index == index).and_then(|fault| fault.crashed)
+            }
+            Parameter::Delay { .. } | Parameter::Ttl { .. } => None,
+        };
+        let pointer = sweep.position_in(scenario);
+        let actual = RunOutcome::of(run);
+        Self {
+            heading: heading(sweep, run),
+            stretches,
+            pointer,
+            actual,
+            process,
+            is_pending: false,
+        }
+    }
+
+    /// Marks the stretches as those of an earlier scenario, or as not computed yet.
+    #[must_use]
+    pub fn pending(self) -> Self {
+        Self { is_pending: true, ..self }
+    }
+
+    /// Computes the strip for the end of a scenario's first pause. It is empty if there is none.
+    pub fn of_first_pause(scenario: &Scenario, run: &Run) -> Self {
+        let sweep = first_pause_end(run).and_then(|parameter| sweep(scenario, run, parameter));
+        let Some(sweep) = sweep else { return Self::default() };
+        Self::new(&sweep, Rc::new(sweep.clone().run()), scenario, run)
+    }
+
+    /// Returns the run's own outcome as a stretch of no length, if the stretch at the pointer has
+    /// another. A sweep can miss a narrow range, and a pause that follows a step has an outcome that
+    /// no pause at a fixed time has.
+    fn exception(&self) -> Option<Stretch> {
+        let at = self.pointer.filter(|_| !self.is_pending)?;
+        let swept =
+            self.stretches.iter().find(|stretch| (stretch.from..stretch.to).contains(&at))?;
+        let class = |outcome: &Option<RunOutcome>| outcome.as_ref().map(|outcome| outcome.class);
+        let differs = self.actual.is_some() && class(&swept.outcome) != class(&self.actual);
+        differs.then(|| Stretch { from: at, to: at, outcome: self.actual.clone() })
+    }
+
+    /// Describes the strip for screen readers. Returns `None` if it has nothing current to say.
+    pub(super) fn description(&self, time: TimeFormat) -> Option<String> {
+        let clauses: Vec<_> = self.stretches.iter().map(|it| stretch_clause(it, time)).collect();
+        let now = self.pointer.map_or(String::new(), |at| format!(", now {}", time.instant(at)));
+        let question = self.heading.trim_end_matches(" here");
+        (!self.is_pending && !clauses.is_empty())
+            .then(|| format!("{question} at another time{now}: {}.", clauses.join("; ")))
+    }
+}
+
+/// Returns the end of the pause that starts first.
+pub fn first_pause_end(run: &Run) -> Option<Parameter> {
+    let info = &run.plan.run_info.pauses[usize::from(run.report.history.pauses.first()?.pause)];
+    Some(Parameter::Pause { process: info.process.index(), index: info.index, edge: Edge::End })
+}
+
+/// Returns the sweep of a parameter over the run's time axis, or `None` if the run does not show
+/// that parameter. Like a drag in the playground, the sweep extends a run that it would cut off.
+pub fn sweep(scenario: &Scenario, run: &Run, parameter: Parameter) -> Option<Sweep> {
+    let info = &run.plan.run_info;
+    let history = &run.report.history;
+    let axis_end = story_range(run).to;
+    let mut sweep = Sweep {
+        scenario: scenario.clone(),
+        parameter,
+        span: [Instant::ZERO; 2],
+        axis_end,
+        step: Precision::Fine.scale(default_tick(axis_end)),
+        extent: Some(Extent::of(scenario, run)),
+    };
+    // From an origin of zero, the position of a duration is that duration.
+    let length = sweep.position_in(scenario).map(|end| end.since(Instant::ZERO));
+
+    sweep.span = match parameter {
+        Parameter::Pause { process, index, .. } => {
+            let mut spans = history.pauses_of(ProcessId(process as u8));
+            let span = spans.find(|span| info.pauses[usize::from(span.pause)].index == index)?;
+            [span.range.from, span.ends_at]
+        }
+        Parameter::Fault { index, .. } => {
+            let time = scenario.faults.get(index)?.time()?;
+            [time.start, time.start + time.duration.unwrap_or_default()]
+        }
+        Parameter::Delay { .. } => {
+            let name = parameter.message().filter(|name| name.is_addressable())?;
+            let arrival = history.messages.iter().find(|it| it.name == name)?.arrives_at?;
+            [arrival - length?, arrival]
+        }
+        Parameter::Start { client } => {
+            [scenario.clients.get(client)?.starts.unwrap_or_default(); 2]
+        }
+        Parameter::Ttl { client } => {
+            let start = lease_countdown_start(run, ProcessId(client as u8), length)?;
+            [start, start + length.unwrap_or_default()]
+        }
+    };
+    Some(sweep)
+}
+
+fn heading(sweep: &Sweep, run: &Run) -> String {
+    let info = &run.plan.run_info;
+    let name = |index: usize| info.names.get(index).map_or("", String::as_str);
+    let event = match sweep.parameter {
+        Parameter::Pause { process, edge: Edge::End, .. } => format!("{} wakes", name(process)),
+        Parameter::Pause { process, edge: Edge::Start, .. } => format!("{} pauses", name(process)),
+        Parameter::Pause { process, .. } => format!("{}'s pause moves", name(process)),
+        Parameter::Fault { index, edge } => match (sweep.scenario.faults.get(index), edge) {
+            (Some(Fault::Crash { process, .. } | Fault::Shutdown { process, .. }), Edge::End) => {
+                format!("{process} restarts")
+            }
+            (Some(Fault::Crash { process, .. }), _) => format!("{process} crashes"),
+            (Some(Fault::Shutdown { process, .. }), _) => format!("{process} stops"),
+            (_, Edge::End) => "the fault ends".to_owned(),
+            _ => "the fault starts".to_owned(),
+        },
+        Parameter::Delay { .. } => match sweep.parameter.message().filter(|it| !it.reply) {
+            Some(it) => {
+                format!("{}'s {} arrives", info.name(it.client), describe::request(it.kind))
+            }
+            None => "the response arrives".to_owned(),
+        },
+        Parameter::Start { client } => format!("{} starts", name(client)),
+        Parameter::Ttl { .. } => "the lease ends".to_owned(),
+    };
+    format!("If {event} here")
+}
+
+fn stretch_clause(stretch: &Stretch, time: TimeFormat) -> String {
+    let label = stretch.outcome.as_ref().map_or("not known", |outcome| &outcome.label);
+    format!("from {} to {}, {label}", time.instant(stretch.from), time.instant(stretch.to))
+}
+
+/// Returns the height of a strip. Without a gutter that is wide enough, the heading gets a line.
+pub(super) fn height(orientation: Orientation, scale: &TimeScale) -> Px {
+    heading_height(orientation, scale) + TOP_MARGIN + BAR_HEIGHT + BOTTOM_MARGIN
+}
+
+fn heading_height(orientation: Orientation, scale: &TimeScale) -> Px {
+    if has_gutter(orientation, scale) { Px::ZERO } else { LINE_HEIGHT + px(2) }
+}
+
+fn has_gutter(orientation: Orientation, scale: &TimeScale) -> bool {
+    orientation == Orientation::Horizontal && scale.start() >= px(100)
+}
+
+/// Draws a strip whose space starts at `top`.
+pub(super) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) {
+    let frame = canvas.frame;
+    let bar_top = top + heading_height(frame.orientation, &frame.scale) + TOP_MARGIN;
+    let bar = Span::with_length(bar_top, BAR_HEIGHT);
+    // Text must run across the page, so below a vertical axis the strip has a scale of its own.
+    let scale = match frame.orientation {
+        Orientation::Horizontal => frame.scale,
+        Orientation::Vertical => {
+            TimeScale::new(frame.scale.range(), frame.margin(), frame.size.x - frame.margin() * 2)
+        }
+    };
+    let area = |range: TimeRange| {
+        let along = Span::new(scale.x_clamped(range.from), scale.x_clamped(range.to));
+        Orientation::Horizontal.area(along, bar)
+    };
+    canvas.select_lane(None);
+    canvas
+        .placer
+        .block(Area::between(Point::new(Px::ZERO, top), Point::new(frame.size.x, bar.end)));
+    // During playback, the strip would give the ending away.
+    if frame.is_in_progress {
+        return;
+    }
+
+    let class = if strip.is_pending { "strip is-pending" } else { "strip" };
+    let mut figures = vec![Figure::new(heading_labels(canvas, strip, bar)).test_id("strip")];
+    for stretch in strip.stretches.iter() {
+        let area = area(TimeRange::new(stretch.from, stretch.to));
+        if area.w > Px::ZERO {
+            let title = describe::capitalized(&stretch_clause(stretch, frame.time_format));
+            figures.push(Figure::new(stretch_shapes(stretch, area)).title(title));
+        }
+    }
+    if let Some(stretch) = strip.exception().filter(|stretch| frame.is_on_axis(stretch.from)) {
+        let point = area(TimeRange::new(stretch.from, stretch.to));
+        let sliver = Area { x: point.x - px(3), w: px(7), ..point };
+        figures.push(Figure::new(stretch_shapes(&stretch, sliver)).test_id("strip-exception"));
+    }
+    canvas.extend(Depth::Bars, figures.into_iter().map(|figure| figure.class(class)));
+
+    if let Some(at) = strip.pointer.filter(|at| frame.is_on_axis(*at)) {
+        draw_pointer(canvas, strip, Point::new(scale.x_clamped(at), bar.start));
+    }
+}
+
+/// Returns the heading, in the gutter if there is one and otherwise above the bar.
+fn heading_labels(canvas: &Canvas<'_>, strip: &Strip, bar: Span) -> Vec<Shape> {
+    let frame = canvas.frame;
+    let x = frame.margin();
+    if strip.heading.is_empty() {
+        return Vec::new();
+    }
+    if !has_gutter(frame.orientation, &frame.scale) {
+        let range = frame.scale.range();
+        let text = match frame.orientation {
+            Orientation::Horizontal => strip.heading.clone(),
+            Orientation::Vertical => {
+                format!(
+                    "{} ({} to {})",
+                    strip.heading,
+                    frame.time(range.from),
+                    frame.time(range.to)
+                )
+            }
+        };
+        // The pointer passes between the heading and the bar.
+        let at = Point::new(x, bar.start - px(8));
+        return vec![Label::truncated(&text, at, Tone::Strong, frame.size.x - x * 2).into()];
+    }
+
+    let width = frame.gutter().length() - px(2);
+    let line = |text: &str, baseline| {
+        Label::truncated(text, Point::new(x, baseline), Tone::Strong, width).into()
+    };
+    let baseline = bar.center() + CENTER_TO_BASELINE;
+    // A long heading breaks before its last two words, such as "wakes here".
+    let split = strip.heading.rmatch_indices(' ').nth(1).map(|(index, _)| index);
+    match split.filter(|_| Tone::Strong.font().width(&strip.heading) > width) {
+        Some(index) => vec![
+            line(&strip.heading[..index], bar.end - LINE_HEIGHT),
+            line(&strip.heading[index + 1..], bar.end),
+        ],
+        None => vec![line(&strip.heading, baseline)],
+    }
+}
+
+/// Returns the bar of a stretch, with the longest label that fits on it.
+fn stretch_shapes(stretch: &Stretch, area: Area) -> Vec<Shape> {
+    let Some(outcome) = &stretch.outcome else {
+        let bar = Shape::hatched(area, Hatch::Pause, "unknown");
+        return [bar]
+            .into_iter()
+            .chain(fitting_label(&["not known", "?"].map(str::to_owned), area, "on-pause"))
+            .collect();
+    };
+
+    let Look { class, text_class, inset } = Look::of(outcome.class);
+    // Adjacent bars of one class stay apart, unless that would hide a narrow one.
+    let gap = if area.w > px(4) { px(1) } else { Px::ZERO };
+    let bar = Area { y: area.y + inset, w: area.w - gap, h: area.h - inset * 2, ..area };
+    let RunOutcome { label, short_label, .. } = outcome;
+    let texts = match outcome.class {
+        OutcomeClass::Harm => [label.clone(), short_label.clone(), "!".to_owned()].to_vec(),
+        OutcomeClass::Stopped => texts!["× {label}", "× {short_label}", "×"].to_vec(),
+        OutcomeClass::Late | OutcomeClass::Degraded => vec![label.clone(), short_label.clone()],
+        OutcomeClass::Fine => texts!["✓ {label}", "✓ {short_label}", "✓"].to_vec(),
+    };
+    let bar_shape = Shape::rounded(bar, px(2).min(bar.w.half()), class);
+    [bar_shape].into_iter().chain(fitting_label(&texts, bar, text_class)).collect()
+}
+
+fn fitting_label(texts: &[String], area: Area, class: &'static str) -> Option<Shape> {
+    let text = texts.iter().find(|text| Tone::Strong.font().width(text) + px(4) <= area.w)?;
+    let at = area.middle().shifted(Px::ZERO, CENTER_TO_BASELINE);
+    Some(Label::new(text, at, Anchor::Middle, Tone::Strong).with_class(class).into())
+}
+
+/// The appearance of a class of outcomes.
+struct Look {
+    class: &'static str,
+    text_class: &'static str,
+    /// The distance by which the bar stays inside the strip, above and below.
+    inset: Px,
+}
+
+impl Look {
+    const fn of(class: OutcomeClass) -> Self {
+        let light = Self { class: "fine", text_class: "", inset: px(2) };
+        match class {
+            OutcomeClass::Harm => Self { class: "harm", text_class: "inverse", inset: Px::ZERO },
+            OutcomeClass::Stopped => Self { class: "stopped", text_class: "inverse", inset: px(1) },
+            OutcomeClass::Late => Self { class: "late-write", ..light },
+            OutcomeClass::Degraded => Self { class: "stalled", ..light },
+            OutcomeClass::Fine => light,
+        }
+    }
+}
+
+/// Draws a triangle that points down at `tip`, and a line up to the handle.
+fn draw_pointer(canvas: &mut Canvas<'_>, strip: &Strip, tip: Point) {
+    const SIZE: Px = px(5);
+
+    let corners = vec![tip, tip.shifted(-SIZE, -SIZE), tip.shifted(SIZE, -SIZE), tip];
+    let figure = Figure::new(vec![Shape::polyline(corners, "pointer")]);
+    canvas.add(Depth::Marks, figure.test_id("strip-pointer"));
+
+    let lane = canvas.lanes().iter().find(|lane| Some(lane.process) == strip.process);
+    if let Some(lane) = lane.filter(|_| canvas.frame.orientation == Orientation::Horizontal) {
+        // The line stops at the axis, because it would cross the axis's labels.
+        let line = (Point::new(tip.x, lane.line), Point::new(tip.x, canvas.frame.axis));
+        canvas.add(Depth::BackLines, Shape::lines([line], "plumb"));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use leaseline::{Document, gallery_entry};
+
+    use super::*;
+
+    #[test]
+    fn the_pointer_shows_the_run_even_if_no_swept_position_has_its_outcome() {
+        // The leader pauses right after a check, which no pause at a fixed time does.
+        let document = Document::parse(gallery_entry("leader-paused").unwrap().json).unwrap();
+        let scenario = &document.scenario;
+        let run = &scenario.run().unwrap();
+        assert_eq!(Strip::of_first_pause(scenario, run).exception(), None);
+
+        let Some(Parameter::Pause { process, index, .. }) = first_pause_end(run) else { panic!() };
+        let start = Parameter::Pause { process, index, edge: Edge::Start };
+        let sweep = sweep(scenario, run, start).unwrap();
+        let strip = Strip::new(&sweep, Rc::new(sweep.clone().run()), scenario, run);
+        assert_eq!(strip.exception().unwrap().outcome.unwrap().class, OutcomeClass::Harm);
+    }
+}

@@ -1,0 +1,53 @@
+//! The marks of writes that were never sent.
+//!
+//! A client gets at most one: the dashed stub of an arrow, at the moment when its fate was settled.
+//! The mark is gray, because no harm was done.
+
+use leaseline::{Fate, MissingWrites};
+
+use super::{Area, Canvas, Depth, Figure, Priority, Px, Shape, Site, Tone, px};
+
+/// The distance from the client's line to the center of the mark.
+const REACH: Px = px(21);
+const RADIUS: Px = px(5);
+
+/// Draws the marks. The lanes must already be there.
+pub(super) fn draw(canvas: &mut Canvas<'_>) {
+    let run = canvas.run;
+    for writes in run.report.missing_writes.iter().filter(|it| it.fate == Fate::NeverSent) {
+        draw_mark(canvas, writes);
+    }
+    canvas.select_lane(None);
+}
+
+fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
+    let frame = canvas.frame;
+    let find_lane = |process| canvas.lanes().iter().find(|lane| lane.process == process);
+    let Some(lane) = find_lane(writes.client).filter(|_| frame.shows(writes.at)) else { return };
+
+    // The stub points to where the write would have gone, and stays within the client's lane.
+    let across = frame.orientation.span_across(lane.area).shrunk(RADIUS);
+    let is_before_target = find_lane(writes.resource).is_none_or(|target| target.line > lane.line);
+    let center = if is_before_target {
+        (lane.line + REACH).min(across.end)
+    } else {
+        (lane.line - REACH).max(across.start)
+    };
+    let tail = frame.point(writes.at, lane.line);
+    let at = frame.point(writes.at, center);
+    let test_id = format!("unsent-{}", lane.name);
+
+    let stub = Shape::lines([(tail, at.toward(tail, RADIUS.get()))], "unsent");
+    let title = format!("{}: {}", writes.clause(), writes.reason);
+    let figure = Figure::new(vec![stub, Shape::circle(at, RADIUS, "unsent")]);
+    canvas.select_lane(Some(writes.client));
+    canvas.add(Depth::Marks, figure.test_id(test_id).title(title).record(writes.record));
+
+    let area = Area::around(at, RADIUS);
+    canvas.placer.block(area);
+    let texts = match writes.numbers.len() {
+        1 => texts!["write never sent", "never sent"],
+        count => texts!["{count} writes never sent", "{count} never sent", "×{count}"],
+    };
+    canvas.queue_label(Priority::Event, Site::Beside(area), Tone::Faint, texts);
+}

@@ -1,0 +1,262 @@
+//! What a run says about writes that were not made, and about faults that did little or nothing.
+
+use leaseline::trace::describe::plain;
+use leaseline::{Fate, FindingId, Run, Scenario, Verdict};
+use leaseline_verify::fixtures::{
+    NamedDocument, Version, documents_in, gallery_variant, has_finding, load, parse, versions,
+};
+use serde_json::{Value, json};
+
+const DIRECTORY: &str = "crates/verify/tests/it/outcomes";
+
+fn explain(scenario: &Scenario) -> Run {
+    scenario.explain().expect("a valid scenario")
+}
+
+fn headline(run: &Run) -> String {
+    plain(&run.report.headline.to_string())
+}
+
+#[test]
+fn runs_that_users_made_are_told_in_full() {
+    let mut text = String::new();
+    for NamedDocument { name, document } in documents_in(DIRECTORY) {
+        for Version { variant, scenario, expect } in versions(&document) {
+            let run = explain(scenario);
+            let mismatches = expect.map(|expect| run.check(expect)).unwrap_or_default();
+            assert!(mismatches.is_empty(), "{name} {variant}: {mismatches:?}");
+
+            let title =
+                format!("{} {variant}", name.trim_start_matches(DIRECTORY).trim_start_matches('/'));
+            text += &format!("{}\n{}: {}\n", title.trim(), run.report.title(), run.report.headline);
+            for link in run.report.story(&run.plan.run_info) {
+                text += &format!("  {}\n", link.sentence);
+            }
+            text.push('\n');
+        }
+    }
+    insta::assert_snapshot!(plain(&text));
+}
+
+#[test]
+fn an_outage_that_demotes_the_primary_is_degraded_at_every_length() {
+    let mut scenario = load(&format!("{DIRECTORY}/primary-demoted.json")).scenario;
+    for seconds in 14..=45 {
+        let mut time = scenario.faults[0].time().expect("a stall has a time");
+        time.duration = Some(leaseline::Duration::from_seconds(seconds));
+        scenario.faults[0].set_time(time);
+        assert_eq!(explain(&scenario).report.verdict, Verdict::Degraded, "{seconds} s");
+    }
+}
+
+/// Returns the bank account without a pause, as JSON.
+fn bank() -> Value {
+    let mut file = leaseline::scenario::print(&gallery_variant("two-deposits", "short pause"));
+    file["clients"][0]["pauses"] = json!([]);
+    file
+}
+
+fn with_pause(mut file: Value, client: usize, at: &str, duration: &str) -> Value {
+    file["clients"][client]["pauses"] = json!([{ "at": at, "for": duration }]);
+    file
+}
+
+#[test]
+fn a_harmless_pause_says_why_it_was_harmless() {
+    let check = |file: Value, expected: &str| {
+        assert_eq!(headline(&explain(&parse(&file))), format!("Both deposits landed. {expected}"));
+    };
+    check(bank(), "Every write came from the lock's holder.");
+    check(with_pause(bank(), 0, "2s", "4.5s"), "A's write arrived with 1.6 s of its lease left.");
+    check(with_pause(bank(), 0, "6s", "9s"), "A's pause changed nothing: A had already finished.");
+    check(with_pause(bank(), 1, "3.2s", "0.1s"), "B's pause changed nothing: B was only waiting.");
+    check(
+        with_pause(bank(), 1, "3.5s", "5s"),
+        "B's pause only delayed B's write: B was waiting for the lock, and got it at 8.7 s.",
+    );
+
+    let mut renewing = bank();
+    renewing["until"] = json!("40s");
+    renewing["clients"][0]["lease"] = json!({ "renew_every": "3s" });
+    renewing["clients"][0]["pauses"] = json!([{ "at": "2s", "for": "9s", "scope": "worker" }]);
+    check(renewing, "A's renewal thread kept the lease alive.");
+}
+
+#[test]
+fn the_closest_call_leads_whichever_pause_was_drawn_first() {
+    let near = json!({ "at": "2s", "for": "5s" });
+    let far = json!({ "at": "15s", "for": "1s" });
+    for pauses in [json!([near, far]), json!([far, near])] {
+        let mut file = bank();
+        file["clients"][0]["pauses"] = pauses;
+        assert!(headline(&explain(&parse(&file))).ends_with("with 1.1 s of its lease left."));
+    }
+}
+
+#[test]
+fn a_late_write_that_beats_a_read_says_so() {
+    let mut file = with_pause(bank(), 0, "2s", "6.5s");
+    file["resources"][0]["check"] = json!("token");
+    file["resources"][0]["fence_on"] = json!("reads-and-writes");
+    assert_eq!(
+        headline(&explain(&parse(&file))),
+        "Storage accepted A's late write. B had not read yet."
+    );
+}
+
+#[test]
+fn a_crash_is_degraded_only_if_nobody_takes_over() {
+    let crash = |process: &str, at: &str| {
+        let mut file = bank();
+        file["faults"] = json!([{ "at": at, "crash": { "process": process } }]);
+        explain(&parse(&file))
+    };
+    let replaced = crash("A", "2s");
+    assert_eq!(replaced.report.verdict, Verdict::Safe);
+    assert_eq!(
+        headline(&replaced),
+        "A crashed and never made its deposit. B took over 8.5 s later."
+    );
+
+    let last = crash("B", "6s");
+    assert!(has_finding(&last.report, FindingId::WorkStopped));
+    assert_eq!(headline(&last), "B crashed and never made its deposit. Nobody took over.");
+    assert_eq!(crash("B", "15s").report.verdict, Verdict::Safe, "its work was done");
+}
+
+#[test]
+fn pauses_that_do_harm_only_together_are_named_together() {
+    let mut file = bank();
+    file["clients"][0]["pauses"] =
+        json!([{ "at": "1.5s", "for": "3.5s" }, { "at": "6s", "for": "6s" }]);
+    assert_eq!(
+        headline(&explain(&parse(&file))),
+        "A's update was lost. A was paused for 3.5 s and for 6 s."
+    );
+}
+
+#[test]
+fn a_stop_is_not_blamed_on_the_pause_of_another_client() {
+    let mut file = with_pause(bank(), 0, "2s", "13s");
+    file["faults"] = json!([{ "at": "12.5s", "crash": { "process": "B" } }]);
+    assert_eq!(
+        headline(&explain(&parse(&file))),
+        "Storage accepted A's late write. B crashed and nobody took over."
+    );
+}
+
+#[test]
+fn an_effect_names_the_harm_or_the_message_that_a_fault_changed() {
+    let last_effect = |file: Value| {
+        let run = explain(&parse(&file));
+        plain(&run.report.fault_impacts.last().expect("a fault").effect)
+    };
+    let mut file = with_pause(with_pause(bank(), 0, "2s", "13s"), 1, "11.9s", "6.1s");
+    file["until"] = json!("30s");
+    let second_pause = last_effect(file);
+    assert!(second_pause.ends_with("B's update would have been lost instead."), "{second_pause}");
+
+    let mut file = bank();
+    file["faults"] = json!([{ "at": "3.5s", "for": "5.5s", "partition": "B" }]);
+    let partition = last_effect(file);
+    assert!(partition.contains("was lost, and B waited"), "{partition}");
+}
+
+#[test]
+fn an_effect_explains_what_the_drawing_leaves_open() {
+    let check = |system: &str, mut file: Value, expected: &str| {
+        file["service"] = json!({ "system": system });
+        file["until"] = json!("2m");
+        let effect = plain(&explain(&parse(&file)).report.fault_impacts[0].effect);
+        assert!(effect.contains(expected), "{system}: {effect}");
+    };
+    check("kubernetes", with_pause(bank(), 0, "2s", "16s"), "nobody had taken over yet");
+    check("zookeeper", with_pause(bank(), 0, "2s", "70s"), "got the lock again");
+    check("generic", with_pause(bank(), 0, "0.5s", "15s"), "A read only afterward");
+
+    let mut cut_off = bank();
+    cut_off["clients"][0]["lease"] = json!({ "renew_every": "3s" });
+    cut_off["faults"] =
+        json!([{ "at": "2s", "for": "14s", "partition": { "between": ["A", "service"] } }]);
+    check("generic", cut_off, "A's release was lost");
+}
+
+#[test]
+fn a_write_whose_read_timed_out_is_not_blamed_on_what_came_later() {
+    let mut file = with_pause(bank(), 0, "2s", "13s");
+    file["faults"] = json!([{ "delay": { "message": "A.read#1", "by": "7s" } }]);
+    let run = explain(&parse(&file));
+    assert_eq!(run.report.missing_writes[0].reason, "A got no response to its read");
+}
+
+#[test]
+fn a_restart_that_repeats_a_deposit_says_so() {
+    let mut file = bank();
+    file["faults"] = json!([{ "at": "9s", "crash": { "process": "A", "restart_after": "1s" } }]);
+    let run = explain(&parse(&file));
+    assert!(
+        headline(&run).ends_with("A's crash made A's write land a second time."),
+        "{}",
+        headline(&run)
+    );
+    assert!(run.report.fault_impacts[0].effect.contains("ran its program again"));
+}
+
+#[test]
+fn a_ttl_that_the_lock_service_ignores_is_not_blamed() {
+    let mut file = bank();
+    file["service"] = json!({ "system": "kafka", "ttl": "10s" });
+    let run = explain(&parse(&file));
+    assert_eq!(run.report.verdict, Verdict::Violated);
+    assert_eq!(run.report.causes, []);
+}
+
+#[test]
+fn a_client_that_leaves_the_work_to_the_holder_is_not_headlined() {
+    for (acquire, until) in [("try_acquire", "10m"), ("acquire", "1m")] {
+        let steps = json!([{ acquire: {} }, { "write": "x" }, { "work": "5m" }, { "release": {} }]);
+        let client = |name: &str, starts: &str| json!({ "name": name, "starts": starts, "lease": { "renew_every": "3s" }, "steps": steps });
+        let run = explain(&parse(&json!({
+            "leaseline": 1,
+            "until": until,
+            "resources": [{ "name": "storage" }],
+            "clients": [client("A", "0s"), client("B", "1s")],
+        })));
+        let fates: Vec<_> = run.report.missing_writes.iter().map(|writes| writes.fate).collect();
+        assert_eq!(fates, [Fate::NotItsTurn], "{acquire}");
+        assert_eq!(run.report.headline.outcome, "A's write landed.");
+    }
+}
+
+#[test]
+fn a_loop_that_outlasts_the_run_counts_only_its_current_round() {
+    let unsent = |times: u32| {
+        let round = json!([{ "work": "1s" }, { "write": "x" }, { "write": "y" }]);
+        let run = explain(&parse(&json!({
+            "leaseline": 1,
+            "until": "20s",
+            "resources": [{ "name": "storage" }],
+            "clients": [{
+                "name": "A",
+                "steps": [{ "acquire": {} }, { "repeat": { "times": times, "steps": round } }],
+            }],
+            "faults": [{ "at": "2.5s", "crash": { "process": "A" } }],
+        })));
+        run.report.missing_writes[0].numbers.clone()
+    };
+    assert_eq!(unsent(4), [5, 6, 7, 8]);
+    assert_eq!(unsent(200), [5, 6]);
+}
+
+#[test]
+fn no_write_is_given_up_because_the_run_is_shown_only_in_part() {
+    let run = explain(&parse(&with_pause(bank(), 0, "2s", "13s")));
+    for seconds in 0..20 {
+        let now = leaseline::Instant::ZERO + leaseline::Duration::from_seconds(seconds);
+        let mut plan = run.plan.clone();
+        plan.kernel.until = now;
+        for report in [run.so_far(now).report, plan.run().report] {
+            assert!(report.missing_writes.iter().all(|it| !it.fate.is_failure()), "{now}");
+        }
+    }
+}

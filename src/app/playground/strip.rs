@@ -1,0 +1,178 @@
+//! Chooses what the strip below the time axis shows.
+//!
+//! The strip *follows* one handle: the one that is held or focused, or that was last. Its sweep is
+//! of the committed scenario, so that it stays the same throughout a drag.
+
+use std::rc::Rc;
+
+use leaseline::analysis::sweep::{Edge, Parameter, Sweep};
+use leaseline::model::service::FaultEffect;
+use leaseline::run::Extent;
+use leaseline::scenario::Scenario;
+use leaseline::sim::id::StepId;
+use leaseline_draw::Shared;
+use leaseline_draw::view::control::{Slider, Target};
+use leaseline_draw::view::gesture::{Part, TimelineItem, default_tick};
+use leaseline_draw::view::{Stroke, strip};
+
+use crate::app::edit::Insertion;
+use crate::app::{App, Edit, FaultEdit, MessageEdit, PauseEdit, Place, ShownScenario, Tool};
+
+/// Everything that a strip's sweep depends on. It is cheap to compare, unlike the sweep.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct SweepSource {
+    committed: Shared<ShownScenario>,
+    followed: Option<Parameter>,
+    /// The pause or fault that is being drawn, at its shortest.
+    insertion: Option<Insertion>,
+    /// Whether the end of the run stays where it is, as in a lesson.
+    has_fixed_end: bool,
+}
+
+impl SweepSource {
+    /// Returns the sweep of the followed handle, or else of the end of the first pause.
+    pub(crate) fn sweep(&self) -> Option<Sweep> {
+        let committed = &self.committed;
+        let mut shown = committed.clone();
+        if let Some(insertion) = &self.insertion {
+            let mut scenario = Scenario::clone(&committed.scenario);
+            Edit::Insert(insertion.clone()).apply(&mut scenario).ok()?;
+            shown = Shared::new(ShownScenario::new(Rc::new(scenario)).ok()?);
+        }
+
+        let mut parameters = self.followed.into_iter().chain(strip::first_pause_end(shown.run()));
+        let sweep = parameters.find_map(|it| strip::sweep(&shown.scenario, shown.run(), it))?;
+        // A drag is measured against the committed scenario, and keeps its axis.
+        let extent = Extent::of(&committed.scenario, committed.run());
+        let extent = (!self.has_fixed_end).then_some(extent);
+        Some(Sweep { extent, axis_end: committed.axis_end(), ..sweep })
+    }
+}
+
+impl App {
+    /// Returns what the strip depends on, or `None` if the page has no strip.
+    pub(crate) fn sweep_source(&self) -> Option<SweepSource> {
+        let has_strip = match self.lesson() {
+            Some(lesson) => lesson.step().strip,
+            // Slides reveal the run step by step, and need the room.
+            None if self.panels.layout.presenting => false,
+            None if self.settings.is_embedded() => self.settings.strip,
+            None => self.place() == Place::Playground,
+        };
+        if !has_strip {
+            return None;
+        }
+
+        let committed = self.document.committed().clone();
+        let insertion = match self.document.previewed_edit() {
+            Some(Edit::Insert(insertion))
+                if inserted_parameter(insertion, &committed.scenario).is_some() =>
+            {
+                let Stroke { from, to } = insertion.stroke;
+                let tick = default_tick(committed.axis_end());
+                let to = if to < from { from - tick } else { from + tick };
+                Some(insertion.with_stroke(Stroke { from, to }))
+            }
+            _ => None,
+        };
+        let has_fixed_end = self.lesson().is_some();
+        Some(SweepSource { committed, followed: self.viewport.followed, insertion, has_fixed_end })
+    }
+
+    /// Returns whether the edit in progress changes something that the strip does not vary, so that
+    /// the strip is not true of the scenario on display.
+    pub(crate) fn has_left_strip(&self) -> bool {
+        let committed = &self.document.version().scenario;
+        self.document
+            .previewed_edit()
+            .is_some_and(|edit| edited_parameter(edit, committed).is_none())
+    }
+}
+
+/// Returns the parameter that a drag of an item's part changes, if a strip can follow it.
+pub(crate) fn item_parameter(item: TimelineItem, part: Part) -> Option<Parameter> {
+    let edge = match part {
+        Part::Start => Edge::Start,
+        Part::End => Edge::End,
+        Part::Body => Edge::Both,
+    };
+    match item {
+        TimelineItem::Pause { process, index } => {
+            Some(Parameter::Pause { process: process.index(), index, edge })
+        }
+        TimelineItem::Fault(index) => Some(Parameter::Fault { index, edge }),
+        TimelineItem::Message(name) => Some(Parameter::delay(name)),
+        TimelineItem::Step { process, step: StepId(0) } => {
+            Some(Parameter::Start { client: process.index() })
+        }
+        TimelineItem::Step { .. } | TimelineItem::Transfer(_) => None,
+    }
+}
+
+/// Returns the parameter that a slider changes, if a strip can follow it.
+pub(crate) fn slider_parameter(slider: &Slider) -> Option<Parameter> {
+    match slider.target {
+        Target::Start(item) => item_parameter(item, Part::Body),
+        Target::Length(item) => item_parameter(item, Part::End),
+        Target::Delay(name) => Some(Parameter::delay(name)),
+        Target::Ttl(client) => Some(Parameter::Ttl { client: client.index() }),
+        _ => None,
+    }
+}
+
+/// Returns the parameter that an edit of `scenario` changes, if it changes only one that a strip
+/// can follow.
+pub(in crate::app) fn edited_parameter(edit: &Edit, scenario: &Scenario) -> Option<Parameter> {
+    match edit {
+        Edit::Pause(pause, edit) => {
+            let edge = match edit {
+                PauseEdit::Range(_) => Edge::Start,
+                PauseEdit::Duration(_) => Edge::End,
+                PauseEdit::Move(_) => Edge::Both,
+                _ => return None,
+            };
+            Some(Parameter::Pause { process: pause.process, index: pause.index, edge })
+        }
+        Edit::Fault(index, edit) => {
+            let edge = match edit {
+                FaultEdit::Range(_) => Edge::Start,
+                FaultEdit::Duration(Some(_)) => Edge::End,
+                FaultEdit::Move(_) => Edge::Both,
+                _ => return None,
+            };
+            Some(Parameter::Fault { index: *index, edge })
+        }
+        Edit::Message(name, MessageEdit::Delay(_)) => Some(Parameter::delay(*name)),
+        Edit::MoveStep { client, step: StepId(0), .. } => {
+            Some(Parameter::Start { client: *client })
+        }
+        Edit::Sliders(sliders) if let [slider] = sliders.as_slice() => slider_parameter(slider),
+        Edit::Insert(insertion) => inserted_parameter(insertion, scenario),
+        _ => None,
+    }
+}
+
+/// Returns the end of the stroke that draws a pause or a lasting fault onto `scenario`.
+fn inserted_parameter(insertion: &Insertion, scenario: &Scenario) -> Option<Parameter> {
+    let Stroke { from, to } = insertion.stroke;
+    let edge = if to < from { Edge::Start } else { Edge::End };
+    let process = insertion.process.index();
+    let index = scenario.faults.len();
+    match insertion.tool {
+        Tool::Pause => {
+            Some(Parameter::Pause { process, index: scenario.pauses(process).len(), edge })
+        }
+        // A process that is only clicked stays down, so its fault has no end.
+        Tool::Crash | Tool::Shutdown if from == to => {
+            Some(Parameter::Fault { index, edge: Edge::Both })
+        }
+        Tool::Crash | Tool::Shutdown | Tool::Partition | Tool::CutFromLeader | Tool::SlowLink => {
+            Some(Parameter::Fault { index, edge })
+        }
+        Tool::ServiceFault(keyword) => {
+            let is_stall = scenario.service.system.fault(keyword)?.effect == FaultEffect::Stall;
+            is_stall.then_some(Parameter::Fault { index, edge })
+        }
+        Tool::Write | Tool::Read | Tool::ClockJump | Tool::ForgetFence | Tool::Transfer => None,
+    }
+}
