@@ -182,6 +182,31 @@ fn an_effect_explains_what_the_drawing_leaves_open() {
 }
 
 #[test]
+fn a_lease_that_was_renewed_or_lost_on_waking_is_told_as_such() {
+    let wake_after = |duration: &str| {
+        let mut file = with_pause(bank(), 0, "2s", duration);
+        file["service"] = json!({ "system": "etcd", "ttl": "10s" });
+        explain(&parse(&file))
+    };
+    assert!(headline(&wake_after("7.5s")).contains("A renewed its lease in time"));
+    // The run ends at 20 s, while A is finishing the step after which it quits.
+    assert_eq!(wake_after("17s").report.missing_writes[0].fate, Fate::NeverSent);
+}
+
+#[test]
+fn several_lost_updates_are_summed_up_by_what_is_missing_at_the_end() {
+    let mut file = with_pause(bank(), 0, "2s", "13s");
+    file["until"] = json!("30s");
+    let mut third = file["clients"][1].clone();
+    third["name"] = json!("C");
+    third["starts"] = json!("3.9s");
+    file["clients"].as_array_mut().expect("a list").push(third);
+    // A overwrites B's deposit, and then C overwrites A's with a sum that includes B's.
+    let run = explain(&parse(&file));
+    assert_eq!(run.report.headline.outcome, "Lost updates left the balance $50 short.");
+}
+
+#[test]
 fn a_write_whose_read_timed_out_is_not_blamed_on_what_came_later() {
     let mut file = with_pause(bank(), 0, "2s", "13s");
     file["faults"] = json!([{ "delay": { "message": "A.read#1", "by": "7s" } }]);

@@ -408,6 +408,14 @@ impl<'a> Context<'a> {
         let is_kept_alive = has_outlived_ttl
             && grant.renewals.iter().any(|renewal| self.incident.range.contains(renewal.at));
 
+        let needed_renewal = next_write.is_some_and(|write| {
+            would_have_expired.is_some_and(|expiry| expiry <= write.decided_at)
+                && grant
+                    .renewals
+                    .iter()
+                    .any(|renewal| (from..=write.decided_at).contains(&renewal.at))
+        });
+
         let mut notes = self.history.clients[grant.client.index()].notes_between(from, to);
         let has_stepped_down =
             notes.any(|it| matches!(it.note, Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. }));
@@ -429,6 +437,14 @@ impl<'a> Context<'a> {
                 format!(
                     "{name}'s TTL had passed, but nobody had taken over yet, so {name} kept the lock"
                 )
+            }
+            // The drawing shows the first expiry, which the write has outlasted.
+            (Some(Circumstance { margin: Some(left), .. }), _) if needed_renewal => {
+                let clause = format!(
+                    "{name} renewed its lease in time, and its write arrived with {} left",
+                    short_duration(left)
+                );
+                return Circumstance { margin: Some(left), ..Circumstance::holder(clause) };
             }
             (Some(timing), _) => return timing,
             _ if has_stepped_down => format!("{name} gave up its lease"),

@@ -54,6 +54,8 @@ enum Consequence {
         write: WriteStep,
         by: Duration,
         is_later: bool,
+        /// Whether no other write moved.
+        is_alone: bool,
     },
     /// The writes are the same, but the lock changes hands differently.
     Grants,
@@ -191,8 +193,9 @@ impl Consequence {
             (by > Duration::ZERO).then_some((*write, by, outcome.at > otherwise))
         });
         let is_own = |write: WriteStep| incident.process == Some(write.client);
+        let is_alone = shifts.clone().count() == 1;
         match shifts.max_by_key(|(write, by, _)| (is_own(*write), *by)) {
-            Some((write, by, is_later)) => Self::Timing { write, by, is_later },
+            Some((write, by, is_later)) => Self::Timing { write, by, is_later, is_alone },
             None if actual.grants != rerun.grants => Self::Grants,
             None => Self::Nothing,
         }
@@ -276,7 +279,7 @@ impl Consequence {
                     without(&format!("{write} would have landed a second time"))
                 }
             }
-            Self::Timing { write, by, is_later } => {
+            Self::Timing { write, by, is_later, .. } => {
                 let write = name_write(run_info, write);
                 let by = short_duration(by);
                 if is_later {
@@ -387,6 +390,9 @@ impl Account<'_> {
                 return vec![circumstance, plain];
             }
             _ if consequence.is_decisive() => return vec![plain],
+            Consequence::Timing { is_later: true, is_alone: false, .. } => {
+                format!("{noun} only caused a delay")
+            }
             Consequence::Timing { write, is_later: true, .. } => {
                 format!("{noun} only delayed {}", name_write(run_info, write))
             }

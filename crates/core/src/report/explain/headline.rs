@@ -119,9 +119,8 @@ impl Facts<'_> {
                     .ranked_as(Topic::Flaw)
             }
             FindingId::LostUpdate => match rival.map(|rival| self.name(rival)) {
-                Some(rival) if let count @ 2.. = self.lost_update_count() => {
-                    let others = if count == 2 { "other" } else { "others" };
-                    Draft::new(format!("{rival}'s update and {} {others} were lost", count - 1))
+                Some(rival) if let Some(outcome) = self.several_lost_updates(operation, rival) => {
+                    Draft::new(outcome)
                         .because(format!("{client} wrote without having read {rival}'s update"))
                 }
                 Some(rival) => Draft::new(format!("{rival}'s update was lost"))
@@ -152,8 +151,23 @@ impl Facts<'_> {
         }
     }
 
-    fn lost_update_count(&self) -> usize {
-        self.monitors.findings().iter().filter(|it| it.id == FindingId::LostUpdate).count()
+    /// Sums up the lost updates of a run that has several. `write` overwrote that of `rival`.
+    fn several_lost_updates(&self, write: &Operation, rival: &str) -> Option<String> {
+        let findings = self.monitors.findings().iter();
+        let count = findings.filter(|finding| finding.id == FindingId::LostUpdate).count();
+        if count < 2 {
+            return None;
+        }
+        // A later overwrite can bring an update back, so only the total is certain.
+        if let Some(numeric) = self.run_info.numeric(write.resource)
+            && let Some(last) = self.history.balances(write.resource).pop()
+            && last.actual < last.expected
+        {
+            let shortfall = numeric.format(last.expected - last.actual);
+            return Some(format!("lost updates left the balance {shortfall} short"));
+        }
+        let others = if count == 2 { "other" } else { "others" };
+        Some(format!("{rival}'s update and {} {others} were lost", count - 1))
     }
 
     /// Describes an accepted stale write. The reason says why no check stopped it.

@@ -196,7 +196,12 @@ impl<'a> Facts<'a> {
             }
             ClientStatus::WaitingForLock => self.endless_wait(client),
             ClientStatus::Step(_) | ClientStatus::AwaitingResponse(_) => {
-                pending(format!("the run ended before {name} got that far"))
+                // A client that has lost its lease may finish its step before it quits.
+                let loss = notes.iter().rfind(|it| matches!(it.note, Note::LossDetected { .. }));
+                match loss.filter(|_| !self.may_continue(client)) {
+                    Some(loss) => Some(self.loss_stop(client, loss)),
+                    None => pending(format!("the run ended before {name} got that far")),
+                }
             }
         }
     }
@@ -268,13 +273,13 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Describes a client that exited because it considered its lease lost.
+    /// Describes a client that stopped at `exit` because it considered its lease lost.
     fn loss_stop(&self, client: ProcessId, exit: &ClientNote) -> Stop {
         let stop =
             |action: &str| self.stop_at(exit.record, format!("{} {action}", self.name(client)));
         let notes = self.history.clients[client.index()].notes.iter();
         let loss = notes.rev().find_map(|entry| match entry.note {
-            Note::LossDetected { signal, .. } if entry.record < exit.record => {
+            Note::LossDetected { signal, .. } if entry.record <= exit.record => {
                 Some((entry, signal))
             }
             _ => None,
