@@ -1,5 +1,5 @@
 // Adds the gallery's pictures and the chapter to a site that `trunk serve` is already serving.
-// Started by scripts/first-paint.mjs after every rebuild.
+// Started by scripts/first-paint.mjs after every rebuild, through scripts/supervise.mjs.
 //
 //   node scripts/background.mjs DIST
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";

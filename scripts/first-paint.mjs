@@ -94,9 +94,9 @@ function prerenderInBackground() {
     // www/export.js looks for this element.
     html = html.replace("</head>", '<meta name="pictures-pending"></head>');
   }
-  // The process stays in Trunk's process group, so Ctrl-C ends it too.
+  // Trunk is this process's parent. The job ends when Trunk does.
   const stdio = ["ignore", "inherit", "inherit"];
-  spawn(process.execPath, ["scripts/background.mjs", dist], { stdio }).unref();
+  spawn(process.execPath, ["scripts/supervise.mjs", `${process.ppid}`, dist], { stdio }).unref();
 }
 
 function withoutPlaceholders(page) {
