@@ -1,6 +1,6 @@
 // The Examples page: the gallery and the real incidents.
 import assert from "node:assert/strict";
-import { readdirSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { axeViolationsInBothThemes } from "./support/axe.mjs";
 import { PHONE, idle, ready, useBrowser } from "./support/browser.mjs";
@@ -29,15 +29,15 @@ test("a search narrows the examples, and says when it finds nothing", async (t) 
   assert.equal(await cards(page).count(), total);
 });
 
-test("every incident is listed, and opens by a click or by its link", async (t) => {
+test("every chosen incident is listed, and opens by a click or by its link", async (t) => {
   const page = await open(t, EXAMPLES);
-  const files = ["cases", "group"].flatMap((dir) => readdirSync(`scenarios/${dir}`));
+  const files = Object.values(JSON.parse(readFileSync("scripts/incidents.json", "utf8"))).flat();
   assert.equal(await page.locator("[data-testid^=example-incident-]").count(), files.length);
-  await search(page, "cleaning up deletes");
+  await search(page, "late release frees plain delete");
   const link = await cards(page).evaluate((card) => card.href);
   const assertOpened = async () => {
     await ready(page);
-    assert.match(await page.locator("#title").innerText(), /^Cleaning up deletes/);
+    assert.match(await page.locator("#title").innerText(), /^A late release/);
     assert.equal(await verdict(page), "violated");
   };
   await cards(page).click();

@@ -151,7 +151,7 @@ test("adds, drags and removes a leader transfer", async (t) => {
 test("a partition is dragged in the Detailed view, whose legend explains the marks", async (t) => {
   const page = await openGroup(t, "fast-follower-clock", { view: "detailed" });
   assert.equal(await verdict(page), "violated");
-  await mouse.shift(page, page.getByTestId("fault-2").locator(".pill"), 0.5);
+  await mouse.shift(page, page.getByTestId("fault-2").locator("[data-grip=body]"), 0.5);
   assert.equal(await verdict(page), "safe");
   await press(page, "key");
   assert.match(await page.getByTestId("legend").innerText(), /votes for nobody else/);

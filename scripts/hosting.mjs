@@ -50,14 +50,12 @@ export function setPreviewUrls(html, home) {
   );
 }
 
-/** Collects the incidents' scenario files for the Examples page, which downloads them on demand. */
+/** Collects the listed incidents for the Examples page, which downloads them on demand. */
 export function writeIncidents(dir) {
-  const files = ["scenarios/cases", "scenarios/group"].flatMap((folder) =>
-    readdirSync(folder)
-      .sort()
-      .map((file) => `${folder}/${file}`),
+  const read = (file) => JSON.parse(readFileSync(file, "utf8"));
+  const documents = Object.entries(read("scripts/incidents.json")).flatMap(([group, names]) =>
+    names.map((name) => ({ group, file: read(`scenarios/cases/${name}.json`) })),
   );
-  const documents = files.map((file) => JSON.parse(readFileSync(file, "utf8")));
   writeFileSync(path.join(dir, "incidents.json"), JSON.stringify(documents));
 }
 

@@ -4,7 +4,6 @@ use crate::app::Command;
 use leaseline::course::gallery::{Entry, gallery};
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{Document, Scenario};
-use leaseline::sim::sort::SortCompact as _;
 use serde_json::Value;
 use std::rc::Rc;
 
@@ -44,25 +43,23 @@ impl Example {
         }
     }
 
-    /// Parses a JSON array of scenario files, and groups them by lock service. Fails if any of
-    /// them is invalid or too large for a link.
+    /// Parses a JSON array of incidents, each with its `group` and its scenario `file`. Fails if any
+    /// of them is invalid or too large for a link.
     pub(crate) fn incidents(json: &str) -> Result<Vec<Rc<Self>>, String> {
-        let files: Vec<Value> = serde_json::from_str(json).map_err(|error| error.to_string())?;
+        let entries: Vec<Value> = serde_json::from_str(json).map_err(|error| error.to_string())?;
         let mut examples = Vec::new();
-        for (index, file) in files.into_iter().enumerate() {
-            let number = index + 1;
-            let example = Self::from_incident(file, number)
+        for (entry, number) in entries.iter().zip(1..) {
+            let group = entry["group"].as_str().unwrap_or("Incidents").to_owned();
+            let example = Self::from_incident(group, entry["file"].clone(), number)
                 .map_err(|error| format!("incident {number}: {error}"))?;
             examples.push(Rc::new(example));
         }
-        examples.sort_compact_by_key(|example| example.group.to_lowercase());
         Ok(examples)
     }
 
-    fn from_incident(file: Value, number: usize) -> Result<Self, LinkError> {
+    fn from_incident(group: String, file: Value, number: usize) -> Result<Self, LinkError> {
         let command = Command::Load(file.to_string());
         let document = Document::from_value(file)?;
-        let group = format!("Incidents with {}", system_name(&document.scenario));
         Ok(Self {
             id: format!("incident-{number}"),
             url: format!("./#{}", link::encode(&document.scenario)?),
@@ -95,7 +92,6 @@ fn searchable_text(document: &Document, keywords: &[&str]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::model::service::System;
 
     #[test]
     fn a_search_needs_every_word_in_any_case() {
@@ -107,23 +103,12 @@ mod tests {
     }
 
     #[test]
-    fn incidents_are_grouped_by_lock_service() {
-        let file = |system: &str| {
-            format!(
-                r#"{{"leaseline":1,"service":{{"system":"{system}"}},
-                    "clients":[{{"name":"A","steps":[]}}]}}"#
-            )
-        };
-        // Any two lock services will do.
-        let [repeated, other, ..] = System::ALL else { panic!("fewer than two lock services") };
-        let json = format!(
-            "[{}]",
-            [repeated.keyword, other.keyword, repeated.keyword].map(file).join(",")
-        );
-        let incidents = Example::incidents(&json).unwrap();
-        assert_eq!(incidents.len(), 3);
-        let groups = incidents.chunk_by(|first, next| first.group == next.group);
-        assert_eq!(groups.count(), 2, "the incidents of one lock service are adjacent");
+    fn an_incident_is_found_by_its_heading() {
+        let json = r#"[{"group":"Wrong clocks","file":{"leaseline":1,
+            "clients":[{"name":"A","steps":[]}]}}]"#;
+        let incidents = Example::incidents(json).unwrap();
+        assert_eq!(incidents[0].group, "Wrong clocks");
+        assert!(incidents[0].matches("wrong clocks"));
     }
 
     #[test]

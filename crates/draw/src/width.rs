@@ -236,7 +236,7 @@ mod tests {
                 let frame = scene.frame;
                 let case = format!("{name}, {view:?}: {frame:?}");
                 assert_eq!(frame.pixel_size(), Point::new(px(1280), px(720)), "{case}");
-                assert_eq!(frame.size.x.0 * 9, frame.size.y.0 * 16, "{case}");
+                assert_eq!(frame.size.x.tenths() * 9, frame.size.y.tenths() * 16, "{case}");
 
                 let areas: Vec<_> = scene.labels().map(|label| label.area()).collect();
                 assert!(areas.iter().all(|area| frame.bounds().covers(*area)), "{case}");

@@ -143,6 +143,7 @@ impl MutablePlan {
             process,
             index: run_info.pauses.len(),
             cause: "gc",
+            label: None,
             scope: Thread::Any,
             pinned: false,
             stops_clock: false,

@@ -3,6 +3,8 @@
 pub mod advice;
 pub mod brute_force;
 pub mod conformance;
+#[cfg(not(target_arch = "wasm32"))]
+pub mod drawing;
 pub mod files;
 pub mod fingerprints;
 pub mod fixtures;

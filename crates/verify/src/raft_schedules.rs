@@ -135,14 +135,25 @@ fn fault(rng: &mut Rng, names: &[&str]) -> Fault {
             one_way: millis(rng, 1..700),
             at,
             duration,
+            label: None,
         },
         1 => {
             let [from, to] = two_replicas(rng, names);
-            Fault::Partition { cut: Cut::OneWay { from, to }, at, duration }
+            Fault::Partition { cut: Cut::OneWay { from, to }, at, duration, label: None }
         }
-        2 | 3 => Fault::Partition { cut: Cut::Between(two_replicas(rng, names)), at, duration },
-        4 => Fault::Partition { cut: Cut::All(any_replica(rng, names)), at, duration },
-        _ => Fault::Crash { process: any_replica(rng, names), restart_after: duration, at },
+        2 | 3 => Fault::Partition {
+            cut: Cut::Between(two_replicas(rng, names)),
+            at,
+            duration,
+            label: None,
+        },
+        4 => Fault::Partition { cut: Cut::All(any_replica(rng, names)), at, duration, label: None },
+        _ => Fault::Crash {
+            process: any_replica(rng, names),
+            restart_after: duration,
+            at,
+            label: None,
+        },
     }
 }
 

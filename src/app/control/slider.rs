@@ -171,7 +171,7 @@ impl Resolver<'_> {
     fn fault(&self, index: usize, keys: &[&str]) -> Option<Slider> {
         let info = &self.shown.plan().run_info;
         let fault = self.shown.scenario.faults.get(index)?;
-        if let (Fault::Delay { message, by }, ["delay", "by"]) = (fault, keys) {
+        if let (Fault::Delay { message, by, label: None }, ["delay", "by"]) = (fault, keys) {
             return self.delay(message, *by);
         }
 

@@ -168,7 +168,7 @@ fn involves(fault: &Fault, client: &ProcessName) -> bool {
         | Fault::Crash { process, .. }
         | Fault::Shutdown { process, .. } => process == client,
         Fault::Delay { message, .. }
-        | Fault::Drop { message }
+        | Fault::Drop { message, .. }
         | Fault::Duplicate { message, .. } => message_client(message) == Some(client.as_str()),
         Fault::Service { .. } | Fault::ForgetFence { .. } => false,
     }
@@ -180,7 +180,7 @@ mod tests {
 
     #[test]
     fn a_message_belongs_only_to_the_client_with_its_exact_name() {
-        let fault = Fault::Drop { message: "A.eu.write#1".to_owned() };
+        let fault = Fault::Drop { message: "A.eu.write#1".to_owned(), label: None };
         assert!(involves(&fault, &"A.eu".into()));
         assert!(!involves(&fault, &"A".into()));
     }

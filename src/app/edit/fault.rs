@@ -38,13 +38,13 @@ impl FaultEdit {
 }
 
 fn set_clean(fault: &mut Fault, is_clean: bool) {
-    if let Fault::Crash { process, restart_after, at }
-    | Fault::Shutdown { process, restart_after, at } = fault.clone()
+    if let Fault::Crash { process, restart_after, at, label }
+    | Fault::Shutdown { process, restart_after, at, label } = fault.clone()
     {
         *fault = if is_clean {
-            Fault::Shutdown { process, restart_after, at }
+            Fault::Shutdown { process, restart_after, at, label }
         } else {
-            Fault::Crash { process, restart_after, at }
+            Fault::Crash { process, restart_after, at, label }
         };
     }
 }
@@ -61,20 +61,28 @@ mod tests {
     #[test]
     fn switches_between_a_crash_and_a_shutdown() {
         let restart_after = Some(Duration::from_seconds(2));
-        let crash = Fault::Crash { process: "A".into(), restart_after, at: seconds(1) };
+        let crash =
+            Fault::Crash { process: "A".into(), restart_after, at: seconds(1), label: None };
         let mut scenario = Scenario { faults: vec![crash], ..Default::default() };
         FaultEdit::Clean(true).apply(&mut scenario, 0).expect("applies");
         FaultEdit::Move(seconds(4)).apply(&mut scenario, 0).expect("applies");
         let at = seconds(4);
-        assert_eq!(scenario.faults, [Fault::Shutdown { process: "A".into(), restart_after, at }]);
+        assert_eq!(
+            scenario.faults,
+            [Fault::Shutdown { process: "A".into(), restart_after, at, label: None }]
+        );
         FaultEdit::Clean(false).apply(&mut scenario, 0).expect("applies");
-        assert_eq!(scenario.faults, [Fault::Crash { process: "A".into(), restart_after, at }]);
+        assert_eq!(
+            scenario.faults,
+            [Fault::Crash { process: "A".into(), restart_after, at, label: None }]
+        );
     }
 
     #[test]
     fn moves_and_resizes_a_fault() {
         let restart_after = Some(Duration::from_seconds(2));
-        let crash = Fault::Crash { process: "A".into(), restart_after, at: seconds(1) };
+        let crash =
+            Fault::Crash { process: "A".into(), restart_after, at: seconds(1), label: None };
         let mut scenario = Scenario { faults: vec![crash], ..Default::default() };
         let range = TimeRange::new(seconds(3), seconds(8));
         FaultEdit::Range(range).apply(&mut scenario, 0).expect("applies");

@@ -81,28 +81,28 @@ impl Insertion {
             Tool::ClockJump => return self.add_clock_jump(scenario),
             Tool::Transfer => return add_transfer(scenario, process, self.stroke.to),
 
-            Tool::Crash => Fault::Crash { process: name, restart_after, at },
-            Tool::Shutdown => Fault::Shutdown { process: name, restart_after, at },
+            Tool::Crash => Fault::Crash { process: name, restart_after, at, label: None },
+            Tool::Shutdown => Fault::Shutdown { process: name, restart_after, at, label: None },
             Tool::Partition => {
                 let cut = match scenario.group {
                     Some(_) => Cut::All(name),
                     None => Cut::Between([name, "service".into()]),
                 };
-                Fault::Partition { cut, at, duration: Some(duration) }
+                Fault::Partition { cut, at, duration: Some(duration), label: None }
             }
             Tool::CutFromLeader => {
                 let cut = Cut::Between([leader_other_than(scenario, process)?, name]);
-                Fault::Partition { cut, at, duration: Some(duration) }
+                Fault::Partition { cut, at, duration: Some(duration), label: None }
             }
             Tool::SlowLink => {
                 let between = [name, usual_peer(scenario, process)];
                 // A round trip then takes half as long as a default pause.
                 let one_way = self.default_duration.divided_by(4);
-                Fault::Slow { between, one_way, at, duration: Some(duration) }
+                Fault::Slow { between, one_way, at, duration: Some(duration), label: None }
             }
             Tool::ForgetFence => {
                 let resource = self.resource.clone().ok_or_else(|| not_found("fence"))?;
-                Fault::ForgetFence { resource, at: self.stroke.to }
+                Fault::ForgetFence { resource, at: self.stroke.to, label: None }
             }
             Tool::ServiceFault(keyword) => self.service_fault(scenario, keyword)?,
         };
@@ -133,7 +133,7 @@ impl Insertion {
             }
             FaultEffect::Notify => at = self.stroke.to,
         }
-        Ok(Fault::Service { fault: keyword.to_owned(), node: None, at, duration, by })
+        Ok(Fault::Service { fault: keyword.to_owned(), node: None, at, duration, by, label: None })
     }
 
     /// Returns the length of the drag, or `None` for a click.

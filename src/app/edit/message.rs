@@ -39,11 +39,11 @@ pub(crate) fn message_faults(scenario: &Scenario, message: MessageName) -> Messa
     let Some(name) = name(scenario, message) else { return faults };
     for fault in &scenario.faults {
         match fault {
-            Fault::Delay { message, by } if is_same_message(message, &name) => {
+            Fault::Delay { message, by, .. } if is_same_message(message, &name) => {
                 faults.delay += *by;
             }
-            Fault::Drop { message } if is_same_message(message, &name) => faults.lost = true,
-            Fault::Duplicate { message, after } if is_same_message(message, &name) => {
+            Fault::Drop { message, .. } if is_same_message(message, &name) => faults.lost = true,
+            Fault::Duplicate { message, after, .. } if is_same_message(message, &name) => {
                 faults.duplicate_after = Some(*after);
             }
             _ => {}
@@ -57,7 +57,7 @@ pub(crate) fn message_fault_indexes(scenario: &Scenario, message: MessageName) -
     let Some(name) = name(scenario, message) else { return Vec::new() };
     let is_on_message = |index: &usize| match &scenario.faults[*index] {
         Fault::Delay { message, .. }
-        | Fault::Drop { message }
+        | Fault::Drop { message, .. }
         | Fault::Duplicate { message, .. } => is_same_message(message, &name),
         _ => false,
     };
@@ -71,23 +71,24 @@ impl MessageEdit {
         };
         let is_replaced = |fault: &Fault| match (self, fault) {
             (Self::Delay(_), Fault::Delay { message: target, .. })
-            | (Self::Lost(_), Fault::Drop { message: target })
+            | (Self::Lost(_), Fault::Drop { message: target, .. })
             | (Self::Duplicate(_), Fault::Duplicate { message: target, .. }) => {
                 is_same_message(target, &message)
             }
             _ => false,
         };
 
-        // An updated fault keeps its position in the list.
+        // An updated fault keeps its label and its position in the list.
         let index = scenario.faults.iter().position(is_replaced).unwrap_or(scenario.faults.len());
+        let label = scenario.faults.get(index).and_then(Fault::label).map(str::to_owned);
         scenario.faults.retain(|fault| !is_replaced(fault));
 
         let new = match self {
             Self::Delay(by) if by > Duration::ZERO => {
-                Some(Fault::Delay { message, by: by.min(HORIZON) })
+                Some(Fault::Delay { message, by: by.min(HORIZON), label })
             }
-            Self::Lost(true) => Some(Fault::Drop { message }),
-            Self::Duplicate(Some(after)) => Some(Fault::Duplicate { message, after }),
+            Self::Lost(true) => Some(Fault::Drop { message, label }),
+            Self::Duplicate(Some(after)) => Some(Fault::Duplicate { message, after, label }),
             // These only remove the old fault.
             Self::Delay(_) | Self::Lost(false) | Self::Duplicate(None) => None,
         };
@@ -147,7 +148,7 @@ mod tests {
         MessageEdit::Lost(true).apply(&mut scenario, WRITE.response()).expect("applies");
         delay(seconds(3), &mut scenario);
         let message = "A.write#1".to_owned();
-        assert_eq!(scenario.faults[0], Fault::Delay { message, by: seconds(3) });
+        assert_eq!(scenario.faults[0], Fault::Delay { message, by: seconds(3), label: None });
         assert_eq!(scenario.faults.len(), 2);
         assert_eq!(message_faults(&scenario, WRITE).delay, seconds(3));
         delay(Duration::ZERO, &mut scenario);
@@ -159,7 +160,7 @@ mod tests {
     fn first_attempt_matches_with_or_without_try1() {
         let mut scenario = scenario();
         let message = "A.write#1.try1.reply".to_owned();
-        scenario.faults.push(Fault::Duplicate { message, after: seconds(1) });
+        scenario.faults.push(Fault::Duplicate { message, after: seconds(1), label: None });
         assert_eq!(message_faults(&scenario, WRITE.response()).duplicate_after, Some(seconds(1)));
         MessageEdit::Duplicate(None).apply(&mut scenario, WRITE.response()).expect("applies");
         assert!(scenario.faults.is_empty());

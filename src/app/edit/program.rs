@@ -206,7 +206,7 @@ fn update_fault(fault: &mut Fault, client: &str, changes: &[StepChange]) -> bool
 fn message_mut(fault: &mut Fault) -> Option<&mut String> {
     match fault {
         Fault::Delay { message, .. }
-        | Fault::Drop { message }
+        | Fault::Drop { message, .. }
         | Fault::Duplicate { message, .. } => Some(message),
         _ => None,
     }

@@ -119,6 +119,21 @@ fn drawn_runs_are_fully_explained() {
     assert_eq!(systems.len(), System::ALL.len());
 }
 
+#[test]
+fn drawn_runs_do_not_mislead() {
+    let start = new_scenario();
+    let mut found = Vec::new();
+    for (index, drawing) in samples(drawings(), 500).iter().enumerate() {
+        let app = drawing.draw(start.clone());
+        let run = app.shown().run();
+        for layout in leaseline_verify::drawing::layouts(ViewMode::Simple) {
+            let defects = leaseline_verify::drawing::defects(run, &Scene::new(run, &layout));
+            found.extend(defects.iter().map(|it| format!("run {index} at {}: {it}", layout.width)));
+        }
+    }
+    assert!(found.is_empty(), "{} defects: {found:#?}", found.len());
+}
+
 fn ensure(condition: bool, law: &str) -> Result<(), String> {
     if condition { Ok(()) } else { Err(format!("violated: {law}")) }
 }

@@ -127,7 +127,7 @@ impl Tool {
             Self::Pause => format!("Drag to pause {name}"),
             Self::Crash => format!("Drag to crash {name}"),
             Self::Shutdown => format!("Drag to shut {name} down"),
-            Self::Partition | Self::CutFromLeader => format!("Drag to cut off {name}"),
+            Self::Partition | Self::CutFromLeader => format!("Drag to partition {name}"),
             Self::Write => "Click to write here".to_owned(),
             Self::Read => "Click to read here".to_owned(),
             Self::SlowLink => format!("Drag to slow {name}’s link"),

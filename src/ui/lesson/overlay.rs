@@ -16,9 +16,8 @@ use yew::prelude::*;
 const QUESTION_OFFSET: Px = px(34);
 /// The radius of the circle around the question mark.
 const QUESTION_RADIUS: Px = px(14);
-/// The offset of the question mark's baseline from the circle's center: 5.5 px.
-/// `Px` counts tenths of a pixel.
-const QUESTION_BASELINE: Px = Px(55);
+/// The offset of the question mark's baseline from the circle's center.
+const QUESTION_BASELINE: Px = Px::from_tenths(55);
 /// The distance in pixels from the question mark's center at which the line to it stops.
 const LINE_GAP: f64 = 18.0;
 

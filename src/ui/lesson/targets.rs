@@ -171,7 +171,7 @@ fn head_position(pins: &[Px], index: usize) -> Px {
         pushed_earlier = pin.min(pushed_earlier - PIN_SPACING);
     }
 
-    Px(pushed_later.0.midpoint(pushed_earlier.0))
+    (pushed_later + pushed_earlier) / 2
 }
 
 /// Properties of [`Shield`].

@@ -472,13 +472,16 @@ fn with_pause(
 /// Crashes the holder for good.
 fn with_crash(design: &Scenario, at: Instant) -> Scenario {
     let process = design.clients[HOLDER.index()].name.clone();
-    Scenario { faults: vec![Fault::Crash { process, restart_after: None, at }], ..design.clone() }
+    Scenario {
+        faults: vec![Fault::Crash { process, restart_after: None, at, label: None }],
+        ..design.clone()
+    }
 }
 
 /// Crashes the holder, and restarts it a second later.
 fn with_restart(design: &Scenario, at: Instant) -> Scenario {
     let process = design.clients[HOLDER.index()].name.clone();
-    let crash = Fault::Crash { process, restart_after: Some(SECOND), at };
+    let crash = Fault::Crash { process, restart_after: Some(SECOND), at, label: None };
     Scenario { faults: vec![crash], ..design.clone() }
 }
 

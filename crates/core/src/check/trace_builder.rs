@@ -100,6 +100,7 @@ impl TraceBuilder {
             process: A,
             index: 0,
             cause,
+            label: None,
             scope,
             pinned: false,
             stops_clock: false,

@@ -49,7 +49,7 @@ pub struct Cause {
     /// Its path in the scenario, such as `clients[0].pauses[0]`. The key may be an omitted default.
     pub path: String,
     pub(crate) topic: Topic,
-    /// The start of the clause: "A".
+    /// The start of the clause: "A". It is empty if `predicate` is a label from the scenario.
     pub(crate) subject: String,
     /// The rest of the clause: "was paused for 15 s".
     pub(crate) predicate: String,
@@ -73,7 +73,8 @@ impl Cause {
 
 impl fmt::Display for Cause {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} {}", self.subject, self.predicate)
+        let space = if self.subject.is_empty() { "" } else { " " };
+        write!(f, "{}{space}{}", self.subject, self.predicate)
     }
 }
 

@@ -63,7 +63,7 @@ pub(super) fn harms(run_info: &RunInfo, history: &History, monitors: &Monitors) 
 }
 
 /// Returns the record at which a drawing shows the operation that `finding` is about.
-fn drawn_record(history: &History, finding: &RawFinding) -> Option<RecordId> {
+pub(super) fn drawn_record(history: &History, finding: &RawFinding) -> Option<RecordId> {
     let record = finding.evidence.offending?;
     if history.operation(record).is_some() {
         return Some(record);

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::sim::id::ProcessId;
+use crate::sim::id::{ProcessId, RecordId};
 
 /// What happened in a run, and at most one reason. Displays as one or two sentences: "Storage
 /// rejected A's late write. Token 33 is lower than 34."
@@ -15,6 +15,23 @@ pub struct Headline {
     pub outcome: String,
     /// The most telling reason for the outcome, as a full sentence.
     pub reason: Option<String>,
+}
+
+/// The reads and writes that a headline is about. Each is identified as in a
+/// [`Harm`](super::Harm).
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Focus {
+    /// The operation that did harm, was rejected or was late.
+    pub main: Option<RecordId>,
+    /// The earlier operation that it conflicts with.
+    pub earlier: Option<RecordId>,
+}
+
+impl Focus {
+    /// Returns whether the headline is about the operation with this record.
+    pub fn contains(self, record: RecordId) -> bool {
+        [self.main, self.earlier].contains(&Some(record))
+    }
 }
 
 /// What a headline is about, as far as the search for causes needs to know.

@@ -26,8 +26,8 @@ pub use expectation::{
 };
 pub use explain::{LeaderChange, OutdatedRead};
 pub use harm::Harm;
-pub use headline::Headline;
 pub(crate) use headline::Lead;
+pub use headline::{Focus, Headline};
 pub use impact::FaultImpact;
 pub use json::ReportHeader;
 pub use missing::{Fate, MissingWrites};
@@ -104,6 +104,9 @@ pub struct Report {
     pub verdict: Verdict,
     /// The outcome and its main reason, without the verdict's title.
     pub headline: Headline,
+    /// The operations that the headline names.
+    #[doc(hidden)]
+    pub focus: Focus,
     /// The causes of the harm or wait in the headline. Only
     /// [`Run::with_causes`](crate::Run::with_causes) looks for them.
     pub causes: Vec<Cause>,
@@ -179,7 +182,7 @@ impl Report {
         let facts =
             Facts { run_info, config, trace, history: &history, monitors, cut_off, counterexample };
         let missing_writes = facts.missing_writes();
-        let Explanation { headline, chain, mut notes, problem, lead } =
+        let Explanation { headline, focus, chain, mut notes, problem, lead } =
             facts.explain_verdict(&missing_writes);
         notes.extend(harm::describe_wrong_balances(run_info, &history));
         let overlaps = monitors
@@ -190,6 +193,7 @@ impl Report {
         let mut report = Self {
             verdict: monitors.verdict(),
             headline,
+            focus,
             harms: harm::harms(run_info, &history, monitors),
             causes: Vec::new(),
             cause_clause: None,
@@ -305,6 +309,14 @@ impl Report {
         let timing = write.timing().map_or(String::new(), |timing| format!("{timing} "));
         let cost = self.harm(write.record).map_or(String::new(), |it| format!(": {}", it.cost));
         format!("{resource} {verb} {client}'s {timing}write{cost}")
+    }
+
+    /// Returns whether the pause or fault that starts with `record` is one of the causes.
+    #[doc(hidden)]
+    pub fn blames(&self, record: RecordId) -> bool {
+        let mut impacts = self.fault_impacts.iter();
+        let impact = impacts.find(|impact| impact.records.contains(&record));
+        impact.is_some_and(|impact| self.causes.iter().any(|cause| cause.path == impact.path))
     }
 
     fn starts_fault(&self, record: RecordId) -> bool {

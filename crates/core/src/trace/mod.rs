@@ -15,8 +15,8 @@ use std::collections::BTreeMap;
 
 use crate::model::resource::{Check, Numeric, ResourceKind};
 use crate::sim::id::{KeyId, ProcessId, RecordId, ResourceId, ValueId};
-use crate::sim::kernel::{self, Hop, Observer, Thread, ThrottleSlices};
-use crate::sim::protocol::{ErrorNames, Note, Payload, ReadMode};
+use crate::sim::kernel::{self, Hop, MessageFault, Observer, Thread, ThrottleSlices};
+use crate::sim::protocol::{ErrorNames, MessageName, Note, Payload, ReadMode};
 use crate::sim::time::{Duration, Instant, TimeRange};
 
 /// A kernel record with Leaseline's payload and note types.
@@ -45,6 +45,8 @@ pub struct RunInfo {
     pub pauses: Vec<PauseInfo>,
     /// All timed faults. Records refer to them by index.
     pub faults: Vec<FaultInfo>,
+    /// The faults of single messages.
+    pub message_faults: Vec<MessageFaultInfo>,
     /// The clients' programs, indexed by client and then by step.
     pub steps: Vec<Vec<StepInfo>>,
     /// What each client's program sets out to do.
@@ -169,6 +171,8 @@ pub struct PauseInfo {
     pub index: usize,
     /// The `cause` keyword, such as "gc".
     pub cause: &'static str,
+    /// The scenario's words for the event that the pause stands for.
+    pub label: Option<String>,
     /// The paused thread; [`Thread::Any`] is the whole process.
     pub scope: Thread,
     /// Whether the pause is pinned to a program step, and so moves with that step.
@@ -185,7 +189,9 @@ pub struct FaultInfo {
     /// A noun phrase, such as "partition between A and service".
     pub description: String,
     /// The description for the lane of the affected process, which need not name that process.
-    pub label: String,
+    pub short_description: String,
+    /// The scenario's words for the event that the fault stands for.
+    pub label: Option<String>,
     /// The index in the scenario's list of all faults.
     pub index: usize,
     /// The start time.
@@ -202,6 +208,17 @@ pub struct FaultInfo {
     pub cuts: Vec<Hop>,
     /// Whether it resets the lock service's token counter.
     pub(crate) forgets_tokens: bool,
+}
+
+/// A fault of one message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct MessageFaultInfo {
+    /// The affected message.
+    pub message: MessageName,
+    /// What happens to it.
+    pub fault: MessageFault,
+    /// The scenario's words for the event that the fault stands for.
+    pub label: Option<String>,
 }
 
 /// The metadata of a step in a client's program.
@@ -239,6 +256,11 @@ impl RunInfo {
     /// Returns whether a client's local checks read its clock, rather than a flag or a hold count.
     pub fn checks_clock(&self, client: ProcessId) -> bool {
         self.leases.get(client.index()).is_none_or(|lease| !lease.checks_state)
+    }
+
+    /// Returns the label of a fault that starts at `at`, if one has a label.
+    pub(crate) fn fault_label_at(&self, at: Instant) -> Option<&str> {
+        self.faults.iter().filter(|fault| fault.at == at).find_map(|fault| fault.label.as_deref())
     }
 
     /// Returns a process's name.

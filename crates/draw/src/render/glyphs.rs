@@ -20,7 +20,7 @@ pub fn badge_icon(appearance: Appearance) -> Html {
 pub fn sign_icon(sign: Sign) -> Html {
     html! {
         <svg class="ll" width="18" height="18" viewBox="0 0 18 18" aria-hidden="true">
-            { plain(&[Shape::Sign { at: Point::new(px(9), px(9)), radius: Px(75), sign }]) }
+            { plain(&[Shape::Sign { at: Point::new(px(9), px(9)), radius: Px::from_tenths(75), sign }]) }
         </svg>
     }
 }
@@ -43,7 +43,10 @@ pub(super) fn badge(appearance: Appearance, at: Point, class: Class) -> Shape {
         _ => HEXAGON,
     };
     let closed = corners.iter().chain(corners.first());
-    Shape::polyline(closed.map(|&(dx, dy)| at.shifted(Px(dx), Px(dy))).collect(), class)
+    Shape::polyline(
+        closed.map(|&(dx, dy)| at.shifted(Px::from_tenths(dx), Px::from_tenths(dy))).collect(),
+        class,
+    )
 }
 
 /// Returns the outline of a sign and the symbol inside it.

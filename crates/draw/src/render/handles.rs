@@ -71,7 +71,7 @@ pub(super) fn lane(props: &LaneProps) -> Html {
 /// Returns the shapes that show where a handle can be grabbed. Unlike the handle, they follow a
 /// drag.
 pub(super) fn markers(handle: &Handle) -> Vec<Shape> {
-    const RING_RADIUS: Px = Px(55);
+    const RING_RADIUS: Px = Px::from_tenths(55);
 
     let ring = handle.ring.map(|appearance| Shape::Circle {
         at: handle.area.middle(),
@@ -124,16 +124,10 @@ fn fault_grips(handle: &Handle, frame: &Frame) -> Html {
         html! { <rect {class} data-grip={part} {x} {y} width={w} height={h} rx="3" /> }
     };
 
-    // A fault that is drawn as a line needs visible grips.
+    // A leader transfer is only a line, so it needs a visible grip.
     let is_line = handle.area.w.min(handle.area.h) == Px::ZERO;
-    let edge = |part, start: Px| {
-        let along = Span::with_length(start, EDGE_LENGTH);
-        if is_line {
-            grip(part, Some("pill"), along, Span::around(across.center(), MIN_THICKNESS.half()))
-        } else {
-            grip(part, None, along, across)
-        }
-    };
+    let edge = |part, start: Px| grip(part, None, Span::with_length(start, EDGE_LENGTH), across);
+    let pill = Span::around(across.center(), MIN_THICKNESS.half());
     html! {
         <>
             { grip("body", None, along, across) }
@@ -141,7 +135,7 @@ fn fault_grips(handle: &Handle, frame: &Frame) -> Html {
                 { edge("start", along.start) }
                 { edge("end", along.end - EDGE_LENGTH) }
             } else if is_line {
-                { edge("body", along.start) }
+                { grip("body", Some("pill"), along, pill) }
             }
         </>
     }
@@ -214,7 +208,7 @@ pub(super) fn pause(props: &PauseProps) -> Html {
 fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
     const PILL_REACH: Px = px(4);
     const MAX_PILL_THICKNESS: Px = px(22);
-    const GROOVE_OFFSET: Px = Px(12);
+    const GROOVE_OFFSET: Px = Px::from_tenths(12);
     const GROOVE_LENGTH: Px = px(8);
 
     let orientation = frame.orientation;

@@ -29,6 +29,7 @@ const BAND: &str = "M.5 3h25v8h-25z";
 const BAR: &str = "M.5 2h25v10h-25z";
 const END_MARK: &str = "M24.5 1v12";
 const PAUSE: Entry = ("pause", &[Hatched(Hatch::Pause, "pause", BAR)]);
+const FAULT: Entry = ("partition or other fault", &[Path("fault", BAR)]);
 const START: Entry =
     ("the client's start", &[Path("start h0-line", "M8 7a5 5 0 0 0 10 0A5 5 0 0 0 8 7")]);
 const OVERLAP: &[Layer] = &[Path("wash", BAR), Path("wash-edge", "M.5 1v12M25.5 1v12")];
@@ -70,7 +71,8 @@ const SIMPLE_LOCK: &[Entry] = &[
     ("rejected", &[Symbol(Sign::Rejected)]),
     ("accepted, and it does harm", &[Symbol(Sign::Harmful)]),
     ("skipped as a duplicate", &[Symbol(Sign::Deduplicated)]),
-    ("outage", &[Path("fault", BAR)]),
+    ("a series of writes", &[Path("h0-tint band", BAR), Symbol(Sign::Accepted)]),
+    FAULT,
     ("crash or lost message", &[Path("lost", "M8 2l10 10M18 2 8 12")]),
     ("clean shutdown", &[Path("shutdown", "M8 2h10v10H8z")]),
 ];
@@ -88,10 +90,8 @@ const RAFT: &[Entry] = &[
         "heartbeats; the lease counts from the thick one",
         &[Path("beat h0-line", "M4 1l1 12M12 1l1 12"), Path("beat counted h0-line", "M20 1l1 12")],
     ),
-    (
-        "lost heartbeats; a cut link",
-        &[Path("beat unheard", "M6 1v6M19 1v6"), Path("cut", "M0 10h26")],
-    ),
+    ("lost heartbeats", &[Path("beat unheard", "M6 1v12M19 1v12")]),
+    FAULT,
     PAUSE,
 ];
 
@@ -101,7 +101,7 @@ const SIMPLE_RAFT: &[Entry] = &[
     ("the lease is relied on for too long", &[Path("cell-wrong", BAND)]),
     ("two leaders would answer", &[Path("wash", BAR)]),
     ("heartbeats", &[Path("m h0-line", "M4 4v6M13 4v6M22 4v6")]),
-    ("a cut or slow link", &[Path("severed", "M0 7h26")]),
+    FAULT,
     PAUSE,
     START,
     ("write accepted", &[Symbol(Sign::Accepted)]),

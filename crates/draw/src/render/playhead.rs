@@ -9,7 +9,7 @@ use yew::{Html, html};
 use super::handles::{make_time_slider, within_run};
 use super::shape::{plain, rect, text};
 use crate::view::control::SliderValues;
-use crate::view::{Area, Frame, Label, Px, Shape, Span, ViewMode, px};
+use crate::view::{Area, Frame, Label, Px, Shape, Span, ViewMode, px, size};
 
 #[derive(PartialEq)]
 pub(super) struct TickLabelProps {
@@ -33,9 +33,7 @@ pub(super) struct ChipProps {
 
 /// Renders the playhead's line, which extends slightly past the lanes.
 pub(super) fn line(frame: &Frame, at: Instant) -> Html {
-    const OVERHANG: Px = px(6);
-
-    let across = Span::new(frame.lanes.start, frame.lanes.end + OVERHANG);
+    let across = Span::new(frame.lanes.start, frame.lanes.end + size::GAP_M);
     plain(&[Shape::lines([frame.line_at(at, across)], "ph")])
 }
 

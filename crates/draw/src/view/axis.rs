@@ -48,7 +48,7 @@ impl Frame {
     pub(crate) fn playhead_chip(&self, at: Instant) -> (Area, [Shape; 3]) {
         const NOTCH_SIZE: Px = px(5);
         /// The distance by which the notch reaches into the chip.
-        const NOTCH_OVERLAP: Px = Px(5);
+        const NOTCH_OVERLAP: Px = Px::from_tenths(5);
 
         let orientation = self.orientation;
         let along = self.along(at);

@@ -10,19 +10,23 @@ use std::rc::Rc;
 
 use leaseline::Run;
 use leaseline::sim::id::{ProcessId, RecordId};
+use leaseline::sim::protocol::MessageName;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::TimeRange;
 use leaseline::trace::history::{History, Message, Operation, StepStart};
-use leaseline::trace::{Role, RunInfo, StepInfo, describe};
+use leaseline::trace::{MessageFaultInfo, Role, RunInfo, StepInfo, describe};
 
 use super::control::{Rail, RateBar, Target};
 use super::gesture::TimelineItem;
+use super::labels::Owner;
+use super::mark::Symbols;
 use super::orientation::Strategy;
 use super::scene::Stack;
+use super::series::Series;
 use super::{
-    Anchor, Appearance, Area, Class, Density, Depth, Figure, Folds, Frame, Handle, Heading,
-    LabelRequest, Lane, Layout, Metrics, Orientation, Placer, Point, Px, SceneOptions, Shape, Site,
-    Span, Subject, Tone, px,
+    Anchor, Appearance, Area, Class, Density, Depth, Figure, Folds, Font, Frame, Handle, Heading,
+    LabelRequest, Lane, Layout, Mark, MarkKind, Metrics, Moment, Orientation, Outline, Placer,
+    Point, Px, SceneOptions, Shape, Site, Span, Subject, Tone, px, size,
 };
 
 /// The maximum number of labels placed in one pass. This bounds the work, and more would not fit.
@@ -39,6 +43,8 @@ const MAX_STEP_LABEL_BYTES: usize = 200;
 /// The order in which labels claim space.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Priority {
+    /// An operation, a value or a cause that the headline names. Its label is never dropped.
+    Headline,
     /// A resource's decision.
     Outcome,
     /// A fault, its direct consequence, or another label without which the drawing makes no sense.
@@ -59,6 +65,16 @@ impl Priority {
     pub(super) fn strict_crossing_limit(self) -> usize {
         usize::from(self <= Self::Fault)
     }
+
+    /// Returns the number of rows in which to look for room for a label with a leader line.
+    const fn leader_rows(self) -> i32 {
+        match self {
+            // Enough to reach every lane.
+            Self::Headline => 80,
+            Self::Outcome | Self::Fault => 4,
+            _ => 0,
+        }
+    }
 }
 
 /// An area with a background color, such as an overlap.
@@ -73,6 +89,7 @@ struct QueuedLabel {
     /// The index of the lane that gets the label, or `None` for the background.
     lane: Option<usize>,
     request: LabelRequest,
+    mark: Option<Mark>,
 }
 
 /// The inputs of a scene and everything drawn so far.
@@ -91,6 +108,9 @@ pub(super) struct Canvas<'a> {
     pub strategy: &'static dyn Strategy,
     /// The repeated requests that are hidden behind brackets.
     pub folds: Folds,
+    /// The requests that the Simple view draws as bands.
+    pub series: Series,
+    pub symbols: Symbols,
     /// The space that labels must avoid.
     pub placer: Placer,
     /// The extent of the lock service's bars across the time axis, once its lane is drawn.
@@ -121,7 +141,7 @@ impl<'a> Canvas<'a> {
         let history = &run.report.history;
         let mut operations: Vec<_> = history.writes.iter().chain(&history.reads).collect();
         operations.sort_compact_by_key(|op| op.sent_record);
-        Self {
+        let mut canvas = Self {
             run,
             info: &run.plan.run_info,
             history,
@@ -131,6 +151,8 @@ impl<'a> Canvas<'a> {
             metrics,
             strategy: frame.orientation.strategy(),
             folds,
+            series: Series::default(),
+            symbols: Symbols::default(),
             placer: Placer::new(frame.bounds()),
             lease_bar: None,
             operations,
@@ -141,7 +163,9 @@ impl<'a> Canvas<'a> {
             background: Stack::default(),
             lanes: Vec::new(),
             current_lane: None,
-        }
+        };
+        canvas.series = Series::find(&canvas);
+        canvas
     }
 
     /// Places the remaining labels and returns the background and the lanes.
@@ -167,10 +191,42 @@ impl<'a> Canvas<'a> {
         self.marks.get(&self.operation(request)?.record).copied()
     }
 
-    /// Returns whether one of the latest marks is within `distance` of a point.
-    pub(super) fn has_mark_near(&self, at: Point, distance: Px) -> bool {
-        const RECENT_MARKS: usize = 4;
-        self.marks.values().rev().take(RECENT_MARKS).any(|mark| mark.distance(at) < distance.get())
+    /// Returns the center of an operation's sign, if it has been drawn.
+    pub(super) fn sign_of(&self, op: &Operation) -> Option<Point> {
+        self.marks.get(&op.record).copied()
+    }
+
+    /// Returns the scenario's fault of a message, if it has one.
+    pub(super) fn message_fault(&self, name: MessageName) -> Option<&'a MessageFaultInfo> {
+        self.info.message_faults.iter().find(|fault| fault.message == name)
+    }
+
+    /// Reserves room for a symbol as near to `at` as possible, and returns its center.
+    pub(super) fn place_symbol(&mut self, at: Point, radius: Px, moment: Moment) -> Point {
+        let center = self.symbols.free_spot(self.frame, at, radius, moment).unwrap_or(at);
+        self.symbols.add(Area::around(center, radius), moment);
+        center
+    }
+
+    /// Registers something that a label may describe, and keeps labels off it.
+    pub(super) fn add_mark(&mut self, kind: MarkKind, outline: Outline) -> Mark {
+        let mark = Mark { kind, outline };
+        self.placer.add_mark(mark);
+        mark
+    }
+
+    /// Returns the priority of the label of the pause or fault that starts with `record`.
+    pub(super) fn fault_priority(&self, record: RecordId) -> Priority {
+        if self.run.report.blames(record) { Priority::Headline } else { Priority::Fault }
+    }
+
+    /// Returns the alternative labels for a text from the scenario, which may need several lines.
+    pub(super) fn free_text(&self, text: &str) -> Vec<String> {
+        let width = (self.frame.plot().w * 2 / 3).min(px(170));
+        let mut texts = vec![text.to_owned(), Font::STRONG.wrap(text, width).join("\n")];
+        texts.push(Font::STRONG.truncate(text, width));
+        texts.dedup();
+        texts
     }
 
     pub(super) const fn is_simple(&self) -> bool {
@@ -239,13 +295,11 @@ impl<'a> Canvas<'a> {
 
     /// Replaces the names of a heading if the options have a title for the lane called `name`.
     fn apply_custom_title(&self, name: &str, heading: &mut Heading) {
-        const MARGINS: Px = px(6);
-
         let custom = self.options.headings.iter().find(|(lane, _)| lane == name);
         let Some((_, title)) = custom else { return };
         let title = describe::capitalized(title);
         // In a vertical layout, a long title gives up its indent to fit the lane.
-        let spare_width = heading.lane.length() - MARGINS - Tone::Name.font().width(&title);
+        let spare_width = heading.lane.length() - size::GAP_M - Tone::Name.font().width(&title);
         heading.indent = heading.indent.min(spare_width);
 
         // A title such as "Program A" can be shortened to the name that it ends with.
@@ -256,7 +310,6 @@ impl<'a> Canvas<'a> {
     /// Returns the target of the button that a heading's name and badge form.
     fn name_area(&self, heading: &Heading, shapes: &[Shape]) -> Option<Area> {
         const BADGE_RADIUS: Px = px(6);
-        const PADDING_X: Px = px(4);
         const PADDING_Y: Px = px(3);
         /// The distance by which the button reaches into the drawing's left margin.
         const OVERHANG: Px = px(6);
@@ -267,7 +320,7 @@ impl<'a> Canvas<'a> {
             _ => None,
         });
         let content = parts.reduce(Area::union)?;
-        let width = (content.w + PADDING_X * 2).max(Handle::MIN_TARGET);
+        let width = (content.w + size::GAP_S * 2).max(Handle::MIN_TARGET);
         let height = (content.h + PADDING_Y * 2).max(Handle::MIN_TARGET);
         let mut area = Area::centered(content.middle(), width, height);
 
@@ -275,7 +328,7 @@ impl<'a> Canvas<'a> {
             // Text widths are estimates, so only a button that fills the gutter looks aligned.
             let gutter_end = self.frame.scale.start() - heading.reserved_width.max(Px::ZERO);
             area.x = self.frame.margin() - OVERHANG;
-            area.w = (gutter_end - PADDING_X).max(content.right()) - area.x;
+            area.w = (gutter_end - size::GAP_S).max(content.right()) - area.x;
         }
         Some(Area { x: area.x.max(Px::ZERO), y: area.y.max(Px::ZERO), ..area })
     }
@@ -387,6 +440,22 @@ impl<'a> Canvas<'a> {
         self.extend(Depth::BarText, label.map(|label| label.with_class(class)));
     }
 
+    /// Centers `text` on a bar that is too short for the usual indent. Returns whether it fit.
+    pub(super) fn squeeze_bar_text(
+        &mut self,
+        text: &str,
+        range: TimeRange,
+        across: Span,
+        tone: Tone,
+    ) -> bool {
+        let along = self.frame.span(range).shrunk(size::GAP_XS);
+        let label =
+            self.frame.fit(&[text.to_owned()], along, across.center(), Anchor::Middle, tone);
+        let fits = label.is_some();
+        self.extend(Depth::BarText, label);
+        fits
+    }
+
     /// Returns whether [`Self::draw_bar_text`] has room for `text` on the bar of `range`.
     pub(super) fn fits_on_bar(&self, text: &str, range: TimeRange, tone: Tone) -> bool {
         let along = self.frame.span(range).inset(BAR_TEXT_INDENT, BAR_TEXT_MARGIN);
@@ -408,7 +477,7 @@ impl<'a> Canvas<'a> {
         line: Px,
     ) {
         const HOVER_REACH: Px = px(12);
-        const REQUEST_DOT_RADIUS: Px = Px(25);
+        const REQUEST_DOT_RADIUS: Px = Px::from_tenths(25);
         const LOCAL_DOT_RADIUS: Px = px(2);
 
         let frame = self.frame;
@@ -536,25 +605,54 @@ impl<'a> Canvas<'a> {
         tone: Tone,
         texts: Vec<String>,
     ) {
-        let placements = self.strategy.placements(self.frame, site);
-        if texts.is_empty() || placements.is_empty() {
-            return;
+        self.queue(priority, self.label_request(priority, site, tone, texts), None);
+    }
+
+    /// Queues a label that has its own positions and bounds.
+    pub(super) fn queue_label_request(&mut self, priority: Priority, request: LabelRequest) {
+        self.queue(priority, request, None);
+    }
+
+    /// Queues the label of a mark.
+    pub(super) fn label_mark(
+        &mut self,
+        mark: Mark,
+        priority: Priority,
+        site: Site,
+        tone: Tone,
+        texts: Vec<String>,
+    ) {
+        self.queue(priority, self.label_request(priority, site, tone, texts), Some(mark));
+    }
+
+    /// Queues a label that has its own positions and bounds, and may describe a mark.
+    pub(super) fn queue(&mut self, priority: Priority, request: LabelRequest, mark: Option<Mark>) {
+        let has_room = self.queued_labels.len() < MAX_QUEUED_LABELS;
+        if !request.texts.is_empty() && (has_room || priority == Priority::Headline) {
+            self.queued_labels.push(QueuedLabel {
+                priority,
+                lane: self.current_lane,
+                request,
+                mark,
+            });
         }
+    }
+
+    fn label_request(
+        &self,
+        priority: Priority,
+        site: Site,
+        tone: Tone,
+        texts: Vec<String>,
+    ) -> LabelRequest {
+        let placements = self.strategy.placements(self.frame, site);
         let within = self.strategy.label_bounds(self.frame, self.lane_span());
         let max_crossings = if self.is_simple() {
             priority.strict_crossing_limit()
         } else {
             self.strategy.max_crossings(priority)
         };
-        let request = LabelRequest { texts, tone, placements, within, max_crossings };
-        self.queue_label_request(priority, request);
-    }
-
-    /// Queues a label that has its own positions and bounds.
-    pub(super) fn queue_label_request(&mut self, priority: Priority, request: LabelRequest) {
-        if self.queued_labels.len() < MAX_QUEUED_LABELS {
-            self.queued_labels.push(QueuedLabel { priority, lane: self.current_lane, request });
-        }
+        LabelRequest { texts, tone, placements, within, max_crossings }
     }
 
     /// Places the queued labels whose priority is `lowest` or more important.
@@ -567,16 +665,26 @@ impl<'a> Canvas<'a> {
         self.queued_labels = labels.split_off(due_count);
 
         let selected_lane = self.current_lane;
-        for label in labels {
-            self.current_lane = label.lane;
-            self.place(label.request);
+        let frame = self.frame;
+        // In a horizontal layout, a label may use the margin after the axis.
+        let end = frame.orientation.along(frame.size) - size::GAP_XS;
+        let leader_bounds =
+            frame.orientation.area(Span::new(frame.scale.start(), end), frame.lanes);
+        for QueuedLabel { priority, lane, request, mark } in labels {
+            self.current_lane = lane;
+            let leader_rows = priority.leader_rows();
+            self.place_for(request, mark.map(|mark| Owner { mark, leader_rows, leader_bounds }));
         }
         self.current_lane = selected_lane;
     }
 
     /// Places a label immediately and returns its area, or `None` if there is no room.
     pub(super) fn place(&mut self, request: LabelRequest) -> Option<Area> {
-        let (label, placement) = self.placer.place(request)?;
+        self.place_for(request, None)
+    }
+
+    fn place_for(&mut self, request: LabelRequest, owner: Option<Owner>) -> Option<Area> {
+        let (label, placement) = self.placer.place(request, owner)?;
         let area = label.area();
 
         // The outline of the text matches its background. No color matches a mixed background.
@@ -611,19 +719,18 @@ fn step_title(frame: &Frame, name: &str, step: &StepStart, info: &StepInfo) -> S
 /// Returns the part of an arrow that moves its request, or `None` if the arrow is too short. The
 /// part stays off the client's line, where a drag draws a pause, and off the handle at `head`.
 fn tail_target(orientation: Orientation, tail: Point, head: Point) -> Option<Area> {
-    const LINE_CLEARANCE: Px = px(9);
     const MAX_REACH: Px = px(36);
 
     let rise = orientation.across(head) - orientation.across(tail);
     let distance = rise.max(-rise);
     let reach = (distance - Handle::MARK_REACH).min(MAX_REACH);
-    if reach <= LINE_CLEARANCE {
+    if reach <= size::GAP_L {
         return None;
     }
 
     let on_arrow = |offset: Px| tail.lerp(head, offset.get() / distance.get());
-    let near_end = on_arrow(LINE_CLEARANCE);
-    let middle = on_arrow((LINE_CLEARANCE + reach).half());
+    let near_end = on_arrow(size::GAP_L);
+    let middle = on_arrow((size::GAP_L + reach).half());
     let far_end = on_arrow(reach);
     let across = Span::new(orientation.across(near_end), orientation.across(far_end));
     // On a slanted arrow, the target runs from below the tail to the token in its middle.

@@ -1,4 +1,8 @@
 //! Scheduled faults: partitions, slow links, crashes, shutdowns, and failures of the lock service.
+//!
+//! Each set of lanes decides which faults belong to a process and where they go. This module draws
+//! them, in one of three ways: a symbol for a crash or shutdown, a line for a fault that takes no
+//! time, and a box for one that lasts.
 
 use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::time::TimeRange;
@@ -7,18 +11,38 @@ use leaseline::trace::{FaultInfo, Role, describe};
 
 use super::gesture::TimelineItem;
 use super::{
-    Area, Canvas, Depth, Figure, Handle, Point, Priority, Px, Shape, Site, Span, Tone, px,
+    Anchor, Area, Canvas, Depth, Figure, Handle, MarkKind, Moment, Outline, Priority, Px, Shape,
+    Site, Span, Tone, px, size,
 };
 
 /// A fault that occurred in the run.
+#[derive(Clone, Copy)]
 pub(super) struct Fault<'a> {
     pub info: &'a FaultInfo,
     /// The process that recorded the fault.
     pub process: ProcessId,
     /// The time in which the fault is active. A fault without a duration lasts to the end of the
     /// run.
-    pub range: TimeRange,
+    range: TimeRange,
     record: RecordId,
+}
+
+/// The place of a process's faults in the current lane, across the time axis.
+#[derive(Clone, Copy)]
+pub(super) struct Slot {
+    pub process: ProcessId,
+    /// The process's line or bar, which gets the faults that happen at one instant.
+    pub bar: Span,
+    /// The row of the faults that last.
+    pub row: Span,
+}
+
+impl Slot {
+    /// Returns a slot with a thin row at the start of the current lane.
+    pub(super) fn at_edge(canvas: &Canvas<'_>, process: ProcessId, bar: Span) -> Self {
+        let row = Span::with_length(canvas.lane_span().start + size::GAP_XS, size::GAP_S);
+        Self { process, bar, row }
+    }
 }
 
 /// Returns the faults that match `filter`, at most one for each entry in the scenario.
@@ -45,53 +69,180 @@ pub(super) fn find<'a>(
     faults
 }
 
-/// Draws the faults of a process as thin bars at the edge of the current lane.
-pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId) {
-    const EDGE_GAP: Px = px(3);
-    const THICKNESS: Px = px(4);
-    /// Half the length of the bar of a fault that takes no time.
-    const INSTANT_RADIUS: Px = px(3);
+/// Draws the faults that the slot's process recorded.
+pub(super) fn draw_own(canvas: &mut Canvas<'_>, slot: Slot) {
+    draw(canvas, &find(canvas, |span, _| span.process == slot.process), slot);
+}
 
-    let frame = canvas.frame;
-    let across = Span::with_length(canvas.lane_span().start + EDGE_GAP, THICKNESS);
-    for fault in find(canvas, |span, _| span.process == process) {
-        let info = fault.info;
-        let area = if info.is_instantaneous {
-            let along = Span::around(frame.along(info.at), INSTANT_RADIUS);
-            frame.shows(info.at).then(|| frame.orientation.area(along, across))
-        } else {
-            frame.area(fault.range, across)
-        };
-        let Some(area) = area else { continue };
+/// Draws faults in the current lane.
+pub(super) fn draw(canvas: &mut Canvas<'_>, faults: &[Fault<'_>], slot: Slot) {
+    let info = canvas.info;
+    // A client or a replica has a line that ends. Any other process is simply down for a while.
+    let has_line = info.role(slot.process) == Role::Client
+        || (info.group.is_some() && info.role(slot.process) == Role::Service);
+    // Partitions that coincide look like one, so they share a label.
+    let coincide = |a: &Fault<'_>, b: &Fault<'_>| {
+        a.is_plain_partition() && b.is_plain_partition() && a.range == b.range
+    };
 
-        // A client's crash or shutdown is labeled on the client's line, so its bar needs no label.
-        let stops_client = info.crashed.is_some_and(|id| canvas.info.role(id) == Role::Client);
-        if !stops_client {
-            let texts = vec![info.description.clone()];
-            canvas.queue_label(Priority::Fault, Site::Fault(area), Tone::Bad, texts);
-        }
-        if !stops_client || canvas.layout.layers.remarks {
-            fault.draw(canvas, Shape::rect(area, "fault"), area);
+    for group in faults.chunk_by(coincide) {
+        let fault = group[0];
+        let texts = texts(canvas, group, slot.process);
+        if fault.info.crashed.is_some() && has_line {
+            fault.draw_termination(canvas, slot);
+        } else if fault.info.is_instantaneous || fault.range.is_empty() {
+            fault.draw_line(canvas, slot.bar, texts);
+        } else if let Some(area) = canvas.frame.visible_bar(fault.range, slot.row) {
+            fault.label_box(canvas, area, texts);
+            for fault in group {
+                fault.add(canvas, Shape::rounded(area, size::CORNER, "fault"), area);
+            }
         }
     }
 }
 
-/// Returns the mark of a clean shutdown: a square, as on a stop button.
-pub(super) fn stop_sign(center: Point, radius: Px) -> Shape {
-    Shape::rounded(Area::around(center, radius), px(2), "shutdown")
+/// Returns the alternative labels of coinciding faults on the lane of `process`.
+fn texts(canvas: &Canvas<'_>, group: &[Fault<'_>], process: ProcessId) -> Vec<String> {
+    let info = canvas.info;
+    let fault = group[0].info;
+    if let Some(label) = &fault.label {
+        return canvas.free_text(label);
+    }
+    if fault.cuts.is_empty() {
+        let description = &fault.short_description;
+        let name = description.split(',').next().unwrap_or(description);
+        return texts!["{description}", "{name}"];
+    }
+
+    let cuts = || group.iter().flat_map(|fault| &fault.info.cuts);
+    let others = (0..info.names.len() as u8).map(ProcessId).filter(|other| *other != process);
+    let is_cut_off =
+        |other: &ProcessId| cuts().any(|link| link.touches(process) && link.touches(*other));
+    let peers: Vec<_> = others.clone().filter(is_cut_off).collect();
+    let whom = if peers.len() > 1 && peers.len() == others.count() {
+        "all others".to_owned()
+    } else if peers.len() > 1 && peers.iter().copied().eq(info.nodes()) {
+        "all servers".to_owned()
+    } else {
+        describe::list(&Vec::from_iter(peers.iter().map(|peer| describe::process(info, *peer))))
+    };
+    let is_one_way = cuts().any(|link| cuts().all(|other| *other != link.reversed()));
+    let kind = if is_one_way { "one-way partition" } else { "partition" };
+    if peers.is_empty() {
+        return texts!["{kind}"];
+    }
+    texts!["{kind} from {whom}", "partition"]
 }
 
 impl Fault<'_> {
-    /// Draws the fault as `shape`, with a handle that covers `area`.
-    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, shape: Shape, area: Area) {
-        canvas.placer.block(area);
-        let figure = Figure::new(vec![shape]).title(self.title(canvas));
-        canvas.add(Depth::Pauses, figure.record(self.record));
-        self.add_handle(canvas, area);
+    fn is_plain_partition(&self) -> bool {
+        !self.info.cuts.is_empty() && self.info.label.is_none()
     }
 
-    /// Adds the handle that moves or resizes the fault, for a caller that draws the fault itself.
-    pub(super) fn add_handle(&self, canvas: &mut Canvas<'_>, area: Area) {
+    /// Draws a crash as a cross and a shutdown as a stop sign, and any restart as a ring.
+    fn draw_termination(&self, canvas: &mut Canvas<'_>, slot: Slot) {
+        /// The length below which the downtime has no room for two labels.
+        const SHORT_DOWNTIME: Px = px(60);
+
+        let Canvas { frame, history, .. } = *canvas;
+        let TimeRange { from, to } = self.range;
+        let line = slot.bar.center();
+        let restarts = self.info.duration.is_some() && to < frame.until && frame.shows(to);
+        let is_brief = frame.shows(from) && frame.distance(from, to) < SHORT_DOWNTIME;
+
+        if frame.shows(from) {
+            let moment = Moment::new(from, self.record);
+            let at = canvas.place_symbol(frame.point(from, line), size::SIGN, moment);
+            let is_paused = history.pauses_of(slot.process).any(|pause| pause.range.contains(from));
+            let radius = size::SIGN - px(1);
+            let stop_sign = Shape::rounded(Area::around(at, radius), size::CORNER, "shutdown");
+            let (shape, verb) = match self.info.is_shutdown {
+                false => (Shape::cross(at, radius, "lost crash"), "crashes"),
+                // A paused client cannot act on the signal yet.
+                true if is_paused => (stop_sign, "told to shut down"),
+                true => (stop_sign, "shuts down"),
+            };
+            let texts = match &self.info.label {
+                Some(label) => canvas.free_text(label),
+                None if restarts && is_brief => texts!["{verb} and restarts", "{verb}"],
+                None => texts!["{verb}"],
+            };
+
+            // If the process restarts, the handle covers the whole downtime.
+            let symbol = Area::around(at, size::SIGN + size::GAP_XS);
+            let across = frame.orientation.span_across(symbol);
+            let downtime = self.info.duration.and_then(|_| frame.area(self.range, across));
+            self.add(canvas, shape, downtime.unwrap_or(symbol));
+            let mark = canvas.add_mark(MarkKind::Event, Outline::Box(symbol));
+            let priority = canvas.fault_priority(self.record);
+            canvas.label_mark(mark, priority, Site::Around(symbol), Tone::BadStrong, texts);
+        }
+
+        if restarts {
+            let moment = Moment::new(to, self.record);
+            let center = canvas.place_symbol(frame.point(to, line), size::DOT, moment);
+            canvas.add(Depth::Marks, Shape::circle(center, size::DOT - px(1), "turn"));
+            if !is_brief {
+                let mark =
+                    canvas.add_mark(MarkKind::Event, Outline::Disc { center, radius: size::DOT });
+                let site = Site::Around(mark.outline.bounds());
+                canvas.label_mark(mark, Priority::Event, site, Tone::Plain, texts!["restarts"]);
+            }
+        }
+    }
+
+    /// Draws a fault that takes no time as a line across `bar`.
+    fn draw_line(&self, canvas: &mut Canvas<'_>, bar: Span, texts: Vec<String>) {
+        if canvas.frame.shows(self.info.at) {
+            let (from, to) = canvas.frame.line_at(self.info.at, bar.grown(size::OVERHANG));
+            let area = Area::between(from, to);
+            self.add(canvas, Shape::lines([(from, to)], "lost crash"), area.grown(size::OVERHANG));
+            let mark = canvas.add_mark(MarkKind::Event, Outline::Box(area.grown(size::GAP_XS)));
+            let priority = canvas.fault_priority(self.record);
+            canvas.label_mark(mark, priority, Site::Around(area), Tone::Bad, texts);
+        }
+    }
+
+    /// Labels the box of a lasting fault on the inside if there is room, or else next to it.
+    fn label_box(&self, canvas: &mut Canvas<'_>, area: Area, texts: Vec<String>) {
+        let frame = canvas.frame;
+        let along = frame.orientation.span_along(area).inset(size::GAP_XL, size::GAP_XS);
+        let across = frame.orientation.span_across(area);
+        let label =
+            frame.fit(&texts, along, across.center(), Anchor::Start, Tone::Bad).filter(|label| {
+                across.length() >= size::TEXT_BOX
+                    && !label.text.contains('\n')
+                    && canvas.placer.is_free(label.area())
+            });
+
+        let mark = canvas.add_mark(MarkKind::Interval, Outline::Box(area));
+        match label {
+            Some(label) => canvas.add(Depth::Text, label.with_class("on-fault")),
+            None => {
+                let priority = canvas.fault_priority(self.record);
+                canvas.label_mark(mark, priority, Site::Fault(area), Tone::Bad, texts);
+            }
+        }
+    }
+
+    /// Adds the fault's shape, with a handle that covers `area`.
+    fn add(&self, canvas: &mut Canvas<'_>, shape: Shape, area: Area) {
+        let name = self.info.label.as_ref().unwrap_or(&self.info.description);
+        let [from, to] = [self.range.from, self.range.to].map(|at| canvas.frame.time(at));
+        let subject = describe::sentence_case(canvas.info, name);
+        let title = if self.info.is_instantaneous {
+            format!("{subject} at {from}")
+        } else {
+            format!("{subject}, from {from} to {to}")
+        };
+
+        // Arrows and other lines stay visible in front of a box.
+        let depth = if matches!(shape, Shape::Rect { class, .. } if class == "fault".into()) {
+            Depth::Shading
+        } else {
+            Depth::Marks
+        };
+        canvas.add(depth, Figure::new(vec![shape]).title(title.clone()).record(self.record));
         canvas.add_handle(Handle {
             item: TimelineItem::Fault(self.info.index),
             area,
@@ -99,20 +250,10 @@ impl Fault<'_> {
             duration: self.info.duration,
             record: Some(self.record),
             test_id: format!("fault-{}", self.info.index + 1),
-            name: Some(self.info.description.clone()),
-            title: format!("{}. Drag to move or resize it", self.title(canvas)),
+            name: Some(name.clone()),
+            title: format!("{title}. Drag to move or resize it"),
             ring: None,
             stem: None,
         });
-    }
-
-    fn title(&self, canvas: &Canvas<'_>) -> String {
-        let name = describe::capitalized(&self.info.description);
-        let [from, to] = [self.range.from, self.range.to].map(|at| canvas.frame.time(at));
-        if self.info.is_instantaneous {
-            format!("{name} at {from}")
-        } else {
-            format!("{name}, from {from} to {to}")
-        }
     }
 }

@@ -15,7 +15,7 @@ use leaseline::trace::{Record, Trace};
 
 use super::{
     Appearance, Area, Canvas, Depth, Figure, Folding, Font, Frame, Label, Px, Shape, Sign, Span,
-    Subject, Tone, px,
+    Subject, Tone, px, size,
 };
 
 /// The shortest series that is folded.
@@ -411,7 +411,6 @@ impl BracketLayout {
     /// Lays out the bracket of a fold, or returns `None` if the fold is out of view.
     fn new(frame: &Frame, fold: &Fold, across: Px, wording: Wording) -> Option<Self> {
         const BUTTON_HEIGHT: Px = px(20);
-        const PADDING: Px = px(9);
 
         let middle = frame.area(fold.range, Span::at(across))?.middle();
         let noun = match fold.bracket.result {
@@ -423,11 +422,12 @@ impl BracketLayout {
         let long = format!("{} more {noun}", fold.hidden_count);
         let short = format!("+{}", fold.hidden_count);
         let extent = Span::around(middle.x, Font::LABEL.width(&long).half());
-        let fits = frame.plot().x <= extent.start && extent.end + PADDING <= frame.size.x;
+        let fits = frame.plot().x <= extent.start && extent.end + size::GAP_L <= frame.size.x;
         let text = if wording == Wording::Full && fits { &long } else { &short };
 
         let appearance = Appearance::for_client(fold.bracket.client);
-        let button = Area::centered(middle, Font::LABEL.width(text) + PADDING * 2, BUTTON_HEIGHT);
+        let button =
+            Area::centered(middle, Font::LABEL.width(text) + size::GAP_L * 2, BUTTON_HEIGHT);
         let shapes = vec![
             Shape::lines([frame.line(fold.range, across)], appearance.stroke().with("m")),
             Shape::rounded(button, BUTTON_HEIGHT.half(), appearance.stroke()),

@@ -3,7 +3,9 @@
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::TimeFormat;
 
-use super::{Anchor, Area, Label, Orientation, Point, Px, Span, TimeScale, Tone, ViewMode, px};
+use super::{
+    Anchor, Area, Label, Orientation, Point, Px, Span, TimeScale, Tone, ViewMode, px, size,
+};
 
 /// The width below which a horizontal drawing has small margins and short headings.
 pub(super) const NARROW_WIDTH: Px = px(520);
@@ -45,7 +47,10 @@ impl Frame {
         if let Some(size) = self.fixed_size {
             return size;
         }
-        Point::new(Px(self.size.x.0 * self.zoom / 100), Px(self.size.y.0 * self.zoom / 100))
+        Point::new(
+            Px::from_tenths(self.size.x.tenths() * self.zoom / 100),
+            Px::from_tenths(self.size.y.tenths() * self.zoom / 100),
+        )
     }
 
     /// Returns the CSS classes of the `<svg>` element.
@@ -178,6 +183,13 @@ impl Frame {
         let visible = self.visible_range();
         let is_visible = range.from.max(visible.from) < range.to.min(visible.to);
         is_visible.then(|| self.orientation.area(self.span(range), across))
+    }
+
+    /// Like [`Self::area`], but widens a bar that would be too short to see.
+    pub(crate) fn visible_bar(&self, range: TimeRange, across: Span) -> Option<Area> {
+        let along = self.orientation.span_along(self.area(range, across)?);
+        let widened = along.union(Span::around(along.center(), size::MIN_BAR.half()));
+        Some(self.orientation.area(widened, across))
     }
 
     /// Returns the area of all lanes without their headings.

@@ -3,8 +3,11 @@
 //! A request lists alternative texts and positions, best first. The [`Placer`] serves requests in
 //! order and drops those that do not fit. A dropped label's information is still available in the
 //! tooltip of its figure.
+//!
+//! A label that describes a [`Mark`] must be clearly nearer to it than to any other mark of its
+//! kind. Otherwise it needs a leader line, which only important labels get.
 
-use super::{Area, Class, Font, Point, Px, px};
+use super::{Area, Class, Font, Mark, Outline, Point, Px, px, size};
 
 /// The distance between the baselines of a label.
 pub(super) const LINE_HEIGHT: Px = px(14);
@@ -92,6 +95,16 @@ pub(super) struct LabelRequest {
     pub within: Area,
     /// The number of lines that may cross the label.
     pub max_crossings: usize,
+}
+
+/// The mark that a label describes, and how far the label may stray from it.
+#[derive(Clone, Copy)]
+pub(super) struct Owner {
+    pub mark: Mark,
+    /// The number of rows on each side of the mark in which the label may stand with a leader line.
+    pub leader_rows: i32,
+    /// The area that a label with a leader line must not leave.
+    pub leader_bounds: Area,
 }
 
 impl Tone {
@@ -222,6 +235,14 @@ pub(super) struct Placer {
     occupied: Vec<Vec<Area>>,
     /// The lines that pass through each cell, row by row.
     lines: Vec<Vec<(Point, Point)>>,
+    marks: Vec<Mark>,
+    /// The labels placed so far.
+    labels: Vec<PlacedLabel>,
+}
+
+struct PlacedLabel {
+    area: Area,
+    tone: Tone,
 }
 
 /// A text and a position that fit.
@@ -238,6 +259,13 @@ struct Candidate {
 const TEXT_COST: usize = 8;
 /// The cost of each line that crosses a label.
 const CROSSING_COST: usize = 10;
+/// The cost of a leader line, apart from its length.
+const LEADER_COST: usize = 12;
+
+/// The greatest distance between a mark and a label without a leader line.
+const MAX_DISTANCE: Px = px(20);
+/// The distance below which two labels in the same color read as one sentence.
+const WORD_DISTANCE: Px = px(20);
 
 /// The margin on every side of a label.
 const MARGIN: Px = px(2);
@@ -250,10 +278,26 @@ const CELL: Px = px(48);
 impl Placer {
     /// Creates a placer for an empty drawing.
     pub(super) fn new(bounds: Area) -> Self {
-        let columns = (bounds.w.0 / CELL.0 + 1).max(1);
-        let rows = (bounds.h.0 / CELL.0 + 1).max(1);
+        let columns = (bounds.w.tenths() / CELL.tenths() + 1).max(1);
+        let rows = (bounds.h.tenths() / CELL.tenths() + 1).max(1);
         let cells = (columns * rows) as usize;
-        Self { bounds, columns, occupied: vec![Vec::new(); cells], lines: vec![Vec::new(); cells] }
+        Self {
+            bounds,
+            columns,
+            occupied: vec![Vec::new(); cells],
+            lines: vec![Vec::new(); cells],
+            marks: Vec::new(),
+            labels: Vec::new(),
+        }
+    }
+
+    /// Keeps labels off a mark, and the labels of similar marks away from it.
+    pub(super) fn add_mark(&mut self, mark: Mark) {
+        match mark.outline {
+            Outline::Line { from, to } => self.avoid_line(from, to),
+            outline => self.block(outline.bounds()),
+        }
+        self.marks.push(mark);
     }
 
     /// Keeps this rectangle free of labels.
@@ -284,14 +328,23 @@ impl Placer {
     }
 
     /// Picks the best text and position that fit, and reserves the space.
-    pub(super) fn place(&mut self, request: LabelRequest) -> Option<(Label, Placement)> {
-        let Candidate { text_index, placement, area, .. } = self.best_candidate(&request)?;
+    pub(super) fn place(
+        &mut self,
+        request: LabelRequest,
+        owner: Option<Owner>,
+    ) -> Option<(Label, Placement)> {
+        let mut best = self.best_candidate(&request, owner.map(|owner| owner.mark));
+        if let Some(owner) = owner {
+            best = self.best_with_leader(&request, owner, best);
+        }
+        let Candidate { text_index, placement, area, .. } = best?;
 
         // Without a margin, adjacent labels would read as one.
         let padded = area.grown(MARGIN);
         self.block(Area { x: padded.x - SIDE_MARGIN, w: padded.w + SIDE_MARGIN * 2, ..padded });
-        if let Some(connector) = placement.connector_area() {
-            self.block(connector);
+        self.labels.push(PlacedLabel { area, tone: request.tone });
+        if let Some((from, to)) = placement.connector {
+            self.block_line(from, to);
         }
 
         let text = &request.texts[text_index];
@@ -300,8 +353,17 @@ impl Placer {
         Some((Label { full, ..label }, placement))
     }
 
-    /// Returns the cheapest text and position that fit. The earlier one wins a tie.
-    fn best_candidate(&self, request: &LabelRequest) -> Option<Candidate> {
+    /// Keeps labels off a line. Short pieces follow a slanted line more closely than one box does.
+    fn block_line(&mut self, from: Point, to: Point) {
+        let count = (from.distance(to) / size::GAP_M.get()).ceil() as i32;
+        let point = |n| from.lerp(to, f64::from(n) / f64::from(count));
+        for n in 0..count {
+            self.block(Area::between(point(n), point(n + 1)).grown(px(1)));
+        }
+    }
+
+    /// Returns the cheapest of the request's texts and positions. The earlier one wins a tie.
+    fn best_candidate(&self, request: &LabelRequest, mark: Option<Mark>) -> Option<Candidate> {
         let mut best: Option<Candidate> = None;
         for (text_index, text) in request.texts.iter().enumerate() {
             let size = measure(text, request.tone.font());
@@ -315,7 +377,9 @@ impl Placer {
                 let area = anchored(size, placement.at, placement.anchor);
                 let fits = request.within.covers(area)
                     && self.is_free(area)
-                    && placement.connector_area().is_none_or(|connector| self.is_free(connector));
+                    && placement.connector_area().is_none_or(|connector| self.is_free(connector))
+                    && !self.continues_sentence(area, request.tone)
+                    && mark.is_none_or(|mark| self.belongs_to(area, mark));
                 if !fits {
                     continue;
                 }
@@ -328,6 +392,91 @@ impl Placer {
             }
         }
         best
+    }
+
+    /// Looks for a position with a leader line that is cheaper than `best`, in ever more distant
+    /// rows above and below the mark.
+    fn best_with_leader(
+        &self,
+        request: &LabelRequest,
+        owner: Owner,
+        mut best: Option<Candidate>,
+    ) -> Option<Candidate> {
+        let bounds = owner.mark.outline.bounds();
+        let limits = owner.leader_bounds;
+        for (text_index, text) in request.texts.iter().enumerate() {
+            let size = measure(text, request.tone.font());
+            for row in 0..owner.leader_rows {
+                let base_cost = text_index * TEXT_COST + LEADER_COST + 2 * row as usize;
+                if best.is_some_and(|best| best.cost <= base_cost) {
+                    break;
+                }
+
+                let rise = size::GAP_XL + size::GAP_L * row;
+                let tops = [bounds.y - rise - size.h, bounds.bottom() + rise];
+                // The label is centered on the mark, or extends to one side of it.
+                let aside = size.w.half() + size::GAP_L;
+                let shifts = [Px::ZERO, aside, -aside, aside + rise, -aside - rise];
+                for (y, shift) in tops.into_iter().flat_map(|y| shifts.map(|shift| (y, shift))) {
+                    let x = bounds.middle().x + shift - size.w.half();
+                    let area = Area { x: x.min(limits.right() - size.w).max(limits.x), y, ..size };
+                    if !limits.covers(area)
+                        || !self.is_free(area)
+                        || self.continues_sentence(area, request.tone)
+                    {
+                        continue;
+                    }
+                    let gap = owner.mark.outline.gap_to(area);
+                    let leader = (gap.on_mark, gap.on_label);
+                    let obstacles =
+                        self.crossings(area) + self.leader_obstacles(leader, owner.mark);
+                    let cost = base_cost + obstacles * CROSSING_COST;
+                    if best.is_none_or(|best| cost < best.cost) {
+                        let at = Point::new(area.middle().x, area.y - size.y);
+                        let placement =
+                            Placement { at, anchor: Anchor::Middle, connector: Some(leader) };
+                        best = Some(Candidate { cost, text_index, placement, area });
+                    }
+                }
+            }
+        }
+        best
+    }
+
+    /// Counts the labels and the marks that a leader line from `own` would pass through. Each counts
+    /// twice, because it is worse than a line across the text.
+    fn leader_obstacles(&self, (from, to): (Point, Point), own: Mark) -> usize {
+        let marks = self.marks.iter().filter(|mark| **mark != own);
+        let solid = marks.filter(|mark| !matches!(mark.outline, Outline::Line { .. }));
+        let areas =
+            solid.map(|mark| mark.outline.bounds()).chain(self.labels.iter().map(|it| it.area));
+        let reach = Area::between(from, to).grown(px(1));
+        2 * areas.filter(|area| area.overlaps(reach) && area.intersects_line(from, to)).count()
+    }
+
+    /// Returns whether a label in `area` is near `own`, and clearly farther from its rivals.
+    fn belongs_to(&self, area: Area, own: Mark) -> bool {
+        let gap = own.outline.gap_to(area);
+        let reach = area.grown(MAX_DISTANCE + size::GAP_L);
+        let is_rival = |mark: &&Mark| {
+            mark.kind == own.kind
+                && **mark != own
+                && mark.outline.bounds().grown(px(1)).overlaps(reach)
+        };
+        let is_clearly_farther = |rival: &Mark| {
+            let other = rival.outline.gap_to(area);
+            // A rival that is right behind the mark cannot be much farther away than the mark.
+            let margin = (gap.on_mark.distance(other.on_mark) / 2.0).min(size::GAP_L.get());
+            other.length() >= gap.length() + margin
+        };
+        gap.length() <= MAX_DISTANCE.get()
+            && self.marks.iter().filter(is_rival).all(is_clearly_farther)
+    }
+
+    /// Returns whether a label in `area` would seem to be part of its neighbor.
+    fn continues_sentence(&self, area: Area, tone: Tone) -> bool {
+        let row = Area { x: area.x - WORD_DISTANCE, w: area.w + WORD_DISTANCE * 2, ..area };
+        self.labels.iter().any(|label| label.tone == tone && label.area.overlaps(row))
     }
 
     /// Reserves and returns the first of `choices` that is free.
@@ -357,7 +506,8 @@ impl Placer {
         let column_count = self.columns;
         let row_count = self.occupied.len() as i32 / column_count;
         let touched = |offset: Px, length: Px, count: i32| {
-            let index_at = |position: Px| position.0.div_euclid(CELL.0).clamp(0, count - 1);
+            let index_at =
+                |position: Px| position.tenths().div_euclid(CELL.tenths()).clamp(0, count - 1);
             index_at(offset)..=index_at(offset + length)
         };
         let columns = touched(area.x - self.bounds.x, area.w, column_count);
@@ -371,6 +521,7 @@ impl Placer {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::view::MarkKind;
 
     fn at(x: i32, y: i32) -> Point {
         Point::new(px(x), px(y))
@@ -392,6 +543,10 @@ mod tests {
         }
     }
 
+    fn place(placer: &mut Placer, request: LabelRequest) -> Option<(Label, Placement)> {
+        placer.place(request, None)
+    }
+
     fn placer() -> Placer {
         Placer::new(Area::between(at(0, 0), at(400, 200)))
     }
@@ -399,21 +554,21 @@ mod tests {
     #[test]
     fn labels_avoid_earlier_labels() {
         let mut placer = placer();
-        let (first, _) = placer.place(request(&["denied"], &[(10, 50)])).unwrap();
-        let (second, _) = placer.place(request(&["granted"], &[(20, 50), (20, 80)])).unwrap();
+        let (first, _) = place(&mut placer, request(&["denied"], &[(10, 50)])).unwrap();
+        let (second, _) = place(&mut placer, request(&["granted"], &[(20, 50), (20, 80)])).unwrap();
         assert_eq!(second.at, at(20, 80));
         assert!(!first.area().overlaps(second.area()));
-        assert!(placer.place(request(&["late"], &[(15, 48)])).is_none(), "no room, no label");
+        assert!(place(&mut placer, request(&["late"], &[(15, 48)])).is_none(), "no room, no label");
     }
 
     #[test]
     fn adjacent_labels_keep_a_margin() {
         let mut placer = placer();
-        let (first, _) = placer.place(request(&["first"], &[(10, 20)])).unwrap();
+        let (first, _) = place(&mut placer, request(&["first"], &[(10, 20)])).unwrap();
         let second = |x| request(&["second"], &[(x, 20)]);
         let end = first.area().right().whole_pixels();
-        assert!(placer.place(second(end + 5)).is_none());
-        assert!(placer.place(second(end + 9)).is_some());
+        assert!(place(&mut placer, second(end + 15)).is_none());
+        assert!(place(&mut placer, second(end + 22)).is_some());
     }
 
     #[test]
@@ -421,7 +576,7 @@ mod tests {
         let mut placer = placer();
         placer.block(Area::between(at(60, 0), at(400, 200)));
         let (label, _) =
-            placer.place(request(&["denied: A holds it", "denied"], &[(10, 50)])).unwrap();
+            place(&mut placer, request(&["denied: A holds it", "denied"], &[(10, 50)])).unwrap();
         assert_eq!(label.text, "denied");
         assert_eq!(label.full.as_deref(), Some("denied: A holds it"));
     }
@@ -430,14 +585,34 @@ mod tests {
     fn labels_cross_lines_only_as_a_last_resort() {
         let mut placer = placer();
         placer.avoid_line(at(30, 0), at(30, 200));
-        let (beside, _) = placer.place(request(&["granted"], &[(10, 50), (40, 50)])).unwrap();
+        let (beside, _) = place(&mut placer, request(&["granted"], &[(10, 50), (40, 50)])).unwrap();
         assert_eq!(beside.at, at(40, 50));
-        assert!(placer.place(request(&["granted"], &[(10, 90)])).is_some());
+        assert!(place(&mut placer, request(&["granted"], &[(10, 90)])).is_some());
+    }
+
+    #[test]
+    fn a_label_beside_another_mark_needs_a_leader_line() {
+        let sign = |x| Mark {
+            kind: MarkKind::Outcome,
+            outline: Outline::Disc { center: at(x, 50), radius: size::SIGN },
+        };
+        let label = |leader_rows| {
+            let mut placer = placer();
+            placer.add_mark(sign(50));
+            placer.add_mark(sign(120));
+            let owner = Owner { mark: sign(50), leader_rows, leader_bounds: placer.bounds };
+            placer.place(request(&["rejected"], &[(63, 54)]), Some(owner))
+        };
+        assert!(label(0).is_none());
+        assert!(label(3).is_some_and(|(_, placement)| placement.connector.is_some()));
     }
 
     #[test]
     fn nothing_is_placed_outside_the_drawing() {
         let mut placer = placer();
-        assert!(placer.place(request(&["a label at the edge"], &[(390, 50), (-20, 50)])).is_none());
+        assert!(
+            place(&mut placer, request(&["a label at the edge"], &[(390, 50), (-20, 50)]))
+                .is_none()
+        );
     }
 }

@@ -12,11 +12,13 @@
 //! - A *lane* is the strip of the drawing that belongs to one process. A *track* holds a lane's
 //!   positions across the axis, which are computed before anything is drawn.
 //! - The *gutter* is the column of headings to the left of a horizontal axis.
-//! - A *sign* or *mark* is the symbol for the result of a read or write.
+//! - A *sign* is the symbol for the result of a read or write. A *mark* is anything that a label
+//!   describes, such as a sign, an arrow or a pause.
 //! - A *handle* drags an item such as a pause. A *knob* edits a value such as the TTL, and slides
 //!   along a *rail*.
 //! - A label is given as alternative texts, from longest to shortest, and the *site* that it
-//!   annotates. It is dropped if no text fits anywhere.
+//!   annotates. The label of a mark is nearer to it than to any similar mark, or else has a
+//!   *leader* line. Only labels that the headline does not depend on are ever dropped.
 //! - A *steady* drawing is edited in place, so its lanes keep their sizes.
 //!
 //! Strings such as `"m thin"` are CSS classes from `www/drawing.css`.
@@ -28,6 +30,7 @@ macro_rules! texts {
 
 mod axis;
 mod canvas;
+mod clock;
 pub mod control;
 mod excerpt;
 mod fault;
@@ -38,6 +41,7 @@ pub mod gesture;
 mod labels;
 mod layout;
 mod lock;
+mod mark;
 mod motion;
 mod orientation;
 mod original;
@@ -47,7 +51,9 @@ mod raft;
 mod resource;
 mod scale;
 mod scene;
+mod series;
 mod shape;
+pub(crate) mod size;
 mod slides;
 mod story;
 mod story_range;
@@ -90,4 +96,5 @@ pub(crate) use widescreen::Widescreen;
 
 use canvas::{Canvas, Priority};
 use labels::{CENTER_TO_BASELINE, LabelRequest, Placement, Placer};
+use mark::{Mark, MarkKind, Moment, Outline};
 use orientation::{Heading, Metrics, Room, Site};

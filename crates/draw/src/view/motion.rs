@@ -11,7 +11,7 @@ use leaseline::trace::history::Message;
 
 use super::{
     Anchor, Appearance, Area, Canvas, Depth, Figure, Font, Frame, Label, Point, Px, Shape, Span,
-    Subject, Tone, px,
+    Subject, Tone, px, size,
 };
 
 /// The share of the way back to its client that a rejected write bounces.
@@ -41,10 +41,6 @@ pub(super) fn draw_countdown(
     bar: Span,
     appearance: Appearance,
 ) {
-    const START_MARGIN: Px = px(4);
-    const END_MARGIN: Px = px(8);
-    const CORNER_RADIUS: Px = px(3);
-
     let frame = canvas.frame;
     let Some(now) = frame.now().filter(|now| *now < expiry) else { return };
     let along = Span::new(frame.along(now), frame.along(expiry));
@@ -55,9 +51,9 @@ pub(super) fn draw_countdown(
     canvas.placer.block(area);
 
     let texts = [format!("{} left", describe::duration(expiry.since(now)))];
-    let room = along.inset(START_MARGIN, END_MARGIN);
+    let room = along.inset(size::GAP_S, size::GAP_L);
     let label = frame.fit(&texts, room, bar.center(), Anchor::End, Tone::Holder(appearance.hue));
-    let mut shapes = vec![Shape::rounded(area, CORNER_RADIUS, appearance.tint().with("time-left"))];
+    let mut shapes = vec![Shape::rounded(area, size::CORNER, appearance.tint().with("time-left"))];
     shapes.extend(label.map(Shape::Text));
     canvas.add(Depth::Bars, Figure::new(shapes).subject(Subject::Countdown).test_id("countdown"));
 }
@@ -118,7 +114,6 @@ pub(super) fn advance(
 /// Draws a write as a pill that holds its token, if it has one.
 fn draw_packet(canvas: &mut Canvas<'_>, write: &Message, at: Point) {
     const PILL_HEIGHT: Px = px(22);
-    const PADDING: Px = px(5);
     const DOT_RADIUS: Px = px(7);
 
     let appearance = Appearance::for_client(write.name.client);
@@ -126,7 +121,7 @@ fn draw_packet(canvas: &mut Canvas<'_>, write: &Message, at: Point) {
     let text = token.map(|token| token.to_string());
     let area = match &text {
         Some(text) => {
-            let width = Font::LABEL.width(text) + PADDING * 2;
+            let width = Font::LABEL.width(text) + size::GAP_S * 2;
             Area::centered(at, width.max(PILL_HEIGHT), PILL_HEIGHT)
         }
         None => Area::around(at, DOT_RADIUS),

@@ -17,7 +17,7 @@ impl OriginalOverlay {
     /// Compares two scenes, matching lanes by name. `differing` lists the records of the original
     /// operations whose outcome changed.
     pub fn new(edited: &Scene, original: &Scene, differing: &[RecordId]) -> Self {
-        const SIGN_RADIUS: Px = Px(65);
+        const SIGN_RADIUS: Px = Px::from_tenths(65);
 
         let frame = &edited.frame;
         let orientation = frame.orientation;

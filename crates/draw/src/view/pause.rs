@@ -12,12 +12,9 @@ use leaseline::trace::{PauseInfo, describe};
 
 use super::gesture::TimelineItem;
 use super::{
-    Anchor, Area, Canvas, Depth, Figure, Handle, Hatch, Point, Priority, Px, Room, Shape, Site,
-    Span, Tone, px,
+    Anchor, Area, Canvas, Depth, Figure, Handle, Hatch, Mark, MarkKind, Moment, Outline, Point,
+    Priority, Px, Room, Shape, Site, Span, Tone, px, size,
 };
-
-/// The thickness of the thinnest block that can hold text.
-pub(super) const MIN_LABELED_THICKNESS: Px = px(13);
 
 /// A step that fell due during a pause.
 struct DelayedStep {
@@ -31,6 +28,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId, across: Span) {
     let Canvas { info: run_info, history, .. } = *canvas;
     let info_of = |pause: &PauseSpan| &run_info.pauses[usize::from(pause.pause)];
     let pauses: Vec<_> = history.pauses_of(process).collect();
+    let mut blocks = Vec::new();
     for (index, &pause) in pauses.iter().enumerate() {
         let info = info_of(pause);
         // A pause of a single thread covers only that thread's half of the block.
@@ -51,27 +49,75 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId, across: Span) {
         // Pauses are numbered only if the process has several.
         let number = if pauses.len() > 1 { format!(" {}", info.index + 1) } else { String::new() };
         let name = format!("{} pause{number}", run_info.name(process));
-        draw_block(canvas, pause, info, block, name);
+        blocks.extend(draw_block(canvas, pause, info, block, name));
+    }
+
+    // Text goes on a part of its block that no other block or text covers.
+    for (index, block) in blocks.iter().enumerate() {
+        let others = blocks.iter().enumerate().filter(|(other, _)| *other != index);
+        let cover = others.filter(|(other, it)| *other > index || !it.area.covers(block.area));
+        let room = uncovered_part(canvas, block.area, cover.map(|(_, other)| other.area));
+        if canvas.is_simple() {
+            label_simple_block(canvas, block, room);
+        } else {
+            label_detailed_block(canvas, block, room);
+        }
     }
 }
 
-/// Draws one pause with its labels and its handle, whose accessible name is `name`.
-fn draw_block(
+/// A pause that has been drawn, but not labeled.
+struct Block<'a> {
+    info: &'a PauseInfo,
+    area: Area,
+    mark: Mark,
+    priority: Priority,
+    /// The time that the pause has lasted so far.
+    duration: Duration,
+    /// Whether the pause outlasts the run.
+    is_endless: bool,
+    delayed: Vec<DelayedStep>,
+}
+
+/// Returns the longest part of `block`, along the time axis, that none of `others` overlaps.
+fn uncovered_part(canvas: &Canvas<'_>, block: Area, others: impl Iterator<Item = Area>) -> Area {
+    let orientation = canvas.frame.orientation;
+    let mut room = orientation.span_along(block);
+    for other in others.filter(|other| other.overlaps(block)) {
+        let taken = orientation.span_along(other);
+        let before = Span::new(room.start, taken.start.min(room.end).max(room.start));
+        let after = Span::new(taken.end.max(room.start).min(room.end), room.end);
+        room = if before.length() >= after.length() { before } else { after };
+    }
+    orientation.area(room, orientation.span_across(block))
+}
+
+/// Draws one pause with its handle, whose accessible name is `name`. Returns `None` if it is out of
+/// view.
+fn draw_block<'a>(
     canvas: &mut Canvas<'_>,
     pause: &PauseSpan,
-    info: &PauseInfo,
+    info: &'a PauseInfo,
     across: Span,
     name: String,
-) {
+) -> Option<Block<'a>> {
     let frame = canvas.frame;
     let process = info.process;
     // A crash ends the pause.
     let crashes = canvas.history.outages_of(process).map(|outage| outage.range.from);
     let end = crashes.filter(|at| *at > pause.range.from).fold(pause.range.to, Instant::min);
     let range = TimeRange::new(pause.range.from, end);
-    let Some(area) = frame.area(range, across) else { return };
+    let area = frame.area(range, across)?;
     let label_clearance = if canvas.metrics.room == Room::Ample { px(5) } else { px(2) };
     canvas.placer.block(area.grown(label_clearance));
+    let mark = canvas.add_mark(MarkKind::Interval, Outline::Box(area));
+
+    // Symbols keep clear of the grips. Whatever else happens at an edge happens outside the pause.
+    let start = Moment { at: range.from, sequence: usize::MAX };
+    let end = Moment { at: range.to, sequence: 0 };
+    for moment in [start, end] {
+        let grip = Span::around(frame.along(moment.at), size::GAP_M);
+        canvas.symbols.add(frame.orientation.area(grip, across), moment);
+    }
 
     let is_simple = canvas.is_simple();
     let delayed = if is_simple { Vec::new() } else { delayed_steps(canvas, process, range) };
@@ -87,12 +133,6 @@ fn draw_block(
     // While the pause is going on, its label counts up instead of revealing its length.
     let ends_at = frame.now().map_or(pause.ends_at, |now| pause.ends_at.min(now));
     let duration = ends_at.since(range.from);
-    if is_simple {
-        let texts = simple_texts(info, duration, canvas.layout.layers.remarks);
-        label_simple_block(canvas, area, texts, info.scope);
-    } else {
-        label_detailed_block(canvas, area, info, duration, &delayed);
-    }
 
     let subject = describe::capitalized(&describe::pause_subject(info, canvas.info.name(process)));
     let from = frame.time(range.from);
@@ -112,6 +152,10 @@ fn draw_block(
         ring: None,
         stem: None,
     });
+
+    let priority = canvas.fault_priority(pause.start_record);
+    let is_endless = pause.ends_at > frame.until;
+    Some(Block { info, area, mark, priority, duration, is_endless, delayed })
 }
 
 /// Returns the steps that a pause delayed, if they fell due in the visible range.
@@ -135,81 +179,92 @@ fn delayed_steps(canvas: &Canvas<'_>, process: ProcessId, pause: TimeRange) -> V
     delayed
 }
 
+/// Returns the alternative labels of a pause that only stands for the event in its label.
+fn stand_in_texts(canvas: &Canvas<'_>, block: &Block<'_>) -> Option<Vec<String>> {
+    let label = block.info.label.as_ref()?;
+    let mut texts = canvas.free_text(label);
+    // The length of a pause that outlasts the run is arbitrary.
+    if !block.is_endless {
+        texts.insert(0, format!("{label} ({})", describe::short_duration(block.duration)));
+    }
+    Some(texts)
+}
+
 /// Returns the alternative labels of a pause in the Simple view.
-fn simple_texts(info: &PauseInfo, duration: Duration, shows_cause: bool) -> Vec<String> {
-    let time = describe::short_duration(duration);
+fn simple_texts(canvas: &Canvas<'_>, block: &Block<'_>) -> Vec<String> {
+    let info = block.info;
+    let time = describe::short_duration(block.duration);
     let verb = if info.slices.is_some() { "throttled" } else { "paused" };
     let thread = match info.scope {
         Thread::Worker => "worker ",
         Thread::Renewer => "renewal thread ",
         _ => "",
     };
-    let mut texts = texts!["{thread}{verb} for {time}", "{thread}{verb} {time}", "{verb}"];
-    if info.stops_clock {
-        texts.splice(..0, texts!["{verb} for {time}, clock stopped", "{verb}, clock stopped"]);
-    }
+    let mut texts = if info.stops_clock {
+        texts!["{verb} for {time}, clock stopped", "{verb}, clock stopped", "clock stopped"]
+    } else {
+        texts!["{thread}{verb} for {time}", "{thread}{verb} {time}", "{verb}"]
+    };
     // A GC pause is the usual example, and "throttled" already gives the cause.
-    let is_notable = matches!(
-        info.cause,
-        "sigstop" | "swap" | "debugger" | "disk-stall" | "vm-migration" | "suspend"
-    );
-    if shows_cause && is_notable {
+    let is_notable = !matches!(info.cause, "gc" | "cpu-throttle");
+    if canvas.layout.layers.remarks && is_notable {
         let cause = describe::pause_cause(info.cause);
         texts.insert(0, format!("{} ({cause})", texts[0]));
     }
     texts
 }
 
-/// Writes one of `texts` on a block, or next to a block that is too small.
-fn label_simple_block(canvas: &mut Canvas<'_>, block: Area, mut texts: Vec<String>, scope: Thread) {
-    const PADDING: Px = px(9);
-
+/// Writes a pause's label into `room` on its block, or next to a block that is too small.
+fn label_simple_block(canvas: &mut Canvas<'_>, block: &Block<'_>, room: Area) {
     let frame = canvas.frame;
-    let along = frame.orientation.span_along(block).shrunk(PADDING);
-    let across = frame.orientation.span_across(block);
-    if across.length() >= MIN_LABELED_THICKNESS
-        && let Some(label) = frame.fit(&texts, along, across.center(), Anchor::Start, Tone::Pause)
+    let texts = stand_in_texts(canvas, block).unwrap_or_else(|| simple_texts(canvas, block));
+    let along = frame.orientation.span_along(room).shrunk(size::GAP_XL);
+    let across = frame.orientation.span_across(room);
+    let whole_lines =
+        Vec::from_iter(texts.iter().filter(|text| !text.contains(['\n', '…'])).cloned());
+    if across.length() >= size::TEXT_BOX
+        && let Some(label) =
+            frame.fit(&whole_lines, along, across.center(), Anchor::Start, Tone::Pause)
     {
         canvas.add(Depth::Text, label.with_class("on-pause"));
-    } else if scope == Thread::Any {
-        // A block that is too short for its text gets only the shortest one beside it.
-        let shortest = Vec::from_iter(texts.pop());
-        canvas.queue_label(Priority::State, Site::Around(block), Tone::Faint, shortest);
     } else {
-        // The block of one thread is too thin for text, however long it is.
-        canvas.queue_label(Priority::Fault, Site::Around(block), Tone::Strong, texts);
+        canvas.label_mark(
+            block.mark,
+            block.priority,
+            Site::Around(block.area),
+            Tone::Strong,
+            texts,
+        );
     }
 }
 
-/// Writes the cause and the duration of a pause on its block. Whatever does not fit goes beside it.
-fn label_detailed_block(
-    canvas: &mut Canvas<'_>,
-    block: Area,
-    info: &PauseInfo,
-    duration: Duration,
-    delayed: &[DelayedStep],
-) {
+/// Writes the cause and the duration of a pause into `room` on its block. Whatever does not fit
+/// goes beside it.
+fn label_detailed_block(canvas: &mut Canvas<'_>, block: &Block<'_>, room: Area) {
+    let info = block.info;
     let thread = match info.scope {
         Thread::Worker => "worker: ",
         Thread::Renewer => "renewal thread: ",
         _ => "",
     };
-    let cause = describe::pause_cause(info.cause);
-    let time = describe::duration(duration);
+    let cause = describe::pause_reason(info);
+    let time = describe::duration(block.duration);
     let texts = texts!["{thread}{cause}, {time}", "{cause}, {time}", "{time}"];
-    let inner_text = write_on_block(canvas, block, &texts, delayed);
+    let inner_text = write_on_block(canvas, room, &texts, &block.delayed);
     if canvas.metrics.room == Room::Tight {
         return;
     }
 
-    let short_cause = if info.cause == "gc" { "GC" } else { cause };
+    let short_cause = if cause == describe::pause_cause("gc") { "GC" } else { cause };
     let outer_texts = match inner_text {
         None => texts!["{cause}\n{time}", "{short_cause}\n{time}", "{time}"],
         // Only the duration fit on the block, so the cause is still missing.
         Some(text) if text == time => texts!["{cause}", "{short_cause}"],
         Some(_) => return,
     };
-    canvas.queue_label(Priority::State, Site::Pause(block), Tone::Strong, outer_texts);
+    let priority =
+        if block.priority == Priority::Headline { block.priority } else { Priority::State };
+    canvas.label_mark(block.mark, priority, Site::Pause(block.area), Tone::Strong, outer_texts);
 }
 
 /// Writes the pause symbol, one of `texts`, and the delayed steps on a block. Returns the text that
@@ -231,7 +286,7 @@ fn write_on_block(
     let orientation = frame.orientation;
     let along = orientation.span_along(block);
     let across = orientation.span_across(block);
-    if across.length() < MIN_LABELED_THICKNESS || along.length() < SYMBOL_OFFSET * 2 {
+    if across.length() < size::TEXT_BOX || along.length() < SYMBOL_OFFSET * 2 {
         return None;
     }
     let symbol = orientation.point(along.start + SYMBOL_OFFSET, across.center());
@@ -265,9 +320,9 @@ fn write_on_block(
 
 /// Returns two upright bars, as on a pause button.
 fn pause_symbol(center: Point) -> [Shape; 2] {
-    const BAR_WIDTH: Px = Px(35);
+    const BAR_WIDTH: Px = Px::from_tenths(35);
     const BAR_HEIGHT: Px = px(11);
-    const HALF_GAP: Px = Px(15);
+    const HALF_GAP: Px = Px::from_tenths(15);
 
     let y = center.y - BAR_HEIGHT.half();
     let bar = |x| Shape::rect(Area { x, y, w: BAR_WIDTH, h: BAR_HEIGHT }, "sign");

@@ -154,7 +154,7 @@ fn the_opening_scenario_is_short_and_shows_both_tokens() {
 #[test]
 fn the_cause_of_each_story_is_labeled() {
     for (name, text) in [
-        ("lease-row-and-clock", "clock set ahead 40"),
+        ("lease-row-and-clock", "clock jumps ahead 40"),
         ("lease-row-and-clock, clients write the expiry", "s behind"),
         ("old-leader, slow clock", "% slow"),
         ("old-leader, slow clock", "stale read"),
@@ -164,8 +164,10 @@ fn the_cause_of_each_story_is_labeled() {
         ("renew-every-third", "renews"),
         ("job-delivered-twice, lost acknowledgment", "release lost"),
         ("pause-causes, debugger", "(debugger)"),
-        ("stop-before-expiry, wall clock set back", "clock set back"),
-        ("write-in-flight", "in flight for 12"),
+        ("stop-before-expiry, wall clock set back", "clock jumps back"),
+        ("write-in-flight", "delayed by 12"),
+        ("redlock-clock-jump", "node-3's clock jumps"),
+        ("redlock-clock-jump", "partition from node-4 and node-5"),
         ("slow-consumer", "working for 6"),
         ("leader-transfer", "A hands over to B"),
         ("read-index-waits", "still the leader?"),
@@ -237,5 +239,5 @@ fn a_logged_sentence_is_quoted_and_not_repeated_on_its_arrow() {
     let scene = Scene::new(&edited_run("paused-holder", |_| ()), &LAPTOP);
     let texts = scene.labels().map(|label| label.text.as_str());
     let mentions: Vec<_> = texts.filter(|text| text.contains("valid lease")).collect();
-    assert_eq!(mentions, ["“B: write under valid lease”"]);
+    assert_eq!(mentions, ["+\u{a0}“B: write under valid lease”"]);
 }

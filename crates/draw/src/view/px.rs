@@ -3,11 +3,12 @@
 use std::fmt;
 use std::ops::{Add, AddAssign, Div, Mul, Neg, Sub};
 
-/// A coordinate or a length in tenths of a pixel.
+/// A coordinate or a length. Create one with [`px`].
 ///
-/// Integers make scenes comparable for equality, and keep float formatting code out of the binary.
+/// It counts whole tenths of a pixel. Integers make scenes comparable for equality, and keep float
+/// formatting code out of the binary.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub struct Px(pub i32);
+pub struct Px(i32);
 
 /// A point in screen coordinates.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
@@ -48,6 +49,16 @@ pub const fn px(pixels: i32) -> Px {
 impl Px {
     /// Zero.
     pub const ZERO: Self = Self(0);
+
+    /// Creates a value from tenths of a pixel.
+    pub const fn from_tenths(tenths: i32) -> Self {
+        Self(tenths)
+    }
+
+    /// Returns the value in tenths of a pixel.
+    pub const fn tenths(self) -> i32 {
+        self.0
+    }
 
     /// Rounds `pixels` to the nearest tenth.
     pub fn nearest(pixels: f64) -> Self {
@@ -153,6 +164,21 @@ impl Point {
         Self::new(self.x + dx, self.y + dy)
     }
 
+    /// Returns the nearest point of the segment from `a` to `b`.
+    pub(crate) fn projected(self, a: Self, b: Self) -> Self {
+        let dx = (b.x - a.x).get();
+        let dy = (b.y - a.y).get();
+        let dot_product = (self.x - a.x).get() * dx + (self.y - a.y).get() * dy;
+        let squared_length = dx * dx + dy * dy;
+        if dot_product <= 0.0 {
+            a
+        } else if dot_product >= squared_length {
+            b
+        } else {
+            a.lerp(b, dot_product / squared_length)
+        }
+    }
+
     /// Returns the distance to `other`, in pixels.
     pub fn distance(self, other: Self) -> f64 {
         (other.x - self.x).get().hypot((other.y - self.y).get())
@@ -207,6 +233,23 @@ impl Area {
     /// Returns the center.
     pub fn middle(self) -> Point {
         Point::new(self.x + self.w.half(), self.y + self.h.half())
+    }
+
+    /// Returns the point of the rectangle that is nearest to `point`.
+    pub fn nearest_point(self, point: Point) -> Point {
+        Point::new(point.x.max(self.x).min(self.right()), point.y.max(self.y).min(self.bottom()))
+    }
+
+    pub(crate) fn corners(self) -> [Point; 4] {
+        let corner = Point::new;
+        let right = self.right();
+        let bottom = self.bottom();
+        [
+            corner(self.x, self.y),
+            corner(right, self.y),
+            corner(right, bottom),
+            corner(self.x, bottom),
+        ]
     }
 
     /// Returns whether the rectangles overlap. A shared edge does not count.

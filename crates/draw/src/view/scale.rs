@@ -24,7 +24,7 @@ impl TimeScale {
         // Conversions divide by the duration and by the length, so neither may be zero.
         let to = range.to.max(range.from + Duration::from_micros(1));
         let range = TimeRange::new(range.from, to);
-        Self { range, start, length: Px(length.0.max(1)), gaps: Gaps::default() }
+        Self { range, start, length: length.max(Px::from_tenths(1)), gaps: Gaps::default() }
     }
 
     /// Returns the scale with `gaps` collapsed.

@@ -22,7 +22,7 @@ use super::resource::ResourceTrack;
 use super::{
     Appearance, Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Heading,
     Label, Layout, Metrics, Orientation, Point, Px, Shape, Span, Strip, Subject, Summary, axis,
-    excerpt, lock, motion, px, raft, story_range, strip, summary, unsent,
+    excerpt, lock, motion, px, raft, size, story_range, strip, summary,
 };
 
 /// Everything that is drawn for one run.
@@ -334,7 +334,6 @@ impl Scene {
             resource.draw(&mut canvas, |client| coordinator.follows_resources(client));
         }
         coordinator.draw(&mut canvas, &resources);
-        unsent::draw(&mut canvas);
         if let Some(strip) = options.strip {
             strip::draw(&mut canvas, strip, timeline_size.y);
         }
@@ -514,7 +513,9 @@ fn resource_tracks(
     options: &SceneOptions<'_>,
 ) -> Vec<ResourceTrack> {
     let info = &run.plan.run_info;
-    let uses_resources = info.group.as_ref().is_none_or(|group| group.writes_externally);
+    // The clients of a Raft group can also write to a resource themselves.
+    let uses_resources = info.group.as_ref().is_none_or(|group| group.writes_externally)
+        || !complete.report.history.writes.is_empty();
     let is_hidden = |id: &ProcessId| layout.is_simple() && options.hidden_lanes.contains(id);
     info.resources()
         .filter(|resource| uses_resources && !is_hidden(resource))
@@ -529,13 +530,15 @@ fn arrange_resources(
     layout: &Layout,
     metrics: &Metrics,
 ) -> Px {
-    const SIMPLE_VIEW_GAP: Px = px(6);
-
     let mut end = start;
+    let mut follows_cells = false;
     for (index, track) in tracks.iter_mut().enumerate() {
         if layout.is_simple() && index > 0 {
-            end += SIMPLE_VIEW_GAP;
+            // A band of cells needs a row for its signs.
+            let has_signs = follows_cells || track.has_cells();
+            end += if has_signs { size::SIGN * 2 + size::GAP_S } else { size::GAP_M };
         }
+        follows_cells = track.has_cells();
         track.arrange(end, metrics, layout.orientation);
         end = track.lane.end;
     }
@@ -551,7 +554,7 @@ fn coordinator_lanes<'a>(
 ) -> Box<dyn CoordinatorLanes + 'a> {
     let info = &run.plan.run_info;
     match &info.group {
-        None if layout.is_simple() => Box::new(lock::simple::Tracks::new(info, metrics, options)),
+        None if layout.is_simple() => Box::new(lock::simple::Tracks::new(run, metrics, options)),
         None => Box::new(lock::Tracks::new(run, metrics)),
         Some(group) if layout.is_simple() => {
             Box::new(raft::simple::Tracks::new(run, group, metrics, options))

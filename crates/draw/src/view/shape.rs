@@ -88,7 +88,7 @@ pub struct Figure {
     /// The tooltip.
     pub(crate) title: Option<String>,
     /// The record whose causes and effects are highlighted on hover.
-    pub(crate) record: Option<RecordId>,
+    pub record: Option<RecordId>,
     /// The shapes, from back to front.
     pub(crate) shapes: Vec<Shape>,
 }
@@ -374,17 +374,19 @@ impl Sign {
 }
 
 impl Appearance {
-    const HUES: u8 = 6;
+    const HUES: u8 = 8;
+    const BADGES: u8 = 6;
 
-    /// Returns the appearance of a client. The first 36 are distinct.
+    /// Returns the appearance of a client. The first 48 are distinct.
     pub const fn for_client(client: ProcessId) -> Self {
         Self::nth(client.0)
     }
 
-    /// Returns the `n`th appearance. There are as many badges as hues.
+    /// Returns the `n`th appearance.
     pub(crate) const fn nth(n: u8) -> Self {
         // Each time the hues repeat, the badges shift by one.
-        Self { hue: n % Self::HUES, badge: (n + n / Self::HUES) % Self::HUES }
+        let hue = n % Self::HUES;
+        Self { hue, badge: (hue + n / Self::HUES) % Self::BADGES }
     }
 
     /// Returns the class of a fill in the full color.

@@ -5,7 +5,7 @@ use leaseline::sim::time::{Duration, Instant, TimeRange};
 use super::gesture::{DRAG_THRESHOLD, Precision};
 use super::{
     Anchor, CENTER_TO_BASELINE, Label, Lane, Point, Px, Scene, Shape, Span, TimeScale, Tone, px,
-    snap,
+    size, snap,
 };
 
 /// The two ends of a drag along the time axis. A click has the same instant at both ends.
@@ -78,9 +78,6 @@ impl Scene {
         const INTERVAL_LENGTH: Px = px(44);
         const INSTANT_LENGTH: Px = px(3);
         const HALF_THICKNESS: Px = px(12);
-        const CORNER_RADIUS: Px = px(4);
-        const HINT_GAP: Px = px(10);
-        const HINT_PADDING: Px = px(4);
 
         let frame = &self.frame;
         let length = if has_length { INTERVAL_LENGTH } else { INSTANT_LENGTH };
@@ -88,16 +85,16 @@ impl Scene {
         let outline = frame.orientation.area(Span::with_length(along, length), across);
 
         let baseline = outline.middle().y + CENTER_TO_BASELINE;
-        let after = Point::new(outline.right() + HINT_GAP, baseline);
-        let before = Point::new(outline.x - HINT_GAP, baseline);
+        let after = Point::new(outline.right() + size::GAP_XL, baseline);
+        let before = Point::new(outline.x - size::GAP_XL, baseline);
         let mut label = Label::new(hint, after, Anchor::Start, Tone::Strong);
         // Near the right edge, the hint goes before the preview.
-        if label.area().right() + HINT_PADDING > frame.size.x {
+        if label.area().right() + size::GAP_S > frame.size.x {
             label = Label::new(hint, before, Anchor::End, Tone::Strong);
         }
         vec![
-            Shape::rounded(outline, CORNER_RADIUS, "ghost-stroke"),
-            Shape::rounded(label.area().grown(HINT_PADDING), CORNER_RADIUS, "ghost-hint"),
+            Shape::rounded(outline, size::CORNER, "ghost-stroke"),
+            Shape::rounded(label.area().grown(size::GAP_S), size::CORNER, "ghost-hint"),
             Shape::Text(label),
         ]
     }

@@ -15,7 +15,7 @@ use leaseline::trace::describe::{self, capitalized};
 use leaseline::trace::history::{GroupHistory, Operation};
 
 use super::resource::{Effect, has_balance_or_effects, short_name, writes};
-use super::{Canvas, Depth, Figure, Font, Frame, Label, Point, Px, Shape, Tone, px};
+use super::{Canvas, Depth, Figure, Font, Frame, Label, Point, Px, Shape, Tone, px, size};
 
 /// The maximum number of resources that are summarized.
 const MAX_RESOURCES: usize = 2;
@@ -134,10 +134,10 @@ impl Resource<'_> {
             return None;
         }
 
-        let mut sum = format!("= {}", numeric.format(numeric.initial));
+        let mut sum = format!("=\u{a0}{}", numeric.format(numeric.initial));
         for amount in amounts {
             let sign = if amount < 0 { '−' } else { '+' };
-            sum += &format!(" {sign} {}", numeric.format(amount.abs()));
+            sum += &format!("\u{a0}{sign}\u{a0}{}", numeric.format(amount.abs()));
         }
         Some(sum)
     }
@@ -360,14 +360,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, summaries: &[Summary], top: Px) {
 
 /// Lays out the parts of a summary that fit on one line.
 pub(super) fn labels(summary: &Summary, frame: &Frame, baseline: Px) -> Vec<Label> {
-    const RIGHT_MARGIN: Px = px(4);
     const MIN_PART_WIDTH: Px = px(40);
     const GAP: Px = px(7);
 
     let mut at = Point::new(frame.margin(), baseline);
     let mut labels = Vec::new();
     let mut append = |text: &str, tone, class: &'static str| {
-        let room = frame.size.x - at.x - RIGHT_MARGIN;
+        let room = frame.size.x - at.x - size::GAP_S;
         if !text.is_empty() && room > MIN_PART_WIDTH {
             let label = Label::truncated(text, at, tone, room).with_class(class);
             at.x = label.area().right() + GAP;

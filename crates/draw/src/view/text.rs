@@ -30,19 +30,19 @@ pub(crate) struct Font {
 
 impl Font {
     /// Ordinary labels.
-    pub(crate) const LABEL: Self = Self { size: Px(115), bold: false };
+    pub(crate) const LABEL: Self = Self { size: Px::from_tenths(115), bold: false };
     /// Emphasized labels.
-    pub(crate) const STRONG: Self = Self { size: Px(115), bold: true };
+    pub(crate) const STRONG: Self = Self { size: Px::from_tenths(115), bold: true };
     /// Outcomes of reads and writes.
-    pub(crate) const OUTCOME: Self = Self { size: Px(130), bold: true };
+    pub(crate) const OUTCOME: Self = Self { size: Px::from_tenths(130), bold: true };
     /// Lane names and tokens on lease bars.
-    pub(crate) const NAME: Self = Self { size: Px(130), bold: true };
+    pub(crate) const NAME: Self = Self { size: Px::from_tenths(130), bold: true };
     /// Prominent values.
-    pub(crate) const VALUE: Self = Self { size: Px(160), bold: true };
+    pub(crate) const VALUE: Self = Self { size: Px::from_tenths(160), bold: true };
     /// Pauses.
-    pub(crate) const PAUSE: Self = Self { size: Px(120), bold: true };
+    pub(crate) const PAUSE: Self = Self { size: Px::from_tenths(120), bold: true };
     /// Axis labels.
-    pub(crate) const SMALL: Self = Self { size: Px(110), bold: false };
+    pub(crate) const SMALL: Self = Self { size: Px::from_tenths(110), bold: false };
     /// Token tags and the playhead.
     pub(crate) const SMALL_BOLD: Self = Self { bold: true, ..Self::SMALL };
 

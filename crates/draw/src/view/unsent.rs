@@ -5,7 +5,9 @@
 
 use leaseline::{Fate, MissingWrites};
 
-use super::{Area, Canvas, Depth, Figure, Priority, Px, Shape, Site, Tone, px};
+use super::{
+    Area, Canvas, Depth, Figure, MarkKind, Moment, Outline, Priority, Px, Shape, Site, Tone, px,
+};
 
 /// The distance from the client's line to the center of the mark.
 const REACH: Px = px(21);
@@ -34,8 +36,9 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
         (lane.line - REACH).max(across.start)
     };
     let tail = frame.point(writes.at, lane.line);
-    let at = frame.point(writes.at, center);
     let test_id = format!("unsent-{}", lane.name);
+    let moment = Moment::new(writes.at, writes.record);
+    let at = canvas.place_symbol(frame.point(writes.at, center), RADIUS, moment);
 
     let stub = Shape::lines([(tail, at.toward(tail, RADIUS.get()))], "unsent");
     let title = format!("{}: {}", writes.clause(), writes.reason);
@@ -44,10 +47,10 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
     canvas.add(Depth::Marks, figure.test_id(test_id).title(title).record(writes.record));
 
     let area = Area::around(at, RADIUS);
-    canvas.placer.block(area);
+    let mark = canvas.add_mark(MarkKind::Outcome, Outline::Disc { center: at, radius: RADIUS });
     let texts = match writes.numbers.len() {
         1 => texts!["write never sent", "never sent"],
         count => texts!["{count} writes never sent", "{count} never sent", "×{count}"],
     };
-    canvas.queue_label(Priority::Event, Site::Beside(area), Tone::Faint, texts);
+    canvas.label_mark(mark, Priority::Fault, Site::Beside(area), Tone::Faint, texts);
 }

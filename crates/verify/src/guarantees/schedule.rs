@@ -342,9 +342,15 @@ impl Attacker<'_> {
                 let all = Cut::All(from.clone());
                 let both = Cut::Between([from.clone(), to.clone()]);
                 let cut = pick(self.rng, &[all, both, Cut::OneWay { from, to }]);
-                Some(Fault::Partition { cut, at, duration })
+                Some(Fault::Partition { cut, at, duration, label: None })
             }
-            23 => Some(Fault::Slow { between: [from, to], one_way: self.duration(), at, duration }),
+            23 => Some(Fault::Slow {
+                between: [from, to],
+                one_way: self.duration(),
+                at,
+                duration,
+                label: None,
+            }),
             24 | 25 => Some(self.crash_or_shutdown(process, at, length)),
             26 => self.forget_fence(at),
             27.. if self.scenario.group.is_some() => return self.try_transfer(at),
@@ -367,9 +373,9 @@ impl Attacker<'_> {
         let restart_after = (can_restart && !one_in(self.rng, 5)).then_some(downtime);
         let process = self.name(process);
         if can_shut_down && self.rng.bool() {
-            Fault::Shutdown { process, restart_after, at }
+            Fault::Shutdown { process, restart_after, at, label: None }
         } else {
-            Fault::Crash { process, restart_after, at }
+            Fault::Crash { process, restart_after, at, label: None }
         }
     }
 
@@ -384,10 +390,10 @@ impl Attacker<'_> {
         let arrives_once = !name.reply
             && self.excluded.iter().any(|breach| breach.duplicated_request() == Some(name.kind));
         match self.rng.u8(..5) {
-            0 => Some(Fault::Drop { message }),
-            1..=3 => Some(Fault::Delay { message, by: delay }),
+            0 => Some(Fault::Drop { message, label: None }),
+            1..=3 => Some(Fault::Delay { message, by: delay, label: None }),
             _ if arrives_once => None,
-            _ => Some(Fault::Duplicate { message, after: delay }),
+            _ => Some(Fault::Duplicate { message, after: delay, label: None }),
         }
     }
 
@@ -472,7 +478,11 @@ impl Attacker<'_> {
         let (index, resource) = self.rng.choice(self.scenario.resources.iter().enumerate())?;
         let breach = Breach::ResourceRestart(ResourceId(index as u8));
         let resource = resource.name.clone();
-        (!self.excluded.contains(&breach)).then_some(Fault::ForgetFence { resource, at })
+        (!self.excluded.contains(&breach)).then_some(Fault::ForgetFence {
+            resource,
+            at,
+            label: None,
+        })
     }
 
     fn try_transfer(&mut self, at: Instant) -> bool {
@@ -503,6 +513,7 @@ impl Attacker<'_> {
             at,
             duration: None,
             by: Some(Offset::from_micros(micros)),
+            label: None,
         };
 
         self.scenario.faults.push(clock_step(at, error_micros));
@@ -525,6 +536,7 @@ impl Attacker<'_> {
             at,
             duration: has_duration.then_some(duration),
             by: (fault.effect == FaultEffect::StepClock).then(|| self.offset()),
+            label: None,
         })
     }
 }

@@ -67,7 +67,7 @@ fn pairs() -> Vec<Pair> {
     };
 
     // Each hue has a fill, and colors for text (`-ink`), text on the fill (`-on`) and outlines.
-    for hue in ["a", "b", "c", "d", "e", "f"] {
+    for hue in ["a", "b", "c", "d", "e", "f", "g", "h"] {
         add(&format!("--{hue}-ink"), "--surface", TEXT);
         add(&format!("--{hue}-ink"), "--both", TEXT);
         add(&format!("--{hue}-on"), &format!("--{hue}"), TEXT);
@@ -115,4 +115,24 @@ fn every_theme_has_enough_contrast() {
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn the_colors_of_clients_can_be_told_apart() {
+    for selector in [":root", ":root[data-theme=\"dark\"]"] {
+        let colors = colors(selector);
+        let fills: Vec<_> =
+            ('a'..='h').map(|hue| (hue, colors[format!("--{hue}").as_str()])).collect();
+        for (index, (hue, fill)) in fills.iter().enumerate() {
+            for (other_hue, other) in &fills[..index] {
+                let distance = (fill.red - other.red)
+                    .hypot(fill.green - other.green)
+                    .hypot(fill.blue - other.blue);
+                assert!(
+                    distance > 0.25,
+                    "{selector}: {hue} and {other_hue} differ by {distance:.2}"
+                );
+            }
+        }
+    }
 }

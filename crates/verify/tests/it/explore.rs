@@ -117,14 +117,14 @@ fn add_change(scenario: &mut Scenario, change: Change) {
         }
         Change::Crash { client, at } => {
             let process = scenario.clients[client.index()].name.clone();
-            scenario.faults.push(Fault::Crash { process, restart_after: None, at });
+            scenario.faults.push(Fault::Crash { process, restart_after: None, at, label: None });
         }
         Change::Message(name, fault) => {
             let message = name.format(&scenario.clients[name.client.index()].name);
             scenario.faults.push(match fault {
-                MessageFault::Drop => Fault::Drop { message },
-                MessageFault::Delay(by) => Fault::Delay { message, by },
-                MessageFault::Duplicate(after) => Fault::Duplicate { message, after },
+                MessageFault::Drop => Fault::Drop { message, label: None },
+                MessageFault::Delay(by) => Fault::Delay { message, by, label: None },
+                MessageFault::Duplicate(after) => Fault::Duplicate { message, after, label: None },
             });
         }
     }

@@ -14,6 +14,7 @@ mod conformance;
 mod contrast;
 mod course;
 mod documents;
+mod drawing;
 mod errors;
 mod explore;
 mod fingerprints;

@@ -104,12 +104,20 @@ pub(super) fn title(shown: &ShownScenario, selection: Selection) -> String {
     let run_info = &shown.plan().run_info;
     let name = |process| process_name(scenario, process);
     match selection {
-        Selection::Pause(pause) => format!("{}’s pause", name(pause.process)),
+        Selection::Pause(pause) => match pause.get(scenario).and_then(|it| it.label.as_deref()) {
+            Some(label) => format!("Pause, standing for: {label}"),
+            None => format!("{}’s pause", name(pause.process)),
+        },
         Selection::ClockJump { client, .. } => format!("{}’s clock jump", name(client)),
         Selection::Message(message) => describe::message(name(message.client.index()), message),
         Selection::Fault(index) => {
             let info = fault::info(shown, index);
-            describe::sentence_case(run_info, info.map_or("fault", |info| &info.description))
+            let name = info.map_or("fault", |info| &info.description);
+            let name = describe::sentence_case(run_info, name);
+            match info.and_then(|info| info.label.as_deref()) {
+                Some(label) => format!("{name}, standing for: {label}"),
+                None => name,
+            }
         }
         Selection::Transfer(_) => {
             selection.transfer(scenario).map_or_else(String::new, |transfer| {

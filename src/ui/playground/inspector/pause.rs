@@ -38,9 +38,12 @@ pub(super) fn fields(
         <>
             { moment::field(shown, dispatch, "from", "pause-start", Moment::Start(period)) }
             { time_field(duration, preview, dispatch) }
-            <span class="unlabeled">
-                { keyword_menu("Cause", "pause-cause", cause, cause_name, choose_cause) }
-            </span>
+            // A label takes the place of the cause, and is the popover's title.
+            if pause.label.is_none() {
+                <span class="unlabeled">
+                    { keyword_menu("Cause", "pause-cause", cause, cause_name, choose_cause) }
+                </span>
+            }
         </>
     };
     let more = html! {

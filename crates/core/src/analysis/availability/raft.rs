@@ -210,7 +210,12 @@ impl Leadership<'_> {
         let mut experiments = Vec::new();
         for candidate in self.candidates() {
             let crashed = |extra| Scenario {
-                faults: vec![Fault::Crash { process: self.name(), restart_after: None, at }],
+                faults: vec![Fault::Crash {
+                    process: self.name(),
+                    restart_after: None,
+                    at,
+                    label: None,
+                }],
                 ..self.experiment(candidate, timeout + extra)
             };
             // Find the longest timeout with which the candidate still wins the first election.
@@ -283,6 +288,7 @@ impl Leadership<'_> {
                 cut: Cut::All(self.name()),
                 at,
                 duration: Some(duration),
+                label: None,
             });
         } else if let Some(group) = &mut scenario.group {
             let pause = Pause { start: PauseStart::At(at), duration, ..Pause::default() };

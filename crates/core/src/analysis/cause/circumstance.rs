@@ -472,11 +472,13 @@ impl<'a> Context<'a> {
     }
 
     /// Describes the end of a lease during the incident.
-    fn lease_loss(self, grant: &Grant, GrantEnding { cause, .. }: GrantEnding) -> String {
+    fn lease_loss(self, grant: &Grant, GrantEnding { at, cause }: GrantEnding) -> String {
         let name = self.run_info.name(grant.client);
         match cause {
             GrantEnd::Expiry => format!("{name}'s lease ran out meanwhile"),
             GrantEnd::Takeover => format!("another client took over {name}'s lease meanwhile"),
+            // The label has already said why.
+            _ if self.run_info.fault_label_at(at).is_some() => format!("{name}'s lease ended"),
             _ => format!("{name}'s lease ended because {}", describe::grant_end(cause)),
         }
     }

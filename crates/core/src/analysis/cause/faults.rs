@@ -72,15 +72,29 @@ fn fault_suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
         let Some(Event { at, subject, predicate }) = describe_fault(scenario, run, fault) else {
             continue;
         };
-        let incident = fault_incident(scenario, run, index, at);
+        let mut incident = fault_incident(scenario, run, index, at);
         let path = format!("faults[{index}]");
-        let cause = Cause::new(CauseKind::Fault, topic(fault), path, subject, predicate);
+        let mut cause = Cause::new(CauseKind::Fault, topic(fault), path, subject, predicate);
+        apply_label(fault.label(), &mut cause, &mut incident);
         let suspect = Suspect::new(cause, at, move |scenario| {
             scenario.faults.remove(index);
         });
         suspects.push(suspect.with_incident(incident));
     }
     suspects
+}
+
+/// Rewords a pause or fault that only stands for the event in its `label`.
+fn apply_label(label: Option<&str>, cause: &mut Cause, incident: &mut Incident) {
+    let Some(label) = label else { return };
+    // Several pauses or partitions are summed up in words that would not apply to the label.
+    let topic = match cause.topic {
+        Topic::Pause => Topic::Surprise,
+        Topic::Partition => Topic::Disruption,
+        topic => topic,
+    };
+    *cause = Cause::new(CauseKind::Fault, topic, cause.path.clone(), "", label);
+    incident.noun = Noun::the("fault");
 }
 
 /// Returns the incident for the scenario's fault at `index`, which starts `at`.
@@ -106,7 +120,7 @@ fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> 
 
     match &scenario.faults[index] {
         fault @ (Fault::Delay { message, .. }
-        | Fault::Drop { message }
+        | Fault::Drop { message, .. }
         | Fault::Duplicate { message, .. }) => {
             let noun = Noun::the(match fault {
                 Fault::Delay { .. } => "delay",
@@ -152,7 +166,6 @@ fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> 
         }
         Fault::Service { fault, .. } => {
             let word = match scenario.service.system.fault(fault) {
-                Some(fault) if fault.effect == FaultEffect::StepClock => "clock jump",
                 Some(fault) => fault.short_title.unwrap_or(fault.title),
                 None => "fault",
             };
@@ -247,7 +260,7 @@ fn pause_suspects(scenario: &Scenario, run: &Run, process: usize, path: &str) ->
         let path = format!("{path}.pauses[{index}]");
         let is_ordinary = !info.stops_clock && info.scope != Thread::Renewer;
         let topic = if is_ordinary { Topic::Pause } else { Topic::Surprise };
-        let cause = Cause::new(CauseKind::Fault, topic, path, subject, predicate);
+        let mut cause = Cause::new(CauseKind::Fault, topic, path, subject, predicate);
 
         let noun = Noun::of(name, "pause");
         let range = TimeRange::new(at, at + pause.duration);
@@ -256,6 +269,7 @@ fn pause_suspects(scenario: &Scenario, run: &Run, process: usize, path: &str) ->
             records: Vec::from_iter(span.map(|span| span.start_record)),
             ..Incident::new(IncidentKind::Pause, noun, range, history.end)
         };
+        apply_label(pause.label.as_deref(), &mut cause, &mut incident);
         if span.is_none() {
             incident = incident.never_started(format!("a pause of {name} did not happen"));
         }
@@ -333,7 +347,7 @@ const fn rounded_ppm(ppm: u32) -> u32 {
 }
 
 fn clock_step_predicate(by: Offset) -> String {
-    format!("was set {}", describe::clock_step(by))
+    format!("jumped {}", describe::clock_step(by))
 }
 
 /// Returns the name that sentences use for a process named in the scenario.
@@ -366,36 +380,39 @@ fn describe_fault(scenario: &Scenario, run: &Run, fault: &Fault) -> Option<Event
     };
 
     match fault {
-        Fault::Delay { message, by } => {
+        Fault::Delay { message, by, .. } => {
             message_event(message, format!("was delayed by {}", short_duration(*by)))
         }
-        Fault::Drop { message } => message_event(message, "was lost".to_owned()),
+        Fault::Drop { message, .. } => message_event(message, "was lost".to_owned()),
         Fault::Duplicate { message, .. } => {
             message_event(message, "was delivered twice".to_owned())
         }
-        Fault::Partition { cut: Cut::All(process), at, duration } => {
+        Fault::Partition { cut: Cut::All(process), at, duration, .. } => {
             event(at, name(process), lasting("was cut off by a partition", duration))
         }
         Fault::Partition {
             cut: Cut::Between([from, to]) | Cut::OneWay { from, to },
             at,
             duration,
-        } => event(at, name(from), lasting(&format!("was cut off from {}", name(to)), duration)),
+            ..
+        } => {
+            event(at, name(from), lasting(&format!("was partitioned from {}", name(to)), duration))
+        }
         Fault::Slow { between: [one, other], one_way, at, .. } => {
             let subject = format!("messages between {} and {}", name(one), name(other));
             event(at, subject, format!("took {}", short_duration(*one_way)))
         }
-        Fault::Crash { process, restart_after: None, at } => {
+        Fault::Crash { process, restart_after: None, at, .. } => {
             event(at, name(process), "crashed".to_owned())
         }
-        Fault::Crash { process, restart_after, at } => {
+        Fault::Crash { process, restart_after, at, .. } => {
             event(at, name(process), lasting("crashed and was down", restart_after))
         }
         Fault::Shutdown { process, at, .. } => event(at, name(process), "was shut down".to_owned()),
-        Fault::ForgetFence { resource, at } => {
+        Fault::ForgetFence { resource, at, .. } => {
             event(at, name(resource), "forgot its fence in a restart".to_owned())
         }
-        Fault::Service { fault, node, at, duration, by } => {
+        Fault::Service { fault, node, at, duration, by, .. } => {
             let fault = scenario.service.system.fault(fault)?;
             let node = name(node.as_deref().unwrap_or(SERVICE));
             match fault.effect {

@@ -384,7 +384,10 @@ fn join_causes(causes: &[Cause]) -> Option<String> {
         }
     }
 
-    let clause = |group: &Group| format!("{} {}", group.subject, describe::list(&group.predicates));
+    let clause = |group: &Group| {
+        let clause = format!("{} {}", group.subject, describe::list(&group.predicates));
+        clause.trim_start().to_owned()
+    };
     let clauses: Vec<String> = groups.iter().map(clause).collect();
     let (last, others) = clauses.split_last()?;
     Some(match others {

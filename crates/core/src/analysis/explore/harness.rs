@@ -280,6 +280,7 @@ impl Harness {
             process,
             index: plan.run_info.pauses.iter().filter(|pause| pause.process == process).count(),
             cause: "gc",
+            label: None,
             scope: setup.scope,
             pinned: at.is_none(),
             stops_clock: setup.stops_clock,

@@ -174,24 +174,47 @@ impl Move {
                 add_pause(scenario, replica, pause);
             }
             Self::Delay { message, by } => {
-                faults.push(Fault::Delay { message: message_name(message), by })
+                faults.push(Fault::Delay { message: message_name(message), by, label: None })
             }
-            Self::Drop { message } => faults.push(Fault::Drop { message: message_name(message) }),
+            Self::Drop { message } => {
+                faults.push(Fault::Drop { message: message_name(message), label: None })
+            }
             Self::Duplicate { message, after } => {
-                faults.push(Fault::Duplicate { message: message_name(message), after });
+                faults.push(Fault::Duplicate {
+                    message: message_name(message),
+                    after,
+                    label: None,
+                });
             }
             Self::Crash { process, at, restart_after } => {
-                faults.push(Fault::Crash { process: name(process), restart_after, at });
+                faults.push(Fault::Crash {
+                    process: name(process),
+                    restart_after,
+                    at,
+                    label: None,
+                });
             }
             Self::Service { fault, node, at, duration, by } => {
                 // A service with a single node needs no name for it.
                 let node = (run_info.node_count > 1).then(|| name(node));
-                faults.push(Fault::Service { fault: fault.to_owned(), node, at, duration, by });
+                faults.push(Fault::Service {
+                    fault: fault.to_owned(),
+                    node,
+                    at,
+                    duration,
+                    by,
+                    label: None,
+                });
             }
             Self::Cut { at, duration, .. } | Self::Isolate { at, duration, .. } => {
                 for link in cut_links(self, run_info) {
                     let cut = Cut::Between(link.map(name));
-                    faults.push(Fault::Partition { cut, at, duration: Some(duration) });
+                    faults.push(Fault::Partition {
+                        cut,
+                        at,
+                        duration: Some(duration),
+                        label: None,
+                    });
                 }
             }
             Self::SlowLink { between, at, one_way } => {
@@ -200,10 +223,11 @@ impl Move {
                     one_way,
                     at,
                     duration: None,
+                    label: None,
                 });
             }
             Self::ForgetFence { resource, at } => {
-                faults.push(Fault::ForgetFence { resource: name(resource), at })
+                faults.push(Fault::ForgetFence { resource: name(resource), at, label: None })
             }
             Self::Drift { replica, rate_ppm, .. } => {
                 if let Some(group) = &mut scenario.group {

@@ -367,6 +367,10 @@ fn to_event(record: &Record, role: Role) -> Option<Event> {
             (3_u8, step).hash(&mut hasher);
             Effect::Mutating
         }
+        // These only serve the drawing. Votes and grants show what the keys lead to.
+        RecordKind::Note { note: Note::KeySet { .. } | Note::KeyDeleted { .. }, .. } => {
+            return None;
+        }
         RecordKind::Note { ref note, .. } => {
             (4_u8, note).hash(&mut hasher);
             note_effect(note)

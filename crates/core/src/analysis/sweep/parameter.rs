@@ -143,7 +143,7 @@ impl Parameter {
                 let message = name.format(&original.clients.get(name.client.index())?.name);
                 scenario.faults.retain(|fault| self.delay_in(original, fault).is_none());
                 if length > Duration::ZERO {
-                    scenario.faults.push(Fault::Delay { message, by: length });
+                    scenario.faults.push(Fault::Delay { message, by: length, label: None });
                 }
             }
             Self::Start { client } => scenario.clients.get_mut(client)?.starts = Some(position),
@@ -163,7 +163,7 @@ impl Parameter {
 
     /// Returns the delay that a fault adds to this parameter's message, if it adds any.
     fn delay_in(self, scenario: &Scenario, fault: &Fault) -> Option<Duration> {
-        let Fault::Delay { message, by } = fault else { return None };
+        let Fault::Delay { message, by, .. } = fault else { return None };
         (Names::new(scenario).message(message).ok() == self.message()).then_some(*by)
     }
 }

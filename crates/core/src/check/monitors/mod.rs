@@ -233,6 +233,8 @@ impl Observer<Payload, Note> for Monitors {
                 | Note::RenewalConfirmed { .. }
                 | Note::Checked { .. }
                 | Note::CheckServed { .. }
+                | Note::KeySet { .. }
+                | Note::KeyDeleted { .. }
         )
     }
 

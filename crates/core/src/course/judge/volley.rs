@@ -186,10 +186,10 @@ pub fn describe_schedule(attempt: &Scenario, schedule: &Scenario) -> String {
 
     for fault in schedule.faults.iter().filter(|fault| !attempt.faults.contains(fault)) {
         clauses.push(match fault {
-            Fault::Delay { message: name, by } => {
+            Fault::Delay { message: name, by, .. } => {
                 format!("{} takes {} longer", message(name), describe::duration(*by))
             }
-            Fault::Drop { message: name } => format!("{} is lost", message(name)),
+            Fault::Drop { message: name, .. } => format!("{} is lost", message(name)),
             Fault::Duplicate { message: name, .. } => format!("{} arrives twice", message(name)),
             Fault::Crash { process, .. } => format!("{process} crashes"),
             Fault::Partition { .. } => "a link fails".to_owned(),
@@ -291,15 +291,15 @@ fn faults_at(
         }
         if is_drawn {
             let by = end.since(grid.round_down(request.sent_at));
-            let delay = Fault::Delay { message: message.clone(), by };
+            let delay = Fault::Delay { message: message.clone(), by, label: None };
             candidates.push(with_fault(Kind::Delay(request.from), delay));
         }
     }
 
     if is_drawn {
-        candidates.push(with_fault(Kind::Drop, Fault::Drop { message }));
+        candidates.push(with_fault(Kind::Drop, Fault::Drop { message, label: None }));
         let at = grid.before(request.sent_at, CRASH_LEAD_TICKS);
-        let crash = Fault::Crash { process: client.into(), restart_after: None, at };
+        let crash = Fault::Crash { process: client.into(), restart_after: None, at, label: None };
         candidates.push(with_fault(Kind::Crash, crash));
     }
     candidates

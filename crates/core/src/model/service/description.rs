@@ -208,8 +208,8 @@ const COMMON_FAULTS: &[ServiceFault] = &[
     ServiceFault {
         keyword: "clock-step",
         predicate: "had its clock changed",
-        title: "step of the lock service's clock",
-        short_title: None,
+        title: "lock service clock jump",
+        short_title: Some("clock jump"),
         description: "the service's wall clock jumps by the amount given in `by`",
         effect: FaultEffect::StepClock,
         token_reset: TokenReset::Never,

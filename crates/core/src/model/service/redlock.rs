@@ -156,6 +156,7 @@ impl Server {
                 let attempt = requester.label;
                 let expires = expiry(ttl);
                 self.key = Some(Key { attempt, expires });
+                out.push(Effect::Note(Note::KeySet { client: requester.client }));
                 let until = expires.map(When::Wall);
                 let grant = node.record_vote(attempt, requester.client, until, out);
                 self.set_alarm(out);
@@ -201,6 +202,7 @@ impl Server {
     fn delete_key(&mut self, node: &Node<'_>, by: GrantEnd, out: &mut Effects) {
         if let Some(key) = self.key.take() {
             out.push(Effect::CancelAlarm);
+            out.push(Effect::Note(Note::KeyDeleted { by }));
             node.record_removal(key.attempt, by, out);
         }
     }

@@ -7,7 +7,8 @@
 use crate::check::{FindingId, RawFinding, Severity, Verdict};
 use crate::report::explain::findings::FindingFormatter;
 use crate::report::explain::{Facts, chain};
-use crate::report::{ChainLink, Fate, Headline, Lead, MissingWrites, Problem, Topic};
+use crate::report::harm::drawn_record;
+use crate::report::{ChainLink, Fate, Focus, Headline, Lead, MissingWrites, Problem, Topic};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::Outcome;
 use crate::trace::describe;
@@ -32,6 +33,7 @@ pub(crate) enum Subject<'a> {
 /// The parts of a report that explain its verdict.
 pub(crate) struct Explanation {
     pub(crate) headline: Headline,
+    pub(crate) focus: Focus,
     pub(crate) chain: Vec<ChainLink>,
     pub(crate) notes: Vec<String>,
     /// The harm or hindrance that the headline describes, or else an overlap.
@@ -91,10 +93,26 @@ impl Facts<'_> {
                 outcome: sentence(&draft.outcome),
                 reason: draft.reason.as_ref().map(sentence),
             },
+            focus: self.focus(subject),
             chain: chain::explain(*self, subject, wait),
             notes: self.notes(subject, wait).iter().map(sentence).collect(),
             problem,
             lead,
+        }
+    }
+
+    fn focus(&self, subject: Subject<'_>) -> Focus {
+        let record_of = |record| self.operation(record).map(|operation| operation.record);
+        match subject {
+            Subject::Write(write) => Focus { main: Some(write.record), earlier: None },
+            Subject::Finding(finding) => {
+                // Only a harm can be an operation on a Raft group's register.
+                let is_harm = finding.id.severity() == Severity::Harm;
+                let harm = drawn_record(self.history, finding).filter(|_| is_harm);
+                let main = record_of(finding.evidence.offending).or(harm);
+                Focus { main, earlier: record_of(finding.evidence.earlier) }
+            }
+            _ => Focus::default(),
         }
     }
 

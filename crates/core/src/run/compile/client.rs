@@ -115,8 +115,8 @@ impl<'a> Compiler<'a> {
 
         let starts = client.starts.unwrap_or_default();
         let restarts = self.scenario.faults.iter().filter_map(|fault| match fault {
-            Fault::Crash { process, restart_after, at }
-            | Fault::Shutdown { process, restart_after, at }
+            Fault::Crash { process, restart_after, at, .. }
+            | Fault::Shutdown { process, restart_after, at, .. }
                 if *process == client.name =>
             {
                 Some(*at + (*restart_after)?)
@@ -177,6 +177,7 @@ impl<'a> Compiler<'a> {
             process,
             index,
             cause: cause.keyword(),
+            label: pause.label.clone(),
             scope,
             pinned: at.is_none(),
             stops_clock,

@@ -16,7 +16,8 @@ use crate::sim::kernel::{
 use crate::sim::protocol::{AutoRelease, MessageName, RequestKind};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, Offset};
-use crate::trace::FaultInfo;
+use crate::trace::describe::short_duration;
+use crate::trace::{FaultInfo, MessageFaultInfo};
 
 impl Compiler<'_> {
     /// Compiles all faults, checking message faults against the programs of `clients`.
@@ -30,43 +31,46 @@ impl Compiler<'_> {
     /// Compiles the fault at `index` in the scenario's list.
     fn compile_fault(&mut self, index: usize, fault: &Fault, clients: &[ClientSettings]) {
         match fault {
-            Fault::Delay { message, by } => {
+            Fault::Delay { message, by, .. } => {
                 self.add_message_fault(index, message, MessageFault::Delay(*by), clients);
             }
-            Fault::Drop { message } => {
+            Fault::Drop { message, .. } => {
                 self.add_message_fault(index, message, MessageFault::Drop, clients);
             }
-            Fault::Duplicate { message, after } => {
+            Fault::Duplicate { message, after, .. } => {
                 self.add_message_fault(index, message, MessageFault::Duplicate(*after), clients);
             }
-            Fault::Partition { cut, at, duration } => {
+            Fault::Partition { cut, at, duration, .. } => {
                 let kind = FaultKind::Partition(self.cut_links(cut));
                 let setup = FaultSetup { at: *at, duration: *duration, kind };
                 self.add_timed_fault(index, setup, describe_cut(cut));
             }
-            Fault::Slow { between: [a, b], one_way, at, duration } => {
+            Fault::Slow { between: [a, b], one_way, at, duration, .. } => {
                 let kind = FaultKind::Slow(self.bidirectional_links(a, b), *one_way);
                 let setup = FaultSetup { at: *at, duration: *duration, kind };
-                let description = format!("slow link between {a} and {b}, {one_way} one way");
-                self.add_timed_fault(index, setup, description);
+                let latency = format!("{} one way", short_duration(*one_way));
+                let description = format!("slow link between {a} and {b}, {latency}");
+                self.add_timed_fault(index, setup, description).short_description =
+                    format!("slow link, {latency}");
             }
-            Fault::Crash { process, restart_after, at } => {
+            Fault::Crash { process, restart_after, at, .. } => {
                 let kind = FaultKind::Crash(self.process_id(process), *restart_after);
                 let setup = FaultSetup { at: *at, duration: None, kind };
                 self.add_timed_fault(index, setup, format!("crash of {process}"));
             }
-            Fault::Shutdown { process, restart_after, at } => {
+            Fault::Shutdown { process, restart_after, at, .. } => {
                 let kind = FaultKind::Shutdown(self.process_id(process));
                 let setup = FaultSetup { at: *at, duration: *restart_after, kind };
                 self.add_timed_fault(index, setup, format!("clean shutdown of {process}"));
             }
-            Fault::ForgetFence { resource, at } => {
+            Fault::ForgetFence { resource, at, .. } => {
                 let kind = FaultKind::Custom(self.process_id(resource));
                 let setup = FaultSetup { at: *at, duration: None, kind };
-                let description = format!("restart of {resource} without its fence");
-                self.add_timed_fault(index, setup, description);
+                let description = format!("restart of {resource} that erases the fence");
+                self.add_timed_fault(index, setup, description).short_description =
+                    "restart, which erases the fence".to_owned();
             }
-            Fault::Service { fault: keyword, node, at, duration, by } => {
+            Fault::Service { fault: keyword, node, at, duration, by, .. } => {
                 // Validation has already rejected unknown keywords.
                 let Some(fault) = self.scenario.service.system.fault(keyword) else { return };
                 let node = self.process_id(node.as_deref().unwrap_or(SERVICE));
@@ -124,6 +128,8 @@ impl Compiler<'_> {
             self.warn(&path, &format!("\"{message}\" matches nothing: {reason}"));
         } else {
             self.kernel.message_faults.push(MessageFaultSetup { label: name.label(), fault });
+            let label = self.scenario.faults[index].label().map(str::to_owned);
+            self.run_info.message_faults.push(MessageFaultInfo { message: name, fault, label });
         }
     }
 
@@ -156,7 +162,9 @@ impl Compiler<'_> {
     fn add_service_fault(&mut self, index: usize, fault: &'static ServiceFault, setup: FaultSetup) {
         let detail = match setup.kind {
             FaultKind::ClockStep(_, by) => format!(" by {by}"),
-            FaultKind::Crash(_, Some(duration)) => format!(", which takes {duration}"),
+            FaultKind::Crash(_, Some(duration)) => {
+                format!(", which takes {}", short_duration(duration))
+            }
             _ => String::new(),
         };
         // The kernel only notifies the node, which looks up the keyword to apply the fault itself.
@@ -168,15 +176,18 @@ impl Compiler<'_> {
             });
         }
 
-        self.add_timed_fault(index, setup, format!("{}{detail}", fault.title));
-        if let Some(info) = self.run_info.faults.last_mut() {
-            info.label = format!("{}{detail}", fault.short_title.unwrap_or(fault.title));
-            info.forgets_tokens = is_notification && fault.resets_tokens();
-        }
+        let info = self.add_timed_fault(index, setup, format!("{}{detail}", fault.title));
+        info.short_description = format!("{}{detail}", fault.short_title.unwrap_or(fault.title));
+        info.forgets_tokens = is_notification && fault.resets_tokens();
     }
 
     /// Adds a fault to the kernel, and its description to the run's info.
-    fn add_timed_fault(&mut self, index: usize, setup: FaultSetup, description: String) {
+    fn add_timed_fault(
+        &mut self,
+        index: usize,
+        setup: FaultSetup,
+        description: String,
+    ) -> &mut FaultInfo {
         let FaultSetup { at, duration, kind } = setup;
         if at >= self.kernel.until {
             let message = format!("matches nothing: the run ends at {}", self.kernel.until);
@@ -200,9 +211,10 @@ impl Compiler<'_> {
             _ => Vec::new(),
         };
 
-        self.run_info.faults.push(FaultInfo {
+        let info = FaultInfo {
             cuts,
-            label: description.clone(),
+            short_description: description.clone(),
+            label: self.scenario.faults[index].label().map(str::to_owned),
             description,
             index,
             at,
@@ -211,8 +223,9 @@ impl Compiler<'_> {
             crashed,
             is_shutdown: matches!(kind, FaultKind::Shutdown(_)),
             forgets_tokens: false,
-        });
+        };
         self.kernel.faults.push(FaultSetup { at, duration, kind });
+        self.run_info.faults.push_mut(info)
     }
 
     /// Returns the directed links that a partition cuts.

@@ -293,7 +293,7 @@ fn service_faults_keep_their_indexes() {
     // The restart's downtime becomes an extra crash, which shifts the later faults by one.
     assert_eq!(faults[3].kind, FaultKind::Crash(service, Some(Duration::from_seconds(1))));
     assert_eq!(plan.run_info.faults.len(), faults.len());
-    assert_eq!(plan.run_info.faults[4].description, "step of the lock service's clock by -1h");
+    assert_eq!(plan.run_info.faults[4].description, "lock service clock jump by -1h");
     let links = vec![Hop { from: a, to: storage }, Hop { from: storage, to: a }];
     assert_eq!(faults[6].kind, FaultKind::Slow(links, Duration::from_seconds(5)));
 }

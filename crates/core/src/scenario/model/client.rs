@@ -179,6 +179,9 @@ pub struct Pause {
     pub duration: Duration,
     /// The cause (default `gc`).
     pub cause: Option<PauseCause>,
+    /// The author's words for the event that the pause stands for, such as "the heartbeat was never
+    /// restarted". Drawings and sentences use them instead of the cause.
+    pub label: Option<String>,
     /// The threads that are paused (default `process`).
     pub scope: Option<Thread>,
     /// Whether the monotonic clock stops (default: only for `vm-migration` and `suspend`).
@@ -210,6 +213,9 @@ struct PauseKeys {
     /// The cause (default `gc`).
     #[serde(skip_serializing_if = "Option::is_none")]
     cause: Option<PauseCause>,
+    /// What the pause stands for, as a short clause. It is shown instead of the cause.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    label: Option<String>,
     /// The threads that are paused (default `process`).
     #[serde(skip_serializing_if = "Option::is_none")]
     scope: Option<Thread>,
@@ -231,22 +237,23 @@ struct PauseKeys {
 
 impl<'de> Deserialize<'de> for Pause {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let PauseKeys { start, duration, until, cause, scope, stops_clock, run, stall } =
+        let PauseKeys { start, duration, until, cause, label, scope, stops_clock, run, stall } =
             PauseKeys::deserialize(deserializer)?;
         let duration = duration_from_keys(start.at(), duration, until).map_err(D::Error::custom)?;
         let duration = duration.ok_or_else(|| D::Error::missing_field("for"))?;
-        Ok(Self { start, duration, cause, scope, stops_clock, run, stall })
+        Ok(Self { start, duration, cause, label, scope, stops_clock, run, stall })
     }
 }
 
 impl Serialize for Pause {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        let Self { start, duration, cause, scope, stops_clock, run, stall } = self.clone();
+        let Self { start, duration, cause, label, scope, stops_clock, run, stall } = self.clone();
         PauseKeys {
             start,
             duration: Some(duration),
             until: None,
             cause,
+            label,
             scope,
             stops_clock,
             run,

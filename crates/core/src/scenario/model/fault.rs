@@ -24,11 +24,15 @@ pub enum Fault {
         message: String,
         /// The extra delay.
         by: Duration,
+        /// See [`Fault::label`].
+        label: Option<String>,
     },
     /// Drops one message.
     Drop {
         /// The message.
         message: String,
+        /// See [`Fault::label`].
+        label: Option<String>,
     },
     /// Delivers one message twice.
     Duplicate {
@@ -36,6 +40,8 @@ pub enum Fault {
         message: String,
         /// The time between the two deliveries.
         after: Duration,
+        /// See [`Fault::label`].
+        label: Option<String>,
     },
     /// Cuts links.
     Partition {
@@ -45,6 +51,8 @@ pub enum Fault {
         at: Instant,
         /// The duration, or `None` for the rest of the run.
         duration: Option<Duration>,
+        /// See [`Fault::label`].
+        label: Option<String>,
     },
     /// Slows a link down.
     Slow {
@@ -56,6 +64,8 @@ pub enum Fault {
         at: Instant,
         /// The duration, or `None` for the rest of the run.
         duration: Option<Duration>,
+        /// See [`Fault::label`].
+        label: Option<String>,
     },
     /// Crashes a process.
     Crash {
@@ -65,6 +75,8 @@ pub enum Fault {
         restart_after: Option<Duration>,
         /// The time of the crash.
         at: Instant,
+        /// See [`Fault::label`].
+        label: Option<String>,
     },
     /// Shuts a client down cleanly.
     Shutdown {
@@ -74,6 +86,8 @@ pub enum Fault {
         restart_after: Option<Duration>,
         /// The time of the signal.
         at: Instant,
+        /// See [`Fault::label`].
+        label: Option<String>,
     },
     /// Restarts a resource, which keeps its data but forgets its fence.
     ForgetFence {
@@ -81,6 +95,8 @@ pub enum Fault {
         resource: ProcessName,
         /// The time of the restart.
         at: Instant,
+        /// See [`Fault::label`].
+        label: Option<String>,
     },
     /// Injects one of the lock service's own [faults](System::faults).
     Service {
@@ -94,6 +110,8 @@ pub enum Fault {
         duration: Option<Duration>,
         /// The size of a clock step.
         by: Option<Offset>,
+        /// See [`Fault::label`].
+        label: Option<String>,
     },
 }
 
@@ -107,6 +125,21 @@ pub struct FaultTime {
 }
 
 impl Fault {
+    /// Returns the author's words for the event that the fault stands for, such as "the old leader
+    /// revoked the lease". Drawings and sentences use them instead of the fault's own name.
+    pub fn label(&self) -> Option<&str> {
+        let (Self::Delay { label, .. }
+        | Self::Drop { label, .. }
+        | Self::Duplicate { label, .. }
+        | Self::Partition { label, .. }
+        | Self::Slow { label, .. }
+        | Self::Crash { label, .. }
+        | Self::Shutdown { label, .. }
+        | Self::ForgetFence { label, .. }
+        | Self::Service { label, .. }) = self;
+        label.as_deref()
+    }
+
     /// Returns the fault's timing, or `None` for a fault of a message.
     pub const fn time(&self) -> Option<FaultTime> {
         match *self {
@@ -166,6 +199,9 @@ struct FaultKeys {
     /// The affected node of the lock service (default: the first).
     #[serde(skip_serializing_if = "Option::is_none")]
     node: Option<ProcessName>,
+    /// What the fault stands for, as a short clause. It is shown instead of the fault's name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    label: Option<String>,
 }
 
 #[derive(Serialize, Deserialize, JsonSchema)]
@@ -256,7 +292,7 @@ fn effect(name: &str) -> Option<FaultEffect> {
 
 impl<'de> Deserialize<'de> for Fault {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let FaultKeys { at, duration, until, kind, by, node } =
+        let FaultKeys { at, duration, until, kind, by, node, label } =
             FaultKeys::deserialize(deserializer)?;
 
         let is_present_by_key = [
@@ -277,51 +313,61 @@ impl<'de> Deserialize<'de> for Fault {
         // Message faults have no `at`, so only the kinds that need it return this error.
         let at = at.ok_or_else(|| D::Error::missing_field("at"));
         Ok(match kind {
-            Kind::Delay { message, by } => Self::Delay { message, by },
-            Kind::Drop { message } => Self::Drop { message },
-            Kind::Duplicate { message, after } => Self::Duplicate { message, after },
-            Kind::Partition(cut) => Self::Partition { cut, at: at?, duration },
+            Kind::Delay { message, by } => Self::Delay { message, by, label },
+            Kind::Drop { message } => Self::Drop { message, label },
+            Kind::Duplicate { message, after } => Self::Duplicate { message, after, label },
+            Kind::Partition(cut) => Self::Partition { cut, at: at?, duration, label },
             Kind::Slow(Link { between, one_way }) => {
-                Self::Slow { between, one_way, at: at?, duration }
+                Self::Slow { between, one_way, at: at?, duration, label }
             }
             Kind::Crash { process, restart_after } => {
-                Self::Crash { process, restart_after, at: at? }
+                Self::Crash { process, restart_after, at: at?, label }
             }
             Kind::Shutdown { process, restart_after } => {
-                Self::Shutdown { process, restart_after, at: at? }
+                Self::Shutdown { process, restart_after, at: at?, label }
             }
-            Kind::ForgetFence { resource } => Self::ForgetFence { resource, at: at? },
+            Kind::ForgetFence { resource } => Self::ForgetFence { resource, at: at?, label },
             Kind::Service(fault)
                 if by.is_none() && effect(&fault) == Some(FaultEffect::StepClock) =>
             {
                 return Err(D::Error::missing_field("by"));
             }
-            Kind::Service(fault) => Self::Service { fault, node, at: at?, duration, by },
+            Kind::Service(fault) => Self::Service { fault, node, at: at?, duration, by, label },
         })
     }
 }
 
 impl From<Fault> for FaultKeys {
     fn from(fault: Fault) -> Self {
-        let untimed =
-            |kind| Self { at: None, until: None, duration: None, kind, by: None, node: None };
+        let label = fault.label().map(str::to_owned);
+        let untimed = |kind| Self {
+            at: None,
+            until: None,
+            duration: None,
+            kind,
+            by: None,
+            node: None,
+            label: label.clone(),
+        };
         let timed = |at, duration, kind| Self { at: Some(at), duration, ..untimed(kind) };
         match fault {
-            Fault::Delay { message, by } => untimed(Kind::Delay { message, by }),
-            Fault::Drop { message } => untimed(Kind::Drop { message }),
-            Fault::Duplicate { message, after } => untimed(Kind::Duplicate { message, after }),
-            Fault::Partition { cut, at, duration } => timed(at, duration, Kind::Partition(cut)),
-            Fault::Slow { between, one_way, at, duration } => {
+            Fault::Delay { message, by, .. } => untimed(Kind::Delay { message, by }),
+            Fault::Drop { message, .. } => untimed(Kind::Drop { message }),
+            Fault::Duplicate { message, after, .. } => untimed(Kind::Duplicate { message, after }),
+            Fault::Partition { cut, at, duration, .. } => timed(at, duration, Kind::Partition(cut)),
+            Fault::Slow { between, one_way, at, duration, .. } => {
                 timed(at, duration, Kind::Slow(Link { between, one_way }))
             }
-            Fault::Crash { process, restart_after, at } => {
+            Fault::Crash { process, restart_after, at, .. } => {
                 timed(at, None, Kind::Crash { process, restart_after })
             }
-            Fault::Shutdown { process, restart_after, at } => {
+            Fault::Shutdown { process, restart_after, at, .. } => {
                 timed(at, None, Kind::Shutdown { process, restart_after })
             }
-            Fault::ForgetFence { resource, at } => timed(at, None, Kind::ForgetFence { resource }),
-            Fault::Service { fault, node, at, duration, by } => {
+            Fault::ForgetFence { resource, at, .. } => {
+                timed(at, None, Kind::ForgetFence { resource })
+            }
+            Fault::Service { fault, node, at, duration, by, .. } => {
                 Self { by, node, ..timed(at, duration, Kind::Service(fault)) }
             }
         }

@@ -140,10 +140,11 @@ impl Validator<'_> {
         }
     }
 
-    pub(super) fn check_pause_durations(&mut self, path: &Path<'_>, pause: &Pause) {
+    pub(super) fn check_pause_values(&mut self, path: &Path<'_>, pause: &Pause) {
         self.check_positive(&path.key("for"), Some(pause.duration));
         self.check_positive(&path.key("run"), pause.run);
         self.check_positive(&path.key("stall"), pause.stall);
+        self.check_label(path, pause.label.as_deref());
     }
 
     fn check_pause(
@@ -153,7 +154,7 @@ impl Validator<'_> {
         client: &Client,
         program: &[FlatOp<'_>],
     ) {
-        self.check_pause_durations(path, pause);
+        self.check_pause_values(path, pause);
         match &pause.start {
             PauseStart::At(at) => self.check_instant(&path.key("at"), Some(*at)),
             PauseStart::After(step) if find_step(program, step).is_none() => {

@@ -8,29 +8,30 @@ use crate::sim::time::{Duration, Instant};
 
 impl Validator<'_> {
     pub(super) fn check_fault(&mut self, path: &Path<'_>, fault: &Fault) {
+        self.check_label(path, fault.label());
         match fault {
-            Fault::Delay { message, by } => {
+            Fault::Delay { message, by, .. } => {
                 let path = path.key("delay");
                 self.check_message(&path, message);
                 self.check_duration(&path.key("by"), Some(*by));
             }
-            Fault::Drop { message } => self.check_message(&path.key("drop"), message),
-            Fault::Duplicate { message, after } => {
+            Fault::Drop { message, .. } => self.check_message(&path.key("drop"), message),
+            Fault::Duplicate { message, after, .. } => {
                 let path = path.key("duplicate");
                 self.check_message(&path, message);
                 self.check_duration(&path.key("after"), Some(*after));
             }
-            Fault::Partition { cut, at, duration } => {
+            Fault::Partition { cut, at, duration, .. } => {
                 self.check_timing(path, *at, *duration);
                 self.check_cut(&path.key("partition"), cut);
             }
-            Fault::Slow { between, one_way, at, duration } => {
+            Fault::Slow { between, one_way, at, duration, .. } => {
                 self.check_timing(path, *at, *duration);
                 let path = path.key("slow");
                 self.check_endpoints(&path.key("between"), between);
                 self.check_duration(&path.key("one_way"), Some(*one_way));
             }
-            Fault::Crash { process, restart_after, at } => {
+            Fault::Crash { process, restart_after, at, .. } => {
                 self.check_timing(path, *at, None);
                 let path = path.key("crash");
                 self.check_process(&path.key("process"), process);
@@ -47,7 +48,7 @@ impl Validator<'_> {
                     "requires a lock service; in a Raft group, use a leader transfer and a crash";
                 self.errors.add(path.key("shutdown"), message);
             }
-            Fault::Shutdown { process, restart_after, at } => {
+            Fault::Shutdown { process, restart_after, at, .. } => {
                 self.check_timing(path, *at, None);
                 let path = path.key("shutdown");
                 if self.names.client(process).is_none() {
@@ -56,7 +57,7 @@ impl Validator<'_> {
                 }
                 self.check_positive(&path.key("restart_after"), *restart_after);
             }
-            Fault::ForgetFence { resource, at } => {
+            Fault::ForgetFence { resource, at, .. } => {
                 self.check_timing(path, *at, None);
                 self.check_resource_name(&path.key("forget_fence"), "resource", Some(resource));
             }

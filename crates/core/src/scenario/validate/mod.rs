@@ -39,6 +39,8 @@ const MAX_CLOCK_STEPS: usize = 256;
 pub const MAX_FAULTS: usize = 256;
 /// The maximum length of a string, in bytes.
 pub(crate) const MAX_STRING_BYTES: usize = 4 * 1024;
+/// The maximum length of a pause's or fault's label, in characters. It must fit in a headline.
+const MAX_LABEL_CHARS: usize = 60;
 /// The maximum length of a process name, in characters. It must fit in a lane's label.
 pub(in crate::scenario) const MAX_NAME_CHARS: usize = 40;
 /// The maximum clock drift in either direction, in parts per million.
@@ -308,6 +310,20 @@ impl Validator<'_> {
 
     fn check_text(&mut self, path: &Path<'_>, text: &str) {
         self::text(path, text, &mut self.errors);
+    }
+
+    /// Checks the `label` of the pause or fault at `path`.
+    fn check_label(&mut self, path: &Path<'_>, label: Option<&str>) {
+        let Some(label) = label else { return };
+        let path = path.key("label");
+        self.check_text(&path, label);
+        let length = label.chars().count();
+        if label.trim().is_empty() || length > MAX_LABEL_CHARS || label.contains('\n') {
+            let found = quoted(label);
+            let message =
+                format!("must be one line of 1 to {MAX_LABEL_CHARS} characters (found {found})");
+            self.errors.add(path, message);
+        }
     }
 
     fn check_non_empty(&mut self, path: &Path<'_>, text: Option<&str>) {

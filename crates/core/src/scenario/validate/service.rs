@@ -61,7 +61,7 @@ impl Validator<'_> {
             self.check_throttling(&pauses_path, &node.pauses);
             for (n, pause) in node.pauses.iter().enumerate() {
                 let path = pauses_path.item(n);
-                self.check_pause_durations(&path, pause);
+                self.check_pause_values(&path, pause);
                 match &pause.start {
                     PauseStart::At(at) => self.check_instant(&path.key("at"), Some(*at)),
                     PauseStart::After(_) => {

@@ -185,6 +185,16 @@ pub enum Note {
     Unblocked,
     /// A client stopped its work because it was asked to shut down. It exits after any release.
     ShutdownStarted,
+    /// One of several independent nodes set its own copy of the lock key.
+    KeySet {
+        /// The requesting client.
+        client: ProcessId,
+    },
+    /// Such a node deleted its key.
+    KeyDeleted {
+        /// The cause.
+        by: GrantEnd,
+    },
 }
 
 /// A resource's decision about one read or write.

@@ -94,7 +94,7 @@ impl EventFormatter<'_> {
             RecordKind::Crashed => format!("{subject} crashes"),
             RecordKind::Restarted => format!("{subject} restarts"),
             RecordKind::ClockStepped { by } => {
-                format!("{subject} has its wall clock set {}", clock_step(*by))
+                format!("{subject} has its wall clock jump {}", clock_step(*by))
             }
             RecordKind::FaultStarted { fault } => format!("{} starts", self.fault(*fault)),
             RecordKind::FaultEnded { fault } => format!("{} ends", self.fault(*fault)),
@@ -416,6 +416,10 @@ impl EventFormatter<'_> {
                     name(*by)
                 )
             }
+            Note::KeySet { client } => {
+                format!("{subject} sets its key for {}", self.run_info.name(*client))
+            }
+            Note::KeyDeleted { by } => format!("{subject} deletes its key: {}", grant_end(*by)),
             Note::Unblocked => format!("{subject} ends the open transaction"),
             Note::LockDelayed => format!("{subject} withholds the lock {until} (lock-delay)"),
             Note::CheckServed { client, holds } => {

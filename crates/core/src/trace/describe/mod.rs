@@ -213,7 +213,7 @@ pub fn activity(run_info: &RunInfo, client: ProcessId, activity: Activity) -> St
 
     let pause = activity.pause.and_then(|pause| run_info.pauses.get(usize::from(pause)));
     let Some(pause) = pause else { return status };
-    let cause = pause_cause(pause.cause);
+    let cause = pause_reason(pause);
     match (pause.slices, pause.scope) {
         (_, Thread::Renewer) => format!("{status}; renewal thread paused: {cause}"),
         (Some(_), _) => format!("{status}, throttled: {cause}"),
@@ -237,6 +237,11 @@ pub fn pause_cause(cause: &str) -> &str {
     }
 }
 
+/// Returns a pause's label, or else the display name of its cause.
+pub fn pause_reason(pause: &PauseInfo) -> &str {
+    pause.label.as_deref().unwrap_or(pause_cause(pause.cause))
+}
+
 /// Names the paused process or thread: "A", "A's worker".
 pub fn pause_subject(pause: &PauseInfo, name: &str) -> String {
     match (pause.scope, name) {
@@ -252,14 +257,14 @@ pub fn pause_subject(pause: &PauseInfo, name: &str) -> String {
 pub fn pause_effect(pause: &PauseInfo, span: Duration) -> String {
     let effect = if pause.slices.is_some() { "throttled" } else { "paused" };
     let clock = if pause.stops_clock { ", which also stops its monotonic clock" } else { "" };
-    format!("{effect} for {} ({}{clock})", duration(span), pause_cause(pause.cause))
+    format!("{effect} for {} ({}{clock})", duration(span), pause_reason(pause))
 }
 
-/// Describes a wall clock step: "back by 20.0 s".
-pub(crate) fn clock_step(offset: Offset) -> String {
-    let direction = if offset.micros() < 0 { "back" } else { "forward" };
+/// Describes a jump of a wall clock: "back 20 s".
+pub fn clock_step(offset: Offset) -> String {
+    let direction = if offset.micros() < 0 { "back" } else { "ahead" };
     let size = Duration::from_micros(offset.micros().unsigned_abs());
-    format!("{direction} by {}", short_duration(size))
+    format!("{direction} {}", short_duration(size))
 }
 
 /// Describes why a message was lost, starting with "because".

@@ -17,8 +17,8 @@ use crate::trace::history::data::Addition;
 use crate::trace::history::types::{ActivityChange, Lapse};
 use crate::trace::history::{
     Arrival, Belief, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan, Fence, Grant,
-    GrantEnding, GrantRenewal, GroupHistory, History, Message, Operation, Outage, PauseSpan,
-    ResourceHistory, ServiceState, StepStart, Wait, Waiter,
+    GrantEnding, GrantRenewal, GroupHistory, History, Message, NodeKey, Operation, Outage,
+    PauseSpan, ResourceHistory, ServiceState, StepStart, Wait, Waiter,
 };
 use crate::trace::{MonitorConfig, Record, RecordKind, Role, RunInfo, Trace};
 
@@ -239,6 +239,18 @@ impl Builder<'_> {
             Note::GrantRevived { grant } => self.on_grant_revived(record, grant, until),
             Note::Queued { client, token, is_fifo } => self.enqueue(record, client, token, is_fifo),
             Note::Dequeued { client } => self.dequeue(client, at),
+            Note::KeySet { client } => {
+                let range = TimeRange::new(at, self.history.end);
+                let key = NodeKey { node: record.process, client, range, end_cause: None };
+                self.history.node_keys.push(key);
+            }
+            Note::KeyDeleted { by } => {
+                let mut keys = self.history.node_keys.iter_mut();
+                if let Some(key) = keys.rfind(|key| key.node == record.process) {
+                    key.range.to = at;
+                    key.end_cause = Some(by);
+                }
+            }
             Note::LockDelayed => {
                 let delay = TimeRange::new(at, until.unwrap_or(self.history.end));
                 self.history.lock_delays.push(delay);

@@ -22,8 +22,8 @@ pub use queue::QueueSlot;
 use types::ResourceHistory;
 pub use types::{
     Arrival, Belief, BeliefPart, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan,
-    Fence, Grant, GrantEnding, GrantRenewal, LockBlocker, Message, Operation, Outage, PauseSpan,
-    ServiceState, SessionChange, SessionState, StepStart, Wait, Waiter,
+    Fence, Grant, GrantEnding, GrantRenewal, LockBlocker, Message, NodeKey, Operation, Outage,
+    PauseSpan, ServiceState, SessionChange, SessionState, StepStart, Wait, Waiter,
 };
 
 use crate::sim::id::{GrantId, ProcessId, RecordId};
@@ -39,6 +39,8 @@ pub struct History {
     pub(crate) is_truncated: bool,
     /// All grants. Grant `n` is at index `n - 1`.
     pub grants: Vec<Grant>,
+    /// The keys of the nodes, in the order they were set. Empty unless a grant needs a quorum.
+    pub node_keys: Vec<NodeKey>,
     /// All writes, in the order the resources handled them.
     pub writes: Vec<Operation>,
     /// All reads, including those of a local copy, in the order they were handled.

@@ -108,7 +108,8 @@ fn losing_the_lock_record_clears_the_newest_token() {
     let info = FaultInfo {
         cuts: Vec::new(),
         description: String::new(),
-        label: String::new(),
+        short_description: String::new(),
+        label: None,
         index: 0,
         at: tenths(150),
         duration: Some(Duration::ZERO),

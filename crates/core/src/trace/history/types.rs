@@ -134,6 +134,19 @@ pub(crate) struct Lapse {
     pub(crate) revival_record: RecordId,
 }
 
+/// A period in which one of several independent nodes, as in Redlock, has a client's lock key.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct NodeKey {
+    /// The node.
+    pub node: ProcessId,
+    /// The client that set the key.
+    pub client: ProcessId,
+    /// The period, clipped to the run.
+    pub range: TimeRange,
+    /// The reason that the key was deleted; `None` if it outlasts the run.
+    pub end_cause: Option<GrantEnd>,
+}
+
 /// The lock service's state between two changes.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct ServiceState {
@@ -526,5 +539,5 @@ pub struct ClockJump {
     /// The size of the step; negative if the clock was set back.
     pub by: Offset,
     /// The corresponding record.
-    pub(crate) record: RecordId,
+    pub record: RecordId,
 }

@@ -152,7 +152,7 @@ fn first_renewal(canvas: &Canvas<'_>, client: ProcessId, interval: i64) -> Optio
 }
 
 /// Returns the expiry of the client's first lease. For a lease that did not expire, returns the end
-/// of the countdown that came closest to running out.
+/// of its last countdown.
 fn lease_end(canvas: &Canvas<'_>, client: ProcessId, ttl: i64) -> Option<Event> {
     let duration = (ttl != ENDLESS).then(|| Duration::from_micros(ttl as u64));
     let start = lease_countdown_start(canvas.run, client, duration)?;
@@ -166,20 +166,11 @@ pub(in crate::view) fn lease_countdown_start(
     ttl: Option<Duration>,
 ) -> Option<Instant> {
     let grant = run.report.history.grants.iter().find(|grant| grant.client == client)?;
+    let last_renewal = grant.renewals.last().map_or(grant.at, |renewal| renewal.at);
     Some(match grant.expires_at.zip(ttl) {
         Some((expiry, ttl)) if grant.end_cause() == Some(GrantEnd::Expiry) => expiry - ttl,
-        _ => longest_renewal_gap_start(grant, run.plan.until()),
+        _ => last_renewal,
     })
-}
-
-/// Returns the start of the longest interval in which a lease was not renewed.
-pub(in crate::view) fn longest_renewal_gap_start(grant: &Grant, until: Instant) -> Instant {
-    let mut times = vec![grant.at];
-    times.extend(grant.renewals.iter().map(|renewal| renewal.at));
-    times.push(grant.ended_at().unwrap_or(until));
-    // `max_by_key` picks the last of equal gaps, so search backward to get the first.
-    let longest = times.array_windows().rev().max_by_key(|[from, to]| to.since(*from));
-    longest.map_or(grant.at, |[from, _]| *from)
 }
 
 /// Returns the instant at which the client's deadline passed. If the client never noticed a

@@ -11,7 +11,7 @@ use super::{ENDLESS, Emphasis, Knob, Slider, SliderValues, Target};
 use crate::view::gesture::TimelineItem;
 use crate::view::{
     Anchor, Area, Canvas, Frame, Label, LabelRequest, Lane, Orientation, Placement, Point,
-    Priority, Px, Shape, SwitchSlot, Tone, px,
+    Priority, Px, Shape, SwitchSlot, Tone, px, size,
 };
 
 /// A size in pixels.
@@ -151,8 +151,8 @@ impl Look {
     }
 }
 
-/// Moves a knob across the time axis by the shortest distance that uncovers all text and keeps the
-/// knob inside the drawing. If there is no room, moves it along the axis.
+/// Moves a knob across the time axis by the shortest distance that uncovers all text and symbols and
+/// keeps the knob inside the drawing. If there is no room, moves it along the axis.
 fn move_off_text(canvas: &Canvas<'_>, center: Point, size: Size) -> Point {
     /// The longest move, in pixels.
     const MAX_SHIFT: i32 = 24;
@@ -165,7 +165,9 @@ fn move_off_text(canvas: &Canvas<'_>, center: Point, size: Size) -> Point {
     let is_clear = |at: &Point| {
         let knob = area_around(orientation, *at, size);
         let is_inside = orientation.span_across(knob).start >= Px::ZERO;
-        is_inside && !texts.iter().any(|text| text.overlaps(knob))
+        // A large knob is a ring around its symbol.
+        let hides_symbol = size.along < RING_BODY.along && canvas.symbols.overlaps(knob);
+        is_inside && !hides_symbol && !texts.iter().any(|text| text.overlaps(knob))
     };
 
     // Try ever longer moves, each in both directions.
@@ -242,16 +244,14 @@ fn small_shapes(orientation: Orientation, center: Point) -> [Shape; 3] {
 
 /// Returns a box of text above a knob, moved as needed to stay inside the drawing.
 fn tooltip_shapes(frame: &Frame, knob: Point, text: &str) -> [Shape; 2] {
-    const SIDE_MARGIN: Px = px(6);
     const RISE: Px = px(24);
     const MIN_Y: Px = px(11);
-    const PADDING: Px = px(4);
 
-    let half_width = Tone::Strong.font().width(text).half() + SIDE_MARGIN;
+    let half_width = Tone::Strong.font().width(text).half() + size::GAP_M;
     let x = knob.x.min(frame.size.x - half_width).max(half_width);
     let y = (knob.y - RISE).max(MIN_Y);
     let label = Label::centered(text, Point::new(x, y), Tone::Strong);
-    [Shape::rounded(label.area().grown(PADDING), px(4), ""), label.into()]
+    [Shape::rounded(label.area().grown(size::GAP_S), px(4), ""), label.into()]
 }
 
 /// Writes the value, or the invitation to drag, next to a knob.

@@ -13,9 +13,9 @@ use leaseline::sim::time::{Duration, Instant, Offset, TimeRange};
 use leaseline::trace::describe::{self, short_duration};
 
 use super::gesture::{DRAG_THRESHOLD, Precision, TimelineItem};
-use super::{Point, Shape, TimeScale};
+use super::{Point, Shape, TimeScale, clock};
 
-pub(super) use anchor::{Rail, RateBar, lease_countdown_start, longest_renewal_gap_start};
+pub(super) use anchor::{Rail, RateBar, lease_countdown_start};
 pub(super) use draw::{place_knobs, reserve_switch_area};
 
 /// The value of a lease that never expires, or of keys that are kept forever.
@@ -147,19 +147,6 @@ fn micros(at: Instant) -> i64 {
     at.micros() as i64
 }
 
-/// Describes a clock step of a signed number of microseconds.
-pub(super) fn clock_step_text(by: i64) -> String {
-    let size = short_duration(Duration::from_micros(by.unsigned_abs()));
-    format!("clock set {} {size}", if by < 0 { "back" } else { "ahead" })
-}
-
-/// Returns the alternative labels of a clock that runs at the wrong rate.
-pub(super) fn clock_rate_texts(rate_ppm: i32) -> Vec<String> {
-    let drift = describe::percent(rate_ppm.unsigned_abs());
-    let pace = if rate_ppm > 0 { "fast" } else { "slow" };
-    texts!["clock {drift}% {pace}", "{drift}% {pace}"]
-}
-
 impl Slider {
     /// Returns whether the far end of the slider is [`ENDLESS`].
     pub const fn can_be_endless(&self) -> bool {
@@ -194,7 +181,7 @@ impl Slider {
             (Target::Margin(_), 0) => "deadline at expiry".to_owned(),
             (Target::Margin(_), _) => format!("deadline {time} early"),
             (Target::ClockStep(..) | Target::ClockRate(_), 0) => "clock on time".to_owned(),
-            (Target::ClockStep(..), by) => clock_step_text(by),
+            (Target::ClockStep(..), by) => clock::jump_text(Offset::from_micros(by)),
             (Target::ClockRate(_), ..0) => format!("{percent}% slow"),
             (Target::ClockRate(_), _) => format!("{percent}% fast"),
             (Target::Allowance, _) => format!("covers {percent}% drift"),

@@ -13,10 +13,12 @@ use leaseline::trace::history::{Belief, BeliefPart, History, SessionState};
 
 use super::{ClientTrack, events};
 use crate::view::control::Target;
+use crate::view::fault::Slot;
 use crate::view::fold::PlacedFold;
+use crate::view::resource::Signs;
 use crate::view::{
     Appearance, Area, Canvas, Depth, Figure, FoldKind, Hatch, Heading, Priority, Px, Room, Shape,
-    Site, Span, Subject, Tone, fault, fold, pause, px, resource,
+    Site, Span, Subject, Tone, clock, fault, fold, pause, px, resource, size,
 };
 
 /// Draws a client's lane. `lease_bar` is the extent of the lock service's bars across the time
@@ -31,13 +33,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ClientTrack, lease_bar: Span
     canvas.begin_lane(client, info.name(client), line, heading, describe::heading(info, client));
     canvas.draw_separator();
 
-    fault::draw(canvas, client);
     pause::draw(canvas, client, track.pause);
-    super::simple::faults::draw_clock_steps(canvas, client, line);
+    fault::draw_own(canvas, Slot::at_edge(canvas, client, track.pause));
+    clock::draw_client_jumps(canvas, client, line);
     draw_brackets(canvas, track);
     draw_send_dots(canvas, track);
     draw_activity(canvas, track);
-    draw_outage_marks(canvas, track);
     draw_local_reads(canvas, track);
 
     if canvas.layout.layers.beliefs {
@@ -86,31 +87,24 @@ fn draw_send_dots(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     canvas.add(Depth::Marks, Shape::lines(dots, "sends"));
 }
 
-/// Marks the client's crashes and shutdowns.
-fn draw_outage_marks(canvas: &mut Canvas<'_>, track: &ClientTrack) {
-    const STOP_SIGN_RADIUS: Px = px(4);
-    const CROSS_RADIUS: Px = px(5);
-
-    let Canvas { frame, history, .. } = *canvas;
-    for outage in history.outages_of(track.process).filter(|outage| frame.shows(outage.range.from))
-    {
-        let at = frame.point(outage.range.from, track.line);
-        let mark = if outage.is_shutdown {
-            fault::stop_sign(at, STOP_SIGN_RADIUS)
-        } else {
-            Shape::cross(at, CROSS_RADIUS, "lost")
-        };
-        canvas.add(Depth::Marks, mark);
-    }
-}
-
 /// Marks the reads that the client answers itself.
 fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let Canvas { frame, history, .. } = *canvas;
+    let mut signs = Signs::default();
     for read in history.reads.iter().filter(|read| read.client == track.process) {
         if read.sent_record.is_none() && frame.shows(read.decided_at) {
-            resource::draw_operation(canvas, read, frame.point(read.decided_at, track.line));
+            signs.draw(canvas, read, frame.point(read.decided_at, track.line));
         }
+    }
+    for sign in signs.finish(canvas).iter().filter(|sign| sign.op.stale) {
+        let priority = resource::label_priority(canvas, sign.op, Priority::Outcome);
+        canvas.label_mark(
+            sign.mark,
+            priority,
+            Site::Outcome(sign.at),
+            Tone::Outcome,
+            texts!["stale read"],
+        );
     }
 }
 
@@ -191,8 +185,6 @@ fn draw_belief_band(
     belief: &Belief,
     lease_bar: Span,
 ) {
-    const GUIDE_OVERHANG: Px = px(4);
-
     let frame = canvas.frame;
     let name = canvas.info.name(belief.client);
     let appearance = Appearance::for_client(belief.client);
@@ -213,7 +205,7 @@ fn draw_belief_band(
 
         // A guide joins the start of a wrong belief to the end of the lease.
         if !is_correct && frame.shows(range.from) {
-            let across = Span::new(track.belief.start - GUIDE_OVERHANG, lease_bar.start);
+            let across = Span::new(track.belief.start - size::GAP_S, lease_bar.start);
             canvas.add(Depth::Shading, Shape::lines([frame.line_at(range.from, across)], "guide"));
         }
 

@@ -42,7 +42,6 @@ pub(super) fn label_all(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     }
     label_queuing(canvas, track);
     label_denials(canvas, track);
-    label_outages(canvas, track);
     label_notes(canvas, track);
 }
 
@@ -63,18 +62,6 @@ fn label_queuing(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     }
 }
 
-fn label_outages(canvas: &mut Canvas<'_>, track: &ClientTrack) {
-    for outage in canvas.history.outages_of(track.process) {
-        // A shutdown has a note, which gets the label.
-        if !outage.is_shutdown {
-            label(canvas, track, Priority::Fault, outage.range.from, texts!["crashes"]);
-        }
-        if outage.has_ended {
-            label(canvas, track, Priority::Event, outage.range.to, texts!["restarts"]);
-        }
-    }
-}
-
 /// Labels the client's notes, except for those that would repeat the previous label.
 fn label_notes(canvas: &mut Canvas<'_>, track: &ClientTrack) {
     let history = canvas.history;
@@ -90,7 +77,6 @@ fn label_notes(canvas: &mut Canvas<'_>, track: &ClientTrack) {
                 continue;
             }
             Note::RequestFailed { .. } => Priority::Repetition,
-            Note::ShutdownStarted => Priority::Fault,
             _ => Priority::Event,
         };
         let texts = note_texts(canvas, client, &entry.note);
@@ -226,7 +212,6 @@ fn note_texts(canvas: &Canvas<'_>, client: ProcessId, note: &Note) -> Vec<String
         }
         Note::Checked { holds: true, .. } => texts!["check: still the holder", "check: yes"],
         Note::Checked { .. } => texts!["check: no longer the holder", "check: no"],
-        Note::ShutdownStarted => texts!["shuts down"],
         Note::Exited { reason: ExitCause::Shutdown } => Vec::new(),
         Note::Exited { .. } if !layers.remarks => Vec::new(),
         Note::Exited { reason: ExitCause::Step | ExitCause::Loss } => texts!["exits"],

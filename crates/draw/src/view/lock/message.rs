@@ -14,7 +14,7 @@ use super::Tracks;
 use crate::view::resource::ResourceTrack;
 use crate::view::{
     Appearance, Area, Arrow, Canvas, Class, Delivery, Depth, Figure, Font, Frame, Handle, Label,
-    Point, Px, Room, Shape, Span, Subject, Tone, motion, px,
+    Point, Px, Room, Shape, Span, Subject, Tone, motion, px, size,
 };
 
 /// One delivery of a message. A duplicated message has several.
@@ -150,7 +150,11 @@ fn flight_arrow(
             frame.orientation.shift(from.lerp(target, STUB_FRACTION), STUB_SLANT, Px::ZERO)
         }
         Delivery::Lost => from.lerp(target, LOSS_FRACTION),
-        Delivery::Arrived if is_resource(message.to) => target.toward(from, SIGN_CLEARANCE),
+        Delivery::Arrived if is_resource(message.to) => {
+            // The sign may have made room for another.
+            let sign = canvas.mark_of(message.record).filter(|_| !flight.is_duplicate);
+            sign.unwrap_or(target).toward(from, SIGN_CLEARANCE)
+        }
         Delivery::Arrived => target,
         Delivery::InFlight => motion::advance(canvas, message, from, target).unwrap_or(target),
     };
@@ -161,7 +165,7 @@ fn flight_arrow(
 /// Returns the visible part of an arrow whose head is at the instant `end`.
 pub(super) fn clip(frame: &Frame, arrow: Arrow, end: Instant) -> Option<Arrow> {
     /// Keeps an arrow that runs exactly along an edge of the plot.
-    const TOLERANCE: Px = Px(5);
+    const TOLERANCE: Px = Px::from_tenths(5);
 
     let Arrow { from, to, delivery, .. } = arrow;
     let (entry, exit) = frame.plot().grown(TOLERANCE).clip_line(from, to)?;
@@ -211,7 +215,7 @@ pub(super) fn figure(
     let shaft = || Shape::lines([(from, to)], classes.shaft);
     let shapes = match delivery {
         Delivery::Arrived => Shape::arrow(from, to, classes.shaft, classes.head).into(),
-        Delivery::Lost => vec![shaft(), Shape::cross(to, px(4), "lost")],
+        Delivery::Lost => vec![shaft(), Shape::cross(to, size::CROSS, "lost")],
         Delivery::InFlight => vec![shaft()],
     };
     if message.name.is_addressable() && !flight.is_duplicate {
@@ -230,7 +234,7 @@ pub(super) fn figure(
 }
 
 /// Adds the handle that delays a message and, for a read or write, the one that moves it.
-fn add_handles(canvas: &mut Canvas<'_>, message: &Message, arrow: Arrow) {
+pub(super) fn add_handles(canvas: &mut Canvas<'_>, message: &Message, arrow: Arrow) {
     const ARROWHEAD_REACH: Px = px(8);
     // The distances in pixels from the tip of an arrow back to the center of its handle. A drag on
     // a client's line draws a pause, so a response's handle stays off that line.
@@ -316,10 +320,9 @@ pub(super) fn draw_token_tag(
 
 /// Returns the box of a tag that is centered on `at`.
 pub(super) fn tag_area(text: &str, at: Point) -> Area {
-    const PADDING: Px = px(4);
     const HEIGHT: Px = px(16);
 
-    Area::centered(at, Font::SMALL_BOLD.width(text) + PADDING * 2, HEIGHT)
+    Area::centered(at, Font::SMALL_BOLD.width(text) + size::GAP_S * 2, HEIGHT)
 }
 
 /// Returns the points of an arrow at which its tag may stand, best first. Tags are easiest to

@@ -6,6 +6,7 @@
 mod client;
 mod events;
 mod message;
+mod nodes;
 mod overlap;
 mod service;
 pub(super) mod simple;
@@ -19,7 +20,7 @@ use leaseline::sim::id::ProcessId;
 use super::orientation::QueueMetrics;
 use super::resource::ResourceTrack;
 use super::scene::CoordinatorLanes;
-use super::{Canvas, Metrics, Priority, Px, Span, px};
+use super::{Canvas, Metrics, Priority, Px, Span, size, unsent};
 use message::DrawnMessage;
 
 /// The positions of the clients' and the lock service's lanes across the time axis.
@@ -30,6 +31,8 @@ pub(super) struct Tracks {
     service: Span,
     /// The part of that lane in which grants are drawn as bars.
     lease_bar: Span,
+    /// The rows of the servers, if they have any.
+    nodes: Span,
     /// The rows of the wait queue, starting with its head.
     queue: Vec<Span>,
 }
@@ -49,8 +52,6 @@ struct ClientTrack {
 impl Tracks {
     /// Stacks the clients, the lease bar and the wait queue.
     pub(super) fn new(run: &Run, metrics: &Metrics) -> Self {
-        const QUEUE_ROW_GAP: Px = px(2);
-
         let mut start = metrics.origin;
         let mut clients = Vec::new();
         for process in run.plan.run_info.clients() {
@@ -67,15 +68,18 @@ impl Tracks {
         let lease_bar =
             Span::with_length(start + metrics.service.before, metrics.service.thickness);
         let QueueMetrics { row_count, before, row_pitch, after } = metrics.queue;
-        let row_start = |row| lease_bar.end + before + row_pitch * row;
+        // A column has no room for the servers.
+        let nodes_height = if metrics.confines_labels { nodes::height(run) } else { Px::ZERO };
+        let nodes = Span::with_length(lease_bar.end, nodes_height);
+        let row_start = |row| nodes.end + before + row_pitch * row;
         let queue = (0..row_count)
-            .map(|row| Span::with_length(row_start(row), row_pitch - QUEUE_ROW_GAP))
+            .map(|row| Span::with_length(row_start(row), row_pitch - size::GAP_XS))
             .collect();
 
         // The queue uses the margin after the lease bar before it extends the lane.
-        let queue_end = row_start(row_count) - QUEUE_ROW_GAP + after;
-        let end = queue_end.max(lease_bar.end + metrics.service.after);
-        Self { clients, service: Span::new(start, end), lease_bar, queue }
+        let queue_end = row_start(row_count) - size::GAP_XS + after;
+        let end = queue_end.max(nodes.end + metrics.service.after);
+        Self { clients, service: Span::new(start, end), lease_bar, nodes, queue }
     }
 }
 
@@ -97,6 +101,7 @@ impl CoordinatorLanes for Tracks {
         for DrawnMessage { message, arrow } in arrows {
             message::draw_token_tag(canvas, message, arrow, self.lease_bar);
         }
+        unsent::draw(canvas);
         // Overlaps place their labels immediately, so outcome labels must claim space first.
         canvas.place_labels(Priority::Outcome);
         if canvas.layout.layers.beliefs {

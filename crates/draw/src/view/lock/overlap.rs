@@ -8,7 +8,7 @@ use leaseline::trace::describe;
 use super::ClientTrack;
 use crate::view::{
     Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Px, Shape, Span,
-    Subject, Tone, px,
+    Subject, Tone, px, size,
 };
 
 /// Draws every overlap of the run. `tracks` is indexed by client.
@@ -110,7 +110,6 @@ fn placements_beside(area: Area) -> Vec<Placement> {
 
 /// Draws arrows from a label to both ends of its overlap, unless something is in their way.
 fn draw_dimension_arrows(canvas: &mut Canvas<'_>, overlap: Area, label: Area) {
-    const LABEL_GAP: Px = px(10);
     const EDGE_GAP: Px = px(3);
     const MIN_LENGTH: Px = px(10);
     const BARB_LENGTH: Px = px(5);
@@ -118,7 +117,7 @@ fn draw_dimension_arrows(canvas: &mut Canvas<'_>, overlap: Area, label: Area) {
 
     let orientation = canvas.frame.orientation;
     let tips = orientation.span_along(overlap).shrunk(EDGE_GAP);
-    let tails = orientation.span_along(label).grown(LABEL_GAP);
+    let tails = orientation.span_along(label).grown(size::GAP_XL);
     let across = orientation.span_across(label).center();
     let backward = orientation.line_along(Span::new(tails.start, tips.start), across);
     let forward = orientation.line_along(Span::new(tails.end, tips.end), across);

@@ -10,10 +10,11 @@ use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::history::{DeniedRequest, Grant, GrantEnding};
 use leaseline::trace::{RunInfo, describe};
 
-use super::Tracks;
+use super::{Tracks, nodes};
+use crate::view::fault::Slot;
 use crate::view::{
     Anchor, Appearance, Area, Canvas, Density, Depth, Figure, Font, Frame, Hatch, Heading, Label,
-    Priority, Px, Room, Shape, Site, Span, Subject, Tone, fault, px,
+    Priority, Px, Room, Shape, Site, Span, Subject, Tone, px, size,
 };
 
 /// The description of the lane for screen readers.
@@ -31,8 +32,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let bar = tracks.lease_bar;
 
     begin_lane(canvas, tracks);
-    fault::draw(canvas, service);
-    super::simple::faults::draw_service_clock_steps(canvas, bar);
+    nodes::draw(canvas, tracks.nodes, Slot::at_edge(canvas, service, bar));
     draw_lock_delays(canvas, bar);
     for grant in &history.grants {
         for &held in &grant.held {
@@ -80,13 +80,13 @@ fn begin_lane(canvas: &mut Canvas<'_>, tracks: &Tracks) {
 /// Draws one uninterrupted interval of a grant. A grant has several only if it was revived.
 fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
     const LONG_OVERTIME: Px = px(60);
-    const CORNER_RADIUS: Px = px(2);
 
     let frame = canvas.frame;
     let appearance = Appearance::for_client(grant.client);
     let range = TimeRange::new(held.from, held.to.min(frame.until));
-    let Some(area) = canvas.reserve(range, bar) else { return };
-    let mut shapes = vec![Shape::rounded(area, CORNER_RADIUS, appearance.solid())];
+    let Some(area) = frame.visible_bar(range, bar) else { return };
+    canvas.placer.block(area);
+    let mut shapes = vec![Shape::rounded(area, size::CORNER, appearance.solid())];
     let mut ending = describe_end(frame, grant, held.to);
     let mut title = title(canvas, grant, held);
 
@@ -164,7 +164,7 @@ pub(super) const fn end_cause(cause: GrantEnd) -> &'static str {
         GrantEnd::Release => "released",
         GrantEnd::Reacquired => "reacquired",
         GrantEnd::Takeover => "taken over",
-        GrantEnd::AdminRelease => "ended by an administrator",
+        GrantEnd::AdminRelease => "revoked",
         GrantEnd::Evicted => "evicted",
         GrantEnd::RecordDeleted => "record deleted",
         GrantEnd::StateLost => "state lost",
@@ -180,9 +180,6 @@ fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<Stri
     /// The distance from the start of the bar to the center of the badge.
     const BADGE_OFFSET: Px = px(14);
     const TEXT_INDENT: Px = px(25);
-    const END_MARGIN: Px = px(8);
-    const GAP_AFTER_TOKEN: Px = px(6);
-    const GAP_BEFORE_ENDING: Px = px(10);
     /// The width below which the holder's name is not truncated.
     const MIN_HOLDER_WIDTH: Px = px(80);
 
@@ -194,7 +191,7 @@ fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<Stri
     let on_bar = |label: Label| Shape::Text(label.with_class(class));
     let fit = |text, room, anchor, tone| frame.fit(&[text], room, line, anchor, tone).map(on_bar);
     // The space that no caption has taken yet.
-    let mut room = along.inset(TEXT_INDENT, END_MARGIN);
+    let mut room = along.inset(TEXT_INDENT, size::GAP_L);
 
     let token = canvas.layout.layers.tokens.then(|| match grant.token {
         Some(token) => format!("#{token}"),
@@ -212,7 +209,7 @@ fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<Stri
     let mut shapes = vec![Shape::Badge { at, appearance, class }];
     if let Some(token) = token {
         shapes.extend(fit(token, room, Anchor::Start, Tone::Name));
-        room.start += token_width + GAP_AFTER_TOKEN;
+        room.start += token_width + size::GAP_M;
         if canvas.layout.density == Density::Min {
             return shapes;
         }
@@ -221,12 +218,12 @@ fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<Stri
     // The ending goes at the end of the bar, but only if it leaves room for the holder's name.
     let holder = format!("held by {}", canvas.info.name(grant.client));
     let holder_width = Font::LABEL.width(&holder).min(MIN_HOLDER_WIDTH);
-    let after_holder = room.inset(holder_width + GAP_BEFORE_ENDING, Px::ZERO);
+    let after_holder = room.inset(holder_width + size::GAP_XL, Px::ZERO);
     if let Some(ending) = ending
         && let Some(label) = fit(ending.clone(), after_holder, Anchor::End, Tone::Plain)
     {
         shapes.push(label);
-        room.end = room.end - Font::LABEL.width(&ending) - GAP_BEFORE_ENDING;
+        room.end = room.end - Font::LABEL.width(&ending) - size::GAP_XL;
     }
     if holder_width <= room.length() {
         let holder = Font::LABEL.truncate(&holder, room.length());
@@ -249,7 +246,7 @@ fn write_centered(
 
 /// Marks a denied request with a slashed circle.
 fn draw_denial(canvas: &mut Canvas<'_>, denied: &DeniedRequest, across: Px) {
-    const RADIUS: Px = Px(45);
+    const RADIUS: Px = Px::from_tenths(45);
     const SLASH_REACH: Px = px(3);
 
     let Canvas { frame, info, run, .. } = *canvas;
@@ -298,8 +295,6 @@ pub(super) fn draw_lock_delays(canvas: &mut Canvas<'_>, bar: Span) {
 fn draw_queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
     /// The distance from the start of a bar to the center of its badge.
     const BADGE_OFFSET: Px = px(8);
-    const TEXT_INDENT: Px = px(6);
-    const END_MARGIN: Px = px(4);
 
     let Canvas { frame, info, history, .. } = *canvas;
     for slot in history.queue_slots(rows.len()) {
@@ -322,7 +317,7 @@ fn draw_queue(canvas: &mut Canvas<'_>, rows: &[Span]) {
             let mut texts = texts!["{turn}: {all}", "{all}"];
             texts.extend(is_shared.then(|| format!("{} waiting", names.len())));
             let tone = appearance.map_or(Tone::Plain, |appearance| Tone::Holder(appearance.hue));
-            let room = along.inset(TEXT_INDENT, END_MARGIN);
+            let room = along.inset(size::GAP_M, size::GAP_S);
             canvas.extend(Depth::Text, frame.fit(&texts, room, row.center(), Anchor::Start, tone));
         } else if along.length() >= BADGE_OFFSET * 2
             && let Some(appearance) = appearance

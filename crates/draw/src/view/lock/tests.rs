@@ -128,7 +128,8 @@ fn interleaved_deposits(fence_on: &str, faults: &str) -> Run {
 #[test]
 fn lost_update_is_marked_with_its_cost() {
     let scene = wide_scene(&interleaved_deposits("writes", ""));
-    assert!(matches!(signs(&scene)[..2], [(_, Sign::Accepted), (_, Sign::Harmful)]));
+    let writes = signs(&scene).into_iter().map(|(_, sign)| sign).filter(|sign| *sign != Sign::Read);
+    assert_eq!(Vec::from_iter(writes), [Sign::Accepted, Sign::Harmful]);
     assert!(has_text(&scene, "$50 lost"));
 }
 
@@ -140,8 +141,7 @@ fn fence_rises_with_a_fenced_read_and_drops_with_a_restart() {
     // The y axis points down.
     let drop = fence.windows(2).find(|pair| pair[0].y < pair[1].y).expect("the fence drops");
     assert_eq!(drop[0].x, scene.frame.along(tenths(125)));
-    let account = scene.lanes.last().unwrap();
-    assert_eq!(rects(account, "fault").len(), 1);
+    assert_eq!(points(&scene, "lost crash")[0].x, drop[0].x);
 }
 
 #[test]

@@ -12,7 +12,7 @@ use crate::view::Anchor::{End, Middle, Start};
 use crate::view::frame::{AXIS_HEIGHT, AXIS_TO_BASELINE, NARROW_WIDTH};
 use crate::view::{
     Area, CENTER_TO_BASELINE, Density, Font, Frame, Hatch, Label, LabelRequest, Layout, Placement,
-    Point, Priority, Px, Shape, Span, TimeScale, Tone, ViewMode, px,
+    Point, Priority, Px, Shape, Span, TimeScale, Tone, ViewMode, px, size,
 };
 
 /// Leaves room for the playhead's chip at the end of the axis.
@@ -128,9 +128,7 @@ impl Strategy for Horizontal {
     }
 
     fn size_and_axis(&self, layout: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px) {
-        const AXIS_GAP: Px = px(4);
-
-        let axis = lanes.end + AXIS_GAP;
+        let axis = lanes.end + size::GAP_S;
         let width = px(layout.width as i32) * 100 / layout.zoom();
         (Point::new(width.max(scale.end() + RIGHT_MARGIN), axis + AXIS_HEIGHT), axis)
     }
@@ -208,10 +206,17 @@ impl Strategy for Horizontal {
                 placements.extend([near(right, 16, 4, Start), near(left, -16, 4, End)]);
                 placements
             }
-            // A horizontal pause has text only on its block.
-            Site::Pause(_) => Vec::new(),
+            // The labels of events need the room around a pause. Only a leader line gets past them.
+            Site::Pause(_) | Site::Callout => Vec::new(),
             Site::Fault(area) => {
-                vec![below(area, area.x, 0, 11, Start), below(area, area.right(), 0, 11, End)]
+                let mut placements = self.placements(frame, Site::Beside(area));
+                placements.truncate(2);
+                placements.extend([
+                    below(area, area.x, 0, 11, Start),
+                    below(area, area.right(), 0, 11, End),
+                ]);
+                placements.push(near(Point::new(area.x, area.y), 0, -5, Start));
+                placements
             }
             Site::Below(area) => vec![below(area, area.middle().x, 0, 14, Middle)],
             Site::Outcome(at) => placements_beside(at, at, -3).collect(),
@@ -371,7 +376,6 @@ impl LaneSize {
 /// Returns the width of the headings in a Simple view that is `width` wide.
 fn simple_gutter(width: Px, content: &Content) -> Px {
     const MIN_WIDE_GUTTER: Px = px(120);
-    const WORD_MARGIN: Px = px(8);
 
     let gutter = if width < NARROW_WIDTH {
         narrow_simple_gutter(width, content.heading_width)
@@ -381,7 +385,7 @@ fn simple_gutter(width: Px, content: &Content) -> Px {
     };
 
     // The axis gives up a little more, up to 30% of the drawing, to keep words whole.
-    let unbroken = content.min_heading_width + WORD_MARGIN;
+    let unbroken = content.min_heading_width + size::GAP_L;
     gutter.max(unbroken.min(px(width.whole_pixels() * 3 / 10)))
 }
 

@@ -169,7 +169,7 @@ pub(super) enum Site {
     Belief(Area),
     /// A pause that is too short to contain its label.
     Pause(Area),
-    /// The thin bar of a fault at the edge of a lane.
+    /// The box of a fault that has no room for its label.
     Fault(Area),
     /// A shape that is labeled below its middle, or across its middle in a vertical layout.
     Below(Area),
@@ -181,6 +181,8 @@ pub(super) enum Site {
     FenceStart(Point),
     /// The point at which a fence reaches a new level.
     FenceRise(Point),
+    /// A shape among close neighbors, whose label always needs a leader line.
+    Callout,
     /// A whole lane.
     Lane(Span),
     /// The start of a request to a Raft group.
@@ -224,7 +226,7 @@ impl Heading {
     /// Returns the badge, and the first name that fits `width` with its baseline starting at `at`.
     fn name_and_badge(&self, at: Point, width: Px) -> Vec<Shape> {
         /// The center of the badge, relative to the start of the name's baseline.
-        const BADGE_OFFSET: Point = Point::new(Px(-115), Px(-45));
+        const BADGE_OFFSET: Point = Point::new(Px::from_tenths(-115), Px::from_tenths(-45));
 
         let mut shapes = Vec::new();
         if let Some(appearance) = self.appearance {

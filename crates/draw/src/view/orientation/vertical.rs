@@ -13,7 +13,7 @@ use crate::view::Anchor::{End, Middle, Start};
 use crate::view::ticks::{ticks, without_unit};
 use crate::view::{
     Area, CENTER_TO_BASELINE, Font, Frame, Hatch, Label, Layout, Placement, Point, Priority, Px,
-    Shape, Span, TimeScale, Tone, px,
+    Shape, Span, TimeScale, Tone, px, size,
 };
 
 /// The height of the headings above the lanes.
@@ -103,7 +103,6 @@ impl Strategy for Vertical {
     }
 
     fn heading(&self, frame: &Frame, heading: &Heading) -> Vec<Shape> {
-        const LEFT_MARGIN: Px = px(2);
         /// The margin after the name. The note may use it.
         const RIGHT_MARGIN: Px = px(4);
         const BADGE_INDENT: Px = px(14);
@@ -111,7 +110,7 @@ impl Strategy for Vertical {
         const NAME_BASELINE: Px = px(14);
         const NOTE_BASELINE: Px = px(29);
 
-        let left = heading.lane.start + heading.indent + LEFT_MARGIN;
+        let left = heading.lane.start + heading.indent + size::GAP_XS;
         let right =
             (heading.lane.end + heading.indent.max(Px::ZERO) - RIGHT_MARGIN).min(frame.size.x);
         let name_left = if heading.appearance.is_some() { left + BADGE_INDENT } else { left };
@@ -172,7 +171,9 @@ impl Strategy for Vertical {
             Site::Event { at, .. } => {
                 [4, 16, -8, 28].map(|dy| Placement::either_side(at, 8, dy)).concat()
             }
-            Site::Around(area) | Site::Beside(area) | Site::Belief(area) => right_of(area, 5),
+            Site::Around(area) | Site::Beside(area) | Site::Belief(area) | Site::Fault(area) => {
+                right_of(area, 5)
+            }
             Site::Pause(area) => right_of(area, 20),
             Site::Below(area) => vec![near(Point::new(area.x, area.middle().y), 0, 4, Start)],
             Site::Outcome(at) => {
@@ -190,7 +191,7 @@ impl Strategy for Vertical {
                 .map(|(dx, dy)| near(at, dx, dy, Start))
                 .into(),
             // A column has no room for these labels.
-            Site::Detail(_) | Site::Fault(_) | Site::Values(..) | Site::FenceStart(_) => Vec::new(),
+            Site::Callout | Site::Detail(_) | Site::Values(..) | Site::FenceStart(_) => Vec::new(),
         }
     }
 

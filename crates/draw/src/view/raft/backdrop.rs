@@ -8,7 +8,7 @@ use leaseline::sim::time::TimeRange;
 use leaseline::trace::describe;
 
 use super::Group;
-use crate::view::{Anchor, Canvas, Depth, Figure, Frame, Label, Px, Shape, Span, Tone, px};
+use crate::view::{Anchor, Canvas, Depth, Figure, Frame, Label, Px, Shape, Span, Tone, px, size};
 
 /// Draws the shading behind `lanes`. `group` is `None` if no leader was elected.
 pub(super) fn draw(canvas: &mut Canvas<'_>, group: Option<Group<'_>>, lanes: Span) {
@@ -100,9 +100,7 @@ impl Backdrop<'_> {
         anchor: Anchor,
         class: &'static str,
     ) -> Option<Label> {
-        const PADDING: Px = px(6);
-
-        let room = along.shrunk(PADDING);
+        let room = along.shrunk(size::GAP_M);
         let label = self.frame.fit(texts, room, self.caption_line, anchor, Tone::Strong)?;
         Some(label.with_class(class))
     }

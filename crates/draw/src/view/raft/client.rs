@@ -12,10 +12,10 @@ use leaseline::trace::describe::{duration, quoted};
 use leaseline::trace::history::{Operation, RegisterOperation};
 
 use super::{ConfirmedValue, Group, Replica, Row, Tracks};
-use crate::view::resource::{MARK_RADIUS, ResourceTrack, highest_accepted};
+use crate::view::resource::{ResourceTrack, highest_accepted};
 use crate::view::{
     Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Frame, Heading, Label,
-    LabelRequest, Orientation, Point, Px, Shape, Sign, Site, Span, Tone, pause, px,
+    LabelRequest, Moment, Orientation, Point, Px, Shape, Sign, Site, Span, Tone, pause, px, size,
 };
 
 /// The distance by which a pause extends to each side of a client's line.
@@ -29,6 +29,8 @@ struct Request {
     stale_since: Option<Instant>,
     /// The alternative labels, from longest to shortest.
     texts: Vec<String>,
+    /// The center of the sign, once it is drawn.
+    sign_at: Option<Point>,
 }
 
 #[derive(Clone, Copy)]
@@ -149,7 +151,7 @@ pub(super) fn add_request_handles(
         });
         let mark = forwarded.and_then(|write| canvas.mark_of(write.sent_record?));
         let arrival = request.arrives_at.unwrap_or(request.sent_at);
-        let head = frame.orientation.point(frame.along(arrival), edge - MARK_RADIUS);
+        let head = frame.orientation.point(frame.along(arrival), edge - size::SIGN);
         canvas.add_head_handle(request, mark.unwrap_or(head), HEAD_RADIUS);
     }
 }
@@ -236,7 +238,6 @@ pub(super) fn draw_confirmed_values(
 
 /// Draws the lines and signs of all requests in a row, and then fits their labels in between.
 fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
-    const SIGN_RADIUS: Px = px(8);
     /// Half the length of the tick at the start of a request.
     const TICK_REACH: Px = px(3);
 
@@ -244,7 +245,7 @@ fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
     let visible = frame.scale.range();
     requests.retain(|request| request.sent <= visible.to && visible.from <= request.end(frame));
 
-    for request in &requests {
+    for (sequence, request) in requests.iter_mut().enumerate() {
         let (from, to) = frame.line(TimeRange::new(request.sent, request.end(frame)), row.line);
         let class = if request.response.is_some() { "asks" } else { "asks open" };
         canvas.placer.block(Area::between(from, to).grown(px(1)));
@@ -253,9 +254,11 @@ fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
         canvas.add(Depth::Activity, Shape::lines([tick], "sends"));
 
         if let Some(Response { sign, .. }) = request.response {
-            let at = request.sign_position(frame, row);
-            let figure = Figure::new(vec![Shape::Sign { at, radius: SIGN_RADIUS, sign }]);
-            canvas.placer.block(Area::around(at, SIGN_RADIUS));
+            let moment = Moment { at: request.end(frame), sequence };
+            let at = canvas.place_symbol(request.sign_position(frame, row), size::SIGN, moment);
+            request.sign_at = Some(at);
+            let figure = Figure::new(vec![Shape::Sign { at, radius: size::SIGN, sign }]);
+            canvas.placer.block(Area::around(at, size::SIGN));
             canvas.add(Depth::Marks, figure.title(request.texts[0].clone()));
         }
     }
@@ -287,7 +290,7 @@ impl Request {
             Sign::Accepted
         };
         let response = op.completed_at.map(|at| Response { at, sign });
-        Self { sent: op.sent_at, response, stale_since, texts: Vec::new() }
+        Self { sent: op.sent_at, response, stale_since, texts: Vec::new(), sign_at: None }
     }
 
     /// Converts an operation on the group's register, with labels that give its result.
@@ -348,7 +351,7 @@ impl Request {
         };
         let sent = original.map_or(write.sent_at, |message| message.sent_at);
         let response = Some(Response { at: write.decided_at, sign });
-        Self { sent, response, stale_since: None, texts }
+        Self { sent, response, stale_since: None, texts, sign_at: None }
     }
 
     /// Returns the time of the response, or else the end of the run.
@@ -360,7 +363,8 @@ impl Request {
     fn sign_position(&self, frame: &Frame, row: Row) -> Point {
         const OFFSET: Px = px(12);
 
-        frame.orientation.point(frame.along(self.end(frame)) + OFFSET, row.line)
+        self.sign_at
+            .unwrap_or(frame.orientation.point(frame.along(self.end(frame)) + OFFSET, row.line))
     }
 
     const fn tone(&self) -> Tone {

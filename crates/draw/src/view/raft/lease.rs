@@ -10,7 +10,9 @@ use leaseline::trace::describe::duration;
 
 use super::{Group, MILLION, Replica};
 use crate::view::control::Target;
-use crate::view::{Anchor, Canvas, Class, Depth, Font, Hatch, Px, Shape, Span, Tone, motion, px};
+use crate::view::{
+    Anchor, Canvas, Class, Depth, Font, Hatch, Px, Shape, Span, Tone, motion, px, size,
+};
 
 /// The maximum number of ticks on a bar. More would merge into a gray band.
 const MAX_TICKS: u64 = 100;
@@ -113,8 +115,6 @@ pub(super) fn misuse_range(group: Group<'_>, lease: TimeRange) -> Option<TimeRan
 
 /// Draws a follower's last promise to the leader not to vote for anyone else.
 pub(super) fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
-    const CAPTION_RISE: Px = px(8);
-
     let change = group.change;
     let bar = follower.lease_bar;
     let timeout = group.info.election_timeout;
@@ -143,7 +143,7 @@ pub(super) fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: 
         ]
     };
     let ending = [format!("until {}", canvas.frame.precise_time(range.to))];
-    draw_caption(canvas, range, bar.end - CAPTION_RISE, &texts, &ending, Tone::Plain);
+    draw_caption(canvas, range, bar.end - size::GAP_L, &texts, &ending, Tone::Plain);
 
     // The end of a promise that ran its course gets the knob for the follower's clock rate.
     if range == promise.range && has_full_duration(follower, range, timeout) {
@@ -175,7 +175,6 @@ fn draw_ruler(
     color: Class,
 ) {
     const THIN_BAR: Px = px(20);
-    const POST_OVERHANG: Px = px(2);
 
     let frame = canvas.frame;
     let bar = replica.lease_bar;
@@ -192,7 +191,7 @@ fn draw_ruler(
         canvas.add(Depth::Lines, Shape::lines(ticks, "tick"));
     }
     if frame.visible_range().contains(range.to) {
-        let post = frame.line_at(range.to, bar.grown(POST_OVERHANG));
+        let post = frame.line_at(range.to, bar.grown(size::GAP_XS));
         canvas.add(Depth::Lines, Shape::lines([post], color.with("post")));
     }
 }
@@ -206,11 +205,10 @@ fn draw_caption(
     ending: &[String],
     tone: Tone,
 ) {
-    const PADDING: Px = px(8);
     const GAP: Px = px(16);
 
     let frame = canvas.frame;
-    let mut room = frame.span(range).shrunk(PADDING);
+    let mut room = frame.span(range).shrunk(size::GAP_L);
     if let Some(label) = frame.fit(ending, room, across, Anchor::End, Tone::Strong) {
         room.end = room.end - Font::STRONG.width(&label.text) - GAP;
         canvas.add(Depth::BarText, label);

@@ -1,14 +1,11 @@
-//! Heartbeats and partitions between replicas.
-//!
-//! Both are drawn in the gap between two neighboring replicas, [`Replica::link`].
+//! Heartbeats, which are drawn in the gap between two neighboring replicas, [`Replica::link`].
 
 use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::Hop;
 use leaseline::sim::protocol::{Payload, RaftMessage};
 use leaseline::sim::time::Instant;
 
 use super::{Group, Replica};
-use crate::view::{Anchor, Canvas, Depth, Font, Frame, Px, Shape, Span, Tone, fault, px};
+use crate::view::{Canvas, Depth, Frame, Px, Shape, Span, px};
 
 /// Heartbeats that are closer than this would merge into a gray band.
 pub(super) const MIN_SPACING: Px = px(5);
@@ -69,38 +66,4 @@ fn link_to(recipient: ProcessId, sender: &Replica, replicas: &[Replica]) -> Opti
         Some(next) if next.lane.start <= sender.lane.start => next.link.reversed(),
         _ => replicas[index].link,
     })
-}
-
-/// Draws the partitions between the leader and a follower as draggable lines.
-pub(super) fn draw_partitions(canvas: &mut Canvas<'_>, leader: ProcessId, follower: &Replica) {
-    /// The distance from the line to the follower's bars, and to the center of its text.
-    const LINE_CLEARANCE: Px = px(8);
-    /// The space between the text and the grip at either end of the line.
-    const GRIP_CLEARANCE: Px = px(10);
-
-    let Canvas { frame, info, .. } = *canvas;
-    let gap = follower.link;
-    let across = (gap.end - LINE_CLEARANCE).max(gap.center());
-    let has_room_for_text = across - gap.start >= Font::LABEL.size;
-    let texts = [format!("{} is cut off from {}", info.name(follower.process), info.name(leader))];
-
-    let from_leader = Hop { from: leader, to: follower.process };
-    for fault in fault::find(canvas, |_, info| info.cuts.contains(&from_leader)) {
-        let Some(area) = frame.area(fault.range, Span::at(across)) else { continue };
-        canvas.add(Depth::Lines, Shape::lines([frame.line(fault.range, across)], "cut"));
-        fault.add_handle(canvas, area);
-        if !has_room_for_text {
-            continue;
-        }
-
-        // If the line is too short, move the text past its end, where the handle cannot cover it.
-        let line = frame.span(fault.range);
-        let on_line = line.shrunk(GRIP_CLEARANCE);
-        let after_line = Span::new(line.end + GRIP_CLEARANCE, frame.scale.end());
-        let overhanging = Span::new(on_line.start, frame.scale.end());
-        let label = [on_line, after_line, overhanging].into_iter().find_map(|room| {
-            frame.fit(&texts, room, across - LINE_CLEARANCE, Anchor::Start, Tone::Bad)
-        });
-        canvas.extend(Depth::BarText, label.map(|label| label.with_class("on-alone")));
-    }
 }

@@ -9,6 +9,7 @@
 
 mod backdrop;
 mod client;
+mod faults;
 mod lease;
 mod link;
 mod replica;
@@ -28,7 +29,7 @@ use leaseline::trace::history::{GroupHistory, Promise, RoleSpan};
 use super::orientation::RaftMetrics;
 use super::resource::ResourceTrack;
 use super::scene::CoordinatorLanes;
-use super::{Appearance, Canvas, Metrics, Px, Span, px};
+use super::{Appearance, Canvas, Metrics, Px, Span, size, unsent};
 
 /// The denominator of a rate in parts per million.
 const MILLION: u64 = 1_000_000;
@@ -103,8 +104,6 @@ impl<'a> Tracks<'a> {
         metrics: &Metrics,
         read_modes: &'a [Run],
     ) -> Self {
-        const READ_MODES_GAP: Px = px(4);
-
         let sizes = &metrics.raft;
         let strip_start = metrics.origin + sizes.strip.before;
         let strip = (!settings.writes_externally)
@@ -122,7 +121,7 @@ impl<'a> Tracks<'a> {
             replicas.last().map_or(group_start + sizes.after_replicas, |last| last.lane.end);
 
         let shown_modes = if metrics.shows_extras { read_modes } else { &[] };
-        let modes_start = group_end + READ_MODES_GAP;
+        let modes_start = group_end + size::GAP_S;
         let read_modes = shown_modes
             .iter()
             .enumerate()
@@ -161,10 +160,14 @@ impl CoordinatorLanes for Tracks<'_> {
             if replica.process == group.change.old.replica {
                 lease::draw_lease(canvas, group, replica);
             } else {
-                link::draw_partitions(canvas, group.change.old.replica, replica);
                 lease::draw_promise(canvas, group, replica);
             }
         }
+
+        let clients = canvas.info.clients().zip(&self.clients);
+        let slots: Vec<_> = clients.map(|(client, row)| row.fault_slot(client)).collect();
+        faults::draw(canvas, &slots, &self.replicas, Px::ZERO);
+        unsent::draw(canvas);
 
         canvas.select_lane(None);
         backdrop::draw(canvas, group, self.group);

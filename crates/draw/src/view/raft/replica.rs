@@ -11,7 +11,7 @@ use leaseline::trace::history::RoleSpan;
 use super::{Group, Replica};
 use crate::view::gesture::TimelineItem;
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Handle, Heading, Priority, Px, Shape, Site, Tone, fault, pause, px,
+    Anchor, Area, Canvas, Depth, Handle, Heading, Priority, Px, Shape, Site, Tone, pause, px, size,
 };
 
 /// Begins a replica's lane. If `exceeds_allowance` is true, the clock rate is highlighted as
@@ -48,21 +48,18 @@ pub(super) fn begin_lane(canvas: &mut Canvas<'_>, replica: &Replica, exceeds_all
 /// Draws a replica's crashes, and its pauses as blocks that exceed the role bar by `overhang`.
 pub(super) fn draw_interruptions(canvas: &mut Canvas<'_>, replica: &Replica, overhang: Px) {
     let Replica { process, role_bar: bar, .. } = *replica;
-    let frame = canvas.frame;
     let name = canvas.info.name(process);
     pause::draw(canvas, process, bar.grown(overhang));
 
-    // Any fault of this replica that cuts no link gets its handle here.
-    let crashes = fault::find(canvas, |span, info| {
-        span.process == process && info.cuts.is_empty() && frame.shows(info.at)
-    });
-    for crash in crashes {
-        let (from, to) = frame.line_at(crash.info.at, bar);
-        crash.add_handle(canvas, Area::between(from, to));
-    }
     for outage in canvas.history.outages_of(process) {
         let texts = texts!["{name} is down", "down"];
-        canvas.draw_bar_text(&texts, outage.range, bar, Tone::Bad, "halo");
+        // The text starts after the crash's cross.
+        let room = canvas.frame.span(outage.range).inset(size::SIGN + size::GAP_M, size::GAP_L);
+        if let Some(label) = canvas.frame.fit(&texts, room, bar.center(), Anchor::Start, Tone::Bad)
+        {
+            canvas.placer.block(label.area());
+            canvas.add(Depth::BarText, label.with_class("halo"));
+        }
     }
 }
 

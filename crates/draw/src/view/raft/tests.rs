@@ -98,7 +98,7 @@ fn partition_handles_are_in_the_followers_lanes() {
     // The replicas A, B and C have lanes 2 to 4. Fault 0 cuts off C, and fault 1 cuts off B.
     for (fault, lane) in [(0, 4), (1, 3)] {
         let area = scene.handle(TimelineItem::Fault(fault)).unwrap().area;
-        assert!(scene.lanes[lane].area.covers(area));
+        assert!(scene.lanes[lane].area.overlaps(area) && area.bottom() < scene.lanes[lane].line);
     }
 }
 

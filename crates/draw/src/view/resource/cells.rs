@@ -7,12 +7,14 @@ use leaseline::model::resource::Check;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Instant, TimeRange};
+use leaseline::trace::describe;
 
 use super::writes;
 use crate::view::labels::LINE_HEIGHT;
+use crate::view::series::MAX_SPACING;
 use crate::view::{
     Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Class, Depth, Figure, Font, Label,
-    Orientation, Point, Px, Shape, Span, Tone, px,
+    MarkKind, Orientation, Outline, Point, Priority, Px, Shape, Site, Span, Tone, px, size,
 };
 
 /// The space between a cell's edge and its text.
@@ -20,7 +22,7 @@ const PADDING: Px = px(5);
 
 /// A stored value.
 #[derive(Clone)]
-pub(super) struct Cell {
+struct Cell {
     range: TimeRange,
     value: String,
     /// Alternative remarks on the value, from longest to shortest.
@@ -31,10 +33,16 @@ pub(super) struct Cell {
     is_wrong: bool,
     /// The tooltip.
     title: String,
+    /// Whether the write belongs to a series.
+    is_in_series: bool,
+    /// The priority of a label outside the cell, if the value deserves one when it does not fit.
+    callout: Option<Priority>,
 }
 
 /// Returns a resource's initial value and each accepted value, indexed by version.
-pub(super) fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
+fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
+    const MIN_SENTENCE_WORDS: usize = 4;
+
     let Canvas { run, frame, info, history, .. } = *canvas;
     let accepted: Vec<_> =
         writes(history, resource).filter(|op| op.outcome == Outcome::Accepted).collect();
@@ -73,48 +81,93 @@ pub(super) fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
         };
         title.extend(notes.first().map(|note| format!(" ({note})")));
         let writer = write.map(|op| Appearance::for_client(op.client));
-        cells.push(Cell { range, value, notes, writer, is_wrong, title });
+        let is_in_series = write.and_then(|op| canvas.series.member(op.sent_record?)).is_some();
+        let is_number = info.numeric(resource).is_some();
+        let is_named = write.is_some_and(|op| run.report.focus.contains(op.record));
+        let callout = match is_named {
+            // The headline names the writes to a log, but not their values.
+            true if info.keeps_one_value(resource) => Some(Priority::Headline),
+            _ => (is_number && write.is_some()).then_some(Priority::Fault),
+        };
+        if write.is_some() && !info.keeps_one_value(resource) {
+            // Without quotes, a sentence such as "A: write from expired lease" reads as a verdict.
+            let is_sentence = value.split_whitespace().count() >= MIN_SENTENCE_WORDS;
+            value = if is_sentence {
+                format!("+\u{a0}“{value}”")
+            } else {
+                format!("+\u{a0}{value}")
+            };
+        }
+        cells.push(Cell { range, value, notes, writer, is_wrong, title, is_in_series, callout });
     }
     cells
 }
 
-/// Draws each value until it is overwritten.
-pub(super) fn draw(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
+/// Draws each value of a register until it is overwritten, or each entry of a log until the next.
+pub(super) fn draw(canvas: &mut Canvas<'_>, resource: ProcessId, band: Span) {
     /// The length of the longest number that is written in a large font.
     const MAX_LARGE_CHARS: usize = 8;
 
-    for cell in cells {
-        if let Some(area) = canvas.frame.area(cell.range, band) {
+    let frame = canvas.frame;
+    for cell in merge_series(canvas, resource, versions(canvas, resource)) {
+        // A value that is overwritten at the same instant has no length.
+        let is_instant =
+            cell.range.is_empty() && cell.writer.is_some() && frame.shows(cell.range.from);
+        let sliver = is_instant.then(|| frame.orientation.area(frame.span(cell.range), band));
+        if let Some(area) = frame.area(cell.range, band).or(sliver) {
             let is_short_number = cell.value.chars().count() <= MAX_LARGE_CHARS
-                && cell.value.contains(char::is_numeric);
-            let is_large = is_short_number && canvas.is_simple() && !canvas.frame.is_narrow();
+                && cell.value.contains(char::is_numeric)
+                && canvas.info.keeps_one_value(resource);
+            let is_large = is_short_number && canvas.is_simple() && !frame.is_narrow();
             cell.draw(canvas, area, if is_large { Tone::Value } else { Tone::Strong });
         }
     }
 }
 
-/// Draws the entries of a log, each only as long as its text.
-pub(super) fn draw_entries(canvas: &mut Canvas<'_>, band: Span, cells: &[Cell]) {
-    const MIN_LENGTH: Px = px(3);
-    const TEXT_MARGINS: Px = px(22);
-    const MIN_SENTENCE_WORDS: usize = 4;
+/// Replaces the short cells of a series of writes with one cell for each writer. From the first
+/// harm on, all of them share a cell.
+fn merge_series(canvas: &Canvas<'_>, resource: ProcessId, cells: Vec<Cell>) -> Vec<Cell> {
+    const MIN_MERGED: usize = 3;
 
-    let frame = canvas.frame;
-    let background = frame.area(TimeRange::new(Instant::ZERO, frame.until), band);
-    canvas.extend(Depth::Shading, background.map(|area| Shape::rounded(area, px(3), "shelf")));
-    // The initial value has no writer and is no entry.
-    for cell in cells.iter().filter(|cell| cell.writer.is_some() && frame.shows(cell.range.from)) {
-        // Without quotes, a sentence such as "A: write from expired lease" reads as a verdict.
-        let is_sentence = cell.value.split_whitespace().count() >= MIN_SENTENCE_WORDS;
-        let value = if is_sentence { format!("“{}”", cell.value) } else { cell.value.clone() };
-        let cell = Cell { value, ..cell.clone() };
-
-        let until_next = frame.span(cell.range);
-        let text_length = Font::STRONG.width(&cell.value) + TEXT_MARGINS;
-        let along =
-            Span::with_length(until_next.start, until_next.length().clamp(MIN_LENGTH, text_length));
-        cell.draw(canvas, frame.orientation.area(along, band), Tone::Strong);
+    let Canvas { frame, info, .. } = *canvas;
+    let is_short =
+        |cell: &Cell| cell.writer.is_some() && frame.span(cell.range).length() < MAX_SPACING;
+    let noun = if info.keeps_one_value(resource) { "values" } else { "entries" };
+    let mut merged = Vec::new();
+    for run in cells.chunk_by(|a, b| is_short(a) && is_short(b)) {
+        let (before, after) = run.split_at(run.iter().take_while(|cell| !cell.is_wrong).count());
+        for part in before.chunk_by(|a, b| a.writer == b.writer).chain([after]) {
+            match part {
+                [first, .., last]
+                    if part.len() >= MIN_MERGED && part.iter().any(|cell| cell.is_in_series) =>
+                {
+                    let has_one_writer = part.iter().all(|cell| cell.writer == first.writer);
+                    let value = format!("{} {noun}", part.len());
+                    let range = TimeRange::new(first.range.from, last.range.to);
+                    merged.push(Cell {
+                        range,
+                        title: format!(
+                            "{value} from {} to {}",
+                            frame.time(range.from),
+                            frame.time(range.to)
+                        ),
+                        value,
+                        notes: if has_one_writer {
+                            Vec::new()
+                        } else {
+                            texts!["from different clients, mixed", "mixed"]
+                        },
+                        writer: first.writer.filter(|_| has_one_writer),
+                        is_wrong: first.is_wrong,
+                        is_in_series: true,
+                        callout: None,
+                    });
+                }
+                _ => merged.extend_from_slice(part),
+            }
+        }
     }
+    merged
 }
 
 impl Cell {
@@ -130,12 +183,25 @@ impl Cell {
         };
 
         // A small gap separates neighboring cells.
-        let outline = if area.w.min(area.h) > px(4) { area.grown(Px(-7)) } else { area };
+        let outline =
+            if area.w.min(area.h) > px(4) { area.grown(Px::from_tenths(-7)) } else { area };
         let figure = Figure::new(vec![Shape::rounded(outline, px(3), fill)]);
         // Arrows to other resources pass behind the cell.
         canvas.add(Depth::BarText, figure.title(self.title.clone()));
         if canvas.metrics.confines_labels {
-            canvas.placer.block(area);
+            let mark = canvas.add_mark(MarkKind::Value, Outline::Box(area));
+            if let Some(priority) =
+                self.callout.filter(|_| labels.is_empty() && !self.value.is_empty())
+            {
+                let tone = match self.writer {
+                    Some(writer) if !self.is_wrong => Tone::Holder(writer.hue),
+                    _ => Tone::Bad,
+                };
+                let mut texts =
+                    vec![describe::value(&self.value), Font::LABEL.truncate(&self.value, px(70))];
+                texts.dedup();
+                canvas.label_mark(mark, priority, Site::Callout, tone, texts);
+            }
         }
         for label in labels {
             canvas.placer.block(label.area());
@@ -145,7 +211,6 @@ impl Cell {
 
     /// Lays out the value with a note after it or, if the cell is too short, below it.
     fn horizontal_labels(&self, area: Area, preferred_tone: Tone) -> Vec<Label> {
-        const MAX_INDENT: Px = px(10);
         /// The fewest characters, including the ellipsis, to which a value may be truncated.
         const MIN_TRUNCATED_CHARS: usize = 7;
 
@@ -155,7 +220,7 @@ impl Cell {
         let tone = [preferred_tone, Tone::Strong].into_iter().find(fits).unwrap_or(Tone::Plain);
         let width = tone.font().width(&self.value).min(room);
         // The value is centered in a short cell, and near the start of a long one.
-        let x = area.x + (area.w - width).half().min(MAX_INDENT);
+        let x = area.x + (area.w - width).half().min(size::GAP_XL);
         // The visual center of a line is about 35% of the font size above its baseline.
         let baseline = area.middle().y + tone.font().size * 35 / 100;
         let mut value = Label::truncated(&self.value, Point::new(x, baseline), tone, room);
@@ -165,9 +230,9 @@ impl Cell {
             if let Some(wrapped) = self.wrapped_label(area) {
                 return vec![wrapped];
             }
-            // A fragment of a short value, such as "$1…0", would mislead. Rotate it instead.
+            // A fragment of a short value, such as "$1…0", would mislead.
             if value.text.chars().count() < MIN_TRUNCATED_CHARS {
-                return Vec::from_iter(self.rotated_label(area, tone));
+                return Vec::new();
             }
         }
 
@@ -179,10 +244,9 @@ impl Cell {
     /// Returns the longest note that fits after or below `value`, which is `value_width` wide.
     /// Moves `value` up if the note goes below it.
     fn place_note(&self, area: Area, value: &mut Label, value_width: Px) -> Option<Label> {
-        const GAP: Px = px(6);
         const MIN_TWO_LINE_HEIGHT: Px = px(30);
 
-        let gap = if self.value.is_empty() { Px::ZERO } else { GAP };
+        let gap = if self.value.is_empty() { Px::ZERO } else { size::GAP_M };
         let after = value.at.shifted(value_width + gap, Px::ZERO);
         let below = value.at.shifted(Px::ZERO, LINE_HEIGHT.half());
         let fit = |note: &str, at| {
@@ -203,16 +267,6 @@ impl Cell {
         None
     }
 
-    /// Writes the value across the time axis, if it fits that way.
-    fn rotated_label(&self, area: Area, tone: Tone) -> Option<Label> {
-        const BASELINE_SHIFT: Px = Px(-35);
-
-        // Rotated letters extend to the right of their baseline.
-        let at = area.middle().shifted(BASELINE_SHIFT, Px::ZERO);
-        let label = Label { rotated: true, ..Label::new(&self.value, at, Anchor::Middle, tone) };
-        area.grown(Px(-5)).covers(label.area()).then_some(label)
-    }
-
     /// Centers the whole value on at most two lines, if that fits with less padding.
     fn wrapped_label(&self, area: Area) -> Option<Label> {
         let inner = area.grown(-PADDING.half());
@@ -225,14 +279,12 @@ impl Cell {
 
     /// Wraps the value and a note to fit a narrow column.
     fn vertical_labels(&self, area: Area) -> Vec<Label> {
-        const INDENT: Px = px(4);
         const FIRST_BASELINE: Px = px(14);
-        const SIDE_MARGINS: Px = px(6);
         /// The fewest characters, including the ellipsis, that are worth showing.
         const MIN_TRUNCATED_CHARS: usize = 4;
 
-        let at = Point::new(area.x + INDENT, area.y + FIRST_BASELINE);
-        let width = area.w - SIDE_MARGINS;
+        let at = Point::new(area.x + size::GAP_S, area.y + FIRST_BASELINE);
+        let width = area.w - size::GAP_M;
         let wrap = |text: &str| Font::LABEL.wrap(text.trim(), width).join("\n");
 
         // Try the value with each note, then on its own, and then truncated.

@@ -19,7 +19,7 @@ use crate::view::Anchor::{End, Middle, Start};
 use crate::view::control::Target;
 use crate::view::{
     Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Font, Frame, Label, LabelRequest, Orientation,
-    Placement, Point, Priority, Px, Shape, Sign, Span, Tone, px,
+    Placement, Point, Priority, Px, Shape, Sign, Span, Tone, px, size,
 };
 
 /// An action that should happen once.
@@ -123,7 +123,6 @@ impl Rows {
 
     /// Draws the rows with their names and tallies. The marks on them are drawn elsewhere.
     pub(super) fn draw(&self, canvas: &mut Canvas<'_>, resource: ProcessId, band: Span) {
-        const TITLE_RISE: Px = px(6);
         const MAX_TITLE_WIDTH: Px = px(70);
 
         let frame = canvas.frame;
@@ -134,7 +133,7 @@ impl Rows {
 
             // The verb heads the column of tallies.
             let verb = capitalized(canvas.info.effect_verb(resource));
-            let at = Point::new(tallies_right_edge(frame), band.start - TITLE_RISE);
+            let at = Point::new(tallies_right_edge(frame), band.start - size::GAP_M);
             let title =
                 Label { anchor: End, ..Label::truncated(&verb, at, Tone::Strong, MAX_TITLE_WIDTH) };
             canvas.placer.block(title.area());
@@ -160,7 +159,6 @@ impl Rows {
 
     /// Writes how often a row's effect has happened, after the end of the axis.
     fn draw_tally(&self, canvas: &mut Canvas<'_>, resource: ProcessId, row: usize, line: Px) {
-        const SIGN_RADIUS: Px = px(6);
         const SIGN_INSET: Px = px(7);
         const NUMBER_INSET: Px = px(18);
         const BELOW_AXIS_END: Px = px(9);
@@ -178,7 +176,7 @@ impl Rows {
             let right = tallies_right_edge(frame);
             if worst.is_wrong() {
                 let at = Point::new(right - SIGN_INSET, line);
-                shapes.push(Shape::Sign { at, radius: SIGN_RADIUS, sign: Sign::Harmful });
+                shapes.push(Shape::Sign { at, radius: size::SMALL_SIGN, sign: Sign::Harmful });
             }
             Label::new(&text, Point::new(right - NUMBER_INSET, line + px(5)), End, Tone::Name)
         } else {
@@ -294,16 +292,14 @@ fn name_row_in_gutter(canvas: &mut Canvas<'_>, name: &str, line: Px, row_height:
 /// Names a row of a vertical layout beside the last free stretch of its line.
 fn name_row_on_line(canvas: &mut Canvas<'_>, name: &str, line: Px) {
     const MAX_WIDTH: Px = px(110);
-    const END_MARGIN: Px = px(8);
     const SEARCH_STEP: Px = px(20);
     const MAX_ATTEMPTS: i32 = 40;
-    const LINE_CLEARANCE: Px = px(10);
 
     let frame = canvas.frame;
     let texts = [Font::LABEL.truncate(short_name(name), MAX_WIDTH)];
     let label = (0..MAX_ATTEMPTS)
-        .map(|attempt| frame.axis_span().inset(Px::ZERO, END_MARGIN + SEARCH_STEP * attempt))
-        .filter_map(|along| frame.fit(&texts, along, line - LINE_CLEARANCE, End, Tone::Faint))
+        .map(|attempt| frame.axis_span().inset(Px::ZERO, size::GAP_L + SEARCH_STEP * attempt))
+        .filter_map(|along| frame.fit(&texts, along, line - size::GAP_XL, End, Tone::Faint))
         .find(|label| canvas.placer.is_free(label.area()));
     if let Some(label) = label {
         canvas.placer.block(label.area());

@@ -5,24 +5,20 @@
 use leaseline::sim::protocol::Reason;
 use leaseline::trace::history::Operation;
 
-use super::highest_accepted;
-use crate::view::{Canvas, Density, Font, Point, Priority, Px, Room, Sign, Site, Tone, px};
-
-/// An operation and the center of its sign.
-#[derive(Clone, Copy)]
-pub(super) struct PlacedSign<'a> {
-    pub at: Point,
-    pub op: &'a Operation,
-}
+use super::marks::PlacedSign;
+use super::{highest_accepted, label_priority};
+use crate::view::{Canvas, Density, Font, Priority, Px, Room, Sign, Site, Tone, px};
 
 /// Labels an operation unless it simply succeeded.
-pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
+pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, sign: &PlacedSign<'_>) {
+    let PlacedSign { op, at, mark } = *sign;
+    let priority = label_priority(canvas, op, Priority::Outcome);
     let report = &canvas.run.report;
     if op.is_write
         && let Some(harm) = report.harm(op.record)
     {
         let texts = harm_texts(canvas, op, &harm.cost);
-        return canvas.queue_label(Priority::Outcome, Site::Outcome(at), Tone::Outcome, texts);
+        return canvas.label_mark(mark, priority, Site::Outcome(at), Tone::Outcome, texts);
     }
 
     // The decision of a fence cannot be explained without tokens.
@@ -54,7 +50,7 @@ pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
         }
         _ => return,
     };
-    canvas.queue_label(Priority::Outcome, Site::Outcome(at), tone, texts);
+    canvas.label_mark(mark, priority, Site::Outcome(at), tone, texts);
 }
 
 /// Returns the alternative labels of a write that did harm, such as "33 after 34: $20 lost".

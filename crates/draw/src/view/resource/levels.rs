@@ -114,7 +114,8 @@ impl Levels {
     /// Returns the labeled tokens and their positions.
     pub(super) fn ticks(&self) -> impl Iterator<Item = (u64, Px)> {
         // Label every `step`th level, so that the labels neither touch nor exceed `MAX_TICKS`.
-        let fitting_count = (self.low - self.high).0.abs() / self.spacing.0.max(1) + 1;
+        let fitting_count =
+            (self.low - self.high).tenths().abs() / self.spacing.tenths().max(1) + 1;
         let step = self.len().div_ceil(MAX_TICKS.min(fitting_count as usize)).max(1);
         // Count down from the top, so that the highest token always gets a label.
         let ranks = (0..self.len()).rev().step_by(step).rev();

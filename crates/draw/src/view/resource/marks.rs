@@ -1,8 +1,8 @@
 //! The marks that show the outcome of each read and write.
 //!
-//! In the Simple view, a mark stands where its arrow meets the resource's lane, and has a short
-//! label beside it. The Detailed view positions its marks itself and shares only [`draw_operation`]
-//! and [`dot`].
+//! In the Simple view, a sign stands where its arrow meets the resource's lane, and has a short
+//! label beside it. The Detailed view chooses other positions. In both, [`Signs`] keeps signs from
+//! covering each other.
 
 use leaseline::check::FindingId;
 use leaseline::report::Harm;
@@ -11,17 +11,14 @@ use leaseline::sim::protocol::{Outcome, Reason};
 use leaseline::trace::history::Operation;
 
 use super::{DataDisplay, ResourceTrack};
-use crate::view::Anchor::{End, Middle, Start};
+use crate::view::Anchor::Middle;
+use crate::view::series::Member;
 use crate::view::{
-    Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, LabelRequest, Placement, Point,
-    Priority, Px, Shape, Sign, Span, Subject, Tone, px,
+    Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, LabelRequest, Mark, MarkKind,
+    Moment, Outline, Placement, Point, Priority, Px, Shape, Sign, Site, Span, Subject, Tone, px,
+    size,
 };
 
-/// The radius of a mark in the Simple view.
-pub(in crate::view) const RADIUS: Px = px(8);
-
-/// The radius of an accepted write's mark where full-size marks would cover each other.
-const CROWDED_RADIUS: Px = px(4);
 /// The distance below which marks with the same label form a series.
 const SERIES_SPACING: Px = px(100);
 
@@ -33,55 +30,51 @@ pub(super) fn has_mark(op: &Operation) -> bool {
 impl ResourceTrack {
     /// Marks operations in the Simple view. `is_below` returns whether a client's lane is below the
     /// resource's.
-    pub(super) fn draw_simple_marks<'a>(
+    pub(super) fn draw_simple_marks(
         &self,
         canvas: &mut Canvas<'_>,
-        ops: impl Iterator<Item = &'a Operation>,
+        ops: Vec<&Operation>,
         is_below: impl Fn(ProcessId) -> bool,
     ) {
-        let Canvas { run, frame, .. } = *canvas;
-        let texts_of = |canvas: &Canvas<'_>, op| {
-            self.mark_texts(canvas, op, Sign::from_operation(&run.report, op))
-        };
-        let has_rows = self.rows().is_some();
-        let mut ops = ops.peekable();
-        while let Some(op) = ops.next() {
-            let mut texts = texts_of(canvas, op);
-            let continues = ops.peek().is_some_and(|next| {
-                let distance = frame.distance(op.decided_at, next.decided_at);
-                let is_close = Px::ZERO <= distance && distance < SERIES_SPACING;
-                next.client == op.client && is_close && texts_of(canvas, next) == texts
-            });
-            // Only the last mark of a series has room beside it, unless each has its own row.
-            if continues && !has_rows {
-                texts.clear();
+        let frame = canvas.frame;
+        let mut signs = Signs::default();
+        for op in ops {
+            let at = frame.point(op.decided_at, self.mark_position(op, is_below(op.client)));
+            if has_mark(op) && !matches!(member(canvas, op), Some(Member::Hidden)) {
+                signs.draw(canvas, op, at);
+            } else {
+                add_hidden_sign(canvas, op, at);
             }
-            self.draw_simple_mark(canvas, op, is_below(op.client), texts);
+        }
+
+        let signs = signs.finish(canvas);
+        let texts: Vec<_> = signs.iter().map(|sign| self.mark_texts(canvas, sign.op)).collect();
+        for (index, sign) in signs.iter().enumerate() {
+            // Neighbors that have the same label share it, unless each has its own row.
+            let repeats = index.checked_sub(1).is_some_and(|previous| {
+                let other = signs[previous];
+                other.op.client == sign.op.client
+                    && other.at.y == sign.at.y
+                    && sign.at.x - other.at.x < SERIES_SPACING
+                    && texts[previous] == texts[index]
+            });
+            if !repeats || canvas.run.report.focus.main == Some(sign.op.record) {
+                self.label_sign(canvas, sign, is_below(sign.op.client), texts[index].clone());
+            }
         }
     }
 
-    /// Draws one mark and queues its label. `is_below` is whether the arrow comes from below.
-    fn draw_simple_mark(
+    /// Queues the label of a sign. `is_below` is whether its arrow comes from below.
+    fn label_sign(
         &self,
         canvas: &mut Canvas<'_>,
-        op: &Operation,
+        sign: &PlacedSign<'_>,
         is_below: bool,
         texts: Vec<String>,
     ) {
         let Canvas { run, frame, .. } = *canvas;
-        let sign = Sign::from_operation(&run.report, op);
-        let at = frame.point(op.decided_at, self.mark_position(op, is_below));
-        if !has_mark(op) {
-            // An invisible circle still provides the tooltip.
-            return add_mark(canvas, op, at, sign, Shape::circle(at, RADIUS, "reach"));
-        }
-
-        let is_crowded = sign == Sign::Accepted && canvas.has_mark_near(at, RADIUS + RADIUS);
-        let radius = if is_crowded { CROWDED_RADIUS } else { RADIUS };
-        canvas.placer.block(Area::around(at, radius + px(1)));
-        add_mark(canvas, op, at, sign, Shape::Sign { at, radius, sign });
-
-        let (tone, priority) = match sign {
+        let PlacedSign { op, at, mark } = *sign;
+        let (tone, priority) = match Sign::from_operation(&run.report, op) {
             Sign::Harmful => (Tone::BadStrong, Priority::Outcome),
             Sign::Rejected => (Tone::FenceStrong, Priority::Outcome),
             Sign::Deduplicated => (Tone::Fence, Priority::Outcome),
@@ -89,18 +82,25 @@ impl ResourceTrack {
             _ => (Tone::Plain, Priority::Repetition),
         };
         let placements = self.mark_placements(op, at, is_below);
-        let to_right_edge = Span::new(frame.scale.start(), frame.size.x - px(2));
+        let to_right_edge = Span::new(frame.scale.start(), frame.size.x - size::GAP_XS);
         let within = frame.orientation.area(to_right_edge, frame.lanes);
         let request = LabelRequest { texts, tone, placements, within, max_crossings: 0 };
-        canvas.queue_label_request(priority, request);
+        canvas.queue(label_priority(canvas, op, priority), request, Some(mark));
     }
 
     /// Returns the alternative labels of a mark.
-    fn mark_texts(&self, canvas: &Canvas<'_>, op: &Operation, sign: Sign) -> Vec<String> {
+    fn mark_texts(&self, canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
+        let sign = Sign::from_operation(&canvas.run.report, op);
         let verb = canvas.info.effect_verb(self.process);
         let remark = timing_remark(canvas, op);
 
         match (sign, canvas.run.report.harm(op.record)) {
+            // The writes of a series differ in their costs.
+            (Sign::Harmful, Some(harm)) if member(canvas, op).is_some() => match harm.finding {
+                FindingId::DuplicateEffect => texts!["all {verb} again", "again"],
+                _ if op.stale => texts!["all stale"],
+                _ => texts!["all harmful"],
+            },
             (Sign::Harmful, Some(harm)) => self.harm_texts(canvas, op, harm),
             (Sign::Harmful, None) => texts!["stale"],
             (Sign::Rejected, _) if matches!(self.data, DataDisplay::Dots) => {
@@ -109,6 +109,8 @@ impl ResourceTrack {
             }
             (Sign::Rejected, _) => with_remark(remark, rejection_texts(canvas, op)),
             (Sign::Deduplicated, _) => texts!["skipped"],
+            // A series may be late only in part.
+            _ if member(canvas, op).is_some() && !op.stale => Vec::new(),
             _ if let Some(remark) = remark => texts!["{remark}, but accepted", "{remark}"],
             _ if matches!(self.data, DataDisplay::Effects(_)) => texts!["{verb}"],
             _ => Vec::new(),
@@ -151,12 +153,8 @@ impl ResourceTrack {
         }
 
         // Start level with the mark, and then move toward the client.
-        let rows = [0, 9, 22].map(|dy| 3 + dy * toward_client);
-        // The far side of the lane is the last resort.
-        let far_baseline = if is_below { self.lane.start - px(6) } else { self.lane.end + px(14) };
-        let far_side = Point::new(at.x, far_baseline);
-        let far = [Placement::near(far_side, -8, 0, Start), Placement::near(far_side, 24, 0, End)];
-        rows.into_iter().flat_map(sides).chain(far).collect()
+        let rows = [0, 9, 18].map(|dy| 3 + dy * toward_client);
+        rows.into_iter().flat_map(sides).collect()
     }
 
     /// Returns whether an operation is marked on a line rather than at the edge of a cell.
@@ -166,14 +164,14 @@ impl ResourceTrack {
 
     /// Returns the position at which an operation's arrow ends in the Simple view.
     pub(super) fn mark_position(&self, op: &Operation, is_below: bool) -> Px {
-        let gap = if has_mark(op) { RADIUS + px(1) } else { Px::ZERO };
+        let gap = if has_mark(op) { size::SIGN + px(1) } else { Px::ZERO };
         match &self.data {
             DataDisplay::Effects(rows) if op.is_write => rows.across(self.band, op),
             DataDisplay::Dots => self.band.center(),
             _ if is_below => self.band.end + gap,
-            // A write with a stale token stops on top of the fence.
+            // A write with a stale token stops at the top of the fence.
             _ if self.has_chart && op.reason == Some(Reason::StaleToken) => {
-                self.levels.across(op.highest_before) - gap
+                self.levels.across(op.highest_before).min(self.band.start - gap)
             }
             _ => self.band.start - gap,
         }
@@ -212,18 +210,92 @@ pub(super) const fn dot(op: &Operation, at: Point, radius: Px) -> Shape {
     Shape::Circle { at, radius, class: Appearance::for_client(op.client).solid() }
 }
 
-/// Draws the sign of a read or write.
-pub(in crate::view) fn draw_operation(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
-    const WRITE_RADIUS: Px = px(8);
-    const READ_RADIUS: Px = px(6);
+/// Returns the part that an operation's request plays in a series.
+fn member(canvas: &Canvas<'_>, op: &Operation) -> Option<Member> {
+    canvas.series.member(op.sent_record?)
+}
 
-    let radius = if op.is_write { WRITE_RADIUS } else { READ_RADIUS };
-    let sign = match Sign::from_operation(&canvas.run.report, op) {
-        Sign::Accepted if !op.is_write => Sign::Read,
-        sign => sign,
-    };
-    canvas.placer.block(Area::around(at, radius + px(1)));
-    add_mark(canvas, op, at, sign, Shape::Sign { at, radius, sign });
+/// Returns the priority of an operation's label, which is `usual` unless the headline is about it.
+pub(in crate::view) fn label_priority(
+    canvas: &Canvas<'_>,
+    op: &Operation,
+    usual: Priority,
+) -> Priority {
+    if canvas.run.report.focus.main == Some(op.record) { Priority::Headline } else { usual }
+}
+
+/// An operation whose sign is visible.
+#[derive(Clone, Copy)]
+pub(in crate::view) struct PlacedSign<'a> {
+    pub op: &'a Operation,
+    /// The center of the sign.
+    pub at: Point,
+    pub mark: Mark,
+}
+
+struct CountedSign<'a> {
+    placed: PlacedSign<'a>,
+    sign: Sign,
+    /// The number of operations that the sign stands for.
+    count: usize,
+}
+
+/// The signs of one lane. A sign that would cover another moves aside or, in a crowd, merges into
+/// an equal one.
+#[derive(Default)]
+pub(in crate::view) struct Signs<'a>(Vec<CountedSign<'a>>);
+
+impl<'a> Signs<'a> {
+    /// Draws the sign of a read or write near `at`. Call this in chronological order.
+    pub(in crate::view) fn draw(&mut self, canvas: &mut Canvas<'_>, op: &'a Operation, at: Point) {
+        /// The distance from its true position beyond which a sign would misstate its time.
+        const MAX_SHIFT: Px = px(26);
+
+        let Canvas { run, frame, .. } = *canvas;
+        let sign = match Sign::from_operation(&run.report, op) {
+            Sign::Accepted if !op.is_write => Sign::Read,
+            sign => sign,
+        };
+        let radius = if sign == Sign::Read { size::SMALL_SIGN } else { size::SIGN };
+        let moment = Moment::new(op.decided_at, op.record);
+        let spot = canvas.symbols.free_spot(frame, at, radius, moment);
+
+        let is_crowded = spot.is_none_or(|spot| spot.distance(at) > MAX_SHIFT.get());
+        let is_twin = |other: &&mut CountedSign<'_>| {
+            other.sign == sign
+                && (spot.is_none() || other.placed.at.distance(at) <= 2.0 * MAX_SHIFT.get())
+        };
+        if is_crowded
+            && !run.report.focus.contains(op.record)
+            && let Some(twin) = self.0.iter_mut().rfind(is_twin)
+        {
+            twin.count += 1;
+            return add_hidden_sign(canvas, op, at);
+        }
+
+        // A full row leaves only the one next to it.
+        let beside = frame.orientation.shift(at, Px::ZERO, -(size::SIGN * 2 + size::GAP_XS));
+        let at = canvas.place_symbol(spot.unwrap_or(beside), radius, moment);
+        add_mark(canvas, op, at, sign, Shape::Sign { at, radius, sign });
+        let mark = canvas
+            .add_mark(MarkKind::Outcome, Outline::Disc { center: at, radius: radius + px(1) });
+        self.0.push(CountedSign { placed: PlacedSign { op, at, mark }, sign, count: 1 });
+    }
+
+    /// Labels the merged signs with their counts, and returns all visible signs.
+    pub(in crate::view) fn finish(self, canvas: &mut Canvas<'_>) -> Vec<PlacedSign<'a>> {
+        for CountedSign { placed, count, .. } in self.0.iter().filter(|sign| sign.count > 1) {
+            let site = Site::Around(Area::around(placed.at, size::GAP_S));
+            canvas.label_mark(placed.mark, Priority::State, site, Tone::Plain, texts!["×{count}"]);
+        }
+        self.0.into_iter().map(|sign| sign.placed).collect()
+    }
+}
+
+/// Adds an invisible circle, which still provides an operation's tooltip.
+fn add_hidden_sign(canvas: &mut Canvas<'_>, op: &Operation, at: Point) {
+    let sign = Sign::from_operation(&canvas.run.report, op);
+    add_mark(canvas, op, at, sign, Shape::circle(at, size::SIGN, "reach"));
 }
 
 /// Adds an operation's mark with its tooltip.
@@ -245,7 +317,8 @@ fn add_mark(canvas: &mut Canvas<'_>, op: &Operation, at: Point, sign: Sign, mark
     }
     title.extend(op.is_write.then(|| format!(": “{}”", op.value)));
 
-    let figure = Figure::new(vec![mark])
+    let is_main = canvas.run.report.focus.main == Some(op.record);
+    let figure = Figure { class: is_main.then_some("is-main"), ..Figure::new(vec![mark]) }
         .subject(Subject::Operation { at, decided_at, outcome, sign, stale, late })
         .test_id(format!("{kind}-{client}-{}", operation_id(canvas, op)));
     canvas.add(Depth::Marks, figure.title(title).record(op.record));

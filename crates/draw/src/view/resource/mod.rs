@@ -19,21 +19,23 @@ use leaseline::Run;
 use leaseline::model::resource::Check;
 use leaseline::sim::id::{FencingToken, ProcessId};
 use leaseline::sim::protocol::Outcome;
+use leaseline::sim::sort::SortCompact as _;
 use leaseline::trace::history::{History, Operation};
 use leaseline::trace::{RunInfo, describe};
 
+use super::fault::Slot;
 use super::fold::PlacedFold;
 use super::frame::NARROW_WIDTH;
 use super::orientation::ValueMetrics;
 use super::{
     CENTER_TO_BASELINE, Canvas, Depth, FoldKind, Font, Layout, Metrics, Orientation, Point,
-    Priority, Px, Site, Span, Tone, fault, fold, px,
+    Priority, Px, Site, Span, Tone, fault, fold, px, size,
 };
 use effects::Rows;
 use levels::Levels;
 
 pub(super) use effects::{Effect, short_name};
-pub(super) use marks::{RADIUS as MARK_RADIUS, draw_operation};
+pub(super) use marks::{Signs, label_priority};
 
 /// The height of a row of data in the Detailed view.
 const ROW_HEIGHT: Px = px(24);
@@ -151,9 +153,7 @@ impl ResourceTrack {
 
     /// Returns the width of the chart's token labels. The Simple view has none.
     fn axis_width(&self) -> Px {
-        const MARGINS: Px = px(10);
-
-        if self.is_simple { Px::ZERO } else { self.levels.width() + MARGINS }
+        if self.is_simple { Px::ZERO } else { self.levels.width() + size::GAP_XL }
     }
 
     /// Positions the lane across the time axis.
@@ -281,12 +281,15 @@ impl ResourceTrack {
         let Canvas { frame, history, .. } = *canvas;
         let resource = self.process;
         self.begin_lane(canvas);
-        fault::draw(canvas, resource);
+        let bar = if self.band.is_empty() { self.lane.shrunk(size::GAP_XL) } else { self.band };
+        fault::draw_own(canvas, Slot::at_edge(canvas, resource, bar));
 
         // A read without a request is local, and is drawn in its client's lane.
         let reads =
             history.reads.iter().filter(|op| op.resource == resource && op.sent_record.is_some());
         let ops = writes(history, resource).chain(reads).filter(|op| frame.shows(op.decided_at));
+        let mut ops: Vec<_> = ops.collect();
+        ops.sort_compact_by_key(|op| op.record);
         if self.is_simple {
             self.draw_simple_marks(canvas, ops, is_below);
         } else {
@@ -296,12 +299,7 @@ impl ResourceTrack {
         match &self.data {
             DataDisplay::Labels => {}
             DataDisplay::Dots => canvas.draw_baseline(self.band.center()),
-            DataDisplay::Values => {
-                cells::draw(canvas, self.band, &cells::versions(canvas, resource))
-            }
-            DataDisplay::Entries => {
-                cells::draw_entries(canvas, self.band, &cells::versions(canvas, resource))
-            }
+            DataDisplay::Values | DataDisplay::Entries => cells::draw(canvas, resource, self.band),
             DataDisplay::Effects(rows) => rows.draw(canvas, resource, self.band),
         }
         if self.has_chart {
@@ -345,20 +343,16 @@ impl ResourceTrack {
     }
 
     /// Draws the signs, brackets and labels of the Detailed view.
-    fn draw_signs<'a>(&self, canvas: &mut Canvas<'_>, ops: impl Iterator<Item = &'a Operation>) {
-        const DOT_RADIUS: Px = px(5);
-
+    fn draw_signs(&self, canvas: &mut Canvas<'_>, ops: Vec<&Operation>) {
         let Canvas { frame, history, .. } = *canvas;
         self.draw_brackets(canvas);
 
-        let mut signs = Vec::new();
+        let mut signs = Signs::default();
         for op in ops {
             let is_folded = op.sent_record.is_some_and(|sent| canvas.folds.hides(sent));
             if !is_folded {
                 let at = frame.point(op.decided_at, self.level(history, op));
-                draw_operation(canvas, op, at);
-                labels::draw_outcome(canvas, op, at);
-                signs.push(labels::PlacedSign { at, op });
+                signs.draw(canvas, op, at);
             }
             // An accepted write whose sign is hidden or on the chart leaves a dot on its row.
             if let Some(rows) = self.rows()
@@ -367,8 +361,12 @@ impl ResourceTrack {
                 && op.outcome == Outcome::Accepted
             {
                 let at = frame.point(op.decided_at, rows.across(self.band, op));
-                canvas.add(Depth::Marks, marks::dot(op, at, DOT_RADIUS));
+                canvas.add(Depth::Marks, marks::dot(op, at, size::DOT));
             }
+        }
+        let signs = signs.finish(canvas);
+        for sign in &signs {
+            labels::draw_outcome(canvas, sign);
         }
         if matches!(self.data, DataDisplay::Labels) {
             labels::draw_values(canvas, signs);
@@ -419,6 +417,11 @@ impl ResourceTrack {
         }
     }
 
+    /// Returns whether the data is a band of cells, which has its signs outside the lane.
+    pub(super) const fn has_cells(&self) -> bool {
+        matches!(self.data, DataDisplay::Values | DataDisplay::Entries)
+    }
+
     /// Returns the position at which an arrow from a client's line at `from` meets the lane. `op`
     /// is `None` if the request never arrives.
     pub(super) fn arrow_endpoint(&self, history: &History, op: Option<&Operation>, from: Px) -> Px {
@@ -428,7 +431,7 @@ impl ResourceTrack {
         }
 
         // The arrow stops at the rim of the mark, on the side from which it comes.
-        let rim = if marks::has_mark(op) { marks::RADIUS + px(1) } else { Px::ZERO };
+        let rim = if marks::has_mark(op) { size::SIGN + px(1) } else { Px::ZERO };
         let is_below = from > self.lane.end;
         let landing = self.mark_position(op, is_below);
         from.clamp(landing - rim, landing + rim)

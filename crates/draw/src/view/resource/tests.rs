@@ -61,7 +61,7 @@ fn summary_explains_the_balance() {
         (&bank_run("token", "16s", ""), None, "Final balance|$120|A’s $50 was rejected|"),
         (&bank_run("token", "16s", restart), None, "Final balance|$170|= $100 + $20 + $50|"),
     ] {
-        assert_eq!(summary(run, at), expected);
+        assert_eq!(summary(run, at).replace('\u{a0}', " "), expected);
     }
 }
 
@@ -126,7 +126,7 @@ fn stale_write_stops_at_the_fence() {
     let scene = Scene::new(&bank_run("token", "16s", ""), &SIMPLE);
     let top = points(&scene, "step").last().unwrap().y;
     assert!(scene.figures().any(|figure| {
-        matches!(figure.subject, Subject::Operation { at, sign: Sign::Rejected, .. } if at.y < top)
+        matches!(figure.subject, Subject::Operation { at, sign: Sign::Rejected, .. } if at.y == top)
     }));
     assert!(has_text(&scene, "rejected"));
 }

@@ -179,10 +179,11 @@ impl Narrator<'_> {
 
     fn fault_start(&self, fault: &FaultInfo) -> String {
         match fault.cuts[..] {
+            _ if let Some(label) = &fault.label => label.clone(),
             // Both directions of a single link.
             [link, back] if back == link.reversed() => {
                 format!(
-                    "the link between {} and {} fails",
+                    "a partition separates {} from {}",
                     self.name(link.from),
                     self.name(link.to)
                 )
@@ -199,7 +200,9 @@ impl Narrator<'_> {
         let holder = self.history.holder_at(pause.range.from);
         let has_lease =
             holder.is_some_and(|grant| grant.client == process && grant.first_expiry.is_some());
-        if info.stops_clock {
+        if let Some(label) = &info.label {
+            label.clone()
+        } else if info.stops_clock {
             format!("{subject} {verb}, and so is its clock")
         } else if has_lease && info.scope == Thread::Any {
             format!("{subject} {verb}, but its lease keeps running")

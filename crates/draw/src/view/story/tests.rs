@@ -104,8 +104,8 @@ fn no_shipped_scenario_draws_anything_after_the_playhead() {
 
 /// Returns the shapes on the axis that reach past `now`. Only a countdown may do so.
 fn shapes_after(scene: &Scene, now: Instant) -> Vec<&Shape> {
-    // A mark at `now` extends a little past it.
-    let limit = scene.frame.along(now) + px(12);
+    // A mark at `now` extends a little past it, and may have stepped aside for one other symbol.
+    let limit = scene.frame.along(now) + px(26);
     let is_countdown = |shape: &Shape| {
         shape.as_figure().is_some_and(|figure| figure.subject == Subject::Countdown)
     };

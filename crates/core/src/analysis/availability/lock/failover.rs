@@ -249,7 +249,12 @@ impl Pair<'_> {
         let mut scenario = self.stopping(Duration::ZERO, held_for, Stop::Crash);
         // A partition just before the crash keeps the lock service from noticing the crash.
         let at = self.acquired_at + held_for - GRAIN;
-        scenario.faults.push(Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None });
+        scenario.faults.push(Fault::Partition {
+            cut: Cut::All(HOLDER.into()),
+            at,
+            duration: None,
+            label: None,
+        });
         scenario
     }
 
@@ -482,8 +487,8 @@ impl Pair<'_> {
         let at = Instant::ZERO + self.holder.round_trip() + GRAIN;
         let faults = vec![
             // The commit is the second request of the `acquire` step.
-            Fault::Drop { message: format!("{HOLDER}.acquire#1.try2") },
-            Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None },
+            Fault::Drop { message: format!("{HOLDER}.acquire#1.try2"), label: None },
+            Fault::Partition { cut: Cut::All(HOLDER.into()), at, duration: None, label: None },
             crash(at + GRAIN),
         ];
         Scenario { faults, ..self.holding(Duration::ZERO, self.margin(), Finish::KeepLock) }
@@ -508,7 +513,7 @@ impl Pair<'_> {
         }
         // The holder may have to wait for its own orphaned lease before it can work.
         scenario.until = scenario.until.map(|until| until + self.horizon);
-        scenario.faults.push(Fault::Drop { message: format!("{HOLDER}.{message}") });
+        scenario.faults.push(Fault::Drop { message: format!("{HOLDER}.{message}"), label: None });
         scenario
     }
 }
@@ -519,5 +524,5 @@ fn attempts(count: u64, wait: Duration) -> Action {
 }
 
 fn crash(at: Instant) -> Fault {
-    Fault::Crash { process: HOLDER.into(), restart_after: None, at }
+    Fault::Crash { process: HOLDER.into(), restart_after: None, at, label: None }
 }

@@ -348,12 +348,19 @@ impl Pair<'_> {
             }
             Disruption::Partition => {
                 let cut = Cut::Between([HOLDER.into(), SERVICE.into()]);
-                scenario.faults.push(Fault::Partition { cut, at, duration });
+                scenario.faults.push(Fault::Partition { cut, at, duration, label: None });
             }
             Disruption::Restart => {
                 let fault = "restart".to_owned();
                 let node = self.holder.client.connects_to.clone();
-                scenario.faults.push(Fault::Service { fault, node, at, duration, by: None });
+                scenario.faults.push(Fault::Service {
+                    fault,
+                    node,
+                    at,
+                    duration,
+                    by: None,
+                    label: None,
+                });
             }
         }
         scenario

@@ -183,7 +183,11 @@ impl<'a> Chain<'a> {
                 )
             }
             GrantEnd::Takeover => format!("{successor} took over {name}'s lease"),
-            _ => format!("{name}'s lease ended: {}", describe::grant_end(cause)),
+            _ => {
+                let reason =
+                    facts.run_info.fault_label_at(at).unwrap_or(describe::grant_end(cause));
+                format!("{name}'s lease ended: {reason}")
+            }
         };
         self.add(priority, record, clause + suffix);
     }
@@ -251,7 +255,7 @@ impl<'a> Chain<'a> {
         for step in steps.filter(|step| (grant.at..=sent_at).contains(&step.at)) {
             clock_was_set = true;
             let offset = describe::clock_step(step.by);
-            self.add(Helpful, step.record, format!("{name}'s wall clock was set {offset}"));
+            self.add(Helpful, step.record, format!("{name}'s wall clock jumped {offset}"));
         }
 
         // A lost renewal is worth a link mainly if nothing else explains the late operation.

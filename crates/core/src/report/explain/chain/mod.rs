@@ -143,6 +143,8 @@ impl Chain<'_> {
         let Pause { info, span } = pause;
         let subject = describe::pause_subject(info, self.facts.name(span.process));
         let effect = describe::pause_effect(info, span.ends_at.since(span.range.from));
-        self.add(priority, span.start_record, format!("{subject} was {effect}{suffix}"));
+        let clause =
+            info.label.clone().unwrap_or_else(|| format!("{subject} was {effect}{suffix}"));
+        self.add(priority, span.start_record, clause);
     }
 }

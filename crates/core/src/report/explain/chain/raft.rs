@@ -135,6 +135,7 @@ impl Chain<'_> {
         for fault in facts.history.faults.iter().rev().filter(|fault| fault.at <= until) {
             let Some(info) = facts.run_info.faults.get(usize::from(fault.fault)) else { continue };
             let clause = match info.crashed {
+                _ if let Some(label) = &info.label => label.clone(),
                 Some(crashed) => format!("{} crashed", facts.name(crashed)),
                 None => format!("a {} started", info.description),
             };

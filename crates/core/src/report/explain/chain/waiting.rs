@@ -136,7 +136,8 @@ impl Chain<'_> {
         for fault in history.faults.iter().take_while(|fault| fault.at < before) {
             let info = run_info.faults.get(usize::from(fault.fault));
             if let Some(info) = info.filter(|info| info.crashed.is_none()) {
-                let clause = format!("a fault started: {}", info.description);
+                let description = info.label.as_ref().unwrap_or(&info.description);
+                let clause = format!("a fault started: {description}");
                 self.add(Helpful, fault.start_record, clause);
             }
         }
@@ -153,7 +154,7 @@ impl Chain<'_> {
             if !has_link && !is_at_resource {
                 let name = describe::process(run_info, step.process);
                 let by = describe::clock_step(step.by);
-                self.add(Helpful, step.record, format!("{name}'s wall clock was set {by}"));
+                self.add(Helpful, step.record, format!("{name}'s wall clock jumped {by}"));
             }
         }
     }

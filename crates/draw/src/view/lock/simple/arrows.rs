@@ -8,20 +8,20 @@
 use std::collections::BTreeMap;
 
 use leaseline::model::resource::Check;
-use leaseline::sim::protocol::{MessageName, Outcome, Payload};
-use leaseline::trace::describe;
+use leaseline::sim::kernel::MessageFault;
+use leaseline::sim::protocol::{MessageName, Outcome, Payload, RequestKind};
 use leaseline::trace::history::{Balance, History, Message, Operation};
+use leaseline::trace::{Role, describe};
 
 use super::ProgramTrack;
 use crate::view::lock::message::{self, ArrowClasses};
 use crate::view::resource::ResourceTrack;
+use crate::view::series::{Band, Member};
 use crate::view::{
     Anchor, Appearance, Area, Arrow, Canvas, Delivery, Depth, Figure, Font, Label, LabelRequest,
-    Lane, Placement, Point, Priority, Px, Room, Shape, Sign, Site, Span, Subject, Tone, motion, px,
+    Lane, Mark, MarkKind, Outline, Placement, Point, Priority, Px, Room, Shape, Sign, Site, Span,
+    Subject, Tone, motion, px, size,
 };
-
-/// An arrow that spans less than this distance along the time axis is drawn without a slant.
-const MIN_SLANT: Px = px(7);
 
 /// The width of the longest value that an arrow's label quotes.
 const MAX_VALUE_WIDTH: Px = px(140);
@@ -70,6 +70,8 @@ struct ArrowSpec<'a> {
     /// The positions of the tail and the head across the time axis.
     across: Span,
     classes: ArrowClasses,
+    /// The position of the head's sign along the time axis, which may have made room for another.
+    sign_x: Option<Px>,
 }
 
 /// Draws the requests of one client to one resource.
@@ -82,7 +84,18 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
         if options.hidden_messages.contains(&request.name) {
             continue;
         }
+        let band = match canvas.series.member(request.record) {
+            Some(Member::Hidden) => {
+                link.add_handles(canvas, request);
+                continue;
+            }
+            Some(Member::Shown(band)) => Some(band),
+            None => None,
+        };
         let Some(arrow) = link.draw_exchange(canvas, exchange) else { continue };
+        if let Some(band) = band {
+            link.draw_band(canvas, request, band, arrow);
+        }
 
         // A moving write carries its token, and gets its label once it comes to rest.
         let is_moving = motion::progress(frame, request).is_some()
@@ -94,20 +107,119 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
         let op = canvas.operation(request.record);
         let style = Style::new(canvas, request, op);
         let caption = Caption {
-            texts: link.texts(canvas, exchange, style),
+            texts: match band {
+                Some(band) => band_texts(request, band),
+                None => link.texts(canvas, exchange, style),
+            },
             tag: tag_text(canvas, request),
             tone: style.tone,
             value: op.map(|op| op.value.as_str()),
         };
         // In a series of identical requests, only the first is labeled. A request without a label
         // still gets its tag.
-        if last_caption.as_ref() != Some(&caption) || caption.texts.is_empty() {
+        if last_caption.as_ref() != Some(&caption) || caption.texts.is_empty() || band.is_some() {
             last_caption = Some(caption.clone());
-            let priority = if style.is_harmful() { Priority::Outcome } else { Priority::State };
-            let site = Site::Beside(link.draw_tag(canvas, caption.tag, arrow));
-            canvas.queue_label(priority, site, caption.tone, caption.texts);
+            // Only a sum or a loss is worth a leader line.
+            let is_harmful_sum = style.is_harmful() && op.is_some_and(|op| op.addition.is_some());
+            let priority = match band {
+                Some(_) => Priority::Fault,
+                None if is_harmful_sum || is_lost(request) => Priority::Outcome,
+                None => Priority::State,
+            };
+            let is_emphasized =
+                style.tone != Tone::Holder(Appearance::for_client(program.client).hue);
+            match link.draw_tag(canvas, caption.tag, arrow, is_emphasized) {
+                Some(tag) => {
+                    // The label goes beside both the tag and the arrow.
+                    let on_arrow = tag.middle().projected(arrow.from, arrow.to);
+                    let tag = tag.union(Area::around(on_arrow, px(1)));
+                    let mark = Mark { kind: MarkKind::Request, outline: Outline::Box(tag) };
+                    canvas.label_mark(
+                        mark,
+                        priority,
+                        Site::Beside(tag),
+                        caption.tone,
+                        caption.texts,
+                    );
+                }
+                None => {
+                    let point = |offset| link.label_point(arrow.from, arrow.to, offset);
+                    let site = Site::Beside(Area::between(point(-6), point(6)).grown(px(1)));
+                    canvas.label_mark(
+                        arrow_mark(arrow),
+                        priority,
+                        site,
+                        caption.tone,
+                        caption.texts,
+                    );
+                }
+            }
         }
         label_delay(canvas, request, arrow, style.tone);
+    }
+}
+
+/// Draws the messages between a client and the lock service that a fault affects. The lock's lane
+/// ends at `lock_edge`.
+pub(super) fn draw_lock_messages(canvas: &mut Canvas<'_>, program: &ProgramTrack, lock_edge: Px) {
+    let Canvas { info, history, options, .. } = *canvas;
+    let appearance = Appearance::for_client(program.client);
+    let classes =
+        ArrowClasses { shaft: appearance.stroke().with("m thin"), head: appearance.arrowhead() };
+    for fault in info.message_faults.iter().filter(|it| it.message.client == program.client) {
+        let name = fault.message;
+        // The first copy stands for a message that goes to several servers.
+        let Some(message) = history.messages.iter().find(|message| message.name == name) else {
+            continue;
+        };
+        let involves_lock =
+            [message.from, message.to].iter().any(|it| info.role(*it) == Role::Service);
+        // The lock's bar has a cross for each of these.
+        let is_on_bar = is_lost(message)
+            && !name.reply
+            && matches!(name.kind, RequestKind::Renew | RequestKind::Release);
+        if !involves_lock || is_on_bar || options.hidden_messages.contains(&name) {
+            continue;
+        }
+
+        let outbound = Span::new(program.line, lock_edge);
+        let across = if name.reply { outbound.reversed() } else { outbound };
+        let flight_index = usize::from(matches!(fault.fault, MessageFault::Duplicate(_)));
+        let spec = ArrowSpec { flight_index, ..ArrowSpec::new(message, across, classes) };
+        let Some(arrow) = spec.draw(canvas) else { continue };
+
+        let subject = match name.kind {
+            RequestKind::Acquire if name.reply => "reply to its lock request".to_owned(),
+            RequestKind::Acquire => "lock request".to_owned(),
+            kind if name.reply => format!("reply to its {}", describe::request(kind)),
+            kind => describe::request(kind).to_owned(),
+        };
+        let fate = fault_text(fault.fault);
+        let texts = match &fault.label {
+            Some(label) => canvas.free_text(label),
+            None => texts!["{subject} {fate}", "{fate}"],
+        };
+        label_along(canvas, arrow, Priority::Fault, Tone::Holder(appearance.hue), texts);
+    }
+}
+
+const fn arrow_mark(Arrow { from, to, .. }: Arrow) -> Mark {
+    Mark { kind: MarkKind::Request, outline: Outline::Line { from, to } }
+}
+
+/// Returns the alternative labels of a series, of which `request` is a member.
+fn band_texts(request: &Message, Band { count, .. }: Band) -> Vec<String> {
+    let kind = describe::request(request.name.kind);
+    let fate = if is_lost(request) { " lost" } else { "" };
+    texts!["{count} {kind}s{fate}", "×{count}"]
+}
+
+/// Says what a fault does to its message.
+fn fault_text(fault: MessageFault) -> String {
+    match fault {
+        MessageFault::Delay(by) => format!("delayed by {}", describe::short_duration(by)),
+        MessageFault::Drop => "lost".to_owned(),
+        MessageFault::Duplicate(_) => "duplicated".to_owned(),
     }
 }
 
@@ -115,11 +227,11 @@ impl Style {
     fn new(canvas: &Canvas<'_>, request: &Message, op: Option<&Operation>) -> Self {
         match op.map(|op| Sign::from_operation(&canvas.run.report, op)) {
             Some(Sign::Harmful) => Self {
-                arrow: ArrowClasses { shaft: "m op bad".into(), head: "tip bad".into() },
+                arrow: ArrowClasses { shaft: "m op loud bad".into(), head: "tip bad".into() },
                 tone: Tone::BadStrong,
             },
             Some(Sign::Rejected) => Self {
-                arrow: ArrowClasses { shaft: "m op barred".into(), head: "tip barred".into() },
+                arrow: ArrowClasses { shaft: "m op loud barred".into(), head: "tip barred".into() },
                 tone: Tone::Fence,
             },
             _ => {
@@ -186,7 +298,8 @@ impl Link<'_> {
         });
 
         let returns_data = op.is_some_and(|op| !op.is_write && op.outcome == Outcome::Accepted);
-        let is_fast = op.is_some_and(|op| frame.distance(op.sent_at, op.decided_at) < MIN_SLANT);
+        let is_fast =
+            op.is_some_and(|op| frame.distance(op.sent_at, op.decided_at) < size::MIN_SLANT);
         // Both halves of a fast read would coincide.
         if returns_data
             && is_fast
@@ -212,6 +325,48 @@ impl Link<'_> {
         drawn_request
     }
 
+    /// Adds the handles of a request that has no arrow.
+    fn add_handles(&self, canvas: &mut Canvas<'_>, request: &Message) {
+        let frame = canvas.frame;
+        let across = self.request_arrow(canvas, request, canvas.operation(request.record)).across;
+        let from = frame.point(request.sent_at, across.start);
+        let to = frame.point(request.arrives_at.unwrap_or(request.sent_at), across.end);
+        let delivery = Delivery::Arrived;
+        if request.name.is_addressable() {
+            let arrow = Arrow { name: request.name, from, to, delivery, involves_resource: true };
+            message::add_handles(canvas, request, arrow);
+        }
+    }
+
+    /// Shades the area that the arrows of a series would fill. `arrow` is that of `request`.
+    fn draw_band(&self, canvas: &mut Canvas<'_>, request: &Message, band: Band, arrow: Arrow) {
+        let frame = canvas.frame;
+        let line = self.program.line;
+        let op = canvas.operation(request.record);
+        let sign = op.and_then(|op| canvas.sign_of(op)).unwrap_or(arrow.to);
+        // The band includes the sign.
+        let rim = if op.is_some_and(|op| op.is_write) { size::SIGN } else { Px::ZERO };
+        let end = if sign.y > line { sign.y + rim } else { sign.y - rim };
+
+        let tails = frame.span(band.sent).grown(px(1));
+        let heads = frame.span(band.arrived).grown(px(1));
+        let corners = vec![
+            Point::new(tails.start, line),
+            Point::new(tails.end, line),
+            Point::new(heads.end, end),
+            Point::new(heads.start, end),
+        ];
+        let class = match op.map(|op| Sign::from_operation(&canvas.run.report, op)) {
+            Some(Sign::Harmful) => "band harmful".into(),
+            Some(Sign::Rejected) => "band rejected".into(),
+            Some(_) => Appearance::for_client(self.program.client).tint().with("band"),
+            None => "band missing".into(),
+        };
+        canvas.mark_shaded(Area::between(corners[0], corners[2]), "");
+        let figure = Figure::new(vec![Shape::polyline(corners, class)]).test_id("series");
+        canvas.add(Depth::Backdrop, figure.title(band_texts(request, band).swap_remove(0)));
+    }
+
     /// Describes the arrow of a request. `op` is the resource's decision, if there is one.
     fn request_arrow<'m>(
         &self,
@@ -221,7 +376,11 @@ impl Link<'_> {
     ) -> ArrowSpec<'m> {
         let line = self.program.line;
         let across = Span::new(line, self.resource.arrow_endpoint(canvas.history, op, line));
-        ArrowSpec::new(request, across, Style::new(canvas, request, op).arrow)
+        let sign_x = op.and_then(|op| canvas.sign_of(op)).map(|at| at.x);
+        ArrowSpec {
+            sign_x,
+            ..ArrowSpec::new(request, across, Style::new(canvas, request, op).arrow)
+        }
     }
 
     /// Draws the extra deliveries of a duplicated request, each in the color of its own outcome.
@@ -255,29 +414,44 @@ impl Link<'_> {
         from.lerp(to, fraction.clamp(0.0, 1.0))
     }
 
-    /// Puts the key, version or token of a request on its arrow. Returns the area to label.
-    fn draw_tag(&self, canvas: &mut Canvas<'_>, text: Option<String>, arrow: Arrow) -> Area {
+    /// Puts the key, version or token of a request on its arrow, and returns the tag's area. The tag
+    /// stands beside an emphasized arrow that it would mostly hide.
+    fn draw_tag(
+        &self,
+        canvas: &mut Canvas<'_>,
+        text: Option<String>,
+        arrow: Arrow,
+        is_emphasized: bool,
+    ) -> Option<Area> {
         const MAX_TEXT_WIDTH: Px = px(90);
+        const SHORT_ARROW: Px = px(64);
         /// The distances in pixels from the row of labels at which a tag may stand, best first.
         const OFFSETS: [i32; 7] = [-4, -1, 2, -10, -16, 8, 14];
 
-        let point = |offset| self.label_point(arrow.from, arrow.to, offset);
-        // Without a tag, the label goes beside a short stretch of the arrow.
-        let untagged_area = Area::between(point(-6), point(6)).grown(px(1));
-        let Some(text) = text.filter(|_| arrow.delivery != Delivery::Lost) else {
-            return untagged_area;
-        };
-
+        let text = text.filter(|_| arrow.delivery != Delivery::Lost)?;
         let text = Font::SMALL_BOLD.truncate(&text, MAX_TEXT_WIDTH);
-        let choices = OFFSETS.into_iter().map(|offset| message::tag_area(&text, point(offset)));
-        let Some(area) = canvas.placer.place_area(choices) else { return untagged_area };
+        let on_arrow = OFFSETS
+            .map(|offset| message::tag_area(&text, self.label_point(arrow.from, arrow.to, offset)));
+        let aside = on_arrow[0].w.half() + size::GAP_S;
+        let is_short = arrow.from.distance(arrow.to) < SHORT_ARROW.get();
+        let beside = [aside, -aside]
+            .into_iter()
+            .flat_map(|dx| on_arrow.map(|area| Area { x: area.x + dx, ..area }));
+        let beside: Vec<_> = beside
+            .filter(|area| is_emphasized && is_short && canvas.placer.crossings(*area) == 0)
+            .collect();
+        // The headings leave only a little room before the axis.
+        let min_x = canvas.frame.scale.start() - size::GAP_XS;
+        let choices =
+            beside.into_iter().chain(on_arrow).map(|area| Area { x: area.x.max(min_x), ..area });
+        let area = canvas.placer.place_area(choices)?;
 
         let appearance = Appearance::for_client(self.program.client);
         let pill = Shape::rounded(area, area.h.half(), appearance.stroke());
         let label = Label::centered(&text, area.middle(), Tone::Holder(appearance.hue));
         let figure = Figure::new(vec![pill, label.into()]);
         canvas.add(Depth::Text, figure.class("tag").subject(Subject::Token(area)));
-        area
+        Some(area)
     }
 
     /// Returns the alternative labels of a request.
@@ -354,7 +528,8 @@ impl Link<'_> {
         let lane = canvas.lanes().iter().find(|lane| lane.process == self.resource.process);
         let lines: Vec<_> =
             lane.into_iter().flat_map(Lane::labels).map(|label| &*label.text).collect();
-        let is_value = |text: &str| text == value || text == format!("“{value}”");
+        let is_value =
+            |text: &str| text.trim_start_matches("+\u{a0}").trim_matches(['“', '”']) == value;
         // A long value is wrapped onto two lines.
         let is_shown = lines.iter().any(|line| is_value(line))
             || lines.windows(2).any(|pair| is_value(&pair.join(" ")));
@@ -362,30 +537,48 @@ impl Link<'_> {
     }
 }
 
-/// Says how long a write was in flight, if that took at least a quarter of the axis.
+/// Names the fault that delays or duplicates a request. Without a fault, says how long a write was
+/// in flight, if that took at least a quarter of the axis.
 fn label_delay(canvas: &mut Canvas<'_>, request: &Message, arrow: Arrow, tone: Tone) {
-    /// The shares of the arrow at which the label may stand, best first.
-    const FRACTIONS: [f64; 4] = [0.6, 0.75, 0.45, 0.9];
-    // The offsets in pixels from the arrow to the label's baseline.
-    const BELOW: i32 = 14;
-    const ABOVE: i32 = -7;
-
-    let frame = canvas.frame;
-    let Some(op) = canvas.operation(request.record).filter(|op| op.is_write) else { return };
-    let is_slow = arrow.to.x - arrow.from.x >= frame.plot().w / 4;
-    if !is_slow || !canvas.layout.layers.remarks {
+    if !canvas.layout.layers.remarks {
         return;
     }
+    let reply = MessageName { reply: true, ..request.name };
+    if let Some(fault) = canvas.message_fault(request.name).or(canvas.message_fault(reply)) {
+        let subject = if fault.message.reply { "reply " } else { "" };
+        let texts = match &fault.label {
+            Some(label) => canvas.free_text(label),
+            // The request's own label says so.
+            None if fault.fault == MessageFault::Drop => return,
+            None => vec![format!("{subject}{}", fault_text(fault.fault))],
+        };
+        return label_along(canvas, arrow, Priority::Fault, tone, texts);
+    }
 
-    let time = describe::short_duration(op.decided_at.since(request.sent_at));
-    // The corner between the arrow and the resource is empty.
-    let dy = if arrow.to.y > arrow.from.y { BELOW } else { ABOVE };
-    let beside =
-        |fraction| Placement::near(arrow.from.lerp(arrow.to, fraction), 0, dy, Anchor::End);
-    let placements = FRACTIONS.map(beside).into();
-    let texts = texts!["in flight for {time}", "{time}"];
-    let label = LabelRequest::new(texts, tone, placements, frame.plot());
-    canvas.queue_label_request(Priority::Event, label.uncrossed());
+    let is_slow = arrow.to.x - arrow.from.x >= canvas.frame.plot().w / 4;
+    if let Some(op) = canvas.operation(request.record).filter(|op| op.is_write && is_slow) {
+        let time = describe::short_duration(op.decided_at.since(request.sent_at));
+        label_along(canvas, arrow, Priority::Event, tone, texts!["in flight for {time}", "{time}"]);
+    }
+}
+
+/// Queues a label at one of several points along an arrow, which may be slanted.
+fn label_along(
+    canvas: &mut Canvas<'_>,
+    arrow: Arrow,
+    priority: Priority,
+    tone: Tone,
+    texts: Vec<String>,
+) {
+    // The corners on both sides of a slanted arrow are empty.
+    let (before, after) = if arrow.to.y > arrow.from.y { (14, -5) } else { (-5, 14) };
+    let beside = |fraction| {
+        let at = arrow.from.lerp(arrow.to, fraction);
+        [Placement::near(at, -4, before, Anchor::End), Placement::near(at, 4, after, Anchor::Start)]
+    };
+    let placements = [0.6, 0.75, 0.45, 0.3, 0.9].map(beside).concat();
+    let request = LabelRequest::new(texts, tone, placements, canvas.frame.plot());
+    canvas.queue(priority, request.uncrossed(), Some(arrow_mark(arrow)));
 }
 
 /// Returns the text of a request's tag: its token, expected version and idempotency key, if
@@ -418,7 +611,7 @@ fn is_lost(message: &Message) -> bool {
 impl<'a> ArrowSpec<'a> {
     /// Describes the arrow of a message's first delivery.
     const fn new(message: &'a Message, across: Span, classes: ArrowClasses) -> Self {
-        Self { message, name: message.name, flight_index: 0, across, classes }
+        Self { message, name: message.name, flight_index: 0, across, classes, sign_x: None }
     }
 
     /// Draws the arrow and returns its visible part, if any.
@@ -428,11 +621,12 @@ impl<'a> ArrowSpec<'a> {
         /// The slant that keeps a lost response off the arrow of its request.
         const LOST_RESPONSE_SLANT: Px = px(10);
 
-        let Self { message, name, flight_index, across, classes } = self;
+        let Self { message, name, flight_index, across, classes, sign_x } = self;
         let frame = canvas.frame;
         let flight = message::flights(frame, message).nth(flight_index)?;
         let mut from = frame.point(message.sent_at, across.start);
         let mut to = frame.point(flight.end, across.end);
+        to.x = sign_x.unwrap_or(to.x);
         if flight.delivery == Delivery::Lost {
             to = from.lerp(to, LOSS_FRACTION);
             let min_slant = if name.reply { LOST_RESPONSE_SLANT } else { Px::ZERO };
@@ -440,7 +634,7 @@ impl<'a> ArrowSpec<'a> {
         } else if let Some(position) = motion::advance(canvas, message, from, to) {
             // During playback, the arrow ends where the message is now.
             to = position;
-        } else if to.x - from.x < MIN_SLANT {
+        } else if to.x - from.x < size::MIN_SLANT {
             // Move only the client's end of the arrow. The other end must line up with the data.
             if message.name.reply {
                 to.x = from.x;
@@ -449,11 +643,16 @@ impl<'a> ArrowSpec<'a> {
             }
         }
 
-        let arrow = Arrow { name, from, to, delivery: flight.delivery, involves_resource: true };
-        let arrow = message::clip(frame, arrow, flight.end)?;
+        let involves_resource = [message.from, message.to]
+            .iter()
+            .any(|it| matches!(canvas.info.role(*it), Role::Resource(_)));
+        let arrow = Arrow { name, from, to, delivery: flight.delivery, involves_resource };
+        // A sign that has moved aside may stand just outside the plot.
+        let is_in_view = sign_x.is_some() && frame.shows(message.sent_at);
+        let arrow = if is_in_view { arrow } else { message::clip(frame, arrow, flight.end)? };
         let figure = message::figure(canvas, message, arrow, flight, classes);
         canvas.add(Depth::Lines, figure);
-        canvas.placer.avoid_line(arrow.from, arrow.to);
+        canvas.placer.add_mark(arrow_mark(arrow));
         Some(arrow)
     }
 }

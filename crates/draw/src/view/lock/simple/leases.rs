@@ -3,21 +3,24 @@
 //! A *knob* is the handle that edits a setting such as the TTL. This module sets the *rails*, the
 //! lines along which those knobs slide.
 
+use leaseline::Run;
+use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{GrantEnd, RequestKind};
 use leaseline::sim::time::{Duration, TimeRange};
 use leaseline::trace::describe::{self, short_duration};
 use leaseline::trace::history::{Grant, GrantEnding, GrantRenewal, Message};
 
-use super::faults::LINE_OVERHANG;
-use crate::view::control::{Target, longest_renewal_gap_start};
+use crate::view::control::{Target, lease_countdown_start};
 use crate::view::lock::service;
 use crate::view::{
-    Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Frame, Heading,
-    LabelRequest, Placement, Point, Priority, Px, Shape, Site, Span, Tone, px,
+    Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Heading, LabelRequest,
+    MarkKind, Outline, Placement, Point, Priority, Px, Shape, Site, Span, Tone, px, size,
 };
 
 /// The smallest distance between two notches or crosses. Closer marks would blur together.
 const MARK_SPACING: Px = px(12);
+
+const RELEASED: &str = service::end_cause(GrantEnd::Release);
 
 /// Draws the lock's lane. `bar` is the part of `lane` that the grants fill.
 pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
@@ -63,42 +66,67 @@ fn draw_lease(
     bar: Span,
     next: Option<&Grant>,
 ) {
-    const TEXT_INDENT: Px = px(8);
-    const END_MARGIN: Px = px(4);
     /// The room that the ending leaves for the holder's name.
     const MIN_HOLDER_WIDTH: Px = px(40);
     /// The room that the ending leaves for the handle of the TTL.
     const HANDLE_CLEARANCE: Px = px(7);
-    const GAP_BEFORE_ENDING: Px = px(6);
 
     let frame = canvas.frame;
     let appearance = Appearance::for_client(grant.client);
     let range = TimeRange::new(held.from, held.to.min(frame.until));
-    let Some(area) = canvas.reserve(range, bar) else { return };
-    let mut shapes = vec![Shape::rounded(area, px(3), appearance.solid())];
+    let Some(area) = frame.visible_bar(range, bar) else { return };
+    let mark = canvas.add_mark(MarkKind::Value, Outline::Box(area));
+    let mut shapes = vec![Shape::rounded(area, size::CORNER, appearance.solid())];
 
-    let mut ending = ending_text(frame, grant, held);
-    let mut room = Span::new(area.x + TEXT_INDENT, area.right() - END_MARGIN);
+    let mut ending = ending_text(canvas, grant, held);
+    let mut room = Span::new(area.x + size::GAP_L, area.right() - size::GAP_S);
     // If the lock service grants the lock twice, the later bar covers the end of this bar.
     if let Some(next) = next.filter(|next| held.contains(next.at)) {
-        room.end = frame.along(next.at) - END_MARGIN;
+        room.end = frame.along(next.at) - size::GAP_S;
         ending = None;
+        // A strip of this bar stays in front.
+        let strip = frame
+            .area(TimeRange::new(next.at, range.to), Span::with_length(bar.start, size::GAP_M));
+        canvas.extend(Depth::Lines, strip.map(|strip| Shape::rect(strip, appearance.solid())));
+    }
+    // The knob of the TTL would hide a short bar.
+    if area.w < size::SIGN * 3 {
+        canvas.set_rail(Target::Ttl(grant.client), bar.start - size::GAP_XL);
     }
 
     let name = canvas.info.name(grant.client);
     let noun = canvas.token_name();
-    let holder = match grant.token.filter(|_| canvas.layout.layers.tokens) {
+    let mut holder = match grant.token.filter(|_| canvas.layout.layers.tokens) {
         Some(n) => texts!["held by {name}, {noun} {n}", "{name}, {noun} {n}", "{name}, {n}", "{n}"],
         None => texts!["held by {name}", "{name}"],
     };
+    let complete = canvas.options.complete_run.unwrap_or(canvas.run);
+    let mut beliefs = complete.report.history.beliefs();
+    if beliefs.all(|belief| belief.grant != grant.id) {
+        holder.splice(..0, texts!["held by {name}, which does not know it", "{name}, unaware"]);
+    }
     let ending_label = ending.and_then(|ending| {
         let room = room.inset(MIN_HOLDER_WIDTH, HANDLE_CLEARANCE);
         frame.fit(&[ending.to_owned()], room, bar.center(), Anchor::End, Tone::Strong)
     });
     if let Some(label) = &ending_label {
-        room.end = label.area().x - GAP_BEFORE_ENDING;
+        room.end = label.area().x - size::GAP_M;
     }
     let holder_label = frame.fit(&holder, room, bar.center(), Anchor::Start, Tone::Plain);
+
+    let tone = Tone::Holder(appearance.hue);
+    if ending == Some(RELEASED) && ending_label.is_none() {
+        let end = Area { x: area.right(), w: Px::ZERO, ..area };
+        canvas.label_mark(
+            mark,
+            Priority::Fault,
+            Site::Around(end),
+            tone,
+            texts!["{name} releases"],
+        );
+    } else if holder_label.is_none() {
+        canvas.label_mark(mark, Priority::Remark, Site::Around(area), tone, texts!["{name}"]);
+    }
 
     let labels = holder_label.into_iter().chain(ending_label);
     shapes.extend(labels.map(|label| Shape::Text(label.with_class(appearance.on_solid()))));
@@ -106,11 +134,17 @@ fn draw_lease(
     canvas.add(Depth::Bars, service::figure(grant, area, shapes).title(title));
 }
 
-/// Returns the words at the end of a bar. A release is the normal end, so it gets none.
-fn ending_text(frame: &Frame, grant: &Grant, held: TimeRange) -> Option<&'static str> {
+/// Returns the words at the end of a bar. A release is the normal end, so it gets none unless a
+/// write of the holder arrives after it.
+fn ending_text(canvas: &Canvas<'_>, grant: &Grant, held: TimeRange) -> Option<&'static str> {
+    let Canvas { run, frame, history, .. } = *canvas;
     let visible_end = grant.ended.filter(|end| end.at == held.to && frame.shows(end.at));
     match visible_end.map(|end| end.cause) {
-        Some(GrantEnd::Release) => None,
+        Some(GrantEnd::Release) => {
+            let has_late_write =
+                history.writes.iter().any(|op| op.grant == Some(grant.id) && op.late);
+            (has_late_write && releaser(run, grant) == Some(grant.client)).then_some(RELEASED)
+        }
         Some(GrantEnd::WorkLimit) => Some("no poll in time"),
         Some(cause) => Some(service::end_cause(cause)),
         None => grant.expires_at.is_none().then_some("never expires →"),
@@ -149,47 +183,48 @@ fn label_notches(canvas: &mut Canvas<'_>, grant: &Grant, notches: &[Point]) {
     canvas.queue_label_request(Priority::Event, request.uncrossed());
 }
 
+/// Returns the client whose request ended a grant.
+fn releaser(run: &Run, grant: &Grant) -> Option<ProcessId> {
+    let sent = run.trace.originating_request(run.trace.get(grant.end_record?))?;
+    Some(run.report.history.message(sent.number)?.name.client)
+}
+
 /// Explains the end of a grant that another client caused.
 fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
-    let Canvas { run, frame, info, history, .. } = *canvas;
+    let Canvas { run, frame, info, .. } = *canvas;
     let Some(GrantEnding { at, cause }) = grant.ended.filter(|end| frame.shows(end.at)) else {
         return;
     };
 
-    // Follow the causes of the end back to the request that started them.
-    let Some(end_record) = grant.end_record else { return };
-    let Some(sent) = run.trace.originating_request(run.trace.get(end_record)) else { return };
-    let Some(request) = history.message(sent.number) else { return };
-    if request.name.client == grant.client {
-        return;
-    }
-
+    let Some(other) = releaser(run, grant).filter(|other| *other != grant.client) else { return };
     let holder = info.name(grant.client);
-    let other = info.name(request.name.client);
+    let other = info.name(other);
     let texts = match cause {
         GrantEnd::Release => texts!["{other} releases {holder}'s lock", "released by {other}"],
         GrantEnd::Reacquired => texts!["same identity, so {other} gets it too", "same identity"],
         _ => return,
     };
-    let (from, to) = frame.line_at(at, bar.grown(LINE_OVERHANG));
+    let (from, to) = frame.line_at(at, bar.grown(size::OVERHANG));
     canvas.add(Depth::Marks, Shape::lines([(from, to)], "lost crash"));
-    canvas.queue_label(Priority::Fault, Site::Around(Area::between(from, to)), Tone::Bad, texts);
+    let line = Area::between(from, to);
+    let mark = canvas.add_mark(MarkKind::Event, Outline::Box(line.grown(size::GAP_XS)));
+    canvas.label_mark(mark, Priority::Fault, Site::Around(line), Tone::Bad, texts);
 }
 
-/// Draws a bracket of the TTL's length over a lease that was released in time. Its bar does not
-/// show the TTL, so the bracket starts at the renewal after which the lease came closest to
-/// expiring.
+/// Draws a bracket of the TTL's length, from the last renewal, over a lease whose bar does not end
+/// with its TTL. That is needed if the lease was released, or to explain the TTL's knob.
 fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
-    let frame = canvas.frame;
+    let Canvas { run, frame, options, .. } = *canvas;
     let appearance = Appearance::for_client(grant.client);
-    if grant.end_cause() != Some(GrantEnd::Release) {
+    let Some(expiry) = grant.expires_at else { return };
+    let Some(start) = lease_countdown_start(run, grant.client, None) else { return };
+    let end = grant.ended_at().unwrap_or(frame.until);
+    let has_knob = options.sliders.iter().any(|it| it.target == Target::Ttl(grant.client));
+    let ends_with_ttl = frame.distance(end.min(expiry), end.max(expiry)) < size::MIN_SLANT;
+    let is_released = grant.end_cause() == Some(GrantEnd::Release);
+    if !is_released && (ends_with_ttl || !has_knob || frame.is_in_progress) {
         return;
     }
-    let Some(last_expiry) = grant.expires_at else { return };
-    let last_renewal = grant.renewals.last().map_or(grant.at, |renewal| renewal.at);
-    let ttl = last_expiry.since(last_renewal);
-    let start = longest_renewal_gap_start(grant, frame.until);
-    let expiry = start + ttl;
 
     let above_bar = Span::new(bar.start - px(8), bar.start - px(4));
     canvas.set_rail(Target::Ttl(grant.client), above_bar.center());
@@ -206,9 +241,17 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
 
     let name = canvas.info.name(grant.client);
     let length = duration_adjective(expiry.since(start));
-    let site = Site::Beside(Area::around(Point::new(area.right(), area.y - px(1)), Px::ZERO));
-    let texts = texts!["{name}'s {length} limit", "{length} limit"];
-    canvas.queue_label(Priority::State, site, Tone::Holder(appearance.hue), texts);
+    let mut texts = texts!["{name}'s {length} limit", "{length} limit"];
+    if !grant.renewals.is_empty() {
+        texts.insert(0, format!("{name}'s {length} limit, from its last renewal"));
+    }
+    // The knob sits at the end of the bracket.
+    let end = Point::new(area.right(), area.y);
+    let placements =
+        vec![Placement::near(end, 8, 3, Anchor::Start), Placement::near(end, -8, -5, Anchor::End)];
+    let within = canvas.strategy.label_bounds(frame, canvas.lane_span());
+    let request = LabelRequest::new(texts, Tone::Holder(appearance.hue), placements, within);
+    canvas.queue_label_request(Priority::State, request.uncrossed());
 }
 
 /// Formats a duration for use before a noun: "10-second", "2.5 s".
@@ -226,10 +269,6 @@ fn duration_adjective(duration: Duration) -> String {
 
 /// Draws a cross for each of the holder's requests that was lost on its way to the lock service.
 fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) {
-    const BACKGROUND_RADIUS: Px = px(6);
-    const CROSS_RADIUS: Px = px(3);
-    const LABEL_CLEARANCE: Px = px(4);
-
     let Canvas { frame, info, history, options, .. } = *canvas;
     let position = |message: &Message| frame.point(message.sent_at, across);
     let is_from_holder = |message: &Message| {
@@ -245,6 +284,15 @@ fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) {
         .filter(|message| message.arrival.is_some_and(|arrival| arrival.loss.is_some()))
         .filter(|message| is_from_holder(message) && is_shown(message))
         .collect();
+    let has_retries = lost.array_windows().any(|[first, next]| {
+        let interval = canvas.run.plan.clients[first.from.index()].lease.renew_every;
+        let is_early =
+            |interval: Duration| next.sent_at < first.sent_at + interval - interval.divided_by(10);
+        next.name.attempt > 1
+            || (first.from == next.from
+                && next.sent_at > first.sent_at
+                && interval.is_some_and(is_early))
+    });
     lost.dedup_by(|next, kept| position(next).x - position(kept).x < MARK_SPACING);
 
     let request = describe::request(kind);
@@ -253,16 +301,27 @@ fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) {
         let time = frame.time(message.sent_at);
         let name = info.name(message.from);
         let shapes = vec![
-            Shape::circle(at, BACKGROUND_RADIUS, "notch"),
-            Shape::cross(at, CROSS_RADIUS, "lost"),
+            Shape::circle(at, size::SMALL_SIGN, "notch"),
+            Shape::cross(at, size::CROSS, "lost"),
         ];
         let figure = Figure::new(shapes).title(format!("{time}: {name}'s {request} is lost"));
         canvas.add(Depth::Marks, figure.record(message.record));
-        canvas.placer.block(Area::around(at, LABEL_CLEARANCE));
+        canvas.placer.block(Area::around(at, size::GAP_S));
     }
 
     if let Some(first) = lost.first() {
-        let site = Site::Around(Area::around(position(first), Px::ZERO));
-        canvas.queue_label(Priority::Fault, site, Tone::Bad, texts!["{request} lost"]);
+        let center = position(first);
+        let mark = canvas.add_mark(MarkKind::Event, Outline::Disc { center, radius: size::CROSS });
+        let mut texts = texts!["{request} lost"];
+        if has_retries {
+            texts.insert(0, format!("{request} and retries lost"));
+        }
+        canvas.label_mark(
+            mark,
+            Priority::Fault,
+            Site::Around(Area::around(center, Px::ZERO)),
+            Tone::Bad,
+            texts,
+        );
     }
 }

@@ -1,26 +1,27 @@
 //! The Simple view of a lock scenario: who holds the lock, what each program does, and what reaches
 //! the data.
 //!
-//! The lock comes first. The resources lie between the two halves of the clients, so that the
-//! arrows of two clients never cross. Time always runs to the right.
+//! The lock comes first. The clients follow in their order, with the resources in the middle, so
+//! that the arrows of two clients never cross. Time always runs to the right.
 
 mod arrows;
-pub(super) mod faults;
 mod leases;
 mod program;
 
 #[cfg(test)]
 mod tests;
 
+use leaseline::Run;
 use leaseline::sim::id::ProcessId;
-use leaseline::trace::RunInfo;
 
+use super::nodes;
+use crate::view::fault::{self, Slot};
 use crate::view::labels::LINE_HEIGHT;
 use crate::view::resource::ResourceTrack;
 use crate::view::scene::{CoordinatorLanes, ExtraTrack};
 use crate::view::{
     CENTER_TO_BASELINE, Canvas, Depth, Label, Metrics, Point, Px, Room, SceneOptions, Span, Tone,
-    px,
+    clock, px, size, unsent,
 };
 
 /// The thickness of a lane that belongs to no process.
@@ -48,6 +49,8 @@ struct Sizes {
     above_upper: Px,
     /// The space on the side of a client's line that faces the resources.
     toward_resources: Px,
+    /// The same space if another client lies in between. Only that client needs room for arrows.
+    toward_client: Px,
     /// The space below the line of a client that follows the resources.
     below_lower: Px,
 }
@@ -69,15 +72,12 @@ struct ProgramTrack {
 
 impl Tracks {
     /// Stacks everything that precedes the resources.
-    pub(in crate::view) fn new(
-        info: &RunInfo,
-        metrics: &Metrics,
-        options: &SceneOptions<'_>,
-    ) -> Self {
+    pub(in crate::view) fn new(run: &Run, metrics: &Metrics, options: &SceneOptions<'_>) -> Self {
         const TOP_MARGIN: Px = px(26);
         /// The distance by which an extra lane moves up into the space below the last client.
         const EXTRA_LANE_LIFT: Px = px(12);
 
+        let info = &run.plan.run_info;
         let is_shown = |process: &ProcessId| !options.hidden_lanes.contains(process);
         let resources: Vec<_> = info.resources().filter(is_shown).collect();
         let has_tall_data = resources.len() > 1 || resources.iter().any(|id| info.has_effects(*id));
@@ -92,24 +92,19 @@ impl Tracks {
         };
 
         let bar = Span::with_length(metrics.origin + TOP_MARGIN, sizes.bar);
-        let lane = Span::new(metrics.origin, bar.end);
+        let lane = Span::new(metrics.origin, bar.end + nodes::height(run));
         let lock = is_shown(&info.service()).then_some(LockTrack { lane, bar });
         let mut end = lock.map_or(metrics.origin, |lock| lock.lane.end);
 
-        // Half of the clients go above the resources. A steady drawing is one that is edited in
-        // place.
         let mut upper_clients: Vec<_> = info.clients().filter(is_shown).collect();
-        let lower_clients = if metrics.steady {
-            // Clients take turns, so that adding one moves no other to the opposite side.
-            upper_clients.extract_if(.., |client| client.index() % 2 == 1).collect()
-        } else {
-            upper_clients.split_off(upper_clients.len().div_ceil(2))
-        };
+        // The first client stays next to the resources when a third is added.
+        let upper_count = (upper_clients.len() / 2).max(1).min(upper_clients.len());
+        let lower_clients = upper_clients.split_off(upper_count);
 
         let mut programs = Vec::new();
-        for client in upper_clients {
+        for (&client, number) in upper_clients.iter().zip(1..) {
             let line = end + sizes.above_upper;
-            let lane = Span::new(end, line + sizes.toward_resources);
+            let lane = Span::new(end, line + sizes.toward(number == upper_count));
             programs.push(ProgramTrack::new(client, lane, line, sizes));
             end = lane.end;
         }
@@ -125,19 +120,62 @@ impl Tracks {
 }
 
 impl Sizes {
-    const SPACIOUS: Self =
-        Self { bar: px(28), above_upper: px(54), toward_resources: px(64), below_lower: px(32) };
-    const AMPLE: Self =
-        Self { bar: px(24), above_upper: px(38), toward_resources: px(50), below_lower: px(24) };
-    const LIMITED: Self =
-        Self { bar: px(20), above_upper: px(24), toward_resources: px(38), below_lower: px(24) };
-    const TIGHT: Self =
-        Self { bar: px(16), above_upper: px(12), toward_resources: px(12), below_lower: px(12) };
+    const SPACIOUS: Self = Self {
+        bar: px(28),
+        above_upper: px(54),
+        toward_resources: px(64),
+        toward_client: px(34),
+        below_lower: px(32),
+    };
+    const AMPLE: Self = Self {
+        bar: px(24),
+        above_upper: px(38),
+        toward_resources: px(50),
+        toward_client: px(24),
+        below_lower: px(24),
+    };
+    const LIMITED: Self = Self {
+        bar: px(20),
+        above_upper: px(24),
+        toward_resources: px(38),
+        toward_client: px(24),
+        below_lower: px(24),
+    };
+    const TIGHT: Self = Self {
+        bar: px(16),
+        above_upper: px(12),
+        toward_resources: px(12),
+        toward_client: px(12),
+        below_lower: px(12),
+    };
+
+    /// Returns the space on the side of a client's line that faces the resources.
+    const fn toward(self, is_innermost: bool) -> Px {
+        if is_innermost { self.toward_resources } else { self.toward_client }
+    }
 }
 
 impl ProgramTrack {
     fn new(client: ProcessId, lane: Span, line: Px, sizes: Sizes) -> Self {
         Self { client, lane, line, pause: Span::around(line, sizes.bar.half()) }
+    }
+
+    /// Returns the place of the client's faults, on the side of its line that faces away from the
+    /// data.
+    fn fault_slot(&self, is_above_data: bool) -> Slot {
+        let row = if is_above_data {
+            let end = self.pause.start - size::GAP_S;
+            Span::new(
+                (end - size::TEXT_BOX - px(1)).max(self.lane.start).min(end - size::GAP_S),
+                end,
+            )
+        } else {
+            Span::with_length(
+                self.pause.end,
+                (self.lane.end - self.pause.end + size::GAP_S).min(size::TEXT_BOX),
+            )
+        };
+        Slot { process: self.client, bar: self.pause, row }
     }
 }
 
@@ -147,8 +185,8 @@ impl CoordinatorLanes for Tracks {
     }
 
     fn arrange_after_resources(&mut self, mut end: Px) -> Px {
-        for client in self.lower_clients.drain(..) {
-            let line = end + self.sizes.toward_resources;
+        for (index, client) in self.lower_clients.drain(..).enumerate() {
+            let line = end + self.sizes.toward(index == 0);
             let lane = Span::new(end, line + self.sizes.below_lower);
             self.programs.push(ProgramTrack::new(client, lane, line, self.sizes));
             end = lane.end;
@@ -170,20 +208,29 @@ impl CoordinatorLanes for Tracks {
         if let Some(LockTrack { lane, bar }) = self.lock {
             canvas.lease_bar = Some(bar);
             leases::draw(canvas, lane, bar);
-            faults::draw_for_service(canvas, bar);
+            let process = canvas.info.service();
+            let row = Span::with_length(lane.start + size::GAP_XS, size::TEXT_BOX);
+            nodes::draw(canvas, Span::new(bar.end, lane.end), Slot { process, bar, row });
+            if bar.end == lane.end {
+                clock::draw_error(canvas, process, bar.center());
+            }
         }
 
         for track in &self.programs {
-            program::draw(canvas, track);
             let is_above_data = track.line < self.resources_start;
-            faults::draw_for_client(canvas, track, is_above_data);
-            if let Some(LockTrack { bar, .. }) = self.lock {
-                program::draw_unnoticed_losses(canvas, track, bar.end);
+            program::draw(canvas, track);
+            fault::draw_own(canvas, track.fault_slot(is_above_data));
+            clock::draw_client_jumps(canvas, track.client, track.line);
+            clock::draw_error(canvas, track.client, track.line);
+            if let Some(LockTrack { lane, .. }) = self.lock {
+                program::draw_unnoticed_losses(canvas, track, lane.end);
+                arrows::draw_lock_messages(canvas, track, lane.end);
             }
             for resource in resources {
                 arrows::draw(canvas, track, resource);
             }
         }
+        unsent::draw(canvas);
 
         canvas.select_lane(None);
         for track in &self.extra_lanes {

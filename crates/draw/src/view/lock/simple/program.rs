@@ -4,16 +4,17 @@
 //! deadlines and exits are marks on top of it.
 
 use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{BeliefEnd, ExitCause, LossSignal, Note};
+use leaseline::sim::protocol::{BeliefEnd, ExitCause, LossSignal, Note, RequestKind};
 use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::history::{BeliefPart, StepStart};
+use leaseline::trace::history::{BeliefPart, ClientNote, StepStart};
 use leaseline::trace::{RecordKind, describe};
 
 use super::ProgramTrack;
 use crate::view::control::Target;
+use crate::view::resource::Signs;
 use crate::view::{
-    Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Heading, Point, Priority, Px,
-    Shape, Site, Span, Tone, pause, px, resource,
+    Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Heading, Mark, MarkKind, Moment,
+    Outline, Point, Priority, Px, Shape, Site, Span, Tone, pause, px, resource, size,
 };
 
 /// The length of the shortest interval that gets a label.
@@ -56,31 +57,30 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
 /// Marks the reads that a client answers itself. Labels the first of each series of fresh or
 /// stale reads.
 fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
-    const FRESH_LABEL_DX: Px = px(60);
-    const FRESH_LABEL_DY: Px = px(22);
-
     let Canvas { frame, history, .. } = *canvas;
     let reads = history.reads.iter().filter(|read| {
         read.sent_record.is_none() && read.client == track.client && frame.shows(read.decided_at)
     });
+    let mut signs = Signs::default();
+    for read in reads {
+        signs.draw(canvas, read, frame.point(read.decided_at, track.line));
+    }
+
     // Whether the previous read was stale, or `None` before the first read.
     let mut was_stale = None;
-    for read in reads {
-        let at = frame.point(read.decided_at, track.line);
-        resource::draw_operation(canvas, read, at);
-        if was_stale == Some(read.stale) {
+    for sign in signs.finish(canvas) {
+        let is_stale = sign.op.stale;
+        let usual = if is_stale { Priority::Outcome } else { Priority::Event };
+        let priority = resource::label_priority(canvas, sign.op, usual);
+        if was_stale.replace(is_stale) == Some(is_stale) && priority == usual {
             continue;
         }
-        was_stale = Some(read.stale);
-
-        if read.stale {
-            let site = Site::Below(Area::around(at, track.pause.end - track.line + px(2)));
-            canvas.queue_label(Priority::Outcome, site, Tone::BadStrong, texts!["stale read"]);
+        let site = Site::Around(Area::around(sign.at, size::SIGN));
+        if is_stale {
+            canvas.label_mark(sign.mark, priority, site, Tone::BadStrong, texts!["stale read"]);
         } else {
-            let after =
-                Site::Beside(Area::around(at.shifted(FRESH_LABEL_DX, FRESH_LABEL_DY), Px::ZERO));
             let tone = Tone::Holder(Appearance::for_client(track.client).hue);
-            canvas.queue_label(Priority::Event, after, tone, texts!["reads from memory"]);
+            canvas.label_mark(sign.mark, priority, site, tone, texts!["reads from memory"]);
         }
     }
 }
@@ -92,6 +92,7 @@ fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<Stretch> {
     let client_history = &history.clients[client.index()];
     let mut stretches = Vec::<Stretch>::new();
     let mut last_answer = None;
+    let mut last_drawn_at = None;
     for (index, step) in client_history.steps.iter().enumerate() {
         let next = client_history.steps.get(index + 1);
         let range = step_range(canvas, client, step, next);
@@ -106,10 +107,16 @@ fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<Stretch> {
             Some("release") => continue,
             Some("check") if frame.shows(step.at) => {
                 let answer = check_result(canvas, step, next);
-                draw_check(canvas, track, step, answer);
-                // A check that repeats the previous answer needs no label.
-                if answer != last_answer {
-                    label_check(canvas, track, step, answer);
+                // A check that repeats the previous answer needs no label, and in a crowd no diamond.
+                let is_news = answer != last_answer;
+                let has_room =
+                    last_drawn_at.is_none_or(|at| frame.distance(at, step.at) > size::SIGN * 3);
+                if is_news || has_room {
+                    let mark = draw_check(canvas, track, step, answer);
+                    last_drawn_at = Some(step.at);
+                    if is_news {
+                        label_check(canvas, track, mark, answer);
+                    }
                 }
                 last_answer = answer;
                 Phase::Working
@@ -210,41 +217,33 @@ fn draw_check(
     track: &ProgramTrack,
     step: &StepStart,
     holds: Option<bool>,
-) {
-    const RADIUS: Px = px(8);
-
-    let at = canvas.frame.point(step.at, track.line);
+) -> Mark {
+    let moment = Moment::new(step.at, step.record);
+    let at = canvas.place_symbol(canvas.frame.point(step.at, track.line), size::SIGN, moment);
     let appearance = Appearance::for_client(track.client);
     // Top, right, bottom, left, and back to the top.
     let directions = [(0, -1), (1, 0), (0, 1), (-1, 0), (0, -1)];
-    let corners = directions.map(|(dx, dy)| at.shifted(RADIUS * dx, RADIUS * dy)).into();
+    let corners = directions.map(|(dx, dy)| at.shifted(size::SIGN * dx, size::SIGN * dy)).into();
     let answer = answer_text(holds);
     let time = canvas.frame.time(step.at);
     let name = canvas.info.name(track.client);
     let figure = Figure::new(vec![Shape::polyline(corners, appearance.stroke().with("diamond"))])
         .title(format!("{time}: {name} checks whether it still holds the lease: {answer}"));
     canvas.add(Depth::Marks, figure.record(step.record));
-    canvas.placer.block(Area::around(at, RADIUS));
+    canvas.add_mark(MarkKind::Check, Outline::Disc { center: at, radius: size::SIGN })
 }
 
 /// Writes the answer of a check above or below its diamond.
-fn label_check(
-    canvas: &mut Canvas<'_>,
-    track: &ProgramTrack,
-    step: &StepStart,
-    holds: Option<bool>,
-) {
-    const CLEARANCE: Px = px(5);
-
+fn label_check(canvas: &mut Canvas<'_>, track: &ProgramTrack, mark: Mark, holds: Option<bool>) {
     // If the client has pauses, the label stays clear of their blocks.
     let has_pauses = canvas.history.pauses_of(track.client).next().is_some();
-    let clearance = if has_pauses { track.pause.end - track.line } else { CLEARANCE };
-    let site = Site::Around(Area::around(canvas.frame.point(step.at, track.line), clearance));
+    let clearance = if has_pauses { track.pause.end - track.line } else { size::DOT };
+    let site = Site::Around(Area::around(mark.outline.bounds().middle(), clearance));
 
     let answer = answer_text(holds);
-    let texts = texts!["still mine? {answer}", "{answer}"];
+    let texts = texts!["still mine? {answer}"];
     let tone = Tone::Holder(Appearance::for_client(track.client).hue);
-    canvas.queue_label(Priority::State, site, tone, texts);
+    canvas.label_mark(mark, Priority::Fault, site, tone, texts);
 }
 
 const fn answer_text(holds: Option<bool>) -> &'static str {
@@ -255,45 +254,94 @@ const fn answer_text(holds: Option<bool>) -> &'static str {
     }
 }
 
-/// Marks the moments at which the client gives up or starts over.
+/// Marks the moments at which the client gives up, carries on regardless or starts over.
 fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
-    const KNOB_RISE: Px = px(18);
-    const MARK_RADIUS: Px = px(5);
-
     let Canvas { frame, history, .. } = *canvas;
     let appearance = Appearance::for_client(track.client);
     // The knob that moves the deadline slides at the height of the deadline's flag.
-    canvas.set_rail(Target::Margin(track.client), track.line - KNOB_RISE);
-    let notes = &history.clients[track.client.index()].notes;
-    for entry in notes.iter().filter(|entry| frame.shows(entry.at)) {
-        let at = frame.point(entry.at, track.line);
-        let area = Area::around(at, MARK_RADIUS);
-        let (site, texts) = match entry.note {
-            Note::BeliefEnded { reason: BeliefEnd::Lost(LossSignal::Deadline), .. } => {
-                let flag = draw_flag(canvas, at, appearance);
-                // A client that is paused at its deadline notices only when it resumes.
-                let is_late =
-                    history.pauses_of(track.client).any(|pause| pause.range.to == entry.at);
-                let texts = if is_late { texts!["past its deadline"] } else { texts!["deadline"] };
-                (Site::Beside(flag), texts)
+    canvas.set_rail(Target::Margin(track.client), track.line - px(18));
+
+    let notes = history.clients[track.client.index()].notes.iter();
+    let events: Vec<_> = notes
+        .filter(|entry| frame.shows(entry.at))
+        .filter_map(|entry| Event::from_note(canvas, track, entry))
+        .collect();
+    let mut last_texts = Vec::new();
+    // Events that coincide share one mark, and one label that names the first and the last.
+    for group in events.chunk_by(|a, b| frame.distance(a.at, b.at) < size::MIN_SLANT) {
+        let first = &group[0];
+        let last = &group[group.len() - 1];
+        let at = frame.point(first.at, track.line);
+        let mut area = Area::around(at, size::DOT);
+        if group.iter().any(|event| event.is_deadline) {
+            area = draw_flag(canvas, at, appearance);
+        } else {
+            let tick = frame.line_at(first.at, Span::around(track.line, size::DOT));
+            canvas.add(Depth::Activity, Shape::lines([tick], appearance.stroke().with("m op")));
+        }
+
+        let texts: Vec<_> = if first.texts == last.texts {
+            last.texts.iter().map(|&text| text.to_owned()).collect()
+        } else {
+            let outcome = last.texts[last.texts.len() - 1];
+            let both = first.texts.iter().map(|cause| format!("{cause}, {outcome}"));
+            both.chain([outcome.to_owned()]).collect()
+        };
+        let priority = if texts == last_texts { Priority::Repetition } else { Priority::Fault };
+        last_texts.clone_from(&texts);
+        let mark = canvas.add_mark(MarkKind::Event, Outline::Box(area));
+        canvas.label_mark(mark, priority, Site::Beside(area), Tone::Holder(appearance.hue), texts);
+    }
+}
+
+/// Something that a client learns or decides.
+struct Event {
+    at: Instant,
+    is_deadline: bool,
+    /// The alternative labels, of which there is at least one.
+    texts: Vec<&'static str>,
+}
+
+impl Event {
+    fn from_note(canvas: &Canvas<'_>, track: &ProgramTrack, entry: &ClientNote) -> Option<Self> {
+        let Canvas { frame, history, .. } = *canvas;
+        let at = entry.at;
+        let is_deadline = matches!(
+            entry.note,
+            Note::BeliefEnded { reason: BeliefEnd::Lost(LossSignal::Deadline), .. }
+        );
+        let carries_on = || {
+            let belief = history.belief_at(track.client, at);
+            belief.is_some_and(|belief| frame.distance(at, belief.range.to) > MIN_LABELED_WIDTH)
+                && history.clients[track.client.index()]
+                    .program_end
+                    .is_none_or(|end| frame.distance(at, end) > MIN_LABELED_WIDTH)
+        };
+        let texts = match entry.note {
+            // A client that is paused at its deadline notices only when it resumes.
+            _ if is_deadline && history.pauses_of(track.client).any(|it| it.range.to == at) => {
+                vec!["past its deadline", "deadline"]
+            }
+            _ if is_deadline => vec!["deadline"],
+            Note::LossDetected { .. } if carries_on() => {
+                vec!["learns of the loss, but carries on", "carries on"]
+            }
+            Note::RequestFailed { request, is_final: true, .. }
+                if matches!(request.kind, RequestKind::Read | RequestKind::Write) =>
+            {
+                vec!["no response, so it gives up", "gives up"]
             }
             // Only an exit that cuts the work short gets a mark. A shutdown is drawn as a fault.
-            Note::Exited { reason: ExitCause::Step | ExitCause::Shutdown } => continue,
-            Note::Exited { .. } if is_releasing(canvas, track, entry.at) => continue,
-            Note::Exited { reason } => {
-                let stop = frame.line_at(entry.at, Span::new(area.y, area.bottom()));
-                canvas.add(Depth::Activity, Shape::lines([stop], appearance.stroke().with("m op")));
-                let texts = match reason {
-                    ExitCause::NotGranted => texts!["no lock, so it quits", "quits"],
-                    ExitCause::NoWork => texts!["nothing left to do", "quits"],
-                    _ => texts!["quits"],
-                };
-                (Site::Beside(area), texts)
-            }
-            Note::ProgramRestarted => (Site::Around(area), texts!["starts over"]),
-            _ => continue,
+            Note::Exited { reason: ExitCause::Step | ExitCause::Shutdown } => return None,
+            Note::Exited { .. } if is_releasing(canvas, track, at) => return None,
+            Note::Exited { reason: ExitCause::NotGranted } => vec!["no lock, so it quits", "quits"],
+            Note::Exited { reason: ExitCause::GaveUp } => vec!["gives up waiting", "gives up"],
+            Note::Exited { reason: ExitCause::NoWork } => vec!["nothing left to do", "quits"],
+            Note::Exited { .. } => vec!["quits"],
+            Note::ProgramRestarted => vec!["starts over"],
+            _ => return None,
         };
-        canvas.queue_label(Priority::Event, site, Tone::Holder(appearance.hue), texts);
+        Some(Self { at, is_deadline, texts })
     }
 }
 
@@ -305,9 +353,7 @@ fn draw_flag(canvas: &mut Canvas<'_>, foot: Point, appearance: Appearance) -> Ar
     let class = appearance.solid().with("flag");
     canvas.add(Depth::Marks, Shape::polyline(vec![foot, top, tip, hem], class));
 
-    let area = Area::between(top, Point::new(tip.x, foot.y - px(8)));
-    canvas.placer.block(area);
-    area
+    Area::between(top, Point::new(tip.x, foot.y - size::GAP_L))
 }
 
 /// Returns whether a client has done its work and is releasing the lock.
@@ -335,12 +381,19 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
         let (from, to) = frame.line_at(range.from, Span::new(lock_edge, track.line));
         let class = appearance.stroke().with("m thin ghost");
         canvas.add(Depth::BackLines, Shape::lines([(from, to)], class));
-        canvas.placer.avoid_line(from, to);
+        let mark = canvas.add_mark(MarkKind::Guide, Outline::Line { from, to });
 
         let above_pauses = Span::new(track.lane.start, track.pause.start);
         let (top, bottom) = frame.line_at(range.from, above_pauses);
         let site = Site::Beside(Area::between(top, bottom));
-        let texts = texts!["{name} has no idea", "unaware"];
-        canvas.queue_label(Priority::Event, site, Tone::Holder(appearance.hue), texts);
+        let has_noticed = client_history.notes.iter().any(|entry| {
+            let is_loss = matches!(entry.note, Note::LossDetected { .. });
+            is_loss
+                && entry.at <= range.from
+                && history.belief_at(track.client, entry.at)
+                    == history.belief_at(track.client, range.from)
+        });
+        let texts = if has_noticed { Vec::new() } else { texts!["{name} has no idea", "unaware"] };
+        canvas.label_mark(mark, Priority::Event, site, Tone::Holder(appearance.hue), texts);
     }
 }

@@ -4,7 +4,9 @@ use leaseline::Run;
 use leaseline::sim::id::ProcessId;
 
 use crate::view::tests::{has_text, points, run_json, tenths};
-use crate::view::{Arrow, Delivery, Layout, Scene, SceneOptions, Subject, ViewMode, px};
+use crate::view::{
+    Arrow, Delivery, Layout, Scene, SceneOptions, Shape, Sign, Subject, ViewMode, px,
+};
 
 /// Additions to the scenario of [`bank_run`], as fragments of JSON.
 #[derive(Clone, Copy)]
@@ -114,7 +116,7 @@ fn renewals_are_notches() {
     let outage = r#"{"at":"2s","for":"5s","partition":{"between":["A","service"]}}"#;
     assert_has_labels(
         &bank_run(Extras { settings: renews, faults: outage, ..PLAIN }),
-        &["network outage", "renewal lost"],
+        &["partition", "renewal lost"],
     );
 }
 
@@ -130,4 +132,44 @@ fn lanes_and_messages_can_be_hidden() {
     let scene = Scene::with_options(&run, &LAYOUT, options);
     assert_eq!(scene.lanes.len(), 3);
     assert_eq!(arrows(&scene), [all[1]], "only A's write is left");
+}
+
+#[test]
+fn a_delayed_lock_request_is_drawn() {
+    let delay = r#"{"delay":{"message":"A.acquire#1","by":"4s"}}"#;
+    assert_has_labels(&bank_run(Extras { faults: delay, ..PLAIN }), &["lock request delayed by 4"]);
+}
+
+#[test]
+fn a_client_that_gives_up_on_its_write_is_seen_to_release() {
+    let settings = r#""lease":{"request_timeout":"3s","retries":0},"#;
+    let faults = r#"{"delay":{"message":"A.write#1","by":"12s"}}"#;
+    assert_has_labels(&bank_run(Extras { settings, faults, ..PLAIN }), &["gives up", "released"]);
+}
+
+#[test]
+fn a_series_of_writes_is_a_band_that_leaves_out_the_first_harm() {
+    let run = run_json(
+        r#"{"leaseline":1,"until":"20s","service":{"ttl":"10s"},"network":{"one_way":"1ms"},
+        "resources":[{"name":"storage","check":"none"}],
+        "clients":[{"name":"A","lease":{"loss_detection":"never"},"steps":[{"acquire":{}},
+            {"repeat":{"times":36,"steps":[{"work":"500ms"},{"write":"a"}]}}]},
+          {"name":"B","starts":"10.2s","steps":[{"acquire":{}},{"write":"b"}]}]}"#,
+    );
+    let scene = Scene::new(&run, &LAYOUT);
+    let signs = scene.shapes().filter_map(|shape| match shape {
+        Shape::Sign { sign, .. } => Some(*sign),
+        _ => None,
+    });
+    assert_eq!(signs.filter(|sign| *sign == Sign::Harmful).count(), 2);
+    assert!(has_text(&scene, "15 writes") && arrows(&scene).len() <= 5);
+}
+
+#[test]
+fn clients_read_in_order_and_the_first_stays_in_place() {
+    let run = crate::view::tests::gallery_run("release-without-owner-check");
+    let mut scene = Scene::new(&run, &Layout { steady: true, ..LAYOUT });
+    scene.lanes.sort_by_key(|lane| lane.area.y);
+    let names: Vec<_> = scene.lanes.iter().map(|lane| &lane.name).collect();
+    assert_eq!(names, ["service", "A", "storage", "B", "C"]);
 }

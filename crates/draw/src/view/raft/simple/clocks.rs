@@ -12,10 +12,12 @@ use leaseline::trace::history::{LeaseSpan, Promise};
 
 use super::{Tracks, arrow, draw_bar, label_beside};
 use crate::view::canvas::BAR_TEXT_INDENT;
-use crate::view::control::{Target, clock_rate_texts};
+use crate::view::control::Target;
 use crate::view::raft::lease::{has_full_duration, misuse_range, true_duration};
 use crate::view::raft::{Group, Replica};
-use crate::view::{Anchor, Canvas, Depth, Point, Priority, Px, Shape, Span, Tone, motion, px};
+use crate::view::{
+    Anchor, Canvas, Depth, Point, Priority, Px, Shape, Span, Tone, clock, motion, px, size,
+};
 
 /// The number of equal parts into which ticks divide a promise.
 const RULER_PARTS: u64 = 10;
@@ -28,7 +30,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
     // A clock that drifts is named in the column of headings.
     if replica.rate_ppm != 0 {
         let frame = canvas.frame;
-        let texts = clock_rate_texts(replica.rate_ppm);
+        let texts = clock::rate_texts(replica.rate_ppm);
         let gutter = frame.gutter().inset(Px::ZERO, px(4));
         let label =
             frame.fit(&texts, gutter, replica.lease_bar.center(), Anchor::Start, Tone::Strong);
@@ -219,10 +221,8 @@ fn draw_renewals(
 
 /// Writes a caption on the bar of a lease or promise, leaving room for a knob at its end.
 fn draw_caption(canvas: &mut Canvas<'_>, replica: &Replica, range: TimeRange, texts: &[String]) {
-    const KNOB_CLEARANCE: Px = px(10);
-
     let tone = Tone::Holder(replica.appearance().hue);
-    let along = canvas.frame.span(range).inset(BAR_TEXT_INDENT, KNOB_CLEARANCE);
+    let along = canvas.frame.span(range).inset(BAR_TEXT_INDENT, size::GAP_XL);
     let across = replica.lease_bar.center() - px(1);
     canvas.extend(Depth::BarText, canvas.frame.fit(texts, along, across, Anchor::Start, tone));
 }

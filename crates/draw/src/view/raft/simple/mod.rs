@@ -5,7 +5,6 @@
 //! votes and the fence that each replica keeps.
 
 mod clocks;
-mod faults;
 mod requests;
 mod roles;
 mod terms;
@@ -18,15 +17,14 @@ use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::GroupInfo;
 
-use super::{Group, Replica, Row, client, drawing_order, replica};
+use super::{Group, Replica, Row, client, drawing_order, faults, replica};
 use crate::view::resource::ResourceTrack;
 use crate::view::scene::CoordinatorLanes;
 use crate::view::{
-    CENTER_TO_BASELINE, Canvas, Class, Depth, Heading, LabelRequest, LeaseBars, Metrics, Placement,
-    Point, Priority, Px, SceneOptions, Shape, Span, Tone, px,
+    CENTER_TO_BASELINE, Canvas, Class, Depth, Heading, LabelRequest, LeaseBars, Mark, Metrics,
+    Placement, Point, Priority, Px, SceneOptions, Shape, Span, Tone, px, size, unsent,
 };
 
-const TOP_MARGIN: Px = px(8);
 const CLIENT_ROW_HEIGHT: Px = px(24);
 const ROLE_BAR_HEIGHT: Px = px(26);
 /// The gap between a role bar and the lease or promise below it.
@@ -69,7 +67,7 @@ impl Tracks {
         let is_visible = |process: &ProcessId| !options.hidden_lanes.contains(process);
 
         let mut clients = Vec::new();
-        let mut end = metrics.origin + TOP_MARGIN;
+        let mut end = metrics.origin + size::GAP_L;
         for client in info.clients().filter(is_visible) {
             let lane = Span::with_length(end, CLIENT_ROW_HEIGHT);
             clients.push(ClientRow { client, row: Row { lane, line: lane.center() } });
@@ -172,7 +170,11 @@ impl CoordinatorLanes for Tracks {
             let texts = texts!["Nobody is elected in this run."];
             label_beside(canvas, Priority::Outcome, &[at], Tone::Strong, texts);
         }
-        faults::draw(canvas, self);
+        let slots: Vec<_> = self.clients.iter().map(|it| it.row.fault_slot(it.client)).collect();
+        // A drawing that explains terms has a fence or a labeled bracket on top of each follower.
+        let lift = if self.explains_reads { Px::ZERO } else { px(27) };
+        faults::draw(canvas, &slots, &self.replicas, lift);
+        unsent::draw(canvas);
     }
 }
 
@@ -231,6 +233,18 @@ fn label_beside(
     tone: Tone,
     texts: Vec<String>,
 ) {
+    label_mark_beside(canvas, None, priority, points, tone, texts);
+}
+
+/// Like [`label_beside`], for a label that may describe a mark.
+fn label_mark_beside(
+    canvas: &mut Canvas<'_>,
+    mark: Option<Mark>,
+    priority: Priority,
+    points: &[Point],
+    tone: Tone,
+    texts: Vec<String>,
+) {
     const WIDE_GAP: i32 = 16;
 
     let dy = CENTER_TO_BASELINE.whole_pixels();
@@ -242,5 +256,5 @@ fn label_beside(
     let within = canvas.strategy.label_bounds(canvas.frame, canvas.frame.lanes);
     let max_crossings = priority.strict_crossing_limit();
     let request = LabelRequest { texts, tone, placements, within, max_crossings };
-    canvas.queue_label_request(priority, request);
+    canvas.queue(priority, request, mark);
 }

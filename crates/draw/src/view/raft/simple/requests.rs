@@ -10,12 +10,12 @@ use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::{self, capitalized, duration};
 use leaseline::trace::history::{History, Message, Operation, RegisterOperation};
 
-use super::{ClientRow, Tracks, arrow, draw_bar, facing_edge, label_beside};
+use super::{ClientRow, Tracks, arrow, draw_bar, facing_edge, label_beside, label_mark_beside};
 use crate::view::raft::{ConfirmedValue, Group, Replica, Row, client};
-use crate::view::resource::{MARK_RADIUS, ResourceTrack};
+use crate::view::resource::ResourceTrack;
 use crate::view::{
-    Area, Arrow, CENTER_TO_BASELINE, Canvas, Delivery, Depth, Figure, Heading, Point, Priority, Px,
-    Shape, Sign, Span, Subject, Tone, px,
+    Area, Arrow, CENTER_TO_BASELINE, Canvas, Delivery, Depth, Figure, Heading, Mark, MarkKind,
+    Moment, Outline, Point, Priority, Px, Shape, Sign, Site, Span, Subject, Tone, px, size,
 };
 
 pub(super) fn draw(
@@ -69,10 +69,35 @@ fn draw_request(
         return;
     }
     let caption = Caption::new(canvas, group, op, replica);
-    let (on_client, on_replica) = frame.line_at(at, Span::new(row.line, replica.role_bar.start));
-    let path = RequestPath { name: message.name, on_client, on_replica };
-    path.draw(canvas, op, replica, &caption);
-    label_request(canvas, tracks, row, on_client.x, caption);
+    let (mut on_client, mut on_replica) =
+        frame.line_at(at, Span::new(row.line, replica.role_bar.start));
+    let mut has_sign = false;
+    // If the request's sign has to make room for another, the whole arrow moves.
+    if caption.is_harmful || (op.is_write && op.completed_at.is_some()) {
+        let sign = if caption.is_harmful {
+            on_client
+        } else {
+            on_replica.toward(on_client, size::SIGN.get())
+        };
+        let moment = Moment::new(at, op.sent_record);
+        // In a full row, the signs of the other harmless writes stand for this one too.
+        has_sign = caption.is_harmful
+            || canvas.symbols.free_spot(frame, sign, size::SIGN, moment).is_some();
+        if has_sign {
+            on_client.x = canvas.place_symbol(sign, size::SIGN, moment).x;
+            on_replica.x = on_client.x;
+        }
+    }
+    let path = RequestPath { name: message.name, on_client, on_replica, has_sign };
+    let mark = path.draw(canvas, op, replica, &caption);
+    // Only the label shows what a request read or wrote, so even a harmless one ranks with faults.
+    let priority = match caption.is_harmful {
+        _ if canvas.run.report.focus.main == Some(op.sent_record) => Priority::Headline,
+        true => Priority::Outcome,
+        false => Priority::Fault,
+    };
+    let points = label_points(tracks, row, on_client.x);
+    label_mark_beside(canvas, Some(mark), priority, &points, caption.tone, caption.texts);
 
     if op.quorum_confirmed {
         draw_confirmation(canvas, tracks, replica, TimeRange::new(op.sent_at, at));
@@ -86,33 +111,35 @@ struct RequestPath {
     name: MessageName,
     on_client: Point,
     on_replica: Point,
+    has_sign: bool,
 }
 
 impl RequestPath {
     /// Draws the arrow. Harm gets a sign at the client, and a harmless write one at the replica.
+    /// Returns the mark to label.
     fn draw(
         &self,
         canvas: &mut Canvas<'_>,
         op: &RegisterOperation,
         replica: &Replica,
         caption: &Caption,
-    ) {
+    ) -> Mark {
         // The distances in pixels by which the arrow stops short of the client's line.
         const LINE_GAP: f64 = 3.0;
         const SIGN_GAP: f64 = 10.0;
 
-        let Self { name, on_client, on_replica } = *self;
+        let Self { name, on_client, on_replica, has_sign } = *self;
         let is_completed = op.completed_at.is_some();
 
         let client_gap = if caption.is_harmful { SIGN_GAP } else { LINE_GAP };
         let client_end = on_client.toward(on_replica, client_gap);
         let mut replica_end = on_replica;
-        if op.is_write && is_completed && !caption.is_harmful {
+        if has_sign && !caption.is_harmful {
             // The sign touches the replica's bar, and the arrow ends at the sign's far edge.
-            let mark = on_replica.toward(on_client, MARK_RADIUS.get());
-            replica_end = mark.toward(on_client, MARK_RADIUS.get());
-            canvas.placer.block(Area::around(mark, MARK_RADIUS));
-            let sign = Shape::Sign { at: mark, radius: MARK_RADIUS - px(1), sign: Sign::Accepted };
+            let mark = on_replica.toward(on_client, size::SIGN.get());
+            replica_end = mark.toward(on_client, size::SIGN.get());
+            canvas.add_mark(MarkKind::Outcome, Outline::Disc { center: mark, radius: size::SIGN });
+            let sign = Shape::Sign { at: mark, radius: size::SIGN - px(1), sign: Sign::Accepted };
             let test_id = format!("write-{}-{}", canvas.info.name(op.client), op.n);
             canvas.add(Depth::Marks, Figure::new(vec![sign]).test_id(test_id));
         }
@@ -121,12 +148,18 @@ impl RequestPath {
         let (from, to) =
             if is_answer { (on_replica, client_end) } else { (client_end, replica_end) };
         let mut shapes = arrow(canvas, from, to, replica);
+        let mut mark = canvas.add_mark(MarkKind::Request, Outline::Line { from, to });
         if caption.is_harmful {
             // Redraw the arrow in the color of harm.
             shapes = Shape::arrow(from, to, "m op bad".into(), "tip bad".into());
-            canvas.placer.block(Area::around(on_client, MARK_RADIUS + px(1)));
-            let sign = Shape::Sign { at: on_client, radius: MARK_RADIUS, sign: Sign::Harmful };
-            canvas.add(Depth::Marks, sign);
+            let outline = Outline::Disc { center: on_client, radius: size::SIGN + px(1) };
+            mark = canvas.add_mark(MarkKind::Outcome, outline);
+            let sign = Shape::Sign { at: on_client, radius: size::SIGN, sign: Sign::Harmful };
+            let is_main = canvas.run.report.focus.main == Some(op.sent_record);
+            canvas.add(
+                Depth::Marks,
+                Figure { class: is_main.then_some("is-main"), ..Figure::new(vec![sign]) },
+            );
         }
 
         let figure = Figure::new(shapes.into())
@@ -134,6 +167,7 @@ impl RequestPath {
             .title(caption.texts[0].clone())
             .record(op.sent_record);
         canvas.add(Depth::BackLines, figure);
+        mark
     }
 }
 
@@ -197,23 +231,14 @@ impl Caption {
     }
 }
 
-/// Queues the label of a request whose arrow is at `x`.
-fn label_request(canvas: &mut Canvas<'_>, tracks: &Tracks, row: Row, x: Px, caption: Caption) {
-    // Only the label shows what a request read or wrote. So even a harmless request ranks with the
-    // faults: it claims space before states and events do, and may lie across one line.
-    let priority = if caption.is_harmful { Priority::Outcome } else { Priority::Fault };
-
-    // Only the last client's label can use the gap above the replicas without ambiguity.
-    let Some(first_replica) = tracks.replicas.first() else { return };
-    let gap = first_replica.link;
-    let is_last_client = row.lane.end == gap.start;
+/// Returns the points beside which to label a request whose arrow is at `x`.
+fn label_points(tracks: &Tracks, row: Row, x: Px) -> [Point; 2] {
     let on_line = Point::new(x, row.line);
-    let points = if is_last_client {
-        [Point::new(x, gap.center() - px(2)), on_line]
-    } else {
-        [on_line, Point::new(x, row.lane.end)]
-    };
-    label_beside(canvas, priority, &points, caption.tone, caption.texts);
+    match tracks.replicas.first().map(|replica| replica.link) {
+        // Only the last client's label can use the gap above the replicas without ambiguity.
+        Some(gap) if row.lane.end == gap.start => [Point::new(x, gap.center() - px(2)), on_line],
+        _ => [on_line, Point::new(x, row.lane.end)],
+    }
 }
 
 /// Draws the first message that a leader sent after `since` to confirm its leadership, if the
@@ -223,7 +248,6 @@ fn draw_lost_question(canvas: &mut Canvas<'_>, tracks: &Tracks, leader: &Replica
     const LOSS_FRACTION: f64 = 0.7;
     /// The share of the line at which the label stands.
     const LABEL_FRACTION: f64 = 0.45;
-    const CROSS_RADIUS: Px = px(4);
 
     let Canvas { frame, history, .. } = *canvas;
     let lost = tracks.replicas.iter().find_map(|follower| {
@@ -242,8 +266,8 @@ fn draw_lost_question(canvas: &mut Canvas<'_>, tracks: &Tracks, leader: &Replica
     canvas.placer.avoid_line(from, to);
     let class = leader.appearance().stroke().with("m");
     canvas.add(Depth::BackLines, Shape::lines([(from, to)], class));
-    canvas.add(Depth::Marks, Shape::cross(to, CROSS_RADIUS, "lost"));
-    canvas.placer.block(Area::around(to, CROSS_RADIUS + px(1)));
+    canvas.add(Depth::Marks, Shape::cross(to, size::CROSS, "lost"));
+    canvas.placer.block(Area::around(to, size::CROSS + px(1)));
 
     let texts = texts!["still the leader? no reply", "no reply"];
     let tone = Tone::Holder(leader.appearance().hue);
@@ -334,7 +358,9 @@ fn draw_forwarded_write(
 
     let Canvas { frame, history, .. } = *canvas;
     let Some(message) = write.sent_record.and_then(|sent| history.message(sent)) else { return };
-    let Some(leader) = tracks.replica(message.from) else { return };
+    let Some(leader) = tracks.replica(message.from) else {
+        return draw_direct_write(canvas, tracks, track, write);
+    };
     let tone = Tone::Holder(leader.appearance().hue);
 
     // The leader forwards a request under the name that the client gave it.
@@ -355,7 +381,9 @@ fn draw_forwarded_write(
     if frame.shows(write.decided_at) {
         canvas.select_lane(Some(leader.process));
         let from = Point::new(frame.along(message.sent_at), leader.role_bar.end);
-        let to = frame.point(write.decided_at, track.arrow_endpoint(history, Some(write), from.y));
+        let mut to =
+            frame.point(write.decided_at, track.arrow_endpoint(history, Some(write), from.y));
+        to.x = canvas.sign_of(write).map_or(to.x, |sign| sign.x);
         let figure = Figure::new(arrow(canvas, from, to, leader).into());
         canvas.add(Depth::BackLines, figure.record(message.record));
 
@@ -365,6 +393,22 @@ fn draw_forwarded_write(
         let near_tail = from.toward(to, LABEL_DISTANCE);
         label_beside(canvas, Priority::State, &[below_replicas, near_tail], tone, texts);
     }
+}
+
+/// Draws a write that a client sent to a resource itself.
+fn draw_direct_write(
+    canvas: &mut Canvas<'_>,
+    tracks: &Tracks,
+    track: &ResourceTrack,
+    write: &Operation,
+) {
+    let Some(sender) = tracks.clients.iter().find(|row| row.client == write.sender) else { return };
+    let Some(sign) = canvas.sign_of(write) else { return };
+    let from = Point::new(canvas.frame.along(write.sent_at), sender.row.line);
+    let to = Point::new(sign.x, track.arrow_endpoint(canvas.history, Some(write), from.y));
+    canvas.select_lane(Some(sender.client));
+    canvas.placer.avoid_line(from, to);
+    canvas.extend(Depth::BackLines, Shape::arrow(from, to, "asks".into(), "dot".into()));
 }
 
 /// Draws the arrow with which a client asks a leader to write to a resource.
@@ -396,6 +440,9 @@ fn draw_request_to_forward(
 
 /// Draws the newest value that any writer knows to be committed.
 fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, across: Span) {
+    /// The number of values that are always shown: the old one, and the one that a read may miss.
+    const MAX_CALLOUTS: usize = 2;
+
     let frame = canvas.frame;
     // The row is not a lane, but the options can rename it like one.
     let title = canvas.options.headings.iter().find(|(row, _)| row == "value");
@@ -413,6 +460,15 @@ fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, acros
         let ConfirmedValue { value, range, leader, .. } = confirmed;
         let value = describe::value(value);
         let is_initial = index == 0;
+        // A value that has no room in its cell is written next to it.
+        if !canvas.fits_on_bar(&value, range, Tone::Name)
+            && !canvas.squeeze_bar_text(&value, range, across, Tone::Strong)
+            && let Some(area) = frame.area(range, across)
+        {
+            let mark = canvas.add_mark(MarkKind::Value, Outline::Box(area));
+            let priority = if index < MAX_CALLOUTS { Priority::Headline } else { Priority::Fault };
+            canvas.label_mark(mark, priority, Site::Callout, Tone::Strong, vec![value.clone()]);
+        }
         if !is_initial && let Some(leader) = leader.and_then(|leader| tracks.replica(leader)) {
             let name = canvas.info.name(leader.process);
             let appearance = leader.appearance();

@@ -10,7 +10,9 @@ use leaseline::trace::history::RoleSpan;
 use super::{LABEL_GAP, draw_bar, label_beside, terms};
 use crate::view::raft::link::{MIN_SPACING, are_heartbeats_too_dense};
 use crate::view::raft::{Group, Replica, replica};
-use crate::view::{Canvas, Class, Depth, Point, Priority, Px, Shape, Span, Tone, px};
+use crate::view::{
+    Canvas, Class, Depth, MarkKind, Outline, Point, Priority, Px, Shape, Site, Span, Tone, px,
+};
 
 /// The colors and the label of one role's bar.
 struct RoleStyle {
@@ -18,6 +20,8 @@ struct RoleStyle {
     tone: Tone,
     text_class: Class,
     texts: Vec<String>,
+    /// Whether the label names a vote, which explains the election and must not be dropped.
+    is_vote: bool,
 }
 
 /// Draws a replica's roles and its leader transfers.
@@ -27,7 +31,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
     let frame = canvas.frame;
     let bar = replica.role_bar;
     for span in visible_roles(canvas, group, replica) {
-        let RoleStyle { fill, tone, text_class, texts } = style(canvas, group, replica, &span);
+        let RoleStyle { fill, tone, text_class, texts, is_vote } =
+            style(canvas, group, replica, &span);
         draw_bar(canvas, span.range, bar, fill);
 
         // A leader transfer has its own label, which takes the rest of the bar.
@@ -45,7 +50,16 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
             // `label_beside` adds `LABEL_GAP` again, so the text lines up with the bar.
             let above_bar = Point::new(frame.along(start) - px(LABEL_GAP), bar.start - LABEL_RISE);
             let tone = Tone::Holder(replica.appearance().hue);
+            // Off the bar, a bare number would mean nothing.
+            let texts = texts[..texts.len() - 1].to_vec();
             label_beside(canvas, Priority::Fault, &[above_bar], tone, texts);
+        } else if is_vote && !canvas.fits_on_bar(&texts[0], text_range, tone) {
+            if canvas.squeeze_bar_text(&texts[0], text_range, bar, tone) {
+                continue;
+            }
+            let Some(area) = frame.area(span.range, bar) else { continue };
+            let mark = canvas.add_mark(MarkKind::Value, Outline::Box(area));
+            canvas.label_mark(mark, Priority::Fault, Site::Callout, tone, texts);
         } else {
             canvas.draw_bar_text(&texts, text_range, bar, tone, text_class);
         }
@@ -62,12 +76,14 @@ fn style(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSp
             tone: Tone::Name,
             text_class: appearance.on_solid(),
             texts: texts!["leader, term {term}", "term {term}", "{term}"],
+            is_vote: false,
         },
         ReplicaRole::Candidate => RoleStyle {
             fill: appearance.tint(),
             tone: Tone::Holder(appearance.hue),
             text_class: Class::default(),
             texts: texts!["asks for votes", "candidate"],
+            is_vote: false,
         },
         ReplicaRole::Follower => {
             let old_leader = &group.change.old;
@@ -75,7 +91,7 @@ fn style(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSp
                 replica.process == old_leader.replica && span.range.from == old_leader.range.to;
             let vote = terms::votes(canvas.history, term).find(|vote| vote.from == span.replica);
             let texts = match vote.map(|vote| canvas.info.name(vote.to)) {
-                Some(name) => texts!["votes for {name}", "follower"],
+                Some(name) => texts!["votes for {name}"],
                 None if steps_down => texts!["steps down", "follower"],
                 None => texts!["follower"],
             };
@@ -84,6 +100,7 @@ fn style(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSp
                 tone: Tone::Faint,
                 text_class: Class::default(),
                 texts,
+                is_vote: vote.is_some(),
             }
         }
     }

@@ -12,7 +12,8 @@ use leaseline::trace::history::{History, Message, RoleSpan};
 use super::{Tracks, arrow, facing_edge, label_beside};
 use crate::view::raft::{Group, Replica};
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Figure, Hatch, Point, Priority, Px, Shape, Sign, Span, Tone, px,
+    Anchor, Canvas, Depth, Figure, Hatch, MarkKind, Outline, Point, Priority, Px, Shape, Sign,
+    Span, Tone, px, size,
 };
 
 /// The height of a fence during the old leader's term.
@@ -103,10 +104,6 @@ fn draw_fence(
     follower: &Replica,
     new_term_role: Option<&RoleSpan>,
 ) {
-    const TEXT_INDENT: Px = px(8);
-    const SIGN_CLEARANCE: Px = px(9);
-    const TEXT_RISE: Px = px(8);
-
     let frame = canvas.frame;
     let base = follower.role_bar.start;
     let raised_at = new_term_role.map_or(frame.until, |span| span.range.from);
@@ -126,10 +123,16 @@ fn draw_fence(
     let Some(role) = new_term_role else { return };
     let append = first_stale_append(canvas.history, group, role);
     let label_end = append.map_or(frame.until, |append| append.arrived_at);
-    let room = frame.span(TimeRange::new(raised_at, label_end)).inset(TEXT_INDENT, SIGN_CLEARANCE);
+    let room = frame.span(TimeRange::new(raised_at, label_end)).inset(size::GAP_L, size::GAP_L);
     let term = role.term;
     let texts = texts!["fence: term {term}", "term {term}", "{term}"];
-    let label = frame.fit(&texts, room, base - TEXT_RISE, Anchor::Start, Tone::FenceStrong);
+    let label = frame.fit(
+        &texts,
+        room,
+        base - HIGH_FENCE_HEIGHT.half() + px(1),
+        Anchor::Start,
+        Tone::FenceStrong,
+    );
     canvas.extend(Depth::BarText, label.map(|label| label.with_class("on-fence")));
 }
 
@@ -164,7 +167,6 @@ fn draw_stale_append(
 ) {
     /// Simultaneous arrows fan out, so that none seems to pass through another follower's sign.
     const FAN_OUT: Px = px(30);
-    const SIGN_RADIUS: Px = px(7);
     const SIGN_LABEL_RISE: Px = px(14);
     /// The distance in pixels from the tail of the arrow to its label.
     const LABEL_DISTANCE: f64 = 18.0;
@@ -184,14 +186,22 @@ fn draw_stale_append(
         let at = to.shifted(Px::ZERO, -HIGH_FENCE_HEIGHT);
         let name = canvas.info.name(follower.process);
         let title = format!("{name} has seen term {new_term} and rejects term {old_term}");
-        let sign = Shape::Sign { at, radius: SIGN_RADIUS, sign: Sign::Rejected };
+        let sign = Shape::Sign { at, radius: size::SIGN, sign: Sign::Rejected };
         canvas.add(Depth::Marks, Figure::new(vec![sign]).title(title));
-        canvas.placer.block(Area::around(at, SIGN_RADIUS));
+        let mark =
+            canvas.add_mark(MarkKind::Outcome, Outline::Disc { center: at, radius: size::SIGN });
 
         let texts = texts!["{old_term} < {new_term}: rejected", "rejected"];
         let above_sign = at.shifted(Px::ZERO, -SIGN_LABEL_RISE);
-        label_beside(canvas, Priority::Outcome, &[above_sign], Tone::FenceStrong, texts);
-        to = at.toward(from, SIGN_RADIUS.get());
+        super::label_mark_beside(
+            canvas,
+            Some(mark),
+            Priority::Outcome,
+            &[above_sign],
+            Tone::FenceStrong,
+            texts,
+        );
+        to = at.toward(from, size::SIGN.get());
     }
 
     let shapes = arrow(canvas, from, to, leader);

@@ -21,7 +21,7 @@ fn stale_read_is_explained_on_a_laptop_and_on_a_phone() {
     let run = gallery_run("fast-follower-clock");
     for width in [868, 390] {
         let scene = Scene::new(&run, &layout(width));
-        for text in [": stale", "A's lease", "A and B", "B's promise", "cut off", "term 8"] {
+        for text in [": stale", "A's lease", "A and B", "B's promise", "partition", "term 8"] {
             assert!(has_text(&scene, text), "{text} at {width}");
         }
         assert!(has_text(&scene, "but B leads") || has_text(&scene, "two leaders"));

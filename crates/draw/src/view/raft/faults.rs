@@ -1,0 +1,69 @@
+//! Assigns the faults of a Raft group to the lanes of its clients and replicas.
+
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::kernel::Hop;
+use leaseline::trace::Role;
+
+use super::{Replica, Row};
+use crate::view::fault::{self, Fault, Slot};
+use crate::view::{Canvas, Px, Span, clock, size};
+
+impl Row {
+    /// Returns the place of the faults of the client in this row.
+    pub(super) fn fault_slot(self, client: ProcessId) -> Slot {
+        let row = Span::with_length(self.lane.start, size::GAP_S);
+        Slot { process: client, bar: Span::around(self.line, size::SIGN), row }
+    }
+}
+
+impl Replica {
+    /// Returns the place of the replica's faults, `lift` before the end of the gap before its bars.
+    fn fault_slot(&self, lift: Px) -> Slot {
+        let end = self.link.end - size::GAP_XS - lift;
+        let thickness =
+            if self.link.length() > size::TEXT_BOX { size::TEXT_BOX } else { size::GAP_S };
+        Slot { process: self.process, bar: self.role_bar, row: Span::new(end - thickness, end) }
+    }
+}
+
+/// Draws each fault on the client that it involves, or else at each follower that it cuts off from
+/// the old leader, or else at one replica. The old leader is the first of `replicas`.
+///
+/// `lift` is the room that other things need right before each replica's bars.
+pub(super) fn draw(canvas: &mut Canvas<'_>, clients: &[Slot], replicas: &[Replica], lift: Px) {
+    let info = canvas.info;
+    let Some(leader) = replicas.first() else { return };
+    let is_hidden = |process| canvas.options.hidden_lanes.contains(&process);
+
+    let hosts = |fault: &Fault<'_>| -> Vec<ProcessId> {
+        let cuts = &fault.info.cuts;
+        if let Some(crashed) = fault.info.crashed {
+            return vec![crashed];
+        }
+        let cuts_only = |client| !cuts.is_empty() && cuts.iter().all(|link| link.touches(client));
+        if let Some(slot) = clients.iter().find(|slot| cuts_only(slot.process)) {
+            return vec![slot.process];
+        }
+        let is_cut_off = |to: &ProcessId| cuts.contains(&Hop { from: leader.process, to: *to });
+        let cut_off: Vec<_> = replicas.iter().map(|it| it.process).filter(is_cut_off).collect();
+        let is_invisible =
+            !cuts.is_empty() && cuts.iter().all(|link| is_hidden(link.from) || is_hidden(link.to));
+        if !cut_off.is_empty() || is_invisible {
+            return cut_off;
+        }
+        let has_lane = replicas.iter().any(|replica| replica.process == fault.process);
+        vec![if has_lane { fault.process } else { leader.process }]
+    };
+
+    // A resource draws its own faults.
+    let faults =
+        fault::find(canvas, |span, _| !matches!(info.role(span.process), Role::Resource(_)));
+    let assignments: Vec<_> = faults.iter().map(hosts).collect();
+    for slot in clients.iter().copied().chain(replicas.iter().map(|it| it.fault_slot(lift))) {
+        let own =
+            faults.iter().zip(&assignments).filter(|(_, hosts)| hosts.contains(&slot.process));
+        canvas.select_lane(Some(slot.process));
+        fault::draw(canvas, &Vec::from_iter(own.map(|(fault, _)| *fault)), slot);
+        clock::draw_server_jumps(canvas, slot.process, slot.bar);
+    }
+}

@@ -1,0 +1,237 @@
+//! Checks that a drawing does not mislead.
+//!
+//! The checks see what a reader sees: shapes and texts. They know nothing of how the drawing code
+//! ties labels to marks, and tell what a label describes from its words.
+
+use leaseline::Run;
+use leaseline::sim::id::RecordId;
+use leaseline::trace::history::Operation;
+use leaseline_draw::view::{
+    Area, Label, Layout, Point, Px, Scene, Shape, Sign, Subject, ViewMode, px,
+};
+
+/// The layouts of a laptop's playground, of an embed and of a phone.
+pub fn layouts(view: ViewMode) -> [Layout; 3] {
+    let steady = |width| Layout { steady: true, ..Layout::full(width) };
+    [steady(1284), Layout::minimal(700), steady(390)].map(|layout| layout.with_view(view))
+}
+
+/// Describes each way in which the drawing of a run misleads.
+pub fn defects(run: &Run, scene: &Scene) -> Vec<String> {
+    let picture = Picture::new(scene);
+    let mut defects = picture.stacked_symbols();
+    defects.extend(picture.stray_labels());
+    defects.extend(picture.overlapping_labels());
+    defects.extend(picture.missing_labels(run));
+    defects
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+enum Glyph {
+    Sign(Sign),
+    Diamond,
+    Crash,
+    /// The grip at an end of a pause.
+    Grip,
+}
+
+#[derive(Clone, Copy)]
+struct Symbol {
+    glyph: Glyph,
+    center: Point,
+    radius: Px,
+}
+
+impl Symbol {
+    /// Returns the distance in pixels from the rim to an area.
+    fn distance_to(&self, area: Area) -> f64 {
+        self.center.distance(area.nearest_point(self.center)) - self.radius.get()
+    }
+
+    /// Returns whether a label for `glyph` could be taken for this symbol's.
+    fn is_like(&self, glyph: Glyph) -> bool {
+        std::mem::discriminant(&self.glyph) == std::mem::discriminant(&glyph)
+    }
+}
+
+struct Picture<'a> {
+    scene: &'a Scene,
+    symbols: Vec<Symbol>,
+    /// Each leader line, from its mark to its label.
+    leaders: Vec<(Point, Point)>,
+}
+
+impl<'a> Picture<'a> {
+    fn new(scene: &'a Scene) -> Self {
+        let mut symbols = Vec::new();
+        let mut leaders = Vec::new();
+        for shape in scene.shapes() {
+            match shape {
+                // The small warning beside a tally marks no operation.
+                Shape::Sign { at, radius, sign }
+                    if at.x < scene.frame.size.x - px(18) || *radius > px(6) =>
+                {
+                    symbols.push(Symbol {
+                        glyph: Glyph::Sign(*sign),
+                        center: *at,
+                        radius: *radius,
+                    });
+                }
+                Shape::Polyline { points, class, .. }
+                    if class.to_string().starts_with("diamond") =>
+                {
+                    let center = points[0].lerp(points[2], 0.5);
+                    symbols.push(Symbol { glyph: Glyph::Diamond, center, radius: px(8) });
+                }
+                Shape::Lines { lines, class } => match (class.to_string().as_str(), &lines[..]) {
+                    ("lead", _) => leaders.extend(lines),
+                    ("lost crash", [(from, to), _]) => {
+                        let center = from.lerp(*to, 0.5);
+                        symbols.push(Symbol { glyph: Glyph::Crash, center, radius: px(7) });
+                    }
+                    _ => {}
+                },
+                _ => {}
+            }
+        }
+
+        let orientation = scene.frame.orientation;
+        for pause in scene.lanes.iter().flat_map(|lane| lane.pauses()) {
+            let along = orientation.span_along(pause.area);
+            let across = orientation.across(pause.area.middle());
+            symbols.extend([along.start, along.end].map(|edge| Symbol {
+                glyph: Glyph::Grip,
+                center: orientation.point(edge, across),
+                radius: px(4),
+            }));
+        }
+        Self { scene, symbols, leaders }
+    }
+
+    fn stacked_symbols(&self) -> Vec<String> {
+        let mut defects = Vec::new();
+        for (index, one) in self.symbols.iter().enumerate() {
+            for other in &self.symbols[..index] {
+                let overlap = (one.radius + other.radius).get() - one.center.distance(other.center);
+                // The grips of a short pause overlap each other, but hide nothing.
+                if overlap > 1.0 && [one.glyph, other.glyph] != [Glyph::Grip; 2] {
+                    defects.push(format!("{:?} is stacked on {:?}", one.glyph, other.glyph));
+                }
+            }
+        }
+        defects
+    }
+
+    /// Returns the symbol that a reader takes a label to describe, among those like `glyph`: the
+    /// one at the end of its leader line, or else the nearest.
+    fn apparent_owner(&self, label: &Label, glyph: Glyph) -> Option<&Symbol> {
+        let area = label.area();
+        let touches = |end: Point| area.nearest_point(end).distance(end) < 1.0;
+        let leader = self.leaders.iter().find(|(_, end)| touches(*end));
+        let origin = leader.map_or(area, |(start, _)| Area::around(*start, Px::ZERO));
+        let candidates = self.symbols.iter().filter(|symbol| symbol.is_like(glyph));
+        let nearest =
+            candidates.min_by(|a, b| a.distance_to(origin).total_cmp(&b.distance_to(origin)));
+        nearest.filter(|symbol| symbol.distance_to(origin) < 24.0)
+    }
+
+    fn stray_labels(&self) -> Vec<String> {
+        let mut defects = Vec::new();
+        for label in self.scene.labels() {
+            let Some(glyph) = described_glyph(&label.text) else { continue };
+            let owner = self.apparent_owner(label, glyph).map(|symbol| symbol.glyph);
+            if owner != Some(glyph) {
+                defects.push(format!("“{}” seems to describe {owner:?}", label.text));
+            }
+        }
+        defects
+    }
+
+    fn overlapping_labels(&self) -> Vec<String> {
+        let labels: Vec<_> = self.scene.labels().map(|label| (&label.text, label.area())).collect();
+        let mut defects = Vec::new();
+        for (index, (text, area)) in labels.iter().enumerate() {
+            let covered = labels[..index].iter().filter(|(_, other)| other.overlaps(*area));
+            defects.extend(covered.map(|(other, _)| format!("“{text}” overlaps “{other}”")));
+        }
+        defects
+    }
+
+    /// Checks that the headline's write has its sign and its label, and that every other write has
+    /// a mark.
+    fn missing_labels(&self, run: &Run) -> Vec<String> {
+        let mut defects = Vec::new();
+        let writes = &run.report.history.writes;
+        // A run that is too long to draw is cut short.
+        let end = self.scene.frame.scale.range().to;
+        for write in writes.iter().filter(|write| write.decided_at < end) {
+            if self.scene.frame.view == ViewMode::Simple && self.position(write.record).is_none() {
+                defects.push(format!("the write of record {} has no mark", write.record));
+            }
+        }
+
+        let Some(write) = headline_write(run) else { return defects };
+        let Some(center) = self.position(write.record) else { return defects };
+        let glyph = Glyph::Sign(Sign::from_operation(&run.report, write));
+        let is_own = |label: &Label| {
+            self.apparent_owner(label, glyph).is_some_and(|symbol| symbol.center == center)
+        };
+        let cost = run.report.harm(write.record).map(|harm| harm.cost.as_str());
+        let describes = |label: &&Label| {
+            described_glyph(&label.text) == Some(glyph)
+                || cost.is_some_and(|cost| label.text.contains(cost))
+                || matches!(
+                    label.text.as_str(),
+                    "late" | "late, but accepted" | "harm" | "stale" | "stale, but accepted"
+                )
+        };
+        if !self.scene.labels().filter(describes).any(is_own) {
+            defects.push(format!("the headline's write ({glyph:?}) has no label"));
+        }
+        defects
+    }
+
+    /// Returns the center of an operation's mark.
+    fn position(&self, record: RecordId) -> Option<Point> {
+        self.scene.figures().find_map(|figure| match figure.subject {
+            Subject::Operation { at, .. } if figure.record == Some(record) => Some(at),
+            _ => None,
+        })
+    }
+}
+
+/// Returns the symbol that a text describes, if its words give that away.
+fn described_glyph(text: &str) -> Option<Glyph> {
+    const HARMS: [&str; 6] = [
+        "update lost",
+        "overwrites newer data",
+        "out of order",
+        "added twice",
+        "all stale",
+        "stale read",
+    ];
+
+    let is_lost_amount =
+        text.strip_suffix(" lost").is_some_and(|rest| rest.ends_with(char::is_numeric));
+    let is_repeat =
+        text == "again" || text.ends_with("done again") || text.ends_with("charged again");
+    if text.starts_with("still mine?") {
+        Some(Glyph::Diamond)
+    } else if text.starts_with("crashes") {
+        Some(Glyph::Crash)
+    } else if text.ends_with("rejected") && !text.contains("are now") && !text.contains(" are ") {
+        Some(Glyph::Sign(Sign::Rejected))
+    } else if is_lost_amount || is_repeat || HARMS.iter().any(|harm| text.ends_with(harm)) {
+        Some(Glyph::Sign(Sign::Harmful))
+    } else {
+        None
+    }
+}
+
+/// Returns the harmful or rejected write with which the explanation of the verdict ends.
+fn headline_write(run: &Run) -> Option<&Operation> {
+    let report = &run.report;
+    let last = report.chain.last()?;
+    let write = report.history.writes.iter().find(|write| write.record == last.record)?;
+    matches!(Sign::from_operation(report, write), Sign::Harmful | Sign::Rejected).then_some(write)
+}

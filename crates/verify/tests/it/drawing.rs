@@ -1,0 +1,109 @@
+//! Tests that drawings do not mislead, on every shipped scenario and on random ones.
+
+use fastrand::Rng;
+use leaseline::Scenario;
+use leaseline_draw::view::{Scene, ViewMode};
+use leaseline_verify::drawing::{defects, layouts};
+use leaseline_verify::files;
+use leaseline_verify::fixtures::{load, versions};
+use leaseline_verify::random::{self, Coordinator};
+use serde_json::{Value, json};
+
+fn all_defects(name: &str, scenario: &Scenario) -> Vec<String> {
+    let run = scenario.run().expect("the scenario is valid");
+    let mut found = Vec::new();
+    for layout in layouts(ViewMode::Simple) {
+        let scene = Scene::new(&run, &layout);
+        let place = format!("{name} at {}", layout.width);
+        found.extend(defects(&run, &scene).iter().map(|defect| format!("{place}: {defect}")));
+    }
+    found
+}
+
+#[test]
+fn no_shipped_scenario_misleads() {
+    let mut found = Vec::new();
+    let paths = files::walk("scenarios");
+    for path in paths.iter().filter(|path| path.ends_with(".json")) {
+        for version in versions(&load(path)) {
+            found.extend(all_defects(&format!("{path} {}", version.variant), version.scenario));
+        }
+    }
+    assert!(found.is_empty(), "{} defects: {found:#?}", found.len());
+}
+
+#[test]
+fn no_random_scenario_misleads() {
+    let mut found = Vec::new();
+    for seed in 0..500 {
+        let mut rng = Rng::with_seed(seed);
+        let choices: Vec<_> = (0..400).map(|_| rng.u32(..)).collect();
+        let coordinator = if seed % 5 == 0 { Coordinator::Raft } else { Coordinator::Lock };
+        let document = random::document(coordinator, &choices);
+        found.extend(all_defects(&format!("seed {seed}"), &document.scenario));
+    }
+    assert!(found.is_empty(), "{} defects: {found:#?}", found.len());
+}
+
+#[test]
+fn a_stand_in_is_never_worded_as_a_fact() {
+    for (name, label, stand_in) in [
+        ("dynamolock-14-heartbeat-not-restarted", "heartbeat was never restarted", "paused"),
+        (
+            "consul-6793-autopilot-early-release",
+            "new leader invalidated the session",
+            "administrator",
+        ),
+    ] {
+        let scenario = load(&format!("scenarios/cases/{name}.json")).scenario;
+        let run = scenario.explain().unwrap();
+        let story = run.report.story(&run.plan.run_info).into_iter().map(|link| link.text);
+        let [laptop, ..] = layouts(ViewMode::Simple);
+        let scene = Scene::new(&run, &laptop);
+        for text in [
+            run.report.headline.to_string(),
+            story.collect(),
+            scene.labels().map(|label| label.text.as_str()).collect(),
+        ] {
+            assert!(text.contains(label) && !text.contains(stand_in), "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_label_survives_saving_and_must_fit_on_a_line() {
+    let file = |label: &str| {
+        json!({
+            "leaseline": 1,
+            "clients": [{
+                "name": "A",
+                "steps": [{ "acquire": {} }],
+                "pauses": [{ "at": "1s", "for": "1s", "label": "a bug" }],
+            }],
+            "faults": [{ "drop": { "message": "A.acquire#1" }, "label": label }],
+        })
+    };
+    let scenario = leaseline::Document::from_value(file("a firewall")).unwrap().scenario;
+    let saved = leaseline::scenario::print(&scenario);
+    assert_eq!(saved["faults"][0]["label"], "a firewall");
+    assert_eq!(saved["clients"][0]["pauses"][0]["label"], "a bug");
+
+    for label in ["", "two\nlines", &"long ".repeat(20)] {
+        let errors = leaseline::Document::from_value(file(label)).unwrap_err().to_string();
+        assert!(errors.contains("faults[0].label") && errors.contains("1 to 60"), "{errors}");
+    }
+}
+
+#[test]
+fn the_page_lists_at_most_twenty_incidents() {
+    let groups: Value = serde_json::from_str(&files::read("scripts/incidents.json")).unwrap();
+    let lists = groups.as_object().unwrap().values();
+    let names: Vec<_> = lists.flat_map(|names| names.as_array().unwrap()).collect();
+    assert!(names.len() <= 20);
+    for name in names {
+        assert!(
+            files::exists(&format!("scenarios/cases/{}.json", name.as_str().unwrap())),
+            "{name}"
+        );
+    }
+}
