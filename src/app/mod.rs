@@ -53,6 +53,7 @@ pub(crate) use playground::group::{
     lease_check_instants, move_transfer, read_mode_runs, remove_transfer, set_rate, set_read_mode,
     summarize_reads, with_election_timeout,
 };
+pub(crate) use playground::placement::{Obstacles, Rect};
 pub(crate) use playground::selection::{
     Selection, editable_processes, gesture_edit, item_span, process_name, sending_step,
 };

@@ -42,6 +42,13 @@ pub(crate) fn scroll_to_top() {
     }
 }
 
+/// Scrolls the page down by a number of CSS pixels.
+pub(crate) fn scroll_down(pixels: f64) {
+    if let Some(window) = web_sys::window() {
+        window.scroll_by_with_x_and_y(0.0, pixels);
+    }
+}
+
 /// Returns the element with this id.
 pub(crate) fn find_by_id(id: &str) -> Option<Element> {
     document()?.get_element_by_id(id)

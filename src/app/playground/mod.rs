@@ -5,6 +5,7 @@ pub(super) mod compare;
 #[cfg(test)]
 mod drawn_tests;
 pub(super) mod group;
+pub(super) mod placement;
 pub(super) mod selection;
 pub(super) mod source;
 pub(super) mod strip;

@@ -2,19 +2,19 @@
 
 use super::inspector::{inspector, title};
 use crate::app::describe::typeset;
-use crate::app::{App, Command, Selection};
-use crate::ui::screen::ScreenPoint;
+use crate::app::{App, Command, Obstacles, Rect, Selection};
 use crate::ui::shell::{matches_media, use_window_event};
 use crate::ui::widgets::{click, close_button};
 use crate::web;
+use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
 use leaseline_draw::Shared;
 use wasm_bindgen::JsCast as _;
-use web_sys::{DomRect, Element, HtmlElement, HtmlInputElement};
+use web_sys::{Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 /// The CSS selector for the outline of the selected item.
 const ANCHOR: &str = ".stage :is(.selected, .is-selected)";
-/// The space between the popover and its item or the edge of the window, in pixels.
+/// The space between the popover and its item, in pixels.
 const GAP: f64 = 8.0;
 
 #[derive(PartialEq, Properties)]
@@ -45,6 +45,7 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
             place(&popover, *selection);
         }
     });
+    use_clearance(&node, selection.filter(|_| !is_hidden));
     use_focus(&node, selection);
 
     let Some(selection) = selection else { return Html::default() };
@@ -68,6 +69,29 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
             { inspector(app, selection, dispatch) }
         </div>
     }
+}
+
+/// Moves the popover aside if an edit or its own growth makes it cover something important.
+#[hook]
+fn use_clearance(node: &NodeRef, selection: Option<Selection>) {
+    let node = node.clone();
+    use_effect(move || {
+        let popover = node.cast::<HtmlElement>().zip(selection);
+        let listener = popover.map(|(popover, selection)| {
+            let target = popover.clone();
+            let clear = move || {
+                if obstacles().are_hidden_by(rect(&popover)) {
+                    place(&popover, selection);
+                }
+            };
+            clear();
+            // The event of an opened <details> does not bubble.
+            let options =
+                EventListenerOptions { phase: EventListenerPhase::Capture, passive: true };
+            EventListener::new_with_options(&target, "toggle", options, move |_| clear())
+        });
+        move || drop(listener)
+    });
 }
 
 /// Closes the popover on Escape, and on a press anywhere else. The timeline decides for itself.
@@ -143,60 +167,78 @@ fn restore_focus(opener: Option<Element>) {
     }
 }
 
+fn rect(element: &Element) -> Rect {
+    let rect = element.get_bounding_client_rect();
+    Rect { left: rect.left(), top: rect.top(), width: rect.width(), height: rect.height() }
+}
+
+fn obstacles() -> Obstacles {
+    /// Each obstacle multiplies the number of positions to try.
+    const MAX_OTHERS: usize = 8;
+
+    let others = web::find(".editor > .stage")
+        .map(|stage| web::find_all_in(&stage, ".strip, [data-outcome][data-testid^=write]"));
+    Obstacles {
+        item: web::find(ANCHOR).as_ref().map(rect),
+        main_write: web::find(".stage .is-main").as_ref().map(rect),
+        others: others.iter().flatten().take(MAX_OTHERS).map(rect).collect(),
+    }
+}
+
 /// Positions the popover next to its item.
 fn place(popover: &HtmlElement, selection: Selection) {
-    let Some(editor) = popover.parent_element() else { return };
+    let Some(editor) = popover.parent_element().as_ref().map(rect) else { return };
     let Some(window_height) = web::window_height() else { return };
-    let editor = editor.get_bounding_client_rect();
-    let size = popover.get_bounding_client_rect();
+    let current = rect(popover);
+    let obstacles = obstacles();
 
-    let preferred = match web::find(ANCHOR) {
-        Some(item) => preferred_corner(selection, &item.get_bounding_client_rect(), &size, &editor),
+    // A bottom sheet cannot move, so the page scrolls instead.
+    let is_sheet = current.width >= editor.width;
+    if is_sheet {
+        if let Some(item) = obstacles.item.filter(|item| item.bottom() + GAP > current.top) {
+            web::scroll_down(item.bottom() + GAP - current.top);
+        }
+        return;
+    }
+
+    let preferred = match obstacles.item {
+        Some(item) => preferred_position(selection, item, current, editor),
         // The item is not drawn, like a write that was never sent.
-        None => ScreenPoint {
-            x: editor.left() + (editor.width() - size.width()) / 2.0,
-            y: editor.bottom() - size.height(),
+        None => Rect {
+            left: editor.left + (editor.width - current.width) / 2.0,
+            top: editor.bottom() - current.height,
+            ..current
         },
     };
     // Stay within the editor horizontally, and within the window vertically.
-    let left = preferred.x.min(editor.right() - size.width() - GAP).max(editor.left() + GAP);
-    let top = preferred.y.min(window_height - size.height() - GAP).max(GAP);
+    let position = obstacles.avoid(preferred, Rect { top: 0.0, height: window_height, ..editor });
 
     // The style sheet positions the popover relative to the editor.
-    web::set_style(popover, "--left", &format!("{}px", (left - editor.left()) as i32));
-    web::set_style(popover, "--top", &format!("{}px", (top - editor.top()) as i32));
+    web::set_style(popover, "--left", &format!("{}px", (position.left - editor.left) as i32));
+    web::set_style(popover, "--top", &format!("{}px", (position.top - editor.top) as i32));
 }
 
-/// Returns the position of the popover's top left corner. What an item causes is drawn after it, so
+/// Returns the best position if nothing is in the way. What an item causes is drawn after it, so
 /// the popover keeps to the left of the item's end.
-fn preferred_corner(
-    selection: Selection,
-    item: &DomRect,
-    popover: &DomRect,
-    editor: &DomRect,
-) -> ScreenPoint {
-    let left_of_item = item.left() - popover.width() - GAP;
+fn preferred_position(selection: Selection, item: Rect, popover: Rect, editor: Rect) -> Rect {
+    let left_of_item = item.left - popover.width - GAP;
     let right_of_item = item.right() + GAP;
     match selection {
         // Beside a message: on its left if there is room.
-        Selection::Message(_) => ScreenPoint {
-            x: if left_of_item > editor.left() { left_of_item } else { right_of_item },
-            y: item.top() - popover.height() / 2.0,
+        Selection::Message(_) => Rect {
+            left: if left_of_item > editor.left { left_of_item } else { right_of_item },
+            top: item.top - popover.height / 2.0,
+            ..popover
         },
         // The item is the heading of a lane, at the left edge.
         Selection::Process(_) | Selection::Service | Selection::Resource(_) => {
-            ScreenPoint { x: right_of_item, y: item.top() - GAP }
+            Rect { left: right_of_item, top: item.top - GAP, ..popover }
         }
         // Everything else gets the popover below it, ending a little before the item does.
-        // If it would cover the strip, which is about the same item, it goes above instead.
-        _ => {
-            let below = item.bottom() + GAP / 2.0;
-            let strip = web::find(".stage .strip").map(|strip| strip.get_bounding_client_rect());
-            let covers_strip = strip.is_some_and(|strip| below + popover.height() > strip.top());
-            ScreenPoint {
-                x: item.left().min(item.right() - popover.width() - 3.0 * GAP),
-                y: if covers_strip { item.top() - GAP / 2.0 - popover.height() } else { below },
-            }
-        }
+        _ => Rect {
+            left: item.left.min(item.right() - popover.width - 3.0 * GAP),
+            top: item.bottom() + GAP / 2.0,
+            ..popover
+        },
     }
 }
