@@ -71,7 +71,7 @@ impl Backdrop<'_> {
                 texts!["again, only {name} can lead until {end}", "only {name} until {end}"]
             };
             let caption = self.caption(&texts, frame.span(range), Anchor::End, "t-ok on-alone");
-            canvas.extend(Depth::BarText, caption);
+            add_caption(canvas, caption);
         }
     }
 
@@ -89,7 +89,7 @@ impl Backdrop<'_> {
         let caption = self
             .caption(&texts, frame.span(overlap), Anchor::Middle, "on-wash")
             .or_else(|| self.caption(&texts, after, Anchor::Start, "halo"));
-        canvas.extend(Depth::BarText, caption);
+        add_caption(canvas, caption);
     }
 
     /// Returns the first of `texts` that fits into `along`.
@@ -103,5 +103,13 @@ impl Backdrop<'_> {
         let room = along.shrunk(size::GAP_M);
         let label = self.frame.fit(texts, room, self.caption_line, anchor, Tone::Strong)?;
         Some(label.with_class(class))
+    }
+}
+
+/// Draws a caption, if it fit, and keeps labels off it.
+fn add_caption(canvas: &mut Canvas<'_>, caption: Option<Label>) {
+    if let Some(caption) = caption {
+        canvas.placer.block(caption.area());
+        canvas.add(Depth::BarText, caption);
     }
 }
