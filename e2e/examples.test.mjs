@@ -33,11 +33,11 @@ test("every chosen incident is listed, and opens by a click or by its link", asy
   const page = await open(t, EXAMPLES);
   const files = Object.values(JSON.parse(readFileSync("scripts/incidents.json", "utf8"))).flat();
   assert.equal(await page.locator("[data-testid^=example-incident-]").count(), files.length);
-  await search(page, "late release frees plain delete");
+  await search(page, "pinniped releases its lease");
   const link = await cards(page).evaluate((card) => card.href);
   const assertOpened = async () => {
     await ready(page);
-    assert.match(await page.locator("#title").innerText(), /^A late release/);
+    assert.match(await page.locator("#title").innerText(), /^The leader releases/);
     assert.equal(await verdict(page), "violated");
   };
   await cards(page).click();

@@ -5,6 +5,7 @@
 
 use leaseline::Run;
 use leaseline::sim::id::RecordId;
+use leaseline::sim::time::Instant;
 use leaseline::trace::history::Operation;
 use leaseline_draw::view::{
     Area, Label, Layout, Point, Px, Scene, Shape, Sign, Subject, ViewMode, px,
@@ -23,6 +24,8 @@ pub fn defects(run: &Run, scene: &Scene) -> Vec<String> {
     defects.extend(picture.stray_labels());
     defects.extend(picture.overlapping_labels());
     defects.extend(picture.missing_labels(run));
+    defects.extend(picture.missing_values(run));
+    defects.extend(picture.missing_causes(run));
     defects
 }
 
@@ -163,8 +166,7 @@ impl<'a> Picture<'a> {
         let mut defects = Vec::new();
         let writes = &run.report.history.writes;
         // A run that is too long to draw is cut short.
-        let end = self.scene.frame.scale.range().to;
-        for write in writes.iter().filter(|write| write.decided_at < end) {
+        for write in writes.iter().filter(|write| self.is_visible(write.decided_at)) {
             if self.scene.frame.view == ViewMode::Simple && self.position(write.record).is_none() {
                 defects.push(format!("the write of record {} has no mark", write.record));
             }
@@ -189,6 +191,65 @@ impl<'a> Picture<'a> {
             defects.push(format!("the headline's write ({glyph:?}) has no label"));
         }
         defects
+    }
+
+    /// Checks that the balances written by the headline's operations are visible.
+    fn missing_values(&self, run: &Run) -> Vec<String> {
+        let report = &run.report;
+        let mut defects = Vec::new();
+        for write in report.history.writes.iter().filter(|it| report.focus.contains(it.record)) {
+            let Some(numeric) = run.plan.run_info.numeric(write.resource) else { continue };
+            let balances = report.history.balances(write.resource);
+            let balance = balances.iter().find(|balance| balance.write == Some(write.record));
+            let Some(balance) = balance.filter(|it| self.is_visible(it.since)) else { continue };
+            let text = numeric.format(balance.actual);
+            if !self.mentions(&[&text]) {
+                defects.push(format!("the headline's value {text} is missing"));
+            }
+        }
+        defects
+    }
+
+    /// Checks that each pause and fault that the headline blames has a label.
+    fn missing_causes(&self, run: &Run) -> Vec<String> {
+        let report = &run.report;
+        let info = &run.plan.run_info;
+        let first_word = |text: &str| text.split([' ', ',']).next().unwrap_or(text).to_owned();
+        let mut defects = Vec::new();
+
+        for span in report.history.pauses.iter().filter(|span| report.blames(span.start_record)) {
+            let stand_in = info.pauses[usize::from(span.pause)].label.as_deref().map(first_word);
+            let is_labeled = match &stand_in {
+                Some(word) => self.mentions(&[word]),
+                None => self.mentions(&["paused", "throttled", "clock stopped"]),
+            };
+            if self.is_visible(span.range.from) && !is_labeled {
+                defects.push("the pause that the headline blames has no label".to_owned());
+            }
+        }
+
+        for span in report.history.faults.iter().filter(|span| report.blames(span.start_record)) {
+            let Some(fault) = info.faults.get(usize::from(span.fault)) else { continue };
+            let word = first_word(fault.label.as_ref().unwrap_or(&fault.short_description));
+            let synonyms: &[&str] = match fault.crashed {
+                Some(_) => &["crash", "shut"],
+                None if !fault.cuts.is_empty() => &["partition"],
+                None => &[],
+            };
+            if self.is_visible(fault.at) && !self.mentions(&[&word]) && !self.mentions(synonyms) {
+                defects.push(format!("the blamed fault ({}) has no label", fault.description));
+            }
+        }
+        defects
+    }
+
+    fn is_visible(&self, at: Instant) -> bool {
+        at < self.scene.frame.scale.range().to
+    }
+
+    /// Returns whether any label contains any of `words`.
+    fn mentions(&self, words: &[&str]) -> bool {
+        self.scene.labels().any(|label| words.iter().any(|word| label.text.contains(word)))
     }
 
     /// Returns the center of an operation's mark.

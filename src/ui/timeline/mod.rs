@@ -252,8 +252,13 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
 
     // Every child takes one slot even if it is absent. Otherwise Yew would recreate the drawing,
     // which loses the focus and any touch in progress.
+    let class = classes!(
+        "stage",
+        props.playing.then_some("is-playing"),
+        is_dragging.then_some("is-dragging"),
+    );
     let drawing = html! {
-        <div ref={node} class={classes!("stage", props.playing.then_some("is-playing"))}
+        <div ref={node} {class}
             tabindex="-1"
             onpointerdown={stage.callback(StageState::pointer_down)}
             onpointermove={stage.callback(StageState::pointer_move)}

@@ -16,7 +16,7 @@ use super::shape::{plain, rect};
 use crate::Shared;
 use crate::view::control::{Emphasis, Knob, SliderValues, Target};
 use crate::view::gesture::{Part, TimelineItem, default_tick};
-use crate::view::{Area, Frame, Handle, Px, Shape, Span, px};
+use crate::view::{Area, Frame, Handle, Px, Shape, Span, px, size};
 
 const MIN_TARGET: Px = Handle::MIN_TARGET;
 /// The corner radius that makes the handle of a step or a message round.
@@ -37,8 +37,6 @@ pub(super) struct LaneProps {
 /// Renders a lane's name and line as buttons, and its handles other than pauses. All of them are
 /// invisible until hovered or focused.
 pub(super) fn lane(props: &LaneProps) -> Html {
-    const CORNER_RADIUS: Px = px(6);
-
     let LaneProps { name, frame, .. } = props;
     let process = props.process.0.to_string();
     let line_area = props.line.map(|line| {
@@ -53,14 +51,14 @@ pub(super) fn lane(props: &LaneProps) -> Html {
                     data-lane={process.clone()} data-testid={format!("name-{name}")}
                     role="button" tabindex="0" aria-haspopup="dialog"
                     aria-label={format!("Settings of {name}")}>
-                    { rect(area, CORNER_RADIUS, "") }
+                    { rect(area, size::GAP_M, "") }
                 </g>
             }
             if let Some(area) = line_area {
                 <g class="lane-line" data-line={process} data-testid={format!("line-{name}")}
                     role="button" tabindex="0"
                     aria-label={format!("Add to the timeline of {name}")}>
-                    { rect(area, CORNER_RADIUS, "") }
+                    { rect(area, size::GAP_M, "") }
                 </g>
             }
             { for others.map(|handle| non_pause_handle(handle, frame)) }
@@ -112,7 +110,6 @@ fn non_pause_handle(handle: &Handle, frame: &Frame) -> Html {
 fn fault_grips(handle: &Handle, frame: &Frame) -> Html {
     /// A finger needs more than the few pixels of a thin bar.
     const MIN_THICKNESS: Px = px(18);
-    const EDGE_LENGTH: Px = px(8);
 
     let orientation = frame.orientation;
     let area = handle.area.grown(px(4));
@@ -126,14 +123,14 @@ fn fault_grips(handle: &Handle, frame: &Frame) -> Html {
 
     // A leader transfer is only a line, so it needs a visible grip.
     let is_line = handle.area.w.min(handle.area.h) == Px::ZERO;
-    let edge = |part, start: Px| grip(part, None, Span::with_length(start, EDGE_LENGTH), across);
+    let edge = |part, start: Px| grip(part, None, Span::with_length(start, size::GAP_L), across);
     let pill = Span::around(across.center(), MIN_THICKNESS.half());
     html! {
         <>
             { grip("body", None, along, across) }
             if handle.duration.is_some() && along.length() > MIN_TARGET {
                 { edge("start", along.start) }
-                { edge("end", along.end - EDGE_LENGTH) }
+                { edge("end", along.end - size::GAP_L) }
             } else if is_line {
                 { grip("body", Some("pill"), along, pill) }
             }
@@ -164,15 +161,13 @@ pub(super) struct PauseProps {
 
 /// Renders the tooltip of a pause, and sliders for its body and both ends.
 pub(super) fn pause(props: &PauseProps) -> Html {
-    const MIN_THICKNESS_FOR_MARGIN: Px = px(28);
-    const RING_MARGIN: Px = px(5);
     const RING_RADIUS: Px = px(6);
 
     let PauseProps { pause, frame, .. } = props;
     let name = pause.name.as_deref().unwrap_or_default();
     // A thin pause lies close to other shapes, so its selection ring gets no margin.
-    let is_thin = frame.orientation.span_across(pause.area).length() < MIN_THICKNESS_FOR_MARGIN;
-    let ring_area = if is_thin { pause.area } else { pause.area.grown(RING_MARGIN) };
+    let is_thin = frame.orientation.span_across(pause.area).length() < size::TWO_LINES;
+    let ring_area = if is_thin { pause.area } else { pause.area.grown(size::GAP_S) };
     let ring = rect(ring_area, RING_RADIUS, "ring ring-body");
     let hit = rect(pause.area, Px::ZERO, "hit");
 
@@ -206,10 +201,7 @@ pub(super) fn pause(props: &PauseProps) -> Html {
 
 /// Renders the slider at the start or the end of a pause.
 fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
-    const PILL_REACH: Px = px(4);
-    const MAX_PILL_THICKNESS: Px = px(22);
     const GROOVE_OFFSET: Px = Px::from_tenths(12);
-    const GROOVE_LENGTH: Px = px(8);
 
     let orientation = frame.orientation;
     let range = pause.range;
@@ -232,10 +224,10 @@ fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
     let block = orientation.span_across(pause.area);
     let centered = |thickness: Px| Span::around(block.center(), thickness.half());
     let hit = orientation.area(target, centered(block.length().max(MIN_TARGET)));
-    let pill = orientation
-        .area(Span::around(at, PILL_REACH), centered(block.length().min(MAX_PILL_THICKNESS)));
+    let pill =
+        orientation.area(Span::around(at, size::GAP_S), centered(block.length().min(size::PILL)));
     let grooves = [at - GROOVE_OFFSET, at + GROOVE_OFFSET]
-        .map(|at| orientation.line_across(at, centered(GROOVE_LENGTH)));
+        .map(|at| orientation.line_across(at, centered(size::GAP_L)));
 
     let mut group = item_group(pause.item, "grip grip-edge", format!("{}-{edge}", pause.test_id));
     make_time_slider(&mut group, frame, &format!("{name} {edge}"), values);

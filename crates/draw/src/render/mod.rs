@@ -23,7 +23,7 @@ use yew::{AttrValue, Html, html};
 use crate::Shared;
 use crate::part::{keyed, part};
 use crate::view::gesture::TimelineItem;
-use crate::view::{Area, Depth, Figure, Lane, OriginalOverlay, Px, Scene, Shape, Subject, px};
+use crate::view::{Area, Depth, Figure, Lane, OriginalOverlay, Scene, Shape, Subject, size};
 use handles::{KnobProps, LaneProps, PauseProps};
 use playhead::{AxisProps, ChipProps, TickLabelProps};
 use shape::Renderer;
@@ -227,12 +227,10 @@ fn knob(scene: &Scene, index: usize) -> Option<Html> {
 
 /// Draws a square around an operation if it is one of `differing`.
 fn difference_marker(figure: &Figure, differing: &[RecordId]) -> Option<Html> {
-    const HALF_SIDE: Px = px(12);
-
     let Subject::Operation { at, .. } = figure.subject else { return None };
     // The marker of "write-A-1" is "differs-A-1".
     let (_, id) = figure.test_id.as_ref()?.split_once('-')?;
-    let Area { x, y, w, h } = Area::around(at, HALF_SIDE);
+    let Area { x, y, w, h } = Area::around(at, size::HOVER);
     differing.contains(&figure.record?).then(|| html! {
         <rect class="differs" data-testid={format!("differs-{id}")} {x} {y} width={w} height={h} />
     })

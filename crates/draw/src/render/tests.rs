@@ -127,7 +127,7 @@ fn marks_differ_without_their_colors() {
     use Sign::{Accepted, Concurrent, Deduplicated, Harmful, Read, Rejected};
     let at = Point::default();
     let signs = [Accepted, Concurrent, Deduplicated, Read, Rejected, Harmful];
-    let signs = signs.map(|sign| Shape::Sign { at, radius: px(8), sign });
+    let signs = signs.map(|sign| Shape::Sign { at, radius: size::SIGN, sign });
     let badges = (0..6).map(|badge| glyphs::badge(Appearance { hue: 0, badge }, at, "h0".into()));
     let mut seen = BTreeSet::new();
     for mark in badges.chain(signs) {

@@ -35,8 +35,6 @@ const MAX_LABELS: usize = 400;
 const MAX_QUEUED_LABELS: usize = MAX_LABELS * 4;
 /// The space between the start of a bar and its text.
 pub(super) const BAR_TEXT_INDENT: Px = px(9);
-/// The least space between a bar's text and the end of the bar.
-const BAR_TEXT_MARGIN: Px = px(4);
 /// The length at which the label of a step is truncated in a tooltip.
 const MAX_STEP_LABEL_BYTES: usize = 200;
 
@@ -171,6 +169,13 @@ impl<'a> Canvas<'a> {
     /// Places the remaining labels and returns the background and the lanes.
     pub(super) fn finish(mut self) -> (Stack, Vec<Lane>) {
         self.place_labels(Priority::Remark);
+        // A ring that peeks out from behind a symbol would look like a part of it.
+        for lane in &mut self.lanes {
+            for handle in Rc::make_mut(&mut lane.handles) {
+                let core = Area::around(handle.area.middle(), size::GAP_XS);
+                handle.ring = handle.ring.filter(|_| !self.symbols.overlaps(core));
+            }
+        }
         self.lanes.sort_compact_by_key(|lane| lane.process);
         (self.background, self.lanes)
     }
@@ -309,19 +314,17 @@ impl<'a> Canvas<'a> {
 
     /// Returns the target of the button that a heading's name and badge form.
     fn name_area(&self, heading: &Heading, shapes: &[Shape]) -> Option<Area> {
-        const BADGE_RADIUS: Px = px(6);
-        const PADDING_Y: Px = px(3);
         /// The distance by which the button reaches into the drawing's left margin.
         const OVERHANG: Px = px(6);
 
         let parts = shapes.iter().filter_map(|shape| match shape {
             Shape::Text(label) if label.tone == Tone::Name => Some(label.area()),
-            Shape::Badge { at, .. } => Some(Area::around(*at, BADGE_RADIUS)),
+            Shape::Badge { at, .. } => Some(Area::around(*at, size::SMALL_SIGN)),
             _ => None,
         });
         let content = parts.reduce(Area::union)?;
         let width = (content.w + size::GAP_S * 2).max(Handle::MIN_TARGET);
-        let height = (content.h + PADDING_Y * 2).max(Handle::MIN_TARGET);
+        let height = (content.h + size::OVERHANG * 2).max(Handle::MIN_TARGET);
         let mut area = Area::centered(content.middle(), width, height);
 
         if self.frame.orientation == Orientation::Horizontal {
@@ -435,7 +438,7 @@ impl<'a> Canvas<'a> {
         tone: Tone,
         class: impl Into<Class>,
     ) {
-        let along = self.frame.span(range).inset(BAR_TEXT_INDENT, BAR_TEXT_MARGIN);
+        let along = self.frame.span(range).inset(BAR_TEXT_INDENT, size::GAP_S);
         let label = self.frame.fit(texts, along, across.center(), Anchor::Start, tone);
         self.extend(Depth::BarText, label.map(|label| label.with_class(class)));
     }
@@ -458,7 +461,7 @@ impl<'a> Canvas<'a> {
 
     /// Returns whether [`Self::draw_bar_text`] has room for `text` on the bar of `range`.
     pub(super) fn fits_on_bar(&self, text: &str, range: TimeRange, tone: Tone) -> bool {
-        let along = self.frame.span(range).inset(BAR_TEXT_INDENT, BAR_TEXT_MARGIN);
+        let along = self.frame.span(range).inset(BAR_TEXT_INDENT, size::GAP_S);
         tone.font().width(text) <= along.length()
     }
 
@@ -476,9 +479,7 @@ impl<'a> Canvas<'a> {
         range: TimeRange,
         line: Px,
     ) {
-        const HOVER_REACH: Px = px(12);
         const REQUEST_DOT_RADIUS: Px = Px::from_tenths(25);
-        const LOCAL_DOT_RADIUS: Px = px(2);
 
         let frame = self.frame;
         let Some(info) = self.info.steps[client.index()].get(step.step.index()) else { return };
@@ -488,7 +489,7 @@ impl<'a> Canvas<'a> {
         let name = self.info.name(client);
         let number = step.step.0 + 1;
         let at = frame.point(step.at, line);
-        let around_start = Area::around(at, HOVER_REACH);
+        let around_start = Area::around(at, size::HOVER);
 
         if self.history.clients[client.index()].steps.first() == Some(step) {
             let title = format!("{name} starts at {}. Drag to move its start", frame.time(step.at));
@@ -497,7 +498,7 @@ impl<'a> Canvas<'a> {
             self.add_handle(handle);
         }
 
-        let hover_area = frame.area(range, Span::around(line, HOVER_REACH)).unwrap_or(around_start);
+        let hover_area = frame.area(range, Span::around(line, size::HOVER)).unwrap_or(around_start);
         let mut shapes = vec![Shape::rect(hover_area, "reach")];
         if !self.is_simple() {
             let sends_request = matches!(
@@ -507,7 +508,7 @@ impl<'a> Canvas<'a> {
             shapes.push(if sends_request {
                 Shape::circle(at, REQUEST_DOT_RADIUS, "dot")
             } else {
-                Shape::circle(at, LOCAL_DOT_RADIUS, "turn")
+                Shape::circle(at, size::GAP_XS, "turn")
             });
         }
 
@@ -532,10 +533,6 @@ impl<'a> Canvas<'a> {
     /// Adds the handle that changes when a client sends a read or write. It lies on the arrow
     /// from `tail` to the mark at `head`, or around `tail` if both are the same.
     pub(super) fn add_tail_handle(&mut self, request: &Message, tail: Point, head: Point) {
-        const STEM_HALF_WIDTH: Px = px(3);
-        /// The height of a target that lies on the client's line.
-        const FALLBACK_HEIGHT: Px = px(16);
-
         let client = request.name.client;
         let Some(step) = self.movable_step(request) else { return };
 
@@ -550,9 +547,9 @@ impl<'a> Canvas<'a> {
         let stem = target.map(|target| {
             let across = orientation.across(target.middle());
             let stem_end = orientation.point(orientation.along(tail), across);
-            Area::between(tail, stem_end).grown(STEM_HALF_WIDTH)
+            Area::between(tail, stem_end).grown(size::OVERHANG)
         });
-        let area = target.unwrap_or(Area::centered(tail, Handle::MIN_TARGET, FALLBACK_HEIGHT));
+        let area = target.unwrap_or(Area::centered(tail, Handle::MIN_TARGET, size::TAG));
         let handle = self.step_handle(client, step, title, area);
         self.add_handle(Handle { stem, ..handle });
     }

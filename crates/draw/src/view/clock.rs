@@ -45,8 +45,11 @@ pub(super) fn draw_client_jumps(canvas: &mut Canvas<'_>, client: ProcessId, line
         let (jump_top, jump_foot) = frame.line_at(jump.at, leg);
         let (reading_top, reading_foot) = frame.line_at(reading, leg);
         let bracket = [(jump_top, jump_foot), (jump_top, reading_top), (reading_top, reading_foot)];
-        canvas.add(Depth::Lines, Shape::lines(bracket, "clock-step"));
-        canvas.placer.block(Area::between(jump_top, reading_top).grown(px(1)));
+        // A bracket that the axis cuts short would misstate the jump.
+        if jump.at.micros().checked_add_signed(jump.by.micros()).is_some() {
+            canvas.add(Depth::Lines, Shape::lines(bracket, "clock-step"));
+            canvas.placer.block(Area::between(jump_top, reading_top).grown(px(1)));
+        }
 
         let center = canvas.place_symbol(jump_foot, size::SIGN, Moment::new(jump.at, jump.record));
         let hands = vec![center.shifted(Px::ZERO, px(-5)), center, center.shifted(px(4), px(2))];
@@ -71,9 +74,14 @@ pub(super) fn draw_server_jumps(canvas: &mut Canvas<'_>, server: ProcessId, bar:
 
         let area = Area::between(from, to);
         let mark = canvas.add_mark(MarkKind::Event, Outline::Box(area.grown(size::GAP_XS)));
-        let texts = if info.node_count > 1 { vec![owned_text, text] } else { vec![text] };
         let priority = canvas.fault_priority(jump.record);
-        canvas.label_mark(mark, priority, Site::Around(area), Tone::Bad, texts);
+        if bar.length() < size::TEXT_BOX {
+            // Above or below a thin row, the label would be on another server's row.
+            canvas.label_mark(mark, priority, Site::Beside(area), Tone::Bad, vec![text]);
+        } else {
+            let texts = if info.node_count > 1 { vec![owned_text, text] } else { vec![text] };
+            canvas.label_mark(mark, priority, Site::Around(area), Tone::Bad, texts);
+        }
     }
 }
 

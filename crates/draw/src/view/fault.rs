@@ -11,8 +11,8 @@ use leaseline::trace::{FaultInfo, Role, describe};
 
 use super::gesture::TimelineItem;
 use super::{
-    Anchor, Area, Canvas, Depth, Figure, Handle, MarkKind, Moment, Outline, Priority, Px, Shape,
-    Site, Span, Tone, px, size,
+    Anchor, Area, Canvas, Depth, Figure, Handle, MarkKind, Moment, Outline, Priority, Shape, Site,
+    Span, Tone, px, size,
 };
 
 /// A fault that occurred in the run.
@@ -80,25 +80,55 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, faults: &[Fault<'_>], slot: Slot) {
     // A client or a replica has a line that ends. Any other process is simply down for a while.
     let has_line = info.role(slot.process) == Role::Client
         || (info.group.is_some() && info.role(slot.process) == Role::Service);
-    // Partitions that coincide look like one, so they share a label.
-    let coincide = |a: &Fault<'_>, b: &Fault<'_>| {
-        a.is_plain_partition() && b.is_plain_partition() && a.range == b.range
-    };
 
-    for group in faults.chunk_by(coincide) {
+    let mut lasting = Vec::new();
+    for group in faults.chunk_by(Fault::coincides_with) {
         let fault = group[0];
-        let texts = texts(canvas, group, slot.process);
         if fault.info.crashed.is_some() && has_line {
             fault.draw_termination(canvas, slot);
         } else if fault.info.is_instantaneous || fault.range.is_empty() {
-            fault.draw_line(canvas, slot.bar, texts);
-        } else if let Some(area) = canvas.frame.visible_bar(fault.range, slot.row) {
-            fault.label_box(canvas, area, texts);
-            for fault in group {
-                fault.add(canvas, Shape::rounded(area, size::CORNER, "fault"), area);
-            }
+            fault.draw_line(canvas, slot.bar, texts(canvas, group, slot.process));
+        } else {
+            lasting.push(group);
         }
     }
+
+    let ranges: Vec<_> = lasting.iter().map(|group| group[0].range).collect();
+    for (group, row) in lasting.iter().zip(share_row(slot.row, &ranges)) {
+        let Some(area) = canvas.frame.visible_bar(group[0].range, row) else { continue };
+        group[0].label_box(canvas, area, texts(canvas, group, slot.process));
+        for fault in *group {
+            fault.add(
+                canvas,
+                Shape::rounded(area, size::CORNER.min(row.length().half()), "fault"),
+                area,
+            );
+        }
+    }
+}
+
+/// Returns the part of `row` for each range. Ranges that overlap get thinner parts, side by side.
+fn share_row(row: Span, ranges: &[TimeRange]) -> Vec<Span> {
+    let overlap = |a: &TimeRange, b: &TimeRange| a.from < b.to && b.from < a.to;
+    let mut levels = Vec::<i32>::new();
+    for range in ranges {
+        let is_free = |level: &i32| {
+            ranges
+                .iter()
+                .zip(&levels)
+                .all(|(other, taken)| taken != level || !overlap(range, other))
+        };
+        levels.push((0..).find(is_free).unwrap_or_default());
+    }
+
+    let pitch = row.length() / (levels.iter().max().unwrap_or(&0) + 1);
+    let part = |(range, level): (&TimeRange, i32)| {
+        if ranges.iter().filter(|other| overlap(range, other)).count() <= 1 {
+            return row;
+        }
+        Span::with_length(row.start + pitch * level, (pitch - size::GAP_XS).max(px(1)))
+    };
+    ranges.iter().zip(levels).map(part).collect()
 }
 
 /// Returns the alternative labels of coinciding faults on the lane of `process`.
@@ -131,24 +161,46 @@ fn texts(canvas: &Canvas<'_>, group: &[Fault<'_>], process: ProcessId) -> Vec<St
     if peers.is_empty() {
         return texts!["{kind}"];
     }
+    // Between the lanes of replicas, only both names tell who is cut off.
+    if let [peer] = peers[..]
+        && info.group.is_some()
+        && !is_one_way
+        && [process, peer].iter().all(|it| info.role(*it) == Role::Service)
+    {
+        let is_unreachable = |node: &ProcessId| {
+            cuts().any(|link| link.from == peer && link.to == *node)
+                && !canvas.options.hidden_lanes.contains(node)
+        };
+        let names: Vec<_> = info.nodes().filter(is_unreachable).map(|it| info.name(it)).collect();
+        let names = names.join(" or ");
+        return texts![
+            "partition: {whom} cannot reach {names}",
+            "partition from {whom}",
+            "partition"
+        ];
+    }
+    // Between the lanes of two clients, a box could belong to either.
+    if info.client_count > 2 && info.role(process) == Role::Client {
+        let name = info.name(process);
+        return texts!["{name}'s {kind} from {whom}", "{name}'s partition", "partition"];
+    }
     texts!["{kind} from {whom}", "partition"]
 }
 
 impl Fault<'_> {
-    fn is_plain_partition(&self) -> bool {
-        !self.info.cuts.is_empty() && self.info.label.is_none()
+    /// Returns whether two partitions look like one, and so share a label.
+    pub(super) fn coincides_with(&self, other: &Self) -> bool {
+        let is_plain = |fault: &Self| !fault.info.cuts.is_empty() && fault.info.label.is_none();
+        is_plain(self) && is_plain(other) && self.range == other.range
     }
 
     /// Draws a crash as a cross and a shutdown as a stop sign, and any restart as a ring.
     fn draw_termination(&self, canvas: &mut Canvas<'_>, slot: Slot) {
-        /// The length below which the downtime has no room for two labels.
-        const SHORT_DOWNTIME: Px = px(60);
-
         let Canvas { frame, history, .. } = *canvas;
         let TimeRange { from, to } = self.range;
         let line = slot.bar.center();
         let restarts = self.info.duration.is_some() && to < frame.until && frame.shows(to);
-        let is_brief = frame.shows(from) && frame.distance(from, to) < SHORT_DOWNTIME;
+        let is_brief = frame.shows(from) && frame.distance(from, to) < size::SHORT_LABEL;
 
         if frame.shows(from) {
             let moment = Moment::new(from, self.record);
@@ -208,16 +260,23 @@ impl Fault<'_> {
         let frame = canvas.frame;
         let along = frame.orientation.span_along(area).inset(size::GAP_XL, size::GAP_XS);
         let across = frame.orientation.span_across(area);
-        let label =
-            frame.fit(&texts, along, across.center(), Anchor::Start, Tone::Bad).filter(|label| {
+        let label = [Anchor::Start, Anchor::Middle, Anchor::End]
+            .into_iter()
+            .filter_map(|anchor| frame.fit(&texts, along, across.center(), anchor, Tone::Bad))
+            .filter(|label| {
                 across.length() >= size::TEXT_BOX
                     && !label.text.contains('\n')
                     && canvas.placer.is_free(label.area())
-            });
+            })
+            .min_by_key(|label| canvas.placer.crossings(label.area()));
 
         let mark = canvas.add_mark(MarkKind::Interval, Outline::Box(area));
         match label {
-            Some(label) => canvas.add(Depth::Text, label.with_class("on-fault")),
+            Some(label) => {
+                // The outline of a neighboring label would cut into the box.
+                canvas.placer.block(area.grown(size::GAP_XS));
+                canvas.add(Depth::Text, label);
+            }
             None => {
                 let priority = canvas.fault_priority(self.record);
                 canvas.label_mark(mark, priority, Site::Fault(area), Tone::Bad, texts);

@@ -267,8 +267,6 @@ const MAX_DISTANCE: Px = px(20);
 /// The distance below which two labels in the same color read as one sentence.
 const WORD_DISTANCE: Px = px(20);
 
-/// The margin on every side of a label.
-const MARGIN: Px = px(2);
 /// The extra margin to the left and right of a label.
 const SIDE_MARGIN: Px = px(5);
 
@@ -340,7 +338,7 @@ impl Placer {
         let Candidate { text_index, placement, area, .. } = best?;
 
         // Without a margin, adjacent labels would read as one.
-        let padded = area.grown(MARGIN);
+        let padded = area.grown(size::GAP_XS);
         self.block(Area { x: padded.x - SIDE_MARGIN, w: padded.w + SIDE_MARGIN * 2, ..padded });
         self.labels.push(PlacedLabel { area, tone: request.tone });
         if let Some((from, to)) = placement.connector {
@@ -416,7 +414,8 @@ impl Placer {
                 let tops = [bounds.y - rise - size.h, bounds.bottom() + rise];
                 // The label is centered on the mark, or extends to one side of it.
                 let aside = size.w.half() + size::GAP_L;
-                let shifts = [Px::ZERO, aside, -aside, aside + rise, -aside - rise];
+                let far = aside + rise * 2;
+                let shifts = [Px::ZERO, aside, -aside, aside + rise, -aside - rise, far, -far];
                 for (y, shift) in tops.into_iter().flat_map(|y| shifts.map(|shift| (y, shift))) {
                     let x = bounds.middle().x + shift - size.w.half();
                     let area = Area { x: x.min(limits.right() - size.w).max(limits.x), y, ..size };
@@ -429,7 +428,7 @@ impl Placer {
                     let gap = owner.mark.outline.gap_to(area);
                     let leader = (gap.on_mark, gap.on_label);
                     let obstacles =
-                        self.crossings(area) + self.leader_obstacles(leader, owner.mark);
+                        2 * self.crossings(area) + self.leader_obstacles(leader, owner.mark);
                     let cost = base_cost + obstacles * CROSSING_COST;
                     if best.is_none_or(|best| cost < best.cost) {
                         let at = Point::new(area.middle().x, area.y - size.y);
@@ -444,14 +443,14 @@ impl Placer {
     }
 
     /// Counts the labels and the marks that a leader line from `own` would pass through. Each counts
-    /// twice, because it is worse than a line across the text.
+    /// three times, because it is worse than a line across the text.
     fn leader_obstacles(&self, (from, to): (Point, Point), own: Mark) -> usize {
         let marks = self.marks.iter().filter(|mark| **mark != own);
         let solid = marks.filter(|mark| !matches!(mark.outline, Outline::Line { .. }));
         let areas =
             solid.map(|mark| mark.outline.bounds()).chain(self.labels.iter().map(|it| it.area));
         let reach = Area::between(from, to).grown(px(1));
-        2 * areas.filter(|area| area.overlaps(reach) && area.intersects_line(from, to)).count()
+        3 * areas.filter(|area| area.overlaps(reach) && area.intersects_line(from, to)).count()
     }
 
     /// Returns whether a label in `area` is near `own`, and clearly farther from its rivals.

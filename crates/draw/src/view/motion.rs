@@ -11,7 +11,7 @@ use leaseline::trace::history::Message;
 
 use super::{
     Anchor, Appearance, Area, Canvas, Depth, Figure, Font, Frame, Label, Point, Px, Shape, Span,
-    Subject, Tone, px, size,
+    Subject, Tone, size,
 };
 
 /// The share of the way back to its client that a rejected write bounces.
@@ -113,18 +113,15 @@ pub(super) fn advance(
 
 /// Draws a write as a pill that holds its token, if it has one.
 fn draw_packet(canvas: &mut Canvas<'_>, write: &Message, at: Point) {
-    const PILL_HEIGHT: Px = px(22);
-    const DOT_RADIUS: Px = px(7);
-
     let appearance = Appearance::for_client(write.name.client);
     let token = describe::token_of(&write.payload).filter(|_| canvas.shows_tokens(write.to));
     let text = token.map(|token| token.to_string());
     let area = match &text {
         Some(text) => {
             let width = Font::LABEL.width(text) + size::GAP_S * 2;
-            Area::centered(at, width.max(PILL_HEIGHT), PILL_HEIGHT)
+            Area::centered(at, width.max(size::PILL), size::PILL)
         }
-        None => Area::around(at, DOT_RADIUS),
+        None => Area::around(at, size::SIGN),
     };
     canvas.placer.block(area);
 

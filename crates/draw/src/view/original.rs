@@ -2,7 +2,7 @@
 
 use leaseline::sim::id::RecordId;
 
-use super::{Px, Scene, Shape, Span, Subject, px};
+use super::{Px, Scene, Shape, Span, Subject, px, size};
 
 /// The parts of the original run that an edit changed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -17,8 +17,6 @@ impl OriginalOverlay {
     /// Compares two scenes, matching lanes by name. `differing` lists the records of the original
     /// operations whose outcome changed.
     pub fn new(edited: &Scene, original: &Scene, differing: &[RecordId]) -> Self {
-        const SIGN_RADIUS: Px = Px::from_tenths(65);
-
         let frame = &edited.frame;
         let orientation = frame.orientation;
         let mut overlay = Self::default();
@@ -53,7 +51,7 @@ impl OriginalOverlay {
                 {
                     let at =
                         orientation.point(frame.along(decided_at), project(orientation.across(at)));
-                    overlay.signs.push(Shape::Sign { at, radius: SIGN_RADIUS, sign });
+                    overlay.signs.push(Shape::Sign { at, radius: size::SMALL_SIGN, sign });
                 }
             }
         }

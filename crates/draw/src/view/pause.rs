@@ -31,8 +31,14 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId, across: Span) {
     let mut blocks = Vec::new();
     for (index, &pause) in pauses.iter().enumerate() {
         let info = info_of(pause);
-        // A pause of a single thread covers only that thread's half of the block.
+        // In the Simple view, the line is the worker, and renewals happen on the side of the lock.
+        // Elsewhere, a pause of a single thread covers only that thread's half of the block.
         let mut block = match info.scope {
+            Thread::Worker if canvas.is_simple() => across,
+            Thread::Renewer if canvas.is_simple() => {
+                let end = across.center() - size::GAP_M;
+                Span::new((end - size::TAG).max(canvas.lane_span().start), end)
+            }
             Thread::Worker => Span::new(across.start, across.center() - px(1)),
             Thread::Renewer => Span::new(across.center() + px(1), across.end),
             _ => across,
@@ -131,7 +137,8 @@ fn draw_block<'a>(
     );
 
     // While the pause is going on, its label counts up instead of revealing its length.
-    let ends_at = frame.now().map_or(pause.ends_at, |now| pause.ends_at.min(now));
+    let final_end = if range.to < pause.range.to { range.to } else { pause.ends_at };
+    let ends_at = frame.now().map_or(final_end, |now| final_end.min(now));
     let duration = ends_at.since(range.from);
 
     let subject = describe::capitalized(&describe::pause_subject(info, canvas.info.name(process)));
@@ -278,9 +285,6 @@ fn write_on_block(
     /// The distance from the start of the block to the center of the symbol.
     const SYMBOL_OFFSET: Px = px(17);
     const TEXT_INDENT: Px = px(28);
-    const END_MARGIN: Px = px(12);
-    /// The space between text and the line that marks a due time.
-    const DUE_GAP: Px = px(6);
 
     let frame = canvas.frame;
     let orientation = frame.orientation;
@@ -297,8 +301,8 @@ fn write_on_block(
         Some(label.with_class("on-pause"))
     };
     // The pause's own text ends before the first due time if it can.
-    let room = along.inset(TEXT_INDENT, END_MARGIN);
-    let first_due = delayed.first().map_or(room.end, |step| frame.along(step.due_at) - DUE_GAP);
+    let room = along.inset(TEXT_INDENT, size::GAP_XL);
+    let first_due = delayed.first().map_or(room.end, |step| frame.along(step.due_at) - size::GAP_M);
     let own_label = fit(texts, Span::new(room.start, first_due), Tone::Pause)
         .or_else(|| fit(texts, room, Tone::Pause))?;
     let own_text = own_label.text.clone();
@@ -309,7 +313,8 @@ fn write_on_block(
     for step in delayed {
         let due = frame.along(step.due_at);
         if text_end <= due
-            && let Some(label) = fit(&step.texts, Span::new(due + DUE_GAP, room.end), Tone::Plain)
+            && let Some(label) =
+                fit(&step.texts, Span::new(due + size::GAP_M, room.end), Tone::Plain)
         {
             text_end = orientation.span_along(label.area()).end;
             canvas.add(Depth::Text, label);

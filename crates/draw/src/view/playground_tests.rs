@@ -166,11 +166,18 @@ fn the_cause_of_each_story_is_labeled() {
         ("pause-causes, debugger", "(debugger)"),
         ("stop-before-expiry, wall clock set back", "clock jumps back"),
         ("write-in-flight", "delayed by 12"),
-        ("redlock-clock-jump", "node-3's clock jumps"),
+        ("redlock-clock-jump", "clock jumps ahead"),
         ("redlock-clock-jump", "partition from node-4 and node-5"),
         ("slow-consumer", "working for 6"),
         ("leader-transfer", "A hands over to B"),
         ("read-index-waits", "still the leader?"),
+        ("leader-paused", "still mine? yes"),
+        ("partitioned-leader", "A cannot reach B or C"),
+        ("drift-within-allowance", "no new leader before 1.15"),
+        ("cancel-or-finish", "carries on"),
+        ("mit-2024-zookeeper", "not the holder"),
+        ("two-leading-schedulers", "tries to release"),
+        ("redlock-pause-in-acquire", "too old"),
     ] {
         assert!(has_text(&Scene::new(&gallery_run(name), &LAPTOP), text), "{name}");
     }
@@ -240,4 +247,36 @@ fn a_logged_sentence_is_quoted_and_not_repeated_on_its_arrow() {
     let texts = scene.labels().map(|label| label.text.as_str());
     let mentions: Vec<_> = texts.filter(|text| text.contains("valid lease")).collect();
     assert_eq!(mentions, ["+\u{a0}“B: write under valid lease”"]);
+}
+
+/// Draws the default scenario after `edit` has changed its file.
+fn edited_deposits(edit: impl FnOnce(&mut Value)) -> Scene {
+    Scene::new(&edited_run("two-deposits", edit), &LAPTOP)
+}
+
+#[test]
+fn a_value_without_room_stays_off_the_next_write() {
+    let scene = edited_deposits(|file| file["clients"][0]["pauses"][0]["for"] = "10.1s".into());
+    assert!(has_text(&scene, "$120 →"));
+}
+
+#[test]
+fn a_crash_ends_a_pause_and_its_label_says_so() {
+    let scene = edited_deposits(|file| {
+        file["faults"] = json!([{ "at": "8s", "crash": { "process": "A" } }]);
+    });
+    assert!(has_text(&scene, "paused for 6"));
+}
+
+#[test]
+fn overlapping_partitions_stay_apart() {
+    let cut = json!({ "between": ["B", "service"] });
+    let scene = edited_deposits(|file| {
+        file["faults"] = json!([
+            { "at": "4s", "for": "8s", "partition": cut },
+            { "at": "6s", "for": "8s", "partition": cut },
+        ]);
+    });
+    let area = |index| scene.handle(TimelineItem::Fault(index)).unwrap().area;
+    assert!(!area(0).overlaps(area(1)));
 }

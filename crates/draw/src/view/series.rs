@@ -36,9 +36,14 @@ pub(super) enum Member {
     Hidden,
 }
 
-/// The requests that belong to a series, by their records.
+/// The series of a drawing.
 #[derive(Default)]
-pub(super) struct Series(BTreeMap<RecordId, Member>);
+pub(super) struct Series {
+    /// The requests that belong to a series, by their records.
+    members: BTreeMap<RecordId, Member>,
+    /// The series that have no arrow of their own, by the record of the request before them.
+    sequels: BTreeMap<RecordId, Band>,
+}
 
 /// Everything in which the requests of a series agree.
 #[derive(Clone, Copy, PartialEq)]
@@ -55,8 +60,9 @@ struct Likeness<'a> {
 struct Request<'a> {
     record: RecordId,
     flight: TimeRange,
-    /// `None` if the request must be drawn by itself.
-    likeness: Option<Likeness<'a>>,
+    likeness: Likeness<'a>,
+    /// Whether the request must not be part of a band.
+    stands_alone: bool,
 }
 
 impl Series {
@@ -77,10 +83,10 @@ impl Series {
                 // The reads of a loop disappear into the band of its writes.
                 let mut reads = requests(canvas, client, resource, RequestKind::Read);
                 for read in &mut reads {
-                    let is_plain = read.likeness.is_some_and(|it| it.sign == Some(Sign::Accepted));
+                    let is_plain = !read.stands_alone && read.likeness.sign == Some(Sign::Accepted);
                     if is_plain && bands.iter().any(|band| band.sent.contains(read.flight.from)) {
-                        series.0.insert(read.record, Member::Hidden);
-                        read.likeness = None;
+                        series.members.insert(read.record, Member::Hidden);
+                        read.stands_alone = true;
                     }
                 }
                 series.fold(canvas, &reads);
@@ -91,10 +97,15 @@ impl Series {
 
     /// Returns the part that a request plays, or `None` if it is drawn by itself.
     pub(super) fn member(&self, request: RecordId) -> Option<Member> {
-        self.0.get(&request).copied()
+        self.members.get(&request).copied()
     }
 
-    /// Folds long series, and short ones whose signs would touch.
+    /// Returns the short series that follows a request and shares its arrow and its labels.
+    pub(super) fn sequel(&self, request: RecordId) -> Option<Band> {
+        self.sequels.get(&request).copied()
+    }
+
+    /// Folds long series, and short ones whose signs would nearly touch.
     fn fold(&mut self, canvas: &Canvas<'_>, requests: &[Request<'_>]) -> Vec<Band> {
         let frame = canvas.frame;
         let are_within = |spacing: Px| {
@@ -102,13 +113,14 @@ impl Series {
                 let tails = frame.distance(a.flight.from, b.flight.from);
                 let heads = frame.distance(a.flight.to, b.flight.to);
                 let are_parallel = (tails - heads).max(heads - tails) < size::MIN_SLANT;
-                a.likeness.is_some() && a.likeness == b.likeness && tails < spacing && are_parallel
+                let can_fold = !a.stands_alone && !b.stands_alone;
+                can_fold && a.likeness == b.likeness && tails < spacing && are_parallel
             }
         };
 
         let mut bands = Vec::new();
         for series in requests.chunk_by(are_within(MAX_SPACING)) {
-            let spacing = if series.len() >= MIN_LEN { MAX_SPACING } else { size::SIGN * 2 };
+            let spacing = if series.len() >= MIN_LEN { MAX_SPACING } else { size::MIN_LABELED };
             for members in series.chunk_by(are_within(spacing)) {
                 let [first, .., last] = members else { continue };
                 let band = Band {
@@ -117,9 +129,22 @@ impl Series {
                     arrived: TimeRange::new(first.flight.to, last.flight.to),
                 };
                 for request in members {
-                    self.0.insert(request.record, Member::Hidden);
+                    self.members.insert(request.record, Member::Hidden);
                 }
-                self.0.insert(members[members.len() / 2].record, Member::Shown(band));
+                // Two arrows need room for two sets of labels.
+                let middle = members[members.len() / 2];
+                let previous = requests.iter().rfind(|other| other.record < first.record);
+                let leader = previous.filter(|previous| {
+                    previous.stands_alone
+                        && previous.likeness == first.likeness
+                        && !self.members.contains_key(&previous.record)
+                        && frame.distance(previous.flight.to, middle.flight.to) < MAX_SPACING * 2
+                });
+                if let Some(leader) = leader {
+                    self.sequels.insert(leader.record, band);
+                } else {
+                    self.members.insert(middle.record, Member::Shown(band));
+                }
                 bands.push(band);
             }
         }
@@ -164,8 +189,7 @@ fn requests<'a>(
             effect: op.filter(|_| info.has_effects(resource)).map(|op| op.effect.as_str()),
         };
         let flight = TimeRange::new(message.sent_at, arrival.at);
-        let likeness = (!stands_alone).then_some(likeness);
-        requests.push(Request { record: message.record, flight, likeness });
+        requests.push(Request { record: message.record, flight, likeness, stands_alone });
     }
     requests
 }

@@ -289,6 +289,15 @@ impl Shape {
         Self::Circle { at, radius, class: class.into() }
     }
 
+    /// Returns the symbol of a check, outlined with `stroke`.
+    pub(super) fn diamond(at: Point, stroke: Class) -> Self {
+        let radius = super::size::SIGN;
+        // Top, right, bottom, left, and back to the top.
+        let directions = [(0, -1), (1, 0), (0, 1), (-1, 0), (0, -1)];
+        let corners = directions.map(|(dx, dy)| at.shifted(radius * dx, radius * dy));
+        Self::polyline(corners.into(), stroke.with("diamond"))
+    }
+
     pub(crate) fn cross(at: Point, radius: Px, class: &'static str) -> Self {
         let diagonal = |dx: Px| (at.shifted(-dx, -radius), at.shifted(dx, radius));
         Self::lines([radius, -radius].map(diagonal), class)

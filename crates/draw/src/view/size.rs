@@ -10,21 +10,58 @@ pub(crate) const GAP_M: Px = px(6);
 pub(crate) const GAP_L: Px = px(8);
 pub(crate) const GAP_XL: Px = px(10);
 
-/// The radius of the corners of bars, cells and boxes.
+// Radii.
+
+/// The corners of bars, cells and boxes.
 pub(crate) const CORNER: Px = px(3);
-/// The radius of a sign, a check's diamond or a clock face.
-pub(crate) const SIGN: Px = px(8);
-/// The radius of a sign of lesser importance, such as that of a read.
-pub(crate) const SMALL_SIGN: Px = px(6);
-/// The radius of the cross at the end of a lost message.
+/// The cross at the end of a lost message.
 pub(crate) const CROSS: Px = px(4);
-/// The radius of a dot or ring on a line.
+/// A dot or ring on a line.
 pub(crate) const DOT: Px = px(5);
-/// The distance by which a line across a bar extends past it.
-pub(crate) const OVERHANG: Px = px(3);
-/// The thickness of the thinnest box that can hold text.
+/// A sign of lesser importance, such as that of a read.
+pub(crate) const SMALL_SIGN: Px = px(6);
+/// A sign, a check's diamond or a clock face.
+pub(crate) const SIGN: Px = px(8);
+/// The area around a point or line that reacts to the pointer.
+pub(crate) const HOVER: Px = px(12);
+
+// Thicknesses.
+
+/// The thinnest box that can hold text.
 pub(crate) const TEXT_BOX: Px = px(15);
-/// The length at which a bar or a fault is drawn if it is too short to see.
+/// A tag on an arrow.
+pub(crate) const TAG: Px = px(16);
+/// A thin bar with a caption, or a grip.
+pub(crate) const PILL: Px = px(22);
+/// A row with a line of text or a control.
+pub(crate) const ROW: Px = px(24);
+/// The thinnest box that can hold two lines of text.
+pub(crate) const TWO_LINES: Px = px(28);
+
+// Lengths.
+
+/// A bar or a fault that would be too short to see.
 pub(crate) const MIN_BAR: Px = px(6);
 /// The distance along the time axis below which two instants look like one.
 pub(crate) const MIN_SLANT: Px = px(7);
+/// The shortest interval that gets a label.
+pub(crate) const MIN_LABELED: Px = px(24);
+/// The room for one short word.
+pub(crate) const WORD: Px = px(40);
+/// The room for a short label.
+pub(crate) const SHORT_LABEL: Px = px(60);
+/// The longest value that a label quotes.
+pub(crate) const QUOTE: Px = px(140);
+
+// Offsets.
+
+/// The distance by which a line across a bar extends past it.
+pub(crate) const OVERHANG: Px = px(3);
+/// From a bar to the middle of a label next to it.
+pub(crate) const LABEL_ROW: Px = px(12);
+/// From the start of a bar to the center of its badge.
+pub(crate) const BADGE_OFFSET: Px = px(14);
+/// From the start of a bar to the text after its badge.
+pub(crate) const AFTER_BADGE: Px = px(25);
+/// The space below the caption of an exported image.
+pub(crate) const BELOW_CAPTION: Px = px(14);

@@ -7,12 +7,10 @@ use std::rc::Rc;
 use leaseline::Run;
 use leaseline::sim::time::Instant;
 
-use super::{Depth, Label, Point, Px, Scene, Shape, Story, Summary, Tone, px, summary};
+use super::{Depth, Label, Point, Px, Scene, Shape, Story, Summary, Tone, px, size, summary};
 
 /// The distance between the baselines of a caption.
 const LINE_HEIGHT: Px = px(22);
-/// The space below the last baseline.
-const BOTTOM_MARGIN: Px = px(14);
 
 /// One image of a story.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -59,7 +57,7 @@ pub(crate) fn slides(
         .map(|draft| draft.lines.len() + draft.summaries.len())
         .max()
         .unwrap_or_default();
-    let text_height = LINE_HEIGHT * line_count as i32 + BOTTOM_MARGIN;
+    let text_height = LINE_HEIGHT * line_count as i32 + size::BELOW_CAPTION;
     drafts.into_iter().map(|draft| draft.finish(text_height)).collect()
 }
 

@@ -17,7 +17,7 @@ use super::gesture::{Precision, default_tick};
 use super::labels::LINE_HEIGHT;
 use super::{
     Anchor, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Hatch, Label, Orientation, Point, Px,
-    Shape, Span, TimeScale, Tone, px, story_range,
+    Shape, Span, TimeScale, Tone, px, size, story_range,
 };
 
 /// The space between the labels of the time axis and the bar, in which the pointer sits.
@@ -153,7 +153,14 @@ pub fn sweep(scenario: &Scenario, run: &Run, parameter: Parameter) -> Option<Swe
 fn heading(sweep: &Sweep, run: &Run) -> String {
     let info = &run.plan.run_info;
     let name = |index: usize| info.names.get(index).map_or("", String::as_str);
+    let is_stand_in = |process: usize, index: usize| {
+        let mut pauses = info.pauses.iter();
+        pauses.any(|it| it.process.index() == process && it.index == index && it.label.is_some())
+    };
     let event = match sweep.parameter {
+        Parameter::Pause { process, index, edge } if is_stand_in(process, index) => {
+            if edge == Edge::End { "the fault ends" } else { "the fault starts" }.to_owned()
+        }
         Parameter::Pause { process, edge: Edge::End, .. } => format!("{} wakes", name(process)),
         Parameter::Pause { process, edge: Edge::Start, .. } => format!("{} pauses", name(process)),
         Parameter::Pause { process, .. } => format!("{}'s pause moves", name(process)),
@@ -337,9 +344,8 @@ impl Look {
 
 /// Draws a triangle that points down at `tip`, and a line up to the handle.
 fn draw_pointer(canvas: &mut Canvas<'_>, strip: &Strip, tip: Point) {
-    const SIZE: Px = px(5);
-
-    let corners = vec![tip, tip.shifted(-SIZE, -SIZE), tip.shifted(SIZE, -SIZE), tip];
+    let corners =
+        vec![tip, tip.shifted(-size::DOT, -size::DOT), tip.shifted(size::DOT, -size::DOT), tip];
     let figure = Figure::new(vec![Shape::polyline(corners, "pointer")]);
     canvas.add(Depth::Marks, figure.test_id("strip-pointer"));
 

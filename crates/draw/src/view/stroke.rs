@@ -77,11 +77,10 @@ impl Scene {
     pub fn ghost(&self, lane: &Lane, along: Px, has_length: bool, hint: &str) -> Vec<Shape> {
         const INTERVAL_LENGTH: Px = px(44);
         const INSTANT_LENGTH: Px = px(3);
-        const HALF_THICKNESS: Px = px(12);
 
         let frame = &self.frame;
         let length = if has_length { INTERVAL_LENGTH } else { INSTANT_LENGTH };
-        let across = Span::around(lane.line, HALF_THICKNESS);
+        let across = Span::around(lane.line, size::HOVER);
         let outline = frame.orientation.area(Span::with_length(along, length), across);
 
         let baseline = outline.middle().y + CENTER_TO_BASELINE;

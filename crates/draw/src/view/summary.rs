@@ -23,10 +23,6 @@ const MAX_RESOURCES: usize = 2;
 const MAX_ADDENDS: usize = 4;
 /// The height of one summary in a picture.
 const LINE_HEIGHT: Px = px(26);
-/// The space below the last summary in a picture.
-const BOTTOM_MARGIN: Px = px(14);
-/// The width to which a value or the name of an effect is truncated.
-const MAX_VALUE_WIDTH: Px = px(150);
 
 /// The state of one resource, or of a Raft group's register.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -331,11 +327,7 @@ fn summarize_leader(run: &Run, group: &GroupHistory, now: Instant) -> Option<Sum
 }
 
 fn shortened(value: &str) -> String {
-    if value.is_empty() {
-        "(empty)".to_owned()
-    } else {
-        Font::LABEL.truncate(value, MAX_VALUE_WIDTH)
-    }
+    if value.is_empty() { "(empty)".to_owned() } else { Font::LABEL.truncate(value, size::QUOTE) }
 }
 
 /// Returns the height that [`draw`] needs.
@@ -343,7 +335,7 @@ pub(super) fn height(summaries: &[Summary]) -> Px {
     if summaries.is_empty() {
         Px::ZERO
     } else {
-        LINE_HEIGHT * summaries.len() as i32 + BOTTOM_MARGIN
+        LINE_HEIGHT * summaries.len() as i32 + size::BELOW_CAPTION
     }
 }
 
@@ -360,16 +352,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, summaries: &[Summary], top: Px) {
 
 /// Lays out the parts of a summary that fit on one line.
 pub(super) fn labels(summary: &Summary, frame: &Frame, baseline: Px) -> Vec<Label> {
-    const MIN_PART_WIDTH: Px = px(40);
-    const GAP: Px = px(7);
-
     let mut at = Point::new(frame.margin(), baseline);
     let mut labels = Vec::new();
     let mut append = |text: &str, tone, class: &'static str| {
         let room = frame.size.x - at.x - size::GAP_S;
-        if !text.is_empty() && room > MIN_PART_WIDTH {
+        if !text.is_empty() && room > size::WORD {
             let label = Label::truncated(text, at, tone, room).with_class(class);
-            at.x = label.area().right() + GAP;
+            at.x = label.area().right() + size::GAP_L;
             labels.push(label);
         }
     };

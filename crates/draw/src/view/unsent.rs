@@ -7,11 +7,11 @@ use leaseline::{Fate, MissingWrites};
 
 use super::{
     Area, Canvas, Depth, Figure, MarkKind, Moment, Outline, Priority, Px, Shape, Site, Tone, px,
+    size,
 };
 
 /// The distance from the client's line to the center of the mark.
 const REACH: Px = px(21);
-const RADIUS: Px = px(5);
 
 /// Draws the marks. The lanes must already be there.
 pub(super) fn draw(canvas: &mut Canvas<'_>) {
@@ -28,7 +28,7 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
     let Some(lane) = find_lane(writes.client).filter(|_| frame.shows(writes.at)) else { return };
 
     // The stub points to where the write would have gone, and stays within the client's lane.
-    let across = frame.orientation.span_across(lane.area).shrunk(RADIUS);
+    let across = frame.orientation.span_across(lane.area).shrunk(size::DOT);
     let is_before_target = find_lane(writes.resource).is_none_or(|target| target.line > lane.line);
     let center = if is_before_target {
         (lane.line + REACH).min(across.end)
@@ -38,16 +38,16 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
     let tail = frame.point(writes.at, lane.line);
     let test_id = format!("unsent-{}", lane.name);
     let moment = Moment::new(writes.at, writes.record);
-    let at = canvas.place_symbol(frame.point(writes.at, center), RADIUS, moment);
+    let at = canvas.place_symbol(frame.point(writes.at, center), size::DOT, moment);
 
-    let stub = Shape::lines([(tail, at.toward(tail, RADIUS.get()))], "unsent");
+    let stub = Shape::lines([(tail, at.toward(tail, size::DOT.get()))], "unsent");
     let title = format!("{}: {}", writes.clause(), writes.reason);
-    let figure = Figure::new(vec![stub, Shape::circle(at, RADIUS, "unsent")]);
+    let figure = Figure::new(vec![stub, Shape::circle(at, size::DOT, "unsent")]);
     canvas.select_lane(Some(writes.client));
     canvas.add(Depth::Marks, figure.test_id(test_id).title(title).record(writes.record));
 
-    let area = Area::around(at, RADIUS);
-    let mark = canvas.add_mark(MarkKind::Outcome, Outline::Disc { center: at, radius: RADIUS });
+    let area = Area::around(at, size::DOT);
+    let mark = canvas.add_mark(MarkKind::Outcome, Outline::Disc { center: at, radius: size::DOT });
     let texts = match writes.numbers.len() {
         1 => texts!["write never sent", "never sent"],
         count => texts!["{count} writes never sent", "{count} never sent", "×{count}"],

@@ -10,7 +10,7 @@ use leaseline_verify::random::{self, Coordinator};
 use serde_json::{Value, json};
 
 fn all_defects(name: &str, scenario: &Scenario) -> Vec<String> {
-    let run = scenario.run().expect("the scenario is valid");
+    let run = scenario.explain().expect("the scenario is valid");
     let mut found = Vec::new();
     for layout in layouts(ViewMode::Simple) {
         let scene = Scene::new(&run, &layout);

@@ -259,9 +259,12 @@ impl Consequence {
                     format!("{fault} prevented {hindrance}")
                 }
             }
-            Self::Write { write, actual, otherwise } => {
+            // The damage is the same, so another write would have done it.
+            Self::Write {
+                actual: WriteStatus::Harmful, otherwise: WriteStatus::InTime, ..
+            } => format!("there is harm even without {fault}"),
+            Self::Write { write, otherwise, .. } => {
                 let predicate = match otherwise {
-                    WriteStatus::InTime if actual == WriteStatus::Harmful => "have done no harm",
                     WriteStatus::InTime => "have landed in time",
                     WriteStatus::Late => "have been late, but harmless",
                     WriteStatus::Harmful => "have done harm",

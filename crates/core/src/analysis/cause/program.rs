@@ -64,7 +64,8 @@ pub(super) fn flaw(
             let rival_was_first = rival.grant < write.grant;
             let first = if rival_was_first { rival } else { write };
             let second = if rival_was_first { write } else { rival };
-            cause(second, &format!("did the same work as {}", run_info.name(first.client)))
+            // The holder of the later lease is not always the one whose write came second.
+            cause(first, &format!("and {} did the same work", run_info.name(second.client)))
         }
         StaleWriteAccepted => {
             // A paused client could not have noticed anyway.

@@ -62,6 +62,15 @@ impl RunOutcome {
             return stopped(write.client, "rejected");
         }
         if let Some(missing) = report.missing_writes.iter().find(|it| it.fate.is_failure()) {
+            let client = missing.client;
+            let has_only_waited = report.history.grants.iter().all(|it| it.client != client)
+                && report.history.outages_of(client).next().is_none()
+                && report.history.clients[client.index()].program_end.is_none();
+            if has_only_waited && missing.fate == Fate::NeverSent && report.history.group.is_none()
+            {
+                let label = format!("{} never gets the lock", run.name(client));
+                return outcome(OutcomeClass::Stopped, &label, "no lock");
+            }
             let fate = if missing.fate == Fate::Lost { "lost" } else { "never sent" };
             return stopped(missing.client, fate);
         }

@@ -156,7 +156,9 @@ impl Facts<'_> {
         let findings = self.monitors.findings().iter();
         let count = findings.filter(|finding| finding.id == FindingId::LostUpdate).count();
         if count < 2 {
-            return None;
+            // One write can wipe out several updates.
+            let count = self.unread_update_count(write);
+            return (count >= 2).then(|| format!("{count} updates were lost"));
         }
         // A later overwrite can bring an update back, so only the total is certain.
         if let Some(numeric) = self.run_info.numeric(write.resource)
@@ -168,6 +170,23 @@ impl Facts<'_> {
         }
         let others = if count == 2 { "other" } else { "others" };
         Some(format!("{rival}'s update and {} {others} were lost", count - 1))
+    }
+
+    /// Counts the writes of other clients that were accepted between a write and its client's read.
+    fn unread_update_count(&self, write: &Operation) -> usize {
+        let last_read = self.history.reads.iter().rfind(|read| {
+            read.client == write.client
+                && read.resource == write.resource
+                && Some(read.record) < write.sent_record
+        });
+        let Some(read) = last_read else { return 0 };
+        let is_unread = |other: &&Operation| {
+            other.client != write.client
+                && other.resource == write.resource
+                && other.outcome == Outcome::Accepted
+                && (read.record..write.record).contains(&other.record)
+        };
+        self.history.writes.iter().filter(is_unread).count()
     }
 
     /// Describes an accepted stale write. The reason says why no check stopped it.

@@ -24,7 +24,7 @@ pub struct GroupHistory {
     /// The leader transfers, in chronological order.
     pub transfers: Vec<LeaderTransfer>,
     /// The lease checks, in chronological order.
-    pub(crate) lease_checks: Vec<LeaseCheck>,
+    pub lease_checks: Vec<LeaseCheck>,
     /// The clients' reads and writes, in the order they were first sent.
     pub operations: Vec<RegisterOperation>,
     /// The committed writes, in log order.
@@ -33,11 +33,13 @@ pub struct GroupHistory {
 
 /// A replica's check of its own leader lease.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct LeaseCheck {
-    pub(crate) replica: ProcessId,
-    pub(crate) at: Instant,
+pub struct LeaseCheck {
+    /// The replica that checked.
+    pub replica: ProcessId,
+    /// The time of the check.
+    pub at: Instant,
     /// Whether the replica found its lease valid.
-    pub(crate) is_valid: bool,
+    pub is_valid: bool,
 }
 
 /// A period in which a replica had one role.

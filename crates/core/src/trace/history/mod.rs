@@ -16,7 +16,8 @@ mod types;
 pub use activity::{Activity, ClientStatus};
 pub use data::{Addition, Balance, Tally};
 pub use group::{
-    CommittedWrite, GroupHistory, LeaderTransfer, LeaseSpan, Promise, RegisterOperation, RoleSpan,
+    CommittedWrite, GroupHistory, LeaderTransfer, LeaseCheck, LeaseSpan, Promise,
+    RegisterOperation, RoleSpan,
 };
 pub use queue::QueueSlot;
 use types::ResourceHistory;

@@ -12,7 +12,7 @@ use leaseline::sim::protocol::{
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::Grant;
 
-use super::{ENDLESS, FENCE_ON_READS, Motion, Slider, Target, micros};
+use super::{ENDLESS, Emphasis, FENCE_ON_READS, Motion, Slider, Target, micros};
 use crate::view::gesture::TimelineItem;
 use crate::view::{Area, Canvas, Px};
 
@@ -88,6 +88,13 @@ pub(super) fn find(canvas: &Canvas<'_>, slider: &Slider) -> Option<Event> {
             // Without a margin, the deadline would be `duration` later.
             Event::new(client, at, Motion::Until(at + duration))
         }
+        // A quiet knob has no place if the clock shows a time before the run.
+        Target::ClockStep(_, at)
+            if micros(at) < value.saturating_neg()
+                && canvas.options.emphasis == Emphasis::Quiet =>
+        {
+            return None;
+        }
         Target::ClockStep(client, at) => Event::after(client, at, value),
         Target::ClockRate(_) | Target::Allowance => {
             let RateBar { process, range } = canvas.find_rail(slider.target)?.bar?;
@@ -156,7 +163,26 @@ fn first_renewal(canvas: &Canvas<'_>, client: ProcessId, interval: i64) -> Optio
 fn lease_end(canvas: &Canvas<'_>, client: ProcessId, ttl: i64) -> Option<Event> {
     let duration = (ttl != ENDLESS).then(|| Duration::from_micros(ttl as u64));
     let start = lease_countdown_start(canvas.run, client, duration)?;
+    let grant = canvas.history.grants.iter().find(|grant| grant.client == client)?;
+    if has_unused_ttl(grant) && canvas.is_simple() && canvas.options.emphasis == Emphasis::Quiet {
+        return None;
+    }
+    // If the server's clock is ahead, the countdown seems to have started before the run did.
+    if let Some(end) = grant.ended.filter(|end| end.cause == GrantEnd::Expiry)
+        && duration.is_some()
+        && start == Instant::ZERO
+        && micros(end.at) < ttl
+    {
+        let motion = Motion::Since(micros(end.at) - ttl);
+        return Some(Event::new(canvas.info.service(), end.at, motion));
+    }
     Some(Event::after(canvas.info.service(), start, ttl))
+}
+
+/// Returns whether a lease was renewed and then released. Its last countdown would lie over the next
+/// holder's lease, and suggest two holders.
+pub(in crate::view) fn has_unused_ttl(grant: &Grant) -> bool {
+    grant.end_cause() == Some(GrantEnd::Release) && !grant.renewals.is_empty()
 }
 
 /// Returns the instant from which the knob of a client's `ttl` measures it.

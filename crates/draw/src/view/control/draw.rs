@@ -196,13 +196,12 @@ fn tether(center: Point, symbol: Point) -> Option<Shape> {
 /// Returns the halo of an inviting knob, and the pointer target of any large knob.
 fn large_backdrop(center: Point, emphasis: Emphasis) -> Vec<Shape> {
     const HALO_RADIUS: Px = px(21);
-    const TARGET_RADIUS: Px = px(22);
 
     let mut shapes = Vec::new();
     if emphasis == Emphasis::Inviting {
         shapes.push(Shape::circle(center, HALO_RADIUS, "knob-halo"));
     }
-    shapes.push(Shape::rect(Area::around(center, TARGET_RADIUS), "knob-target"));
+    shapes.push(Shape::rect(Area::around(center, size::PILL), "knob-target"));
     shapes
 }
 
@@ -244,12 +243,9 @@ fn small_shapes(orientation: Orientation, center: Point) -> [Shape; 3] {
 
 /// Returns a box of text above a knob, moved as needed to stay inside the drawing.
 fn tooltip_shapes(frame: &Frame, knob: Point, text: &str) -> [Shape; 2] {
-    const RISE: Px = px(24);
-    const MIN_Y: Px = px(11);
-
     let half_width = Tone::Strong.font().width(text).half() + size::GAP_M;
     let x = knob.x.min(frame.size.x - half_width).max(half_width);
-    let y = (knob.y - RISE).max(MIN_Y);
+    let y = (knob.y - size::ROW).max(size::LABEL_ROW);
     let label = Label::centered(text, Point::new(x, y), Tone::Strong);
     [Shape::rounded(label.area().grown(size::GAP_S), px(4), ""), label.into()]
 }
@@ -314,7 +310,6 @@ fn label_placements(knob: Point) -> Vec<Placement> {
 
 /// Reserves space for the scene's switch next to the heading of its lane, if the switch fits there.
 pub(in crate::view) fn reserve_switch_area(canvas: &mut Canvas<'_>) -> Option<Area> {
-    const HEIGHT: Px = px(24);
     /// The distances from the lane's line at which the switch may stand, best first.
     const GAPS: [Px; 5] = [px(18), px(20), px(22), px(26), px(32)];
 
@@ -329,13 +324,13 @@ pub(in crate::view) fn reserve_switch_area(canvas: &mut Canvas<'_>) -> Option<Ar
     }
 
     // The top edges of the candidates. A resource prefers those below its line.
-    let above = GAPS.map(|gap| lane.line - gap - HEIGHT);
+    let above = GAPS.map(|gap| lane.line - gap - size::ROW);
     let below = GAPS.map(|gap| lane.line + gap);
     let is_resource = matches!(canvas.info.role(lane.process), Role::Resource(_));
     let tops = if is_resource { [below, above].concat() } else { [above, below].concat() };
     let candidates: Vec<_> = tops
         .into_iter()
-        .map(|y| Area { x: frame.margin(), y, w: width, h: HEIGHT })
+        .map(|y| Area { x: frame.margin(), y, w: width, h: size::ROW })
         .filter(|area| frame.lanes.start <= area.y && area.bottom() <= frame.lanes.end)
         .filter(|area| canvas.placer.crossings(*area) == 0)
         .collect();

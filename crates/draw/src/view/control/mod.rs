@@ -15,7 +15,7 @@ use leaseline::trace::describe::{self, short_duration};
 use super::gesture::{DRAG_THRESHOLD, Precision, TimelineItem};
 use super::{Point, Shape, TimeScale, clock};
 
-pub(super) use anchor::{Rail, RateBar, lease_countdown_start};
+pub(super) use anchor::{Rail, RateBar, has_unused_ttl, lease_countdown_start};
 pub(super) use draw::{place_knobs, reserve_switch_area};
 
 /// The value of a lease that never expires, or of keys that are kept forever.

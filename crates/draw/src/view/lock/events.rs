@@ -10,12 +10,10 @@ use leaseline::trace::describe;
 use leaseline::trace::history::{History, Message};
 
 use super::ClientTrack;
-use crate::view::{Canvas, Priority, Px, Room, Site, Tone, px};
+use crate::view::{Canvas, Priority, Room, Site, Tone, size};
 
 /// The longest series of denials in which each denial gets a label.
 const MAX_LABELED_DENIALS: usize = 4;
-/// The distance after a pause within which an event counts as happening on resuming.
-const RESUME_DISTANCE: Px = px(40);
 /// The number of rows that labels may use above the line of a roomy lane.
 pub(super) const MAX_LABEL_ROWS: i32 = 3;
 /// The distance from an event to its label, in pixels.
@@ -108,7 +106,7 @@ fn label(
     // A label before the event would seem to describe the pause, or the time before queuing.
     let mut wakeups = history.pauses_of(track.process).map(|pause| pause.range.to);
     let has_just_resumed =
-        wakeups.any(|wakeup| wakeup <= at && frame.distance(wakeup, at) < RESUME_DISTANCE);
+        wakeups.any(|wakeup| wakeup <= at && frame.distance(wakeup, at) < size::WORD);
     let is_queued = history.waiters.iter().any(|waiter| {
         waiter.in_queue && waiter.client == track.process && waiter.range.contains(at)
     });

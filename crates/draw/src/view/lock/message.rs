@@ -135,7 +135,6 @@ fn flight_arrow(
     const LOSS_FRACTION: f64 = 0.85;
     /// The share of its way that a message covers if it is lost as it is sent.
     const STUB_FRACTION: f64 = 0.4;
-    const STUB_SLANT: Px = px(6);
     /// The distance in pixels by which an arrow stops short of the center of an operation's sign.
     const SIGN_CLEARANCE: f64 = 9.0;
 
@@ -147,7 +146,7 @@ fn flight_arrow(
     let to = match delivery {
         // The message was lost as it was sent. Draw a short stub to keep it visible.
         Delivery::Lost if end == message.sent_at => {
-            frame.orientation.shift(from.lerp(target, STUB_FRACTION), STUB_SLANT, Px::ZERO)
+            frame.orientation.shift(from.lerp(target, STUB_FRACTION), size::GAP_M, Px::ZERO)
         }
         Delivery::Lost => from.lerp(target, LOSS_FRACTION),
         Delivery::Arrived if is_resource(message.to) => {
@@ -235,7 +234,6 @@ pub(super) fn figure(
 
 /// Adds the handle that delays a message and, for a read or write, the one that moves it.
 pub(super) fn add_handles(canvas: &mut Canvas<'_>, message: &Message, arrow: Arrow) {
-    const ARROWHEAD_REACH: Px = px(8);
     // The distances in pixels from the tip of an arrow back to the center of its handle. A drag on
     // a client's line draws a pause, so a response's handle stays off that line.
     const REQUEST_SETBACK: f64 = 1.0;
@@ -246,7 +244,7 @@ pub(super) fn add_handles(canvas: &mut Canvas<'_>, message: &Message, arrow: Arr
         add_operation_handles(canvas, message, arrow);
     } else if arrow.delivery != Delivery::InFlight {
         let setback = if message.name.reply { RESPONSE_SETBACK } else { REQUEST_SETBACK };
-        canvas.add_head_handle(message, arrow.to.toward(arrow.from, setback), ARROWHEAD_REACH);
+        canvas.add_head_handle(message, arrow.to.toward(arrow.from, setback), size::SIGN);
     }
 }
 
@@ -320,9 +318,7 @@ pub(super) fn draw_token_tag(
 
 /// Returns the box of a tag that is centered on `at`.
 pub(super) fn tag_area(text: &str, at: Point) -> Area {
-    const HEIGHT: Px = px(16);
-
-    Area::centered(at, Font::SMALL_BOLD.width(text) + size::GAP_S * 2, HEIGHT)
+    Area::centered(at, Font::SMALL_BOLD.width(text) + size::GAP_S * 2, size::TAG)
 }
 
 /// Returns the points of an arrow at which its tag may stand, best first. Tags are easiest to

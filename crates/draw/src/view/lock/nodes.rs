@@ -18,10 +18,33 @@ const ROW_PITCH: Px = px(13);
 
 /// Returns the thickness of all rows together.
 pub(super) fn height(run: &Run) -> Px {
-    if run.report.history.node_keys.is_empty() {
+    if run.report.history.node_keys.is_empty() || !treats_servers_differently(run) {
         return Px::ZERO;
     }
     size::GAP_S + ROW_PITCH * run.plan.run_info.node_count as i32
+}
+
+/// Returns whether a fault or a clock affects only some of the servers. Otherwise their rows would
+/// all repeat the lock's bar.
+fn treats_servers_differently(run: &Run) -> bool {
+    let info = &run.plan.run_info;
+    let history = &run.report.history;
+    let is_partial = |is_affected: &dyn Fn(ProcessId) -> bool| {
+        info.nodes().any(is_affected) && !info.nodes().all(is_affected)
+    };
+    let has_partial_fault = info.faults.iter().enumerate().any(|(index, fault)| {
+        let mut spans = history.faults.iter().filter(|span| usize::from(span.fault) == index);
+        if fault.cuts.is_empty() {
+            return spans.any(|span| info.role(span.process) == Role::Service);
+        }
+        is_partial(&|node| fault.cuts.iter().any(|link| link.touches(node)))
+    });
+    has_partial_fault
+        || is_partial(&|node| history.clock_steps.iter().any(|jump| jump.process == node))
+        || is_partial(&|node| {
+            let clock = &run.plan.kernel.processes[node.index()];
+            clock.rate_ppm != 0 || clock.offset.micros() != 0
+        })
 }
 
 /// Draws the servers' rows, which fill `rows`, and their faults. If there are no rows, or a fault

@@ -8,7 +8,7 @@ use leaseline::trace::describe;
 use super::ClientTrack;
 use crate::view::{
     Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Px, Shape, Span,
-    Subject, Tone, px, size,
+    Subject, Tone, size,
 };
 
 /// Draws every overlap of the run. `tracks` is indexed by client.
@@ -110,20 +110,16 @@ fn placements_beside(area: Area) -> Vec<Placement> {
 
 /// Draws arrows from a label to both ends of its overlap, unless something is in their way.
 fn draw_dimension_arrows(canvas: &mut Canvas<'_>, overlap: Area, label: Area) {
-    const EDGE_GAP: Px = px(3);
-    const MIN_LENGTH: Px = px(10);
-    const BARB_LENGTH: Px = px(5);
-    const BARB_SPREAD: Px = px(3);
-
     let orientation = canvas.frame.orientation;
-    let tips = orientation.span_along(overlap).shrunk(EDGE_GAP);
+    let tips = orientation.span_along(overlap).shrunk(size::OVERHANG);
     let tails = orientation.span_along(label).grown(size::GAP_XL);
     let across = orientation.span_across(label).center();
     let backward = orientation.line_along(Span::new(tails.start, tips.start), across);
     let forward = orientation.line_along(Span::new(tails.end, tips.end), across);
 
-    let has_room = (tails.start - tips.start).min(tips.end - tails.end) >= MIN_LENGTH;
-    let areas = [backward, forward].map(|(tail, tip)| Area::between(tail, tip).grown(BARB_SPREAD));
+    let has_room = (tails.start - tips.start).min(tips.end - tails.end) >= size::GAP_XL;
+    let areas =
+        [backward, forward].map(|(tail, tip)| Area::between(tail, tip).grown(size::OVERHANG));
     if !has_room || !areas.iter().all(|area| canvas.placer.is_free(*area)) {
         return;
     }
@@ -133,7 +129,7 @@ fn draw_dimension_arrows(canvas: &mut Canvas<'_>, overlap: Area, label: Area) {
     }
     let arrow = |(tail, tip): (Point, Point), toward_tail: Px| {
         let barb = |side| (orientation.shift(tip, toward_tail, side), tip);
-        Shape::lines([(tail, tip), barb(-BARB_SPREAD), barb(BARB_SPREAD)], "dim")
+        Shape::lines([(tail, tip), barb(-size::OVERHANG), barb(size::OVERHANG)], "dim")
     };
-    canvas.extend(Depth::Guides, [arrow(backward, BARB_LENGTH), arrow(forward, -BARB_LENGTH)]);
+    canvas.extend(Depth::Guides, [arrow(backward, size::DOT), arrow(forward, -size::DOT)]);
 }

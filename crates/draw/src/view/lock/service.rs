@@ -79,8 +79,6 @@ fn begin_lane(canvas: &mut Canvas<'_>, tracks: &Tracks) {
 
 /// Draws one uninterrupted interval of a grant. A grant has several only if it was revived.
 fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span) {
-    const LONG_OVERTIME: Px = px(60);
-
     let frame = canvas.frame;
     let appearance = Appearance::for_client(grant.client);
     let range = TimeRange::new(held.from, held.to.min(frame.until));
@@ -105,7 +103,7 @@ fn draw_lease(canvas: &mut Canvas<'_>, grant: &Grant, held: TimeRange, bar: Span
 
         // The captions end where the overtime starts. If that is far from the end of the bar, they
         // give the end of the TTL instead.
-        if frame.distance(overtime.from, overtime.to) > LONG_OVERTIME {
+        if frame.distance(overtime.from, overtime.to) > size::SHORT_LABEL {
             ending = Some(format!("TTL ends {expiry}"));
         }
     }
@@ -177,9 +175,6 @@ pub(super) const fn end_cause(cause: GrantEnd) -> &'static str {
 
 /// Returns the captions that fit on a bar. In order of importance: token, badge, holder, ending.
 fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<String>) -> Vec<Shape> {
-    /// The distance from the start of the bar to the center of the badge.
-    const BADGE_OFFSET: Px = px(14);
-    const TEXT_INDENT: Px = px(25);
     /// The width below which the holder's name is not truncated.
     const MIN_HOLDER_WIDTH: Px = px(80);
 
@@ -191,7 +186,7 @@ fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<Stri
     let on_bar = |label: Label| Shape::Text(label.with_class(class));
     let fit = |text, room, anchor, tone| frame.fit(&[text], room, line, anchor, tone).map(on_bar);
     // The space that no caption has taken yet.
-    let mut room = along.inset(TEXT_INDENT, size::GAP_L);
+    let mut room = along.inset(size::AFTER_BADGE, size::GAP_L);
 
     let token = canvas.layout.layers.tokens.then(|| match grant.token {
         Some(token) => format!("#{token}"),
@@ -205,7 +200,7 @@ fn lease_text(canvas: &Canvas<'_>, grant: &Grant, bar: Area, ending: Option<Stri
         return Vec::from_iter(fitting.map(on_bar));
     }
 
-    let at = frame.orientation.point(along.start + BADGE_OFFSET, line);
+    let at = frame.orientation.point(along.start + size::BADGE_OFFSET, line);
     let mut shapes = vec![Shape::Badge { at, appearance, class }];
     if let Some(token) = token {
         shapes.extend(fit(token, room, Anchor::Start, Tone::Name));
@@ -247,7 +242,6 @@ fn write_centered(
 /// Marks a denied request with a slashed circle.
 fn draw_denial(canvas: &mut Canvas<'_>, denied: &DeniedRequest, across: Px) {
     const RADIUS: Px = Px::from_tenths(45);
-    const SLASH_REACH: Px = px(3);
 
     let Canvas { frame, info, run, .. } = *canvas;
     let sent = run.trace.originating_request(run.trace.get(denied.record));
@@ -263,7 +257,8 @@ fn draw_denial(canvas: &mut Canvas<'_>, denied: &DeniedRequest, across: Px) {
     let title = format!("{}: {client}'s {request} is denied: {reason}", frame.time(denied.at));
 
     let at = frame.point(denied.at, across);
-    let slash = (at.shifted(-SLASH_REACH, SLASH_REACH), at.shifted(SLASH_REACH, -SLASH_REACH));
+    let slash =
+        (at.shifted(-size::OVERHANG, size::OVERHANG), at.shifted(size::OVERHANG, -size::OVERHANG));
     let figure = Figure::new(vec![Shape::circle(at, RADIUS, ""), Shape::lines([slash], "")])
         .class("refusal");
     canvas.placer.block(Area::around(at, px(5)));

@@ -134,7 +134,6 @@ impl Strategy for Horizontal {
     }
 
     fn heading(&self, frame: &Frame, heading: &Heading) -> Vec<Shape> {
-        const NOTE_LINE_HEIGHT: Px = px(15);
         /// The room that a note needs below its baseline.
         const NOTE_DESCENT: Px = px(2);
 
@@ -147,7 +146,7 @@ impl Strategy for Horizontal {
 
         let notes_end = heading.notes_end.unwrap_or(heading.lane.end);
         for line in heading.notes.iter().flat_map(|note| Font::LABEL.wrap(note, width)) {
-            at.y += NOTE_LINE_HEIGHT;
+            at.y += size::TEXT_BOX;
             if at.y + NOTE_DESCENT < notes_end {
                 shapes.push(heading.note(&line, at, width));
             }
@@ -204,6 +203,11 @@ impl Strategy for Horizontal {
                 let row = |dy| [near(right, 6, dy, Start), near(left, -6, dy, End)];
                 let mut placements = [4, -3, 11, -11, 19].map(row).concat();
                 placements.extend([near(right, 16, 4, Start), near(left, -16, 4, End)]);
+                placements
+            }
+            Site::After(area) => {
+                let mut placements = self.placements(frame, Site::Beside(area));
+                placements.retain(|placement| placement.anchor == Start);
                 placements
             }
             // The labels of events need the room around a pause. Only a leader line gets past them.

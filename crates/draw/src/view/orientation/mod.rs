@@ -165,6 +165,8 @@ pub(super) enum Site {
     Around(Area),
     /// A shape that may be labeled to its right or left.
     Beside(Area),
+    /// A shape that may be labeled only on the side of later times.
+    After(Area),
     /// The band in which a client believes it holds the lease.
     Belief(Area),
     /// A pause that is too short to contain its label.

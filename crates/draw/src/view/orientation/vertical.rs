@@ -96,24 +96,19 @@ impl Strategy for Vertical {
     }
 
     fn size_and_axis(&self, layout: &Layout, scale: &TimeScale, lanes: Span) -> (Point, Px) {
-        const BOTTOM_MARGIN: Px = px(12);
-
         let width = lanes.end.max(px(layout.width as i32));
-        (Point::new(width, scale.end() + BOTTOM_MARGIN), lanes.start)
+        (Point::new(width, scale.end() + size::LABEL_ROW), lanes.start)
     }
 
     fn heading(&self, frame: &Frame, heading: &Heading) -> Vec<Shape> {
-        /// The margin after the name. The note may use it.
-        const RIGHT_MARGIN: Px = px(4);
-        const BADGE_INDENT: Px = px(14);
         const MIN_NAME_WIDTH: Px = px(16);
         const NAME_BASELINE: Px = px(14);
         const NOTE_BASELINE: Px = px(29);
 
         let left = heading.lane.start + heading.indent + size::GAP_XS;
         let right =
-            (heading.lane.end + heading.indent.max(Px::ZERO) - RIGHT_MARGIN).min(frame.size.x);
-        let name_left = if heading.appearance.is_some() { left + BADGE_INDENT } else { left };
+            (heading.lane.end + heading.indent.max(Px::ZERO) - size::GAP_S).min(frame.size.x);
+        let name_left = if heading.appearance.is_some() { left + size::BADGE_OFFSET } else { left };
         let name_width = right - name_left;
         if name_width < MIN_NAME_WIDTH {
             return Vec::new();
@@ -121,7 +116,7 @@ impl Strategy for Vertical {
 
         let mut shapes = heading.name_and_badge(Point::new(name_left, NAME_BASELINE), name_width);
         if let Some(note) = &heading.short_note {
-            let width = (right + RIGHT_MARGIN).min(frame.size.x) - left;
+            let width = (right + size::GAP_S).min(frame.size.x) - left;
             shapes.push(heading.note(note, Point::new(left, NOTE_BASELINE), width));
         }
         shapes
@@ -171,9 +166,11 @@ impl Strategy for Vertical {
             Site::Event { at, .. } => {
                 [4, 16, -8, 28].map(|dy| Placement::either_side(at, 8, dy)).concat()
             }
-            Site::Around(area) | Site::Beside(area) | Site::Belief(area) | Site::Fault(area) => {
-                right_of(area, 5)
-            }
+            Site::Around(area)
+            | Site::Beside(area)
+            | Site::After(area)
+            | Site::Belief(area)
+            | Site::Fault(area) => right_of(area, 5),
             Site::Pause(area) => right_of(area, 20),
             Site::Below(area) => vec![near(Point::new(area.x, area.middle().y), 0, 4, Start)],
             Site::Outcome(at) => {

@@ -18,9 +18,6 @@ use crate::view::{
     LabelRequest, Moment, Orientation, Point, Px, Shape, Sign, Site, Span, Tone, pause, px, size,
 };
 
-/// The distance by which a pause extends to each side of a client's line.
-const PAUSE_REACH: Px = px(8);
-
 /// A read or write, from request to response.
 struct Request {
     sent: Instant,
@@ -45,7 +42,7 @@ pub(super) fn begin_lane(canvas: &mut Canvas<'_>, client: ProcessId, Row { lane,
     let name = info.name(client);
     let heading = canvas.heading(client, lane, line + CENTER_TO_BASELINE, Vec::new());
     canvas.begin_lane(client, name, line, heading, name.to_owned());
-    pause::draw(canvas, client, Span::around(line, PAUSE_REACH));
+    pause::draw(canvas, client, Span::around(line, size::SIGN));
 
     // The first step is drawn whatever its kind, because it has the handle that moves the client.
     for (index, step) in history.clients[client.index()].steps.iter().enumerate() {
@@ -131,8 +128,6 @@ pub(super) fn add_request_handles(
     row: Row,
     edge_of: impl Fn(ProcessId) -> Option<Px>,
 ) {
-    const HEAD_RADIUS: Px = px(10);
-
     let Canvas { frame, history, .. } = *canvas;
     canvas.select_lane(Some(client));
     let requests = history.messages.iter().filter(|message| {
@@ -152,25 +147,22 @@ pub(super) fn add_request_handles(
         let mark = forwarded.and_then(|write| canvas.mark_of(write.sent_record?));
         let arrival = request.arrives_at.unwrap_or(request.sent_at);
         let head = frame.orientation.point(frame.along(arrival), edge - size::SIGN);
-        canvas.add_head_handle(request, mark.unwrap_or(head), HEAD_RADIUS);
+        canvas.add_head_handle(request, mark.unwrap_or(head), size::GAP_XL);
     }
 }
 
 /// Draws one row of the comparison of read modes. `other_run` is the same scenario in that mode.
 /// The row shows what becomes there of the *key read*, which determines this run's verdict.
 pub(super) fn draw_read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other_run: &Run, row: Row) {
-    const HIGHLIGHT_START: Px = px(6);
     /// The distance by which the highlight extends past the end of the axis.
     const HIGHLIGHT_OVERHANG: Px = px(22);
     const NAME_START: Px = px(20);
-    /// Half the thickness of the shading in which two leaders would answer.
-    const OVERLAP_REACH: Px = px(9);
 
     let Some(other) = Group::from_run(other_run) else { return };
     let frame = canvas.frame;
     let is_current = other.info.reads == group.info.reads;
     if is_current {
-        let along = Span::new(HIGHLIGHT_START, frame.scale.end() + HIGHLIGHT_OVERHANG);
+        let along = Span::new(size::GAP_M, frame.scale.end() + HIGHLIGHT_OVERHANG);
         let area = frame.orientation.area(along, row.lane);
         canvas.add(Depth::Backdrop, Shape::rect(area, "row-on"));
         // Labels on the highlight get no outline.
@@ -182,7 +174,7 @@ pub(super) fn draw_read_mode(canvas: &mut Canvas<'_>, group: Group<'_>, other_ru
     let width = frame.scale.start() - NAME_START - px(4);
     canvas.add(Depth::Text, Label::truncated(other.info.reads.keyword(), at, tone, width));
 
-    let across = Span::around(row.line, OVERLAP_REACH);
+    let across = Span::around(row.line, size::SIGN);
     if let Some(area) = other.change.overlap.and_then(|overlap| frame.area(overlap, across)) {
         canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
         canvas.mark_shaded(area, "on-wash");
@@ -238,9 +230,6 @@ pub(super) fn draw_confirmed_values(
 
 /// Draws the lines and signs of all requests in a row, and then fits their labels in between.
 fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
-    /// Half the length of the tick at the start of a request.
-    const TICK_REACH: Px = px(3);
-
     let frame = canvas.frame;
     let visible = frame.scale.range();
     requests.retain(|request| request.sent <= visible.to && visible.from <= request.end(frame));
@@ -250,7 +239,7 @@ fn draw_row(canvas: &mut Canvas<'_>, row: Row, mut requests: Vec<Request>) {
         let class = if request.response.is_some() { "asks" } else { "asks open" };
         canvas.placer.block(Area::between(from, to).grown(px(1)));
         canvas.add(Depth::Activity, Shape::lines([(from, to)], class));
-        let tick = frame.line_at(request.sent, Span::around(row.line, TICK_REACH));
+        let tick = frame.line_at(request.sent, Span::around(row.line, size::OVERHANG));
         canvas.add(Depth::Activity, Shape::lines([tick], "sends"));
 
         if let Some(Response { sign, .. }) = request.response {
@@ -361,10 +350,9 @@ impl Request {
 
     /// Returns the center of the sign, which follows the request's line.
     fn sign_position(&self, frame: &Frame, row: Row) -> Point {
-        const OFFSET: Px = px(12);
-
-        self.sign_at
-            .unwrap_or(frame.orientation.point(frame.along(self.end(frame)) + OFFSET, row.line))
+        self.sign_at.unwrap_or(
+            frame.orientation.point(frame.along(self.end(frame)) + size::LABEL_ROW, row.line),
+        )
     }
 
     const fn tone(&self) -> Tone {

@@ -29,11 +29,19 @@ impl Replica {
 /// Draws each fault on the client that it involves, or else at each follower that it cuts off from
 /// the old leader, or else at one replica. The old leader is the first of `replicas`.
 ///
-/// `lift` is the room that other things need right before each replica's bars.
-pub(super) fn draw(canvas: &mut Canvas<'_>, clients: &[Slot], replicas: &[Replica], lift: Px) {
+/// `lift` returns the room that other things need right before the bars of the nth replica.
+pub(super) fn draw(
+    canvas: &mut Canvas<'_>,
+    clients: &[Slot],
+    replicas: &[Replica],
+    lift: impl Fn(usize) -> Px,
+) {
     let info = canvas.info;
     let Some(leader) = replicas.first() else { return };
     let is_hidden = |process| canvas.options.hidden_lanes.contains(&process);
+    // A resource draws its own faults.
+    let faults =
+        fault::find(canvas, |span, _| !matches!(info.role(span.process), Role::Resource(_)));
 
     let hosts = |fault: &Fault<'_>| -> Vec<ProcessId> {
         let cuts = &fault.info.cuts;
@@ -45,7 +53,19 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, clients: &[Slot], replicas: &[Replic
             return vec![slot.process];
         }
         let is_cut_off = |to: &ProcessId| cuts.contains(&Hop { from: leader.process, to: *to });
-        let cut_off: Vec<_> = replicas.iter().map(|it| it.process).filter(is_cut_off).collect();
+        let mut cut_off: Vec<_> = replicas.iter().map(|it| it.process).filter(is_cut_off).collect();
+        // One cut right after the leader's lane names everyone behind it.
+        let is_two_way = cuts.iter().all(|link| cuts.contains(&link.reversed()));
+        let is_leaders = is_two_way && cuts.iter().all(|link| link.touches(leader.process));
+        let is_unreachable = |follower: &Replica| {
+            let link = Hop { from: leader.process, to: follower.process };
+            faults
+                .iter()
+                .any(|other| other.coincides_with(fault) && other.info.cuts.contains(&link))
+        };
+        if is_leaders && !cut_off.is_empty() && replicas[1..].iter().all(is_unreachable) {
+            cut_off = vec![replicas[1].process];
+        }
         let is_invisible =
             !cuts.is_empty() && cuts.iter().all(|link| is_hidden(link.from) || is_hidden(link.to));
         if !cut_off.is_empty() || is_invisible {
@@ -55,11 +75,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, clients: &[Slot], replicas: &[Replic
         vec![if has_lane { fault.process } else { leader.process }]
     };
 
-    // A resource draws its own faults.
-    let faults =
-        fault::find(canvas, |span, _| !matches!(info.role(span.process), Role::Resource(_)));
     let assignments: Vec<_> = faults.iter().map(hosts).collect();
-    for slot in clients.iter().copied().chain(replicas.iter().map(|it| it.fault_slot(lift))) {
+    let replica_slots = replicas.iter().enumerate().map(|(row, it)| it.fault_slot(lift(row)));
+    for slot in clients.iter().copied().chain(replica_slots) {
         let own =
             faults.iter().zip(&assignments).filter(|(_, hosts)| hosts.contains(&slot.process));
         canvas.select_lane(Some(slot.process));

@@ -166,7 +166,7 @@ impl CoordinatorLanes for Tracks<'_> {
 
         let clients = canvas.info.clients().zip(&self.clients);
         let slots: Vec<_> = clients.map(|(client, row)| row.fault_slot(client)).collect();
-        faults::draw(canvas, &slots, &self.replicas, Px::ZERO);
+        faults::draw(canvas, &slots, &self.replicas, |_| Px::ZERO);
         unsent::draw(canvas);
 
         canvas.select_lane(None);

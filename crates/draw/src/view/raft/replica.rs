@@ -17,8 +17,6 @@ use crate::view::{
 /// Begins a replica's lane. If `exceeds_allowance` is true, the clock rate is highlighted as
 /// unsafe.
 pub(super) fn begin_lane(canvas: &mut Canvas<'_>, replica: &Replica, exceeds_allowance: bool) {
-    const BADGE_WIDTH: Px = px(14);
-
     let Replica { process, role_bar: bar, .. } = *replica;
     let name = canvas.info.name(process);
     let drift = describe::percent(replica.rate_ppm.unsigned_abs());
@@ -31,7 +29,7 @@ pub(super) fn begin_lane(canvas: &mut Canvas<'_>, replica: &Replica, exceeds_all
         lane: replica.lane,
         baseline: bar.center() - px(1),
         // In a vertical layout, the name lines up with the role bar and the badge precedes both.
-        indent: bar.start - replica.lane.start - BADGE_WIDTH,
+        indent: bar.start - replica.lane.start - size::BADGE_OFFSET,
         names: vec![name.to_owned()],
         appearance: Some(replica.appearance()),
         notes: vec![long],
@@ -145,6 +143,15 @@ pub(super) fn draw_transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica:
     }
 }
 
+/// Ends `range` at a leader transfer during `role`, whose label takes the rest of the bar.
+pub(super) fn before_transfer(group: Group<'_>, role: &RoleSpan, range: TimeRange) -> TimeRange {
+    let transfers = group.history.transfers.iter();
+    let end = transfers
+        .filter(|transfer| transfer.leader == role.replica && role.range.contains(transfer.at))
+        .fold(range.to, |end, transfer| end.min(transfer.at));
+    TimeRange::new(range.from, end.max(range.from))
+}
+
 /// Returns the first part of `range` that no pause covers.
 pub(super) fn unpaused_range(
     canvas: &Canvas<'_>,
@@ -163,12 +170,6 @@ pub(super) fn unpaused_range(
 
 /// Draws one period of leadership, with the replica's badge and term.
 fn draw_leader_bar(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSpan) {
-    /// The distance from the start of the bar to the center of the badge.
-    const BADGE_OFFSET: Px = px(14);
-    const MIN_LENGTH_FOR_BADGE: Px = px(24);
-    const TEXT_INDENT: Px = px(25);
-    const END_MARGIN: Px = px(9);
-
     let frame = canvas.frame;
     let bar = replica.role_bar;
     let appearance = replica.appearance();
@@ -184,18 +185,18 @@ fn draw_leader_bar(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica,
         canvas.draw_bar(rest, bar, "paper");
         canvas.draw_bar(rest, bar, appearance.tint());
         let texts = texts!["still leader, must ask a majority first", "must ask first"];
-        let text_range = unpaused_range(canvas, replica, rest);
+        let text_range = unpaused_range(canvas, replica, before_transfer(group, span, rest));
         canvas.draw_bar_text(&texts, text_range, bar, Tone::Holder(appearance.hue), "");
         solid_part.end = solid_part.end.min(frame.along(until));
     }
 
-    if solid_part.length() > MIN_LENGTH_FOR_BADGE {
-        let at = frame.orientation.point(solid_part.start + BADGE_OFFSET, bar.center());
+    if solid_part.length() > size::MIN_LABELED {
+        let at = frame.orientation.point(solid_part.start + size::BADGE_OFFSET, bar.center());
         canvas.add(Depth::BarText, Shape::Badge { at, appearance, class: appearance.on_solid() });
     }
     let term = span.term;
     let texts = texts!["Leader, term {term}", "term {term}"];
-    let room = solid_part.inset(TEXT_INDENT, END_MARGIN);
+    let room = solid_part.inset(size::AFTER_BADGE, size::GAP_L);
     let label = frame.fit(&texts, room, bar.center(), Anchor::Start, Tone::Name);
     canvas.extend(Depth::BarText, label.map(|label| label.with_class(appearance.on_solid())));
 }

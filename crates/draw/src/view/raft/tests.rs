@@ -68,7 +68,7 @@ fn crash_ends_the_lease_but_not_the_promises() {
 fn leader_transfer_has_a_label_and_a_handle() {
     let scene = gallery("leader-transfer");
     let handle = scene.handle(TimelineItem::Transfer(0)).unwrap();
-    assert_eq!(handle.range.from.micros(), 510_000);
+    assert_eq!(handle.range.from.micros(), 110_000);
     assert_eq!(handle.name.as_deref(), Some("A transfers leadership to B"));
     assert!(has_text(&scene, "to B"));
 }

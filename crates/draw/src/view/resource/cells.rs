@@ -109,6 +109,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, resource: ProcessId, band: Span) {
     const MAX_LARGE_CHARS: usize = 8;
 
     let frame = canvas.frame;
+    let mut spare_width = Px::ZERO;
     for cell in merge_series(canvas, resource, versions(canvas, resource)) {
         // A value that is overwritten at the same instant has no length.
         let is_instant =
@@ -119,7 +120,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, resource: ProcessId, band: Span) {
                 && cell.value.contains(char::is_numeric)
                 && canvas.info.keeps_one_value(resource);
             let is_large = is_short_number && canvas.is_simple() && !frame.is_narrow();
-            cell.draw(canvas, area, if is_large { Tone::Value } else { Tone::Strong });
+            let tone = if is_large { Tone::Value } else { Tone::Strong };
+            spare_width = cell.draw(canvas, area, tone, spare_width);
         }
     }
 }
@@ -130,11 +132,19 @@ fn merge_series(canvas: &Canvas<'_>, resource: ProcessId, cells: Vec<Cell>) -> V
     const MIN_MERGED: usize = 3;
 
     let Canvas { frame, info, .. } = *canvas;
-    let is_short =
-        |cell: &Cell| cell.writer.is_some() && frame.span(cell.range).length() < MAX_SPACING;
-    let noun = if info.keeps_one_value(resource) { "values" } else { "entries" };
+    let is_short = |cell: &Cell| {
+        cell.writer.is_some()
+            && cell.callout != Some(Priority::Headline)
+            && frame.span(cell.range).length() < MAX_SPACING
+    };
+    // A register's last value matters, but a log's last entry is only one more.
+    let ends_series = |cell: &Cell| cell.is_in_series && !info.keeps_one_value(resource);
+    let summary = |count| match info.keeps_one_value(resource) {
+        true => format!("{count} values"),
+        false => format!("+\u{a0}{count} entries"),
+    };
     let mut merged = Vec::new();
-    for run in cells.chunk_by(|a, b| is_short(a) && is_short(b)) {
+    for run in cells.chunk_by(|a, b| is_short(a) && (is_short(b) || ends_series(b))) {
         let (before, after) = run.split_at(run.iter().take_while(|cell| !cell.is_wrong).count());
         for part in before.chunk_by(|a, b| a.writer == b.writer).chain([after]) {
             match part {
@@ -142,7 +152,7 @@ fn merge_series(canvas: &Canvas<'_>, resource: ProcessId, cells: Vec<Cell>) -> V
                     if part.len() >= MIN_MERGED && part.iter().any(|cell| cell.is_in_series) =>
                 {
                     let has_one_writer = part.iter().all(|cell| cell.writer == first.writer);
-                    let value = format!("{} {noun}", part.len());
+                    let value = summary(part.len());
                     let range = TimeRange::new(first.range.from, last.range.to);
                     merged.push(Cell {
                         range,
@@ -171,7 +181,9 @@ fn merge_series(canvas: &Canvas<'_>, resource: ProcessId, cells: Vec<Cell>) -> V
 }
 
 impl Cell {
-    fn draw(&self, canvas: &mut Canvas<'_>, area: Area, tone: Tone) {
+    /// Draws the cell, and returns the width that its text leaves free at its end. `spare_width` is
+    /// that of the previous cell.
+    fn draw(&self, canvas: &mut Canvas<'_>, area: Area, tone: Tone, spare_width: Px) -> Px {
         let (fill, ink): (Class, Class) = match self.writer {
             _ if self.is_wrong => ("cell-wrong".into(), "t-bad".into()),
             Some(writer) => (writer.tint(), writer.ink()),
@@ -200,13 +212,23 @@ impl Cell {
                 let mut texts =
                     vec![describe::value(&self.value), Font::LABEL.truncate(&self.value, px(70))];
                 texts.dedup();
-                canvas.label_mark(mark, priority, Site::Callout, tone, texts);
+                // Signs stand above and below a short cell, so the previous cell is the better place.
+                let end = Point::new(area.x - size::GAP_S, area.middle().y + CENTER_TO_BASELINE);
+                let pointer = Label::new(&format!("{} →", texts[0]), end, Anchor::End, tone);
+                if pointer.area().w + size::MIN_LABELED <= spare_width {
+                    canvas.add(Depth::Text, pointer);
+                } else {
+                    canvas.label_mark(mark, priority, Site::Callout, tone, texts);
+                }
             }
         }
+        let text_end = labels.iter().map(|label| label.area().right()).fold(area.x, Px::max);
         for label in labels {
             canvas.placer.block(label.area());
             canvas.extend(Depth::Text, label.with_class(ink).lines());
         }
+        let is_horizontal = canvas.frame.orientation == Orientation::Horizontal;
+        if is_horizontal { area.right() - text_end } else { Px::ZERO }
     }
 
     /// Lays out the value with a note after it or, if the cell is too short, below it.
@@ -244,8 +266,6 @@ impl Cell {
     /// Returns the longest note that fits after or below `value`, which is `value_width` wide.
     /// Moves `value` up if the note goes below it.
     fn place_note(&self, area: Area, value: &mut Label, value_width: Px) -> Option<Label> {
-        const MIN_TWO_LINE_HEIGHT: Px = px(30);
-
         let gap = if self.value.is_empty() { Px::ZERO } else { size::GAP_M };
         let after = value.at.shifted(value_width + gap, Px::ZERO);
         let below = value.at.shifted(Px::ZERO, LINE_HEIGHT.half());
@@ -257,7 +277,7 @@ impl Cell {
             if let Some(label) = fit(note, after) {
                 return Some(label);
             }
-            if area.h >= MIN_TWO_LINE_HEIGHT
+            if area.h >= size::TWO_LINES
                 && let Some(label) = fit(note, below)
             {
                 value.at.y += -LINE_HEIGHT.half();

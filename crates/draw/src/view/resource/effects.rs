@@ -159,7 +159,6 @@ impl Rows {
 
     /// Writes how often a row's effect has happened, after the end of the axis.
     fn draw_tally(&self, canvas: &mut Canvas<'_>, resource: ProcessId, row: usize, line: Px) {
-        const SIGN_INSET: Px = px(7);
         const NUMBER_INSET: Px = px(18);
         const BELOW_AXIS_END: Px = px(9);
 
@@ -175,7 +174,7 @@ impl Rows {
             // The number leaves room for a warning sign to its right.
             let right = tallies_right_edge(frame);
             if worst.is_wrong() {
-                let at = Point::new(right - SIGN_INSET, line);
+                let at = Point::new(right - size::SIGN, line);
                 shapes.push(Shape::Sign { at, radius: size::SMALL_SIGN, sign: Sign::Harmful });
             }
             Label::new(&text, Point::new(right - NUMBER_INSET, line + px(5)), End, Tone::Name)
@@ -269,8 +268,6 @@ pub(in crate::view) fn short_name(name: &str) -> &str {
 
 /// Names a row of a horizontal layout. The name takes two lines if the row is high enough.
 fn name_row_in_gutter(canvas: &mut Canvas<'_>, name: &str, line: Px, row_height: Px) {
-    const MIN_TWO_LINE_HEIGHT: Px = px(28);
-
     let gutter = canvas.frame.gutter();
     let width = gutter.length() - px(4);
     let text = if Font::LABEL.width(name) <= width { name } else { short_name(name) };
@@ -281,7 +278,7 @@ fn name_row_in_gutter(canvas: &mut Canvas<'_>, name: &str, line: Px, row_height:
 
     let baseline = line + CENTER_TO_BASELINE;
     match &Font::LABEL.wrap(text, width)[..] {
-        [first, second] if row_height >= MIN_TWO_LINE_HEIGHT => {
+        [first, second] if row_height >= size::TWO_LINES => {
             write(first, baseline - px(7));
             write(second, baseline + px(6));
         }

@@ -6,11 +6,29 @@ use leaseline::sim::protocol::Reason;
 use leaseline::trace::history::Operation;
 
 use super::marks::PlacedSign;
-use super::{highest_accepted, label_priority};
+use super::{highest_accepted, label_priority, size};
+use crate::view::series::MAX_SPACING;
 use crate::view::{Canvas, Density, Font, Priority, Px, Room, Sign, Site, Tone, px};
 
+/// Labels the outcomes. In a dense series of like outcomes, only the first gets a label.
+pub(super) fn draw_outcomes(canvas: &mut Canvas<'_>, signs: &[PlacedSign<'_>]) {
+    let Canvas { run, frame, .. } = *canvas;
+    let report = &run.report;
+    let kind = |op: &Operation| (Sign::from_operation(report, op), op.is_write, op.timing());
+    for (index, sign) in signs.iter().enumerate() {
+        let previous = signs[..index].iter().rfind(|other| other.op.client == sign.op.client);
+        let repeats = previous.is_some_and(|previous| {
+            kind(previous.op) == kind(sign.op)
+                && frame.distance(previous.op.decided_at, sign.op.decided_at) < MAX_SPACING
+        });
+        if !repeats || report.focus.main == Some(sign.op.record) {
+            draw_outcome(canvas, sign);
+        }
+    }
+}
+
 /// Labels an operation unless it simply succeeded.
-pub(super) fn draw_outcome(canvas: &mut Canvas<'_>, sign: &PlacedSign<'_>) {
+fn draw_outcome(canvas: &mut Canvas<'_>, sign: &PlacedSign<'_>) {
     let PlacedSign { op, at, mark } = *sign;
     let priority = label_priority(canvas, op, Priority::Outcome);
     let report = &canvas.run.report;
@@ -104,10 +122,7 @@ pub(super) fn draw_values(canvas: &mut Canvas<'_>, mut signs: Vec<PlacedSign<'_>
 
 /// Returns whether one client wrote two values at one level, without room for a label in between.
 fn are_adjacent(first: &PlacedSign<'_>, second: &PlacedSign<'_>) -> bool {
-    const LABEL_WIDTH: Px = px(120);
-    const MARGINS: Px = px(40);
-
-    let needed = Font::LABEL.width(&quoted(first.op, LABEL_WIDTH)) + MARGINS;
+    let needed = Font::LABEL.width(&quoted(first.op, size::QUOTE)) + size::WORD;
     first.op.client == second.op.client
         && first.at.y == second.at.y
         && second.at.x - first.at.x < needed

@@ -104,8 +104,7 @@ impl ResourceTrack {
             (Sign::Harmful, Some(harm)) => self.harm_texts(canvas, op, harm),
             (Sign::Harmful, None) => texts!["stale"],
             (Sign::Rejected, _) if matches!(self.data, DataDisplay::Dots) => {
-                let client = canvas.info.name(op.client);
-                texts!["{client} is rejected", "rejected"]
+                rejection_texts(canvas, op)
             }
             (Sign::Rejected, _) => with_remark(remark, rejection_texts(canvas, op)),
             (Sign::Deduplicated, _) => texts!["skipped"],
@@ -184,11 +183,11 @@ fn timing_remark(canvas: &Canvas<'_>, op: &Operation) -> Option<&'static str> {
     op.timing().filter(|_| canvas.layout.layers.remarks)
 }
 
-/// Puts `remark` before each text, and keeps the shortest text without it as the last resort.
+/// Offers each text with `remark` before it, and then without.
 fn with_remark(remark: Option<&str>, texts: Vec<String>) -> Vec<String> {
     let Some(remark) = remark else { return texts };
-    let longer = texts.iter().map(|text| format!("{remark}, {text}"));
-    longer.chain(texts.last().cloned()).collect()
+    let with = |text: &String| format!("{remark}, {text}");
+    texts.iter().flat_map(|text| [with(text), text.clone()]).collect()
 }
 
 /// Returns the alternative labels of a rejected operation.
@@ -201,6 +200,9 @@ fn rejection_texts(canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
         }
         (Some(Reason::VersionChanged), _) => texts!["old version: rejected", "rejected"],
         (Some(Reason::NoToken), _) => texts!["no token: rejected", "rejected"],
+        (Some(Reason::NotTheHolder), _) => texts!["not the holder: rejected", "rejected"],
+        (Some(Reason::TokenDiffers), _) => texts!["wrong token: rejected", "rejected"],
+        (Some(Reason::FencedOut), _) => texts!["fenced out: rejected", "rejected"],
         _ => texts!["rejected"],
     }
 }

@@ -37,11 +37,6 @@ use levels::Levels;
 pub(super) use effects::{Effect, short_name};
 pub(super) use marks::{Signs, label_priority};
 
-/// The height of a row of data in the Detailed view.
-const ROW_HEIGHT: Px = px(24);
-/// The margin around the band of data in the Detailed view.
-const BAND_MARGIN: Px = px(4);
-
 /// The contents and geometry of a resource's lane: an optional token chart, then a band of data.
 pub(super) struct ResourceTrack {
     pub process: ProcessId,
@@ -212,18 +207,16 @@ impl ResourceTrack {
 
         // Effects have their signs on their rows. The rows fill a column, or set a lane's height.
         match orientation {
-            Orientation::Vertical => self.band = self.lane.shrunk(BAND_MARGIN),
+            Orientation::Vertical => self.band = self.lane.shrunk(size::GAP_S),
             Orientation::Horizontal => {
-                self.band = Span::with_length(start + ROWS_HEADING, ROW_HEIGHT * self.row_count());
-                self.lane.end = self.band.end + BAND_MARGIN;
+                self.band = Span::with_length(start + ROWS_HEADING, size::ROW * self.row_count());
+                self.lane.end = self.band.end + size::GAP_S;
             }
         }
     }
 
     /// Positions a detailed token chart and the band after the chart.
     fn arrange_chart(&mut self, start: Px, metrics: &Metrics, orientation: Orientation) {
-        const VERTICAL_BAND_WIDTH: Px = px(40);
-
         let chart = metrics.chart;
         let steps =
             if metrics.steady { self.steady_steps } else { self.levels.len().max(2) as i32 - 1 };
@@ -233,12 +226,12 @@ impl ResourceTrack {
         // Columns have a fixed width, so a vertical band takes its space from the chart.
         self.band = match (&self.data, orientation) {
             (DataDisplay::Labels, _) => Span::at(end),
-            (_, Orientation::Vertical) => Span::new(end - VERTICAL_BAND_WIDTH, end),
+            (_, Orientation::Vertical) => Span::new(end - size::WORD, end),
             (_, Orientation::Horizontal) => {
-                Span::with_length(end, ROW_HEIGHT * self.row_count().max(1))
+                Span::with_length(end, size::ROW * self.row_count().max(1))
             }
         };
-        let lane_end = if self.band.end > end { self.band.end + BAND_MARGIN } else { end };
+        let lane_end = if self.band.end > end { self.band.end + size::GAP_S } else { end };
         self.lane = Span::new(start, lane_end);
 
         // A chart that has lost space to the band gets smaller margins.
@@ -365,9 +358,7 @@ impl ResourceTrack {
             }
         }
         let signs = signs.finish(canvas);
-        for sign in &signs {
-            labels::draw_outcome(canvas, sign);
-        }
+        labels::draw_outcomes(canvas, &signs);
         if matches!(self.data, DataDisplay::Labels) {
             labels::draw_values(canvas, signs);
         }

@@ -9,11 +9,11 @@ use std::collections::BTreeMap;
 
 use leaseline::model::resource::Check;
 use leaseline::sim::kernel::MessageFault;
-use leaseline::sim::protocol::{MessageName, Outcome, Payload, RequestKind};
+use leaseline::sim::protocol::{GrantEnd, MessageName, Outcome, Payload, RequestKind};
 use leaseline::trace::history::{Balance, History, Message, Operation};
 use leaseline::trace::{Role, describe};
 
-use super::ProgramTrack;
+use super::{ProgramTrack, leases};
 use crate::view::lock::message::{self, ArrowClasses};
 use crate::view::resource::ResourceTrack;
 use crate::view::series::{Band, Member};
@@ -22,9 +22,6 @@ use crate::view::{
     Lane, Mark, MarkKind, Outline, Placement, Point, Priority, Px, Room, Shape, Sign, Site, Span,
     Subject, Tone, motion, px, size,
 };
-
-/// The width of the longest value that an arrow's label quotes.
-const MAX_VALUE_WIDTH: Px = px(140);
 
 /// The traffic between one client and one resource.
 struct Link<'a> {
@@ -93,7 +90,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
             None => None,
         };
         let Some(arrow) = link.draw_exchange(canvas, exchange) else { continue };
-        if let Some(band) = band {
+        let sequel = canvas.series.sequel(request.record);
+        if let Some(band) = band.or(sequel) {
             link.draw_band(canvas, request, band, arrow);
         }
 
@@ -107,9 +105,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
         let op = canvas.operation(request.record);
         let style = Style::new(canvas, request, op);
         let caption = Caption {
-            texts: match band {
-                Some(band) => band_texts(request, band),
-                None => link.texts(canvas, exchange, style),
+            texts: match (band, sequel) {
+                (Some(band), _) => band_texts(request, band),
+                (None, Some(Band { count, .. })) => {
+                    let kind = describe::request(request.name.kind);
+                    texts!["{kind}s, then {count} more", "+{count}"]
+                }
+                (None, None) => link.texts(canvas, exchange, style),
             },
             tag: tag_text(canvas, request),
             tone: style.tone,
@@ -121,30 +123,26 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
             last_caption = Some(caption.clone());
             // Only a sum or a loss is worth a leader line.
             let is_harmful_sum = style.is_harmful() && op.is_some_and(|op| op.addition.is_some());
-            let priority = match band {
+            let priority = match band.or(sequel) {
                 Some(_) => Priority::Fault,
                 None if is_harmful_sum || is_lost(request) => Priority::Outcome,
                 None => Priority::State,
             };
             let is_emphasized =
                 style.tone != Tone::Holder(Appearance::for_client(program.client).hue);
+            // Before its arrow, the label of a band would lie on the previous band.
+            let site = if sequel.is_some() { Site::After } else { Site::Beside };
             match link.draw_tag(canvas, caption.tag, arrow, is_emphasized) {
                 Some(tag) => {
                     // The label goes beside both the tag and the arrow.
                     let on_arrow = tag.middle().projected(arrow.from, arrow.to);
                     let tag = tag.union(Area::around(on_arrow, px(1)));
                     let mark = Mark { kind: MarkKind::Request, outline: Outline::Box(tag) };
-                    canvas.label_mark(
-                        mark,
-                        priority,
-                        Site::Beside(tag),
-                        caption.tone,
-                        caption.texts,
-                    );
+                    canvas.label_mark(mark, priority, site(tag), caption.tone, caption.texts);
                 }
                 None => {
                     let point = |offset| link.label_point(arrow.from, arrow.to, offset);
-                    let site = Site::Beside(Area::between(point(-6), point(6)).grown(px(1)));
+                    let site = site(Area::between(point(-6), point(6)).grown(px(1)));
                     canvas.label_mark(
                         arrow_mark(arrow),
                         priority,
@@ -200,6 +198,48 @@ pub(super) fn draw_lock_messages(canvas: &mut Canvas<'_>, program: &ProgramTrack
             None => texts!["{subject} {fate}", "{fate}"],
         };
         label_along(canvas, arrow, Priority::Fault, Tone::Holder(appearance.hue), texts);
+    }
+}
+
+/// Draws the requests with which a client ends another's lease, or ends its own before a write.
+/// The lock's lane ends at `lock_edge`.
+pub(super) fn draw_harmful_lock_requests(
+    canvas: &mut Canvas<'_>,
+    program: &ProgramTrack,
+    lock_edge: Px,
+) {
+    let Canvas { run, history, options, .. } = *canvas;
+    let appearance = Appearance::for_client(program.client);
+    let classes =
+        ArrowClasses { shaft: appearance.stroke().with("m op"), head: appearance.arrowhead() };
+    for grant in &history.grants {
+        let Some(request) = leases::final_request(run, grant) else { continue };
+        let verb = match request.name.kind {
+            RequestKind::Release => "releases",
+            RequestKind::Renew => "renews",
+            _ => continue,
+        };
+        let is_harmful = if grant.client == program.client {
+            let mut writes = history.writes.iter().filter(|it| it.grant == Some(grant.id));
+            request.name.kind == RequestKind::Release
+                && writes.any(|write| write.sent_record > Some(request.record))
+        } else {
+            // A lease that has run out may end during another client's request.
+            matches!(grant.end_cause(), Some(GrantEnd::Release | GrantEnd::Takeover))
+        };
+        let has_own_arrow = canvas.message_fault(request.name).is_some();
+        let is_hidden = options.hidden_messages.contains(&request.name);
+        // The arrow of a client below the resources would cross all other lanes.
+        let is_near = program.lane.start == lock_edge;
+        if request.from != program.client || !is_harmful || !is_near || has_own_arrow || is_hidden {
+            continue;
+        }
+
+        let spec = ArrowSpec::new(request, Span::new(program.line, lock_edge), classes);
+        let Some(arrow) = spec.draw(canvas) else { continue };
+        let site = Site::Beside(Area::around(arrow.from.lerp(arrow.to, 0.55), size::GAP_XS));
+        let tone = Tone::Holder(appearance.hue);
+        canvas.label_mark(arrow_mark(arrow), Priority::Fault, site, tone, texts!["{verb}"]);
     }
 }
 
@@ -274,8 +314,12 @@ impl Link<'_> {
                 |response: &Message| is_write && response.arrives_at.is_some_and(is_down);
             let response =
                 responses.get(&request.record).copied().filter(|response| !is_unseen(response));
-            let is_repeat =
-                exchanges.last().is_some_and(|last| last.request.payload == request.payload);
+            // After a crash, the client does not know that it sent the request before.
+            let is_repeat = exchanges.last().is_some_and(|last| {
+                let between = last.request.sent_at..request.sent_at;
+                last.request.payload == request.payload
+                    && !history.outages_of(client).any(|it| between.contains(&it.range.from))
+            });
             let is_retry = is_repeat && request.name.attempt > 1;
             exchanges.push(Exchange { request, response, is_retry });
         }
@@ -424,7 +468,6 @@ impl Link<'_> {
         is_emphasized: bool,
     ) -> Option<Area> {
         const MAX_TEXT_WIDTH: Px = px(90);
-        const SHORT_ARROW: Px = px(64);
         /// The distances in pixels from the row of labels at which a tag may stand, best first.
         const OFFSETS: [i32; 7] = [-4, -1, 2, -10, -16, 8, 14];
 
@@ -433,7 +476,7 @@ impl Link<'_> {
         let on_arrow = OFFSETS
             .map(|offset| message::tag_area(&text, self.label_point(arrow.from, arrow.to, offset)));
         let aside = on_arrow[0].w.half() + size::GAP_S;
-        let is_short = arrow.from.distance(arrow.to) < SHORT_ARROW.get();
+        let is_short = arrow.from.distance(arrow.to) < size::SHORT_LABEL.get();
         let beside = [aside, -aside]
             .into_iter()
             .flat_map(|dx| on_arrow.map(|area| Area { x: area.x + dx, ..area }));
@@ -481,6 +524,10 @@ impl Link<'_> {
         };
         let verb = if is_retry { "retries" } else { "writes" };
 
+        if let Some(owner) = token_lender(canvas, request) {
+            return texts!["{verb} with {owner}'s token", "{owner}'s token", "{verb}"];
+        }
+
         // A write that adds to a balance that the client has read shows the new total.
         if let Some(numeric) = info.numeric(request.to)
             && let Some(base) = write.computed_from.and_then(|version| self.balance(version))
@@ -500,7 +547,7 @@ impl Link<'_> {
 
         // Any other write quotes its value, unless that is too long or already visible.
         let value = info.value(write.value);
-        if Font::LABEL.width(value) > MAX_VALUE_WIDTH || self.is_in_cell(canvas, request, value) {
+        if Font::LABEL.width(value) > size::QUOTE || self.is_in_cell(canvas, request, value) {
             return texts!["{verb}"];
         }
         let quoted = describe::quoted(value);
@@ -535,6 +582,15 @@ impl Link<'_> {
             || lines.windows(2).any(|pair| is_value(&pair.join(" ")));
         is_shown && op.is_some_and(|op| op.outcome == Outcome::Accepted)
     }
+}
+
+/// Returns the name of the client whose token a request carries, if that is not its sender.
+fn token_lender<'a>(canvas: &Canvas<'a>, request: &Message) -> Option<&'a str> {
+    let op = canvas.operation(request.record).filter(|op| canvas.shows_tokens(op.resource))?;
+    let token = op.token?;
+    let owners = || canvas.history.grants.iter().filter(|grant| grant.token == Some(token));
+    let is_own = owners().any(|grant| grant.client == op.client);
+    owners().next().filter(|_| !is_own).map(|grant| canvas.info.name(grant.client))
 }
 
 /// Names the fault that delays or duplicates a request. Without a fault, says how long a write was
@@ -590,12 +646,24 @@ fn tag_text(canvas: &Canvas<'_>, request: &Message) -> Option<String> {
     let checks_version = info.has_check(resource, Check::Version);
 
     // An unchecked token is left out if the story is about keys, versions or effects.
+    // On a read, a series or one of many arrows, it would only compete with the other numbers.
+    let is_crowded = request.name.kind != RequestKind::Write
+        || canvas.series.member(request.record).is_some()
+        || canvas.series.sequel(request.record).is_some()
+        || info.client_count > 3;
     let ignores_tokens = !info.compares_tokens(resource)
-        && (checks_key || checks_version || info.has_effects(resource));
+        && (checks_key || checks_version || info.has_effects(resource) || is_crowded);
     let token = describe::token_of(&request.payload)
         .filter(|_| canvas.shows_tokens(resource) && !ignores_tokens);
 
     let mut parts = Vec::from_iter(token.map(|token| token.to_string()));
+    // Beside "writes", a bare digit would read as a count.
+    if let [digit] = &mut parts[..]
+        && digit.len() == 1
+        && !canvas.frame.is_narrow()
+    {
+        *digit = format!("{} {digit}", canvas.token_name());
+    }
     if let Payload::Write(write) = request.payload {
         parts.extend(checks_version.then(|| format!("if v{}", write.version)));
         parts.extend(write.key.filter(|_| checks_key).map(|key| info.key(key).to_owned()));
@@ -618,8 +686,6 @@ impl<'a> ArrowSpec<'a> {
     fn draw(self, canvas: &mut Canvas<'_>) -> Option<Arrow> {
         /// The share of its way that a lost message covers.
         const LOSS_FRACTION: f64 = 0.6;
-        /// The slant that keeps a lost response off the arrow of its request.
-        const LOST_RESPONSE_SLANT: Px = px(10);
 
         let Self { message, name, flight_index, across, classes, sign_x } = self;
         let frame = canvas.frame;
@@ -629,7 +695,7 @@ impl<'a> ArrowSpec<'a> {
         to.x = sign_x.unwrap_or(to.x);
         if flight.delivery == Delivery::Lost {
             to = from.lerp(to, LOSS_FRACTION);
-            let min_slant = if name.reply { LOST_RESPONSE_SLANT } else { Px::ZERO };
+            let min_slant = if name.reply { size::GAP_XL } else { Px::ZERO };
             to.x = to.x.max(from.x + min_slant);
         } else if let Some(position) = motion::advance(canvas, message, from, to) {
             // During playback, the arrow ends where the message is now.

@@ -4,21 +4,17 @@
 //! lines along which those knobs slide.
 
 use leaseline::Run;
-use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{GrantEnd, RequestKind};
 use leaseline::sim::time::{Duration, TimeRange};
 use leaseline::trace::describe::{self, short_duration};
 use leaseline::trace::history::{Grant, GrantEnding, GrantRenewal, Message};
 
-use crate::view::control::{Target, lease_countdown_start};
+use crate::view::control::{Emphasis, Target, has_unused_ttl, lease_countdown_start};
 use crate::view::lock::service;
 use crate::view::{
     Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Heading, LabelRequest,
     MarkKind, Outline, Placement, Point, Priority, Px, Shape, Site, Span, Tone, px, size,
 };
-
-/// The smallest distance between two notches or crosses. Closer marks would blur together.
-const MARK_SPACING: Px = px(12);
 
 const RELEASED: &str = service::end_cause(GrantEnd::Release);
 
@@ -66,8 +62,6 @@ fn draw_lease(
     bar: Span,
     next: Option<&Grant>,
 ) {
-    /// The room that the ending leaves for the holder's name.
-    const MIN_HOLDER_WIDTH: Px = px(40);
     /// The room that the ending leaves for the handle of the TTL.
     const HANDLE_CLEARANCE: Px = px(7);
 
@@ -106,7 +100,7 @@ fn draw_lease(
         holder.splice(..0, texts!["held by {name}, which does not know it", "{name}, unaware"]);
     }
     let ending_label = ending.and_then(|ending| {
-        let room = room.inset(MIN_HOLDER_WIDTH, HANDLE_CLEARANCE);
+        let room = room.inset(size::WORD, HANDLE_CLEARANCE);
         frame.fit(&[ending.to_owned()], room, bar.center(), Anchor::End, Tone::Strong)
     });
     if let Some(label) = &ending_label {
@@ -143,7 +137,8 @@ fn ending_text(canvas: &Canvas<'_>, grant: &Grant, held: TimeRange) -> Option<&'
         Some(GrantEnd::Release) => {
             let has_late_write =
                 history.writes.iter().any(|op| op.grant == Some(grant.id) && op.late);
-            (has_late_write && releaser(run, grant) == Some(grant.client)).then_some(RELEASED)
+            let is_own = final_request(run, grant).is_some_and(|it| it.name.client == grant.client);
+            (has_late_write && is_own).then_some(RELEASED)
         }
         Some(GrantEnd::WorkLimit) => Some("no poll in time"),
         Some(cause) => Some(service::end_cause(cause)),
@@ -157,12 +152,13 @@ fn draw_notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Vec<Point>
     let name = canvas.info.name(grant.client);
     let mut renewals: Vec<_> =
         grant.renewals.iter().filter(|renewal| frame.shows(renewal.at)).collect();
-    renewals.dedup_by(|next, kept| frame.distance(kept.at, next.at) < MARK_SPACING);
+    // Closer notches would turn the bar into a saw.
+    renewals.dedup_by(|next, kept| frame.distance(kept.at, next.at) < size::MIN_LABELED);
 
     for &&GrantRenewal { at, record } in &renewals {
         let edge = frame.point(at, bar.start - px(1));
         // A triangle that points down into the bar.
-        let corners = [(-4, 0), (0, 7), (4, 0)].map(|(dx, dy)| edge.shifted(px(dx), px(dy)));
+        let corners = [(-4, 0), (0, 6), (4, 0)].map(|(dx, dy)| edge.shifted(px(dx), px(dy)));
         let figure = Figure::new(vec![Shape::polyline(corners.into(), "notch")]);
         let title = format!("{}: {name} renews its lease", frame.time(at));
         canvas.add(Depth::Marks, figure.title(title).record(record));
@@ -183,10 +179,10 @@ fn label_notches(canvas: &mut Canvas<'_>, grant: &Grant, notches: &[Point]) {
     canvas.queue_label_request(Priority::Event, request.uncrossed());
 }
 
-/// Returns the client whose request ended a grant.
-fn releaser(run: &Run, grant: &Grant) -> Option<ProcessId> {
+/// Returns the request that ended a grant.
+pub(super) fn final_request<'a>(run: &'a Run, grant: &Grant) -> Option<&'a Message> {
     let sent = run.trace.originating_request(run.trace.get(grant.end_record?))?;
-    Some(run.report.history.message(sent.number)?.name.client)
+    run.report.history.message(sent.number)
 }
 
 /// Explains the end of a grant that another client caused.
@@ -196,10 +192,16 @@ fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
         return;
     };
 
-    let Some(other) = releaser(run, grant).filter(|other| *other != grant.client) else { return };
+    let Some(request) = final_request(run, grant) else { return };
+    if request.name.client == grant.client {
+        return;
+    }
     let holder = info.name(grant.client);
-    let other = info.name(other);
+    let other = info.name(request.name.client);
     let texts = match cause {
+        GrantEnd::Takeover if request.name.kind == RequestKind::Renew => {
+            texts!["{other}'s renewal overwrites {holder}'s lock", "overwritten by {other}"]
+        }
         GrantEnd::Release => texts!["{other} releases {holder}'s lock", "released by {other}"],
         GrantEnd::Reacquired => texts!["same identity, so {other} gets it too", "same identity"],
         _ => return,
@@ -225,6 +227,9 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     if !is_released && (ends_with_ttl || !has_knob || frame.is_in_progress) {
         return;
     }
+    if has_unused_ttl(grant) && (options.emphasis == Emphasis::Quiet || !has_knob) {
+        return;
+    }
 
     let above_bar = Span::new(bar.start - px(8), bar.start - px(4));
     canvas.set_rail(Target::Ttl(grant.client), above_bar.center());
@@ -245,10 +250,21 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     if !grant.renewals.is_empty() {
         texts.insert(0, format!("{name}'s {length} limit, from its last renewal"));
     }
+    if end > expiry && grant.ended.is_some() && !ends_with_ttl {
+        let delay = short_duration(end.since(expiry));
+        texts.insert(0, format!("{length} limit, enforced {delay} later"));
+    }
     // The knob sits at the end of the bracket.
     let end = Point::new(area.right(), area.y);
-    let placements =
-        vec![Placement::near(end, 8, 3, Anchor::Start), Placement::near(end, -8, -5, Anchor::End)];
+    let beside = Placement::near(end, 8, 3, Anchor::Start);
+    let mut placements = vec![Placement::near(end, -8, -5, Anchor::End), beside];
+    // Beside the bracket, the label would be over the next holder's bar.
+    let fits_above = |text: &String| Tone::Plain.font().width(text) < area.w + size::GAP_XL;
+    if texts.iter().any(fits_above) {
+        texts.retain(fits_above);
+    } else {
+        placements.reverse();
+    }
     let within = canvas.strategy.label_bounds(frame, canvas.lane_span());
     let request = LabelRequest::new(texts, Tone::Holder(appearance.hue), placements, within);
     canvas.queue_label_request(Priority::State, request.uncrossed());
@@ -293,7 +309,7 @@ fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) {
                 && next.sent_at > first.sent_at
                 && interval.is_some_and(is_early))
     });
-    lost.dedup_by(|next, kept| position(next).x - position(kept).x < MARK_SPACING);
+    lost.dedup_by(|next, kept| position(next).x - position(kept).x < size::SMALL_SIGN * 2);
 
     let request = describe::request(kind);
     for message in &lost {

@@ -24,9 +24,6 @@ use crate::view::{
     clock, px, size, unsent,
 };
 
-/// The thickness of a lane that belongs to no process.
-const EXTRA_LANE_HEIGHT: Px = px(28);
-
 /// The positions of the lanes across the time axis.
 pub(in crate::view) struct Tracks {
     sizes: Sizes,
@@ -111,9 +108,9 @@ impl Tracks {
 
         let mut extra_lanes = Vec::new();
         for name in options.extra_lanes {
-            let across = Span::with_length(end - EXTRA_LANE_LIFT, EXTRA_LANE_HEIGHT);
+            let across = Span::with_length(end - EXTRA_LANE_LIFT, size::TWO_LINES);
             extra_lanes.push(ExtraTrack { name: name.clone(), across });
-            end += EXTRA_LANE_HEIGHT;
+            end += size::TWO_LINES;
         }
         Self { sizes, lock, programs, lower_clients, extra_lanes, resources_start: end }
     }
@@ -219,13 +216,14 @@ impl CoordinatorLanes for Tracks {
         for track in &self.programs {
             let is_above_data = track.line < self.resources_start;
             program::draw(canvas, track);
-            fault::draw_own(canvas, track.fault_slot(is_above_data));
-            clock::draw_client_jumps(canvas, track.client, track.line);
-            clock::draw_error(canvas, track.client, track.line);
             if let Some(LockTrack { lane, .. }) = self.lock {
                 program::draw_unnoticed_losses(canvas, track, lane.end);
                 arrows::draw_lock_messages(canvas, track, lane.end);
+                arrows::draw_harmful_lock_requests(canvas, track, lane.end);
             }
+            fault::draw_own(canvas, track.fault_slot(is_above_data));
+            clock::draw_client_jumps(canvas, track.client, track.line);
+            clock::draw_error(canvas, track.client, track.line);
             for resource in resources {
                 arrows::draw(canvas, track, resource);
             }

@@ -3,8 +3,9 @@
 //! Consecutive steps that look alike merge into one *stretch* of the line. Checks of the lease,
 //! deadlines and exits are marks on top of it.
 
-use leaseline::sim::id::ProcessId;
+use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::protocol::{BeliefEnd, ExitCause, LossSignal, Note, RequestKind};
+use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::history::{BeliefPart, ClientNote, StepStart};
 use leaseline::trace::{RecordKind, describe};
@@ -13,14 +14,14 @@ use super::ProgramTrack;
 use crate::view::control::Target;
 use crate::view::resource::Signs;
 use crate::view::{
-    Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Heading, Mark, MarkKind, Moment,
-    Outline, Point, Priority, Px, Shape, Site, Span, Tone, pause, px, resource, size,
+    Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Heading, LabelRequest,
+    Mark, MarkKind, Moment, Outline, Placement, Point, Priority, Px, Shape, Site, Span, Tone,
+    pause, px, resource, size,
 };
 
-/// The length of the shortest interval that gets a label.
-const MIN_LABELED_WIDTH: Px = px(24);
-/// The length of the shortest wait or unnoticed loss that is drawn.
-const MIN_DRAWN_WIDTH: Px = px(10);
+const OWN_DEADLINE: &str = "its own deadline";
+const GIVES_UP: &str = "gives up";
+const QUITS: &str = "quits";
 
 /// What a client is doing, as far as its line shows.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -91,6 +92,7 @@ fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<Stretch> {
     let client = track.client;
     let client_history = &history.clients[client.index()];
     let mut stretches = Vec::<Stretch>::new();
+    let main_check = check_before_main_operation(canvas, client);
     let mut last_answer = None;
     let mut last_drawn_at = None;
     for (index, step) in client_history.steps.iter().enumerate() {
@@ -108,7 +110,7 @@ fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<Stretch> {
             Some("check") if frame.shows(step.at) => {
                 let answer = check_result(canvas, step, next);
                 // A check that repeats the previous answer needs no label, and in a crowd no diamond.
-                let is_news = answer != last_answer;
+                let is_news = answer != last_answer || main_check == Some(step.record);
                 let has_room =
                     last_drawn_at.is_none_or(|at| frame.distance(at, step.at) > size::SIGN * 3);
                 if is_news || has_room {
@@ -132,6 +134,19 @@ fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<Stretch> {
         }
     }
     stretches
+}
+
+/// Returns the record of the client's last check before the operation that the headline is about.
+fn check_before_main_operation(canvas: &Canvas<'_>, client: ProcessId) -> Option<RecordId> {
+    let history = canvas.history;
+    let main = canvas.run.report.focus.main?;
+    let mut operations = history.writes.iter().chain(&history.reads);
+    let op = operations.find(|op| op.record == main && op.client == client)?;
+    let start = op.sent_record.unwrap_or(op.record);
+    let mut steps = history.clients[client.index()].steps.iter();
+    let check =
+        steps.rfind(|step| step.record < start && canvas.step_kind(client, step) == Some("check"));
+    Some(check?.record)
 }
 
 /// Returns the time from the start of a step until the `next` one starts, the program ends, or the
@@ -159,7 +174,7 @@ fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, stretches: &[Str
     for &Stretch { phase, range } in stretches {
         let Some(area) = canvas.reserve(range, Span::around(track.line, px(2))) else { continue };
         let class = match phase {
-            Phase::Waiting if area.w < MIN_DRAWN_WIDTH => continue,
+            Phase::Waiting if area.w < size::GAP_XL => continue,
             Phase::Waiting => "m waiting",
             Phase::Working => "m working",
             Phase::Idle => "m",
@@ -170,13 +185,13 @@ fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, stretches: &[Str
         let texts = if phase == Phase::Working && is_long_job(canvas, track, range) {
             let time = describe::short_duration(range.duration());
             texts!["working for {time}"]
-        } else if unlabeled.first() == Some(&phase) && area.w >= MIN_LABELED_WIDTH {
+        } else if unlabeled.first() == Some(&phase) && area.w >= size::MIN_LABELED {
             let mut texts = match phase {
                 Phase::Waiting => texts!["waiting for the lock", "waiting"],
                 _ => texts!["working"],
             };
             // A label may be only a little wider than its stretch.
-            texts.retain(|text| Tone::Faint.font().width(text) <= area.w + MIN_LABELED_WIDTH);
+            texts.retain(|text| Tone::Faint.font().width(text) <= area.w + size::MIN_LABELED);
             texts
         } else {
             continue;
@@ -221,13 +236,10 @@ fn draw_check(
     let moment = Moment::new(step.at, step.record);
     let at = canvas.place_symbol(canvas.frame.point(step.at, track.line), size::SIGN, moment);
     let appearance = Appearance::for_client(track.client);
-    // Top, right, bottom, left, and back to the top.
-    let directions = [(0, -1), (1, 0), (0, 1), (-1, 0), (0, -1)];
-    let corners = directions.map(|(dx, dy)| at.shifted(size::SIGN * dx, size::SIGN * dy)).into();
     let answer = answer_text(holds);
     let time = canvas.frame.time(step.at);
     let name = canvas.info.name(track.client);
-    let figure = Figure::new(vec![Shape::polyline(corners, appearance.stroke().with("diamond"))])
+    let figure = Figure::new(vec![Shape::diamond(at, appearance.stroke())])
         .title(format!("{time}: {name} checks whether it still holds the lease: {answer}"));
     canvas.add(Depth::Marks, figure.record(step.record));
     canvas.add_mark(MarkKind::Check, Outline::Disc { center: at, radius: size::SIGN })
@@ -262,10 +274,12 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     canvas.set_rail(Target::Margin(track.client), track.line - px(18));
 
     let notes = history.clients[track.client.index()].notes.iter();
-    let events: Vec<_> = notes
-        .filter(|entry| frame.shows(entry.at))
+    let mut events: Vec<_> = notes
         .filter_map(|entry| Event::from_note(canvas, track, entry))
+        .chain(Event::futile_release(canvas, track))
+        .filter(|event| frame.shows(event.at))
         .collect();
+    events.sort_compact_by_key(|event| event.at);
     let mut last_texts = Vec::new();
     // Events that coincide share one mark, and one label that names the first and the last.
     for group in events.chunk_by(|a, b| frame.distance(a.at, b.at) < size::MIN_SLANT) {
@@ -280,17 +294,31 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
             canvas.add(Depth::Activity, Shape::lines([tick], appearance.stroke().with("m op")));
         }
 
-        let texts: Vec<_> = if first.texts == last.texts {
-            last.texts.iter().map(|&text| text.to_owned()).collect()
+        let outcome = last.texts[last.texts.len() - 1];
+        let is_implied = first.texts.contains(&GIVES_UP) && outcome == QUITS;
+        let texts: Vec<_> = if first.texts == last.texts || is_implied {
+            first.texts.iter().map(|&text| text.to_owned()).collect()
+        } else if first.texts[0] == OWN_DEADLINE && outcome == QUITS {
+            texts!["quits at {OWN_DEADLINE}", "deadline, quits", "quits"]
         } else {
-            let outcome = last.texts[last.texts.len() - 1];
             let both = first.texts.iter().map(|cause| format!("{cause}, {outcome}"));
             both.chain([outcome.to_owned()]).collect()
         };
         let priority = if texts == last_texts { Priority::Repetition } else { Priority::Fault };
         last_texts.clone_from(&texts);
         let mark = canvas.add_mark(MarkKind::Event, Outline::Box(area));
-        canvas.label_mark(mark, priority, Site::Beside(area), Tone::Holder(appearance.hue), texts);
+        // Before its mark, a label would seem to describe earlier work.
+        let mut placements = canvas.strategy.placements(frame, Site::Beside(area));
+        placements.sort_compact_by_key(|placement| placement.anchor != Anchor::Start);
+        if !last.is_deadline && ![QUITS, GIVES_UP].contains(&outcome) {
+            placements.retain(|placement| placement.anchor == Anchor::Start);
+        }
+        let within = canvas.strategy.label_bounds(frame, track.lane);
+        let request = LabelRequest {
+            max_crossings: priority.strict_crossing_limit(),
+            ..LabelRequest::new(texts, Tone::Holder(appearance.hue), placements, within)
+        };
+        canvas.queue(priority, request, Some(mark));
     }
 }
 
@@ -310,38 +338,70 @@ impl Event {
             entry.note,
             Note::BeliefEnded { reason: BeliefEnd::Lost(LossSignal::Deadline), .. }
         );
-        let carries_on = || {
-            let belief = history.belief_at(track.client, at);
-            belief.is_some_and(|belief| frame.distance(at, belief.range.to) > MIN_LABELED_WIDTH)
-                && history.clients[track.client.index()]
-                    .program_end
-                    .is_none_or(|end| frame.distance(at, end) > MIN_LABELED_WIDTH)
+        let writes = || history.writes.iter().filter(|write| write.client == track.client);
+        let has_just_written = || {
+            writes()
+                .any(|it| it.sent_at <= at && frame.distance(it.sent_at, at) < size::MIN_LABELED)
         };
+        let carries_on = |grant| {
+            let is_later = |time| frame.distance(at, time) > size::MIN_LABELED;
+            let believes =
+                history.belief_at(track.client, at).is_some_and(|it| is_later(it.range.to));
+            let runs = history.clients[track.client.index()].program_end.is_none_or(is_later);
+            let writes_again = writes().any(|it| it.grant == Some(grant) && is_later(it.sent_at));
+            (believes && runs) || writes_again
+        };
+        let was_paused = || history.pauses_of(track.client).any(|it| it.range.to == at);
         let texts = match entry.note {
+            // The write came first. A flag on the same spot would suggest the opposite.
+            _ if is_deadline && was_paused() && has_just_written() => return None,
             // A client that is paused at its deadline notices only when it resumes.
-            _ if is_deadline && history.pauses_of(track.client).any(|it| it.range.to == at) => {
-                vec!["past its deadline", "deadline"]
-            }
-            _ if is_deadline => vec!["deadline"],
-            Note::LossDetected { .. } if carries_on() => {
-                vec!["learns of the loss, but carries on", "carries on"]
+            _ if is_deadline && was_paused() => vec!["past its deadline", "deadline"],
+            _ if is_deadline => vec![OWN_DEADLINE, "deadline"],
+            Note::LossDetected { grant, .. } if carries_on(grant) => {
+                vec!["learns its lease is gone, but carries on", "carries on"]
             }
             Note::RequestFailed { request, is_final: true, .. }
-                if matches!(request.kind, RequestKind::Read | RequestKind::Write) =>
+                if matches!(request.kind, RequestKind::Read | RequestKind::Write)
+                    || (request.kind == RequestKind::Acquire
+                        && canvas.message_fault(request).is_some()) =>
             {
-                vec!["no response, so it gives up", "gives up"]
+                vec!["no response, so it gives up", GIVES_UP]
             }
             // Only an exit that cuts the work short gets a mark. A shutdown is drawn as a fault.
             Note::Exited { reason: ExitCause::Step | ExitCause::Shutdown } => return None,
             Note::Exited { .. } if is_releasing(canvas, track, at) => return None,
-            Note::Exited { reason: ExitCause::NotGranted } => vec!["no lock, so it quits", "quits"],
-            Note::Exited { reason: ExitCause::GaveUp } => vec!["gives up waiting", "gives up"],
-            Note::Exited { reason: ExitCause::NoWork } => vec!["nothing left to do", "quits"],
-            Note::Exited { .. } => vec!["quits"],
+            Note::Exited { reason: ExitCause::NotGranted }
+                if was_paused() && history.grants.iter().any(|it| it.client == track.client) =>
+            {
+                vec!["its grant is too old, so it quits", QUITS]
+            }
+            Note::Exited { reason: ExitCause::NotGranted } => vec!["no lock, so it quits", QUITS],
+            Note::Exited { reason: ExitCause::GaveUp } => vec!["gives up waiting", GIVES_UP],
+            Note::Exited { reason: ExitCause::NoWork } => vec!["nothing left to do", QUITS],
+            Note::Exited { .. } if has_just_written() => vec!["then quits", QUITS],
+            Note::Exited { .. } => vec![QUITS],
             Note::ProgramRestarted => vec!["starts over"],
             _ => return None,
         };
         Some(Self { at, is_deadline, texts })
+    }
+
+    /// Returns the first release after which the client goes on as if it held the lock.
+    fn futile_release(canvas: &Canvas<'_>, track: &ProgramTrack) -> Option<Self> {
+        let Canvas { frame, history, .. } = *canvas;
+        let mut releases = history.messages.iter().filter(|message| {
+            message.from == track.client && message.name.kind == RequestKind::Release
+        });
+        let release = releases.find(|release| {
+            let belief = history.belief_at(track.client, release.sent_at);
+            belief.is_some_and(|belief| {
+                belief.range.from < release.sent_at
+                    && frame.distance(release.sent_at, belief.range.to) > size::MIN_LABELED
+            })
+        })?;
+        let texts = vec!["tries to release, keeps working", "tries to release"];
+        Some(Self { at: release.sent_at, is_deadline: false, texts })
     }
 }
 
@@ -370,10 +430,13 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
     let program_end = client_history.program_end.unwrap_or(frame.until);
     let appearance = Appearance::for_client(track.client);
     let name = info.name(track.client);
+    let main = canvas.run.report.focus.main;
+    let is_main_client = history.pauses_of(track.client).next().is_none()
+        && history.writes.iter().any(|op| Some(op.record) == main && op.client == track.client);
 
     let parts = client_history.beliefs.iter().flat_map(|belief| history.belief_parts(belief));
     for BeliefPart { range, is_correct } in parts {
-        let is_brief = frame.distance(range.from, range.to.min(program_end)) < MIN_DRAWN_WIDTH;
+        let is_brief = frame.distance(range.from, range.to.min(program_end)) < size::GAP_XL;
         if is_correct || is_brief || !frame.shows(range.from) {
             continue;
         }
@@ -385,7 +448,10 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
 
         let above_pauses = Span::new(track.lane.start, track.pause.start);
         let (top, bottom) = frame.line_at(range.from, above_pauses);
-        let site = Site::Beside(Area::between(top, bottom));
+        let mut placements =
+            canvas.strategy.placements(frame, Site::Beside(Area::between(top, bottom)));
+        // A fault may take up that space.
+        placements.extend(Placement::either_side(to, 6, 16));
         let has_noticed = client_history.notes.iter().any(|entry| {
             let is_loss = matches!(entry.note, Note::LossDetected { .. });
             is_loss
@@ -393,7 +459,26 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
                 && history.belief_at(track.client, entry.at)
                     == history.belief_at(track.client, range.from)
         });
-        let texts = if has_noticed { Vec::new() } else { texts!["{name} has no idea", "unaware"] };
-        canvas.label_mark(mark, Priority::Event, site, Tone::Holder(appearance.hue), texts);
+        let has_given_up =
+            Event::futile_release(canvas, track).is_some_and(|release| release.at <= range.from);
+        if has_noticed || has_given_up || frame.span(range).length() < size::MIN_LABELED {
+            continue;
+        }
+        let mut texts = texts!["{name} has no idea", "unaware"];
+        // If a deadline ends the mistake, the clocks or the counting were off by that much.
+        let ends_at_deadline = client_history.notes.iter().any(|entry| {
+            let reason = BeliefEnd::Lost(LossSignal::Deadline);
+            entry.at == range.to
+                && matches!(entry.note, Note::BeliefEnded { reason: it, .. } if it == reason)
+        });
+        if ends_at_deadline && history.pauses_of(track.client).next().is_none() {
+            let time = describe::short_duration(range.duration());
+            texts.insert(0, format!("{name} thinks it has {time} more"));
+        }
+        // The headline's cause is often that this client did not notice.
+        let priority = if is_main_client { Priority::Fault } else { Priority::Event };
+        let within = canvas.strategy.label_bounds(frame, track.lane);
+        let request = LabelRequest::new(texts, Tone::Holder(appearance.hue), placements, within);
+        canvas.queue(priority, request.uncrossed(), Some(mark));
     }
 }

@@ -156,13 +156,18 @@ fn a_series_of_writes_is_a_band_that_leaves_out_the_first_harm() {
             {"repeat":{"times":36,"steps":[{"work":"500ms"},{"write":"a"}]}}]},
           {"name":"B","starts":"10.2s","steps":[{"acquire":{}},{"write":"b"}]}]}"#,
     );
-    let scene = Scene::new(&run, &LAYOUT);
-    let signs = scene.shapes().filter_map(|shape| match shape {
-        Shape::Sign { sign, .. } => Some(*sign),
-        _ => None,
-    });
-    assert_eq!(signs.filter(|sign| *sign == Sign::Harmful).count(), 2);
-    assert!(has_text(&scene, "15 writes") && arrows(&scene).len() <= 5);
+    let harm_count = |scene: &Scene| {
+        let is_harm = |shape: &&Shape| matches!(shape, Shape::Sign { sign: Sign::Harmful, .. });
+        scene.shapes().filter(is_harm).count()
+    };
+    let wide = Scene::new(&run, &Layout { width: 1284, ..LAYOUT });
+    assert_eq!(harm_count(&wide), 2);
+    assert!(has_text(&wide, "15 writes") && arrows(&wide).len() <= 5);
+
+    // A short band shares the arrow and the labels of the first harm.
+    let narrow = Scene::new(&run, &Layout { width: 700, ..LAYOUT });
+    assert_eq!(harm_count(&narrow), 1);
+    assert!(has_text(&narrow, "then 15 more"));
 }
 
 #[test]

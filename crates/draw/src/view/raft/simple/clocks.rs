@@ -16,7 +16,8 @@ use crate::view::control::Target;
 use crate::view::raft::lease::{has_full_duration, misuse_range, true_duration};
 use crate::view::raft::{Group, Replica};
 use crate::view::{
-    Anchor, Canvas, Depth, Point, Priority, Px, Shape, Span, Tone, clock, motion, px, size,
+    Anchor, CENTER_TO_BASELINE, Canvas, Depth, LabelRequest, MarkKind, Outline, Placement, Point,
+    Priority, Px, Shape, Site, Span, Tone, clock, motion, px, size,
 };
 
 /// The number of equal parts into which ticks divide a promise.
@@ -117,7 +118,10 @@ fn draw_overrun(canvas: &mut Canvas<'_>, leader: &Replica, overrun: TimeRange) {
     let texts = texts!["{name} still trusts it", "trusted"];
     let along = canvas.frame.span(overrun);
     if canvas.fits_on_bar(&texts[0], overrun, Tone::BadStrong) {
-        canvas.draw_bar_text(&texts, overrun, across, Tone::BadStrong, "");
+        // The successor's first write tends to cross the start of the bar.
+        let room = along.shrunk(size::GAP_L);
+        let label = canvas.frame.fit(&texts, room, across.center(), Anchor::End, Tone::BadStrong);
+        canvas.extend(Depth::BarText, label);
     } else if !along.is_empty() {
         let at = Point::new(along.end, across.center());
         label_beside(canvas, Priority::Outcome, &[at], Tone::BadStrong, texts);
@@ -141,6 +145,12 @@ fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let appearance = follower.appearance();
     let all_spans = group.promises(follower.process).map(|promise| promise.range);
     let texts = texts!["{name}'s promise, renewed by each heartbeat", "{name}'s promise"];
+    // Without a lease or a successor, the last promise is no different from the others.
+    let is_routine = group.info.reads != ReadMode::Lease && range.to > canvas.history.end;
+    if is_routine && !frame.is_in_progress {
+        let end = TimeRange::new(frame.until, frame.until);
+        return draw_renewals(canvas, follower, all_spans, end, &texts);
+    }
     draw_renewals(canvas, follower, all_spans, range, &texts);
 
     let is_one_second = timeout == Duration::from_seconds(1);
@@ -177,10 +187,8 @@ fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
 
 /// Draws ticks that divide a promise into equal parts. It lasts `timeout` on the follower's clock.
 fn draw_ruler(canvas: &mut Canvas<'_>, follower: &Replica, start: Instant, timeout: Duration) {
-    const TICK_LENGTH: Px = px(4);
-
     let frame = canvas.frame;
-    let across = Span::new(follower.lease_bar.end - TICK_LENGTH, follower.lease_bar.end);
+    let across = Span::new(follower.lease_bar.end - size::GAP_S, follower.lease_bar.end);
     let interval_micros = true_duration(follower, timeout).micros() / RULER_PARTS;
     let ticks: Vec<_> = (1..RULER_PARTS)
         .map(|n| start + Duration::from_micros(interval_micros * n))
@@ -229,8 +237,6 @@ fn draw_caption(canvas: &mut Canvas<'_>, replica: &Replica, range: TimeRange, te
 
 /// Draws the heartbeat that started the last lease, unless the leader keeps renewing its lease.
 pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
-    const LABEL_DROP: Px = px(12);
-
     let frame = canvas.frame;
     let is_final =
         |lease: &LeaseSpan| group.change.until.is_some() || lease.range.to < canvas.history.end;
@@ -255,16 +261,76 @@ pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tra
     } else {
         texts!["last heartbeat a majority answered", "last heartbeat"]
     };
-    let at = Point::new(from.x, leader.lease_bar.end + LABEL_DROP);
+    let points = label_rows(leader, tracks).map(|y| Point::new(from.x, y));
     let tone = Tone::Holder(leader.appearance().hue);
-    label_beside(canvas, Priority::Event, &[at], tone, texts);
+    label_beside(canvas, Priority::Event, &points, tone, texts);
+}
+
+/// Returns the rows for labels in the gap after the leader's bars: right after them, and right
+/// before the next replica's. A partition may take up the space in between.
+fn label_rows(leader: &Replica, tracks: &Tracks) -> [Px; 2] {
+    let first = leader.lease_bar.end + size::LABEL_ROW;
+    let next = tracks.replicas.iter().find(|it| it.role_bar.start > leader.lease_bar.end);
+    [first, next.map_or(first, |next| next.role_bar.start - size::LABEL_ROW + px(1))]
+}
+
+/// Marks the end of the last promise that protects a lease, if the lease ended before it.
+pub(super) fn draw_safety_gap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
+    let Canvas { frame, layout, .. } = *canvas;
+    let change = group.change;
+    let at = change.exclusive_until();
+    let is_safe = change.overlap.is_none()
+        && change.stale_reads.is_empty()
+        && change.lease.is_some_and(|lease| lease.range.to <= at);
+    let Some(old) = tracks.replica(change.old.replica) else { return };
+    let Some(new) = change.next.and_then(|next| tracks.replica(next.replica)) else { return };
+    if !is_safe || group.info.reads != ReadMode::Lease || !frame.shows(at) || !layout.layers.remarks
+    {
+        return;
+    }
+
+    // The line runs from the end of the lease to that of the promise, and the margin is shaded.
+    let across = Span::new(old.lease_bar.start, new.lease_bar.end);
+    let (from, to) = frame.line_at(at, across);
+    let margin =
+        change.lease.and_then(|lease| frame.area(TimeRange::new(lease.range.to, at), across));
+    canvas.select_lane(None);
+    canvas.extend(Depth::Backdrop, margin.map(|area| Shape::rect(area, "alone")));
+    canvas.add(Depth::Lines, Shape::lines([(from, to)], "wall"));
+    canvas.placer.avoid_line(from, to);
+    let time = frame.precise_time(at);
+    let texts = texts!["no new leader before {time}", "{time}"];
+    let [first_row, last_row] = label_rows(old, tracks);
+    let points = [last_row, first_row].map(|y| Point::new(from.x, y));
+    label_beside(canvas, Priority::Fault, &points, Tone::Strong, texts);
+}
+
+/// Marks the check of the lease on which a stale read relied, if it was visibly earlier.
+pub(super) fn draw_reused_check(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
+    let frame = canvas.frame;
+    let Some(leader) = tracks.replica(group.change.old.replica) else { return };
+    let Some(stale) = group.change.stale_reads.first() else { return };
+    let read = group.history.operations.iter().find(|op| op.sent_record == stale.request);
+    let Some(answered_at) = read.and_then(|read| read.completed_at) else { return };
+    let mut checks = group.history.lease_checks.iter();
+    let check = checks.rfind(|it| it.replica == leader.process && it.at <= answered_at);
+    let Some(check) = check.filter(|it| it.is_valid && frame.shows(it.at)) else { return };
+    if frame.distance(check.at, answered_at) < size::MIN_LABELED {
+        return;
+    }
+
+    let center = frame.point(check.at, leader.role_bar.start - size::SIGN - size::GAP_XS);
+    let appearance = leader.appearance();
+    canvas.select_lane(Some(leader.process));
+    canvas.add(Depth::Marks, Shape::diamond(center, appearance.stroke()));
+    let mark = canvas.add_mark(MarkKind::Check, Outline::Disc { center, radius: size::SIGN });
+    let texts = texts!["still mine? yes, and it does not check again", "still mine? yes"];
+    let site = Site::Beside(mark.outline.bounds());
+    canvas.label_mark(mark, Priority::Fault, site, Tone::Holder(appearance.hue), texts);
 }
 
 /// Shades the time in which both the old and the new leader would answer reads without a quorum.
 pub(super) fn draw_overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
-    const FIRST_LABEL_ROW: Px = px(12);
-    const SECOND_LABEL_ROW: Px = px(31);
-
     let Some(range) = group.change.overlap else { return };
     let Some(old) = tracks.replica(group.change.old.replica) else { return };
     let Some(new) = group.change.next.and_then(|next| tracks.replica(next.replica)) else { return };
@@ -282,8 +348,28 @@ pub(super) fn draw_overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &T
         }
         _ => texts!["two leaders", "both lead"],
     };
-    // Try both edges of the shading, first in the second row below the lease, then in the first.
-    let edges_at = |dy| [area.right(), area.x].map(|x| Point::new(x, old.lease_bar.end + dy));
-    let points = [edges_at(SECOND_LABEL_ROW), edges_at(FIRST_LABEL_ROW)].concat();
-    label_beside(canvas, Priority::Event, &points, Tone::Plain, texts);
+    let [first_row, last_row] = label_rows(old, tracks);
+    let rows = [last_row, first_row];
+    // The sign of the successor's first write often stands at the start of the shading.
+    let room = area.w - size::SIGN * 4;
+    if let Some(text) = texts.iter().find(|text| Tone::Strong.font().width(text) <= room) {
+        let at = |y| Point::new(area.right() - size::GAP_M, y + CENTER_TO_BASELINE);
+        let placements = rows.map(|y| Placement::near(at(y), 0, 0, Anchor::End)).into();
+        let request = LabelRequest::new(vec![text.clone()], Tone::Strong, placements, area);
+        return canvas.queue_label_request(Priority::Fault, request);
+    }
+
+    // Outside the shading, the label points at it.
+    let has_room_after = canvas.frame.size.x - area.right() > size::SHORT_LABEL * 3 / 2;
+    let beside = |row: Px| match has_room_after {
+        true => Placement::near(Point::new(area.right(), row), 3, 4, Anchor::Start),
+        false => Placement::near(Point::new(area.x, row), -14, 4, Anchor::End),
+    };
+    let pointing =
+        |text: &String| if has_room_after { format!("← {text}") } else { format!("{text} →") };
+    let placements = rows.map(beside).into();
+    let texts = texts.iter().map(pointing).collect();
+    let within = canvas.strategy.label_bounds(canvas.frame, canvas.frame.lanes);
+    let request = LabelRequest::new(texts, Tone::Plain, placements, within);
+    canvas.queue_label_request(Priority::State, request.uncrossed());
 }

@@ -25,12 +25,7 @@ use crate::view::{
     Placement, Point, Priority, Px, SceneOptions, Shape, Span, Tone, px, size, unsent,
 };
 
-const CLIENT_ROW_HEIGHT: Px = px(24);
 const ROLE_BAR_HEIGHT: Px = px(26);
-/// The gap between a role bar and the lease or promise below it.
-const LEASE_BAR_GAP: Px = px(4);
-const LEASE_BAR_HEIGHT: Px = px(22);
-const VALUE_BAR_HEIGHT: Px = px(28);
 /// The length below which labels that would sit side by side need rows of their own.
 const SHORT_AXIS: Px = px(400);
 /// The distance in pixels from a point to a label that [`label_beside`] puts next to it.
@@ -69,7 +64,7 @@ impl Tracks {
         let mut clients = Vec::new();
         let mut end = metrics.origin + size::GAP_L;
         for client in info.clients().filter(is_visible) {
-            let lane = Span::with_length(end, CLIENT_ROW_HEIGHT);
+            let lane = Span::with_length(end, size::ROW);
             clients.push(ClientRow { client, row: Row { lane, line: lane.center() } });
             end = lane.end;
         }
@@ -102,7 +97,7 @@ impl Tracks {
             let shows_lease = explains_reads
                 && group.is_some_and(|group| has_lease_bar(group, process, metrics, options));
             let lease_bar = if shows_lease {
-                Span::with_length(role_bar.end + LEASE_BAR_GAP, LEASE_BAR_HEIGHT)
+                Span::with_length(role_bar.end + size::GAP_S, size::PILL)
             } else {
                 Span::at(role_bar.end)
             };
@@ -117,7 +112,7 @@ impl Tracks {
         let has_knob_row =
             !metrics.steady && replicas.last().is_some_and(|last| !last.lease_bar.is_empty());
         let value_gap = if has_knob_row { px(30) } else { px(12) };
-        let value = has_value.then(|| Span::with_length(end + value_gap, VALUE_BAR_HEIGHT));
+        let value = has_value.then(|| Span::with_length(end + value_gap, size::TWO_LINES));
         end = match value {
             Some(value) => value.end + px(2),
             // The label of a write to a resource goes below the last replica.
@@ -164,6 +159,8 @@ impl CoordinatorLanes for Tracks {
             } else if canvas.options.lease_bars == LeaseBars::All {
                 clocks::draw_last_heartbeat(canvas, group, self);
                 clocks::draw_overlap(canvas, group, self);
+                clocks::draw_safety_gap(canvas, group, self);
+                clocks::draw_reused_check(canvas, group, self);
             }
         } else if let Some(first) = self.replicas.first() {
             let at = Point::new(canvas.frame.scale.start(), first.link.center());
@@ -172,7 +169,12 @@ impl CoordinatorLanes for Tracks {
         }
         let slots: Vec<_> = self.clients.iter().map(|it| it.row.fault_slot(it.client)).collect();
         // A drawing that explains terms has a fence or a labeled bracket on top of each follower.
-        let lift = if self.explains_reads { Px::ZERO } else { px(27) };
+        // Otherwise the successor needs a row for the signs of its writes and for labels.
+        let lift = |row| match row {
+            _ if !self.explains_reads => px(27),
+            1 => px(22),
+            _ => Px::ZERO,
+        };
         faults::draw(canvas, &slots, &self.replicas, lift);
         unsent::draw(canvas);
     }

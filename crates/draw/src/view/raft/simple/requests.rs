@@ -68,7 +68,13 @@ fn draw_request(
     if !frame.shows(at) {
         return;
     }
-    let caption = Caption::new(canvas, group, op, replica);
+    let is_lost = op.completed_at.is_none() && never_arrives(canvas.history, message);
+    let caption = if is_lost {
+        let kind = describe::request(message.name.kind);
+        Caption::harmless(texts!["{kind} lost", "lost"], Tone::Bad)
+    } else {
+        Caption::new(canvas, group, op, replica)
+    };
     let (mut on_client, mut on_replica) =
         frame.line_at(at, Span::new(row.line, replica.role_bar.start));
     let mut has_sign = false;
@@ -88,7 +94,7 @@ fn draw_request(
             on_replica.x = on_client.x;
         }
     }
-    let path = RequestPath { name: message.name, on_client, on_replica, has_sign };
+    let path = RequestPath { name: message.name, on_client, on_replica, has_sign, is_lost };
     let mark = path.draw(canvas, op, replica, &caption);
     // Only the label shows what a request read or wrote, so even a harmless one ranks with faults.
     let priority = match caption.is_harmful {
@@ -106,12 +112,24 @@ fn draw_request(
     }
 }
 
+/// Returns whether a request and all its retries were lost.
+fn never_arrives(history: &History, request: &Message) -> bool {
+    let is_attempt = |other: &&Message| {
+        other.from == request.from
+            && other.name.kind == request.name.kind
+            && other.name.n == request.name.n
+    };
+    let mut arrivals = history.messages.iter().filter(is_attempt).flat_map(Message::arrivals);
+    request.arrival.is_some() && arrivals.all(|arrival| arrival.loss.is_some())
+}
+
 /// The line between a client and the replica that handles its request.
 struct RequestPath {
     name: MessageName,
     on_client: Point,
     on_replica: Point,
     has_sign: bool,
+    is_lost: bool,
 }
 
 impl RequestPath {
@@ -128,7 +146,7 @@ impl RequestPath {
         const LINE_GAP: f64 = 3.0;
         const SIGN_GAP: f64 = 10.0;
 
-        let Self { name, on_client, on_replica, has_sign } = *self;
+        let Self { name, on_client, on_replica, has_sign, is_lost } = *self;
         let is_completed = op.completed_at.is_some();
 
         let client_gap = if caption.is_harmful { SIGN_GAP } else { LINE_GAP };
@@ -144,6 +162,9 @@ impl RequestPath {
             canvas.add(Depth::Marks, Figure::new(vec![sign]).test_id(test_id));
         }
 
+        if is_lost {
+            replica_end = on_replica.toward(on_client, size::LABEL_ROW.get());
+        }
         let is_answer = !op.is_write && is_completed;
         let (from, to) =
             if is_answer { (on_replica, client_end) } else { (client_end, replica_end) };
@@ -162,11 +183,18 @@ impl RequestPath {
             );
         }
 
-        let figure = Figure::new(shapes.into())
+        let mut shapes = Vec::from(shapes);
+        if is_lost {
+            // A cross replaces the arrowhead.
+            shapes[1] = Shape::cross(to, size::CROSS, "lost");
+        }
+        // Behind another replica's bar, the arrow would seem to start there.
+        shapes.insert(0, Shape::lines([(from, to)], "m-halo"));
+        let figure = Figure::new(shapes)
             .subject(message_subject(name, from, to))
             .title(caption.texts[0].clone())
             .record(op.sent_record);
-        canvas.add(Depth::BackLines, figure);
+        canvas.add(Depth::Lines, figure);
         mark
     }
 }
@@ -271,7 +299,8 @@ fn draw_lost_question(canvas: &mut Canvas<'_>, tracks: &Tracks, leader: &Replica
 
     let texts = texts!["still the leader? no reply", "no reply"];
     let tone = Tone::Holder(leader.appearance().hue);
-    label_beside(canvas, Priority::Fault, &[from.lerp(to, LABEL_FRACTION)], tone, texts);
+    let points = [from.lerp(to, LABEL_FRACTION), to, to.shifted(Px::ZERO, size::GAP_S)];
+    label_beside(canvas, Priority::Fault, &points, tone, texts);
 }
 
 /// Draws the round trips with which a leader confirmed its leadership while a read waited.
@@ -431,7 +460,7 @@ fn draw_request_to_forward(
     canvas.select_lane(Some(client));
     let (from, to) = frame.line_at(request.sent_at, Span::new(row.line, leader.role_bar.start));
     let figure = Figure::new(arrow(canvas, from, to, leader).into());
-    canvas.add(Depth::BackLines, figure.subject(message_subject(request.name, from, to)));
+    canvas.add(Depth::Lines, figure.subject(message_subject(request.name, from, to)));
 
     let near_tail = from.toward(to, LABEL_DISTANCE);
     let tone = Tone::Holder(leader.appearance().hue);

@@ -7,11 +7,11 @@ use leaseline::sim::protocol::{Payload, RaftMessage, ReplicaRole};
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::history::RoleSpan;
 
-use super::{LABEL_GAP, draw_bar, label_beside, terms};
+use super::{LABEL_GAP, draw_bar, label_beside, size, terms};
 use crate::view::raft::link::{MIN_SPACING, are_heartbeats_too_dense};
 use crate::view::raft::{Group, Replica, replica};
 use crate::view::{
-    Canvas, Class, Depth, MarkKind, Outline, Point, Priority, Px, Shape, Site, Span, Tone, px,
+    Canvas, Class, Depth, MarkKind, Outline, Point, Priority, Shape, Site, Span, Tone, px,
 };
 
 /// The colors and the label of one role's bar.
@@ -26,8 +26,6 @@ struct RoleStyle {
 
 /// Draws a replica's roles and its leader transfers.
 pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
-    const LABEL_RISE: Px = px(13);
-
     let frame = canvas.frame;
     let bar = replica.role_bar;
     for span in visible_roles(canvas, group, replica) {
@@ -35,20 +33,17 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
             style(canvas, group, replica, &span);
         draw_bar(canvas, span.range, bar, fill);
 
-        // A leader transfer has its own label, which takes the rest of the bar.
-        let transfers = group.history.transfers.iter();
-        let end = transfers
-            .filter(|transfer| transfer.leader == span.replica && span.range.contains(transfer.at))
-            .fold(span.range.to, |end, transfer| end.min(transfer.at));
         let start = span.range.from.max(frame.scale.range().from);
-        let text_range = replica::unpaused_range(canvas, replica, TimeRange::new(start, end));
+        let visible = replica::before_transfer(group, &span, TimeRange::new(start, span.range.to));
+        let text_range = replica::unpaused_range(canvas, replica, visible);
 
         // The first bar introduces the word "leader", so a label that does not fit goes above the
         // bar instead of being abbreviated.
         let is_first_leader = span.record == group.change.old.record;
         if is_first_leader && !canvas.fits_on_bar(&texts[0], text_range, tone) {
             // `label_beside` adds `LABEL_GAP` again, so the text lines up with the bar.
-            let above_bar = Point::new(frame.along(start) - px(LABEL_GAP), bar.start - LABEL_RISE);
+            let above_bar =
+                Point::new(frame.along(start) - px(LABEL_GAP), bar.start - size::LABEL_ROW);
             let tone = Tone::Holder(replica.appearance().hue);
             // Off the bar, a bare number would mean nothing.
             let texts = texts[..texts.len() - 1].to_vec();
@@ -109,19 +104,21 @@ fn style(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica, span: &RoleSp
 /// Returns a replica's roles in the visible range. A role that is too brief to see, such as a
 /// successful candidacy, becomes part of the preceding role.
 fn visible_roles(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica) -> Vec<RoleSpan> {
-    const MIN_CANDIDACY_WIDTH: Px = px(40);
-    const MIN_WIDTH: Px = px(6);
-
     let mut roles: Vec<_> = group.roles(replica.process).copied().collect();
     // `dedup_by` removes `span` if the closure returns true.
     roles.dedup_by(|span, previous| {
         // A candidacy without room for its label would be a blank box.
         let min_width =
-            if span.role == ReplicaRole::Candidate { MIN_CANDIDACY_WIDTH } else { MIN_WIDTH };
+            if span.role == ReplicaRole::Candidate { size::WORD } else { size::MIN_BAR };
         let involves_leader =
             span.role == ReplicaRole::Leader || previous.role == ReplicaRole::Leader;
         let is_brief = canvas.frame.span(span.range).length() < min_width && !involves_leader;
-        let repeats = span.role == previous.role && span.term == previous.term;
+        let has_voted = |span: &RoleSpan| {
+            terms::votes(canvas.history, span.term).any(|vote| vote.from == span.replica)
+        };
+        let only_follows =
+            || span.role == ReplicaRole::Follower && !has_voted(span) && !has_voted(previous);
+        let repeats = span.role == previous.role && (span.term == previous.term || only_follows());
         let merges = previous.range.to == span.range.from && (is_brief || repeats);
         if merges {
             previous.range.to = span.range.to;
@@ -134,8 +131,6 @@ fn visible_roles(canvas: &Canvas<'_>, group: Group<'_>, replica: &Replica) -> Ve
 
 /// Draws a notch below the role bar for each round of heartbeats.
 pub(super) fn draw_heartbeats(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
-    const NOTCH_LENGTH: Px = px(6);
-
     let Canvas { frame, history, .. } = *canvas;
     if are_heartbeats_too_dense(frame, group) {
         return;
@@ -149,7 +144,7 @@ pub(super) fn draw_heartbeats(canvas: &mut Canvas<'_>, group: Group<'_>, replica
         heartbeats.map(|message| message.sent_at).filter(|at| frame.shows(*at)).collect();
     rounds.dedup_by(|at, previous| frame.distance(*previous, *at) < MIN_SPACING);
 
-    let across = Span::with_length(replica.role_bar.end, NOTCH_LENGTH);
+    let across = Span::with_length(replica.role_bar.end, size::GAP_M);
     let notches: Vec<_> = rounds.iter().map(|at| frame.line_at(*at, across)).collect();
     let Some(&(_, first_tip)) = notches.first() else { return };
     canvas.add(Depth::Lines, Shape::lines(notches, replica.appearance().stroke().with("m")));

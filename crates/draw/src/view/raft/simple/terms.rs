@@ -68,8 +68,6 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
 
 /// Draws a bracket over the longest interval in which a follower heard nothing from the old leader.
 fn draw_silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
-    const BRACKET_RISE: Px = px(12);
-    const LEG_LENGTH: Px = px(5);
     const LABEL_RISE: Px = px(9);
 
     let end = group.change.next.map_or(canvas.history.end, |next| next.range.from);
@@ -83,8 +81,8 @@ fn draw_silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     }
 
     let frame = canvas.frame;
-    let across = follower.role_bar.start - BRACKET_RISE;
-    let ends = Span::with_length(across, LEG_LENGTH);
+    let across = follower.role_bar.start - size::LABEL_ROW;
+    let ends = Span::with_length(across, size::GAP_S);
     if canvas.reserve(range, ends).is_none() {
         return;
     }

@@ -96,3 +96,11 @@ fn cut_off_leader_is_seen_asking_for_a_majority() {
     })));
     assert!(!asks(&gallery_run("fast-follower-clock")));
 }
+
+#[test]
+fn a_lost_write_is_not_drawn_as_delivered() {
+    let run = edited_run("fast-follower-clock", |file| {
+        file["faults"] = json!([{ "at": "500ms", "partition": { "between": ["writer", "B"] } }]);
+    });
+    assert!(has_text(&Scene::new(&run, &layout(868)), "write lost"));
+}
