@@ -2,12 +2,12 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PHONE, useBrowser } from "./support/browser.mjs";
-import { press, verdict } from "./support/leaseline.mjs";
+import { verdict } from "./support/leaseline.mjs";
 import { stopFrameClock } from "./support/time.mjs";
 
 const open = useBrowser();
 
-/** Opens the chapter from the lesson menu. */
+/** Opens the chapter from the course's first screen. */
 async function openChapter(t, options) {
   const page = await open(t, { query: "?lesson=two-holders", ...options });
   await page.addInitScript(() => {
@@ -17,8 +17,7 @@ async function openChapter(t, options) {
       buffered: true,
     });
   });
-  await press(page, "lessons");
-  await page.getByTestId("chapter").click();
+  await page.getByTestId("read-chapter").click();
   await page.waitForURL(/chapter/);
   return page;
 }
@@ -46,10 +45,27 @@ test("figures load when they are near, without moving the text", async (t) => {
   assert.equal(await page.evaluate(() => window.shifts.length), 0);
 });
 
-test("a figure hides its ending until it comes into view and plays", async (t) => {
+test("Tab reaches a figure that has yet to load, and its suggested handle comes first", async (t) => {
+  const page = await openChapter(t, { reducedMotion: "no-preference" });
+  const figure = page.locator("lease-timeline").nth(5);
+  await figure.locator("figure").focus();
+  const frame = await scrollTo(page, 5);
+  assert.equal(await verdict(frame), "violated", "the figure is complete");
+  await page.keyboard.press("Tab");
+  const focused = await frame.evaluate(() => document.activeElement.dataset.control);
+  assert.equal(focused, "/resources/0/fence_on");
+  assert.equal(await frame.getByRole("switch").count(), 0);
+});
+
+test("with autoplay, a figure hides its ending until it comes into view and plays", async (t) => {
   const page = await openChapter(t, { reducedMotion: "no-preference" });
   const figure = page.locator("lease-timeline").nth(4);
-  await figure.evaluate((element) => element.load());
+  await figure.evaluate((element) => {
+    element.toggleAttribute("autoplay");
+    // The element reads the attribute when it is inserted.
+    element.parentNode.insertBefore(element, element.nextSibling);
+    element.load();
+  });
   await figure.and(page.locator("[live]")).waitFor();
   const frame = await (await figure.locator("iframe").elementHandle()).contentFrame();
   assert.doesNotMatch(await frame.locator("main").innerText(), /rejected/);

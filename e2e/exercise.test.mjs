@@ -15,22 +15,25 @@ function tamper(link, change) {
   return `${base}#1.${deflateRawSync(JSON.stringify(json)).toString("base64url")}`;
 }
 
-test("a teacher writes an exercise, hands it out and grades the solutions", async (t) => {
-  const teacher = await open(t, { firstVisit: true });
-  await press(teacher, "write-exercise");
+test("a teacher turns a figure into an exercise, hands it out and grades the solutions", async (t) => {
+  const teacher = await open(t, { query: "?scenario=two-deposits&variant=short%20pause" });
+  await press(teacher, "new-exercise");
+  await teacher.getByLabel("Get a stale write rejected").check();
+  assert.ok(await teacher.getByTestId("create-exercise").isDisabled(), "nothing checks tokens");
+  await teacher.getByLabel("Cause harm").check();
+  await teacher.getByLabel("Title").fill("Lose a deposit");
+  await press(teacher, "create-exercise");
+
   const [editor, bar] = [teacher.locator("#source-text"), teacher.getByTestId("exercise")];
-  const template = await editor.inputValue();
-  await editor.fill(template.replace('"9s"', '"4s"'));
+  await press(teacher, "exercise-edit");
+  const text = await editor.inputValue();
+  await editor.fill(text.replace('"violated"', '"degraded"'));
   await bar.getByText("does not solve the task").waitFor();
   await press(teacher, "exercise-link");
   await teacher.getByTestId("not-ready").waitFor();
   assert.equal(await teacher.getByTestId("student-link").count(), 0);
   await teacher.keyboard.press("Escape");
-  await editor.fill(
-    template
-      .replace("from A", "my own value")
-      .replace('"lesson": {', '"lesson": { "lang": "en-GB",'),
-  );
+  await editor.fill(text.replace('"lesson": {', '"lesson": { "lang": "en-GB",'));
   await bar.getByText("Your answers solve every task").waitFor();
   await press(teacher, "exercise-link");
   const { search, hash } = new URL(await teacher.getByTestId("student-link").inputValue());
@@ -42,17 +45,17 @@ test("a teacher writes an exercise, hands it out and grades the solutions", asyn
     permissions: ["clipboard-read", "clipboard-write"],
   });
   assert.equal(await student.getByTestId("show-me").count(), 0);
-  assert.equal(await student.title(), "When does the storage reject A's write?");
+  assert.equal(await student.title(), "Lose a deposit");
   assert.equal(await student.locator("html").getAttribute("lang"), "en-GB");
   const scale = (await student.locator(".pause").first().boundingBox()).width / 3;
   const handIn = async (seconds, button) => {
-    await drag(student, student.getByTestId("pause-A-1-end"), { x: seconds * scale, y: 0 });
+    await drag(student, student.getByRole("slider").first(), { x: seconds * scale, y: 0 });
     await press(student, button);
     return student.evaluate(() => navigator.clipboard.readText());
   };
   const wrong = await handIn(1, "copy-attempt");
-  const right = await handIn(6, "copy-solution");
-  const tampered = tamper(wrong, (json) => (json.resources[0].highest_token = 34));
+  const right = await handIn(8, "copy-solution");
+  const tampered = tamper(wrong, (json) => (json.resources[0].initial = 0));
 
   await press(teacher, "exercise-grade");
   await teacher

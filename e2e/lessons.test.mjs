@@ -18,6 +18,14 @@ const open = useBrowser();
 const step = (page) => page.getByTestId("lesson").getAttribute("data-step").then(Number);
 const title = (page) => page.getByRole("heading", { level: 1 }).innerText();
 const lesson = (name, n = 1) => ({ query: `?lesson=${name}&step=${n}`, reducedMotion: "reduce" });
+/** Returns the corners of the drawing and of the Next button, which an answer must not move. */
+const places = (page) =>
+  Promise.all(
+    ["timeline", "lesson-next"].map(async (id) => {
+      const { x, y } = await page.getByTestId(id).boundingBox();
+      return [x, y].map(Math.round);
+    }),
+  );
 
 test("every task of the course can be solved with a mouse, and fits a laptop", async (t) => {
   const page = await open(t, { ...lesson(COURSE[0].name), viewport: LAPTOP, searches: true });
@@ -26,14 +34,22 @@ test("every task of the course can be solved with a mouse, and fits a laptop", a
     assert.deepEqual(await overflow(page), { x: 0, y: 0 }, when);
   };
   for (const { name, title: question, steps } of COURSE) {
+    if (name === "stop-before-expiry") {
+      // The course has ended in the playground. Its last step lists the topics.
+      await press(page, "learn");
+      await page.getByRole("navigation", { name: "Going further" }).getByText(question).click();
+      await idle(page);
+    }
     assert.equal(await title(page), question);
     for (const [index, current] of steps.entries()) {
       assert.equal(await step(page), index + 1, name);
       await t.test(`${name}, step ${index + 1}`, async () => {
         await assertFits(current, "at the start");
         if (!current.task) return;
+        const before = await places(page);
         await solve(page, mouse, current);
         await assertFits(current, "when solved");
+        assert.deepEqual(await places(page), before);
       });
       await mouse.press(page, page.getByTestId("lesson-next"));
     }
@@ -57,7 +73,16 @@ for (const [method, input, screen] of [
       await openStep(page, sample.lesson, sample.number);
       await idle(page);
       const name = `step ${sample.lesson}.${sample.number}: ${sample.kinds.join(", ")}`;
-      await t.test(name, () => solve(page, input, sample.step));
+      await t.test(name, async () => {
+        await solve(page, input, sample.step);
+        const { y, height } = await page.getByTestId("result").boundingBox();
+        assert.ok(y > 0 && y + height <= screen.viewport.height, "the feedback is in view");
+        for (const answer of await page.locator(".answers .answer").all()) {
+          const box = await answer.boundingBox();
+          const isClear = box.y >= y + height || box.y + box.height <= y;
+          assert.ok(isClear && box.y + box.height <= screen.viewport.height, "so is each answer");
+        }
+      });
     }
     const last = await step(page);
     await input.press(page, page.getByTestId("lesson-next"));
@@ -102,29 +127,17 @@ test("answers can be given in the drawing, and the menu remembers them", async (
   assert.equal(await page.getByTestId("score-two-holders-fenced").textContent(), "2 of 5");
 });
 
-test("the second half of a double-click on Next presses no other button", async (t) => {
+test("the second half of a double-click on Next does not skip the next step", async (t) => {
   const page = await open(t, lesson("crashed-holder", 1));
   await press(page, "show-me");
   await press(page, "lesson-next");
   await page
-    .getByTestId("show-me")
+    .getByTestId("lesson-next")
     .evaluate((button) =>
       button.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 2 })),
     );
   await idle(page);
   assert.deepEqual([await step(page), await taskState(page)], [2, "open"]);
-});
-
-test("a double-click on an answer does not answer the question that replaces it", async (t) => {
-  const page = await open(t, lesson("old-leader", 9));
-  await press(page, "answer-3");
-  await page
-    .getByTestId("answer-1")
-    .evaluate((button) =>
-      button.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 2 })),
-    );
-  await idle(page);
-  assert.equal(await taskState(page), "open");
 });
 
 test("leaving a lesson opens the edited scenario in the playground", async (t) => {

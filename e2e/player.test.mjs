@@ -130,9 +130,9 @@ test("a presented lesson has larger text, and a clicker plays each task before i
 });
 
 test("a recap card opens its lesson", async (t) => {
-  const page = await open(t, lesson("challenges", 4));
+  const page = await open(t, lesson("two-holders-fenced", 6));
   await press(page, "recap-1");
-  assert.equal(await page.getByRole("heading", { level: 1 }).innerText(), COURSE[2].title);
+  assert.equal(await page.getByRole("heading", { level: 1 }).innerText(), COURSE[1].title);
 });
 
 test("every step fits the embed snippet's frame, before and after Show me", async (t) => {
@@ -159,7 +159,7 @@ test("every step fits the embed snippet's frame, before and after Show me", asyn
   }
 });
 
-test("on a phone, the feedback scrolls into view above Next", async (t) => {
+test("on a phone, the feedback appears above Next without scrolling", async (t) => {
   const page = await open(t, {
     ...lesson("two-holders", 2),
     viewport: { ...PHONE, height: 660 },
@@ -170,6 +170,7 @@ test("on a phone, the feedback scrolls into view above Next", async (t) => {
     ["result", "lesson-next"].map((id) => page.getByTestId(id).boundingBox()),
   );
   assert.ok(text.y > 0 && text.y + text.height <= next.y && next.y + next.height <= 660);
+  assert.equal(await page.evaluate(() => scrollY), 0);
 });
 
 test("each kind of task passes axe", async (t) => {
@@ -178,7 +179,7 @@ test("each kind of task passes axe", async (t) => {
     ["two-holders-fenced", 1, "answer-1", { viewport: PHONE, hasTouch: true }],
     ["two-holders-fenced", 2, "answer-1", { colorScheme: "dark" }],
     ["challenges", 2, "attack", { viewport: PHONE, colorScheme: "dark" }],
-    ["challenges", 3, "lesson-next", {}],
+    ["two-holders-fenced", 5, "lesson-next", {}],
   ]) {
     await t.test(`${name}, step ${number}`, async (t) => {
       const page = await open(t, { ...lesson(name, number), ...screen });

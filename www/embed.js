@@ -14,6 +14,7 @@
     "edit",
     "view",
     "strip",
+    "controls",
     "t",
     "workbench",
   ];
@@ -109,6 +110,9 @@
         this.hasAttribute("autoplay") && !matchMedia("(prefers-reduced-motion: reduce)").matches;
       if (this.#isCued) this.#viewObserver.observe(this);
       this.#showPicture();
+      // Until its frame runs, the figure itself is a stop of the Tab key.
+      this.#fallback.tabIndex = 0;
+      this.#fallback.ariaLabel = this.#label;
       const loading = this.getAttribute("loading");
       if (loading === "eager") this.load();
       else if (loading !== "touch") this.#nearObserver.observe(this);
@@ -265,7 +269,9 @@
       this.#unansweredPings = 0;
       if (data.type === "ready" || data.type === "pong") {
         clearInterval(this.#timer);
+        const hadFocus = this.shadowRoot.activeElement === this.#fallback;
         this.toggleAttribute("live", true);
+        if (hadFocus) this.#frame.focus();
         this.#note.replaceChildren();
         this.syncTheme();
         this.#playIfSeen();
@@ -312,6 +318,12 @@
     );
     syncTheme();
   };
+  // Tab is faster than a figure loads, so each press loads the next two ahead of the focus.
+  addEventListener("keydown", ({ key }) => {
+    if (key !== "Tab") return;
+    const waiting = [...instances].filter((element) => !element.matches("[live], [loading=touch]"));
+    for (const element of waiting.slice(0, 2)) element.load();
+  });
   addEventListener("message", (event) => [...instances].some((element) => element.handle(event)));
   customElements.define(NAME, LeaseTimeline);
   if (document.body) watchTheme();

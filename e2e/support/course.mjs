@@ -14,6 +14,7 @@ const NAMES = [
   "billing-twice",
   "forgotten-counter",
   "old-leader",
+  "lease-reads",
   "challenges",
 ];
 
@@ -36,7 +37,10 @@ export async function openStep(page, lesson, step) {
   const current = await page.getByRole("heading", { level: 1 }).innerText();
   if (current !== COURSE[lesson - 1].title) {
     await press(page, "lessons");
-    await page.locator(`#lesson-list li:nth-child(${lesson}) button`).first().click();
+    await page
+      .locator("#lesson-list li button")
+      .nth(lesson - 1)
+      .click();
   }
   await click(page, `[data-testid=step-${step}]`);
 }

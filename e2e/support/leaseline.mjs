@@ -80,6 +80,8 @@ export async function reveal(page, testId) {
   if (!opener.asElement()) return;
   await opener.click();
   await idle(page);
+  // A menu can contain a fold.
+  await reveal(page, testId);
 }
 
 /** Clicks an element and waits until the page is idle. */

@@ -37,10 +37,12 @@ pub(crate) use explanation::causal_links::CausalLinks;
 pub(crate) use explanation::event::EventKind;
 pub(crate) use lesson::attack::{AttackFrame, FrameOutcome, count_attacks};
 pub(crate) use lesson::course_progress::CourseProgress;
+pub(crate) use lesson::exercise::{ExerciseForm, Goal, Setting};
 pub(crate) use lesson::field::{FieldValue, TaskField};
 pub(crate) use lesson::progress::TaskStatus;
 pub(crate) use lesson::{
-    LESSONS, LessonCommand, LessonPosition, OpenLesson, TaskCommand, marks_in, plain_text,
+    COURSE_LENGTH, LESSONS, LessonCommand, LessonPosition, OpenLesson, TaskCommand, marks_in,
+    plain_text,
 };
 pub(crate) use panels::{
     Card, Compare, CopyAttempt, Detail, Embed, FieldError, Filter, PanelState,
@@ -64,7 +66,7 @@ pub(crate) use playground::tool::Tool;
 pub(crate) use playground::writes::{WriteEntry, write_entries};
 pub(crate) use report::checklist::Advice;
 pub(crate) use report::{DesignForm, Lock};
-pub(crate) use route::{Route, Theme};
+pub(crate) use route::{FigureControls, Route, Theme};
 pub use route::{Settings, Ui};
 pub(crate) use run::{Run, ShownScenario};
 pub(crate) use share::standalone::{FileContents, StandaloneFile};

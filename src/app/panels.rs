@@ -209,6 +209,8 @@ pub(crate) enum Card {
     Legend,
     /// A comparison of the scenario across all lock services.
     Systems,
+    /// The form that turns the scenario into an exercise.
+    NewExercise,
     /// A link to the exercise without its answers.
     StudentLink,
     /// The grades of students' solutions.

@@ -17,8 +17,6 @@ pub(crate) struct Playback {
     pub playing: bool,
     /// The playback speed.
     pub speed: Speed,
-    /// Whether a lesson step started the playback, rather than the user.
-    pub is_automatic: bool,
     /// Whether playback stops at the next beat, as it does after a press of a clicker.
     pub is_one_beat: bool,
     /// The position in the story's playing time.
@@ -63,6 +61,11 @@ impl Playback {
         let elapsed = story.elapsed_at(from);
         *self =
             Self { playing: true, speed: self.speed, elapsed, now: from, stop, ..Self::default() };
+    }
+
+    /// Ends playback, whether it is running or paused.
+    pub(super) fn end(&mut self) {
+        *self = Self { speed: self.speed, ..Self::default() };
     }
 
     /// Plays for `wall_time`.

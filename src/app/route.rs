@@ -53,6 +53,29 @@ pub struct Settings {
     pub strip: bool,
 }
 
+/// The controls of an embedded figure whose author has listed them.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct FigureControls {
+    /// Whether the figure has the switch between the views.
+    pub view: bool,
+    /// Whether it has the Fencing switch.
+    pub fencing: bool,
+    /// The JSON Pointers of the values that have a handle.
+    pub handles: Vec<String>,
+}
+
+impl FigureControls {
+    /// Parses a list such as `fencing /service/ttl`. Unknown words are ignored.
+    fn parse(list: &str) -> Self {
+        let words = || list.split([' ', ',']);
+        Self {
+            view: words().any(|word| word == "view"),
+            fencing: words().any(|word| word == "fencing"),
+            handles: words().filter(|word| word.starts_with('/')).map(str::to_owned).collect(),
+        }
+    }
+}
+
 /// A parsed URL. Invalid values are ignored.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Route {
@@ -72,6 +95,8 @@ pub(crate) struct Route {
     pub step: Option<usize>,
     /// The playhead's initial position.
     pub at: Option<Instant>,
+    /// The only controls of an embedded figure. `None` offers all of them.
+    pub controls: Option<FigureControls>,
     /// The display options.
     pub settings: Settings,
 }
@@ -165,6 +190,7 @@ impl Route {
             at: query("t")
                 .and_then(|text| scenario::parse_duration(&text).ok())
                 .map(|after| Instant::ZERO + after),
+            controls: query("controls").as_deref().map(FigureControls::parse),
             settings: Settings {
                 theme: parse_keyword(query("theme")),
                 ui: parse_keyword(query("ui")),
@@ -208,6 +234,7 @@ mod tests {
                 ("edit", "0"),
                 ("view", "simple"),
                 ("strip", "1"),
+                ("controls", "fencing /service/ttl"),
             ],
             Route {
                 link: None,
@@ -218,6 +245,11 @@ mod tests {
                 lesson: None,
                 step: None,
                 at: Some(Instant::from_micros(15_400_000)),
+                controls: Some(FigureControls {
+                    view: false,
+                    fencing: true,
+                    handles: vec!["/service/ttl".to_owned()],
+                }),
                 settings: Settings {
                     theme: Theme::Dark,
                     ui: Ui::Minimal,

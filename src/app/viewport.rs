@@ -114,7 +114,7 @@ impl Viewport {
             self.tool = Tool::Pause;
         }
         self.playhead = self.playhead.min(self.end);
-        self.playback.playing = false;
+        self.playback.end();
         self.highlighted = None;
     }
 

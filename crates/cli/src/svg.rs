@@ -31,7 +31,7 @@ pub(crate) struct Arguments {
     /// `slide` draws a 16:9 image that fills a slide.
     #[arg(long, default_value = "1034")]
     width: Width,
-    /// Leave out the heading, which states the final value of the data.
+    /// Leave out the heading, which states the outcome and the final value of the data.
     #[arg(long, conflicts_with = "story")]
     no_heading: bool,
     /// Add a strip that shows the outcome for every position of the end of the first pause.

@@ -38,6 +38,8 @@ impl CourseProgress {
         }
         let score = self.0.entry(name.to_owned()).or_default();
         score.solved.insert(lesson.index());
+        // The lesson may have had more steps on an earlier visit.
+        score.solved.retain(|index| *index < lesson.steps().len());
         score.total = lesson.steps().iter().filter(|step| step.task.is_some()).count();
     }
 

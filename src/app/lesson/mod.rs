@@ -8,6 +8,7 @@
 pub(super) mod animation;
 pub(super) mod attack;
 pub(super) mod course_progress;
+pub(super) mod exercise;
 pub(super) mod field;
 pub(super) mod link;
 pub(super) mod progress;
@@ -30,7 +31,7 @@ use leaseline_worker::DesignState;
 use serde_json::Value;
 use std::rc::Rc;
 
-pub(crate) use leaseline::course::gallery::LESSONS;
+pub(crate) use leaseline::course::gallery::{COURSE_LENGTH, LESSONS};
 
 /// A user action in a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -205,17 +206,26 @@ impl OpenLesson {
     }
 
     /// Returns whether fencing tokens are drawn. They stay hidden until the lesson's text first
-    /// points at them, and in a step that hides them. Solving a step reveals them if its success
-    /// text, `done`, points at them.
+    /// points at them, and in a step that hides them. Solving a task reveals them if the step's
+    /// success text, `done`, points at them.
     pub(crate) fn shows_tokens(&self) -> bool {
         let points_at_tokens =
             |text: &[Vec<Span>]| marks_in(text.iter().flatten()).contains(&Mark::Tokens);
-        if self.is_solved() && points_at_tokens(&self.step().done) {
+        let has_solved_a_task = self.is_solved() || self.progress.task_index > 0;
+        if has_solved_a_task && points_at_tokens(&self.step().done) {
             return true;
         }
         let introduction = self.steps().iter().position(|step| points_at_tokens(&step.say));
         let are_introduced_later = introduction.is_some_and(|index| index > self.index);
         !self.step().hides("tokens") && !are_introduced_later
+    }
+
+    /// Returns whether the lesson has come to leases. It may start by calling them locks.
+    pub(crate) fn knows_leases(&self) -> bool {
+        let mut text = self.steps()[..=self.index].iter().flat_map(|step| &step.say);
+        self.shows_tokens()
+            || self.title().contains("lease")
+            || text.any(|paragraph| plain_text(paragraph).contains("lease"))
     }
 
     /// Returns the index of the current step.
@@ -237,6 +247,13 @@ impl OpenLesson {
     /// Returns the lesson's index in [`LESSONS`].
     pub(crate) fn gallery_index(&self) -> Option<usize> {
         LESSONS.iter().position(|name| self.source.lesson_name() == Some(name))
+    }
+
+    /// Returns the name of the built-in lesson that follows this one. The course ends in the
+    /// playground rather than in the first topic.
+    pub(crate) fn successor(&self) -> Option<&'static str> {
+        let index = self.gallery_index()? + 1;
+        LESSONS.get(index).copied().filter(|_| index != COURSE_LENGTH)
     }
 
     /// See [`Source::is_exercise`].
@@ -311,7 +328,13 @@ impl OpenLesson {
 
     /// Returns `true` if the latest attempt solves the step.
     pub(crate) fn is_solved(&self) -> bool {
-        self.progress.status == TaskStatus::Solved && self.animation.is_none()
+        self.progress.status == TaskStatus::Solved && !self.is_outcome_open()
+    }
+
+    /// Returns `true` while an animation plays whose end decides the task. A sweep only illustrates
+    /// a success.
+    pub(crate) fn is_outcome_open(&self) -> bool {
+        self.animation.as_deref().is_some_and(|animation| !matches!(animation, Animation::Sweep(_)))
     }
 
     /// Returns `true` if the step has a task or question that the student has never solved.

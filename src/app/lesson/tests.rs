@@ -1,14 +1,18 @@
 //! Tests of moving through a lesson, of editing a custom one, and of the progress in the course.
 
+use crate::app::control::sliders;
 use crate::app::form::{new_item, new_object};
-use crate::app::lesson::{LESSONS, LessonCommand};
+use crate::app::lesson::{COURSE_LENGTH, LESSONS, LessonCommand, OpenLesson};
 use crate::app::{
     App, Command, Draft, Edit, LessonPosition, Path, PauseEdit, PauseRef, Route, TaskCommand,
     ValueEdit, page, plain_text,
 };
+use crate::ui::lesson::LessonDrawing;
 use leaseline::Verdict;
-use leaseline::scenario::{ViewMode, link};
-use leaseline::sim::time::Duration;
+use leaseline::scenario::{AnswerStyle, ViewMode, link};
+use leaseline::sim::time::{Duration, Instant};
+use leaseline_draw::view::control::Emphasis;
+use leaseline_draw::view::{Layout, SceneOptions};
 
 /// A step number past the end of every lesson, which opens the last step.
 const LAST_STEP: usize = 99;
@@ -212,9 +216,107 @@ fn only_solved_steps_count_as_progress() {
 
 #[test]
 fn the_course_ends_in_a_playground_where_fencing_works() {
-    let mut app = at_step(LESSONS[LESSONS.len() - 1], LAST_STEP);
+    let mut app = at_step(LESSONS[COURSE_LENGTH - 1], LAST_STEP);
     send(&mut app, LessonCommand::Next);
-    assert_eq!(app.shown().run().report.verdict, Verdict::Violated);
-    app.apply(Command::Edit(Edit::Fencing(true)));
+    assert!(app.lesson().is_none());
     assert_eq!(app.shown().run().report.verdict, Verdict::Safe);
+    app.apply(Command::Edit(Edit::Fencing(false)));
+    assert_eq!(app.shown().run().report.verdict, Verdict::Violated);
+}
+
+/// Visits every step as a student who presses Next.
+fn for_each_step(mut visit: impl FnMut(&App, &OpenLesson)) {
+    for name in LESSONS {
+        let mut app = at_step(name, 1);
+        while let Some(lesson) = app.lesson().filter(|it| it.source.lesson_name() == Some(name)) {
+            visit(&app, lesson);
+            send(&mut app, LessonCommand::Next);
+        }
+    }
+}
+
+#[test]
+fn the_course_is_short_and_so_is_each_topic() {
+    let mut count = 0;
+    for_each_step(|_, lesson| {
+        count += 1;
+        assert!(lesson.steps().len() <= 6, "{}", lesson.title());
+    });
+    assert!(count < 43, "{count} steps");
+}
+
+#[test]
+fn every_step_opens_on_the_whole_picture_with_its_handle() {
+    for_each_step(|app, lesson| {
+        let position = lesson.position();
+        assert_eq!(app.now(), None, "{position:?}");
+        let sliders = &sliders(lesson.controls(), app.shown());
+        let has_handles = lesson.controls().iter().any(|control| !control.is_switch());
+        assert_eq!(!sliders.is_empty(), has_handles, "{position:?}");
+
+        for width in [868, 390] {
+            let options =
+                SceneOptions { sliders, emphasis: Emphasis::Inviting, ..Default::default() };
+            let drawing = LessonDrawing::new(lesson, app.shown());
+            let scene =
+                drawing.lay_out(app.shown().run(), Instant::MAX, &Layout::full(width), options);
+            assert_eq!(scene.knobs.len(), sliders.len(), "{position:?} at {width}");
+        }
+    });
+}
+
+#[test]
+fn neither_its_position_nor_its_length_gives_the_right_answer_away() {
+    // The number of questions whose right answer is first, second and third in each order.
+    let mut by_position = [0; 3];
+    let mut by_length = [0; 3];
+    for_each_step(|_, lesson| {
+        let mut lesson = lesson.clone();
+        for index in 0..lesson.step().task_count() {
+            lesson.progress.task_index = index;
+            if matches!(lesson.answer_style(), None | Some(AnswerStyle::Lanes)) {
+                continue;
+            }
+            let mut answers = lesson.ordered_answers();
+            by_position[answers.iter().position(|(_, answer)| answer.right).unwrap()] += 1;
+            answers.sort_by_key(|(_, answer)| plain_text(&answer.answer).len());
+            by_length[answers.iter().position(|(_, answer)| answer.right).unwrap()] += 1;
+        }
+    });
+    // Guessing one rank is right, and wrong, about as often as chance would have it.
+    for counts in [by_position, by_length] {
+        let total: usize = counts.iter().sum();
+        let is_fair = |count: &usize| (total..=total * 2).contains(&(count * 9 / 2));
+        assert!(counts.iter().all(is_fair), "{by_position:?}, {by_length:?}");
+    }
+}
+
+#[test]
+fn an_old_link_opens_the_same_step_or_its_topic() {
+    for (name, step, words) in [
+        ("old-leader", 3, "Drag the guard"),
+        ("old-leader", 4, "until A's answer is wrong"),
+        ("old-leader", 7, "speed up B's clock"),
+        ("challenges", 3, "inherited a lock"),
+        ("challenges", 4, "finished the course"),
+    ] {
+        let app = at_step(name, step);
+        let text: String =
+            app.lesson().unwrap().step().say.iter().map(|it| plain_text(it)).collect();
+        assert!(text.contains(words), "{name}, step {step}: {text}");
+    }
+}
+
+#[test]
+fn pause_keeps_a_lesson_where_playback_was() {
+    let mut app = at_step("two-holders", 1);
+    app.apply(Command::Play(true));
+    app.apply(Command::Tick(Duration::from_seconds(3)));
+    let now = app.now().expect("the story lasts longer");
+    app.apply(Command::Play(false));
+    assert_eq!(app.now(), Some(now));
+    app.apply(Command::Play(true));
+    assert_eq!(app.now(), Some(now));
+    app.apply(Command::Rest);
+    assert_eq!(app.now(), None);
 }

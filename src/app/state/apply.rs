@@ -65,7 +65,7 @@ impl App {
             Command::Redo => self.traverse(OpenDocument::redo),
 
             Command::SetPlayhead(at) => self.move_playhead(|viewport, _| viewport.seek(at)),
-            Command::Rest => viewport.rest(document.shown().run()),
+            Command::Rest => self.rest(),
             Command::StepEvent(direction) => {
                 self.move_playhead(|viewport, run| viewport.step(run, direction))
             }

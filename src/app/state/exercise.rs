@@ -11,14 +11,11 @@ use leaseline::scenario::Document;
 use serde_json::Value;
 use std::rc::Rc;
 
-/// The exercise that a teacher starts from. `docs/guides/exercises.md` shows the same text.
-pub(super) const TEMPLATE: &str = include_str!("exercise.json");
-
 /// A teacher's action.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum ExerciseCommand {
-    /// Opens the template in the text editor.
-    New,
+    /// Opens a new exercise, given as JSON.
+    Create(String),
     /// Applies the edited text and plays the exercise as a student.
     Try,
     /// Applies the edited text and opens a card.
@@ -72,9 +69,8 @@ impl App {
 
     pub(super) fn apply_exercise_command(&mut self, command: ExerciseCommand) {
         match command {
-            ExerciseCommand::New => {
-                self.apply(Command::Load(TEMPLATE.to_owned()));
-                self.panels.text = Some(SourceText::new(TEMPLATE));
+            ExerciseCommand::Create(json) => {
+                self.apply(Command::Load(json));
                 self.panels.layout.card = None;
                 self.panels.layout.presenting = false;
             }

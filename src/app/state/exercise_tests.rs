@@ -1,6 +1,5 @@
 //! Tests of writing, trying and grading an exercise.
 
-use super::exercise::TEMPLATE;
 use crate::app::share::snippet::{LinkTarget, solution_url};
 use crate::app::{
     App, Command, Edit, ExerciseCommand, LESSONS, LessonCommand, LessonPosition, Problem, Route,
@@ -31,7 +30,8 @@ fn guide_example(index: usize) -> String {
 
 fn try_exercise(text: &str) -> App {
     let mut app = App::new(&Route::default());
-    app.apply(Command::Exercise(ExerciseCommand::New));
+    app.apply(Command::Exercise(ExerciseCommand::Create(guide_example(FIRST_EXAMPLE))));
+    app.apply(Command::OpenText);
     app.apply(Command::CheckText(text.to_owned()));
     app.apply(Command::Exercise(ExerciseCommand::Try));
     app
@@ -72,13 +72,8 @@ fn grade(teacher: &App, solution: &Solution) -> Grade {
 }
 
 #[test]
-fn template_is_the_example_that_the_guide_verifies() {
-    assert_eq!(TEMPLATE, guide_example(FIRST_EXAMPLE));
-}
-
-#[test]
 fn wrong_answer_is_located_in_the_text() {
-    let text = TEMPLATE.replace("\"9s\"", "\"4s\"");
+    let text = guide_example(FIRST_EXAMPLE).replace("\"9s\"", "\"4s\"");
     let errors = verify_lesson(&Document::parse(&text).unwrap());
     let problem = Problem::locate(&text, &errors[0]);
     assert_eq!(text[problem.range], format!("{{ \"{PAUSE}\": \"4s\" }}"));
@@ -86,7 +81,7 @@ fn wrong_answer_is_located_in_the_text() {
 
 #[test]
 fn trying_an_exercise_does_not_change_it_but_editing_does() {
-    let text = TEMPLATE.replace("from A", "mine");
+    let text = guide_example(FIRST_EXAMPLE).replace("from A", "mine");
     let mut app = try_exercise(&text);
     set(&mut app, PAUSE, "9s");
     app.apply(Command::Lesson(LessonCommand::Leave));
@@ -114,7 +109,7 @@ fn file_name_is_not_mistaken_for_the_student() {
 
 #[test]
 fn removed_client_is_reported_as_removed() {
-    let app = try_exercise(TEMPLATE);
+    let app = try_exercise(&guide_example(FIRST_EXAMPLE));
     let mut json = leaseline::scenario::print(app.scenario());
     json["clients"].as_array_mut().unwrap().pop();
     let scenario = Document::from_value(json).unwrap().scenario;
@@ -230,9 +225,10 @@ fn text_is_unsaved_until_it_is_applied() {
     let mut app = crate::app::page("paused-holder");
     app.apply(Command::OpenText);
     assert!(!app.has_unsaved_text());
-    app.apply(Command::Exercise(ExerciseCommand::New));
+    app.apply(Command::Exercise(ExerciseCommand::Create(guide_example(FIRST_EXAMPLE))));
+    app.apply(Command::OpenText);
     assert!(!app.has_unsaved_text());
-    for text in ["{".to_owned(), TEMPLATE.replace("from A", "mine")] {
+    for text in ["{".to_owned(), guide_example(FIRST_EXAMPLE).replace("from A", "mine")] {
         app.apply(Command::CheckText(text));
         assert!(app.has_unsaved_text());
     }
@@ -253,7 +249,7 @@ fn the_link_for_students_solves_nothing_for_them() {
         json!({ "say": "Who writes last?", "task": { "ask": ask } }),
         json!({ "say": "Find the write.", "task": { "playhead": { "min": "7s" } } }),
     ] {
-        let mut file: Value = TEMPLATE.parse().unwrap();
+        let mut file: Value = guide_example(FIRST_EXAMPLE).parse().unwrap();
         file["lesson"]["steps"] = json!([step]);
         assert!(try_exercise(&file.to_string()).lesson().unwrap().has_solution(), "{step}");
 
@@ -266,7 +262,7 @@ fn the_link_for_students_solves_nothing_for_them() {
 
 #[test]
 fn feedback_says_whether_the_pause_is_too_short_or_too_long() {
-    let mut student = as_student(TEMPLATE);
+    let mut student = as_student(&guide_example(FIRST_EXAMPLE));
     for (pause, advice) in [("4s", "Try a longer pause."), ("17s", "Try a shorter pause.")] {
         set(&mut student, PAUSE, pause);
         let TaskStatus::Failed(feedback) = &student.lesson().unwrap().progress.status else {

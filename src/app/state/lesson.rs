@@ -7,28 +7,13 @@
 use crate::app::document::OpenDocument;
 use crate::app::document::version::Version;
 use crate::app::lesson::progress::TaskStatus;
-use crate::app::lesson::{LESSONS, LessonCommand, OpenLesson, TaskCommand};
+use crate::app::lesson::{LessonCommand, OpenLesson, TaskCommand};
 use crate::app::place::Place;
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
-use leaseline::scenario::Scenario;
-use leaseline::sim::time::Instant;
+use leaseline::course::gallery::resolve_step;
 use leaseline_draw::Shared;
 use std::rc::Rc;
-
-/// The part of a run that a lesson step shows.
-#[derive(PartialEq)]
-struct SeenStep {
-    scenario: Rc<Scenario>,
-    /// The time after which the step hides the run, if it hides anything.
-    until: Option<Instant>,
-}
-
-impl SeenStep {
-    fn new(lesson: &OpenLesson) -> Self {
-        Self { scenario: lesson.progress.attempt.clone(), until: lesson.visible_until() }
-    }
-}
 
 impl App {
     /// Returns the active lesson.
@@ -88,16 +73,8 @@ impl App {
                 let previous = lesson.index().saturating_sub(1);
                 self.go_to_step(previous);
             }
-            (LessonCommand::Next, Some(lesson)) => {
-                let seen = SeenStep::new(lesson);
-                self.go_to_next_step();
-                self.play_if_new(&seen);
-            }
-            (LessonCommand::Advance, Some(lesson)) => {
-                let seen = SeenStep::new(lesson);
-                self.advance();
-                self.play_if_new(&seen);
-            }
+            (LessonCommand::Next, Some(_)) => self.go_to_next_step(),
+            (LessonCommand::Advance, Some(_)) => self.advance(),
             (LessonCommand::Restart, Some(lesson)) => {
                 self.lesson = OpenLesson::new(lesson.source.clone(), 0);
                 self.show_step();
@@ -131,30 +108,9 @@ impl App {
         if next_index < lesson.steps().len() {
             return self.go_to_step(next_index);
         }
-        match lesson.gallery_index().and_then(|current| LESSONS.get(current + 1)) {
+        match lesson.successor() {
             Some(name) => self.apply_lesson_command(LessonCommand::start(name)),
             None => self.open_in_playground(),
-        }
-    }
-
-    /// Plays the current step if it shows a different run than `previous`, or more of the same one.
-    fn play_if_new(&mut self, previous: &SeenStep) {
-        let Some(lesson) = self.lesson() else { return };
-        let current = SeenStep::new(lesson);
-        let is_busy = lesson.animation.is_some() || lesson.is_searching();
-        // A step with a recap shows a summary instead of a timeline.
-        let has_drawing = lesson.step().recap.is_empty();
-        if is_busy || !has_drawing || !lesson.progress.is_untouched() || current == *previous {
-            return;
-        }
-
-        if current.scenario != previous.scenario {
-            return self.introduce_step(Instant::ZERO);
-        }
-        // The run is the same, so play only the part that the previous step hid.
-        let end = current.until.unwrap_or(self.viewport.end);
-        if let Some(from) = previous.until.filter(|from| *from < end) {
-            self.introduce_step(from);
         }
     }
 
@@ -229,6 +185,10 @@ impl App {
             self.set_aside = Some(self.document.clone());
         }
 
+        let (name, index) = match name.as_deref().map(|name| resolve_step(name, index)) {
+            Some((name, index)) => (Some(name.to_owned()), index),
+            None => (None, index),
+        };
         let open_name = self.lesson.as_ref().and_then(|lesson| lesson.source.lesson_name());
         if name.is_some() && name.as_deref() == open_name {
             return self.go_to_step(index);

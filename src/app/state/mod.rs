@@ -24,7 +24,7 @@ use crate::app::panels::Panels;
 use crate::app::place::Place;
 use crate::app::playback::Speed;
 use crate::app::playground::selection::Selection;
-use crate::app::route::{Route, Settings};
+use crate::app::route::{FigureControls, Route, Settings};
 use crate::app::run::ShownScenario;
 use crate::app::state::exercise::SavedEditor;
 use crate::app::viewport::Viewport;
@@ -49,6 +49,8 @@ pub(crate) struct App {
     pub panels: Panels,
     /// The display options from the URL.
     pub settings: Settings,
+    /// The only controls of an embedded figure, if the URL lists them.
+    pub controls: Option<FigureControls>,
     /// The solved steps of the course.
     pub course: CourseProgress,
     /// The place to show while no lesson is open.
@@ -84,6 +86,7 @@ impl App {
             viewport,
             panels,
             settings: route.settings,
+            controls: route.controls.clone().filter(|_| route.settings.is_embedded()),
             course: CourseProgress::default(),
             page: Place::Playground,
             lesson: None,

@@ -15,7 +15,7 @@ impl App {
         let playback = self.viewport.playback;
         match self.lesson() {
             // A lesson's playhead is the student's answer, so playback does not move it.
-            Some(_) => playback.playing.then_some(playback.now),
+            Some(_) => (playback.now < playback.stop).then_some(playback.now),
             None => self.viewport.visible_playhead(),
         }
     }
@@ -23,9 +23,7 @@ impl App {
     /// Returns the sentence that says what is happening, or `None` if the whole run is visible.
     pub(crate) fn caption(&self) -> Option<String> {
         let now = self.now()?;
-        // A lesson step can continue a run, and has its own text to look at meanwhile.
-        let opening = if self.lesson().is_some() { "" } else { "The run begins." };
-        Some(self.story().caption_at(now).unwrap_or(opening).to_owned())
+        Some(self.story().caption_at(now).unwrap_or("The run begins.").to_owned())
     }
 
     /// Returns whether playback is running, or was paused and the playhead has not moved since.
@@ -36,14 +34,14 @@ impl App {
 
     /// Returns the story of the run on display: its captions and the pace at which it plays.
     fn story(&self) -> Rc<Story> {
-        self.viewport.story.get_or_init(|| self.tell_story(Instant::ZERO)).clone()
+        self.viewport.story.get_or_init(|| self.tell_story()).clone()
     }
 
-    /// Builds the story of the run on display, starting no earlier than `from`.
-    fn tell_story(&self, from: Instant) -> Rc<Story> {
+    /// Builds the story of the run on display.
+    fn tell_story(&self) -> Rc<Story> {
         let shown = self.drawn_scenario();
         let Some(lesson) = self.lesson() else {
-            let range = TimeRange::new(from, shown.axis_end());
+            let range = TimeRange::new(Instant::ZERO, shown.axis_end());
             let hides_tokens = self.settings.is_embedded() && !shown.plan().run_info.uses_tokens();
             let tell = if hides_tokens { Story::without_tokens } else { Story::new };
             return Rc::new(tell(shown.run(), range));
@@ -54,10 +52,10 @@ impl App {
         let [window_start, window_end] =
             lesson.step().window.unwrap_or([Instant::ZERO, visible_end]);
         let end = visible_end.min(window_end);
-        let start = window_start.max(from).min(end);
-        let range = TimeRange::new(start, end);
+        let range = TimeRange::new(window_start.min(end), end);
         let tell = if lesson.shows_tokens() { Story::new } else { Story::without_tokens };
-        Rc::new(tell(shown.run(), range))
+        let story = tell(shown.run(), range);
+        Rc::new(if lesson.knows_leases() { story } else { story.without_leases() })
     }
 
     /// Starts or pauses playback. It starts at the beginning unless it was paused on the way.
@@ -66,7 +64,7 @@ impl App {
             self.viewport.playback.playing = false;
             return;
         }
-        if self.lesson().is_some() {
+        if self.lesson().is_some() && self.now().is_none() {
             self.finish_interaction();
         }
         let range = self.story().range();
@@ -74,13 +72,13 @@ impl App {
         self.change_playback(|playback, story| playback.start(story, from, range.to));
     }
 
-    /// Plays a lesson step from the instant `from`, at which the previous step ended.
-    pub(super) fn introduce_step(&mut self, from: Instant) {
-        let story = self.tell_story(from);
-        let range = story.range();
-        self.viewport.playback.start(&story, range.from, range.to);
-        self.viewport.playback.is_automatic = true;
-        self.viewport.story = story.into();
+    /// Ends playback and shows the whole run. A lesson's playhead stays where the student put it.
+    pub(super) fn rest(&mut self) {
+        if self.lesson().is_some() {
+            self.viewport.playback.end();
+        } else {
+            self.viewport.rest(self.document.shown().run());
+        }
     }
 
     /// Plays to the next beat, or jumps back to the previous one.

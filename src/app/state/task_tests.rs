@@ -196,9 +196,8 @@ fn a_prediction_hides_later_events() {
     perform(&mut app, TaskCommand::Answer(0));
     assert!(lesson(&app).is_solved());
     navigate(&mut app, LessonCommand::Next);
-    assert_eq!(app.now(), Some(Instant::from_micros(2_000_000)), "the step plays what is new");
-    app.apply(Command::Play(false));
-    assert_eq!(app.now(), None, "stopping shows the whole step");
+    assert_eq!(app.now(), None, "the next step opens on the whole run");
+    assert!(lesson(&app).truncated().is_none());
 }
 
 #[test]

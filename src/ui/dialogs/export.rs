@@ -65,8 +65,12 @@ pub(crate) fn export_dialog(
     let check = version.to_regression_check(is_protected);
 
     // `www/export.js` reads an image's title and description from these attributes.
-    let downloads = html! {
+    let children = html! {
         <div data-export="" data-title={title(version)} data-desc={description}>
+            <FigureExport shown={app.shown().clone()} name={version.figure_name()}
+                view={app.settings.view} {dispatch} />
+            <h3 class="other-formats">{ "Other formats" }</h3>
+            { standalone_form(app, dispatch) }
             <p class="row">
                 <a class="button" data-testid="export-json" download={&file.name} href={&file.url}>
                     { "Scenario (JSON)" }
@@ -76,11 +80,8 @@ pub(crate) fn export_dialog(
             <p class="about-check" data-testid="about-check">
                 <b>{ "As a check: " }</b>{ check_scope(app, answer) }{ " " }{ check_usage(app) }
             </p>
-            <FigureExport shown={app.shown().clone()} name={version.figure_name()}
-                view={app.settings.view} {dispatch} />
         </div>
     };
-    let children = html! { <>{ standalone_form(app, dispatch) }{ downloads }</> };
     dialog("Export", "sheet", dispatch, close_dialog(app), children)
 }
 

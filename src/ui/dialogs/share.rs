@@ -4,11 +4,11 @@
 //! author pastes into course notes to embed the timeline or a lesson.
 
 use crate::app::share::snippet::{LESSON_HEIGHT, LinkTarget, Snippet, height_for};
-use crate::app::{App, Command, CopyAttempt, Embed, OpenLesson, PanelState, Settings, Ui};
+use crate::app::{App, Card, Command, CopyAttempt, Embed, OpenLesson, PanelState, Settings, Ui};
 use crate::ui::NO_PLAYGROUND_QUERY;
 use crate::ui::pending::Pending;
 use crate::ui::teacher::WhenReady;
-use crate::ui::widgets::{Choice, dialog, keyword_menu, menu, view_menu};
+use crate::ui::widgets::{Choice, click, dialog, keyword_menu, menu, view_menu};
 use crate::web;
 use leaseline::scenario::link::{LONG_LINK_LEN, LinkError};
 use leaseline::scenario::{Lesson, LessonStep};
@@ -28,7 +28,51 @@ pub(crate) fn share_dialog(app: &App, base_url: &str, dispatch: &Callback<Comman
         }
         Err(error) => html! { <p data-testid="copy-result">{ error_text(&error) }{ "." }</p> },
     };
-    dialog("Link to this scenario", "sheet", dispatch, close(&app.panels.layout), children)
+    let button = |testid: &'static str, label: &str, card| {
+        let open = app.panels.layout.update(|panels| panels.card = Some(card));
+        html! {
+            <button type="button" class="button" data-testid={testid}
+                onclick={click(dispatch, open)}>{ label }</button>
+        }
+    };
+    let children = html! {
+        <>
+            { children }
+            <p class="row other-formats">
+                { button("share-embed", "Embed in course notes", Card::Embed) }
+                { button("share-images", "Images and slides", Card::Export) }
+            </p>
+        </>
+    };
+    dialog("Share", "sheet", dispatch, close(&app.panels.layout), children)
+}
+
+#[derive(PartialEq, Properties)]
+struct CopyProps {
+    text: String,
+    on_result: Callback<bool>,
+}
+
+/// Copies a text when it appears and whenever it changes.
+#[component]
+fn CopyAtOnce(CopyProps { text, on_result }: &CopyProps) -> Html {
+    // The result arrives later, and must not undo what the user has changed meanwhile.
+    let latest = use_mut_ref(|| None);
+    latest.replace(Some(on_result.clone()));
+    use_effect_with(text.clone(), {
+        let latest = latest.clone();
+        move |text| {
+            let report = move |is_copied| {
+                let on_result = latest.borrow().clone();
+                if let Some(on_result) = on_result {
+                    on_result.emit(is_copied);
+                }
+            };
+            copy(text.clone(), report.into());
+        }
+    });
+    use_effect_with((), |()| move || drop(latest.take()));
+    Html::default()
 }
 
 /// Renders the link to the scenario, with the button that copies it.
@@ -47,6 +91,7 @@ fn share_link(app: &App, url: String, dispatch: &Callback<Command>) -> Html {
             { for checkbox }
             <input type="text" readonly=true class="copy" aria-label="Link"
                 data-testid="share-link" value={url.clone()} onfocus={select_on_focus()} />
+            <CopyAtOnce text={url.clone()} on_result={copy_reporter(panels, dispatch, &url)} />
             { copy_button(panels, dispatch, url, "share-copy") }
             if char_count > LONG_LINK_LEN {
                 <p>{ format!("The link has {char_count} characters. Some apps truncate \
@@ -82,6 +127,8 @@ fn student_link(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html
                   against it later. If you change the exercise, hand out a new link." }</p>
             <input type="text" readonly=true class="copy" aria-label="Link"
                 data-testid="student-link" value={url.clone()} onfocus={select_on_focus()} />
+            <CopyAtOnce text={url.clone()}
+                on_result={copy_reporter(&app.panels.layout, dispatch, &url)} />
             { copy_button(&app.panels.layout, dispatch, url, "student-link-copy") }
             <p>{ "Exercises are for practice, because the answer can always be computed." }</p>
         </WhenReady>
@@ -177,6 +224,16 @@ fn close(panels: &PanelState) -> Command {
     })
 }
 
+/// Returns the callback that records whether `text` was copied.
+fn copy_reporter(panels: &PanelState, dispatch: &Callback<Command>, text: &str) -> Callback<bool> {
+    let panels = panels.clone();
+    let text = text.to_owned();
+    dispatch.reform(move |succeeded| {
+        let attempt = CopyAttempt { text: text.clone(), succeeded };
+        panels.update(|panels| panels.copied = Some(attempt))
+    })
+}
+
 /// Renders a button that copies `text` and reports the result.
 fn copy_button(
     panels: &PanelState,
@@ -194,14 +251,7 @@ fn copy_button(
         }
         _ => "",
     };
-    let on_result = {
-        let panels = panels.clone();
-        let text = text.clone();
-        dispatch.reform(move |succeeded| {
-            let attempt = CopyAttempt { text: text.clone(), succeeded };
-            panels.update(|panels| panels.copied = Some(attempt))
-        })
-    };
+    let on_result = copy_reporter(panels, dispatch, &text);
     let onclick = Callback::from(move |_: MouseEvent| copy(text.clone(), on_result.clone()));
     html! {
         <p class="row">

@@ -65,6 +65,8 @@ pub(crate) struct LessonDrawing {
 impl LessonDrawing {
     /// The width of a lesson page's drawing on a laptop, in pixels.
     pub(crate) const WIDTH: u32 = 868;
+    /// The same width on a phone.
+    pub(super) const PHONE_WIDTH: u32 = 390;
 
     /// Creates the options for drawing `untruncated` in the current step.
     pub(crate) fn new(lesson: &OpenLesson, untruncated: &Shared<ShownScenario>) -> Self {
@@ -92,6 +94,7 @@ impl LessonDrawing {
             window: TimeRange::new(from, to),
             layers: Layers {
                 tokens: lesson.shows_tokens(),
+                versions: !step.hides("versions"),
                 beliefs: marks.contains(&Mark::Beliefs),
                 remarks: false,
                 folds: Folding::Denials,

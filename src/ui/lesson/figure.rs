@@ -27,7 +27,15 @@ pub(crate) fn lesson_figure(
         return Html::default();
     }
 
-    let class = classes!("lesson-drawing", lesson.has_playhead().then_some("has-playhead"));
+    // The row above the drawing keeps its height while a step's switches come and go.
+    let has_switches = lesson.step().tasks().any(|task| {
+        task.label.is_some() || task.controls.iter().any(|it| it.is_switch() && it.lane.is_none())
+    });
+    let class = classes!(
+        "lesson-drawing",
+        lesson.has_playhead().then_some("has-playhead"),
+        has_switches.then_some("has-switches")
+    );
     let top_switches = switches(lesson)
         .filter(|switch| switch.lane.is_none())
         .map(|switch| option_switch(&switch, dispatch));
@@ -72,7 +80,7 @@ fn outcome(app: &App, lesson: &OpenLesson) -> Html {
                     <b data-testid="attack-fault">{ &frame.fault }</b>
                 </div>
             } else {
-                { summary(run, at, shows_cost) }
+                { summary(drawn.run(), at, shows_cost) }
             }
             if let Some(frame) = attack {
                 { attack_line(frame) }

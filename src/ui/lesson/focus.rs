@@ -1,4 +1,4 @@
-//! Keeps the focus and the scroll position on the part of a lesson that has just changed.
+//! Keeps the focus on the part of a lesson that has just changed.
 
 use crate::app::{App, TaskStatus};
 use crate::ui::lesson::text::TEXT_ID;
@@ -22,8 +22,7 @@ struct PanelContents {
     shows_demo: bool,
 }
 
-/// Focuses the text of each new step so that screen readers announce it, and brings new feedback
-/// into view. Does nothing on page load, and never scrolls the page around an embedded lesson.
+/// Focuses the text of each new step so that screen readers announce it. Does nothing on page load, and never scrolls the page around an embedded lesson.
 #[hook]
 pub(crate) fn use_lesson_focus(app: &App) {
     let step = app
@@ -52,12 +51,8 @@ pub(crate) fn use_lesson_focus(app: &App) {
             if can_scroll {
                 web::scroll_to_top();
             }
-        } else if let Some(panel) = panel {
+        } else if panel.is_some() {
             recover_focus();
-            let has_feedback = panel.status != TaskStatus::Unattempted || panel.task_index > 0;
-            if can_scroll && has_feedback {
-                reveal_feedback();
-            }
         }
     });
 }
@@ -69,26 +64,15 @@ pub(super) fn focus_text() {
     }
 }
 
-/// Focuses Next or Attack, or else the task panel, if the button that was pressed has disappeared.
+/// Focuses Next or Attack, or else the step's text, if the button that was pressed has disappeared.
 fn recover_focus() {
     let Some(document) = web::document() else { return };
     let page_has_focus = web::ok_or_log("check the focus", document.has_focus()) == Some(true);
     let is_on_body = document.active_element() == document.body().map(Into::into);
     if page_has_focus
         && is_on_body
-        && let Some(target) = web::find(".next, .attack").or_else(|| web::find(".task"))
+        && let Some(target) = web::find(".next, .attack").or_else(|| web::find_by_id(TEXT_ID))
     {
         web::focus(&target);
-    }
-}
-
-/// Scrolls the end of the task panel into view if it is below the window.
-fn reveal_feedback() {
-    if let Some(panel) = web::find(".task")
-        && let Some(window_height) = web::window_height()
-        && panel.get_bounding_client_rect().bottom() > window_height
-    {
-        let align_to_top = false;
-        panel.scroll_into_view_with_bool(align_to_top);
     }
 }

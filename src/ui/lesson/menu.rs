@@ -2,8 +2,8 @@
 
 use crate::app::describe::typeset;
 use crate::app::{
-    App, Card, Command, CourseProgress, ExerciseCommand, LESSONS, LessonCommand, OpenLesson,
-    PanelState, entry_title,
+    App, COURSE_LENGTH, Card, Command, CourseProgress, ExerciseCommand, LESSONS, LessonCommand,
+    OpenLesson, PanelState, entry_title,
 };
 use crate::ui::widgets::{Icon, click, icon};
 use crate::web;
@@ -48,28 +48,42 @@ fn score(progress: &CourseProgress, lesson: &str) -> Option<Html> {
     })
 }
 
-fn menu(props: &MenuProps) -> Html {
+/// Returns the name and the title of each built-in lesson.
+pub(super) fn titles() -> impl Iterator<Item = (&'static str, String)> {
     // `LESSONS` has the names of the course's entries, in the same order.
-    let lessons = LESSONS.iter().zip(course().iter().map(entry_title));
-    let items = lessons.enumerate().map(|(index, (name, title))| {
-        let open = LessonCommand::start(name);
-        let onclick = click(&props.dispatch, Command::Lesson(open));
+    LESSONS.into_iter().zip(course().iter().map(|entry| typeset(&entry_title(entry))))
+}
+
+fn menu(props: &MenuProps) -> Html {
+    let item = |(index, (name, title)): (usize, (&str, String))| {
+        let onclick = click(&props.dispatch, Command::Lesson(LessonCommand::start(name)));
         html! {
-            <li key={*name}>
+            <li key={name}>
                 <button type="button" class="plain" popovertarget="lesson-list" {onclick}
                     aria-current={(props.current == Some(index)).then_some("page")}>
-                    <span class="number">{ index + 1 }</span>{ typeset(&title) }
+                    if index < COURSE_LENGTH { <span class="number">{ index + 1 }</span> }
+                    { title }
                     { score(&props.progress, name) }
                 </button>
             </li>
         }
-    });
-    let position = props.current.map(|index| format!("{} of {}", index + 1, LESSONS.len()));
+    };
+    let mut lessons: Vec<_> = titles().enumerate().map(item).collect();
+    let topics = lessons.split_off(COURSE_LENGTH);
+    let position = match props.current {
+        Some(index) if index < COURSE_LENGTH => html! {
+            <>
+                <span class="wide-only">{ "Lesson " }</span>
+                { format!("{} of {COURSE_LENGTH}", index + 1) }
+            </>
+        },
+        Some(_) => html! { { "Topics" } },
+        None => html! { { "Lessons" } },
+    };
     html! {
         <>
             <button type="button" class="quiet-button" popovertarget="lesson-list"
                 data-testid="lessons">
-                <span class={position.is_some().then_some("wide-only")}>{ "Lesson " }</span>
                 { position }
                 { icon(Icon::DOWN) }
             </button>
@@ -81,7 +95,10 @@ fn menu(props: &MenuProps) -> Html {
                         { "Read it all as one chapter" }
                     </a>
                 }
-                <ol>{ for items }</ol>
+                <h2>{ "The course" }</h2>
+                <ol>{ for lessons }</ol>
+                <h2>{ "Going further" }</h2>
+                <ul>{ for topics }</ul>
                 { actions(props) }
             </div>
         </>
@@ -102,16 +119,17 @@ fn actions(MenuProps { panels, dispatch, .. }: &MenuProps) -> Html {
     let present = panels.update(|panels| panels.presenting = true);
     let embed = panels.update(|panels| panels.card = Some(Card::Embed));
     let download = panels.update(|panels| panels.card = Some(Card::Standalone));
-    let write = Command::Exercise(ExerciseCommand::New);
+    let write = panels.update(|panels| panels.card = Some(Card::NewExercise));
     let grade = Command::Exercise(ExerciseCommand::Show(Card::Grade));
     html! {
-        <div class="for-teachers">
+        <details class="for-teachers">
+            <summary data-testid="for-teachers">{ "For teachers" }</summary>
             { button("present-lesson", Icon::PRESENT, "Present this lesson", present) }
             { button("embed-lesson", Icon::EMBED, "Embed in course notes", embed) }
             { button("download-lesson", Icon::EXPORT, "Download as one HTML file", download) }
             { button("write-exercise", Icon::TEXT, "Write an exercise", write) }
             { button("grade-solutions", Icon::CHECK, "Grade solutions", grade) }
-        </div>
+        </details>
     }
 }
 

@@ -3,6 +3,7 @@
 use crate::app::describe::typeset;
 use crate::app::{App, Command, Direction, LessonCommand, OpenLesson, Place};
 use crate::ui::lesson::menu::lesson_menu;
+use crate::ui::lesson::recap::topics;
 use crate::ui::lesson::task::task_panel;
 use crate::ui::lesson::text::step_text;
 use crate::ui::navigation::places;
@@ -30,6 +31,7 @@ pub(crate) fn lesson_page(
                 <h1 class="lesson-head">{ typeset(lesson.title()) }</h1>
                 { step_text(lesson, dispatch) }
                 { figure }
+                if app.settings.playground { { topics(lesson, dispatch) } }
                 { task_panel(app, lesson, dispatch) }
             </main>
         </div>

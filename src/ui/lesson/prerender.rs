@@ -11,9 +11,6 @@ use leaseline_draw::view::{Layout, SceneOptions};
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// The width of the narrow timeline, in pixels.
-const PHONE_WIDTH: u32 = 390;
-
 /// Renders a new visitor's first page. The style sheet selects the wide or the narrow timeline.
 ///
 /// # Panics
@@ -31,7 +28,9 @@ pub fn first_step() -> Html {
     let timelines = html! {
         <>
             <div class="ll-wide">{ drawing(&app, lesson, LessonDrawing::WIDTH, "first-wide") }</div>
-            <div class="ll-narrow">{ drawing(&app, lesson, PHONE_WIDTH, "first-narrow") }</div>
+            <div class="ll-narrow">
+                { drawing(&app, lesson, LessonDrawing::PHONE_WIDTH, "first-narrow") }
+            </div>
         </>
     };
     let figure = lesson_figure(&app, lesson, timelines, &dispatch);

@@ -1,15 +1,18 @@
 //! A recap: one card per rule, with a thumbnail of the lesson step that taught the rule.
+//!
+//! It can also compare the strips of outcomes with fencing off and on.
 
 use crate::app::describe::typeset;
-use crate::app::{Command, LessonCommand, OpenLesson, ShownScenario, Version};
+use crate::app::{COURSE_LENGTH, Command, Edit, LessonCommand, OpenLesson, ShownScenario, Version};
 use crate::ui::lesson::LessonDrawing;
+use crate::ui::lesson::menu::titles;
 use crate::ui::widgets::click;
 use leaseline::scenario::{Recap, Scenario};
 use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{Layout, SceneOptions};
+use leaseline_draw::view::{Layout, Scene, SceneOptions, Strip, ViewMode};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -21,12 +24,64 @@ struct CardProps {
     dispatch: Callback<Command>,
 }
 
-/// Renders the cards.
-pub(super) fn recap(rules: &[Recap], dispatch: &Callback<Command>) -> Html {
-    let cards = rules.iter().zip(1..).map(|(rule, number)| {
+/// Renders the recap of the current step.
+pub(super) fn recap(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
+    let step = lesson.step();
+    let cards = step.recap.iter().zip(1..).map(|(rule, number)| {
         part(CardProps { number, rule: rule.clone(), dispatch: dispatch.clone() }, card)
     });
-    html! { <ol class="recap">{ for cards }</ol> }
+    html! {
+        <>
+            <ol class="recap">{ for cards }</ol>
+            if step.strip { { part(lesson.progress.attempt.clone(), strips) } }
+        </>
+    }
+}
+
+/// Renders the links to the topics after the last step of the course.
+pub(super) fn topics(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
+    let is_last_step = lesson.index() + 1 == lesson.steps().len();
+    if !is_last_step || lesson.gallery_index() != Some(COURSE_LENGTH - 1) {
+        return Html::default();
+    }
+    let buttons = titles().skip(COURSE_LENGTH).map(|(name, title)| {
+        let onclick = click(dispatch, Command::Lesson(LessonCommand::start(name)));
+        html! { <li><button type="button" class="quiet-button" {onclick}>{ title }</button></li> }
+    });
+    html! {
+        <nav class="topics" aria-label="Going further">
+            <b>{ "Going further" }</b>
+            <ul>{ for buttons }</ul>
+        </nav>
+    }
+}
+
+/// Renders the outcome of every length of the first pause, with fencing off and on.
+fn strips(scenario: &Rc<Scenario>) -> Html {
+    let row = |is_on: bool| {
+        let mut scenario = Scenario::clone(scenario);
+        Edit::Fencing(is_on).apply(&mut scenario).ok()?;
+        let shown = ShownScenario::new(Rc::new(scenario)).ok()?;
+        let strip = Strip::of_first_pause(&shown.scenario, shown.run()).standing_alone();
+        let state = if is_on { "on" } else { "off" };
+        let picture = |width: u32| {
+            let info = &shown.plan().run_info;
+            let hidden_lanes: &Vec<_> =
+                &info.clients().chain(info.nodes()).chain(info.resources()).collect();
+            let options = SceneOptions { hidden_lanes, strip: Some(&strip), ..Default::default() };
+            let layout = Layout::full(width).with_view(ViewMode::Simple);
+            let scene = Rc::new(Scene::with_options(shown.run(), &layout, options));
+            timeline(&TimelineProps::picture(scene, format!("fencing-{state}-{width}")))
+        };
+        Some(html! {
+            <figure data-testid={format!("strip-{state}")}>
+                <figcaption>{ format!("Fencing {state}") }</figcaption>
+                <div class="strip-wide">{ picture(LessonDrawing::WIDTH) }</div>
+                <div class="strip-narrow">{ picture(LessonDrawing::PHONE_WIDTH) }</div>
+            </figure>
+        })
+    };
+    html! { <div class="recap-strips">{ row(false) }{ row(true) }</div> }
 }
 
 fn card(CardProps { number, rule, dispatch }: &CardProps) -> Html {
@@ -40,7 +95,8 @@ fn card(CardProps { number, rule, dispatch }: &CardProps) -> Html {
         .ok()
         .and_then(|version| OpenLesson::new(version.source, step_index));
     let picture = lesson.as_ref().and_then(|lesson| thumbnail(lesson, id.clone()));
-    let lesson_index = lesson.as_ref().and_then(OpenLesson::gallery_index);
+    let lesson_index =
+        lesson.as_ref().and_then(OpenLesson::gallery_index).filter(|it| *it < COURSE_LENGTH);
     html! {
         <li>
             <button type="button" data-testid={id} onclick={click(dispatch, open)}>

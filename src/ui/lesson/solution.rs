@@ -30,14 +30,14 @@ struct CopyResult {
     is_copied: bool,
 }
 
-/// Renders the button once there is something to hand in. The built-in course offers the button
-/// only for a solved task, and on the full page only for the last task of a lesson.
+/// Renders the button once there is something to hand in. A built-in lesson offers it only for a
+/// solved task, and only where a teacher has set it: embedded, or without the playground.
 pub(super) fn solution_button(app: &App, lesson: &OpenLesson) -> Html {
     let is_exercise = lesson.is_exercise();
     let later_steps = &lesson.steps()[lesson.index() + 1..];
     let is_last_task = later_steps.iter().all(|step| step.task_count() == 0);
-    let is_offered =
-        is_exercise || (lesson.is_solved() && (is_last_task || app.settings.is_embedded()));
+    let is_assigned = app.settings.is_embedded() || (is_last_task && !app.settings.playground);
+    let is_offered = is_exercise || (lesson.is_solved() && is_assigned);
     if !is_offered || app.panels.layout.presenting {
         return Html::default();
     }

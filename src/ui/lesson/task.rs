@@ -6,14 +6,15 @@
 use crate::app::control::has_handle;
 use crate::app::describe::typeset;
 use crate::app::{
-    App, Command, Edit, FieldValue, LESSONS, LessonCommand, OpenLesson, TaskCommand, TaskField,
-    TaskStatus, ValueEdit, count_attacks, plain_text,
+    App, COURSE_LENGTH, Command, Edit, FieldValue, LessonCommand, OpenLesson, TaskCommand,
+    TaskField, TaskStatus, ValueEdit, count_attacks, plain_text,
 };
 use crate::ui::lesson::press::press;
 use crate::ui::lesson::question::{answers, earlier_answers};
 use crate::ui::lesson::solution::solution_button;
 use crate::ui::lesson::text::MarkupRenderer;
 use crate::ui::widgets::{Choice, TimeField, input_text, menu, time_field};
+use crate::web;
 use leaseline::scenario::{Paragraph, Span, Task};
 use leaseline::sim::time::Duration;
 use std::iter;
@@ -29,9 +30,10 @@ struct Feedback {
 }
 
 impl Feedback {
-    /// Returns the feedback to show. There is none during an animation or before the first attempt.
+    /// Returns the feedback to show. There is none before the first attempt, or during an animation
+    /// whose outcome is still open.
     fn new(lesson: &OpenLesson) -> Option<Self> {
-        if lesson.animation.is_some() {
+        if lesson.is_outcome_open() {
             return None;
         }
         let mut feedback = Self::for_status(lesson)?;
@@ -99,8 +101,11 @@ impl Feedback {
         let first_paragraph = text.next();
         let testid =
             lesson.chosen_answer().map(|answer| if answer.right { "truth" } else { "reply" });
+        // A new text is a new element, which has not been dismissed.
+        let key: String = self.text.iter().map(|paragraph| plain_text(paragraph)).collect();
         html! {
-            <div class={classes!("result", self.class)} data-testid="result">
+            <div {key} class={classes!("result", self.class)} data-testid="result">
+                <input type="checkbox" class="dismiss" aria-label="Hide the feedback" />
                 <p data-testid={testid}><b>{ self.prefix }</b>{ first_paragraph }</p>
                 { for text.map(|paragraph| html! { <p>{ paragraph }</p> }) }
             </div>
@@ -131,7 +136,7 @@ fn visible_hint(lesson: &OpenLesson) -> Option<&str> {
 /// Renders everything that follows the step's text.
 pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
     let state = match lesson.progress.status {
-        _ if lesson.animation.is_some() => "busy",
+        _ if lesson.is_outcome_open() => "busy",
         TaskStatus::Searching => "busy",
         TaskStatus::Unattempted => "open",
         TaskStatus::Failed(_) => "not-yet",
@@ -159,67 +164,94 @@ pub(super) fn task_panel(app: &App, lesson: &OpenLesson, dispatch: &Callback<Com
     html! {
         <div class={classes!("task", app.document.is_dragging().then_some("is-dragging"))}
             data-testid={lesson.task().map(|_| "task")} data-solved={lesson.is_solved().to_string()}
-            data-stage={(lesson.progress.task_index + 1).to_string()} data-state={state}
-            tabindex="-1">
-            { earlier_answers(lesson) }
-            if has_question {
-                <p class="instruction">
-                    <strong>{ typeset(&plain_text(previous_success)) }</strong>
-                </p>
-            }
-            { answers(lesson, dispatch) }
-            { for fields }
-            { feedback.map(|feedback| feedback.view(lesson, dispatch)) }
-            if let Some(hint) = visible_hint(lesson) {
-                <p class="task-hint" data-testid="hint"><b>{ "Hint: " }</b>{ typeset(hint) }</p>
-            }
-            { buttons(app, lesson, dispatch) }
+            data-stage={(lesson.progress.task_index + 1).to_string()} data-state={state}>
+            <div class="task-body">
+                { earlier_answers(lesson) }
+                if has_question {
+                    <p class="instruction">
+                        <strong>{ typeset(&plain_text(previous_success)) }</strong>
+                    </p>
+                }
+                { answers(lesson, dispatch) }
+                { for fields }
+                { chapter_link(app, lesson) }
+            </div>
+            <div class="task-feedback">
+                <>{ for feedback.map(|feedback| feedback.view(lesson, dispatch)) }</>
+                if let Some(hint) = visible_hint(lesson) {
+                    <p class="task-hint" data-testid="hint">
+                        <b>{ "Hint: " }</b>{ typeset(hint) }
+                    </p>
+                }
+                <div class="task-extras">
+                    <>{ for extra_buttons(app, lesson, dispatch) }</>
+                    { solution_button(app, lesson) }
+                </div>
+            </div>
+            <div class="lesson-buttons">{ for main_buttons(app, lesson, dispatch) }</div>
         </div>
     }
 }
 
-/// Renders the buttons that apply to the current state of the task.
-fn buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html {
-    let task = lesson.task();
-    let progress = &lesson.progress;
+/// Renders the link to the chapter on the course's first screen.
+fn chapter_link(app: &App, lesson: &OpenLesson) -> Html {
+    let is_first_screen = lesson.gallery_index() == Some(0) && lesson.index() == 0;
+    let is_page = !app.settings.is_embedded() && !app.panels.layout.presenting;
+    html! {
+        // A single HTML file has no other pages.
+        if is_first_screen && is_page && !web::is_standalone() {
+            <p class="read-instead">
+                { "Five lessons, about ten minutes. Or " }
+                <a href="chapter.html" data-testid="read-chapter">{ "read it as a chapter" }</a>
+                { "." }
+            </p>
+        }
+    }
+}
+
+/// Renders the buttons that lead through a step. Each has its own column, so that none ever appears
+/// in the place of another.
+fn main_buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Vec<Html> {
     let mut row = ButtonRow { buttons: Vec::new(), dispatch };
-    let next = Command::Lesson(LessonCommand::Next);
-
-    if task.is_some_and(Task::has_attack) && !lesson.is_solved() {
-        let is_ready = matches!(progress.status, TaskStatus::ReadyToAttack | TaskStatus::Searching);
-        let style = ButtonStyle::Attack { is_ready };
-        row.add("attack", style, "Attack", Command::Task(TaskCommand::Attack));
-    }
-
-    // While the step is unsolved, Next turns into a quiet Skip further along the row.
-    let can_go_on = can_go_on(app, lesson);
-    if can_go_on && !lesson.needs_solution() {
-        row.add("lesson-next", ButtonStyle::Next, next_label(lesson), next.clone());
-    }
-
-    let has_hint = task.is_some_and(|task| task.hint.is_some());
-    if lesson.offers_help() && has_hint && !progress.shows_hint {
-        row.add("show-hint", ButtonStyle::Quiet, "Hint", Command::Task(TaskCommand::Hint));
+    if can_go_back(app, lesson) {
+        row.add("lesson-back", ButtonStyle::Quiet, "Back", Command::Lesson(LessonCommand::Back));
     }
     if lesson.offers_help() && lesson.has_solution() {
         row.add("show-me", ButtonStyle::Quiet, "Show me", Command::Task(TaskCommand::ShowMe));
     }
-
-    if can_go_back(app, lesson) {
-        row.add("lesson-back", ButtonStyle::Quiet, "Back", Command::Lesson(LessonCommand::Back));
+    if lesson.task().is_some_and(Task::has_attack) && !lesson.is_solved() {
+        let status = &lesson.progress.status;
+        let is_ready = matches!(status, TaskStatus::ReadyToAttack | TaskStatus::Searching);
+        let style = ButtonStyle::Attack { is_ready };
+        row.add("attack", style, "Attack", Command::Task(TaskCommand::Attack));
     }
-    if can_go_on && lesson.needs_solution() {
-        row.add("lesson-next", ButtonStyle::Quiet, "Skip", next);
+    if can_go_on(app, lesson) {
+        let next = Command::Lesson(LessonCommand::Next);
+        if lesson.needs_solution() {
+            row.add("lesson-next", ButtonStyle::Quiet, "Skip", next);
+        } else {
+            row.add("lesson-next", ButtonStyle::Next, next_label(lesson), next);
+        }
     }
+    row.buttons
+}
 
+/// Renders the buttons that go with the feedback.
+fn extra_buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Vec<Html> {
+    let mut row = ButtonRow { buttons: Vec::new(), dispatch };
+    let has_hint = lesson.task().is_some_and(|task| task.hint.is_some());
+    if lesson.offers_help() && has_hint && !lesson.progress.shows_hint {
+        row.add("show-hint", ButtonStyle::Quiet, "Hint", Command::Task(TaskCommand::Hint));
+    }
+    if lesson.is_solved() && !app.settings.is_embedded() {
+        row.add("watch", ButtonStyle::Quiet, "▶\u{fe0e} Watch it happen", Command::Play(true));
+    }
     // A demo is a run that the lesson shows in place of the student's own.
     if lesson.demo.is_some() && lesson.animation.is_none() {
         let show_attempt = Command::Task(TaskCommand::ShowAttempt);
         row.add("my-run", ButtonStyle::Quiet, "Show my run", show_attempt);
     }
-    html! {
-        <div class="lesson-buttons"><>{ for row.buttons }</>{ solution_button(app, lesson) }</div>
-    }
+    row.buttons
 }
 
 fn is_last_step(lesson: &OpenLesson) -> bool {
@@ -238,11 +270,12 @@ fn can_go_back(app: &App, lesson: &OpenLesson) -> bool {
 }
 
 fn next_label(lesson: &OpenLesson) -> &'static str {
-    if !is_last_step(lesson) {
-        return "Next";
+    match lesson.gallery_index() {
+        _ if !is_last_step(lesson) => "Next",
+        _ if lesson.successor().is_none() => "Playground",
+        Some(index) if index >= COURSE_LENGTH => "Next topic",
+        _ => "Next lesson",
     }
-    let has_next_lesson = lesson.gallery_index().is_some_and(|index| index + 1 < LESSONS.len());
-    if has_next_lesson { "Next lesson" } else { "Open the playground" }
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -276,6 +309,7 @@ impl ButtonRow<'_> {
             ButtonStyle::Next => "next",
             ButtonStyle::Quiet => "quiet-button",
         };
+        let class = classes!(class, testid);
         self.buttons.push(html! {
             <button key={label} type="button" {class} data-testid={testid}
                 onclick={press(label, self.dispatch, command)}>

@@ -80,7 +80,7 @@ pub(super) fn step_text(lesson: &OpenLesson, dispatch: &Callback<Command>) -> Ht
         html! {
             <>
                 if !story.is_empty() { <p>{ markup.spans(story) }</p> }
-                if is_last && !step.recap.is_empty() { { recap(&step.recap, dispatch) } }
+                if is_last && !step.recap.is_empty() { { recap(lesson, dispatch) } }
                 if !instruction.is_empty() {
                     <p class="instruction"><strong>{ markup.spans(instruction) }</strong></p>
                 }

@@ -1,6 +1,6 @@
 //! The page header: the four places, undo and redo, Share, and the menu with everything else.
 
-use crate::app::{App, Card, Command, ExerciseCommand, Path, Place};
+use crate::app::{App, Card, Command, Path, Place};
 use crate::ui::navigation::places;
 use crate::ui::playground::compare_menu;
 use crate::ui::shell::open_selected_file;
@@ -74,7 +74,7 @@ fn document_items(props: &HeaderProps) -> Html {
     let HeaderProps { app, phone, dispatch, .. } = props;
     let dispatch = dispatch.clone();
     let onchange = Callback::from(move |event: Event| open_selected_file(&event, &dispatch));
-    let new_exercise = Command::Exercise(ExerciseCommand::New);
+    let new_exercise = open_dialog(app, Card::NewExercise);
     let all_settings = app.panels.layout.update(|panels| panels.settings = Some(Path::default()));
     html! {
         <>
@@ -109,7 +109,7 @@ fn sharing_items(props: &HeaderProps) -> Html {
         <>
             if props.phone { { props.item("share", "Share", Icon::SHARE, share) } }
             { props.item("embed", "Embed in course notes", Icon::EMBED, embed) }
-            { props.item("export", "Export: HTML, JSON, image, CI check", Icon::EXPORT, export) }
+            { props.item("export", "Export: image, HTML, JSON, CI check", Icon::EXPORT, export) }
             { props.item("present", "Present", Icon::PRESENT, present) }
         </>
     }

@@ -98,6 +98,8 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
                 playing={viewport.playback.playing}
                 previewing={app.document.is_previewing()}
                 can_edit={app.settings.edit}
+                figure={app.controls.clone()}
+                is_edited={app.document.is_edited()}
                 shortcuts={app.panels.layout.shortcuts}
                 magnified={app.panels.layout.presenting}
                 embedded={app.settings.is_embedded()}

@@ -14,7 +14,7 @@ use crate::ui::playground::{cut_off_notice, editor, fencing_control, has_own_err
 use crate::ui::report::{actions, code_dialog, markdown_dialog};
 use crate::ui::shell::PageContext;
 use crate::ui::shell::files::open_selected_file;
-use crate::ui::teacher::grade_dialog;
+use crate::ui::teacher::{exercise_dialog, grade_dialog};
 use crate::ui::timeline::DRAWING_ID;
 use crate::ui::widgets::{
     Icon, caption, click, close_dialog, dialog, icon_button, logo, notice_bar, play_button,
@@ -72,6 +72,8 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
         return html! { <main class="app frame bare">{ editor(app, context) }</main> };
     }
 
+    let has_view_switch = app.controls.as_ref().is_none_or(|controls| controls.view);
+    let has_fencing_switch = app.controls.as_ref().is_none_or(|controls| controls.fencing);
     let reset_label = "Reset the figure";
     let onreset = click(&context.dispatch, Command::Reset);
     html! {
@@ -82,8 +84,8 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
                 if app.document.is_edited() {
                     { icon_button("reset", reset_label, reset_label, Icon::RESET, onreset) }
                 }
-                { view_switch(app.settings.view, &context.dispatch) }
-                { fencing_control(app, &context.dispatch) }
+                if has_view_switch { { view_switch(app.settings.view, &context.dispatch) } }
+                if has_fencing_switch { { fencing_control(app, &context.dispatch) } }
             </header>
             { notice(app, context) }
             { editor(app, context) }
@@ -113,7 +115,6 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
             <footer>
                 { playback_controls(app.viewport.playback.playing, &context.dispatch) }
                 { summary(app.shown().run(), app.now(), shows_cost) }
-                <span class="grow" />
                 { view_switch(app.settings.view, &context.dispatch) }
                 { fencing_control(app, &context.dispatch) }
                 <button type="button" class="button" data-testid="leave"
@@ -165,6 +166,7 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
         Some(Card::Markdown) => markdown_dialog(app, context),
         Some(Card::FixCode(index)) => code_dialog(app, &context.explorer.reports, index, dispatch),
         Some(Card::StudentLink) => student_link_dialog(app, &context.base_url, dispatch),
+        Some(Card::NewExercise) => exercise_dialog(app, dispatch),
         Some(Card::Grade) => {
             let file_dispatch = dispatch.clone();
             let onpick = Callback::from(move |event| open_selected_file(&event, &file_dispatch));

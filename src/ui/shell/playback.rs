@@ -24,7 +24,7 @@ const STEP_INTERVAL_MS: u32 = 1500;
 #[hook]
 pub(super) fn use_playback(app: &App, dispatch: &Callback<Command>) {
     let playback = app.viewport.playback;
-    use_interruption(interruption_command(app), dispatch);
+    use_interruption(is_interruptible(app), dispatch);
 
     // The timestamp of the previous frame in milliseconds, or `None` before the first one.
     let last_frame = use_mut_ref(|| None::<f64>);
@@ -40,9 +40,6 @@ pub(super) fn use_playback(app: &App, dispatch: &Callback<Command>) {
                 let elapsed_ms = (now - previous).clamp(1.0, MAX_FRAME_MS);
                 dispatch.emit(Command::Tick(Duration::from_micros((elapsed_ms * 1000.0) as u64)));
             }));
-        } else if playback.is_automatic {
-            // With reduced motion, nothing plays unless the user has asked for it.
-            dispatch.emit(Command::Play(false));
         } else if playback.is_one_beat {
             // The user has asked for just the next beat, so there is no reason to wait.
             dispatch.emit(Command::Skip);
@@ -53,39 +50,27 @@ pub(super) fn use_playback(app: &App, dispatch: &Callback<Command>) {
     });
 }
 
-/// Returns the command by which input ends playback, or `None` if input should not end it.
-fn interruption_command(app: &App) -> Option<Command> {
-    if !app.viewport.playback.playing {
-        None
-    } else if app.lesson().is_some() {
-        Some(Command::Play(false))
-    } else if app.settings.is_embedded() {
-        // This also hides the playhead, so that the whole run is visible.
-        Some(Command::Rest)
-    } else {
-        None
-    }
+/// Returns whether input should end playback. A paused lesson or figure has no handles either.
+fn is_interruptible(app: &App) -> bool {
+    app.is_in_playback() && (app.lesson().is_some() || app.settings.is_embedded())
 }
 
-/// Sends `command`, which ends playback, on any key or on a press on the drawing, so that nobody
-/// waits to act.
+/// Shows the whole run on any key or on a press on the drawing, so that nobody waits to act.
 #[hook]
-fn use_interruption(command: Option<Command>, dispatch: &Callback<Command>) {
+fn use_interruption(is_active: bool, dispatch: &Callback<Command>) {
     let dispatch = dispatch.clone();
-    use_effect_with(command, move |command| {
-        let listeners = command.as_ref().and_then(|command| {
-            let document = web::document()?;
+    use_effect_with(is_active, move |is_active| {
+        let listeners = web::document().filter(|_| *is_active).map(|document| {
             let listen = |name: &'static str| {
                 let dispatch = dispatch.clone();
-                let command = command.clone();
                 let options = EventListenerOptions::run_in_capture_phase();
                 EventListener::new_with_options(&document, name, options, move |event| {
                     if is_interruption(event) {
-                        dispatch.emit(command.clone());
+                        dispatch.emit(Command::Rest);
                     }
                 })
             };
-            Some(["keydown", "pointerdown", "pointerup"].map(listen))
+            ["keydown", "pointerdown", "pointerup"].map(listen)
         });
         move || drop(listeners)
     });

@@ -105,7 +105,7 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
             <p class="row">
                 if text.is_none() {
                     <button type="button" class="button" data-testid="exercise-edit"
-                        onclick={click(dispatch, Command::OpenText)}>{ "Edit" }</button>
+                        onclick={click(dispatch, Command::OpenText)}>{ "Edit as text" }</button>
                 }
                 { button("exercise-try", "Try it", ExerciseCommand::Try) }
                 { dialog_button("exercise-link", "Link for students", Card::StudentLink) }

@@ -1,9 +1,11 @@
-//! Tools for teachers: checking an exercise while it is written, and grading its solutions.
+//! Tools for teachers: creating an exercise, checking it, and grading its solutions.
 
 mod bar;
+mod form;
 mod grade;
 mod ready;
 
 pub(crate) use bar::exercise_bar;
+pub(crate) use form::exercise_dialog;
 pub(crate) use grade::grade_dialog;
 pub(crate) use ready::WhenReady;

@@ -6,6 +6,7 @@
 use super::StageProps;
 use crate::app::{Command, Switch, control};
 use crate::ui::widgets::option_switch;
+use leaseline::scenario::Control;
 use leaseline_draw::view::control::{Emphasis, Slider};
 use leaseline_draw::view::{Area, Scene, SwitchSlot, px};
 use yew::prelude::*;
@@ -29,6 +30,17 @@ impl Controls {
                     sliders: control::sliders(&lesson.controls, &props.shown),
                     emphasis,
                     switches: lesson.switches.clone(),
+                }
+            }
+            None if let Some(figure) = props.figure.as_ref().filter(|_| props.can_edit) => {
+                let handle =
+                    |path: &String| Control { path: Some(path.clone()), ..Control::default() };
+                let controls: Vec<_> = figure.handles.iter().map(handle).collect();
+                let is_touched = props.is_edited || props.previewing;
+                Self {
+                    sliders: control::sliders(&controls, &props.shown),
+                    emphasis: if is_touched { Emphasis::Strong } else { Emphasis::Inviting },
+                    switches: Vec::new(),
                 }
             }
             None if props.can_edit => Self {

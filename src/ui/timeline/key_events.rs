@@ -69,10 +69,10 @@ impl StageState {
         true
     }
 
-    /// Runs the action of a key that applies only outside lessons. Returns whether it has one.
+    /// Runs the action of a key that applies only where everything can be edited. Returns whether it has one.
     fn run_shortcut(&self, key: &Key, target: &Element) -> bool {
         let props = &self.props;
-        if props.lesson.is_some() {
+        if props.has_only_knobs() {
             return false;
         }
 

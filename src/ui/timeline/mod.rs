@@ -23,7 +23,7 @@ mod touch;
 
 pub(crate) use size::use_width;
 
-use crate::app::{Command, ComparedRun, Selection, ShownScenario, Tool};
+use crate::app::{Command, ComparedRun, FigureControls, Selection, ShownScenario, Tool};
 use crate::ui::lesson::LessonDrawing;
 use crate::web;
 use causal_links::use_causal_links;
@@ -101,6 +101,12 @@ pub(crate) struct StageProps {
     /// Whether the user may change the scenario: anything in the playground, or the values that a
     /// task offers in a lesson.
     pub can_edit: bool,
+    /// The controls to which an embedded figure is limited.
+    #[prop_or_default]
+    pub figure: Option<FigureControls>,
+    /// Whether the user has changed the scenario. Until then, a figure's handle invites a drag.
+    #[prop_or_default]
+    pub is_edited: bool,
     /// Whether single-key shortcuts are enabled.
     #[prop_or_default]
     pub shortcuts: bool,
@@ -134,14 +140,19 @@ impl StageProps {
 
     /// Returns whether the user can move the playhead. In a lesson, the task decides.
     fn can_scrub(&self) -> bool {
-        self.lesson.as_ref().is_none_or(|lesson| lesson.has_playhead)
+        self.lesson.as_ref().map_or(self.figure.is_none(), |lesson| lesson.has_playhead)
+    }
+
+    /// Returns whether only the knobs that a lesson or a figure has chosen can be dragged.
+    const fn has_only_knobs(&self) -> bool {
+        self.lesson.is_some() || self.figure.is_some()
     }
 
     /// Returns where to draw the playhead's line: at the instant that playback has reached, or else
     /// at the playhead, or where a lesson step without a playhead stops the run.
     fn playhead_line(&self) -> Option<Instant> {
-        let at_rest = if self.can_scrub() { self.playhead } else { self.lesson.as_ref()?.now };
-        self.now.or(at_rest)
+        let at_rest = || if self.can_scrub() { self.playhead } else { self.lesson.as_ref()?.now };
+        self.now.or_else(at_rest)
     }
 
     /// Returns the width at which to lay out the drawing. A presentation or a wide lesson page uses
@@ -190,8 +201,13 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let node = use_node_ref();
     let pinned_range = use_state_eq(|| None::<TimeRange>);
     let layout = props.layout(use_width(&node), *pinned_range);
-    let control_inputs =
-        (props.shown.clone(), props.lesson.clone(), props.can_edit, props.selection);
+    let control_inputs = (
+        props.shown.clone(),
+        props.lesson.clone(),
+        props.can_edit,
+        props.is_edited,
+        props.selection,
+    );
     let controls = use_memo(control_inputs, |_| Controls::new(props));
     let scene = use_scene(props, &controls, layout);
     // Keys and fields preview edits too, but only a pointer pins the axis.
@@ -235,7 +251,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         original: if props.is_in_playback() { Rc::default() } else { outlines },
         differing: differing.unwrap_or_default(),
         editable: props.can_edit,
-        knobs_only: props.lesson.is_some(),
+        knobs_only: props.has_only_knobs(),
         portable: false,
         id: AttrValue::Static(DRAWING_ID),
     };

@@ -126,7 +126,7 @@ impl StageState {
 
     /// Returns whether timeline items can be dragged. A lesson offers only its task's knobs.
     pub(super) fn can_edit_items(&self) -> bool {
-        self.props.can_edit && self.props.lesson.is_none()
+        self.props.can_edit && !self.props.has_only_knobs()
     }
 
     /// Returns the knob that contains `target`.

@@ -1,6 +1,6 @@
 //! Tests `leaseline grade`.
 //!
-//! The exercise is the template that "New exercise" opens. Its one task lets the student change
+//! The exercise is the first example in the guide for teachers. Its one task lets the student change
 //! only the length of A's pause, and a pause of 9 s or 10 s solves it.
 
 use leaseline::scenario::link::{self, Attempt};
@@ -14,7 +14,9 @@ use crate::commands::{assert_bad_input, parse_json, stdout, with_input};
 const PAUSE: &str = "/clients/0/pauses/0/for";
 
 fn exercise() -> Document {
-    Document::parse(&files::read("src/app/state/exercise.json")).expect("a valid template")
+    let guide = files::read("docs/guides/exercises.md");
+    let example = guide.split("```json\n").nth(1).and_then(|rest| rest.split("```").next());
+    Document::parse(example.expect("the guide has an example")).expect("a valid example")
 }
 
 fn exercise_link() -> String {

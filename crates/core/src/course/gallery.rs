@@ -29,7 +29,7 @@ const ENTRIES: &[Entry] = include!(concat!("../../", env!("SCENARIO_DIR"), "/gal
 /// Defines the course from the numbers and names of the files in `scenarios/course/`.
 macro_rules! course {
     ($($number:literal $name:literal),* $(,)?) => {
-        /// The names of the built-in lessons, in teaching order.
+        /// The names of the built-in lessons: the course in teaching order, and then the topics.
         pub const LESSONS: [&str; COURSE.len()] = [$($name),*];
 
         const COURSE: &[Entry] = &[$(Entry {
@@ -52,8 +52,23 @@ course![
     "07" "billing-twice",
     "08" "forgotten-counter",
     "09" "old-leader",
-    "10" "challenges",
+    "10" "lease-reads",
+    "11" "challenges",
 ];
+
+/// The number of [`LESSONS`] that form the course. The rest are independent topics.
+pub const COURSE_LENGTH: usize = 5;
+
+/// Returns the lesson and the step index to which a link leads. Some steps have moved since links
+/// to them were shared. A step that was cut leads to the start of its topic.
+pub fn resolve_step(lesson: &str, index: usize) -> (&str, usize) {
+    match (lesson, index) {
+        ("old-leader", 3..) => ("lease-reads", index - 3),
+        ("challenges", 2) => ("challenges", 0),
+        ("challenges", 3) => ("two-holders-fenced", 5),
+        _ => (lesson, index),
+    }
+}
 
 /// Returns the built-in lessons, in teaching order.
 pub const fn course() -> &'static [Entry] {

@@ -5,6 +5,7 @@ use leaseline::sim::time::{Duration, Instant, Offset};
 use leaseline::trace::describe;
 use leaseline::trace::history::ClockJump;
 
+use super::control::Emphasis;
 use super::{
     Anchor, Area, Canvas, Depth, Figure, MarkKind, Moment, Outline, Px, Room, Shape, Site, Span,
     Tone, px, size,
@@ -28,9 +29,11 @@ fn jumps<'a>(
     process: ProcessId,
 ) -> impl Iterator<Item = &'a ClockJump> + use<'a> {
     let frame = canvas.frame;
+    // A clock that the user is about to set is drawn even before it jumps.
+    let has_knob = canvas.options.emphasis != Emphasis::Quiet;
     let jumps = canvas.history.clock_steps.iter();
     jumps.filter(move |jump| {
-        jump.process == process && jump.by.micros() != 0 && frame.shows(jump.at)
+        jump.process == process && (jump.by.micros() != 0 || has_knob) && frame.shows(jump.at)
     })
 }
 
@@ -58,7 +61,9 @@ pub(super) fn draw_client_jumps(canvas: &mut Canvas<'_>, client: ProcessId, line
         let mark = canvas.add_mark(MarkKind::Event, Outline::Disc { center, radius: size::SIGN });
         let site = Site::Around(mark.outline.bounds());
         let priority = canvas.fault_priority(jump.record);
-        canvas.label_mark(mark, priority, site, Tone::Strong, vec![jump_text(jump.by)]);
+        if jump.by.micros() != 0 {
+            canvas.label_mark(mark, priority, site, Tone::Strong, vec![jump_text(jump.by)]);
+        }
     }
 }
 

@@ -33,6 +33,8 @@ pub struct Layout {
 pub struct Layers {
     /// Fencing tokens, and each resource's token check.
     pub tokens: bool,
+    /// The versions that a resource counts and that writes expect.
+    pub versions: bool,
     /// The intervals in which clients believe they hold the lease.
     pub beliefs: bool,
     /// Secondary labels, such as latencies.
@@ -74,8 +76,13 @@ const MIN_MAGNIFIED_WIDTH: u32 = 700;
 
 impl Layers {
     /// All layers enabled.
-    pub const ALL: Self =
-        Self { tokens: true, beliefs: true, remarks: true, folds: Folding::Repeats };
+    pub const ALL: Self = Self {
+        tokens: true,
+        versions: true,
+        beliefs: true,
+        remarks: true,
+        folds: Folding::Repeats,
+    };
 }
 
 impl Layout {

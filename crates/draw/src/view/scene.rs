@@ -218,7 +218,11 @@ impl Scene {
     ///
     /// If the run has too many events, the scene shows its beginning and says so.
     pub fn with_options(run: &Run, layout: &Layout, options: SceneOptions<'_>) -> Self {
-        let summaries = if options.shows_summary { Summary::all(run, None) } else { Vec::new() };
+        let summaries = if options.shows_summary {
+            Summary::heading(run, px(layout.width as i32))
+        } else {
+            Vec::new()
+        };
         let Some(beginning) = excerpt::beginning(run, layout) else {
             // The run fits, but the complete run that sizes its lanes may not.
             let complete_beginning =

@@ -72,6 +72,23 @@ impl Strip {
         Self { is_pending: true, ..self }
     }
 
+    /// Simplifies a strip that stands without its run. It has no pointer, and a late write that does
+    /// no harm counts as part of the harmless stretch before it.
+    #[must_use]
+    pub fn standing_alone(self) -> Self {
+        let class = |stretch: &Stretch| stretch.outcome.as_ref().map(|outcome| outcome.class);
+        let mut stretches = Vec::clone(&self.stretches);
+        stretches.dedup_by(|next, kept| {
+            let is_merged =
+                class(kept) == Some(OutcomeClass::Fine) && class(next) == Some(OutcomeClass::Late);
+            if is_merged {
+                kept.to = next.to;
+            }
+            is_merged
+        });
+        Self { pointer: None, stretches: Rc::new(stretches), ..self }
+    }
+
     /// Computes the strip for the end of a scenario's first pause. It is empty if there is none.
     pub fn of_first_pause(scenario: &Scenario, run: &Run) -> Self {
         let sweep = first_pause_end(run).and_then(|parameter| sweep(scenario, run, parameter));

@@ -5,7 +5,6 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::Run;
 use leaseline::model::resource::Numeric;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::Outcome;
@@ -13,6 +12,7 @@ use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::{self, capitalized};
 use leaseline::trace::history::{GroupHistory, Operation};
+use leaseline::{Run, Verdict};
 
 use super::resource::{Effect, has_balance_or_effects, short_name, writes};
 use super::{Canvas, Depth, Figure, Font, Frame, Label, Point, Px, Shape, Tone, px, size};
@@ -38,6 +38,16 @@ pub struct Summary {
 }
 
 impl Summary {
+    /// Returns the heading of a picture that is `width` wide: the run's outcome, and then its data.
+    pub(super) fn heading(run: &Run, width: Px) -> Vec<Self> {
+        let outcome = describe::typeset(&run.report.headline.outcome);
+        let lines = Tone::Value.font().wrap(&outcome, width - size::WORD);
+        // An empty cost colors the line, and adds no words.
+        let cost = (run.report.verdict == Verdict::Violated).then(String::new);
+        let line = |value| Self { value, cost: cost.clone(), ..Self::default() };
+        lines.into_iter().map(line).chain(Self::all(run, None)).collect()
+    }
+
     /// Summarizes the data at an instant, or at the end of the run for `None`. Balances and effects
     /// take precedence over other resources, and damaged data over correct data.
     pub fn all(run: &Run, at: Option<Instant>) -> Vec<Self> {

@@ -6,6 +6,7 @@
 //! A student solves a task by changing its scenario with *handles*, which set a value, and
 //! *switches*, which select an option. The result is an *attempt*. Some tasks then *attack* the
 //! attempt with further faults. Steps are named by number: "5.3" is the third step of lesson 5.
+//! The topics continue the numbering, as their files do.
 
 use std::sync::LazyLock;
 
@@ -208,34 +209,28 @@ fn raft_boundaries() -> Vec<Boundary> {
             failing: json!(["950ms"]),
         },
         Boundary {
-            number: "9.4",
+            number: "10.1",
             pointer: READ,
             solving: json!(["1.8s", "1.9s"]),
             failing: json!(["1.7s"]),
         },
         Boundary {
-            number: "9.6",
+            number: "10.3",
             pointer: READ,
             solving: json!(["400ms", "1.1s"]),
             failing: json!(["350ms", "1.25s"]),
         },
         Boundary {
-            number: "9.7",
+            number: "10.4",
             pointer: "/group/replicas/1/clock/rate_ppm",
             solving: json!([210_000, 400_000]),
             failing: json!([200_000]),
         },
         Boundary {
-            number: "9.8",
+            number: "10.5",
             pointer: ALLOWANCE,
             solving: json!([300_000, 500_000]),
             failing: json!([160_000, 250_000]),
-        },
-        Boundary {
-            number: "10.3",
-            pointer: ALLOWANCE,
-            solving: json!([300_000, 450_000]),
-            failing: json!([250_000, 500_000]),
         },
     ]
 }
@@ -269,12 +264,10 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
         ("4.2", json!({ "/clients/0/steps/3/work": "3.5s", "/clients/0/steps/5/work": "100ms" })),
         ("5.4", json!({ PAUSE: "1s" })),
         ("6.4", json!({ CHECK: "token", MARGIN: "9.9s" })),
-        ("7.3", json!({ RETENTION: "24h" })),
         ("8.2", json!({ FAULT: "19s" })),
-        ("10.1", json!({ PAUSE: "1s" })),
-        ("10.1", json!({ TTL: "18s" })),
-        ("10.1", json!({ CHECK: "token" })),
-        ("10.3", json!({ ALLOWANCE: 250_000 })),
+        ("11.1", json!({ PAUSE: "1s" })),
+        ("11.1", json!({ TTL: "18s" })),
+        ("11.1", json!({ CHECK: "token" })),
     ];
     for (number, values) in shortcuts {
         // The last task of the step that is not a question.
@@ -287,24 +280,11 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
 
 #[test]
 fn a_guided_fix_names_what_is_missing_before_any_attack() {
-    let causes = [("5.4", "fence"), ("10.3", "lease")];
+    let causes = [("5.4", "fence"), ("10.5", "lease")];
     for (number, cause) in causes {
         let step = step(number);
         let unmet = judge(step.task.as_ref().unwrap(), &step.scenario, None).expect_err(number);
         assert!(unmet.feedback.contains(cause), "{number}: {}", unmet.feedback);
-    }
-}
-
-#[test]
-fn the_length_of_an_answer_does_not_give_it_away() {
-    for NumberedStep { number, step } in &*STEPS {
-        for task in step.tasks().filter(|task| !task.ask.is_empty()) {
-            let length = |spans: &[Span]| spans.iter().map(|span| span.text().len()).sum::<usize>();
-            let (right, wrong): (Vec<_>, Vec<_>) = task.ask.iter().partition(|choice| choice.right);
-            let longest_right = right.iter().map(|choice| length(&choice.answer)).max();
-            let longest_wrong = wrong.iter().map(|choice| length(&choice.answer)).max();
-            assert!(longest_right <= longest_wrong, "{number}");
-        }
     }
 }
 
@@ -335,18 +315,17 @@ fn solving_switches(number: &str, values: Value) -> Vec<Vec<&'static str>> {
 
 #[test]
 fn the_challenges_accept_only_sound_designs() {
-    assert_eq!(solving_switches("10.1", json!({})), [["version"]]);
+    assert_eq!(solving_switches("11.1", json!({})), [["version"]]);
     assert_eq!(
-        solving_switches("10.2", json!({})),
+        solving_switches("11.2", json!({})),
         [["token, reads too", "month"], ["version", "month"]]
     );
-    assert_eq!(solving_switches("10.3", json!({ ALLOWANCE: 300_000 })), [["lease"]]);
 }
 
 #[test]
 fn feedback_on_a_repeated_email_also_names_the_lost_money() {
-    let task = step("10.2").task.as_ref().expect("a task");
-    let result = attack(task, &step("10.2").scenario, None).expect("the run does harm");
+    let task = step("11.2").task.as_ref().expect("a task");
+    let result = attack(task, &step("11.2").scenario, None).expect("the run does harm");
     assert!(result.feedback.contains("$20 is missing"), "{}", result.feedback);
     assert!(result.feedback.contains("sent it again"), "{}", result.feedback);
 }

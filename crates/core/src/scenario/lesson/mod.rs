@@ -44,8 +44,8 @@ pub struct Lesson<Text: Default = Vec<Paragraph>, Line: Default = Paragraph> {
     /// The first and last instant on the time axis (default: the whole run).
     #[schemars(extend("x-kind" = "json"))]
     pub window: Option<[Instant; 2]>,
-    /// What to leave out: `tokens`, `badge`, `leases`, `promises`, processes, messages and kinds
-    /// of request.
+    /// What to leave out: `tokens`, `versions`, `badge`, `leases`, `promises`, processes, messages
+    /// and kinds of request.
     #[schemars(extend("x-kind" = "json"))]
     pub hide: Option<Vec<String>>,
     /// The steps.
@@ -90,8 +90,8 @@ pub struct LessonStep<Text: Default = Vec<Paragraph>, Line: Default = Paragraph>
     /// The first and last instant on the time axis (default: the lesson's).
     #[schemars(extend("x-kind" = "json"))]
     pub window: Option<[Instant; 2]>,
-    /// What to leave out: `tokens`, `badge`, `leases`, `promises`, processes, messages and kinds
-    /// of request (default: the lesson's list).
+    /// What to leave out: `tokens`, `versions`, `badge`, `leases`, `promises`, processes, messages
+    /// and kinds of request (default: the lesson's list).
     #[schemars(extend("x-kind" = "json"))]
     pub hide: Option<Vec<String>>,
     /// Whether to show the outcome for every position of the handle that the student holds, or else

@@ -297,16 +297,17 @@ impl<'a> Resolver<'a> {
 
         let kinds = RequestKind::ADDRESSABLE.map(RequestKind::keyword);
         for (i, name) in hide.into_iter().flatten().take(MAX_NAMES).enumerate() {
-            let is_known = matches!(name.as_str(), "tokens" | "badge" | "leases" | "promises")
-                || kinds.contains(&name.as_str())
-                || is_process(name)
-                || is_message(name);
+            let is_known =
+                matches!(name.as_str(), "tokens" | "versions" | "badge" | "leases" | "promises")
+                    || kinds.contains(&name.as_str())
+                    || is_process(name)
+                    || is_message(name);
             if !is_known {
                 let kinds = kinds.join(", ");
                 let found = quoted(name);
                 let message = format!(
-                    "must be \"tokens\", \"badge\", \"leases\", \"promises\", a process, a message \
-                     (A.read#1) or a kind of request: {kinds} (found {found})"
+                    "must be \"tokens\", \"versions\", \"badge\", \"leases\", \"promises\", a process, \
+                     a message (A.read#1) or a kind of request: {kinds} (found {found})"
                 );
                 self.errors.add(path.key("hide").item(i), message);
             }

@@ -145,6 +145,7 @@ impl Look {
             | Target::Delay(_)
             | Target::WorkBefore(..)
             | Target::Margin(_)
+            | Target::ClockStep(..)
             | Target::Renewal(_) => Self::Ring,
             _ => Self::Solid,
         }
@@ -269,9 +270,10 @@ fn label_knob(canvas: &mut Canvas<'_>, knob: &Knob) {
 
     let texts = match (knob.slider.target, knob.emphasis) {
         (Target::Ttl(_), _) if knob.slider.value == ENDLESS => texts!["{back_arrow}Drag me"],
-        (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), Emphasis::Inviting) => {
-            texts!["{back_arrow}Drag me{forward_arrow}", "Drag"]
-        }
+        (
+            Target::Start(_) | Target::Length(_) | Target::WorkBefore(..) | Target::ClockStep(..),
+            Emphasis::Inviting,
+        ) => texts!["{back_arrow}Drag me{forward_arrow}", "Drag"],
         // The drawing already shows these values.
         (Target::ClockStep(..), _) if canvas.is_simple() && knob.slider.value != 0 => return,
         (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), _) => return,

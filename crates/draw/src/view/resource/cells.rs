@@ -68,7 +68,9 @@ fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
                 notes = texts!["should be {expected}", "not {expected}"];
             }
         }
-        notes.extend(info.has_check(resource, Check::Version).then(|| format!("v{version}")));
+        let shows_version =
+            info.has_check(resource, Check::Version) && canvas.layout.layers.versions;
+        notes.extend(shows_version.then(|| format!("v{version}")));
 
         let from = frame.time(range.from);
         let to = frame.time(end);

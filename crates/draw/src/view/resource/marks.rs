@@ -134,7 +134,27 @@ impl ResourceTrack {
             };
         }
 
-        let mut texts = with_remark(remark, vec![harm.cost.clone()]);
+        let cost = &harm.cost;
+        let mut texts = with_remark(remark, vec![cost.clone()]);
+        if let Some(token) = op.token.filter(|token| *token == op.highest_before)
+            && op.stale
+            && canvas.info.compares_tokens(op.resource)
+            && canvas.shows_tokens(op.resource)
+        {
+            texts.insert(0, format!("{token} = {token}, so it passes: {cost}"));
+            texts.insert(1, format!("{token} = {token}: {cost}"));
+        }
+        // The sign is on the write that erases the update, so the label says whose update it was.
+        let mut writes = canvas.history.writes.iter();
+        let previous = writes.rfind(|it| {
+            it.record < op.record && it.resource == op.resource && it.outcome == Outcome::Accepted
+        });
+        if let Some(previous) = previous.filter(|it| it.client != op.client)
+            && harm.finding == FindingId::LostUpdate
+            && op.addition.is_none()
+        {
+            texts.insert(0, format!("{}'s {cost}", canvas.info.name(previous.client)));
+        }
         texts.extend(op.timing().map(str::to_owned));
         texts
     }
@@ -198,7 +218,9 @@ fn rejection_texts(canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
         (Some(Reason::StaleToken), Some(token)) => {
             texts!["{token} < {fence}: rejected", "rejected"]
         }
-        (Some(Reason::VersionChanged), _) => texts!["old version: rejected", "rejected"],
+        (Some(Reason::VersionChanged), _) if canvas.layout.layers.versions => {
+            texts!["old version: rejected", "rejected"]
+        }
         (Some(Reason::NoToken), _) => texts!["no token: rejected", "rejected"],
         (Some(Reason::NotTheHolder), _) => texts!["not the holder: rejected", "rejected"],
         (Some(Reason::TokenDiffers), _) => texts!["wrong token: rejected", "rejected"],

@@ -8,9 +8,9 @@
 use leaseline::Run;
 use leaseline::sim::id::{FencingToken, ProcessId, RecordId};
 use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::{GrantEnd, Outcome, ReadMode};
+use leaseline::sim::protocol::{GrantEnd, Note, Outcome, RaftNote, ReadMode};
 use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Instant, TimeRange};
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe::{self, EventFormatter, TimeFormat};
 use leaseline::trace::history::{
     Grant, GrantEnding, GroupHistory, History, Operation, PauseSpan, RegisterOperation,
@@ -61,8 +61,7 @@ struct Narrator<'a> {
     candidates: Vec<Candidate>,
 }
 
-/// Returns the beats in `range`, in order. A story that continues an earlier one omits the events
-/// at its first instant, which have been told already.
+/// Returns the beats in `range`, in order.
 pub(super) fn find(run: &Run, range: TimeRange, tokens: Tokens) -> Vec<Beat> {
     let info = &run.plan.run_info;
     let history = &run.report.history;
@@ -75,8 +74,7 @@ pub(super) fn find(run: &Run, range: TimeRange, tokens: Tokens) -> Vec<Beat> {
     narrator.tell_causes();
 
     let mut candidates = narrator.candidates;
-    let is_new = |at: Instant| at > range.from || range.from == Instant::ZERO;
-    candidates.retain(|candidate| is_new(candidate.at) && candidate.at <= range.to);
+    candidates.retain(|candidate| (range.from..=range.to).contains(&candidate.at));
 
     // Keep the most important events, and put them back in chronological order.
     candidates.sort_compact_by_key(|candidate| (candidate.rank, candidate.at));
@@ -85,14 +83,47 @@ pub(super) fn find(run: &Run, range: TimeRange, tokens: Tokens) -> Vec<Beat> {
     // Drop a routine event that only repeats the previous sentence.
     candidates.dedup_by(|next, kept| next.rank == Rank::Routine && next.clause == kept.clause);
 
-    // Simultaneous events share a beat. It keeps the last ones, which are the consequences.
-    let beat = |events: &[Candidate]| {
+    // A fortieth of the axis is enough to see a bar, and half of that is the least.
+    let room = range.duration().divided_by(40);
+    let starts_bar = |event: &Candidate| event.record.is_some_and(|it| starts_bar(run, it));
+    // Events share a beat if they are simultaneous, or if an earlier one would not be visible yet.
+    let mut visible_at = Instant::ZERO;
+    let groups: Vec<_> = candidates
+        .chunk_by(|first, second| {
+            if starts_bar(first) {
+                visible_at = first.at + room.divided_by(2);
+            }
+            first.at == second.at || second.at < visible_at
+        })
+        .collect();
+
+    let mut beats = Vec::new();
+    for (index, events) in groups.iter().enumerate() {
+        let at = events[events.len() - 1].at;
+        let next = groups.get(index + 1).map_or(range.to, |next| next[0].at);
+        // The stop must come before anything that the next caption tells.
+        let limit = (next - Duration::from_micros(1)).max(at);
+        let stop = (at + room).min(limit);
+
+        // The last events are the consequences.
         let latest = &events[events.len().saturating_sub(MAX_SENTENCES)..];
         let sentences: Vec<_> =
             latest.iter().map(|event| describe::sentence(info, &event.clause)).collect();
-        Beat { at: events[0].at, caption: describe::typeset(&sentences.join(" ")) }
-    };
-    candidates.chunk_by(|first, second| first.at == second.at).map(beat).collect()
+        beats.push(Beat { at, stop, caption: describe::typeset(&sentences.join(" ")) });
+    }
+    beats
+}
+
+/// Returns whether a record starts something that is drawn as a bar: a pause, a fault, a lease, a
+/// leader's term or a stored value.
+fn starts_bar(run: &Run, record: RecordId) -> bool {
+    let history = &run.report.history;
+    let mut leaders = history.group.iter().flat_map(GroupHistory::leaders);
+    history.pauses.iter().any(|pause| pause.start_record == record)
+        || history.faults.iter().any(|fault| fault.start_record == record)
+        || history.grants.iter().any(|grant| grant.record == record)
+        || leaders.any(|leader| leader.record == record)
+        || history.writes.iter().any(|it| it.record == record && it.outcome == Outcome::Accepted)
 }
 
 impl Rank {
@@ -334,7 +365,7 @@ impl Narrator<'_> {
         let change = self.run.report.leader_change.as_ref();
         let Some(lease) = change.and_then(|change| change.lease) else { return };
 
-        let name = self.name(lease.leader);
+        let name = describe::process(self.info, lease.leader);
         let clause = format!("a majority answers {name}'s heartbeat, which renews {name}'s lease");
         self.candidates.push(Candidate {
             at: lease.acked_at,
@@ -342,6 +373,13 @@ impl Narrator<'_> {
             rank: Rank::Context,
             clause,
         });
+
+        let promises_end = change.map_or(lease.range.to, |change| change.exclusive_until());
+        if lease.acked_at < promises_end && promises_end < lease.range.to {
+            let clause = format!("the promises to {name} end before {name}'s lease does");
+            let rank = Rank::Context;
+            self.candidates.push(Candidate { at: promises_end, record: None, rank, clause });
+        }
     }
 
     fn tell_register_operations(&mut self, group: &GroupHistory) {
@@ -389,7 +427,15 @@ impl Narrator<'_> {
                 candidate.rank = Rank::Cause;
                 is_told = true;
             }
-            if !is_told {
+            // These show only in their results: a renewed lease, or an answer that arrives.
+            let is_invisible = matches!(
+                self.run.trace.get(link.record).kind,
+                RecordKind::Note {
+                    note: Note::Raft(RaftNote::RoundAcked { .. } | RaftNote::ReadServed { .. }),
+                    ..
+                }
+            );
+            if !is_told && !is_invisible {
                 self.tell(link.record, Rank::Cause, self.clause(link.record));
             }
         }

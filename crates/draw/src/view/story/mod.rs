@@ -28,6 +28,9 @@ const MAX_SECONDS: f64 = 15.0;
 pub struct Beat {
     /// The time of the event.
     pub at: Instant,
+    /// The time at which a clicker or a slide stops to show the event. It is a little later, because a
+    /// bar has no length at first, and a response has yet to arrive.
+    pub stop: Instant,
     /// The event in the present tense. It mentions nothing that happens later.
     pub caption: String,
 }
@@ -58,6 +61,15 @@ impl Story {
         Self::paced(run, range, beats::find(run, range, Tokens::Omitted))
     }
 
+    /// Calls every lease a lock, for someone who has not heard of leases yet.
+    #[must_use]
+    pub fn without_leases(mut self) -> Self {
+        for beat in &mut self.beats {
+            beat.caption = beat.caption.replace(" lease", " lock");
+        }
+        self
+    }
+
     fn paced(run: &Run, range: TimeRange, beats: Vec<Beat>) -> Self {
         let keyframes = pace(run, range, &beats);
         Self { beats, keyframes }
@@ -83,14 +95,14 @@ impl Story {
         self.beats.iter().rfind(|beat| beat.at <= now).map(|beat| beat.caption.as_str())
     }
 
-    /// Returns the time of the first beat after `now`, or else the end.
+    /// Returns the stop of the first beat after `now`, or else the end.
     pub fn next_stop(&self, now: Instant) -> Instant {
-        self.beats.iter().map(|beat| beat.at).find(|at| *at > now).unwrap_or(self.range().to)
+        self.beats.iter().map(|beat| beat.stop).find(|at| *at > now).unwrap_or(self.range().to)
     }
 
-    /// Returns the time of the last beat before `now`, or else the start.
+    /// Returns the stop of the last beat before `now`, or else the start.
     pub fn previous_stop(&self, now: Instant) -> Instant {
-        self.beats.iter().map(|beat| beat.at).rfind(|at| *at < now).unwrap_or(self.range().from)
+        self.beats.iter().map(|beat| beat.stop).rfind(|at| *at < now).unwrap_or(self.range().from)
     }
 
     /// Returns the simulated time after playing for `elapsed`.

@@ -198,6 +198,13 @@ fn the_textbook_story_has_a_caption_for_each_step() {
 }
 
 #[test]
+fn a_story_can_avoid_the_word_lease() {
+    let story = story(&gallery_run("two-holders")).without_leases();
+    assert!(story.beats().iter().any(|beat| beat.caption.contains("A’s lock expires")));
+    assert!(story.beats().iter().all(|beat| !beat.caption.contains(" lease")));
+}
+
+#[test]
 fn a_raft_story_tells_who_leads_and_what_was_answered() {
     let story = story(&gallery_run("leader-paused"));
     let captions: Vec<_> = story.beats().iter().map(|beat| beat.caption.as_str()).collect();
@@ -208,12 +215,38 @@ fn a_raft_story_tells_who_leads_and_what_was_answered() {
             "A majority answers A’s heartbeat, which renews A’s lease.",
             "early-reader asks A for the value.",
             "A is paused.",
-            "B is elected leader in term 8.",
-            "B confirms a write of “x = 2”.",
+            "B is elected leader in term 8. B confirms a write of “x = 2”.",
             "reader asks A for the value.",
             "A wakes up.",
             "A hears of term 8 and steps down.",
             "A answers early-reader on its own: “x = 1”. A gives reader a stale answer: “x = 1”."
         ]
     );
+}
+
+#[test]
+fn each_stop_shows_the_event_that_its_caption_names() {
+    let mut hidden = Vec::new();
+    for (name, run) in gallery_runs() {
+        let history = &run.report.history;
+        for beat in story(&run).beats() {
+            let scene = scene_at(&run, beat.stop, ViewMode::Simple);
+            let mut starts = Vec::new();
+            if beat.caption.contains("is paused") && !beat.caption.contains("while") {
+                starts.extend(history.pauses.iter().map(|pause| pause.range.from));
+            }
+            if beat.caption.contains("gets the lock") {
+                starts.extend(history.grants.iter().map(|grant| grant.at));
+            }
+            if beat.caption.contains("is elected") {
+                let leaders = history.group.iter().flat_map(|group| group.leaders());
+                starts.extend(leaders.map(|leader| leader.range.from));
+            }
+            let start = starts.into_iter().filter(|at| *at <= beat.at).max();
+            if start.is_some_and(|start| scene.frame.distance(start, beat.stop) < px(6)) {
+                hidden.push(format!("{name}: {}", beat.caption));
+            }
+        }
+    }
+    assert!(hidden.is_empty(), "{hidden:#?}");
 }

@@ -127,12 +127,16 @@ fn child_keys(value: Option<&Value>) -> Vec<String> {
 /// Describes the setting of each control, such as `Fence = on`.
 pub(super) fn describe(task: &Task, attempt: &Scenario) -> Vec<String> {
     let json = print(attempt);
+    let is_rate = |control: &Control| control.path.as_ref().is_some_and(|it| it.ends_with("_ppm"));
     let describe_control = |control: &Control| {
         let value = match control.selected_index(attempt) {
             Some(index) => control.options[index].label.clone(),
             None => match json.pointer(control.path.as_ref()?) {
                 Some(Value::String(text)) => text.clone(),
-                Some(value) => value.to_string(),
+                Some(value) => match value.as_i64().filter(|_| is_rate(control)) {
+                    Some(ppm) => format!("{}%", ppm as f64 / 10_000.0),
+                    None => value.to_string(),
+                },
                 None => "default".to_owned(),
             },
         };

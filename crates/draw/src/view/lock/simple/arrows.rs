@@ -97,14 +97,16 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
 
         // A moving write carries its token, and gets its label once it comes to rest.
         let is_moving = motion::progress(frame, request).is_some()
-            || response.is_some_and(|response| motion::bounce(frame, response).is_some());
+            || response.is_some_and(|response| motion::bounce(frame, response).is_some())
+            || (request.name.kind == RequestKind::Read
+                && response.is_some_and(|response| motion::progress(frame, response).is_some()));
         if canvas.metrics.room == Room::Tight || is_moving {
             continue;
         }
 
         let op = canvas.operation(request.record);
         let style = Style::new(canvas, request, op);
-        let caption = Caption {
+        let mut caption = Caption {
             texts: match (band, sequel) {
                 (Some(band), _) => band_texts(request, band),
                 (None, Some(Band { count, .. })) => {
@@ -117,6 +119,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
             tone: style.tone,
             value: op.map(|op| op.value.as_str()),
         };
+        let is_blamed = op.is_some_and(|op| is_blamed_read(canvas, op));
+        if is_blamed {
+            let read = &caption.texts[0];
+            caption.texts = texts!["{read}, but the fence stays low", "{read}, no fence", "{read}"];
+            caption.tone = Tone::Strong;
+        }
+
         // In a series of identical requests, only the first is labeled. A request without a label
         // still gets its tag.
         if last_caption.as_ref() != Some(&caption) || caption.texts.is_empty() || band.is_some() {
@@ -125,6 +134,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
             let is_harmful_sum = style.is_harmful() && op.is_some_and(|op| op.addition.is_some());
             let priority = match band.or(sequel) {
                 Some(_) => Priority::Fault,
+                None if is_blamed => Priority::Fault,
                 None if is_harmful_sum || is_lost(request) => Priority::Outcome,
                 None => Priority::State,
             };
@@ -155,6 +165,24 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
         }
         label_delay(canvas, request, arrow, style.tone);
     }
+}
+
+/// Returns whether `op` is the read that should have raised the fence before the headline's write.
+fn is_blamed_read(canvas: &Canvas<'_>, op: &Operation) -> bool {
+    let Canvas { run, info, history, .. } = *canvas;
+    let main = history.writes.iter().find(|write| Some(write.record) == run.report.focus.main);
+    let read = main.and_then(|write| {
+        history.reads.iter().rfind(|read| {
+            read.client == write.client
+                && read.resource == write.resource
+                && read.decided_at <= write.sent_at
+        })
+    });
+    if read.is_none_or(|read| read.record != op.record) {
+        return false;
+    }
+    let path = format!("resources[{}].fence_on", info.resource_index(op.resource));
+    run.report.causes.iter().any(|cause| cause.path == path)
 }
 
 /// Draws the messages between a client and the lock service that a fault affects. The lock's lane
@@ -480,9 +508,13 @@ impl Link<'_> {
         let beside = [aside, -aside]
             .into_iter()
             .flat_map(|dx| on_arrow.map(|area| Area { x: area.x + dx, ..area }));
-        let beside: Vec<_> = beside
-            .filter(|area| is_emphasized && is_short && canvas.placer.crossings(*area) == 0)
-            .collect();
+        // Next to another arrow, the tag would seem to belong to that one.
+        let is_clear = |area: &Area| {
+            let outward = if area.x > on_arrow[0].x { size::GAP_XL } else { -size::GAP_XL };
+            canvas.placer.crossings(area.union(Area { x: area.x + outward, ..*area })) == 0
+        };
+        let beside: Vec<_> =
+            beside.filter(|area| is_emphasized && is_short && is_clear(area)).collect();
         // The headings leave only a little room before the axis.
         let min_x = canvas.frame.scale.start() - size::GAP_XS;
         let choices =
@@ -517,6 +549,15 @@ impl Link<'_> {
 
         let write = match request.payload {
             Payload::Read { .. } => return texts!["reads"],
+            // On its way, the arrow may cross a fence that is not meant for it.
+            Payload::Write(_)
+                if style.is_harmful()
+                    && !info.sees_tokens(request.to)
+                    && info.resources().any(|other| info.compares_tokens(other)) =>
+            {
+                let name = info.name(request.to);
+                return texts!["to {name}, which has no fence", "to {name}: no fence", "no fence"];
+            }
             // The row that the arrow points to already names the effect.
             Payload::Write(_) if info.has_effects(request.to) && !is_retry => return Vec::new(),
             Payload::Write(write) => write,
@@ -665,7 +706,8 @@ fn tag_text(canvas: &Canvas<'_>, request: &Message) -> Option<String> {
         *digit = format!("{} {digit}", canvas.token_name());
     }
     if let Payload::Write(write) = request.payload {
-        parts.extend(checks_version.then(|| format!("if v{}", write.version)));
+        let shows_version = checks_version && canvas.layout.layers.versions;
+        parts.extend(shows_version.then(|| format!("if v{}", write.version)));
         parts.extend(write.key.filter(|_| checks_key).map(|key| info.key(key).to_owned()));
     }
     (!parts.is_empty()).then(|| parts.join(", "))
