@@ -275,7 +275,7 @@ impl Fault<'_> {
             Some(label) => {
                 // The outline of a neighboring label would cut into the box.
                 canvas.placer.block(area.grown(size::GAP_XS));
-                canvas.add(Depth::Text, label);
+                canvas.add(Depth::Text, label.with_class("halo"));
             }
             None => {
                 let priority = canvas.fault_priority(self.record);

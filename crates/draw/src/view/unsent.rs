@@ -30,11 +30,15 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
     // The stub points to where the write would have gone, and stays within the client's lane.
     let across = frame.orientation.span_across(lane.area).shrunk(size::DOT);
     let is_before_target = find_lane(writes.resource).is_none_or(|target| target.line > lane.line);
-    let center = if is_before_target {
-        (lane.line + REACH).min(across.end)
-    } else {
-        (lane.line - REACH).max(across.start)
+    let after = (lane.line + REACH).min(across.end);
+    let before = (lane.line - REACH).max(across.start);
+    let sides = if is_before_target { [after, before] } else { [before, after] };
+    // Next to another write's arrow or token, the mark would seem to describe that write.
+    let is_clear = |side: &Px| {
+        let area = Area::around(frame.point(writes.at, *side), size::DOT + size::GAP_S);
+        canvas.placer.is_free(area) && canvas.placer.crossings(area) == 0
     };
+    let center = sides.into_iter().find(is_clear).unwrap_or(sides[0]);
     let tail = frame.point(writes.at, lane.line);
     let test_id = format!("unsent-{}", lane.name);
     let moment = Moment::new(writes.at, writes.record);

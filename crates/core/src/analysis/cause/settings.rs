@@ -573,7 +573,7 @@ impl Suspects<'_> {
             }
             if finding.id == FindingId::LostUpdate && run_info.compares_tokens(id) {
                 let path = format!("resources[{index}].fence_on");
-                self.add(path, &resource.name, "did not fence reads", move |scenario| {
+                self.add(path, "reads", "did not raise the fence", move |scenario| {
                     scenario.resources[index].fence_on = Some(FenceOn::ReadsAndWrites);
                 });
             }

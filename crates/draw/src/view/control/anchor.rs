@@ -10,7 +10,7 @@ use leaseline::sim::protocol::{
     CountedFrom, GrantEnd, LossSignal, Note, Outcome, Payload, RequestKind,
 };
 use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::history::Grant;
+use leaseline::trace::history::{Grant, History};
 
 use super::{ENDLESS, Emphasis, FENCE_ON_READS, Motion, Slider, Target, micros};
 use crate::view::gesture::TimelineItem;
@@ -164,7 +164,10 @@ fn lease_end(canvas: &Canvas<'_>, client: ProcessId, ttl: i64) -> Option<Event> 
     let duration = (ttl != ENDLESS).then(|| Duration::from_micros(ttl as u64));
     let start = lease_countdown_start(canvas.run, client, duration)?;
     let grant = canvas.history.grants.iter().find(|grant| grant.client == client)?;
-    if has_unused_ttl(grant) && canvas.is_simple() && canvas.options.emphasis == Emphasis::Quiet {
+    if has_unused_ttl(canvas.history, grant)
+        && canvas.is_simple()
+        && canvas.options.emphasis == Emphasis::Quiet
+    {
         return None;
     }
     // If the server's clock is ahead, the countdown seems to have started before the run did.
@@ -179,10 +182,12 @@ fn lease_end(canvas: &Canvas<'_>, client: ProcessId, ttl: i64) -> Option<Event> 
     Some(Event::after(canvas.info.service(), start, ttl))
 }
 
-/// Returns whether a lease was renewed and then released. Its last countdown would lie over the next
-/// holder's lease, and suggest two holders.
-pub(in crate::view) fn has_unused_ttl(grant: &Grant) -> bool {
-    grant.end_cause() == Some(GrantEnd::Release) && !grant.renewals.is_empty()
+/// Returns whether a lease was released after a renewal, or to be acquired again. Its last countdown
+/// would lie over the next lease, and seem to be about that one.
+pub(in crate::view) fn has_unused_ttl(history: &History, grant: &Grant) -> bool {
+    let next = history.grants.iter().find(|next| next.at > grant.at);
+    let is_reacquired = next.is_some_and(|next| next.client == grant.client);
+    grant.end_cause() == Some(GrantEnd::Release) && (!grant.renewals.is_empty() || is_reacquired)
 }
 
 /// Returns the instant from which the knob of a client's `ttl` measures it.

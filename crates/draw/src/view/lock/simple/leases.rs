@@ -94,6 +94,15 @@ fn draw_lease(
         Some(n) => texts!["held by {name}, {noun} {n}", "{name}, {noun} {n}", "{name}, {n}", "{n}"],
         None => texts!["held by {name}", "{name}"],
     };
+    // A token that was handed out before is the reason why a fence fails.
+    let is_reissued = |earlier: &Grant| {
+        earlier.at < grant.at && earlier.client != grant.client && earlier.token == grant.token
+    };
+    if let Some(n) = grant.token.filter(|_| canvas.layout.layers.tokens)
+        && canvas.history.grants.iter().any(is_reissued)
+    {
+        holder.splice(..0, texts!["held by {name}, with {noun} {n} again!", "{name}, {n} again!"]);
+    }
     let complete = canvas.options.complete_run.unwrap_or(canvas.run);
     let mut beliefs = complete.report.history.beliefs();
     if beliefs.all(|belief| belief.grant != grant.id) {
@@ -111,6 +120,7 @@ fn draw_lease(
     let tone = Tone::Holder(appearance.hue);
     if ending == Some(RELEASED) && ending_label.is_none() {
         let end = Area { x: area.right(), w: Px::ZERO, ..area };
+        let mark = canvas.add_mark(MarkKind::Event, Outline::Box(end));
         canvas.label_mark(
             mark,
             Priority::Fault,
@@ -129,7 +139,7 @@ fn draw_lease(
 }
 
 /// Returns the words at the end of a bar. A release is the normal end, so it gets none unless a
-/// write of the holder arrives after it.
+/// write of the holder arrives after it, or the holder acquires the lock again at once.
 fn ending_text(canvas: &Canvas<'_>, grant: &Grant, held: TimeRange) -> Option<&'static str> {
     let Canvas { run, frame, history, .. } = *canvas;
     let visible_end = grant.ended.filter(|end| end.at == held.to && frame.shows(end.at));
@@ -138,7 +148,13 @@ fn ending_text(canvas: &Canvas<'_>, grant: &Grant, held: TimeRange) -> Option<&'
             let has_late_write =
                 history.writes.iter().any(|op| op.grant == Some(grant.id) && op.late);
             let is_own = final_request(run, grant).is_some_and(|it| it.name.client == grant.client);
-            (has_late_write && is_own).then_some(RELEASED)
+            // Otherwise, two leases of one client in a row would look like one.
+            let is_reacquired = history.grants.iter().any(|next| {
+                next.client == grant.client
+                    && next.at >= held.to
+                    && frame.distance(held.to, next.at) < size::GAP_M
+            });
+            ((has_late_write || is_reacquired) && is_own).then_some(RELEASED)
         }
         Some(GrantEnd::WorkLimit) => Some("no poll in time"),
         Some(cause) => Some(service::end_cause(cause)),
@@ -168,13 +184,28 @@ fn draw_notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Vec<Point>
 
 /// Labels one of the notches, of which there must be at least one.
 fn label_notches(canvas: &mut Canvas<'_>, grant: &Grant, notches: &[Point]) {
+    let Canvas { frame, history, .. } = *canvas;
     let tone = Tone::Holder(Appearance::for_client(grant.client).hue);
+    let within = canvas.strategy.label_bounds(frame, canvas.lane_span());
     // The spot above a notch is left free for the knob of the renewal interval.
     let sides = |at: &Point| Placement::either_side(*at, 8, -5);
+
+    // Renewals need an explanation while their client seems to stand still.
+    let is_in_pause = |at: &&Point| {
+        let mut spans = history.pauses_of(grant.client).map(|pause| frame.span(pause.range));
+        spans.any(|span| span.start + size::MIN_LABELED < at.x && at.x < span.end)
+    };
+    let in_pause: Vec<_> = notches.iter().filter(is_in_pause).flat_map(sides).collect();
+    if in_pause.len() > 2 {
+        let name = canvas.info.name(grant.client);
+        let texts = texts!["another thread of {name} keeps renewing", "still renews"];
+        let request = LabelRequest::new(texts, Tone::Strong, in_pause, within);
+        return canvas.queue_label_request(Priority::Fault, request.uncrossed());
+    }
+
     // After the first notch, try those farthest from the label of the TTL's bracket.
     let (first, rest) = notches.split_at(1);
     let placements = first.iter().chain(rest.iter().rev()).flat_map(sides).collect();
-    let within = canvas.strategy.label_bounds(canvas.frame, canvas.lane_span());
     let request = LabelRequest::new(texts!["renews"], tone, placements, within);
     canvas.queue_label_request(Priority::Event, request.uncrossed());
 }
@@ -227,7 +258,7 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     if !is_released && (ends_with_ttl || !has_knob || frame.is_in_progress) {
         return;
     }
-    if has_unused_ttl(grant) && (options.emphasis == Emphasis::Quiet || !has_knob) {
+    if has_unused_ttl(canvas.history, grant) && (options.emphasis == Emphasis::Quiet || !has_knob) {
         return;
     }
 

@@ -20,7 +20,9 @@ use crate::view::{
 };
 
 const OWN_DEADLINE: &str = "its own deadline";
+const CARRIES_ON: &str = "carries on";
 const GIVES_UP: &str = "gives up";
+const RELEASING: &str = "tries to release";
 const QUITS: &str = "quits";
 
 /// What a client is doing, as far as its line shows.
@@ -71,7 +73,7 @@ fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     let mut was_stale = None;
     for sign in signs.finish(canvas) {
         let is_stale = sign.op.stale;
-        let usual = if is_stale { Priority::Outcome } else { Priority::Event };
+        let usual = if is_stale { Priority::Outcome } else { Priority::Fault };
         let priority = resource::label_priority(canvas, sign.op, usual);
         if was_stale.replace(is_stale) == Some(is_stale) && priority == usual {
             continue;
@@ -298,6 +300,12 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         let is_implied = first.texts.contains(&GIVES_UP) && outcome == QUITS;
         let texts: Vec<_> = if first.texts == last.texts || is_implied {
             first.texts.iter().map(|&text| text.to_owned()).collect()
+        } else if group.iter().any(|event| event.is_deadline)
+            && group.iter().any(|event| event.texts.contains(&CARRIES_ON))
+        {
+            texts!["reaches its deadline, but {CARRIES_ON}", "{CARRIES_ON}"]
+        } else if last.is_deadline {
+            last.texts.iter().map(|&text| text.to_owned()).collect()
         } else if first.texts[0] == OWN_DEADLINE && outcome == QUITS {
             texts!["quits at {OWN_DEADLINE}", "deadline, quits", "quits"]
         } else {
@@ -313,10 +321,19 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         if !last.is_deadline && ![QUITS, GIVES_UP].contains(&outcome) {
             placements.retain(|placement| placement.anchor == Anchor::Start);
         }
+        // Level with the flag's cloth, the label would touch the lock's bar.
+        if group.iter().any(|event| event.is_deadline) {
+            placements.splice(..0, [-7, 16].map(|dy| Placement::near(at, 6, dy, Anchor::Start)));
+        }
+        if outcome == RELEASING {
+            placements.push(Placement::near(at, 0, 18, Anchor::Middle));
+        }
         let within = canvas.strategy.label_bounds(frame, track.lane);
+        // Working on after a release is the mistake itself.
+        let tone = if outcome == RELEASING { Tone::Bad } else { Tone::Holder(appearance.hue) };
         let request = LabelRequest {
             max_crossings: priority.strict_crossing_limit(),
-            ..LabelRequest::new(texts, Tone::Holder(appearance.hue), placements, within)
+            ..LabelRequest::new(texts, tone, placements, within)
         };
         canvas.queue(priority, request, Some(mark));
     }
@@ -359,7 +376,7 @@ impl Event {
             _ if is_deadline && was_paused() => vec!["past its deadline", "deadline"],
             _ if is_deadline => vec![OWN_DEADLINE, "deadline"],
             Note::LossDetected { grant, .. } if carries_on(grant) => {
-                vec!["learns its lease is gone, but carries on", "carries on"]
+                vec!["learns its lease is gone, but carries on", CARRIES_ON]
             }
             Note::RequestFailed { request, is_final: true, .. }
                 if matches!(request.kind, RequestKind::Read | RequestKind::Write)
@@ -400,7 +417,8 @@ impl Event {
                     && frame.distance(release.sent_at, belief.range.to) > size::MIN_LABELED
             })
         })?;
-        let texts = vec!["tries to release, keeps working", "tries to release"];
+        let texts =
+            vec!["tries to release, but keeps working", "releasing, yet working", RELEASING];
         Some(Self { at: release.sent_at, is_deadline: false, texts })
     }
 }
@@ -474,6 +492,8 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
         if ends_at_deadline && history.pauses_of(track.client).next().is_none() {
             let time = describe::short_duration(range.duration());
             texts.insert(0, format!("{name} thinks it has {time} more"));
+            // That time lies after the line.
+            placements.sort_compact_by_key(|placement| placement.anchor != Anchor::Start);
         }
         // The headline's cause is often that this client did not notice.
         let priority = if is_main_client { Priority::Fault } else { Priority::Event };

@@ -72,8 +72,27 @@ fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
 
     motion::draw_countdown(canvas, range.to, across, leader.appearance());
     draw_bar(canvas, range, across, leader.appearance().tint());
-    let texts = lease_texts(canvas, group, leader, lease);
-    draw_caption(canvas, leader, range, &texts);
+    let true_end = range.from + group.info.lease;
+    let handover = group.history.transfers.iter().map(|it| it.at).find(|at| range.contains(*at));
+    if leader.rate_ppm < 0 && true_end < range.to && !group.change.stale_reads.is_empty() {
+        let length = duration(group.info.lease);
+        let texts = texts!["{name}'s lease: a true {length}", "{name}'s lease"];
+        draw_caption(canvas, leader, TimeRange::new(range.from, true_end), &texts);
+        let texts = texts!["stretched by {name}'s slow clock", "slow clock"];
+        draw_excess(canvas, leader, TimeRange::new(true_end, range.to), &texts);
+    } else if let Some(handover) = handover.filter(|_| !group.change.stale_reads.is_empty()) {
+        draw_caption(
+            canvas,
+            leader,
+            TimeRange::new(range.from, handover),
+            &texts!["{name}'s lease"],
+        );
+        let texts = texts!["{name} keeps its lease after handing over", "lease kept"];
+        draw_excess(canvas, leader, TimeRange::new(handover, range.to), &texts);
+    } else {
+        let texts = lease_texts(canvas, group, leader, lease);
+        draw_caption(canvas, leader, range, &texts);
+    }
 
     if let Some(misuse) = misuse_range(group, range) {
         draw_overrun(canvas, leader, TimeRange::new(range.to, misuse.to));
@@ -107,6 +126,17 @@ fn lease_texts(
         "{name}'s lease, backed by {names}",
         "{name}'s lease"
     ]
+}
+
+/// Draws the part of a lease that should not exist, with one of `texts` that says why it does.
+fn draw_excess(canvas: &mut Canvas<'_>, leader: &Replica, excess: TimeRange, texts: &[String]) {
+    draw_bar(canvas, excess, leader.lease_bar, "cell-wrong");
+
+    // The successor's first write tends to cross the start of the bar, and a knob is at its end.
+    let room = canvas.frame.span(excess).inset(size::GAP_L, size::GAP_XL);
+    let across = leader.lease_bar.center();
+    let label = canvas.frame.fit(texts, room, across, Anchor::End, Tone::BadStrong);
+    canvas.extend(Depth::BarText, label);
 }
 
 /// Draws the time in which the leader relies on a lease that has expired.
@@ -160,14 +190,20 @@ fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     // A fast clock ends the promise early. An outline shows how long it should have lasted.
     let true_end = range.from + timeout;
     if is_full_length && range.to < true_end {
-        draw_bar(canvas, TimeRange::new(range.from, true_end), across, "doubt");
-        let at = Point::new(frame.along(true_end), across.center());
-        let texts = if is_one_second {
-            texts!["a true second", "true 1\u{a0}s"]
-        } else {
-            texts!["a true {timeout_text}"]
-        };
-        label_beside(canvas, Priority::State, &[at], Tone::Faint, texts);
+        let missing = TimeRange::new(range.to, true_end);
+        let is_blamed = !group.change.stale_reads.is_empty();
+        draw_bar(canvas, missing, across, if is_blamed { "cell-wrong" } else { "doubt" });
+
+        let tone = if is_blamed { Tone::BadStrong } else { Tone::Faint };
+        let texts = texts!["cut short by {name}'s clock", "cut short"];
+        let room = frame.span(missing).inset(size::GAP_L, size::GAP_XS);
+        match frame.fit(&texts, room, across.center(), Anchor::Start, tone) {
+            Some(label) => canvas.add(Depth::BarText, label),
+            None => {
+                let at = Point::new(frame.along(true_end), across.center());
+                label_beside(canvas, Priority::State, &[at], tone, texts);
+            }
+        }
     }
 
     draw_bar(canvas, range, across, appearance.tint());
@@ -238,8 +274,9 @@ fn draw_caption(canvas: &mut Canvas<'_>, replica: &Replica, range: TimeRange, te
 /// Draws the heartbeat that started the last lease, unless the leader keeps renewing its lease.
 pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     let frame = canvas.frame;
-    let is_final =
-        |lease: &LeaseSpan| group.change.until.is_some() || lease.range.to < canvas.history.end;
+    let is_final = |lease: &LeaseSpan| {
+        frame.is_in_progress || group.change.until.is_some() || lease.range.to < canvas.history.end
+    };
     let Some(lease) = group.change.lease.filter(is_final) else { return };
     let Some(leader) = tracks.replica(lease.leader) else { return };
     if !frame.shows(lease.range.from) {
@@ -299,7 +336,11 @@ pub(super) fn draw_safety_gap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks:
     canvas.add(Depth::Lines, Shape::lines([(from, to)], "wall"));
     canvas.placer.avoid_line(from, to);
     let time = frame.precise_time(at);
-    let texts = texts!["no new leader before {time}", "{time}"];
+    let texts = texts![
+        "safety margin: no new leader before {time}",
+        "no new leader before {time}",
+        "{time}"
+    ];
     let [first_row, last_row] = label_rows(old, tracks);
     let points = [last_row, first_row].map(|y| Point::new(from.x, y));
     label_beside(canvas, Priority::Fault, &points, Tone::Strong, texts);
