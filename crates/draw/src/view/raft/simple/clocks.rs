@@ -81,12 +81,8 @@ fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
         let texts = texts!["stretched by {name}'s slow clock", "slow clock"];
         draw_excess(canvas, leader, TimeRange::new(true_end, range.to), &texts);
     } else if let Some(handover) = handover.filter(|_| !group.change.stale_reads.is_empty()) {
-        draw_caption(
-            canvas,
-            leader,
-            TimeRange::new(range.from, handover),
-            &texts!["{name}'s lease"],
-        );
+        let texts = [format!("{name}'s lease")];
+        draw_caption(canvas, leader, TimeRange::new(range.from, handover), &texts);
         let texts = texts!["{name} keeps its lease after handing over", "lease kept"];
         draw_excess(canvas, leader, TimeRange::new(handover, range.to), &texts);
     } else {
