@@ -127,6 +127,13 @@ test("answers can be given in the drawing, and the menu remembers them", async (
   assert.equal(await page.getByTestId("score-two-holders-fenced").textContent(), "2 of 5");
 });
 
+test("in a short frame, the answers in the drawing shrink with it", async (t) => {
+  const query = "?lesson=two-holders-fenced&step=1&ui=min";
+  const page = await open(t, { query, viewport: { width: 760, height: 420 } });
+  const [drawing, answers] = await page.locator(".stage > svg").all();
+  assert.deepEqual(await answers.boundingBox(), await drawing.boundingBox());
+});
+
 test("the second half of a double-click on Next does not skip the next step", async (t) => {
   const page = await open(t, lesson("crashed-holder", 1));
   await press(page, "show-me");
