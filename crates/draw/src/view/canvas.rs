@@ -26,7 +26,7 @@ use super::series::Series;
 use super::{
     Anchor, Appearance, Area, Class, Density, Depth, Figure, Folds, Font, Frame, Handle, Heading,
     LabelRequest, Lane, Layout, Mark, MarkKind, Metrics, Moment, Orientation, Outline, Placer,
-    Point, Px, SceneOptions, Shape, Site, Span, Subject, Tone, px, size,
+    Point, Px, Room, SceneOptions, Shape, Site, Span, Subject, Tone, px, size,
 };
 
 /// The maximum number of labels placed in one pass. This bounds the work, and more would not fit.
@@ -262,6 +262,22 @@ impl<'a> Canvas<'a> {
         let is_detailed = self.layout.density == Density::Full && self.layout.layers.remarks;
         let notes = if is_detailed && !self.is_simple() { notes } else { Vec::new() };
         Heading { lane, baseline, names, notes, ..Heading::default() }
+    }
+
+    /// Writes the first of `texts` that fits below the name of a lane, whose line is at `line`.
+    /// The note names a flaw that lasts for the whole run.
+    pub(super) fn note_below_heading(&mut self, line: Px, texts: &[String]) {
+        let frame = self.frame;
+        // Lessons hide remarks. There, the control that sets the flaw has its own caption.
+        if self.layout.layers.remarks && self.metrics.room > Room::Tight {
+            let gutter = frame.gutter().inset(Px::ZERO, size::GAP_XS);
+            // The name may take two lines.
+            let below_name = line + px(20);
+            self.extend(
+                Depth::Text,
+                frame.fit(texts, gutter, below_name, Anchor::Start, Tone::Bad),
+            );
+        }
     }
 
     /// Adds a lane and makes it current. `line` is the position of its main line across the time

@@ -7,8 +7,7 @@ use leaseline::trace::history::ClockJump;
 
 use super::control::Emphasis;
 use super::{
-    Anchor, Area, Canvas, Depth, Figure, MarkKind, Moment, Outline, Px, Room, Shape, Site, Span,
-    Tone, px, size,
+    Area, Canvas, Depth, Figure, MarkKind, Moment, Outline, Px, Shape, Site, Span, Tone, px, size,
 };
 
 /// Describes a jump of a clock: "clock jumps back 20 s".
@@ -107,13 +106,5 @@ pub(super) fn error_texts(canvas: &Canvas<'_>, process: ProcessId) -> Vec<String
 
 /// Notes below the name of a lane, whose line is at `line`, that its clock is wrong.
 pub(super) fn draw_error(canvas: &mut Canvas<'_>, process: ProcessId, line: Px) {
-    let Canvas { frame, layout, .. } = *canvas;
-    // Lessons hide remarks. There, the knob that sets the clock has its own caption.
-    if layout.layers.remarks && canvas.metrics.room > Room::Tight {
-        let gutter = frame.gutter().inset(Px::ZERO, size::GAP_XS);
-        // The name may take two lines.
-        let below_name = line + px(20);
-        let texts = error_texts(canvas, process);
-        canvas.extend(Depth::Text, frame.fit(&texts, gutter, below_name, Anchor::Start, Tone::Bad));
-    }
+    canvas.note_below_heading(line, &error_texts(canvas, process));
 }

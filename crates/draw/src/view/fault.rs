@@ -176,11 +176,14 @@ fn texts(canvas: &Canvas<'_>, group: &[Fault<'_>], process: ProcessId) -> Vec<St
         return texts![
             "partition: {whom} cannot reach {names}",
             "partition from {whom}",
+            "{whom}–{names} partition",
             "partition"
         ];
     }
-    // Between the lanes of two clients, a box could belong to either.
-    if info.client_count > 2 && info.role(process) == Role::Client {
+    // Between two clients, or next to the rows of the servers, a box could belong to either side.
+    let is_partial =
+        peers.iter().all(|peer| info.role(*peer) == Role::Service) && peers.len() < info.node_count;
+    if (info.client_count > 2 || is_partial) && info.role(process) == Role::Client {
         let name = info.name(process);
         return texts!["{name}'s {kind} from {whom}", "{name}'s partition", "partition"];
     }

@@ -6,8 +6,8 @@
 use leaseline::{Fate, MissingWrites};
 
 use super::{
-    Area, Canvas, Depth, Figure, MarkKind, Moment, Outline, Priority, Px, Shape, Site, Tone, px,
-    size,
+    Area, Canvas, Depth, Figure, LabelRequest, MarkKind, Moment, Outline, Priority, Px, Shape,
+    Site, Tone, px, size,
 };
 
 /// The distance from the client's line to the center of the mark.
@@ -56,5 +56,9 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
         1 => texts!["write never sent", "never sent"],
         count => texts!["{count} writes never sent", "{count} never sent", "×{count}"],
     };
-    canvas.label_mark(mark, Priority::Fault, Site::Beside(area), Tone::Faint, texts);
+    let placements = canvas.strategy.placements(frame, Site::Beside(area));
+    let within = canvas.strategy.label_bounds(frame, canvas.lane_span());
+    // An arrow across the label would seem to be the write that was never sent.
+    let request = LabelRequest::new(texts, Tone::Faint, placements, within).uncrossed();
+    canvas.queue(Priority::Fault, request, Some(mark));
 }

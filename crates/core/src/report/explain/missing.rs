@@ -8,7 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::report::explain::Facts;
 use crate::report::{Fate, MissingWrites};
 use crate::sim::id::{ProcessId, RecordId};
-use crate::sim::protocol::{BeliefEnd, ExitCause, LossSignal, Note, Outcome, RequestKind};
+use crate::sim::protocol::{
+    BeliefEnd, ExitCause, GrantEnd, LossSignal, Note, Outcome, RequestKind,
+};
 use crate::sim::time::Instant;
 use crate::trace::history::{ClientNote, ClientStatus, Grant, Message};
 use crate::trace::{ProgramInfo, WriteInfo, describe};
@@ -257,6 +259,9 @@ impl<'a> Facts<'a> {
                 }
             }
             ExitCause::GaveUp => stop("gave up waiting").because(self.wait_limit(client, exit)),
+            ExitCause::NotGranted if self.has_slept_through_grant(client, exit) => {
+                stop("quit").because("its grant had expired before it woke up")
+            }
             ExitCause::NotGranted => match self.other_holder(client, exit.at) {
                 Some(holder) if self.is_abandoned(holder, exit.at) => stop("was denied the lock")
                     .because(format!(
@@ -271,6 +276,17 @@ impl<'a> Facts<'a> {
             ExitCause::NoWork => stop("found the job already done").with_fate(Fate::NotItsTurn),
             ExitCause::Shutdown | ExitCause::Step => stop("shut down"),
         }
+    }
+
+    /// Returns whether a client gave up at `exit` on waking from a pause in which its grant ran out.
+    fn has_slept_through_grant(&self, client: ProcessId, exit: &ClientNote) -> bool {
+        let mut pauses = self.history.pauses_of(client);
+        let Some(pause) = pauses.find(|pause| pause.range.to == exit.at) else { return false };
+        self.history.grants.iter().any(|grant| {
+            grant.client == client
+                && grant.end_cause() == Some(GrantEnd::Expiry)
+                && grant.ended_at().is_some_and(|at| pause.range.contains(at))
+        })
     }
 
     /// Describes a client that stopped at `exit` because it considered its lease lost.

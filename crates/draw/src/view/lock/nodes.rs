@@ -6,6 +6,7 @@ use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::GrantEnd;
 use leaseline::sim::time::TimeRange;
 use leaseline::trace::Role;
+use leaseline::trace::history::Grant;
 
 use crate::view::fault::{self, Slot};
 use crate::view::{
@@ -22,6 +23,14 @@ pub(super) fn height(run: &Run) -> Px {
         return Px::ZERO;
     }
     size::GAP_S + ROW_PITCH * run.plan.run_info.node_count as i32
+}
+
+/// Returns the number of servers that had the holder's key at the start of a grant, if the servers
+/// have their own rows.
+pub(super) fn key_count(run: &Run, grant: &Grant) -> Option<usize> {
+    let keys = run.report.history.node_keys.iter();
+    let own = keys.filter(|key| key.client == grant.client && key.range.contains(grant.at));
+    (height(run) > Px::ZERO).then(|| own.count())
 }
 
 /// Returns whether a fault or a clock affects only some of the servers. Otherwise their rows would

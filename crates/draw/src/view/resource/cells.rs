@@ -13,7 +13,7 @@ use super::writes;
 use crate::view::labels::LINE_HEIGHT;
 use crate::view::series::MAX_SPACING;
 use crate::view::{
-    Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Class, Depth, Figure, Font, Label,
+    Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Class, Depth, Figure, Font, Label, Mark,
     MarkKind, Orientation, Outline, Point, Priority, Px, Shape, Site, Span, Tone, px, size,
 };
 
@@ -37,6 +37,8 @@ struct Cell {
     is_in_series: bool,
     /// The priority of a label outside the cell, if the value deserves one when it does not fit.
     callout: Option<Priority>,
+    /// The name of the writer, which stands in for a value that does not fit.
+    writer_name: Option<String>,
 }
 
 /// Returns a resource's initial value and each accepted value, indexed by version.
@@ -100,7 +102,18 @@ fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
                 format!("+\u{a0}{value}")
             };
         }
-        cells.push(Cell { range, value, notes, writer, is_wrong, title, is_in_series, callout });
+        let writer_name = write.map(|op| info.name(op.client).to_owned());
+        cells.push(Cell {
+            range,
+            value,
+            notes,
+            writer,
+            is_wrong,
+            title,
+            is_in_series,
+            callout,
+            writer_name,
+        });
     }
     cells
 }
@@ -173,6 +186,7 @@ fn merge_series(canvas: &Canvas<'_>, resource: ProcessId, cells: Vec<Cell>) -> V
                         is_wrong: first.is_wrong,
                         is_in_series: true,
                         callout: None,
+                        writer_name: None,
                     });
                 }
                 _ => merged.extend_from_slice(part),
@@ -191,7 +205,7 @@ impl Cell {
             Some(writer) => (writer.tint(), writer.ink()),
             None => ("cell".into(), "".into()),
         };
-        let labels = match canvas.frame.orientation {
+        let mut labels = match canvas.frame.orientation {
             Orientation::Horizontal => self.horizontal_labels(area, tone),
             Orientation::Vertical => self.vertical_labels(area),
         };
@@ -200,28 +214,13 @@ impl Cell {
         let outline =
             if area.w.min(area.h) > px(4) { area.grown(Px::from_tenths(-7)) } else { area };
         let figure = Figure::new(vec![Shape::rounded(outline, px(3), fill)]);
-        // Arrows to other resources pass behind the cell.
-        canvas.add(Depth::BarText, figure.title(self.title.clone()));
+        // Arrows to other resources pass in front of the cell, so that they can be followed.
+        canvas.add(Depth::Bars, figure.title(self.title.clone()));
         if canvas.metrics.confines_labels {
             let mark = canvas.add_mark(MarkKind::Value, Outline::Box(area));
-            if let Some(priority) =
-                self.callout.filter(|_| labels.is_empty() && !self.value.is_empty())
-            {
-                let tone = match self.writer {
-                    Some(writer) if !self.is_wrong => Tone::Holder(writer.hue),
-                    _ => Tone::Bad,
-                };
-                let mut texts =
-                    vec![describe::value(&self.value), Font::LABEL.truncate(&self.value, px(70))];
-                texts.dedup();
-                // Signs stand above and below a short cell, so the previous cell is the better place.
-                let end = Point::new(area.x - size::GAP_S, area.middle().y + CENTER_TO_BASELINE);
-                let pointer = Label::new(&format!("{} →", texts[0]), end, Anchor::End, tone);
-                if pointer.area().w + size::MIN_LABELED <= spare_width {
-                    canvas.add(Depth::Text, pointer);
-                } else {
-                    canvas.label_mark(mark, priority, Site::Callout, tone, texts);
-                }
+            if labels.is_empty() && !self.value.is_empty() {
+                self.label_outside(canvas, mark, spare_width);
+                labels.extend(self.writer_label(area));
             }
         }
         let text_end = labels.iter().map(|label| label.area().right()).fold(area.x, Px::max);
@@ -231,6 +230,35 @@ impl Cell {
         }
         let is_horizontal = canvas.frame.orientation == Orientation::Horizontal;
         if is_horizontal { area.right() - text_end } else { Px::ZERO }
+    }
+
+    /// Shows a value that matters, but does not fit its cell. `spare_width` is that of the previous
+    /// cell.
+    fn label_outside(&self, canvas: &mut Canvas<'_>, mark: Mark, spare_width: Px) {
+        let Some(priority) = self.callout else { return };
+        let area = mark.outline.bounds();
+        let tone = match self.writer {
+            Some(writer) if !self.is_wrong => Tone::Holder(writer.hue),
+            _ => Tone::Bad,
+        };
+        let mut texts =
+            vec![describe::value(&self.value), Font::LABEL.truncate(&self.value, px(70))];
+        texts.dedup();
+
+        // Signs stand above and below a short cell, so the previous cell is the better place.
+        let end = Point::new(area.x - size::GAP_S, area.middle().y + CENTER_TO_BASELINE);
+        let pointer = Label::new(&format!("{} →", texts[0]), end, Anchor::End, tone);
+        if pointer.area().w + size::MIN_LABELED <= spare_width {
+            canvas.add(Depth::Text, pointer);
+        } else {
+            canvas.label_mark(mark, priority, Site::Callout, tone, texts);
+        }
+    }
+
+    /// Returns the writer's name for a cell that would otherwise be blank, if the name fits.
+    fn writer_label(&self, area: Area) -> Option<Label> {
+        let label = Label::centered(self.writer_name.as_ref()?, area.middle(), Tone::Strong);
+        area.grown(-size::GAP_XS).covers(label.area()).then_some(label)
     }
 
     /// Lays out the value with a note after it or, if the cell is too short, below it.

@@ -186,12 +186,12 @@ impl ResourceTrack {
         let gap = if has_mark(op) { size::SIGN + px(1) } else { Px::ZERO };
         match &self.data {
             DataDisplay::Effects(rows) if op.is_write => rows.across(self.band, op),
-            DataDisplay::Dots => self.band.center(),
-            _ if is_below => self.band.end + gap,
             // A write with a stale token stops at the top of the fence.
-            _ if self.has_chart && op.reason == Some(Reason::StaleToken) => {
+            _ if !is_below && self.has_chart && op.reason == Some(Reason::StaleToken) => {
                 self.levels.across(op.highest_before).min(self.band.start - gap)
             }
+            DataDisplay::Dots => self.band.center(),
+            _ if is_below => self.band.end + gap,
             _ => self.band.start - gap,
         }
     }

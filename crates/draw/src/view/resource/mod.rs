@@ -16,6 +16,7 @@ mod marks;
 mod tests;
 
 use leaseline::Run;
+use leaseline::check::FindingId;
 use leaseline::model::resource::Check;
 use leaseline::sim::id::{FencingToken, ProcessId};
 use leaseline::sim::protocol::Outcome;
@@ -285,6 +286,7 @@ impl ResourceTrack {
         ops.sort_compact_by_key(|op| op.record);
         if self.is_simple {
             self.draw_simple_marks(canvas, ops, is_below);
+            self.note_missing_check(canvas);
         } else {
             self.draw_signs(canvas, ops);
         }
@@ -385,6 +387,28 @@ impl ResourceTrack {
             brackets.push(PlacedFold { fold, across });
         }
         fold::draw(canvas, info.name(self.process), &brackets);
+    }
+
+    /// Notes below the Simple view's heading that the resource ignores tokens, if that is why it
+    /// accepted the headline's write.
+    fn note_missing_check(&self, canvas: &mut Canvas<'_>) {
+        let Canvas { run, info, history, .. } = *canvas;
+        let is_blamed = |write: &Operation| {
+            let finding = run.report.harm(write.record).map(|harm| harm.finding);
+            run.report.focus.main == Some(write.record)
+                && write.token.is_some()
+                && finding == Some(FindingId::StaleWriteAccepted)
+        };
+        // Below the heading of one resource stands that of the next.
+        if info.resources().count() == 1
+            && self.has_cells()
+            && info.has_check(self.process, Check::None)
+            && writes(history, self.process).any(is_blamed)
+        {
+            let noun = canvas.token_name();
+            let texts = texts!["checks no {noun}", "no check"];
+            canvas.note_below_heading(self.band.center(), &texts);
+        }
     }
 
     /// Says that the resource applies every write, if it checks nothing.

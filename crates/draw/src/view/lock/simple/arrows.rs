@@ -119,8 +119,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
             tone: style.tone,
             value: op.map(|op| op.value.as_str()),
         };
-        let is_blamed = op.is_some_and(|op| is_blamed_read(canvas, op));
-        if is_blamed {
+        let is_main_read = op.is_some_and(|op| precedes_main_write(canvas, op));
+        if is_main_read && is_fence_blamed(canvas, resource) {
             let read = &caption.texts[0];
             caption.texts = texts!["{read}, but the fence stays low", "{read}, no fence", "{read}"];
             caption.tone = Tone::Strong;
@@ -134,21 +134,23 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
             let is_harmful_sum = style.is_harmful() && op.is_some_and(|op| op.addition.is_some());
             let priority = match band.or(sequel) {
                 Some(_) => Priority::Fault,
-                None if is_blamed => Priority::Fault,
+                None if is_main_read => Priority::Fault,
                 None if is_harmful_sum || is_lost(request) => Priority::Outcome,
                 None => Priority::State,
             };
-            let is_emphasized =
-                style.tone != Tone::Holder(Appearance::for_client(program.client).hue);
             // Before its arrow, the label of a band would lie on the previous band.
             let site = if sequel.is_some() { Site::After } else { Site::Beside };
-            match link.draw_tag(canvas, caption.tag, arrow, is_emphasized) {
+            match link.draw_tag(canvas, caption.tag, arrow) {
                 Some(tag) => {
                     // The label goes beside both the tag and the arrow.
                     let on_arrow = tag.middle().projected(arrow.from, arrow.to);
                     let tag = tag.union(Area::around(on_arrow, px(1)));
                     let mark = Mark { kind: MarkKind::Request, outline: Outline::Box(tag) };
                     canvas.label_mark(mark, priority, site(tag), caption.tone, caption.texts);
+                }
+                // The lane of an outer client may be too thin for a label that matters.
+                None if is_main_read && canvas.info.client_count > 2 => {
+                    label_along(canvas, arrow, priority, caption.tone, caption.texts);
                 }
                 None => {
                     let point = |offset| link.label_point(arrow.from, arrow.to, offset);
@@ -167,9 +169,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
     }
 }
 
-/// Returns whether `op` is the read that should have raised the fence before the headline's write.
-fn is_blamed_read(canvas: &Canvas<'_>, op: &Operation) -> bool {
-    let Canvas { run, info, history, .. } = *canvas;
+/// Returns whether `op` is the read from which the headline's write was computed.
+fn precedes_main_write(canvas: &Canvas<'_>, op: &Operation) -> bool {
+    let Canvas { run, history, .. } = *canvas;
     let main = history.writes.iter().find(|write| Some(write.record) == run.report.focus.main);
     let read = main.and_then(|write| {
         history.reads.iter().rfind(|read| {
@@ -178,11 +180,13 @@ fn is_blamed_read(canvas: &Canvas<'_>, op: &Operation) -> bool {
                 && read.decided_at <= write.sent_at
         })
     });
-    if read.is_none_or(|read| read.record != op.record) {
-        return false;
-    }
-    let path = format!("resources[{}].fence_on", info.resource_index(op.resource));
-    run.report.causes.iter().any(|cause| cause.path == path)
+    read.is_some_and(|read| read.record == op.record)
+}
+
+/// Returns whether the harm happened because reads do not raise a resource's fence.
+fn is_fence_blamed(canvas: &Canvas<'_>, resource: &ResourceTrack) -> bool {
+    let path = format!("resources[{}].fence_on", canvas.info.resource_index(resource.process));
+    canvas.run.report.causes.iter().any(|cause| cause.path == path)
 }
 
 /// Draws the messages between a client and the lock service that a fault affects. The lock's lane
@@ -487,13 +491,12 @@ impl Link<'_> {
     }
 
     /// Puts the key, version or token of a request on its arrow, and returns the tag's area. The tag
-    /// stands beside an emphasized arrow that it would mostly hide.
+    /// stands beside an arrow that it would mostly hide.
     fn draw_tag(
         &self,
         canvas: &mut Canvas<'_>,
         text: Option<String>,
         arrow: Arrow,
-        is_emphasized: bool,
     ) -> Option<Area> {
         const MAX_TEXT_WIDTH: Px = px(90);
         /// The distances in pixels from the row of labels at which a tag may stand, best first.
@@ -513,8 +516,7 @@ impl Link<'_> {
             let outward = if area.x > on_arrow[0].x { size::GAP_XL } else { -size::GAP_XL };
             canvas.placer.crossings(area.union(Area { x: area.x + outward, ..*area })) == 0
         };
-        let beside: Vec<_> =
-            beside.filter(|area| is_emphasized && is_short && is_clear(area)).collect();
+        let beside: Vec<_> = beside.filter(|area| is_short && is_clear(area)).collect();
         // The headings leave only a little room before the axis.
         let min_x = canvas.frame.scale.start() - size::GAP_XS;
         let choices =
@@ -558,6 +560,13 @@ impl Link<'_> {
                 let name = info.name(request.to);
                 return texts!["to {name}, which has no fence", "to {name}: no fence", "no fence"];
             }
+            // Without a label, the arrow would take that of a write to another resource.
+            Payload::Write(_)
+                if info.has_effects(request.to) && info.resources().count() > 1 && !is_retry =>
+            {
+                let name = info.name(request.to);
+                return texts!["to {name}"];
+            }
             // The row that the arrow points to already names the effect.
             Payload::Write(_) if info.has_effects(request.to) && !is_retry => return Vec::new(),
             Payload::Write(write) => write,
@@ -575,7 +584,7 @@ impl Link<'_> {
             && let Some(amount) = info.addition(request.from, request.name.n)
         {
             let total = numeric.format(base + amount);
-            let mut texts = texts!["{verb} {total}", "{total}"];
+            let mut texts = with_verb(verb, &total);
             // A harmful write shows the balance from which it was computed.
             if style.is_harmful() {
                 let sign = if amount < 0 { '−' } else { '+' };
@@ -601,8 +610,7 @@ impl Link<'_> {
         let Some((numeric, balance)) = numeric.zip(self.balance(version)) else {
             return texts!["reads"];
         };
-        let value = numeric.format(balance);
-        texts!["reads {value}", "{value}"]
+        with_verb("reads", &numeric.format(balance))
     }
 
     /// Returns the balance that the resource held at a version.
@@ -623,6 +631,15 @@ impl Link<'_> {
             || lines.windows(2).any(|pair| is_value(&pair.join(" ")));
         is_shown && op.is_some_and(|op| op.outcome == Outcome::Accepted)
     }
+}
+
+/// Offers an amount with its verb, and then alone. A number without a unit never stands alone,
+/// because it would read as a token.
+fn with_verb(verb: &str, amount: &str) -> Vec<String> {
+    if amount.parse::<i64>().is_ok() {
+        return texts!["{verb} {amount}"];
+    }
+    texts!["{verb} {amount}", "{amount}"]
 }
 
 /// Returns the name of the client whose token a request carries, if that is not its sender.

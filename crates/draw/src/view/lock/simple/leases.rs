@@ -10,10 +10,10 @@ use leaseline::trace::describe::{self, short_duration};
 use leaseline::trace::history::{Grant, GrantEnding, GrantRenewal, Message};
 
 use crate::view::control::{Emphasis, Target, has_unused_ttl, lease_countdown_start};
-use crate::view::lock::service;
+use crate::view::lock::{nodes, service};
 use crate::view::{
     Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Heading, LabelRequest,
-    MarkKind, Outline, Placement, Point, Priority, Px, Shape, Site, Span, Tone, px, size,
+    MarkKind, Outline, Placement, Point, Priority, Px, Shape, Site, Span, Tone, clock, px, size,
 };
 
 const RELEASED: &str = service::end_cause(GrantEnd::Release);
@@ -94,6 +94,13 @@ fn draw_lease(
         Some(n) => texts!["held by {name}, {noun} {n}", "{name}, {noun} {n}", "{name}, {n}", "{n}"],
         None => texts!["held by {name}", "{name}"],
     };
+    if let Some(count) = nodes::key_count(canvas.run, grant) {
+        let total = canvas.info.node_count;
+        holder.splice(
+            ..0,
+            texts!["held by {name}, on {count} of {total} nodes", "{name}, {count} of {total}"],
+        );
+    }
     // A token that was handed out before is the reason why a fence fails.
     let is_reissued = |earlier: &Grant| {
         earlier.at < grant.at && earlier.client != grant.client && earlier.token == grant.token
@@ -156,10 +163,32 @@ fn ending_text(canvas: &Canvas<'_>, grant: &Grant, held: TimeRange) -> Option<&'
             });
             ((has_late_write || is_reacquired) && is_own).then_some(RELEASED)
         }
+        Some(GrantEnd::Takeover)
+            if final_request(run, grant).is_some_and(|it| it.name.kind == RequestKind::Renew) =>
+        {
+            Some("overwritten")
+        }
         Some(GrantEnd::WorkLimit) => Some("no poll in time"),
+        Some(GrantEnd::Expiry) if is_cut_short_by_clock(canvas, grant) => {
+            Some("expires early, by this clock")
+        }
+        Some(GrantEnd::Expiry) if nodes::key_count(run, grant).is_some() => Some("majority lost"),
         Some(cause) => Some(service::end_cause(cause)),
         None => grant.expires_at.is_none().then_some("never expires →"),
     }
+}
+
+/// Returns whether a grant ended visibly before its TTL, because the lock service's clock is wrong.
+fn is_cut_short_by_clock(canvas: &Canvas<'_>, grant: &Grant) -> bool {
+    let Canvas { run, frame, info, layout, .. } = *canvas;
+    let has_wrong_clock = !clock::error_texts(canvas, info.service()).is_empty();
+    let start = grant.renewals.last().map_or(grant.at, |renewal| renewal.at);
+    let ttl = run.plan.clients[grant.client.index()].lease.ttl.duration();
+    let is_early = ttl.zip(grant.ended_at()).is_some_and(|(ttl, end)| {
+        end < start + ttl && frame.distance(end, start + ttl) >= size::MIN_SLANT
+    });
+    // A lesson does not note the clock below the lane's heading.
+    has_wrong_clock && is_early && info.node_count == 1 && layout.layers.remarks
 }
 
 /// Cuts a notch into a bar at each renewal. Returns the positions of the visible notches.
@@ -234,7 +263,11 @@ fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
             texts!["{other}'s renewal overwrites {holder}'s lock", "overwritten by {other}"]
         }
         GrantEnd::Release => texts!["{other} releases {holder}'s lock", "released by {other}"],
-        GrantEnd::Reacquired => texts!["same identity, so {other} gets it too", "same identity"],
+        GrantEnd::Reacquired => texts![
+            "{other} has {holder}'s identity, so it is granted the lock too",
+            "same identity, so {other} gets it too",
+            "same identity"
+        ],
         _ => return,
     };
     let (from, to) = frame.line_at(at, bar.grown(size::OVERHANG));
@@ -295,6 +328,13 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
         texts.retain(fits_above);
     } else {
         placements.reverse();
+    }
+    let is_followed =
+        canvas.history.grants.iter().any(|next| {
+            next.at > grant.at && frame.along(next.at) < area.right() + size::SHORT_LABEL
+        });
+    if is_followed {
+        placements.retain(|placement| *placement != beside);
     }
     let within = canvas.strategy.label_bounds(frame, canvas.lane_span());
     let request = LabelRequest::new(texts, Tone::Holder(appearance.hue), placements, within);

@@ -11,8 +11,9 @@ mod program;
 #[cfg(test)]
 mod tests;
 
-use leaseline::Run;
 use leaseline::sim::id::ProcessId;
+use leaseline::trace::describe;
+use leaseline::{Run, Verdict};
 
 use super::nodes;
 use crate::view::fault::{self, Slot};
@@ -20,8 +21,8 @@ use crate::view::labels::LINE_HEIGHT;
 use crate::view::resource::ResourceTrack;
 use crate::view::scene::{CoordinatorLanes, ExtraTrack};
 use crate::view::{
-    CENTER_TO_BASELINE, Canvas, Depth, Label, Metrics, Point, Px, Room, SceneOptions, Span, Tone,
-    clock, px, size, unsent,
+    Area, CENTER_TO_BASELINE, Canvas, Depth, Label, Metrics, Point, Px, Room, SceneOptions, Shape,
+    Span, Tone, clock, px, size, unsent,
 };
 
 /// The positions of the lanes across the time axis.
@@ -231,10 +232,55 @@ impl CoordinatorLanes for Tracks {
         unsent::draw(canvas);
 
         canvas.select_lane(None);
+        draw_longest_wait(canvas, self.resources_start - size::LABEL_ROW);
         for track in &self.extra_lanes {
             draw_extra_lane(canvas, &track.name, track.across.center());
         }
     }
+}
+
+/// Measures the longest time in which no client could work, if that is what the verdict is about.
+/// The line lies at `across`, and is left out where it would cross anything.
+fn draw_longest_wait(canvas: &mut Canvas<'_>, across: Px) {
+    let Canvas { run, frame, history, layout, .. } = *canvas;
+    let report = &run.report;
+    let Some(&wait) = report.unavailable.iter().max_by_key(|range| range.duration()) else {
+        return;
+    };
+    // The wait for a lock that never expires has no length.
+    let is_bounded = history.grants.iter().all(|grant| grant.expires_at.is_some());
+    let is_wanted = report.verdict == Verdict::Degraded && layout.layers.remarks && is_bounded;
+    if is_wanted && !frame.is_in_progress {
+        let text = format!("no client can work for {}", describe::short_duration(wait.duration()));
+        draw_measure(canvas, frame.span(wait), across, &text);
+    }
+}
+
+/// Draws a dimension line with `text` in its middle. Returns `false`, and draws nothing, if the text
+/// does not fit or something else is in the way.
+fn draw_measure(canvas: &mut Canvas<'_>, along: Span, across: Px, text: &str) -> bool {
+    let area = canvas.frame.orientation.area(along, Span::around(across, size::GAP_M));
+    let label = Label::centered(text, area.middle(), Tone::Plain);
+    let gap = label.area().grown(size::GAP_XS);
+    let inside = area.union(label.area());
+    let inside = Area { x: inside.x + size::GAP_XS, w: inside.w - size::GAP_S, ..inside };
+    let is_clear = canvas.placer.is_free(inside) && canvas.placer.crossings(inside) == 0;
+    if !is_clear || gap.w + size::GAP_XL > area.w {
+        return false;
+    }
+
+    let point = |x| Point::new(x, across);
+    let tick = |x| (Point::new(x, area.y), Point::new(x, area.bottom()));
+    let lines = [
+        tick(area.x),
+        (point(area.x), point(gap.x)),
+        (point(gap.right()), point(area.right())),
+        tick(area.right()),
+    ];
+    canvas.add(Depth::BackLines, Shape::lines(lines, "clock-step"));
+    canvas.add(Depth::Text, label);
+    canvas.placer.block(inside.union(gap));
+    true
 }
 
 /// Draws a line with a heading of at most two lines.

@@ -4,13 +4,15 @@
 //! deadlines and exits are marks on top of it.
 
 use leaseline::sim::id::{ProcessId, RecordId};
-use leaseline::sim::protocol::{BeliefEnd, ExitCause, LossSignal, Note, RequestKind};
+use leaseline::sim::protocol::{
+    BeliefEnd, CountedFrom, ExitCause, GrantEnd, LossSignal, Note, RequestKind,
+};
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::history::{BeliefPart, ClientNote, StepStart};
 use leaseline::trace::{RecordKind, describe};
 
-use super::ProgramTrack;
+use super::{ProgramTrack, draw_measure};
 use crate::view::control::Target;
 use crate::view::resource::Signs;
 use crate::view::{
@@ -78,7 +80,8 @@ fn draw_local_reads(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         if was_stale.replace(is_stale) == Some(is_stale) && priority == usual {
             continue;
         }
-        let site = Site::Around(Area::around(sign.at, size::SIGN));
+        // The labels of checks are above the line.
+        let site = Site::Below(Area::around(sign.at, size::SIGN));
         if is_stale {
             canvas.label_mark(sign.mark, priority, site, Tone::BadStrong, texts!["stale read"]);
         } else {
@@ -279,6 +282,7 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     let mut events: Vec<_> = notes
         .filter_map(|entry| Event::from_note(canvas, track, entry))
         .chain(Event::futile_release(canvas, track))
+        .chain(Event::late_countdown(canvas, track))
         .filter(|event| frame.shows(event.at))
         .collect();
     events.sort_compact_by_key(|event| event.at);
@@ -289,8 +293,10 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         let last = &group[group.len() - 1];
         let at = frame.point(first.at, track.line);
         let mut area = Area::around(at, size::DOT);
+        let offset = group.iter().find_map(|event| DeadlineOffset::new(canvas, track, event));
+        let unmeasured = offset.filter(|offset| !offset.draw(canvas, track));
         if group.iter().any(|event| event.is_deadline) {
-            area = draw_flag(canvas, at, appearance);
+            area = draw_flag(canvas, at, track);
         } else {
             let tick = frame.line_at(first.at, Span::around(track.line, size::DOT));
             canvas.add(Depth::Activity, Shape::lines([tick], appearance.stroke().with("m op")));
@@ -298,7 +304,7 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
 
         let outcome = last.texts[last.texts.len() - 1];
         let is_implied = first.texts.contains(&GIVES_UP) && outcome == QUITS;
-        let texts: Vec<_> = if first.texts == last.texts || is_implied {
+        let mut texts: Vec<_> = if first.texts == last.texts || is_implied {
             first.texts.iter().map(|&text| text.to_owned()).collect()
         } else if group.iter().any(|event| event.is_deadline)
             && group.iter().any(|event| event.texts.contains(&CARRIES_ON))
@@ -312,6 +318,17 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
             let both = first.texts.iter().map(|cause| format!("{cause}, {outcome}"));
             both.chain([outcome.to_owned()]).collect()
         };
+        if let Some(offset) = unmeasured
+            && [OWN_DEADLINE, "deadline", QUITS].contains(&outcome)
+        {
+            let verb = if outcome == QUITS { "quits at " } else { "" };
+            let distance = offset.text();
+            texts.splice(..0, texts!["{verb}its deadline, {distance}", "deadline, {distance}"]);
+        }
+        if offset.is_some() && unmeasured.is_none() && first.texts == last.texts {
+            // The margin's own label explains the flag.
+            texts.clear();
+        }
         let priority = if texts == last_texts { Priority::Repetition } else { Priority::Fault };
         last_texts.clone_from(&texts);
         let mark = canvas.add_mark(MarkKind::Event, Outline::Box(area));
@@ -323,7 +340,12 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         }
         // Level with the flag's cloth, the label would touch the lock's bar.
         if group.iter().any(|event| event.is_deadline) {
-            placements.splice(..0, [-7, 16].map(|dy| Placement::near(at, 6, dy, Anchor::Start)));
+            let near_pole = [
+                Placement::near(at, 5, -14, Anchor::Start),
+                Placement::near(at, 5, -7, Anchor::Start),
+                Placement::near(at, 9, 16, Anchor::Start),
+            ];
+            placements.splice(..0, near_pole);
         }
         if outcome == RELEASING {
             placements.push(Placement::near(at, 0, 18, Anchor::Middle));
@@ -336,6 +358,63 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
             ..LabelRequest::new(texts, tone, placements, within)
         };
         canvas.queue(priority, request, Some(mark));
+    }
+}
+
+/// The visible distance between a client's deadline and the end of its lease.
+#[derive(Clone, Copy)]
+struct DeadlineOffset {
+    deadline: Instant,
+    lease_end: Instant,
+}
+
+impl DeadlineOffset {
+    fn new(canvas: &Canvas<'_>, track: &ProgramTrack, event: &Event) -> Option<Self> {
+        let Canvas { frame, history, layout, .. } = *canvas;
+        // A pause would explain the distance better than the deadline does.
+        if !event.is_deadline || history.pauses_of(track.client).next().is_some() {
+            return None;
+        }
+        let mut grants = history.grants.iter();
+        let grant = grants.rfind(|grant| grant.client == track.client && grant.at <= event.at)?;
+        let lease_end = grant.ended.filter(|end| end.cause == GrantEnd::Expiry)?.at;
+        let is_renewed = grant.renewals.last().is_some_and(|renewal| renewal.at > event.at);
+        let distance = frame.distance(event.at.min(lease_end), event.at.max(lease_end));
+        // A lesson has its own control for the safety margin.
+        let is_wanted = lease_end < event.at || layout.layers.remarks;
+        (is_wanted && !is_renewed && distance >= size::MIN_LABELED && frame.shows(lease_end))
+            .then_some(Self { deadline: event.at, lease_end })
+    }
+
+    fn is_late(self) -> bool {
+        self.lease_end < self.deadline
+    }
+
+    fn range(self) -> TimeRange {
+        TimeRange::new(self.deadline.min(self.lease_end), self.deadline.max(self.lease_end))
+    }
+
+    fn text(self) -> String {
+        let time = describe::short_duration(self.range().duration());
+        if self.is_late() { format!("{time} too late") } else { format!("{time} margin") }
+    }
+
+    /// Shades the time for which a deadline is late, or measures the margin that it leaves. Returns
+    /// whether the drawing now states the distance.
+    fn draw(self, canvas: &mut Canvas<'_>, track: &ProgramTrack) -> bool {
+        let frame = canvas.frame;
+        if !self.is_late() {
+            // A client that has quit leaves room on its own line.
+            let rows = [track.line, track.line - size::LABEL_ROW];
+            let along = frame.span(self.range());
+            let text = self.text();
+            return rows.into_iter().any(|row| draw_measure(canvas, along, row, &text));
+        }
+        if let Some(area) = frame.area(self.range(), Span::new(track.lane.start, track.line)) {
+            canvas.mark_shaded(area, "");
+            canvas.add(Depth::Backdrop, Shape::rect(area, "band harmful"));
+        }
+        false
     }
 }
 
@@ -368,6 +447,8 @@ impl Event {
             let writes_again = writes().any(|it| it.grant == Some(grant) && is_later(it.sent_at));
             (believes && runs) || writes_again
         };
+        let has_missing_writes =
+            || canvas.run.report.missing_writes.iter().any(|it| it.client == track.client);
         let was_paused = || history.pauses_of(track.client).any(|it| it.range.to == at);
         let texts = match entry.note {
             // The write came first. A flag on the same spot would suggest the opposite.
@@ -375,6 +456,14 @@ impl Event {
             // A client that is paused at its deadline notices only when it resumes.
             _ if is_deadline && was_paused() => vec!["past its deadline", "deadline"],
             _ if is_deadline => vec![OWN_DEADLINE, "deadline"],
+            // The pause's handle hides the mark, so the label says where it is.
+            Note::LossDetected { grant, .. } if carries_on(grant) && was_paused() => {
+                vec![
+                    "wakes, learns of the loss, but carries on",
+                    "wakes and carries on",
+                    CARRIES_ON,
+                ]
+            }
             Note::LossDetected { grant, .. } if carries_on(grant) => {
                 vec!["learns its lease is gone, but carries on", CARRIES_ON]
             }
@@ -396,12 +485,30 @@ impl Event {
             Note::Exited { reason: ExitCause::NotGranted } => vec!["no lock, so it quits", QUITS],
             Note::Exited { reason: ExitCause::GaveUp } => vec!["gives up waiting", GIVES_UP],
             Note::Exited { reason: ExitCause::NoWork } => vec!["nothing left to do", QUITS],
+            // Above the write's own labels, the exit would be read first. It matters only if it
+            // leaves work undone.
+            Note::Exited { .. } if has_just_written() && !has_missing_writes() => return None,
+            Note::Exited { reason: ExitCause::Loss } if has_just_written() => {
+                vec!["notices the loss and quits", "then quits", QUITS]
+            }
             Note::Exited { .. } if has_just_written() => vec!["then quits", QUITS],
             Note::Exited { .. } => vec![QUITS],
             Note::ProgramRestarted => vec!["starts over"],
             _ => return None,
         };
         Some(Self { at, is_deadline, texts })
+    }
+
+    /// Returns the arrival of the client's first grant, if counting from there caused the harm.
+    fn late_countdown(canvas: &Canvas<'_>, track: &ProgramTrack) -> Option<Self> {
+        let Canvas { run, history, .. } = *canvas;
+        let index = track.client.index();
+        let path = format!("clients[{index}].lease.counted_from");
+        let is_blamed = run.report.causes.iter().any(|cause| cause.path == path)
+            && run.plan.clients[index].lease.deadline.counted_from == CountedFrom::Reply;
+        let belief = history.clients[index].beliefs.first().filter(|_| is_blamed)?;
+        let texts = vec!["counts the whole TTL from here", "counts from here"];
+        Some(Self { at: belief.range.from, is_deadline: false, texts })
     }
 
     /// Returns the first release after which the client goes on as if it held the lock.
@@ -424,11 +531,13 @@ impl Event {
 }
 
 /// Draws a flag on a pole that stands at `foot`. Returns the area that labels must avoid.
-fn draw_flag(canvas: &mut Canvas<'_>, foot: Point, appearance: Appearance) -> Area {
-    let top = foot.shifted(Px::ZERO, px(-24));
-    let tip = foot.shifted(px(11), px(-20));
-    let hem = foot.shifted(Px::ZERO, px(-16));
-    let class = appearance.solid().with("flag");
+fn draw_flag(canvas: &mut Canvas<'_>, foot: Point, track: &ProgramTrack) -> Area {
+    // A lower flag stays below the box of a partition. It points away from a measured margin.
+    let has_fault = canvas.history.faults.iter().any(|span| span.process == track.client);
+    let top = foot.shifted(Px::ZERO, px(if has_fault { -15 } else { -24 }));
+    let tip = top.shifted(px(-11), px(4));
+    let hem = top.shifted(Px::ZERO, px(8));
+    let class = Appearance::for_client(track.client).solid().with("flag");
     canvas.add(Depth::Marks, Shape::polyline(vec![foot, top, tip, hem], class));
 
     Area::between(top, Point::new(tip.x, foot.y - size::GAP_L))
@@ -482,19 +591,7 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
         if has_noticed || has_given_up || frame.span(range).length() < size::MIN_LABELED {
             continue;
         }
-        let mut texts = texts!["{name} has no idea", "unaware"];
-        // If a deadline ends the mistake, the clocks or the counting were off by that much.
-        let ends_at_deadline = client_history.notes.iter().any(|entry| {
-            let reason = BeliefEnd::Lost(LossSignal::Deadline);
-            entry.at == range.to
-                && matches!(entry.note, Note::BeliefEnded { reason: it, .. } if it == reason)
-        });
-        if ends_at_deadline && history.pauses_of(track.client).next().is_none() {
-            let time = describe::short_duration(range.duration());
-            texts.insert(0, format!("{name} thinks it has {time} more"));
-            // That time lies after the line.
-            placements.sort_compact_by_key(|placement| placement.anchor != Anchor::Start);
-        }
+        let texts = texts!["{name} has no idea", "unaware"];
         // The headline's cause is often that this client did not notice.
         let priority = if is_main_client { Priority::Fault } else { Priority::Event };
         let within = canvas.strategy.label_bounds(frame, track.lane);

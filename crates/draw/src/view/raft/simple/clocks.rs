@@ -7,7 +7,7 @@
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::ReadMode;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::describe::{duration, list};
+use leaseline::trace::describe::{duration, list, percent};
 use leaseline::trace::history::{LeaseSpan, Promise};
 
 use super::{Tracks, arrow, draw_bar, label_beside};
@@ -117,11 +117,17 @@ fn lease_texts(
 
     let names: Vec<_> = backers.iter().map(|node| canvas.info.name(*node)).collect();
     let names = list(&names);
-    texts![
+    let mut texts = texts![
         "{name}'s lease, backed by a majority: {names}",
         "{name}'s lease, backed by {names}",
         "{name}'s lease"
-    ]
+    ];
+    // The allowance decides whether a wrong clock does harm. A lesson has a control for it.
+    if canvas.layout.layers.remarks && group.info.rates_ppm.iter().any(|rate| *rate != 0) {
+        let drift = percent(group.info.drift_allowance_ppm);
+        texts.insert(0, format!("{name}'s lease, backed by {names}. It allows for {drift}% drift"));
+    }
+    texts
 }
 
 /// Draws the part of a lease that should not exist, with one of `texts` that says why it does.
@@ -332,13 +338,16 @@ pub(super) fn draw_safety_gap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks:
     canvas.add(Depth::Lines, Shape::lines([(from, to)], "wall"));
     canvas.placer.avoid_line(from, to);
     let time = frame.precise_time(at);
+    let name = canvas.info.name(old.process);
     let texts = texts![
-        "safety margin: no new leader before {time}",
+        "{name}'s lease ends first: no new leader before {time}",
         "no new leader before {time}",
         "{time}"
     ];
     let [first_row, last_row] = label_rows(old, tracks);
-    let points = [last_row, first_row].map(|y| Point::new(from.x, y));
+    // The label leaves the shading visible.
+    let start = margin.map_or(from.x, |area| area.x.max(from.x - size::SHORT_LABEL));
+    let points = [last_row, first_row].map(|y| Point::new(start, y));
     label_beside(canvas, Priority::Fault, &points, Tone::Strong, texts);
 }
 

@@ -94,6 +94,11 @@ fn draw_request(
             on_replica.x = on_client.x;
         }
     }
+    // An answer that coincides with a stale one would seem to come out of that one's sign.
+    if !op.is_write && !caption.is_harmful && coincides_with_stale_read(canvas, group, at) {
+        on_client.x += size::GAP_XL * 2;
+        on_replica.x = on_client.x;
+    }
     let path = RequestPath { name: message.name, on_client, on_replica, has_sign, is_lost };
     let mark = path.draw(canvas, op, replica, &caption);
     // Only the label shows what a request read or wrote, so even a harmless one ranks with faults.
@@ -110,6 +115,16 @@ fn draw_request(
     } else if group.change.reads_without_quorum.contains(&op.sent_record) {
         draw_lost_question(canvas, tracks, replica, message.arrives_at.unwrap_or(op.sent_at));
     }
+}
+
+/// Returns whether a stale read was answered at a time that looks the same as `at`.
+fn coincides_with_stale_read(canvas: &Canvas<'_>, group: Group<'_>, at: Instant) -> bool {
+    let is_stale = |op: &&RegisterOperation| {
+        group.change.stale_reads.iter().any(|read| read.request == op.sent_record)
+    };
+    let mut times =
+        group.history.operations.iter().filter(is_stale).filter_map(|op| op.completed_at);
+    times.any(|other| canvas.frame.distance(at.min(other), at.max(other)) < size::MIN_SLANT)
 }
 
 /// Returns whether a request and all its retries were lost.
@@ -246,6 +261,16 @@ impl Caption {
         let mut texts = texts!["reads {value} in {time}", "{value} in {time}", "{value}", "reads"];
         if op.quorum_confirmed {
             texts.insert(0, format!("reads {value} in {time}, majority asked"));
+        }
+        // A read may return the old value if it overlaps the write.
+        let overlaps_newer_write = group.history.operations.iter().any(|write| {
+            write.is_write
+                && write.value != op.value
+                && write.completed_at.is_some_and(|at| op.sent_at < at && at < completed_at)
+        });
+        if overlaps_newer_write && !group.change.stale_reads.is_empty() {
+            let reason = "asked before the write";
+            texts.splice(..0, texts!["reads {value}: fine, it {reason}", "fine: {reason}"]);
         }
         Self::harmless(texts, tone)
     }
@@ -413,11 +438,14 @@ fn draw_forwarded_write(
         let mut to =
             frame.point(write.decided_at, track.arrow_endpoint(history, Some(write), from.y));
         to.x = canvas.sign_of(write).map_or(to.x, |sign| sign.x);
-        let figure = Figure::new(arrow(canvas, from, to, leader).into());
-        canvas.add(Depth::BackLines, figure.record(message.record));
+        // Behind another replica's bar, the arrow would seem to start there.
+        let mut shapes = vec![Shape::lines([(from, to)], "m-halo")];
+        shapes.extend(arrow(canvas, from, to, leader));
+        canvas.add(Depth::Lines, Figure::new(shapes).record(message.record));
 
         let term = write.token.unwrap_or_default();
-        let texts = texts!["writes, term {term}", "term {term}"];
+        let name = canvas.info.name(leader.process);
+        let texts = texts!["{name} writes, term {term}", "writes, term {term}", "term {term}"];
         let below_replicas = Point::new(to.x, tracks.end - LABEL_ROW_RISE);
         let near_tail = from.toward(to, LABEL_DISTANCE);
         label_beside(canvas, Priority::State, &[below_replicas, near_tail], tone, texts);
