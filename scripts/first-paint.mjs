@@ -121,7 +121,7 @@ if (IS_RELEASE) {
   const { bundleLoader, compressModules, minifyPage, startDownloadEarly } = await import(
     "./startup.mjs"
   );
-  compressModules(staging);
+  compressModules(staging, wasm);
   inject(
     "startup",
     `<script type="module" src="${bundleLoader(staging, { bindings, wasm })}"></script>`,

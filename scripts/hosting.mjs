@@ -1,6 +1,6 @@
 // Prepares the build for static hosting. Called by scripts/first-paint.mjs.
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
 /** Inserts the index of placeholder images into the page's inline script. */
@@ -70,16 +70,17 @@ export function writeStandaloneManifest(dir) {
     if (found.length === 0) throw new Error(`the build has no file that matches ${pattern}`);
     return found;
   };
+  const page = find(/^leaseline-web-\w+\.(js|wasm)$/);
+  // Only a release build compresses its modules.
+  const modules = files.find((file) => /^modules-\w+\.xz$/.test(file));
+  const pageSize = statSync(path.join(dir, page.at(-1))).size;
   const manifest = {
     icon: find(/^icon.*\.svg$/)[0],
     styles: linked(/<link rel="stylesheet" href="([^"]+)"/g),
     scripts: ["slides.js", ...linked(/<script src="([^"]+)"/g)],
     // Each program is its script followed by its WebAssembly.
-    programs: {
-      page: find(/^leaseline-web-\w+\.(js|wasm)$/),
-      explorer: find(/^explorer-\w+_bg\.(js|wasm)$/),
-    },
-    xzDecoder: files.find((file) => file === "xz.js"),
+    programs: { page, explorer: find(/^explorer-\w+_bg\.(js|wasm)$/) },
+    xz: modules && { decoder: "xz.js", modules, pageSize },
     data: [/^icon.*\.svg$/, /^standalone\.js$/, /^cards\//, /^pictures\/.*\.css$/].flatMap(find),
   };
   writeFileSync(path.join(dir, "standalone.json"), JSON.stringify(manifest));

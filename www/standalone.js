@@ -3,7 +3,8 @@
 //
 // The file holds an archive: one line of JSON that lists the site's files, followed by their
 // contents. The archive is gzipped and encoded in base 85, which is about 150 kB smaller than
-// base 64. A release build also provides the WebAssembly as xz, which is a quarter smaller than gzip.
+// base 64. A release build also provides both WebAssembly modules in one xz file, which is a quarter
+// smaller than gzip.
 
 /** Lists the files to pack. The build writes it (scripts/hosting.mjs). */
 const MANIFEST = "standalone.json";
@@ -42,13 +43,17 @@ const escapeHtml = (text) =>
  */
 export async function pack(read, { title = "Leaseline", query = "", scenario = "" } = {}) {
   const manifest = JSON.parse(await (await read(MANIFEST)).text());
-  const { styles, scripts, programs, data, xzDecoder } = manifest;
-  const names = [MANIFEST, ...styles, ...scripts, ...Object.values(programs).flat(), ...data];
-  if (xzDecoder) names.push(xzDecoder);
+  const { styles, scripts, programs, data, xz } = manifest;
   // Some hosts refuse to serve .xz files.
-  const readSmallest = (name) =>
-    xzDecoder && name.endsWith(".wasm") ? read(`${name}.xz`).catch(() => read(name)) : read(name);
-  const contents = await Promise.all(names.map(readSmallest));
+  const modules = xz && (await read(xz.modules).catch(() => undefined));
+  const code = Object.values(programs).flatMap(([script, wasm]) =>
+    modules ? [script] : [script, wasm],
+  );
+  const names = [MANIFEST, ...styles, ...scripts, ...code, ...data];
+  if (modules) names.push(xz.decoder, xz.modules);
+  const contents = await Promise.all(
+    names.map((name) => (name === xz?.modules ? modules : read(name))),
+  );
   const sizes = names.map((name, i) => [name, contents[i].size]);
   const archive = new Blob([
     JSON.stringify({ manifest, query, scenario, sizes }),
@@ -120,18 +125,19 @@ async function start({ manifest, query, scenario, files }) {
   const text = (name) => new TextDecoder().decode(files.get(name));
   // Browsers restrict `blob:` modules on pages without an origin, but they allow `data:` modules.
   const moduleUrl = (name) => `data:text/javascript,${encodeURIComponent(text(name))}`;
-  const decompress = async (bytes) => {
-    const isXz = bytes[0] === 0xfd;
-    if (!isXz) return bytes;
-    const { XzReadableStream } = await import(moduleUrl(manifest.xzDecoder));
-    return new Response(new XzReadableStream(new Response(bytes).body)).arrayBuffer();
+  const decompress = async ({ decoder, modules, pageSize }) => {
+    const { XzReadableStream } = await import(moduleUrl(decoder));
+    const stream = new XzReadableStream(new Response(files.get(modules)).body);
+    const both = await new Response(stream).arrayBuffer();
+    return { page: both.slice(0, pageSize), explorer: both.slice(pageSize) };
   };
-  const load = async ([script, wasm]) => ({
-    url: moduleUrl(script),
-    wasm: await decompress(files.get(wasm)),
-  });
-  const page = await load(manifest.programs.page);
-  const explorer = await load(manifest.programs.explorer);
+  const decompressed = files.has(manifest.xz?.modules) ? await decompress(manifest.xz) : {};
+  const load = (program) => {
+    const [script, wasm] = manifest.programs[program];
+    return { url: moduleUrl(script), wasm: decompressed[program] ?? files.get(wasm) };
+  };
+  const page = load("page");
+  const explorer = load("explorer");
   const run = async ({ url, wasm }) => (await import(url)).default({ module_or_path: wasm });
 
   window.fetch = async (name) =>
