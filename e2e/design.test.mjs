@@ -58,11 +58,12 @@ test("both answers fit a laptop, a fix links to its code, and a protected design
   const { y, height } = await page.locator(".summaries").boundingBox();
   assert.ok(y > 0 && y + height <= viewport.height, `the answers end at ${y + height}`);
 
-  await page.getByTestId("remedy-token").getByRole("button", { name: "Code" }).click();
-  await page.locator("system-card pre").first().waitFor();
-  await page.keyboard.press("Escape");
+  const fixes = await page.getByTestId("remedy-token").boundingBox();
+  assert.ok(fixes.y + fixes.height <= viewport.height, "the first fix is on the first screen");
+
   await page.getByTestId("remedy-token").getByRole("button", { name: "Apply" }).click();
   await waitForAnswer(page, "protected");
+  await press(page, "more");
   await press(page, "to-ci");
   await page.getByTestId("about-check").getByText("must stay protected").waitFor();
   assert.match(

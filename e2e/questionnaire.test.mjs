@@ -56,7 +56,7 @@ test("a new visitor gets both answers for their own settings, and the schedule b
   await press(page, "close-worst-case");
   await press(page, "check-design");
   await show.click();
-  // The report is about the user's design again, even without "Back to my scenario".
+  // The report is about the user's design again, even without "Back to my report".
   await press(page, "check-design");
   await finished(page);
   assert.equal(await figures.textContent(), before);
@@ -78,4 +78,33 @@ test("a design that the questions cannot describe is summarized, and the questio
   await press(page, "undo");
   await press(page, "show-design");
   assert.ok(await page.getByTestId("group-settings").isVisible());
+});
+
+// Only a browser has a clipboard, and decides what a phone shows first.
+test("a user of any library copies code, keeps it after Apply, and shares the answers", async (t) => {
+  const page = await open(t, {
+    firstVisit: true,
+    permissions: ["clipboard-read", "clipboard-write"],
+  });
+  await press(page, "check-design");
+  await page.getByTestId("design-lock").selectOption("system-job-queue");
+  await page.getByLabel("It renews every").fill("15");
+  await press(page, "design-effect");
+  const fix = page.getByTestId("remedy-idempotency-key");
+  await fix.getByText("Code", { exact: true }).click();
+  await fix.getByTestId("copy-code").click();
+  await fix.getByText("Copied").waitFor();
+  assert.match(await page.evaluate(() => navigator.clipboard.readText()), /Idempotency-Key/);
+
+  await fix.getByRole("button", { name: "Apply" }).click();
+  await page.getByTestId("design-code").getByText("Idempotency-Key").waitFor();
+  assert.equal(await page.getByLabel("It renews every").inputValue(), "15s");
+
+  await finished(page);
+  await press(page, "copy-markdown");
+  const markdown = await page.evaluate(() => navigator.clipboard.readText());
+  const { search, hash } = new URL(/\(<(.*)>\)/.exec(markdown)[1]);
+  const phone = await open(t, { query: search, hash, viewport: PHONE, searches: false });
+  const { y, height } = await phone.locator(".summaries").boundingBox();
+  assert.ok(y + height <= PHONE.height, `the answers end at ${y + height}`);
 });

@@ -54,7 +54,7 @@ test("the card describes the token, marks untested code and fits a phone", async
       .getByRole("button", { name: "Close" })
       .click()
       .then(() => idle(page));
-  await card.getByText("leaseTransitions of the Lease").waitFor();
+  await card.getByText("or its leaseTransitions").waitFor();
   await card.getByRole("heading", { name: /^Checked against kube-apiserver \d/ }).waitFor();
   await close();
   await openCard(page, "raft-term");

@@ -63,8 +63,22 @@ need_clients() {
 # Lists the systems that `./dev conformance` accepts.
 conformance_systems() { basename --suffix .json crates/conformance/behaviors/*.json; }
 
+# The runner knows which suite each preset needs, so it installs the suites itself.
+conformance_templates() {
+  need_rust
+  need_server database
+  start_step "Running the templates" "See the errors above."
+  cargo run --quiet --package leaseline-conformance -- templates "$@"
+  end_step
+  heading "Look at the changes in crates/conformance/templates/results.json"
+}
+
 conformance() {
   local targets=("$@") target system
+  if [ "${1:-}" = templates ]; then
+    conformance_templates "${@:2}"
+    return
+  fi
   [ $# -gt 0 ] || mapfile -t targets < <(conformance_systems)
   for target in "${targets[@]}"; do
     [ -e "crates/conformance/behaviors/${target%%/*}.json" ] ||

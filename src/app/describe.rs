@@ -64,8 +64,7 @@ pub(crate) fn default_value(value: SettingValue) -> String {
 pub(crate) fn parse_duration_input(text: &str) -> Result<Duration, String> {
     match parse_seconds(text) {
         Some(duration) => Ok(duration),
-        // The file format allows no spaces.
-        None => parse_duration(&text.replace(' ', "")),
+        None => parse_duration(text),
     }
 }
 

@@ -65,7 +65,7 @@ pub(crate) use playground::systems::SystemRun;
 pub(crate) use playground::tool::Tool;
 pub(crate) use playground::writes::{WriteEntry, write_entries};
 pub(crate) use report::checklist::Advice;
-pub(crate) use report::{DesignForm, Lock};
+pub(crate) use report::{Basic, DesignForm, Extras, Lock};
 pub(crate) use route::{FigureControls, Route, Theme};
 pub use route::{Settings, Ui};
 pub(crate) use run::{Run, ShownScenario};

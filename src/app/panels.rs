@@ -221,8 +221,6 @@ pub(crate) enum Card {
     CiCheck,
     /// The report as Markdown, for when it cannot be copied to the clipboard.
     Markdown,
-    /// The tested code for the fix at this index in the report.
-    FixCode(usize),
 }
 
 /// The options for an embed snippet.

@@ -31,8 +31,8 @@ pub(crate) struct Arguments {
     #[command(flatten)]
     input: ScenarioArgs,
 
-    /// Also print how the design breaks, its assumptions, every change that was tried, and the
-    /// extent of the search.
+    /// Also print how the design breaks, its assumptions, every change that was tried, the extent
+    /// of the search, and the code for each fix.
     #[arg(short, long, conflicts_with_all = ["json", "markdown", "why"])]
     verbose: bool,
     /// Print the report as Markdown.
@@ -166,13 +166,11 @@ fn figure_schedule(
 }
 
 impl Arguments {
-    /// Takes each need from the command line, or else the scenario, or else the file's expectation.
+    /// Takes each need from the command line, or else from the file, as `leaseline check` does.
     fn effective_needs(&self, input: &Input<'_>) -> AvailabilityLimits {
         let expected = input.document.expect.as_ref().map(|expect| expect.availability);
-        // The report proposes settings only for durations, which a stuck lock is not.
-        let expected_needs =
-            AvailabilityLimits { stuck_lock: None, ..expected.unwrap_or_default() };
-        AvailabilityLimits::from(&self.needs).or(input.document.scenario.needs).or(expected_needs)
+        let from_file = expected.unwrap_or_default().or(input.document.scenario.needs);
+        AvailabilityLimits::from(&self.needs).or(from_file)
     }
 
     fn options(&self) -> Options {
@@ -192,9 +190,12 @@ fn hint(report: &DesignReport, detail: Detail) -> &'static str {
             "Use --thorough or --within to search further, and --verbose for details.\n"
         }
         Detail::Brief if report.needs.is_empty() => {
-            "Use --verbose for details, or state a need such as --outage 60s or --failover 30s.\n"
+            "Use --verbose for details and code, or state a need such as --outage 60s.\n"
         }
-        Detail::Brief => "Use --verbose for details.\n",
+        Detail::Brief => "Use --verbose for details and code.\n",
+        Detail::Full if report.safety.counterexample.is_none() => {
+            "\nUse --why with a figure such as failover to get its schedule.\n"
+        }
         Detail::Full => {
             "\nUse --why harm, or --why with a figure such as failover, to get its schedule.\n"
         }
@@ -333,6 +334,7 @@ fn fix_json(kind: &str, fix: &Fix, scenario: &Scenario) -> Value {
         "title": plain(&fix.title),
         "sentence": plain(&format!("{}. {}", fix.title, fix.explanation())),
         "patch": scenario.patch_to(&fix.scenario),
+        "code": fix.code,
     })
 }
 
@@ -352,6 +354,7 @@ fn tuning_json(tuning: &Tuning, scenario: &Scenario) -> Value {
             "title": plain(&option.title),
             "effect": plain(&option.effect),
             "patch": scenario.patch_to(&option.scenario),
+            "code": option.code,
         })
     };
     match tuning {

@@ -111,14 +111,15 @@ fn try_map_all<T: Send>(
 }
 
 fn main() -> ExitCode {
-    let arguments = match Arguments::try_parse() {
-        Ok(arguments) => arguments,
-        Err(error) => {
-            // Help goes to standard output, a usage error to standard error.
-            let code = if error.use_stderr() { EXIT_BAD_INPUT } else { EXIT_SUCCESS };
-            return finish(error.print(), code);
-        }
-    };
+    let arguments =
+        match Arguments::try_parse_from(new::with_flags_as_settings(std::env::args_os())) {
+            Ok(arguments) => arguments,
+            Err(error) => {
+                // Help goes to standard output, a usage error to standard error.
+                let code = if error.use_stderr() { EXIT_BAD_INPUT } else { EXIT_SUCCESS };
+                return finish(error.print(), code);
+            }
+        };
 
     let result = match &arguments.command {
         Command::New(arguments) => new::new(arguments),

@@ -1,11 +1,13 @@
 //! `leaseline new`: builds a scenario from the three questions of "Check my design".
 
+use std::ffi::OsString;
 use std::path::PathBuf;
 
 use leaseline::Scenario;
-use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
+use leaseline::analysis::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use leaseline::model::service::System;
 use leaseline::scenario::{Keyword as _, Preset, Service, closest, parse_duration, print};
+use leaseline::sim::protocol::LeaseOverrides;
 use leaseline::sim::time::Duration;
 use serde_json::{Value, json};
 
@@ -15,9 +17,11 @@ use crate::{Error, Result};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
-    /// What do you lock with? A preset or a lock service. Omit it to list them with their settings.
+    /// What do you lock with? A library, or a lock service for any other library. Omit it to list
+    /// them with their settings.
     lock: Option<String>,
-    /// Settings under the library's own names, such as LeaseDuration=30s.
+    /// Settings under the library's own names, such as LeaseDuration=30s. A lock service takes ttl,
+    /// renew_every, acquire_timeout (0s tries only once) and on_loss (ignore, stop or restart).
     #[arg(value_name = "SETTING=VALUE")]
     settings: Vec<String>,
     /// What does the holder do? An effect sends or charges something. With `failover`, only
@@ -40,24 +44,34 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
     let Some(lock) = &arguments.lock else { return Ok(Output::text(list_locks())) };
     // The questionnaire calls the target's check its guard.
     let Arguments { work, takes: duration, check: guard, .. } = *arguments;
-    let service = parse_service(lock, &arguments.settings)?;
+    let Lock { service, habits } = Lock::parse(lock, &arguments.settings)?;
 
-    let choices = TargetCheck::choices(service.system, work);
+    let choices = TargetCheck::choices(&service, work);
     if !choices.contains(&guard) {
-        let allowed = choices.iter().map(|guard| guard.keyword()).collect::<Vec<_>>().join(", ");
+        let keywords: Vec<_> = choices.iter().map(|guard| guard.keyword()).collect();
+        let allowed = match keywords[..] {
+            [only] => only.to_owned(),
+            _ => format!("one of {}", keywords.join(", ")),
+        };
         let work = work.keyword();
         let found = guard.keyword();
+        let reason = TargetCheck::limit(&service).map(|it| format!(". {it}")).unwrap_or_default();
         return Err(Error(format!(
-            "--check: with {lock} and --work {work}, must be one of {allowed} (found {found})"
+            "--check: with {lock} and --work {work}, must be {allowed} (found {found}){reason}"
         )));
     }
 
-    let invalid = |errors| Error::invalid(lock, &errors);
-    let scenario = Questionnaire { service, work, duration, guard }.scenario().map_err(invalid)?;
+    let invalid = |errors| {
+        let Error(lines) = Error::invalid(lock, &errors);
+        Error(in_users_terms(lines.lines()).join("\n"))
+    };
+    let scenario =
+        Questionnaire { service, work, duration, guard, habits }.scenario().map_err(invalid)?;
     let text = scenario_file_text(&print(&scenario));
 
     let mut output = Output::default();
-    output.warn(lock, &scenario.run().map_err(invalid)?.warnings);
+    let warnings = scenario.run().map_err(invalid)?.warnings;
+    output.warn(lock, &in_users_terms(warnings.iter().map(String::as_str)));
     match &arguments.output {
         Some(file) => write_file(file, &text)?,
         None => output.stdout = text,
@@ -65,46 +79,125 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
     Ok(output)
 }
 
-/// Parses the lock and its settings as the `service` of a scenario file.
-fn parse_service(lock: &str, settings: &[String]) -> Result<Service> {
-    // Going through the file format gives the same validation and suggestions as for a file.
-    let mut keys = json!({});
-    for setting in settings {
-        let error = || Error(format!("a setting must be SETTING=VALUE (found \"{setting}\")"));
-        let (name, value) = setting.split_once('=').ok_or_else(error)?;
-        keys[name] = match value.parse::<u64>() {
-            Ok(number) => Value::from(number),
-            Err(_) => Value::from(value),
-        };
-    }
-
-    let service = if Preset::named(lock).is_some() {
-        keys["name"] = lock.into();
-        json!({ "preset": keys })
-    } else if System::from_keyword(lock).is_some() {
-        keys["system"] = lock.into();
-        keys
-    } else {
-        return Err(unknown_lock(lock));
-    };
-    let file = json!({ "leaseline": 1, "service": service, "clients": [] });
-    let scenario: Scenario =
-        serde_json::from_value(file).map_err(|error| Error(format!("{lock}: {error}")))?;
-    Ok(scenario.service)
+/// Shortens the paths in messages to the names that the user wrote. Both clients have the same
+/// settings, so the messages about the second are left out.
+fn in_users_terms<'a>(messages: impl Iterator<Item = &'a str>) -> Vec<String> {
+    let messages = messages.filter(|message| !message.contains("clients[1].lease."));
+    messages.map(|message| message.replace("clients[0].lease.", "")).collect()
 }
 
+/// Rewrites a library's own flags, such as `--leader-elect-lease-duration 30s`, as settings. The
+/// argument parser would take them for options of this program.
+pub(crate) fn with_flags_as_settings(words: impl Iterator<Item = OsString>) -> Vec<OsString> {
+    let mut words = words.peekable();
+    let mut rewritten: Vec<OsString> = Vec::new();
+    while let Some(word) = words.next() {
+        let is_for_new = rewritten.get(1).is_some_and(|command| command == "new");
+        let flag = word.to_str().and_then(|word| word.strip_prefix("--")).filter(|flag| {
+            let name = flag.split_once('=').map_or(*flag, |(name, _)| name);
+            is_for_new && Preset::all().iter().any(|preset| preset.find_setting(name).is_some())
+        });
+        let Some(flag) = flag else {
+            rewritten.push(word);
+            continue;
+        };
+        let mut setting = OsString::from(flag);
+        if let Some(value) = words.next_if(|_| !flag.contains('=')) {
+            setting.push("=");
+            setting.push(value);
+        }
+        rewritten.push(setting);
+    }
+    rewritten
+}
+
+/// The answer to "What do you lock with?".
+struct Lock {
+    service: Service,
+    habits: Habits,
+}
+
+impl Lock {
+    /// Parses the name of a library or a lock service, and its settings.
+    fn parse(name: &str, settings: &[String]) -> Result<Self> {
+        let is_library = Preset::named(name).is_some();
+        if !is_library && System::from_keyword(name).is_none() {
+            return Err(unknown_lock(name));
+        }
+
+        // Going through the file format gives the same validation and suggestions as for a file.
+        let mut keys = json!({});
+        let mut lease = json!({});
+        let mut habits = Habits::default();
+        for setting in settings {
+            let error = || Error(format!("a setting must be SETTING=VALUE (found \"{setting}\")"));
+            let (key, text) = setting.split_once('=').ok_or_else(error)?;
+            let duration = parse_duration(text).ok();
+            let value = match (text.parse::<u64>(), duration) {
+                (Ok(number), _) => Value::from(number),
+                (_, Some(duration)) => Value::from(duration.to_string()),
+                _ => Value::from(text),
+            };
+            if is_library || key == "ttl" || !is_lease_key(key) {
+                keys[key] = value;
+            } else if key == "acquire_timeout" && (text == "0" || duration == Some(Duration::ZERO))
+            {
+                habits.tries_once = Some(true);
+            } else {
+                lease[key] = value;
+            }
+        }
+
+        keys[if is_library { "name" } else { "system" }] = name.into();
+        let service = if is_library { json!({ "preset": keys }) } else { keys };
+        let client = json!({ "name": "A", "lease": lease, "steps": [] });
+        let file = json!({ "leaseline": 1, "service": service, "clients": [client] });
+        let scenario: Scenario = serde_json::from_value(file).map_err(|error| {
+            let message = in_users_terms(error.to_string().lines()).join("\n");
+            Error(format!("{name}: {message}"))
+        })?;
+        habits.lease = scenario.clients[0].lease;
+        Ok(Self { service: scenario.service, habits })
+    }
+}
+
+/// Returns whether `key` is a setting of the clients, or looks like a misspelling of one that the
+/// questions ask about.
+fn is_lease_key(key: &str) -> bool {
+    LeaseOverrides::KEYS.contains(&key) || closest(key, &ASKED_KEYS).is_some()
+}
+
+const ASKED_KEYS: [&str; 3] = ["renew_every", "acquire_timeout", "on_loss"];
+
+/// Suggests the entry that is nearest to an unknown name, and the way to enter any other library.
 fn unknown_lock(lock: &str) -> Error {
-    let hint = match closest(lock, &[Preset::names(), System::keywords()].concat()) {
-        Some(name) => format!("; did you mean \"{name}\"?"),
-        None => format!("\n\n{}", list_locks()),
+    let lock_lowercase = lock.to_lowercase();
+    let names = [Preset::names(), System::keywords()].concat();
+    let misspelled = closest(&lock_lowercase, &names);
+    // A library is usually named after its lock service, as in `ioredis-lock` or `python-etcd3`.
+    let is_related = |name: &&str| {
+        let stem = name.split('-').next().unwrap_or(name);
+        lock_lowercase.contains(stem) || (lock.len() > 2 && name.contains(&lock_lowercase))
     };
-    Error(format!("{lock}: unknown preset or lock service{hint}"))
+    let service = System::keywords().into_iter().find(is_related);
+    let related = service.or_else(|| Preset::names().into_iter().find(is_related));
+    let hint = match misspelled.or(related) {
+        Some(name) => format!("; did you mean \"{name}\"?"),
+        None => ".".to_owned(),
+    };
+    let example = service.unwrap_or(Service::default().system.keyword);
+    Error(format!(
+        "{lock}: unknown library or lock service{hint}\n\
+         For any other library, name its lock service: \
+         leaseline new {example} ttl=30s renew_every=10s\n\
+         `leaseline new` lists them all."
+    ))
 }
 
 fn list_locks() -> String {
     const SYSTEMS_PER_LINE: usize = 6;
     let width = Preset::names().into_iter().map(str::len).max().unwrap_or(0);
-    let mut text = "Presets, with their default settings:\n".to_owned();
+    let mut text = "Libraries, with their default settings:\n".to_owned();
     for preset in Preset::all() {
         text += &format!("  {:width$} ", preset.name);
         for setting in &preset.settings {
@@ -113,14 +206,23 @@ fn list_locks() -> String {
         text.push('\n');
     }
 
-    text.push_str("\nLock services, which take settings such as ttl=30s:\n");
+    text.push_str("\nFor any other library, name its lock service:\n");
     let mut systems = System::keywords();
     // A preset hides a lock service with the same name.
     systems.retain(|system| Preset::named(system).is_none());
     for line in systems.chunks(SYSTEMS_PER_LINE) {
         text += &format!("  {}\n", line.join("  "));
     }
+    text + "
+and say what you know of these:
+  ttl=30s              How long does the lease last?
+  renew_every=10s      How often does the holder renew it, if not `never`?
+  renew_deadline=10s   Within what time must a renewal succeed? Kubernetes requires this.
+  acquire_timeout=5s   How long does a waiter try? 0s tries once, `never` waits forever.
+  on_loss=ignore       What happens when the lease is lost: ignore, stop or restart?
 
-    text.push_str("\nExample:\n");
-    text + "  leaseline new client-go LeaseDuration=30s --check token | leaseline explore -\n"
+Examples:
+  leaseline new client-go LeaseDuration=30s --check token | leaseline explore -
+  leaseline new redis ttl=30s renew_every=15s --takes 2m | leaseline explore -
+"
 }

@@ -51,6 +51,7 @@ fn main() -> Result<()> {
         ["client", config] => client::run(&serde_json::from_str(config)?),
         ["record", ref targets @ ..] => record_all(targets),
         ["snippets", ref keys @ ..] => keys.iter().copied().try_for_each(record::record_snippets),
+        ["templates", ref names @ ..] => library::templates::record(names),
         ["report"] => {
             for difference in conformance::model_differences() {
                 eprintln!("The model differs: {difference}");
@@ -58,6 +59,8 @@ fn main() -> Result<()> {
             let path = files::root().join("docs/evidence/conformance.md");
             Ok(fs::write(path, conformance::document())?)
         }
-        _ => bail!("usage: record SYSTEM[/BEHAVIOR,…]… | snippets SYSTEM… | report"),
+        _ => bail!(
+            "usage: record SYSTEM[/BEHAVIOR,…]… | snippets SYSTEM… | templates [PRESET…] | report"
+        ),
     }
 }

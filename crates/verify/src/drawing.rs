@@ -5,7 +5,7 @@
 
 use leaseline::Run;
 use leaseline::sim::id::RecordId;
-use leaseline::sim::time::Instant;
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::history::Operation;
 use leaseline_draw::view::{
     Area, Label, Layout, Point, Px, Scene, Shape, Sign, Subject, ViewMode, px,
@@ -180,10 +180,11 @@ impl<'a> Picture<'a> {
         };
         let cost = run.report.harm(write.record).map(|harm| harm.cost.as_str());
         let describes = |label: &&Label| {
-            described_glyph(&label.text) == Some(glyph)
-                || cost.is_some_and(|cost| label.text.contains(cost))
+            let text = label.whole_text();
+            described_glyph(text) == Some(glyph)
+                || cost.is_some_and(|cost| text.contains(cost))
                 || matches!(
-                    label.text.as_str(),
+                    text,
                     "late" | "late, but accepted" | "harm" | "stale" | "stale, but accepted"
                 )
         };
@@ -244,7 +245,8 @@ impl<'a> Picture<'a> {
     }
 
     fn is_visible(&self, at: Instant) -> bool {
-        at < self.scene.frame.scale.range().to
+        // A run that is cut short at zero still gets an axis of 1 µs.
+        at + Duration::from_micros(1) < self.scene.frame.scale.range().to
     }
 
     /// Returns whether any label contains any of `words`.
@@ -272,6 +274,8 @@ fn described_glyph(text: &str) -> Option<Glyph> {
         "stale read",
     ];
 
+    // A rejection may name its resource.
+    let text = text.find("rejected by ").map_or(text, |start| &text[..start + "rejected".len()]);
     let is_lost_amount =
         text.strip_suffix(" lost").is_some_and(|rest| rest.ends_with(char::is_numeric));
     let is_repeat =

@@ -1,12 +1,15 @@
 //! Loads and runs scenarios for tests. These functions panic if a scenario is invalid.
 
+use leaseline::analysis::assessment::{Assessor, Detail, Stage};
 use leaseline::analysis::explore::Explorer;
+use leaseline::analysis::explore::Safety;
+use leaseline::analysis::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use leaseline::check::FindingId;
 use leaseline::course::gallery::{gallery, gallery_entry};
 use leaseline::report::Expectation;
-use leaseline::scenario::print;
+use leaseline::scenario::{Library, Preset, parse_duration, print};
 use leaseline::{Answer, Conclusion, Document, Options, Report, Run, Scenario};
-use serde_json::Value;
+use serde_json::{Map, Value, json};
 
 use crate::files;
 
@@ -96,6 +99,14 @@ pub fn has_finding(report: &Report, id: FindingId) -> bool {
     report.findings.iter().any(|finding| finding.id == id)
 }
 
+/// Rates a design, and stops after `last_stage` instead of going on to the figures and the fixes.
+pub fn safety_after(scenario: &Scenario, options: Options, last_stage: Stage) -> Safety {
+    const RECORDS_PER_STEP: u64 = 20_000;
+    let mut assessor = Assessor::new(scenario, options, Detail::Full).expect("a valid scenario");
+    while assessor.stage() <= last_stage && assessor.step(RECORDS_PER_STEP) {}
+    assessor.report().safety
+}
+
 /// Explores until the answer is known or the budget is spent, which is faster than a full search.
 /// Looks at the answer after every `records_per_step` simulated records.
 pub fn explore_until_known(
@@ -106,4 +117,32 @@ pub fn explore_until_known(
     let mut explorer = Explorer::new(scenario, options).expect("a valid scenario");
     while explorer.conclusion().answer == Answer::NotKnown && explorer.step(records_per_step) {}
     explorer.conclusion()
+}
+
+/// Answers the three questions of *Check my design*. `lock` is a preset or a lock service, and its
+/// settings, as for `leaseline new`. For example: `redis-py timeout=5`.
+pub fn answers(lock: &str, work: Work, takes: &str) -> Questionnaire {
+    let mut words = lock.split(' ');
+    let name = words.next().expect("a name");
+    let settings = words.filter_map(|word| word.split_once('='));
+    let mut habits = Habits::default();
+    let service = if let Some(preset) = Preset::named(name) {
+        let mut library = Library::new(preset);
+        for (name, value) in settings {
+            library.set(name, value).expect("a valid setting");
+        }
+        library.into()
+    } else {
+        let mut lease: Map<_, _> = settings.map(|(key, text)| (key.into(), json!(text))).collect();
+        let mut service = json!({ "system": name });
+        if let Some(ttl) = lease.remove("ttl") {
+            service["ttl"] = ttl;
+        }
+        let client = json!({ "name": "A", "lease": lease, "steps": [{ "acquire": {} }] });
+        let scenario = parse(&json!({ "leaseline": 1, "service": service, "clients": [client] }));
+        habits.lease = scenario.clients[0].lease;
+        scenario.service
+    };
+    let duration = parse_duration(takes).expect("a duration");
+    Questionnaire { service, work, duration, guard: TargetCheck::None, habits }
 }

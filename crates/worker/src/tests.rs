@@ -1,6 +1,6 @@
 //! Drives a [`Worker`] as the page would. The first field of a message is its request ID.
 
-use leaseline::analysis::assessment::Detail;
+use leaseline::analysis::assessment::{DesignReport, Detail};
 use leaseline::analysis::sweep::{Parameter, Sweep};
 use leaseline::course::gallery::{gallery, gallery_entry};
 use leaseline::sim::time::{Duration, Instant};
@@ -114,7 +114,11 @@ fn a_report_arrives_in_two_updates_and_is_reused_for_a_new_need() {
     page.send(WorkerRequest::Report(2, with_need.into()));
     let WorkerResponse::Report(2, tuned) = page.receive() else { panic!("expected a report") };
     assert!(tuned.tuning.is_some());
-    assert_eq!(tuned.advice, last.advice);
+    let titles = |report: &DesignReport| {
+        let changes = report.advice.iter().flat_map(|advice| advice.changes());
+        changes.map(|fix| fix.title.clone()).collect::<Vec<_>>()
+    };
+    assert_eq!(titles(&tuned), titles(&last));
     assert!(!page.worker.is_busy());
 }
 

@@ -14,7 +14,7 @@ use crate::app::edit::EditError;
 use crate::app::{Command, Edit, Path, Selection, ShownScenario, ValueEdit};
 use leaseline::model::resource::Check;
 use leaseline::scenario::{Changes, Control, Keyword, Scenario, parse_duration};
-use leaseline::sim::protocol::{ClockKind, GrantEnd, InFlight, LossDetection, Note, OnLoss};
+use leaseline::sim::protocol::{ClockKind, GrantEnd, InFlight, Note, OnLoss};
 use leaseline::sim::time::{HORIZON, Offset};
 use leaseline_draw::view::control::{Complement, ENDLESS, Slider, Target};
 use leaseline_draw::view::gesture::Precision;
@@ -195,9 +195,8 @@ fn lease_keys_in_use(shown: &ShownScenario, client: usize) -> Vec<&'static str> 
     // A client that never notices a loss has no deadline mark for the knob to sit on.
     let loses_lease =
         history.notes.iter().any(|entry| matches!(entry.note, Note::LossDetected { .. }));
-    let has_deadline = loses_lease
-        && lease.loss.loss_detection >= LossDetection::Deadline
-        && lease.deadline.renew_deadline.is_none();
+    let has_deadline =
+        loses_lease && lease.has_deadline_timer() && lease.deadline.renew_deadline.is_none();
     let has_margin = has_deadline || overrides.safety_margin.is_some();
 
     let mut keys = Vec::new();

@@ -7,11 +7,10 @@ use crate::app::describe;
 use crate::app::run::ShownScenario;
 use leaseline::analysis::guarantee::{Access, Guarantee, Pattern};
 use leaseline::check::Verdict;
+use leaseline::model::client::Behavior;
 use leaseline::sim::id::RecordId;
-use leaseline::sim::protocol::{
-    ClockKind, InFlight, LeaseSettings, LossDetection, OnLoss, Outcome,
-};
-use leaseline::sim::time::{Duration, Instant};
+use leaseline::sim::protocol::{LeaseSettings, Outcome};
+use leaseline::sim::time::Instant;
 use leaseline::trace::history::{Operation, PauseSpan};
 
 /// A best practice and the scenario's result for it.
@@ -48,6 +47,13 @@ impl ShownScenario {
 
     fn leases(&self) -> impl Iterator<Item = &LeaseSettings> {
         self.plan().clients.iter().map(|client| &client.lease)
+    }
+
+    /// Returns the behavior of each client that requests the lock, or of all if none does.
+    fn holders(&self) -> impl Iterator<Item = &Behavior> {
+        let all = self.plan().clients.iter().map(|client| &client.behavior);
+        let has_holder = all.clone().any(|behavior| behavior.acquires);
+        all.filter(move |behavior| behavior.acquires || !has_holder)
     }
 
     /// Returns the first write that was accepted after its sender's lease had ended.
@@ -123,13 +129,7 @@ impl ShownScenario {
     }
 
     fn check_stops_in_time(&self) -> Advice {
-        let stops = |lease: &LeaseSettings| {
-            // The levels of detection are ordered, and each includes those before it.
-            lease.loss.loss_detection >= LossDetection::Deadline
-                && lease.deadline.safety_margin > Duration::ZERO
-                && lease.deadline.deadline_clock == ClockKind::Monotonic
-        };
-        let followed = self.leases().all(stops);
+        let followed = self.holders().all(|holder| holder.stops_before_expiry);
         let evidence = match (followed, self.first_late_write()) {
             (true, Some(write)) => format!(
                 "The safety margin was not enough. {}, after its sender's lease had ended",
@@ -138,7 +138,7 @@ impl ShownScenario {
             (false, Some(write)) => {
                 format!("{}, after its sender's lease had ended", self.describe_write(write))
             }
-            (true, None) => "Every client uses a monotonic clock and a safety margin".to_owned(),
+            (true, None) => "Every client stops before expiry, by a monotonic clock".to_owned(),
             (false, None) => "A client may keep writing up to or past expiry".to_owned(),
         };
         let event = self
@@ -153,14 +153,11 @@ impl ShownScenario {
     }
 
     fn check_cancels_work(&self) -> Advice {
-        let cancels = |lease: &LeaseSettings| {
-            lease.loss.on_loss != OnLoss::Ignore && lease.loss.in_flight == InFlight::Cancel
-        };
-        let followed = self.leases().all(cancels);
+        let followed = self.holders().all(|holder| holder.cancels_work);
         let evidence = if followed {
             "Every client cancels its in-flight work"
         } else {
-            "A client finishes its in-flight work"
+            "A client does not cancel its in-flight work"
         };
         Advice {
             advice: "When the lease is lost, cancel the work",

@@ -4,5 +4,5 @@ pub(super) mod checklist;
 mod form;
 mod worst_case;
 
-pub(crate) use form::{DesignForm, Lock};
+pub(crate) use form::{Basic, DesignForm, Extras, Lock};
 pub(crate) use worst_case::WorstCase;

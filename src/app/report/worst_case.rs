@@ -51,6 +51,7 @@ mod tests {
             assert_eq!(Some(&**app.scenario()), figure.schedule.as_ref());
         }
         app.apply(Command::CloseWorstCase);
+        assert_eq!(app.place(), Place::Check);
         assert_eq!(*app.document.version(), origin);
     }
 

@@ -8,8 +8,9 @@ use crate::app::Run;
 use crate::app::explanation::event::EventOutcome;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::Outcome;
+use leaseline::sim::protocol::{ExitCause, Note, Outcome};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline::trace::RecordKind;
 use leaseline::trace::history::{ClientStatus, Grant, Operation};
 use leaseline_verify::strategy::lock_scenarios;
 use proptest::prelude::*;
@@ -75,7 +76,13 @@ proptest! {
         });
         // The monitor also counts denied `try_acquire` steps and leaked locks. The reference
         // implementation in `leaseline-verify` checks the exact intervals.
-        for range in unavailable {
+        // It leaves out the wait of a worker that then finds its job done.
+        let finds_job_done = |range: &TimeRange| run.trace.records.iter().any(|record| {
+            let no_work = Note::Exited { reason: ExitCause::NoWork };
+            matches!(record.kind, RecordKind::Note { note, .. } if note == no_work)
+                && range.from < record.at
+        });
+        for range in unavailable.into_iter().filter(|range| !finds_job_done(range)) {
             let covers = |outer: &TimeRange| outer.from <= range.from && range.to <= outer.to;
             prop_assert!(report.unavailable.iter().any(covers), "{:?}", range);
         }

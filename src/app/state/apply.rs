@@ -41,7 +41,10 @@ impl App {
             Command::OpenWorstCase(schedule, caption) => {
                 self.try_open(before.worst_case(&schedule, caption))
             }
-            Command::CloseWorstCase => self.close_worst_case(),
+            Command::CloseWorstCase => {
+                self.close_worst_case();
+                self.go_to(Place::Check);
+            }
             Command::OpenLink(link) => self.open_link(&link),
             Command::OpenDraft(draft) => draft.open(self),
             Command::Lesson(command) => self.apply_lesson_command(command),

@@ -166,22 +166,32 @@ fn describe_needs(needs: &AvailabilityLimits) -> Vec<String> {
             _ => format!("surviving a pause of {time}"),
         })
     };
-    AvailabilityMetric::ALL.into_iter().filter_map(describe).collect()
+    let unstuck = (needs.stuck_lock == Some(false)).then(|| "a lock that cannot get stuck".into());
+    AvailabilityMetric::ALL.into_iter().filter_map(describe).chain(unstuck).collect()
 }
 
 /// Renders the instructions for running the check in CI.
 fn check_usage(app: &App) -> Html {
-    let repository_url = if REPOSITORY.is_empty() { "REPO_URL" } else { REPOSITORY };
+    let install = match REPOSITORY {
+        "" => html! {
+            <>
+                { "Install the CLI from a copy of Leaseline’s source: " }
+                <code>{ "cargo install --locked --path crates/cli" }</code>
+            </>
+        },
+        url => html! {
+            <>
+                { "Install the CLI from source: " }
+                <code>{ format!("cargo install --locked --git {url} leaseline-cli") }</code>
+            </>
+        },
+    };
     html! {
         <>
             { "Commit the file with your code and have CI run " }
             <code>{ format!("leaseline check {}", check_file_name(app)) }</code>
-            { ". It checks the scenario, not your code. Install the CLI from source: " }
-            <code>{ format!("cargo install --locked --git {repository_url} leaseline-cli") }</code>
-            if REPOSITORY.is_empty() {
-                { ". Replace REPO_URL with the Leaseline repository’s URL, which this site’s \
-                   owner can give you" }
-            }
+            { ". It checks the scenario, not your code. " }
+            { install }
             { "." }
         </>
     }

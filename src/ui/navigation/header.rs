@@ -104,12 +104,16 @@ fn sharing_items(props: &HeaderProps) -> Html {
     let share = open_dialog(app, Card::Share);
     let embed = open_dialog(app, Card::Embed);
     let export = open_dialog(app, Card::Export);
+    let ci_check = open_dialog(app, Card::CiCheck);
     let present = app.panels.layout.update(|panels| panels.presenting = true);
     html! {
         <>
             if props.phone { { props.item("share", "Share", Icon::SHARE, share) } }
             { props.item("embed", "Embed in course notes", Icon::EMBED, embed) }
             { props.item("export", "Export: image, HTML, JSON, CI check", Icon::EXPORT, export) }
+            if app.place() == Place::Check {
+                { props.item("to-ci", "Check it in CI", Icon::EXPORT, ci_check) }
+            }
             { props.item("present", "Present", Icon::PRESENT, present) }
         </>
     }

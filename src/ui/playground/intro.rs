@@ -135,8 +135,11 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
     // Without data, a green Protected would seem to approve of two holders at once.
     let has_no_data = answer == Some(Answer::Protected) && !app.has_accesses();
     let displayed = answer.filter(|_| !has_no_data);
+    let design = context.explorer.design.as_ref();
+    let has_assumptions = design.is_some_and(|design| !design.assumes.is_empty());
     let qualifier = match displayed {
         None if has_no_data => "No reads or writes to protect",
+        Some(Answer::Protected) if has_assumptions => ", with assumptions",
         Some(Answer::Protected) => " by design",
         Some(Answer::Lucky) => ", not protected",
         Some(Answer::Unsafe) => ": see what fixes it",

@@ -1,10 +1,10 @@
-//! Hands the report to someone else: as Markdown, or as a check for continuous integration.
+//! Hands the report to someone else as Markdown.
 
 use crate::app::share::snippet::LinkTarget;
 use crate::app::{App, Card, Command, CopyAttempt, PanelState};
 use crate::ui::dialogs::{copy, select_on_focus};
 use crate::ui::shell::PageContext;
-use crate::ui::widgets::{click, close_dialog, dialog};
+use crate::ui::widgets::{close_dialog, dialog};
 use crate::web;
 use yew::prelude::*;
 
@@ -17,7 +17,7 @@ fn markdown(context: &PageContext) -> Option<String> {
     Some(report.to_markdown(url.as_deref()))
 }
 
-/// Renders the buttons "Copy as Markdown" and "Check it in CI".
+/// Renders the button "Copy as Markdown".
 pub(crate) fn actions(context: &PageContext) -> Html {
     let panels = &context.settled.panels.layout;
     let text = markdown(context);
@@ -30,20 +30,13 @@ pub(crate) fn actions(context: &PageContext) -> Html {
     // The button says "Copied" until it loses the focus.
     let forget_copy = panels.update(|panels| panels.copied = None);
     let onblur = is_copied.then(|| context.dispatch.reform(move |_| forget_copy.clone()));
-    let export = panels.update(|panels| panels.card = Some(Card::CiCheck));
     html! {
-        <>
-            <button type="button" class="button copy-markdown" data-testid="copy-markdown"
-                disabled={oncopy.is_none()} onclick={oncopy} {onblur}>
-                <span aria-live="polite">
-                    { if is_copied { "Copied" } else { "Copy as Markdown" } }
-                </span>
-            </button>
-            <button type="button" class="button" data-testid="to-ci"
-                onclick={click(&context.dispatch, export)}>
-                { "Check it in CI" }
-            </button>
-        </>
+        <button type="button" class="button copy-markdown" data-testid="copy-markdown"
+            disabled={oncopy.is_none()} onclick={oncopy} {onblur}>
+            <span aria-live="polite">
+                { if is_copied { "Copied" } else { "Copy as Markdown" } }
+            </span>
+        </button>
     }
 }
 

@@ -4,7 +4,7 @@
 //! a picture of a run that does. A protected one gets the list of assumptions that its protection
 //! rests on.
 
-use crate::app::{App, Command, Run, describe};
+use crate::app::{App, Command, Place, Run, describe};
 use crate::ui::RELOAD_ADVICE;
 use crate::ui::dialogs::with_code;
 use crate::ui::explanation::headline;
@@ -12,8 +12,8 @@ use crate::ui::shell::Reports;
 use crate::ui::timeline::use_width;
 use crate::ui::widgets::click;
 use crate::web;
-use leaseline::analysis::assessment::{Card, Question};
-use leaseline::analysis::explore::{Answer, Rating, Safety, TestedAssumption};
+use leaseline::analysis::assessment::{Card, DesignReport, Question};
+use leaseline::analysis::explore::{Answer, Rating, TestedAssumption};
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
 use leaseline_draw::render::{self, TimelineProps, timeline};
@@ -136,21 +136,23 @@ fn focus_first_need() {
     }
 }
 
-/// Renders how the design breaks, or else what its protection assumes.
-pub(super) fn evidence(app: &App, safety: &Safety, dispatch: &Callback<Command>) -> Html {
-    // The illustration is the counterexample with a longer fault, which is easier to read.
-    if let Some(scenario) = safety.illustration.as_ref().or(safety.counterexample.as_ref()) {
-        let onopen = click(dispatch, app.opening_of(scenario));
-        return html! {
+/// Renders the user's harmful run, or how the design breaks, or else what its protection assumes.
+pub(super) fn evidence(app: &App, report: &DesignReport, dispatch: &Callback<Command>) -> Html {
+    let picture = |heading: &'static str, scenario: &Scenario, command| {
+        html! {
             <section data-testid="counterexample">
-                <h2>{ "How it breaks" }</h2>
-                <Counterexample {onopen} scenario={Rc::new(scenario.clone())} />
-                if safety.illustration.is_some() {
-                    <p class="aside">{ "The fault is drawn longer than it needs to be, to keep the \
-                           events apart." }</p>
-                }
+                <h2>{ heading }</h2>
+                <Counterexample onopen={click(dispatch, command)}
+                    scenario={Rc::new(scenario.clone())} />
             </section>
-        };
+        }
+    };
+    if let Some(incident) = &report.incident {
+        return picture("Your run", &incident.scenario, Command::GoTo(Place::Playground));
+    }
+    let safety = &report.safety;
+    if let Some(scenario) = &safety.counterexample {
+        return picture("How it breaks", scenario, app.opening_of(scenario));
     }
 
     let assumptions = safety.assumes.iter().map(|entry| assumption(entry, dispatch));

@@ -4,13 +4,13 @@
 //! limit for it. The *tuning* is the result of searching for settings that meet all needs. Each
 //! figure can open its *worst case*, the schedule that produces it.
 
+use super::code::{change_code, show_applied_change};
 use super::fixes::plain;
 use crate::app::{App, Command, Edit, describe};
 use crate::ui::dialogs::with_code;
 use crate::ui::shell::ShownReport;
 use crate::ui::widgets::{TimeField, click, time_field};
 use leaseline::analysis::availability::{AvailabilityMetric, Figure, Proposal, Tuning};
-use leaseline::report::AvailabilityLimits;
 use leaseline::sim::time::Duration;
 use leaseline_draw::Shared;
 use std::rc::Rc;
@@ -27,7 +27,7 @@ pub(super) fn figures(
     let last_unmet = report.figures.iter().rposition(is_unmet);
     let mut rows = Vec::new();
     for (index, figure) in report.figures.iter().enumerate() {
-        rows.push(figure_row(app, figure, &report.needs, dispatch));
+        rows.push(figure_row(app, figure, shown, dispatch));
         if Some(index) == last_unmet {
             let tuning = report.tuning.as_ref().filter(|_| !shown.is_outdated);
             rows.push(tuning_row(app, tuning, dispatch));
@@ -46,11 +46,13 @@ pub(super) fn figures(
 fn figure_row(
     app: &Shared<App>,
     figure: &Figure,
-    needs: &AvailabilityLimits,
+    shown: &ShownReport,
     dispatch: &Callback<Command>,
 ) -> Html {
     let metric = figure.metric;
-    let onclick = figure.schedule.clone().map(|schedule| {
+    let needs = &shown.report.needs;
+    // An outdated schedule belongs to another design.
+    let onclick = figure.schedule.clone().filter(|_| !shown.is_outdated).map(|schedule| {
         click(dispatch, Command::OpenWorstCase(Rc::new(schedule), plain(&figure.consequence)))
     });
 
@@ -115,17 +117,22 @@ fn need_field(
 fn tuning_row(app: &App, tuning: Option<&Tuning>, dispatch: &Callback<Command>) -> Html {
     let option = |proposal: &Proposal| {
         let edit = Edit::Replace(app.with_own_needs(&proposal.scenario), plain(&proposal.title));
+        let has_code = !proposal.code.is_empty();
+        let onclick = dispatch.reform(move |_| {
+            show_applied_change(has_code);
+            Command::Edit(edit.clone())
+        });
         html! {
             <div class="option">
                 <div>
                     <b>{ with_code(&proposal.title) }</b>
                     <span>{ with_code(&proposal.effect) }</span>
                 </div>
-                <button type="button" class="button" data-testid="apply-settings"
-                    onclick={click(dispatch, Command::Edit(edit))}
+                <button type="button" class="button" data-testid="apply-settings" {onclick}
                     aria-label={format!("Apply: {}", plain(&proposal.title))}>
                     { "Apply" }
                 </button>
+                { change_code(&proposal.code) }
             </div>
         }
     };
@@ -157,7 +164,7 @@ pub(crate) fn worst_case_bar(app: &App, dispatch: &Callback<Command>) -> Html {
             </p>
             <button type="button" class="button" data-testid="close-worst-case"
                 onclick={click(dispatch, Command::CloseWorstCase)}>
-                { "Back to my scenario" }
+                { "Back to my report" }
             </button>
         </div>
     }

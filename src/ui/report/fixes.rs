@@ -5,11 +5,9 @@
 //! that the design already has, and its button shows what happens without it.
 
 use super::answer::answer_icon;
-use crate::app::{App, Card, Command, Edit, describe};
+use super::code::{change_code, show_applied_change};
+use crate::app::{App, Command, Edit, describe};
 use crate::ui::dialogs::with_code;
-use crate::ui::shell::Reports;
-use crate::ui::widgets::{click, close_dialog, dialog};
-use crate::web;
 use leaseline::Answer;
 use leaseline::analysis::assessment::{DesignReport, Fix, READ_FIRST_ID};
 use leaseline::analysis::explore::Rating;
@@ -27,11 +25,11 @@ pub(super) fn fixes(app: &App, report: &DesignReport, dispatch: &Callback<Comman
         html! {
             <details data-testid="no-remedy">
                 <summary>{ with_code(&line) }</summary>
-                <ul class="card rows">{ for others.map(|fix| rows.without_code(fix)) }</ul>
+                <ul class="card rows">{ for others.map(|fix| rows.change(fix)) }</ul>
             </details>
         }
     });
-    let offered = advice.fixes.iter().enumerate().map(|(index, fix)| rows.offered_fix(fix, index));
+    let offered = advice.fixes.iter().map(|fix| rows.change(fix));
     html! {
         <div class="remedies">
             if !advice.fixes.is_empty() || !advice.limits.is_empty() {
@@ -69,39 +67,19 @@ struct Rows<'a> {
 }
 
 impl Rows<'_> {
-    /// Renders the offered fix at `index`, with a link to its code if it has any.
-    fn offered_fix(&self, fix: &Fix, index: usize) -> Html {
-        if fix.snippets.is_empty() {
-            return self.without_code(fix);
-        }
-        let open = self.app.panels.layout.update(|panels| panels.card = Some(Card::FixCode(index)));
-        let code_link = html! {
-            <button type="button" class="link" data-testid="fix-code"
-                onclick={click(self.dispatch, open)}
-                aria-label={format!("Code: {}", plain(&fix.title))}>
-                { "Code" }
-            </button>
-        };
-        self.change(fix, code_link)
-    }
-
-    /// Renders a change without a link to its code.
-    fn without_code(&self, fix: &Fix) -> Html {
-        self.change(fix, Html::default())
-    }
-
-    fn change(&self, fix: &Fix, code_link: Html) -> Html {
-        let settings = fix.settings.as_ref().map(|settings| format!(" Apply sets {settings}."));
-        let explanation = fix.explanation() + settings.as_deref().unwrap_or_default();
+    fn change(&self, fix: &Fix) -> Html {
         // Only a change that protects the design gets a check mark.
         let answer = (fix.rating == Rating::Protected).then_some(Answer::Protected);
         let icon = answer_icon(answer, 16);
         html! {
             <li data-testid={format!("remedy-{}", fix.id)} data-answer={fix.rating.keyword()}>
                 { icon }
-                <div><b>{ with_code(&fix.title) }</b><span>{ with_code(&explanation) }</span></div>
-                { code_link }
+                <div>
+                    <b>{ with_code(&fix.title) }</b>
+                    <span>{ with_code(&fix.explanation()) }</span>
+                </div>
                 { self.apply_button(fix, "Apply", plain(&fix.title)) }
+                { change_code(&fix.code) }
             </li>
         }
     }
@@ -128,9 +106,9 @@ impl Rows<'_> {
     fn apply_button(&self, fix: &Fix, label: &'static str, description: String) -> Html {
         let name = format!("{label}: {}", plain(&fix.title));
         let edit = Edit::Replace(self.app.with_own_needs(&fix.scenario), description);
+        let has_code = !fix.code.is_empty();
         let onclick = self.dispatch.reform(move |_| {
-            // The new answer appears at the top.
-            web::scroll_to_top();
+            show_applied_change(has_code);
             Command::Edit(edit.clone())
         });
         html! {
@@ -142,26 +120,4 @@ impl Rows<'_> {
 /// Typesets Markdown as plain text, without its backticks.
 pub(super) fn plain(text: &str) -> String {
     describe::typeset(&text.replace('`', ""))
-}
-
-/// Renders the dialog with the tested code for one of the offered fixes.
-pub(crate) fn code_dialog(
-    app: &App,
-    reports: &Reports,
-    index: usize,
-    dispatch: &Callback<Command>,
-) -> Html {
-    let advice = reports.complete.as_ref().and_then(|shown| shown.report.advice.as_ref());
-    let Some(fix) = advice.and_then(|advice| advice.fixes.get(index)) else {
-        return Html::default();
-    };
-    let close = close_dialog(app);
-    let content = html! {
-        <div class="system">
-            <p><b>{ with_code(&fix.title) }</b></p>
-            <system-card key={fix.id.as_str()} snippets={fix.snippets.join("|")}
-                system={fix.scenario.service.system.keyword}></system-card>
-        </div>
-    };
-    dialog("Code for this fix", "system", dispatch, close, content)
 }

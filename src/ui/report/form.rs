@@ -5,15 +5,17 @@
 //! writes checks. That last check is the *guard*. The answers are kept as text in a `DesignForm`,
 //! from which the app builds the scenario.
 
-use crate::app::{App, Command, DesignForm, Lock, Place, describe};
+use crate::app::{App, Basic, Command, DesignForm, Extras, Lock, Place, describe};
 use crate::ui::dialogs::{preset_notes, select_on_focus, with_code};
 use crate::ui::request::{Reply, use_reply};
 use crate::ui::widgets::{Choice, click, compact_menu, input_text, menu};
 use leaseline::Scenario;
 use leaseline::analysis::assessment::design_facts;
-use leaseline::analysis::questionnaire::{TargetCheck, Work};
+use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::scenario::{Preset, PresetSetting};
+use leaseline::sim::protocol::OnLoss;
 use leaseline::sim::setting::Keyword as _;
+use leaseline::trace::describe::list;
 use leaseline_draw::Shared;
 use leaseline_worker::{WorkerRequest, WorkerResponse};
 use std::rc::Rc;
@@ -36,8 +38,12 @@ pub(super) fn DesignColumn(DesignColumnProps { app, dispatch }: &DesignColumnPro
         Some(form) => questions(app, form, dispatch),
         None => design_summary(app, dispatch),
     };
+    // Someone who arrives with a finished design wants its answers first, where only one column
+    // fits. The order must not change once they start to type.
+    let is_below = *use_state(|| app.typed_design_form().is_none());
     html! {
-        <div class="design-form" data-testid="questionnaire">
+        <div class={classes!("design-form", is_below.then_some("is-below"))}
+            data-testid="questionnaire">
             <div class="screen-only">{ content }</div>
             <div class="print-only">{ facts(app) }</div>
         </div>
@@ -71,6 +77,7 @@ fn questions(app: &App, form: Rc<DesignForm>, dispatch: &Callback<Command>) -> H
             { fields.work() }
             <div>{ for message.filter(|_| is_about_work) }</div>
             <div>if has_target { { fields.guard() } }</div>
+            <div>{ fields.extras() }</div>
             <OpenButton design={app.document.version().scenario.clone()} is_calm={app.is_calm()}
                 {dispatch} />
         </div>
@@ -181,18 +188,18 @@ impl Fields {
 
     /// Renders the first question: the library or lock service, and its settings.
     fn lock(&self) -> Html {
-        let choices = Lock::all().map(|lock| match lock {
-            Lock::Library(preset) => {
-                Choice::new(lock.key(), preset.title.as_str()).in_group("Libraries")
-            }
-            Lock::Service(system) => {
-                Choice::new(lock.key(), system.name).in_group("Your own client")
-            }
-        });
-        let choose = self.on_value(|form, key| {
-            form.choose(Lock::all().find(|lock| lock.key() == key).unwrap_or(form.lock));
-        });
         let lock = self.form.lock;
+        let mut locks = Lock::all();
+        // A file can use a lock service without the library that it is named after.
+        if !locks.contains(&lock) {
+            locks.push(lock);
+        }
+        let choices = locks
+            .into_iter()
+            .map(|lock| Choice::new(lock.key(), lock.label()).in_group(lock.group()));
+        let choose = self.on_value(|form, key| {
+            form.choose(Lock::all().into_iter().find(|it| it.key() == key).unwrap_or(form.lock));
+        });
         let lock_menu = compact_menu(
             "Library or lock service",
             "design-lock",
@@ -211,18 +218,50 @@ impl Fields {
                         { preset_notes(preset) }
                     </details>
                 } else {
-                    <div class="settings">{ self.ttl() }</div>
+                    <div class="settings basics">{ for self.form.basics().map(|it| self.basic(it)) }</div>
                 }
             </fieldset>
         }
     }
 
-    /// Renders the TTL, which is the only setting of a lock service without a library.
-    fn ttl(&self) -> Html {
-        const TTL_INDEX: usize = 0;
-        let onchange = self.on_value(|form, text| form.settings[TTL_INDEX] = text);
-        let unit = None;
-        self.text(DesignForm::TTL, &self.form.settings[TTL_INDEX], unit, onchange)
+    /// Renders one of the settings of a lock without a preset.
+    fn basic(&self, basic: Basic) -> Html {
+        let value = &self.form.settings[basic as usize];
+        let default = self.form.default_text(basic);
+        if basic != Basic::OnLoss {
+            let onchange = self.on_value(move |form, text| form.settings[basic as usize] = text);
+            return self.text(basic.label(), value, Some("s"), default, onchange);
+        }
+
+        let choices = [
+            (OnLoss::Ignore, "keeps working"),
+            (OnLoss::Stop, "stops"),
+            (OnLoss::Restart, "starts over"),
+        ];
+        let choices = choices.map(|(on_loss, label)| Choice::new(on_loss.keyword(), label));
+        let selected = if value.is_empty() { default.clone() } else { value.clone() };
+        let onchange = self.on_value(move |form, keyword| {
+            form.settings[basic as usize] =
+                if keyword == default { String::new() } else { keyword };
+        });
+        menu(basic.label(), "design-on-loss", &selected, choices.into(), onchange)
+    }
+
+    /// Renders the changes from fixes that no field shows, with a button that removes them.
+    fn extras(&self) -> Html {
+        let clauses = self.form.extra_clauses();
+        let plain = DesignForm { extras: Extras::default(), ..DesignForm::clone(&self.form) };
+        html! {
+            if !clauses.is_empty() {
+                <p class="extras" data-testid="design-extras">
+                    { describe::typeset(&format!("In addition, {}. ", list(&clauses))) }
+                    <button type="button" class="link"
+                        onclick={self.onchange.reform(move |_| plain.clone())}>
+                        { "Remove" }
+                    </button>
+                </p>
+            }
+        }
     }
 
     fn preset_settings(&self, preset: &'static Preset) -> impl Iterator<Item = Html> {
@@ -235,7 +274,8 @@ impl Fields {
         let value = &self.form.settings[index];
         let onchange = self.on_value(move |form, text| form.settings[index] = text);
         if setting.choices.is_empty() {
-            return self.text(&setting.name, value, setting.unit.as_deref(), onchange);
+            let unit = setting.unit.as_deref();
+            return self.text(&setting.name, value, unit, setting.default.clone(), onchange);
         }
         if setting.choices == ["false", "true"] {
             let onchange = onchange.reform(|event: Event| {
@@ -259,6 +299,7 @@ impl Fields {
         label: &'static str,
         value: &str,
         unit: Option<&str>,
+        default: String,
         onchange: Callback<String>,
     ) -> Html {
         let oninput = onchange.reform(input_text::<InputEvent>);
@@ -269,7 +310,7 @@ impl Fields {
                 <span class="label">{ label }</span>
                 <span class="number-box">
                     <input type="text" autocomplete="off" autocapitalize="off" spellcheck="false"
-                        placeholder="default" value={value.to_owned()}
+                        placeholder={default} value={value.to_owned()}
                         aria-invalid={is_invalid.then_some("true")} {oninput}
                         onfocus={select_on_focus()} />
                     <span class="unit">{ unit.unwrap_or_default() }</span>
@@ -293,9 +334,10 @@ impl Fields {
                 </label>
             }
         };
+        let default = Questionnaire::DEFAULT_DURATION.to_string();
         let set_duration = self.on_value(|form, text| form.duration = text);
         let duration =
-            self.text(DesignForm::DURATION, &self.form.duration, Some("s"), set_duration);
+            self.text(DesignForm::DURATION, &self.form.duration, Some("s"), default, set_duration);
         html! {
             <fieldset>
                 <legend>{ "What does the holder do?" }</legend>
@@ -314,14 +356,16 @@ impl Fields {
         let choices = guards
             .map(|guard| Choice::new(guard.keyword(), describe::capitalized(&guard.label(system))));
         let choose = self.on_value(|form, keyword| {
-            form.chosen_guard = TargetCheck::from_keyword(&keyword).unwrap_or(TargetCheck::None);
+            form.choose_guard(TargetCheck::from_keyword(&keyword).unwrap_or(TargetCheck::None));
         });
         let selected = self.form.guard().keyword();
+        let hint =
+            self.form.guard_limit().unwrap_or("The storage or API that the holder writes to.");
         html! {
             <fieldset>
                 <legend>{ "What does the target check?" }</legend>
                 { compact_menu("Check", "design-guard", selected, choices.collect(), choose) }
-                <small>{ "The storage or API that the holder writes to." }</small>
+                <small>{ hint }</small>
             </fieldset>
         }
     }

@@ -8,6 +8,7 @@ mod actions;
 mod answer;
 mod availability;
 mod checklist;
+mod code;
 mod fixes;
 mod form;
 mod read_modes;
@@ -24,7 +25,6 @@ use yew::prelude::*;
 pub(super) use actions::{actions, markdown_dialog};
 pub(super) use answer::answer_icon;
 pub(super) use availability::worst_case_bar;
-pub(super) use fixes::code_dialog;
 
 /// Properties of a section that depends only on the scenario and its run.
 #[derive(PartialEq)]
@@ -72,12 +72,20 @@ fn sections(app: &App, context: &PageContext, shown: &ShownReport) -> Html {
     let (urgent_fixes, optional_fixes) =
         if are_optional { (Html::default(), fixes) } else { (fixes, Html::default()) };
 
+    // Users who come from a harmful run have just seen it, so the fixes come before its picture.
+    let (first_fixes, later_fixes) = match report.incident {
+        Some(_) => (urgent_fixes, Html::default()),
+        None => (Html::default(), urgent_fixes),
+    };
+
     html! {
         <>
             <div class="evidence" inert={shown.is_outdated}>
-                { answer::evidence(settled, &report.safety, dispatch) }
+                { code::design_code(&report.code) }
+                <div>{ first_fixes }</div>
+                <div>{ answer::evidence(settled, report, dispatch) }</div>
                 { fixes::safeguards(settled, report, dispatch) }
-                { urgent_fixes }
+                <div>{ later_fixes }</div>
             </div>
             <div>{ read_modes::read_modes(settled.shown(), dispatch) }</div>
             { availability::figures(settled, shown, dispatch) }

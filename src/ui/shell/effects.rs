@@ -110,6 +110,9 @@ pub(super) fn use_announcement(app: &App) -> String {
         // In a lesson, announcing the outcome would spoil later steps.
         if let Some(lesson) = app.lesson() {
             message.replace(task_announcement(lesson));
+        } else if app.place() == Place::Check {
+            // The report is about every run, so the outcome of this one could contradict it.
+            message.take();
         } else if previous_run != *run {
             message.replace(announcement(app.document.last_change(), &previous_run, run));
         }

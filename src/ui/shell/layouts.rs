@@ -11,7 +11,7 @@ use crate::ui::dialogs::{
 use crate::ui::explanation::verdict;
 use crate::ui::navigation::{HeaderProps, header};
 use crate::ui::playground::{cut_off_notice, editor, fencing_control, has_own_error, warnings};
-use crate::ui::report::{actions, code_dialog, markdown_dialog};
+use crate::ui::report::{actions, markdown_dialog};
 use crate::ui::shell::PageContext;
 use crate::ui::shell::files::open_selected_file;
 use crate::ui::teacher::{exercise_dialog, grade_dialog};
@@ -164,7 +164,6 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
         Some(Card::Export) => export_dialog(app, answer, &context.scenario_file, dispatch),
         Some(Card::CiCheck) => ci_dialog(app, answer, dispatch),
         Some(Card::Markdown) => markdown_dialog(app, context),
-        Some(Card::FixCode(index)) => code_dialog(app, &context.explorer.reports, index, dispatch),
         Some(Card::StudentLink) => student_link_dialog(app, &context.base_url, dispatch),
         Some(Card::NewExercise) => exercise_dialog(app, dispatch),
         Some(Card::Grade) => {

@@ -548,7 +548,7 @@ fn explore_reports_answer_and_remedies() {
                          { "name": "B", "steps": [ { "acquire": {} }, { "write": "b" } ] } ] }"#,
     );
     let text = stdout(&leaseline(&["explore", &scenario, "--moves", "1"]));
-    assert!(text.starts_with("Is the data safe?    Lucky, not protected\n"), "{text}");
+    assert!(text.starts_with("Is the data safe?    Not protected\n"), "{text}");
     assert!(text.contains("What fixes it\n  1. Send a fencing token with every write\n"), "{text}");
     assert!(text.lines().count() <= 25, "the brief report should fit on a screen: {text}");
 

@@ -139,7 +139,7 @@ fn explore_proposes_settings_for_a_need_and_check_enforces_it() {
     let result = parse_json(&explore(&["--pause", "5s", "--json"], &file));
     assert_eq!(result["availability"]["pause_tolerance"]["meets_need"], false);
     let markdown = stdout(&explore(&["--pause", "5s", "--markdown"], &file));
-    assert!(markdown.contains("To meet the needs"));
+    assert!(markdown.contains("To meet your needs"));
     assert_bad_input(&explore(&["--outage", "long"], &file), &["--outage"]);
 
     file["needs"] = json!({ "pause_tolerance": "5s" });

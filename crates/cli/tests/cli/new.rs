@@ -28,3 +28,15 @@ fn lists_the_locks_and_explains_bad_answers() {
     assert_bad_input(&new("client-go LeaseDuration=5s"), &["greater than renewDeadline"]);
     assert_bad_input(&new("client-go --check lock-key"), &["none, token, version"]);
 }
+
+#[test]
+fn takes_any_library_and_settings_as_people_write_them() {
+    let file = parse_json(&new("job-queue ttl=30s renew_every=15s acquire_timeout=1d"));
+    assert_eq!(file["clients"][1]["lease"]["renew_every"], "15s");
+    let file = parse_json(&new("client-go --leader-elect-lease-duration 30s --work failover"));
+    assert_eq!(file["service"]["preset"]["LeaseDuration"], "30s");
+
+    assert_bad_input(&new("redis renew_every=0s"), &["redis: renew_every: must be longer"]);
+    assert_bad_input(&new("ioredis-lock"), &["did you mean \"redis\""]);
+    assert_bad_input(&new("patroni --check token"), &["PostgreSQL does not check"]);
+}

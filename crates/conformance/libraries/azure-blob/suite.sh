@@ -25,3 +25,5 @@ server() {
 is_ready() { : <"/dev/tcp/127.0.0.1/$PORT"; }
 
 driver() { ACCOUNT_KEY=$(<"$BUILD/key") run_python "$@"; }
+
+harness() { ACCOUNT_KEY=$(<"$BUILD/key") run_harness "$@"; }

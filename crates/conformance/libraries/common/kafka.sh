@@ -48,3 +48,8 @@ run_kafka_driver() {
   [[ " $*" =~ \ address=([0-9.]+): ]]
   run_java "$(hosts_option "${BASH_REMATCH[1]}")" "$@"
 }
+
+harness() {
+  # Unlike an argument, this also reaches the programs that the harness starts.
+  JDK_JAVA_OPTIONS=$(hosts_option 127.0.0.1) TOOL_JARS=$BUILD/tools run_harness "$@"
+}

@@ -4,22 +4,27 @@ POSTGRESQL=$(printf '%s\n' /usr/lib/postgresql/*/bin | sort --version-sort | tai
 
 postgresql_version() { "$POSTGRESQL/postgres" --version | cut -d' ' -f3; }
 
-# The suite's schema.sql creates its tables.
+# PostgreSQL refuses to run as root.
+AS_OWNER=(setpriv --reuid postgres --regid postgres --clear-groups)
+as_postgres() { (cd "$DATA" && "${AS_OWNER[@]}" "$@"); }
+
+# The suite's schema.sql creates its tables. CONFIG may hold more lines of postgresql.conf.
 server() {
-  # PostgreSQL refuses to run as root.
-  local as_owner=(setpriv --reuid postgres --regid postgres --clear-groups)
   chown postgres "$DATA"
   cd "$DATA" || return
   if [ ! -d db ]; then
-    "${as_owner[@]}" "$POSTGRESQL/initdb" --auth trust --no-sync db
-    "${as_owner[@]}" "$POSTGRESQL/postgres" --single -j -D db postgres <"$SUITE/schema.sql"
+    as_postgres "$POSTGRESQL/initdb" --auth trust --no-sync db
+    as_postgres "$POSTGRESQL/postgres" --single -j -D db postgres <"$SUITE/schema.sql"
+    echo "${CONFIG:-}" >>db/postgresql.conf
   fi
   # Every driver may have a full connection pool. With mmap, a killed server leaves no files behind.
-  "${as_owner[@]}" "$POSTGRESQL/postgres" -D db -h 127.0.0.1 -p "$PORT" -k '' \
+  "${AS_OWNER[@]}" "$POSTGRESQL/postgres" -D db -h 127.0.0.1 -p "$PORT" -k '' \
     -c max_connections=600 -c shared_buffers=16MB -c dynamic_shared_memory_type=mmap &
   # After SIGTERM alone, the server would wait for all clients to disconnect.
   trap 'kill -INT $!; wait' TERM
   wait
 }
 
-is_ready() { "$POSTGRESQL/pg_isready" --host 127.0.0.1 --port "$PORT" --username postgres; }
+accepts_connections() { "$POSTGRESQL/pg_isready" --host 127.0.0.1 --port "$PORT" --username postgres; }
+
+is_ready() { accepts_connections; }

@@ -68,6 +68,9 @@ func (c *client) sharedSession() string {
 func (c *client) Acquire(bool) string {
 	if c.lock == nil {
 		options := &api.LockOptions{Key: key, Value: []byte(identity)}
+		if ttl := common.Settings["SessionTTL"]; ttl != "" {
+			options.SessionTTL = ttl + "ms"
+		}
 		if common.Settings["shares_session"] == "true" {
 			options.Session = c.sharedSession()
 		}

@@ -38,6 +38,9 @@ class CuratorDriver extends Driver {
     var builder = CuratorFrameworkFactory.builder()
         .connectString(settings.get("address"))
         .retryPolicy(new ExponentialBackoffRetry(1000, 3));
+    if (settings.containsKey("sessionTimeoutMs")) {
+      builder.sessionTimeoutMs(Integer.parseInt(settings.get("sessionTimeoutMs")));
+    }
     if ("session".equals(settings.get("connectionStateErrorPolicy"))) {
       builder.connectionStateErrorPolicy(new SessionConnectionStateErrorPolicy());
     }

@@ -14,3 +14,8 @@ server() { exec "$TOOLS/moto/bin/python" -m moto.server --host 127.0.0.1 --port 
 is_ready() { : <"/dev/tcp/127.0.0.1/$PORT"; }
 
 driver() { run_java DynamoDbDriver "$@"; }
+
+# The emulator accepts any credentials.
+harness() {
+  AWS_ENDPOINT_URL=http://$2 AWS_REGION=us-east-1 AWS_ACCESS_KEY_ID=leaseline AWS_SECRET_ACCESS_KEY=$RANDOM run_harness "$@"
+}

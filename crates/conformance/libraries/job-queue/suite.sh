@@ -19,3 +19,9 @@ server() {
 is_ready() { : <"/dev/tcp/127.0.0.1/$PORT"; }
 
 driver() { run_python "$@"; }
+
+# The server accepts any credentials.
+harness() {
+  AWS_ENDPOINT_URL=http://$2 AWS_DEFAULT_REGION=us-east-1 AWS_ACCESS_KEY_ID=leaseline AWS_SECRET_ACCESS_KEY=$RANDOM \
+    run_harness "$@"
+}

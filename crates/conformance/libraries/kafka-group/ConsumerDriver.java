@@ -4,12 +4,16 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -51,8 +55,28 @@ class ConsumerDriver extends Driver implements ConsumerRebalanceListener {
     for (String key : List.of("group.protocol", "max.poll.interval.ms", "group.remote.assignor")) {
       if (settings.containsKey(key)) config.put(key, settings.get(key));
     }
+    if (settings.containsKey("client_session_timeout") && !groupId.startsWith("process-")) {
+      // The new protocol must refuse this setting. The driver then goes on without it.
+      var withTimeout = new HashMap<>(config);
+      withTimeout.put("session.timeout.ms", settings.get("client_session_timeout"));
+      try {
+        new KafkaConsumer<>(withTimeout, new StringDeserializer(), new StringDeserializer());
+        throw new IllegalStateException("the consumer accepted session.timeout.ms");
+      } catch (ConfigException expected) {
+        setGroupTimeout(groupId);
+      }
+    }
     if (settings.containsKey("is_static")) config.put("group.instance.id", settings.get("identity"));
     return new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+  }
+
+  private void setGroupTimeout(String groupId) {
+    String name = "consumer.session.timeout.ms";
+    var change = new AlterConfigOp(new ConfigEntry(name, settings.get(name)), AlterConfigOp.OpType.SET);
+    try (var admin = Admin.create(Map.of("bootstrap.servers", settings.get("address")))) {
+      var group = new ConfigResource(ConfigResource.Type.GROUP, groupId);
+      admin.incrementalAlterConfigs(Map.of(group, List.of(change))).all().toCompletionStage().toCompletableFuture().join();
+    }
   }
 
   @Override String acquire(boolean waits) {

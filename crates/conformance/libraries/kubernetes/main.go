@@ -108,12 +108,13 @@ func readToken(ctx context.Context, leases coordination.LeaseInterface) (int64, 
 	if holder := lease.Spec.HolderIdentity; holder == nil || *holder != identity {
 		return 0, errors.New("no longer the leader")
 	}
-	token := int64(*lease.Spec.LeaseTransitions)
+	// Unlike leaseTransitions, this keeps growing if someone deletes the Lease.
+	token, err := strconv.ParseInt(lease.ResourceVersion, 10, 64)
 	// end
-	if common.Settings["token_field"] == "resource-version" {
-		return strconv.ParseInt(lease.ResourceVersion, 10, 64)
+	if common.Settings["token_field"] != "resource-version" {
+		return int64(*lease.Spec.LeaseTransitions), nil
 	}
-	return token, nil
+	return token, err
 }
 
 func (c *client) IsHeld() bool { return c.elector.IsLeader() }

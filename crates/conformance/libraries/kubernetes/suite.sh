@@ -10,7 +10,11 @@ install() {
   [ -s "$BUILD/token" ] || (umask 077 && openssl rand -hex 16 >"$BUILD/token")
 }
 
-describe() { description kube-apiserver "$KUBERNETES_VERSION" "client-go $(go_version k8s.io/client-go)"; }
+describe() {
+  local module=k8s.io/client-go
+  [ "${1:-}" != controller-runtime ] || module=sigs.k8s.io/controller-runtime
+  description kube-apiserver "$KUBERNETES_VERSION" "${module##*/} $(go_version "$module")"
+}
 
 server() {
   local clients=http://127.0.0.1:$((PORT + 1)) peers=http://127.0.0.1:$((PORT + 2)) key=$DATA/accounts.key
@@ -33,3 +37,5 @@ is_ready() {
 }
 
 driver() { exec "$BUILD/driver" "token_file=$BUILD/token" "$@"; }
+
+harness() { TOKEN_FILE=$BUILD/token run_harness "$@"; }

@@ -22,7 +22,12 @@ install() {
     "$BUILD/template" >/dev/null
 }
 
-describe() { description etcd "$ETCD_VERSION" "Patroni $PATRONI_VERSION with PostgreSQL $POSTGRESQL_VERSION"; }
+describe() {
+  local client="Patroni $PATRONI_VERSION"
+  # The template runs without PostgreSQL.
+  [ $# -gt 0 ] || client+=" with PostgreSQL $POSTGRESQL_VERSION"
+  description etcd "$ETCD_VERSION" "$client"
+}
 
 driver() {
   PYTHONPATH=$LIBRARIES/common exec "${AS_OWNER[@]}" "$BUILD/python/bin/python" -B "$SUITE/main.py" \

@@ -25,14 +25,23 @@ def write(connection, id, body):
 # end
 
 
+def whole_seconds(key):
+    return key in settings and int(driver.seconds(key, None))
+
+
 class Client:
     token = None
 
     @cached_property
     def connection(self):
         """Connects at the program's first step."""
-        options = f"-c idle_session_timeout={settings['idle_timeout']}" if "idle_timeout" in settings else None
-        return psycopg.connect(f"postgres://postgres@{settings['address']}", autocommit=True,
+        server = {"idle_session_timeout": settings.get("idle_timeout"),
+                  "tcp_keepalives_idle": whole_seconds("tcp_keepalives_idle"),
+                  "tcp_keepalives_interval": whole_seconds("tcp_keepalives_interval"),
+                  "tcp_keepalives_count": settings.get("tcp_keepalives_count")}
+        options = " ".join(f"-c {name}={value}" for name, value in server.items() if value)
+        return psycopg.connect(f"postgres://postgres@{settings['address']}",
+                               autocommit=settings.get("autocommit") == "true",
                                application_name=settings["identity"], options=options)
 
     def query(self, sql, *parameters):
@@ -58,7 +67,11 @@ class Client:
             self.query("SELECT pg_advisory_unlock(%s)", KEY)
 
     def write_guarded(self, value, sends_token):
-        return "accepted" if write(self.connection, settings["lock"], value) else "rejected"
+        if not write(self.connection, settings["lock"], value):
+            return "rejected"
+        # Without autocommit, the row would stay locked. A session-level lock outlives the commit.
+        self.connection.commit()
+        return "accepted"
 
     def inject(self, fault):
         assert fault == "admin-release", fault

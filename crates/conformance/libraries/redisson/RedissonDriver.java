@@ -1,5 +1,6 @@
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import org.redisson.Redisson;
 import org.redisson.api.RFencedLock;
 import org.redisson.api.RLock;
@@ -11,6 +12,8 @@ import org.redisson.config.Config;
 
 /** The driver for Redisson's RLock and, with `token=counter`, its RFencedLock. */
 class RedissonDriver extends Driver {
+  private static final long RESPONSE_TIMEOUT_MILLIS = 3000;
+
   private final RedissonClient redisson;
   private final String name = settings.get("lock");
   private final boolean isFenced = "counter".equals(settings.get("token"));
@@ -64,13 +67,32 @@ class RedissonDriver extends Driver {
     lock.unlock();
   }
 
-  @Override String writeGuarded(String value) {
+  /** Lets a write time out and arrive later. The relay would hold up the release behind it. */
+  private String delayWrite(String value, long millis) throws InterruptedException {
+    long thread = Thread.currentThread().getId();
+    // The same call as the snippet's, which takes the owner ID from the current thread.
+    new Thread() {
+      @Override public long getId() { return thread; }
+
+      @Override public void run() {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(millis));
+        event(write(lock, name + ":data", value) ? "accepted" : "rejected");
+      }
+    }.start();
+    Thread.sleep(RESPONSE_TIMEOUT_MILLIS);
+    return "done";
+  }
+
+  @Override String writeGuarded(String value) throws InterruptedException {
+    String delay = settings.get("delays_first_write");
+    if (delay != null && value.equals("old")) return delayWrite(value, Long.parseLong(delay));
     return write(lock, name + ":data", value) ? "accepted" : "rejected";
   }
 
   // snippet: Check it in Redis itself
   boolean write(RLock lock, String key, String value) {
     // The lock is a hash with one field, which names the client and its thread.
+    // A delayed write passes if that thread holds the lock again, so prefer a token.
     String owner = redisson.getId() + ":" + Thread.currentThread().getId();
     String script = """
         if redis.call('hexists', KEYS[1], ARGV[1]) == 0 then return 0 end

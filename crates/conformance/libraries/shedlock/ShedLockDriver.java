@@ -47,7 +47,8 @@ class ShedLockDriver extends Driver {
   }
 
   private LockConfiguration configuration(String lock) {
-    return new LockConfiguration(ClockProvider.now(), lock, duration("lockAtMostFor", 600_000), Duration.ZERO);
+    return new LockConfiguration(
+        ClockProvider.now(), lock, duration("lockAtMostFor", 600_000), duration("lockAtLeastFor", 0));
   }
 
   /** Executes commands until `release` ends the current task. */

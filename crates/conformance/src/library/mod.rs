@@ -11,6 +11,7 @@ mod replay;
 mod run;
 mod server;
 mod snippets;
+pub mod templates;
 
 use std::process::{Command, Stdio};
 use std::thread;
@@ -67,12 +68,16 @@ impl<'a> Suite<'a> {
         command
     }
 
+    /// Returns the versions that the suite uses for its behaviors, or for a preset's templates.
+    fn describe(self, preset: Option<&str>) -> Result<Description> {
+        let output = self.command("describe").args(preset).stderr(Stdio::inherit()).output()?;
+        ensure!(output.status.success(), "{}: `describe` failed", self.name);
+        Ok(serde_json::from_slice(&output.stdout)?)
+    }
+
     /// Runs the behaviors and extracts the snippets that they exercise.
     pub fn record(self, behaviors: &[Behavior]) -> Result<Recording> {
-        let output = self.command("describe").stderr(Stdio::inherit()).output()?;
-        ensure!(output.status.success(), "{}: `describe` failed", self.name);
-        let Description { server, version, client, nodes } =
-            serde_json::from_slice(&output.stdout)?;
+        let Description { server, version, client, nodes } = self.describe(None)?;
 
         let mut observations = Vec::new();
         for batch in behaviors.chunks(CONCURRENCY) {

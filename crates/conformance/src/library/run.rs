@@ -28,7 +28,10 @@ use crate::script::{self, Fault, FaultKind, Script, Step};
 
 /// The service faults that affect the whole server. All others are injected by an *operator*,
 /// which is an extra driver that is not a client of the scenario.
-const SERVER_FAULTS: [&str; 2] = ["restart", "stall"];
+const SERVER_FAULTS: [&str; 4] = ["restart", "stall", "crash-recovery", "failover"];
+
+/// The server faults that take the server down for their duration.
+const OUTAGES: [&str; 3] = ["restart", "crash-recovery", "failover"];
 
 /// A run whose processes have started and are waiting for their first command.
 pub struct PreparedRun<'a> {
@@ -199,10 +202,14 @@ fn settings(behavior: &Behavior, scenario: &Value, client: &Value) -> Vec<String
 /// Formats a setting as `KEY=VALUE`. Returns `None` for a list, an object or `null`.
 fn format_setting(key: &str, value: &Value) -> Option<String> {
     let text = match value {
-        Value::String(text) => match parse_duration(text) {
-            Ok(duration) => (duration.micros() / 1000).to_string(),
-            Err(_) => text.clone(),
-        },
+        Value::String(text) => {
+            // A clock's offset can be negative.
+            let (sign, magnitude) = text.split_at(usize::from(text.starts_with('-')));
+            match parse_duration(magnitude) {
+                Ok(duration) => format!("{sign}{}", duration.micros() / 1000),
+                Err(_) => text.clone(),
+            }
+        }
         Value::Number(_) | Value::Bool(_) => value.to_string(),
         Value::Array(_) | Value::Object(_) | Value::Null => return None,
     };
@@ -325,11 +332,20 @@ impl Injector<'_> {
             (FaultKind::Delay { message, by }, _) => {
                 self.intercept(behavior, message, Treatment::Delay(by.to_std()))
             }
-            (FaultKind::Service(name), Some(server)) if name == "restart" => {
+            (FaultKind::Service(name), Some(server)) if OUTAGES.contains(&name.as_str()) => {
                 for client in self.clients.values() {
                     client.relays[node].refuse_connections()?;
                 }
-                server.stop()
+                if name != "restart" {
+                    server.call(&name.replace('-', "_"))?;
+                }
+                server.stop()?;
+                // A failover has no duration, because the model's replica takes over immediately.
+                if fault.duration().is_none() && name == "failover" {
+                    server.start()?;
+                    self.clients.values().try_for_each(|client| client.relays[node].listen())?;
+                }
+                Ok(())
             }
             (FaultKind::Service(name), Some(server)) if name == "stall" => server.signal("STOP"),
             (FaultKind::Service(name), _) => {
@@ -345,7 +361,7 @@ impl Injector<'_> {
         match (&fault.kind, &mut self.nodes[node].server) {
             (FaultKind::Partition(cut), _) => self.partition(cut, Phase::End),
             (FaultKind::Service(name), Some(server)) if name == "stall" => server.signal("CONT"),
-            (FaultKind::Service(name), Some(server)) if name == "restart" => {
+            (FaultKind::Service(name), Some(server)) if OUTAGES.contains(&name.as_str()) => {
                 server.start()?;
                 self.clients.values().try_for_each(|client| client.relays[node].listen())?;
                 // Record the real downtime, which includes the time that the server took to start.

@@ -6,7 +6,7 @@ use std::process::Stdio;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 use tempfile::TempDir;
 
 use super::Suite;
@@ -64,6 +64,17 @@ impl<'a> Server<'a> {
 
     fn is_ready(&self) -> Result<bool> {
         Ok(self.suite.command("is_ready").envs(&self.environment).output()?.status.success())
+    }
+
+    /// Calls a function of the suite's script, such as one that makes the server fail.
+    pub fn call(&self, function: &str) -> Result<()> {
+        let output = self.suite.command(function).envs(&self.environment).output()?;
+        ensure!(
+            output.status.success(),
+            "`{function}`: {}",
+            String::from_utf8_lossy(&output.stderr)
+        );
+        Ok(())
     }
 
     /// Sends SIGTERM, then kills whatever has not exited in time.

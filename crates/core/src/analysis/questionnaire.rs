@@ -9,16 +9,19 @@
 use crate::analysis::explore::{Explorer, Options, without_faults};
 use crate::check::Verdict;
 use crate::model::resource::{Check, ResourceKind};
-use crate::model::service::System;
+use crate::model::service::{KeywordSetting, System};
 use crate::report::{Answer, AvailabilityLimits};
 use crate::run::{Run, compile};
+use crate::scenario::defaults::lease_settings;
 use crate::scenario::{
-    Action, Client, Errors, Fault, FenceOn, Pause, PauseStart, Preset, Resource, Scenario, Service,
-    Step, Write, print,
+    Action, CheckMethod, CheckStep, Client, Errors, Fault, FenceOn, Pause, PauseStart, Preset,
+    Resource, Scenario, Service, Step, Write, print,
 };
 use crate::sim::id::ProcessId;
+use crate::sim::protocol::{InFlight, LeaseOverrides, LeaseSettings, LossDetection};
 use crate::sim::setting::keyword_enums;
 use crate::sim::time::{Duration, Instant};
+use crate::trace::describe;
 
 // The positions in the scenario's lists of clients and resources.
 const HOLDER: ProcessId = ProcessId(0);
@@ -44,6 +47,25 @@ pub struct Questionnaire {
     pub duration: Duration,
     /// The check that the target of the work applies.
     pub guard: TargetCheck,
+    /// The ways in which the clients differ from a typical user of the lock.
+    pub habits: Habits,
+}
+
+/// The ways in which a design differs from the typical use of its library or lock service.
+///
+/// Without a preset, the user states the first two. A fix can set any of them.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Habits {
+    /// The lease settings of both clients, such as the renewal interval.
+    pub lease: LeaseOverrides,
+    /// Whether a client gives up if the lock is taken, unless that is typical anyway.
+    pub tries_once: Option<bool>,
+    /// Whether a client releases the lock, although a typical one keeps it.
+    pub releases: bool,
+    /// The ways in which a client checks its lease before it writes, in order.
+    pub lease_checks: Vec<CheckMethod>,
+    /// All of the target's checks in order, if it has more than one.
+    pub target_checks: Vec<Check>,
 }
 
 keyword_enums! {
@@ -89,13 +111,18 @@ impl Work {
 }
 
 impl TargetCheck {
-    /// Returns the checks that are possible with a lock service and a kind of work, whether or not
-    /// they help.
-    pub fn choices(system: System, work: Work) -> Vec<Self> {
+    /// Returns the checks that are possible with a lock and a kind of work, whether or not they
+    /// help.
+    pub fn choices(service: &Service, work: Work) -> Vec<Self> {
+        let system = service.system;
+        let is_ruled_out = Self::limit(service).is_some();
         let has_tokens = system.vocabulary.token.is_some();
         let is_possible = |guard: &Self| match guard {
             Self::None => true,
             _ if work == Work::Failover => false,
+            // An effect is the user's own request, whatever the library writes.
+            Self::IdempotencyKey if work == Work::Effect => true,
+            _ if is_ruled_out => false,
             Self::IdempotencyKey => true,
             Self::Token => has_tokens,
             Self::TokenOnReads => has_tokens && work == Work::Update,
@@ -103,6 +130,11 @@ impl TargetCheck {
             Self::LockKey => system.supports_lock_key && work != Work::Effect,
         };
         Self::ALL.into_iter().filter(is_possible).collect()
+    }
+
+    /// Returns the reason that a library's writes cannot be checked, if there is one.
+    pub fn limit(service: &Service) -> Option<&'static str> {
+        service.preset.as_ref()?.preset.check_limit()
     }
 
     /// Returns the answer to "What does the target check?".
@@ -117,7 +149,8 @@ impl TargetCheck {
         }
     }
 
-    const fn check(self) -> Check {
+    /// Returns the check of a scenario's resource.
+    pub const fn check(self) -> Check {
         match self {
             Self::None => Check::None,
             Self::Token | Self::TokenOnReads => Check::Token,
@@ -144,78 +177,85 @@ impl Questionnaire {
     /// Returns the answers that produce a scenario's design, if there are any. Pauses, faults,
     /// needs and titles are not part of the design.
     pub fn describing(scenario: &Scenario) -> Option<Self> {
-        // Read the lock, the work and its duration off the scenario. Then build a design with each
-        // possible check, and see whether one of them is the scenario.
-        let [holder, _rival] = &scenario.clients[..] else { return None };
-        let duration = work_duration(holder)?;
-        let work = match scenario.resources.first() {
-            None => Work::Failover,
-            Some(resource) if resource.initial.is_some() => Work::Update,
-            Some(resource) if resource.kind == Some(ResourceKind::Effects) => Work::Effect,
-            Some(_) => Work::Overwrite,
-        };
-        let Service { system, ttl, .. } = scenario.service;
-        let service = match scenario.service.preset.clone() {
-            Some(library) => library.into(),
-            None => Service { system, ttl, ..Service::default() },
-        };
-
-        // A fix can make the lock service's own check stricter than it is by default.
-        let mut strict =
-            Self { service: service.clone(), work, duration, guard: TargetCheck::LockKey };
-        let has_strict_check = strict.service.configure(system.vocabulary.own_store_settings);
-
-        let wanted = bare_design(scenario);
-        TargetCheck::choices(system, work)
-            .into_iter()
-            .map(|guard| Self { service: service.clone(), work, duration, guard })
-            .chain(has_strict_check.then_some(strict))
-            .find(|answers| answers.design().is_ok_and(|design| bare_design(&design) == wanted))
+        let answers = Self::read(scenario)?;
+        (bare_design(&answers.design().ok()?) == bare_design(scenario)).then_some(answers)
     }
 
-    /// Normalizes a design that a fix has changed, so that [`Questionnaire::describing`] can
-    /// recognize it if any answers produce it.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the modified design is invalid.
-    pub(crate) fn refit(&self, mut design: Scenario) -> Result<Scenario, Errors> {
-        let is_computed = |step: &Step| match &step.action {
-            Action::Write(write) => write.depends_on_read == Some(true),
+    /// Rebuilds a design that a fix has changed from the answers that come closest, so that the
+    /// form can still show it. The schedule stays. Returns `None` if the result is invalid.
+    pub(crate) fn refit(changed: &Scenario) -> Option<Scenario> {
+        let design = Self::read(changed)?.design().ok()?;
+        let mut refitted = Scenario {
+            summary: design.summary,
+            service: design.service,
+            resources: design.resources,
+            ..changed.clone()
+        };
+        for (client, model) in refitted.clients.iter_mut().zip(design.clients) {
+            *client = Client { pauses: std::mem::take(&mut client.pauses), ..model };
+        }
+        compile(&refitted).is_ok().then_some(refitted)
+    }
+
+    /// Reads the answers off the holder and the target, and ignores everything else.
+    fn read(scenario: &Scenario) -> Option<Self> {
+        let [holder, _rival] = &scenario.clients[..] else { return None };
+        let actions = || holder.steps.iter().map(|step| &step.action);
+        let target = scenario.resources.first();
+        let is_computed = |action: &Action| match action {
+            Action::Write(write) => write.depends_on_read == Some(true) || write.add.is_some(),
             _ => false,
         };
-        let has_computed_write = design.clients[HOLDER.index()].steps.iter().any(is_computed);
-        let target = design.resources.first();
-        let has_version_check =
-            target.is_some_and(|target| target.check == Some(Check::Version.into()));
-        let is_read_modify_write = has_computed_write && has_version_check;
-        if !is_read_modify_write {
-            return self.fit_rival(design);
-        }
+        let work = match target {
+            None => Work::Failover,
+            Some(target) if target.kind == Some(ResourceKind::Effects) => Work::Effect,
+            Some(_) if actions().any(is_computed) => Work::Update,
+            Some(_) => Work::Overwrite,
+        };
 
-        // An overwrite that is computed from a read has become another kind of work.
-        let update = Self { work: Work::Update, guard: TargetCheck::Version, ..self.clone() };
-        let draft = update.draft();
-        design.resources = draft.resources;
-        for (client, model) in design.clients.iter_mut().zip(draft.clients) {
-            client.steps = model.steps;
+        let Service { system, ttl, preset, settings, .. } = scenario.service.clone();
+        let service = Service { system, ttl, preset, settings, ..Service::default() };
+        let checks = target.and_then(|target| target.check.as_ref());
+        let mut checks = checks.map(|checks| checks.as_slice().to_vec()).unwrap_or_default();
+        checks.retain(|check| !check.is_noop());
+        let fences_reads = target.is_some_and(|it| it.fence_on == Some(FenceOn::ReadsAndWrites));
+        let is_present = |guard: &TargetCheck| {
+            checks.contains(&guard.check()) && !(*guard == TargetCheck::Token && fences_reads)
+        };
+        let guard = TargetCheck::choices(&service, work).into_iter().find(is_present);
+
+        let preset = service.preset.as_ref().map(|library| library.preset);
+        let tries_once = actions().any(|action| matches!(action, Action::TryAcquire { .. }));
+        let lease_checks = actions().filter_map(|action| match action {
+            Action::Check(check) => Some(check.method),
+            _ => None,
+        });
+        let mut lease = holder.lease;
+        if implies_detection(&service, &lease) {
+            lease.forget_detection(LossDetection::Reply);
         }
-        update.fit_rival(design)
+        let habits = Habits {
+            lease,
+            tries_once: Some(tries_once)
+                .filter(|once| *once != preset.is_some_and(|preset| preset.tries_once)),
+            releases: preset.is_some_and(|preset| preset.keeps_lock)
+                && actions().any(|action| *action == Action::Release),
+            lease_checks: lease_checks.collect(),
+            target_checks: if checks.len() > 1 { checks } else { Vec::new() },
+        };
+        let duration = work_duration(holder)?;
+        Some(Self { service, work, duration, guard: guard.unwrap_or(TargetCheck::None), habits })
     }
 
     /// Sets the rival's start time and job, which are not answers but follow from the lock's
-    /// settings. Also validates the design and updates its summary.
+    /// settings. Also validates the design.
     fn fit_rival(&self, mut design: Scenario) -> Result<Scenario, Errors> {
-        design.clients[RIVAL.index()].starts = Some(self.rival_start(&design.service));
+        design.clients[RIVAL.index()].starts = Some(self.rival_start(&design));
         if self.work == Work::Effect {
             choose_rival_job(&mut design)?;
         }
 
         compile(&design)?;
-        // A fix may have given the target a different check than `self.guard`.
-        if let Some(answers) = self.with_check_of(&design) {
-            design.summary = answers.summary();
-        }
         Ok(design)
     }
 
@@ -232,13 +272,15 @@ impl Questionnaire {
         self.service.preset.as_ref().map(|library| library.preset)
     }
 
-    /// Returns these answers with the check that a design's target has, if that is one of the
-    /// choices.
-    fn with_check_of(&self, design: &Scenario) -> Option<Self> {
-        TargetCheck::choices(self.service.system, self.work)
-            .into_iter()
-            .map(|guard| Self { guard, ..self.clone() })
-            .find(|answers| answers.resources() == design.resources)
+    fn tries_once(&self) -> bool {
+        self.habits.tries_once.unwrap_or(self.preset().is_some_and(|preset| preset.tries_once))
+    }
+
+    fn checks(&self) -> Vec<Check> {
+        match &self.habits.target_checks[..] {
+            [] => vec![self.guard.check()],
+            checks => checks.to_vec(),
+        }
     }
 
     /// Returns the design before its rival has been fitted.
@@ -246,7 +288,12 @@ impl Questionnaire {
         let mut service = self.service.clone();
         let system = service.system;
         if let (Check::Token, Some(token)) = (self.guard.check(), system.vocabulary.token) {
-            service.configure(token.settings);
+            // The library's own settings describe the user's design, so they stay as they are.
+            let library = self.service.preset.as_ref();
+            let is_free = |setting: &&KeywordSetting| {
+                library.is_none_or(|library| !library.lets_user_choose(setting.key))
+            };
+            service.configure(&Vec::from_iter(token.settings.iter().filter(is_free).copied()));
         }
         let lock = self.preset().map_or(system.name, |preset| preset.title.as_str());
         Scenario {
@@ -263,15 +310,64 @@ impl Questionnaire {
         if self.work == Work::Failover {
             return "Two clients compete for the lock. Only failover matters.".to_owned();
         }
-        let guard = self.guard.label(self.service.system);
-        format!("The holder {}. The target checks {guard}.", self.work.label())
+        let others = self.other_guards().into_iter();
+        let guards = [self.guard].into_iter().chain(others);
+        let labels: Vec<_> = guards.map(|guard| guard.label(self.service.system)).collect();
+        format!("The holder {}. The target checks {}.", self.work.label(), describe::list(&labels))
     }
 
-    fn rival_start(&self, service: &Service) -> Instant {
-        let ttl = service.effective_ttl();
+    /// Returns the target's checks other than [`Questionnaire::guard`].
+    fn other_guards(&self) -> Vec<TargetCheck> {
+        let checks = self.habits.target_checks.iter().filter(|check| **check != self.guard.check());
+        let guard = |check: &Check| TargetCheck::ALL.into_iter().find(|it| it.check() == *check);
+        checks.filter_map(guard).collect()
+    }
+
+    /// Describes the habits that no question asks about, each as a lowercase clause.
+    pub fn unasked_habits(&self) -> Vec<String> {
+        let Habits { mut lease, tries_once, releases, ref lease_checks, .. } = self.habits;
+        let has_preset = self.preset().is_some();
+        let mut clauses = Vec::new();
+        if let Some(tries_once) = tries_once.filter(|_| has_preset) {
+            let habit = if tries_once { "tries only once" } else { "waits for the lock" };
+            clauses.push(format!("a client {habit}"));
+        }
+        if let Some(Some(interval)) = lease.renew_every.take().filter(|_| has_preset) {
+            clauses.push(format!("the holder renews every {}", describe::short_duration(interval)));
+        }
+        if let Some(margin) = lease.safety_margin {
+            let margin = describe::short_duration(margin);
+            clauses.push(format!("the holder stops {margin} before its lease expires"));
+        } else if lease.in_flight == Some(InFlight::Cancel) {
+            clauses.push("the holder cancels its work when the lease is lost".to_owned());
+        } else {
+            if !has_preset {
+                lease.renew_deadline = None;
+                lease.acquire_timeout = None;
+                lease.on_loss = None;
+            }
+            if lease != LeaseOverrides::default() {
+                clauses.push("the clients have other lease settings".to_owned());
+            }
+        }
+        if !lease_checks.is_empty() {
+            clauses.push("the holder checks its lease before it writes".to_owned());
+        }
+        if releases {
+            clauses.push("the holder releases the lock".to_owned());
+        }
+        for guard in self.other_guards() {
+            clauses.push(format!("the target checks {}", guard.label(self.service.system)));
+        }
+        clauses
+    }
+
+    fn rival_start(&self, design: &Scenario) -> Instant {
+        let LeaseSettings { ttl, retry, .. } = lease_settings(design, &self.habits.lease);
         // Zero attempts means no limit.
-        let gives_up = service.default_client(ttl).retry.acquire_attempts > 0;
-        let delay = if gives_up || self.preset().is_some_and(|preset| preset.tries_once) {
+        let gives_up =
+            retry.acquire_attempts > 0 || self.habits.lease.acquire_timeout.flatten().is_some();
+        let delay = if gives_up || self.tries_once() {
             // A rival that does not keep waiting must arrive when the lock is free.
             ttl.duration().unwrap_or(self.duration) + SECOND
         } else {
@@ -288,7 +384,7 @@ impl Questionnaire {
         let is_effect = self.work == Work::Effect;
         vec![Resource {
             name: if is_effect { "api" } else { "storage" }.into(),
-            check: Some(self.guard.check().into()),
+            check: Some(self.checks().into()),
             kind: Some(if is_effect { ResourceKind::Effects } else { ResourceKind::Register }),
             initial: (self.work == Work::Update).then_some(INITIAL_NUMBER),
             fence_on: (self.guard == TargetCheck::TokenOnReads).then_some(FenceOn::ReadsAndWrites),
@@ -307,28 +403,44 @@ impl Questionnaire {
             Work::Failover => {}
         }
         write.idempotency_key =
-            (self.guard == TargetCheck::IdempotencyKey).then(|| format!("job {job}"));
+            self.checks().contains(&Check::IdempotencyKey).then(|| format!("job {job}"));
 
-        let acquire = if self.preset().is_some_and(|preset| preset.tries_once) {
+        let acquire = if self.tries_once() {
             Action::TryAcquire { on_failure: None }
         } else {
             Action::Acquire { retry_every: None, give_up_after: None }
         };
         let mut actions = vec![acquire];
-        if self.work == Work::Update || self.guard == TargetCheck::Version {
+        if self.work == Work::Update || self.checks().contains(&Check::Version) {
             actions.push(Action::Read { from: None, served_by: None });
         }
         actions.push(Action::Work(self.duration));
         if self.work != Work::Failover {
+            let check = |&method| Action::Check(CheckStep { method, on_failure: None });
+            actions.extend(self.habits.lease_checks.iter().map(check));
             actions.push(Action::Write(write));
         }
-        if !self.preset().is_some_and(|preset| preset.keeps_lock) {
+        if self.habits.releases || !self.preset().is_some_and(|preset| preset.keeps_lock) {
             actions.push(Action::Release);
         }
 
         let steps = actions.into_iter().map(|action| Step { action, label: None }).collect();
-        Client { name: name.into(), steps, ..Client::default() }
+        Client { name: name.into(), lease: self.lease(), steps, ..Client::default() }
     }
+
+    fn lease(&self) -> LeaseOverrides {
+        let mut lease = self.habits.lease;
+        if implies_detection(&self.service, &lease) {
+            lease.detect_by_default(LossDetection::Reply);
+        }
+        lease
+    }
+}
+
+/// Returns whether a client reacts to a lost lease, although a typical one would not even notice.
+fn implies_detection(service: &Service, lease: &LeaseOverrides) -> bool {
+    let typical = service.default_client(service.effective_ttl());
+    service.preset.is_none() && lease.on_loss.is_some() && !typical.detects_loss()
 }
 
 /// Has the rival repeat the holder's job only if a takeover means that the job is unfinished.
@@ -514,5 +626,9 @@ fn counterexample(design: &Scenario) -> Option<Scenario> {
     while explorer.answer() != Answer::Lucky && explorer.step(STEP_RECORDS) {}
 
     let example = explorer.conclusion().counterexample?;
+    // The form could not show a schedule that adds a client or moves a start.
+    if bare_design(&example) != bare_design(design) && Questionnaire::describing(design).is_some() {
+        return None;
+    }
     Some(Scenario { title: design.title.clone(), summary: design.summary.clone(), ..example })
 }

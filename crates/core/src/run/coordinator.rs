@@ -80,10 +80,11 @@ impl Nodes {
         node: ProcessId,
         now: Readings,
         wake: Wake<Payload>,
+        probe: service::Prober<'_>,
         out: &mut Effects,
     ) {
         match coordinator {
-            Coordinator::Lock(settings) => self.service.wake(settings, node, now, wake, out),
+            Coordinator::Lock(settings) => self.service.wake(settings, node, now, wake, probe, out),
             Coordinator::Raft(settings) => self.group.wake(settings, node, now, wake, out),
         }
     }

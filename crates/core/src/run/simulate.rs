@@ -6,6 +6,7 @@
 use crate::model::client::{Client, Wiring};
 use crate::model::raft::Replicas;
 use crate::model::resource::{Check, ResourceMachine};
+use crate::model::service::{Connection, Probe};
 use crate::run::Plan;
 use crate::run::coordinator::Nodes;
 use crate::sim::copy::clone_in_place;
@@ -179,7 +180,18 @@ impl Simulator {
                 };
                 self.clients[process.index()].wake(settings, wiring, now, wake, out);
             }
-            Role::Service => self.nodes.wake(&plan.coordinator, process, now, wake, out),
+            Role::Service => {
+                let probe = |Connection { client, number }| {
+                    if !self.kernel.is_reachable(process, client) {
+                        Probe::Unanswered
+                    } else if self.clients[client.index()].open_connection() == Some(number) {
+                        Probe::Acknowledged
+                    } else {
+                        Probe::Reset
+                    }
+                };
+                self.nodes.wake(&plan.coordinator, process, now, wake, &probe, out);
+            }
             Role::Resource(id) => self.wake_resource(plan, id, now, wake),
         }
     }

@@ -17,11 +17,31 @@ pub(super) fn signed_duration(text: &str) -> Result<Offset, String> {
 /// # Errors
 ///
 /// Fails if `text` is malformed, negative, finer than a microsecond or longer than 30 days.
-pub fn duration(text: &str) -> Result<Duration, String> {
+pub(super) fn duration(text: &str) -> Result<Duration, String> {
     if text.starts_with('-') {
         return Err("must not be negative".into());
     }
     parse_magnitude(text, "")
+}
+
+/// Parses a duration as a person types it or a report prints it, such as `1m30s` or `2 h 11 min`.
+///
+/// # Errors
+///
+/// Fails if `text` is malformed, negative, finer than a microsecond or longer than 30 days.
+pub fn spaced_duration(text: &str) -> Result<Duration, String> {
+    // Joining "1 30s" would turn a typing error into another number.
+    let words: Vec<_> = text.split_whitespace().collect();
+    let splits_number =
+        words.windows(2).any(|pair| is_number(pair[0]) && pair[1].starts_with(char::is_numeric));
+    if splits_number { Err(syntax_error()) } else { duration(&words.concat()) }
+}
+
+/// Returns the size of a unit in microseconds. Sentences use units that files are not written in.
+fn unit_size(unit: &str) -> Option<u64> {
+    const PROSE_UNITS: [(&str, u64); 3] = [("d", 86_400_000_000), ("min", 60_000_000), ("µs", 1)];
+    let (_, size) = UNITS.into_iter().chain(PROSE_UNITS).find(|(name, _)| *name == unit)?;
+    Some(size)
 }
 
 /// Parses the part after the sign. `sign` is used only in error messages.
@@ -36,7 +56,7 @@ fn parse_magnitude(text: &str, sign: &str) -> Result<Duration, String> {
     while !rest.is_empty() {
         let number = take_while(&mut rest, |c| c.is_ascii_digit() || c == '.');
         let unit = take_while(&mut rest, |c| !c.is_ascii_digit() && c != '.');
-        let Some((_, unit_micros)) = UNITS.into_iter().find(|(name, _)| *name == unit) else {
+        let Some(unit_micros) = unit_size(unit) else {
             return Err(if unit.is_empty() && is_number(number) {
                 needs_unit(sign, number)
             } else {
@@ -114,7 +134,7 @@ fn take_while<'a>(rest: &mut &'a str, predicate: impl Fn(char) -> bool) -> &'a s
 }
 
 fn syntax_error() -> String {
-    "must be a duration in h, m, s, ms or us, such as \"10s\", \"1m30s\" or \"250us\"".into()
+    "must be a duration in d, h, m, s, ms or us, such as \"10s\", \"1m30s\" or \"250us\"".into()
 }
 
 fn too_precise() -> String {
@@ -169,7 +189,7 @@ mod tests {
         assert_error("s", "must be a duration");
         assert_error("10 s", "must be a duration");
         assert_error(" 10s", "must be a duration");
-        assert_error("10d", "must be a duration in h, m, s, ms or us");
+        assert_error("10w", "must be a duration in d, h, m, s, ms or us");
         assert_error("1e3s", "must be a duration");
         assert_error(".5s", "must be a duration");
         assert_error("5.s", "must be a duration");
@@ -186,6 +206,16 @@ mod tests {
         assert_error("99999999999999999999s", "at most 30 days");
         assert_error("18446744073709551615us", "at most 30 days");
         assert_error("١s", "must be a duration");
+    }
+
+    #[test]
+    fn accepts_every_duration_that_a_report_prints() {
+        use crate::trace::describe::short_duration;
+        for micros in [7, 2500, 4_100_000, 150_000_000, 5_400_000_000, 90_000_000_000] {
+            let printed = short_duration(Duration::from_micros(micros));
+            assert_eq!(spaced_duration(&printed), Ok(Duration::from_micros(micros)), "{printed}");
+        }
+        assert!(spaced_duration("1 30s").is_err());
     }
 
     #[test]

@@ -34,7 +34,7 @@ pub use model::{
 };
 pub use names::ProcessName;
 pub use patch::{PatchOp, PatchStep};
-pub use preset::{Library, Preset};
+pub use preset::{CodeBlock, Library, Preset};
 pub use timestamp::Timestamp;
 
 // The values of keys whose types the simulator defines.
@@ -64,13 +64,13 @@ pub mod lease {
 pub use {
     crate::codec::closest,
     crate::sim::setting::Keyword,
-    duration::duration as parse_duration,
+    duration::spaced_duration as parse_duration,
     lesson::{
         AnswerStyle, Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Paragraph, Recap,
         Span, SwitchOption, Task, TaskAnswer, ValueRange, ViewMode,
     },
     names::message_client,
-    preset::{PresetCase, PresetRemedy, PresetRule, PresetSetting},
+    preset::{PresetCase, PresetRemedy, PresetRule, PresetSetting, Template},
     program::{step_names, step_path},
     start_time::FirstClient,
     validate::{MAX_FAULTS, MAX_STEPS, SettingsError, settings_error},

@@ -127,6 +127,8 @@ pub(crate) struct ServiceOutage {
 pub(crate) struct LeaseInfo {
     pub(crate) ttl: Option<Duration>,
     pub(crate) renew_every: Option<Duration>,
+    /// Whether rivals, rather than the lock service, decide that the lease has expired.
+    pub(crate) has_client_side_expiry: bool,
     /// Whether a local check reads the library's own state instead of a clock.
     pub(crate) checks_state: bool,
     /// Whether the client detects a loss once its own clock reaches the lease's stored expiry.

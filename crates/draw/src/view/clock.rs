@@ -58,10 +58,16 @@ pub(super) fn draw_client_jumps(canvas: &mut Canvas<'_>, client: ProcessId, line
         let face = Shape::circle(center, size::SIGN, "clock-face");
         canvas.extend(Depth::Marks, [face, Shape::polyline(hands, "clock-face")]);
         let mark = canvas.add_mark(MarkKind::Event, Outline::Disc { center, radius: size::SIGN });
-        let site = Site::Around(mark.outline.bounds());
+        let site = Site::Around(mark.outline.bounds().grown(size::GAP_XS));
         let priority = canvas.fault_priority(jump.record);
         if jump.by.micros() != 0 {
-            canvas.label_mark(mark, priority, site, Tone::Strong, vec![jump_text(jump.by)]);
+            // Below the lock's bar, the clock could be taken for that of the lock service.
+            let text = jump_text(jump.by);
+            let name = canvas.info.name(client);
+            // Two lines can be centered on the face even if other marks are near.
+            let wrapped = text.replacen(' ', "\n", 1);
+            let texts = texts!["{name}'s {wrapped}", "{name}'s {text}", "{text}"];
+            canvas.label_mark(mark, priority, site, Tone::Strong, texts);
         }
     }
 }

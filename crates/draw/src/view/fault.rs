@@ -241,7 +241,12 @@ impl Fault<'_> {
                 let mark =
                     canvas.add_mark(MarkKind::Event, Outline::Disc { center, radius: size::DOT });
                 let site = Site::Around(mark.outline.bounds());
-                canvas.label_mark(mark, Priority::Event, site, Tone::Plain, texts!["restarts"]);
+                let mut texts = texts!["restarts"];
+                let is_client = canvas.info.role(slot.process) == Role::Client;
+                if is_client && history.belief_at(slot.process, to).is_some() {
+                    texts.insert(0, "restarts, and trusts its saved lease".to_owned());
+                }
+                canvas.label_mark(mark, Priority::Event, site, Tone::Plain, texts);
             }
         }
     }
@@ -263,9 +268,12 @@ impl Fault<'_> {
         let frame = canvas.frame;
         let along = frame.orientation.span_along(area).inset(size::GAP_XL, size::GAP_XS);
         let across = frame.orientation.span_across(area);
+        // Between replicas, a label that says who is cut off is better than one that fits inside.
+        let needs_names = canvas.info.group.is_some() && !self.info.cuts.is_empty();
+        let inner = if needs_names && texts.len() > 1 { &texts[..texts.len() - 1] } else { &texts };
         let label = [Anchor::Start, Anchor::Middle, Anchor::End]
             .into_iter()
-            .filter_map(|anchor| frame.fit(&texts, along, across.center(), anchor, Tone::Bad))
+            .filter_map(|anchor| frame.fit(inner, along, across.center(), anchor, Tone::Bad))
             .filter(|label| {
                 across.length() >= size::TEXT_BOX
                     && !label.text.contains('\n')

@@ -75,6 +75,8 @@ pub struct Label {
     pub(crate) rotated: bool,
     /// The complete text, if `text` is abbreviated.
     pub(crate) full: Option<String>,
+    /// The text of all lines together, if `text` is one line of a wrapped label.
+    pub(crate) unwrapped: Option<String>,
 }
 
 /// A candidate position for a label.
@@ -125,7 +127,7 @@ impl Label {
     pub(super) fn new(text: &str, at: Point, anchor: Anchor, tone: Tone) -> Self {
         let text = text.to_owned();
         let class = Class::default();
-        Self { text, at, anchor, tone, class, rotated: false, full: None }
+        Self { text, at, anchor, tone, class, rotated: false, full: None, unwrapped: None }
     }
 
     pub(super) fn centered(text: &str, middle: Point, tone: Tone) -> Self {
@@ -147,8 +149,14 @@ impl Label {
     pub(super) fn lines(&self) -> impl Iterator<Item = Self> {
         self.text.lines().zip(0..).map(|(line, n)| {
             let at = self.at.shifted(Px::ZERO, LINE_HEIGHT * n);
-            Self { text: line.to_owned(), at, full: self.full.clone(), ..*self }
+            let unwrapped = (line != self.text).then(|| self.text.replace('\n', " "));
+            Self { text: line.to_owned(), at, full: self.full.clone(), unwrapped, ..*self }
         })
+    }
+
+    /// Returns the text, together with the other lines if it is part of a wrapped label.
+    pub fn whole_text(&self) -> &str {
+        self.unwrapped.as_ref().unwrap_or(&self.text)
     }
 
     /// Returns the bounding box.
@@ -264,6 +272,8 @@ const LEADER_COST: usize = 12;
 
 /// The greatest distance between a mark and a label without a leader line.
 const MAX_DISTANCE: Px = px(20);
+/// The distance by which a label must be nearer to its own mark than to a rival.
+const MIN_LEAD: Px = px(14);
 /// The distance below which two labels in the same color read as one sentence.
 const WORD_DISTANCE: Px = px(20);
 
@@ -456,16 +466,16 @@ impl Placer {
     /// Returns whether a label in `area` is near `own`, and clearly farther from its rivals.
     fn belongs_to(&self, area: Area, own: Mark) -> bool {
         let gap = own.outline.gap_to(area);
-        let reach = area.grown(MAX_DISTANCE + size::GAP_L);
+        let reach = area.grown(MAX_DISTANCE + MIN_LEAD);
         let is_rival = |mark: &&Mark| {
-            mark.kind == own.kind
+            own.kind.can_be_confused_with(mark.kind)
                 && **mark != own
                 && mark.outline.bounds().grown(px(1)).overlaps(reach)
         };
         let is_clearly_farther = |rival: &Mark| {
             let other = rival.outline.gap_to(area);
             // A rival that is right behind the mark cannot be much farther away than the mark.
-            let margin = (gap.on_mark.distance(other.on_mark) / 2.0).min(size::GAP_L.get());
+            let margin = (gap.on_mark.distance(other.on_mark) / 2.0).min(MIN_LEAD.get());
             other.length() >= gap.length() + margin
         };
         gap.length() <= MAX_DISTANCE.get()

@@ -24,6 +24,14 @@ pub(super) enum MarkKind {
     Guide,
 }
 
+impl MarkKind {
+    /// Returns whether the label of such a mark could be taken for that of an `other`.
+    pub(super) fn can_be_confused_with(self, other: Self) -> bool {
+        // The sign of a local read shares the client's line with its checks.
+        self == other || (self == Self::Check && other == Self::Outcome)
+    }
+}
+
 /// Something that a label can describe.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Mark {

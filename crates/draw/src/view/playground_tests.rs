@@ -183,7 +183,7 @@ fn the_cause_of_each_story_is_labeled() {
         ("redlock-clock-jump", "majority lost"),
         ("any-ttl", "checks no token"),
         ("old-commit", "to shipping"),
-        ("leader-paused", "asked before the write"),
+        ("leader-paused", "fine"),
         ("drift-within-allowance", "allows for 10% drift"),
         ("crashed-holder", "no client can work for 10.6"),
         ("gray-cheriton-clocks", "s too late"),

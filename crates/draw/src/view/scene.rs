@@ -538,8 +538,8 @@ fn arrange_resources(
     let mut follows_cells = false;
     for (index, track) in tracks.iter_mut().enumerate() {
         if layout.is_simple() && index > 0 {
-            // A band of cells needs a row for its signs.
-            let has_signs = follows_cells || track.has_cells();
+            // A band of cells needs a row for its signs, and so does the top of a fence.
+            let has_signs = follows_cells || track.has_cells() || track.is_fenced();
             end += if has_signs { size::SIGN * 2 + size::GAP_S } else { size::GAP_M };
         }
         follows_cells = track.has_cells();

@@ -149,7 +149,7 @@ pub(super) fn points(scene: &Scene, wanted: impl Into<Class>) -> Vec<Point> {
 }
 
 pub(super) fn has_text(scene: &Scene, text: &str) -> bool {
-    scene.labels().any(|label| label.text.contains(text))
+    scene.labels().any(|label| label.whole_text().contains(text))
 }
 
 /// Describes each label that is clipped or overlaps another.

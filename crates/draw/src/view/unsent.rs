@@ -3,11 +3,12 @@
 //! A client gets at most one: the dashed stub of an arrow, at the moment when its fate was settled.
 //! The mark is gray, because no harm was done.
 
+use leaseline::sim::sort::SortCompact as _;
 use leaseline::{Fate, MissingWrites};
 
 use super::{
-    Area, Canvas, Depth, Figure, LabelRequest, MarkKind, Moment, Outline, Priority, Px, Shape,
-    Site, Tone, px, size,
+    Anchor, Area, Canvas, Depth, Figure, LabelRequest, MarkKind, Moment, Outline, Priority, Px,
+    Shape, Site, Tone, px, size,
 };
 
 /// The distance from the client's line to the center of the mark.
@@ -56,7 +57,9 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
         1 => texts!["write never sent", "never sent"],
         count => texts!["{count} writes never sent", "{count} never sent", "×{count}"],
     };
-    let placements = canvas.strategy.placements(frame, Site::Beside(area));
+    // Before its mark, the label would be among the writes that were sent.
+    let mut placements = canvas.strategy.placements(frame, Site::Beside(area));
+    placements.sort_compact_by_key(|placement| placement.anchor != Anchor::Start);
     let within = canvas.strategy.label_bounds(frame, canvas.lane_span());
     // An arrow across the label would seem to be the write that was never sent.
     let request = LabelRequest::new(texts, Tone::Faint, placements, within).uncrossed();

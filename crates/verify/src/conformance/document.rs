@@ -75,7 +75,7 @@ fn section(key: &str, recording: &Recording) -> Section {
     let anchor = |id: &str| format!("<a id=\"{key}-{id}\"></a>");
     let client = client.as_deref().unwrap_or("raw requests");
     let mut text =
-        format!("\n## {key}\n\n{system} {version} with {client}, recorded on {day}.\n\n");
+        format!("\n## {key}\n\n{system} {version} with {client}, last recorded on {day}.\n\n");
 
     text += "| Behavior | Observed | Model | Verdict |\n|---|---|---|---|\n";
     let mut difference_count = 0;

@@ -8,6 +8,7 @@ mod document;
 mod events;
 mod recording;
 mod standard;
+mod templates;
 
 pub use document::document;
 pub use events::{EventKind, EventLog};
@@ -15,6 +16,7 @@ pub use recording::{
     Arrival, Behavior, Intercept, Observation, Probe, Recording, Replay, Response, Snippet, Time,
 };
 pub use standard::{EXEMPTIONS, Exemption, STANDARD_BEHAVIORS};
+pub use templates::{TemplateCase, TemplateCheck, TemplateResult};
 
 use leaseline::scenario::Errors;
 use leaseline::sim::protocol::{MessageName, Outcome, Payload, RequestKind};

@@ -115,7 +115,7 @@ impl Recording {
     }
 }
 
-fn load<T: DeserializeOwned>(path: &str) -> T {
+pub(super) fn load<T: DeserializeOwned>(path: &str) -> T {
     serde_json::from_str(&files::read(path)).unwrap_or_else(|error| panic!("{path}: {error}"))
 }
 

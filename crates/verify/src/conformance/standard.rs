@@ -30,6 +30,16 @@ pub struct Exemption {
 /// The standard behaviors that suites omit.
 pub const EXEMPTIONS: &[Exemption] = &[
     Exemption {
+        suite: "bullmq",
+        behavior: "forced-release",
+        reason: "The simulated queue has no fault that removes a lock.",
+    },
+    Exemption {
+        suite: "bullmq",
+        behavior: "shared-identity",
+        reason: "Each worker generates a random id, and no option sets it.",
+    },
+    Exemption {
         suite: "dynamodb",
         behavior: "restart",
         reason: "moto keeps its tables only in memory. The suite stalls it instead.",
@@ -48,6 +58,11 @@ pub const EXEMPTIONS: &[Exemption] = &[
         suite: "kafka-controller",
         behavior: "acquire-twice",
         reason: "A broker starts its controller only once.",
+    },
+    Exemption {
+        suite: "node-redlock",
+        behavior: "shared-identity",
+        reason: "Each call to `acquire` generates a random value, which cannot be set.",
     },
     Exemption {
         suite: "patroni",

@@ -18,7 +18,7 @@ use fastrand::Rng;
 use leaseline::analysis::explore::Budget;
 use leaseline::analysis::guarantee::Guarantee;
 use leaseline::model::service::System;
-use leaseline::scenario::{Action, Step};
+use leaseline::scenario::{Action, Client, Resource, Step};
 use leaseline::sim::kernel::Observer as _;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Answer, Conclusion, Document, Options, Run, Scenario, Verdict};
@@ -35,6 +35,11 @@ const GROUPS_PER_CYCLE: usize = 3;
 /// all lock services and a few groups.
 fn system(seed: u64) -> Option<System> {
     System::ALL.get(seed as usize % (System::ALL.len() + GROUPS_PER_CYCLE)).copied()
+}
+
+/// Returns a random design without faults. Consecutive seeds cycle through all lock services.
+pub fn random_design(seed: u64) -> Scenario {
+    design(&mut Rng::with_seed(seed), system(seed))
 }
 
 /// Checks that none of `count` schedules within its assumptions harms a covered design. Then runs a
@@ -152,6 +157,19 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
         return Ok(());
     }
 
+    // One real exception: once tokens have started over, a fence rejects the next holder only if
+    // enough earlier ones have raised it. Another instance can therefore block a protected design.
+    let checks_tokens = |resource: &Resource| {
+        resource.check.iter().flat_map(|checks| checks.as_slice()).any(|it| it.compares_tokens())
+    };
+    let is_locked_out = varied.clients.len() > design.clients.len()
+        && second.answer == Answer::Blocked
+        && second.sentence.contains("a write accepted")
+        && design.resources.iter().any(checks_tokens);
+    if is_locked_out {
+        return Ok(());
+    }
+
     let describe = |conclusion: &Conclusion, scenario: &Scenario| {
         format!("{:?}: {}\n{}", conclusion.answer, conclusion.sentence, json!(scenario))
     };
@@ -193,9 +211,13 @@ fn vary_work(rng: &mut Rng, steps: &mut [Step], max_micros: u64) {
 fn add_copy(scenario: &mut Scenario, client: usize) {
     let mut copy = scenario.clients[client].clone();
     copy.name = "copy".into();
-    let clients = scenario.clients.iter();
-    let is_shared = clients.filter(|other| other.identity == copy.identity).count() > 1;
-    if copy.identity.is_some() && !is_shared {
+    // An identity defaults to the client's name.
+    let identity = |client: &Client| client.identity.clone().unwrap_or(client.name.to_string());
+    let original = identity(&scenario.clients[client]);
+    let is_shared = scenario.clients.iter().filter(|other| identity(other) == original).count() > 1;
+    if is_shared {
+        copy.identity = Some(original);
+    } else if copy.identity.is_some() {
         copy.identity = Some("copy".to_owned());
     }
     scenario.clients.push(copy);

@@ -96,7 +96,7 @@ fn paused_writer(system: &str, check: &str, duration: &str) -> Value {
 fn a_fence_is_only_as_good_as_the_tokens() {
     let cases = [
         (json!({ "system": "etcd" }), Ok(vec![])),
-        (json!({ "system": "database" }), Ok(vec!["delete-record", "failover"])),
+        (json!({ "system": "database" }), Ok(vec!["delete-record", "replica-failover"])),
         (json!({ "system": "kafka" }), Ok(vec!["expire-id"])),
         // The highest epoch of a Kafka producer, after which the epochs start over.
         (json!({ "system": "kafka", "first_token": 32_766 }), Err(Gap::TokensRepeat)),
@@ -237,8 +237,18 @@ fn a_fault_in_the_scenario_is_not_assumed_away() {
     let restart = json!({ "at": "20s", "forget_fence": { "resource": "storage" } });
     let expiry = json!({ "at": "1s", "service": "expire-id" });
     let cases = [
-        Case { system: "database", check: "token", fault: &failover, assumption: "failover" },
-        Case { system: "database", check: "lock-key", fault: &failover, assumption: "failover" },
+        Case {
+            system: "database",
+            check: "token",
+            fault: &failover,
+            assumption: "replica-failover",
+        },
+        Case {
+            system: "database",
+            check: "lock-key",
+            fault: &failover,
+            assumption: "replica-failover",
+        },
         Case { system: "database", check: "token", fault: &restart, assumption: "durable-fence" },
         Case { system: "kafka", check: "token", fault: &expiry, assumption: "expire-id" },
     ];

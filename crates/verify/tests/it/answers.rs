@@ -85,7 +85,7 @@ fn each_assumption_has_a_counterexample() {
     leader_lease.group.as_mut().unwrap().reads = Some(ReadMode::Lease);
 
     for (scenario, id) in [
-        (design("database-counter"), "failover"),
+        (design("database-counter"), "replica-failover"),
         (design("two-writes-by-one-holder"), "own-writes-in-order"),
         (design("two-rounds-in-one-session"), "own-writes-in-order"),
         (gallery_variant("external-api", "idempotent"), "keys-kept"),

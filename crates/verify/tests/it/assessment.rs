@@ -4,22 +4,22 @@
 //! *fix* is a design change that the report proposes, with a sentence that claims its effect.
 
 use std::collections::BTreeSet;
+use std::sync::LazyLock;
 
-use leaseline::analysis::assessment::{DesignReport, Detail, Fix, MAX_FIXES, Question};
+use leaseline::analysis::assessment::{DesignReport, Detail, Fix, MAX_FIXES, Question, Stage};
 use leaseline::analysis::availability::{AvailabilityMetric, Design, FigureValue, Tuning};
 use leaseline::analysis::explore::{Budget, Options, Rating};
 use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
+use leaseline::model::service::System;
 use leaseline::report::AvailabilityLimits;
-use leaseline::scenario::{Library, Preset, Scenario, parse_duration};
+use leaseline::scenario::{Fault, Library, Preset, Scenario, parse_duration};
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
-use leaseline::{Report, Verdict};
+use leaseline::{Document, Report, Verdict};
 use leaseline_verify::files;
-use leaseline_verify::fixtures::{gallery_document, gallery_variant, load};
+use leaseline_verify::fixtures::{answers, gallery_document, gallery_variant, load, safety_after};
 use regex::Regex;
-
-use crate::cards::recordings_of;
 
 /// Enough for the guided part of the search, which finds the usual counterexamples.
 const BUDGET: Budget = Budget { singles: 10_000, pairs: 0, shards: 1 };
@@ -33,22 +33,6 @@ fn assess(scenario: &Scenario) -> DesignReport {
 
 fn duration(text: &str) -> Duration {
     parse_duration(text).expect("a duration")
-}
-
-/// Answers the three questions of *Check my design*. `lock` is a preset and its settings, as for
-/// `leaseline new`. For example: `redis-py timeout=5`.
-fn answers(lock: &str, work: Work, takes: &str) -> Questionnaire {
-    let mut words = lock.split(' ');
-    let mut library = Library::new(words.next().and_then(Preset::named).expect("a preset"));
-    for (name, value) in words.filter_map(|word| word.split_once('=')) {
-        library.set(name, value).expect("a valid setting");
-    }
-    Questionnaire {
-        service: library.into(),
-        work,
-        duration: duration(takes),
-        guard: TargetCheck::None,
-    }
 }
 
 fn text(report: &DesignReport) -> String {
@@ -194,7 +178,7 @@ fn the_report_ignores_pauses_but_not_a_fault_that_breaks_an_assumption() {
     let mut calm = unfenced.clone();
     calm.clients[0].pauses.clear();
     assert_eq!(assess(&unfenced).safety.rating, Rating::Lucky);
-    assert_eq!(assess(&unfenced).cards(), assess(&calm).cards());
+    assert_eq!(assess(&unfenced).safety.sentence, assess(&calm).safety.sentence);
 
     // Here the lock service forgets its token counter, which the design assumes away.
     let reset = gallery_document("forgotten-counter").scenario;
@@ -230,9 +214,210 @@ fn conflicting_needs_fit_the_terminal_and_appear_in_the_markdown() {
 #[test]
 fn a_fix_that_misses_a_need_says_so() {
     let mut scenario = answers("redis-py", Work::Failover, "1m").design().unwrap();
-    scenario.needs.failover = Some(duration("30s"));
+    scenario.needs.failover = Some(duration("1ms"));
     let summary = fixes(&assess(&scenario))[0].summary();
     assert!(summary.ends_with("That does not meet your needs."), "{summary}");
+}
+
+#[test]
+fn a_setting_gets_one_value_although_it_serves_a_need_and_a_fix() {
+    for need in ["60s", "10s"] {
+        let mut scenario = answers("redis-py", Work::Failover, "1s").design().unwrap();
+        scenario.needs.failover = Some(duration(need));
+        let report = assess(&scenario);
+        let Some(Tuning::Found(proposal)) = &report.tuning else { panic!("{}", text(&report)) };
+        assert!(fixes(&report).iter().all(|fix| fix.scenario == proposal.scenario), "{need}");
+    }
+}
+
+fn report_file(name: &str) -> Document {
+    load(&format!("crates/verify/tests/it/reports/{name}.json"))
+}
+
+#[test]
+fn needs_are_met_exactly_if_the_check_passes() {
+    let mut designs = vec![load("crates/verify/tests/it/rules/stuck-need.json").scenario];
+    for lock in ["psycopg", "redis-py timeout=2", "etcd-concurrency", "client-go"] {
+        let mut design = answers(lock, Work::Overwrite, "4s").design().unwrap();
+        design.needs.failover = Some(duration("30s"));
+        designs.push(design.clone());
+        design.needs.stuck_lock = Some(false);
+        designs.push(design);
+    }
+    for design in designs {
+        let report = assess(&design);
+        let passes = design.availability().unwrap().shortfalls(&design.needs).is_empty();
+        assert_eq!(report.tuning == Some(Tuning::Met), passes, "{}", text(&report));
+
+        let has_problem = report
+            .cards()
+            .iter()
+            .any(|card| card.question == Question::Availability && card.is_bad);
+        let is_reassuring = text(&report).contains("Your settings meet your needs.");
+        assert_eq!(is_reassuring, passes && !has_problem, "{}", text(&report));
+    }
+}
+
+#[test]
+fn a_change_that_ends_the_users_incident_is_offered_although_it_does_not_protect() {
+    let scenario = report_file("blocked-event-loop").scenario;
+    let report = assess(&scenario);
+    assert_eq!(report.incident.as_ref().map(|it| &it.scenario), Some(&scenario));
+    let longer = fixes(&report).iter().find(|fix| fix.id == "longer-ttl").expect("a longer lock");
+    assert_eq!(longer.scenario.run().unwrap().report.verdict, Verdict::Safe);
+    insta::assert_snapshot!(report.to_markdown(None));
+}
+
+#[test]
+fn the_schedule_that_comes_with_the_three_questions_is_not_the_users_incident() {
+    let scenario = answers("redis-py timeout=5", Work::Update, "4s").scenario().unwrap();
+    assert_eq!(scenario.run().unwrap().report.verdict, Verdict::Violated);
+    assert_eq!(assess(&scenario).incident, None);
+}
+
+#[test]
+fn a_short_job_that_runs_twice_gets_lock_at_least_for() {
+    let report = assess(&report_file("short-job-runs-twice").scenario);
+    assert!(fixes(&report)[0].title.contains("lockAtLeastFor"), "{}", text(&report));
+}
+
+#[test]
+fn a_waiter_that_gives_up_during_the_job_is_reported_with_its_setting() {
+    for (lock, takes, setting) in [
+        ("redsync", "6s", "WithTries"),
+        ("dynamodb-lock-client", "1m", "additionalTimeToWaitForLock"),
+    ] {
+        let report = assess(&answers(lock, Work::Update, takes).design().unwrap());
+        assert_eq!(report.cards()[1].title, "A waiter gives up too soon");
+        assert!(fixes(&report).iter().any(|fix| fix.title.contains(setting)), "{}", text(&report));
+    }
+    assert_eq!(assess(&answers("redsync", Work::Update, "2s").design().unwrap()).impatience, None);
+}
+
+fn design_report(answers: &Questionnaire) -> DesignReport {
+    assess(&answers.design().expect("valid answers"))
+}
+
+#[test]
+fn a_successor_whose_session_expires_while_it_waits_does_not_prevent_failover() {
+    let failover = |lock| {
+        let design = answers(lock, Work::Failover, "4s").design().expect("valid answers");
+        Design::of(&design).expect("a valid design").figure(AvailabilityMetric::Failover)
+    };
+    assert!(failover("etcd ttl=30s renew_every=never").value.duration().is_some());
+    // This successor hears of its assignment only in the response to a heartbeat.
+    assert!(failover("kafka-group renew_every=never").sentence.contains("does not learn"));
+}
+
+#[test]
+fn an_outage_that_costs_only_the_response_to_a_renewal_is_not_blamed_on_the_ttl() {
+    let answers = answers("object-store ttl=55s renew_every=5s", Work::Failover, "4s");
+    let report = design_report(&answers);
+    let outage = report.figure(AvailabilityMetric::OutageTolerance).unwrap();
+    assert!(outage.sentence.contains("the next one is denied."), "{}", outage.sentence);
+}
+
+#[test]
+fn a_failover_that_needs_a_closed_connection_comes_with_the_case_of_a_dead_machine() {
+    let report = design_report(&answers(
+        "psycopg autocommit=true idle_session_timeout=60s",
+        Work::Failover,
+        "4s",
+    ));
+    assert!(report.answers_text().contains("machine dies"), "{}", report.answers_text());
+}
+
+#[test]
+fn code_that_fences_reads_is_a_fix_for_a_design_that_does_not() {
+    let plain = answers("etcd-concurrency WithTTL=10s", Work::Update, "4s");
+    let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
+    assert!(report.code.iter().all(|block| !block.code.contains("fence")));
+
+    let fix = fixes(&report).iter().find(|fix| fix.title.contains("on reads")).unwrap();
+    assert!(fix.code.iter().any(|block| block.code.contains("fence")));
+    assert!(fix.code.iter().all(|block| !report.code.contains(block)));
+}
+
+#[test]
+fn code_for_a_stricter_check_of_the_lock_is_a_fix_and_not_the_design() {
+    let plain = answers("dynamodb-lock-client", Work::Update, "4s");
+    let report = design_report(&Questionnaire { guard: TargetCheck::LockKey, ..plain });
+    assert_eq!(report.code, []);
+    let fix = fixes(&report).iter().find(|fix| fix.id == "lock-store").unwrap();
+    assert!(fix.code.iter().any(|block| block.code.contains("UUID")));
+}
+
+#[test]
+fn a_change_that_keeps_the_lease_is_offered_although_the_design_has_a_second_flaw() {
+    let library = "kafka-consumer max.poll.interval.ms=30s group.protocol=consumer";
+    let plain = answers(library, Work::Update, "2m");
+    let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
+    assert!(fixes(&report).iter().any(|fix| fix.id == "longer-work-limit"), "{}", text(&report));
+}
+
+#[test]
+fn an_idempotency_key_replaces_a_token_that_locks_clients_out() {
+    let plain = answers("kafka-group", Work::Effect, "4s");
+    let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
+    assert!(fixes(&report).iter().any(|fix| fix.id == "idempotency-key"), "{}", text(&report));
+}
+
+#[test]
+fn a_lock_that_ignores_its_ttl_is_not_said_to_expire() {
+    let report = design_report(&answers("kafka ttl=10s", Work::Failover, "4s"));
+    assert!(report.facts.iter().any(|fact| fact.topic == "Expires" && fact.text == "never"));
+}
+
+#[test]
+fn a_stated_reaction_to_a_lost_lease_takes_effect_and_comes_back_from_the_design() {
+    let answers = answers("dynamodb on_loss=restart", Work::Overwrite, "4s");
+    let design = answers.design().unwrap();
+    assert_eq!(design.run().unwrap().warnings, [""; 0]);
+    assert_eq!(Questionnaire::describing(&design), Some(answers));
+}
+
+#[test]
+fn a_renew_deadline_that_passes_after_the_lease_is_not_the_limit() {
+    let lock = "kubernetes ttl=60s renew_every=30s renew_deadline=40s";
+    let report = design_report(&answers(lock, Work::Failover, "4s"));
+    let outage = report.figure(AvailabilityMetric::OutageTolerance).unwrap();
+    assert!(outage.sentence.contains("must fit into"), "{}", outage.sentence);
+}
+
+#[test]
+fn a_need_that_can_be_met_alone_is_not_called_out_of_reach() {
+    let answers = answers("raft-term ttl=30s renew_every=10s", Work::Overwrite, "2m");
+    let mut design = answers.design().unwrap();
+    design.needs.clean_failover = Some(duration("20s"));
+    design.needs.outage_tolerance = Some(duration("20s"));
+    let report = assess(&design);
+    assert!(!text(&report).contains("within 20 s of a shutdown."), "{}", text(&report));
+}
+
+#[test]
+fn a_lock_that_sticks_because_waiters_give_up_is_fixed_by_waiting_longer() {
+    for takes in ["1s", "20s"] {
+        let answers = answers("dynamodb ttl=30s acquire_timeout=5s", Work::Failover, takes);
+        let report = design_report(&answers);
+        assert!(fixes(&report)[0].effect.contains("cannot get stuck"), "{}", text(&report));
+        assert_eq!(report.advice.unwrap().limits, [""; 0]);
+    }
+}
+
+#[test]
+fn a_counterexample_is_about_the_lock_or_says_that_it_is_not() {
+    for preset in Preset::all() {
+        for work in [Work::Overwrite, Work::Effect] {
+            let design = answers(&preset.name, work, "4s").design().unwrap();
+            let safety = safety_after(&design, Options::default().with_moves(1), Stage::Safety);
+            let faults = &safety.counterexample.as_ref().expect("no check, so harm").faults;
+            let is_repeat = matches!(faults[..], [Fault::Duplicate { .. }]);
+            let says_so = safety.sentence.contains("nothing to do with the lock");
+            assert_eq!(is_repeat, says_so, "{preset:?}: {}", safety.sentence);
+            let expires = Design::of(&design).unwrap().ttl().is_some();
+            assert!(!(is_repeat && expires && work == Work::Overwrite), "{preset:?}");
+        }
+    }
 }
 
 /// Checks what a fix claims, without the code that made the claim.
@@ -272,6 +457,8 @@ fn is_claim_true(fix: &Fix, report: &Report, is_covered: bool) -> bool {
         report.verdict != Verdict::Violated
     } else if claims("Every client can then write") {
         report.history.writes.iter().all(|write| write.outcome == Outcome::Accepted)
+    } else if claims("A waiter then") {
+        assess(&fix.scenario).impatience.is_none()
     } else if claims("The holder then survives") {
         quotes_figure(AvailabilityMetric::OutageTolerance)
     } else if claims("Failover after a shutdown") {
@@ -281,22 +468,12 @@ fn is_claim_true(fix: &Fix, report: &Report, is_covered: bool) -> bool {
     }
 }
 
-/// Returns whether the reference card of a scenario's lock service has a snippet with this title.
-fn has_snippet(scenario: &Scenario, title: &str) -> bool {
-    let recordings = recordings_of(scenario.service.system);
-    recordings
-        .iter()
-        .flat_map(|recording| &recording.snippets)
-        .any(|snippet| snippet.title == title)
-}
-
 /// Checks the report on each design, and returns the distinct sentences with `T` for each duration.
 fn check_reports(designs: impl Iterator<Item = Questionnaire>) -> String {
     // Matches durations such as "1.5 s", "2h10m" and "5 min 30 s".
     let time =
         Regex::new(r"\d[\d.]*( h| min| ms| s|ms|m|s|h)( ?\d+ ?(min|s|m))*\b").expect("a pattern");
     let mut sentences = BTreeSet::new();
-    let mut checked_snippets = BTreeSet::new();
     for answers in designs {
         let design = answers.design().expect("valid answers");
         let report = assess(&design);
@@ -307,14 +484,13 @@ fn check_reports(designs: impl Iterator<Item = Questionnaire>) -> String {
         texts.push(report.safety.sentence.clone());
         for fix in &advice.fixes {
             check_fix(&design, fix);
-            check_form_stays(&answers, &design, fix);
-            for title in &fix.snippets {
-                // Loading the recordings is slow, so each snippet is looked up only once.
-                let is_new =
-                    checked_snippets.insert(format!("{}: {title}", design.service.system.keyword));
-                assert!(!is_new || has_snippet(&design, title), "{}: {title}", design.title);
-            }
+            check_code(&design, fix);
             texts.push(format!("{}. {}", fix.title, fix.explanation()));
+        }
+
+        for change in advice.changes().chain(&advice.safeguards) {
+            let stays = Questionnaire::describing(&change.scenario).is_some();
+            assert!(stays, "{answers:?}: the form is lost after {}", change.title);
         }
 
         for text in texts {
@@ -335,6 +511,17 @@ fn check_report(answers: &Questionnaire, report: &DesignReport) {
         assert_ne!(figure.value, FigureValue::NotKnown, "{answers:?}");
     }
 
+    // A user who has never seen a scenario file cannot follow its keys.
+    static KEYS: LazyLock<Regex> = LazyLock::new(|| {
+        let keys = "renew_every|renew_deadline|acquire_timeout|safety_margin|work_limit|on_loss|\
+            request_timeout|give_up_after";
+        Regex::new(&format!(r"clients\[|service\.\w|check: |Lucky|{keys}")).expect("a pattern")
+    });
+    assert!(!KEYS.is_match(&text(report)), "{}", text(report));
+
+    assert!(!KEYS.is_match(report.not_modeled.as_deref().unwrap_or_default()), "{answers:?}");
+    assert!(advice.insufficient.iter().all(|fix| !fix.effect.contains("there may be one")));
+
     let cards = report.cards();
     let leads_with_availability = cards[0].question == Question::Availability;
     assert_eq!(leads_with_availability, answers.work == Work::Failover, "{answers:?}");
@@ -343,22 +530,39 @@ fn check_report(answers: &Questionnaire, report: &DesignReport) {
     }
 }
 
-/// Checks that the questionnaire can still describe the design after a fix, so that the page keeps
-/// showing the form. A fix that needs a second check or extra client code is exempt.
-fn check_form_stays(answers: &Questionnaire, design: &Scenario, fix: &Fix) {
-    let checks = fix.scenario.resources.first().and_then(|resource| resource.check.as_ref());
-    let has_single_check = checks.is_none_or(|checks| checks.as_slice().len() == 1);
-    let keeps_client_code = fix.scenario.clients[0].lease == design.clients[0].lease;
-    if answers.guard == TargetCheck::None && has_single_check && keeps_client_code {
-        assert!(Questionnaire::describing(&fix.scenario).is_some(), "{answers:?}: {}", fix.title);
+/// Checks that a fix comes with code if it changes a library's settings, or adds a token or a key.
+fn check_code(design: &Scenario, fix: &Fix) {
+    let context = format!("{}: {}", design.title, fix.title);
+    if let Some(library) = &fix.scenario.service.preset
+        && Some(library) != design.service.preset.as_ref()
+    {
+        let configuration = library.configuration();
+        assert!(configuration.iter().any(|block| fix.code.contains(block)), "{context}");
+    }
+    if ["token", "idempotency-key"].contains(&fix.id.as_str()) {
+        assert!(!fix.code.is_empty(), "{context}");
     }
 }
 
 fn every_preset_and_check(work: Work) -> impl Iterator<Item = Questionnaire> {
     Preset::all().iter().flat_map(move |preset| {
-        let guards = TargetCheck::choices(preset.system, work).into_iter();
-        guards.map(move |guard| Questionnaire { guard, ..answers(&preset.name, work, "4s") })
+        let plain = answers(&preset.name, work, "4s");
+        let guards = TargetCheck::choices(&plain.service, work).into_iter();
+        guards.map(move |guard| Questionnaire { guard, ..plain.clone() })
     })
+}
+
+#[test]
+fn every_fix_for_any_other_library_does_what_it_claims() {
+    let others = System::ALL.iter().filter(|system| Preset::named(system.keyword).is_none());
+    let defaults = others.map(|system| answers(system.keyword, Work::Overwrite, "4s"));
+    let configured = [
+        answers("redis ttl=30s renew_every=15s on_loss=ignore", Work::Update, "2m"),
+        answers("redis ttl=30s acquire_timeout=5s", Work::Overwrite, "2m"),
+        answers("job-queue ttl=30s renew_every=15s", Work::Effect, "2m"),
+        answers("database ttl=10s renew_every=20s", Work::Effect, "1m"),
+    ];
+    insta::assert_snapshot!(check_reports(defaults.chain(configured)));
 }
 
 #[test]

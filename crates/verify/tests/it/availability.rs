@@ -258,6 +258,9 @@ fn with_holder_stopped(phase: Phase, metric: AvailabilityMetric) -> Value {
         file["faults"] = json!([{ "at": at, "crash": { "process": "A" } }]);
     } else if file["group"].is_object() {
         file["group"]["transfers"] = json!([{ "at": at, "from": "A", "to": "B" }]);
+    } else if file["service"]["system"] == "job-queue" {
+        // A release would finish the job, but a worker that shuts down leaves it in the queue.
+        file["faults"] = json!([{ "at": at, "shutdown": { "process": "A" } }]);
     } else {
         // A's next step is its release.
         file["clients"][0]["steps"][WORK] = json!({ "wait_until": at });
@@ -534,7 +537,7 @@ fn the_displayed_parts_of_a_failover_time_add_up() {
         openshift("client-go"),
         json!({ "name": "consul-session", "SessionTTL": "70s", "LockDelay": "1500ms" }),
         json!({ "name": "curator", "sessionTimeoutMs": "5m" }),
-        json!({ "name": "etcd-concurrency", "WithTTL": "2500ms" }),
+        json!({ "name": "etcd-concurrency", "WithTTL": "1s" }),
         json!({ "name": "redis-py", "timeout": "0.75s" }),
         json!({ "name": "redisson", "leaseTime": "24h" }),
         json!({ "name": "azure-storage-blob", "lease_duration": 15 }),
@@ -717,5 +720,50 @@ fn callers_that_never_watch_a_whole_lease_leave_the_lock_stuck() {
             design(&file).figure(AvailabilityMetric::Failover).value == FigureValue::Never,
             is_stuck
         );
+    }
+}
+
+#[test]
+fn every_figures_schedule_reproduces_that_figure() {
+    for service in crate::laws::services() {
+        let file = lock(&service, &json!({}));
+        let design = design(&file);
+        for metric in [AvailabilityMetric::Failover, AvailabilityMetric::CleanFailover] {
+            let figure = design.figure(metric);
+            let mut schedule = schedule(&figure);
+            let Events { stop, takeover, .. } = events(&schedule);
+            let took = |stop: Option<Instant>, at: Option<Instant>| {
+                Some(at?.since(stop?).micros().div_ceil(1000))
+            };
+            let expected = figure.value.duration().map(|time| time.micros() / 1000);
+            assert_eq!(took(stop, takeover), expected, "{service}: {metric:?}");
+
+            // The schedule stands for a shutdown with a release or a crash. A real shutdown of the
+            // same program at the same time must take as long.
+            if metric == AvailabilityMetric::CleanFailover {
+                let at = stop.expect("the holder stops").to_string();
+                let mut file = print(&schedule);
+                let steps = json!([{ "acquire": {} }, { "work": "1h" }, { "release": {} }]);
+                file["clients"][0]["steps"] = steps;
+                let holder = file["clients"][0]["name"].clone();
+                file["faults"] = json!([{ "at": at, "shutdown": { "process": holder } }]);
+                file["until"] = compile(&schedule).unwrap().plan.until().to_string().into();
+                schedule = parse(&file);
+                assert_eq!(took(stop, events(&schedule).takeover), expected, "{service}: shutdown");
+            }
+        }
+        for metric in [AvailabilityMetric::OutageTolerance, AvailabilityMetric::PauseTolerance] {
+            let figure = design.figure(metric);
+            let schedule = schedule(&figure);
+            let is_lost = events(&schedule).loss.is_some();
+            assert_eq!(is_lost, figure.value != FigureValue::Unlimited, "{service}: {metric:?}");
+            if let FigureValue::Time(time) = figure.value {
+                let excess = longest_disturbance(&schedule).saturating_sub(time);
+                assert!(excess < Duration::from_millis(2), "{service}: {metric:?} is {excess} off");
+            }
+        }
+        let stuck = design.figure(AvailabilityMetric::StuckLock);
+        let is_stuck = events(&schedule(&stuck)).takeover.is_none();
+        assert_eq!(is_stuck, stuck.value == FigureValue::Yes, "{service}");
     }
 }

@@ -1,10 +1,15 @@
 //! Checks `www/cards/`. Each card briefly answers the same questions about one lock service.
 
+use std::collections::BTreeMap;
+
 use leaseline::Document;
 use leaseline::model::service::System;
+use leaseline::scenario::CodeBlock;
 use leaseline_verify::conformance::{Recording, recorded_systems};
 use leaseline_verify::files;
 use serde_json::Value;
+
+use crate::documents::assert_up_to_date;
 
 /// The maximum number of code lines that fit on a card.
 const MAX_LINES: usize = 14;
@@ -91,4 +96,26 @@ fn every_card_has_snippets_and_only_executed_ones_have_results() {
             assert!(snippet["result"].is_null(), "{keyword}: {title} was never run");
         }
     }
+}
+
+/// The report offers these snippets as code to paste, also where it cannot fetch a card.
+#[test]
+fn the_reports_snippets_are_those_of_the_cards() {
+    let mut cards = BTreeMap::new();
+    for system in System::ALL {
+        let mut recordings = recordings_of(*system);
+        // Code for a library with a preset comes before code for some other client.
+        recordings.sort_by_key(|recording| recording.client.is_none());
+        let recorded = recordings.into_iter().flat_map(|recording| recording.snippets);
+        let mut blocks: Vec<CodeBlock> = Vec::new();
+        for snippet in recorded {
+            let language = snippet.language.to_lowercase();
+            if !blocks.iter().any(|it| it.title == snippet.title && it.language == language) {
+                blocks.push(CodeBlock::new(&snippet.title, &language, &snippet.code));
+            }
+        }
+        cards.insert(system.keyword, blocks);
+    }
+    let text = serde_json::to_string_pretty(&cards).expect("serializable") + "\n";
+    assert_up_to_date("crates/core/snippets/cards.json", &text);
 }

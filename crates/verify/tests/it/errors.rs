@@ -279,7 +279,7 @@ fn values_of_the_wrong_type_or_range() {
         Case {
             pointer: "/clients/0/lease/ttl",
             value: json!("ever"),
-            error: "clients[0].lease.ttl: must be a duration in h, m, s, ms or us, such as \
+            error: "clients[0].lease.ttl: must be a duration in d, h, m, s, ms or us, such as \
                     \"10s\", \"1m30s\" or \"250us\" (found \"ever\")",
         },
         Case {
@@ -769,7 +769,7 @@ fn expectations_have_known_keys_and_valid_values() {
         Case {
             pointer,
             value: json!({ "holder_at": { "noon": "A" } }),
-            error: "expect.holder_at.noon: must be a duration in h, m, s, ms or us, such as \
+            error: "expect.holder_at.noon: must be a duration in d, h, m, s, ms or us, such as \
                     \"10s\", \"1m30s\" or \"250us\" (found \"noon\")",
         },
         Case {

@@ -131,7 +131,13 @@ fn a_long_job_is_blamed_on_the_limit_as_its_library_calls_it() {
     for Case { service, limit } in [
         preset("azure-storage-blob", "lease_duration"),
         preset("kafka-consumer", "max.poll.interval.ms"),
-        preset("psycopg", "idle_session_timeout"),
+        // A connection with an open transaction never counts as idle.
+        Case {
+            service: json!({
+                "preset": { "name": "psycopg", "idle_session_timeout": "20s", "autocommit": true },
+            }),
+            limit: "idle_session_timeout",
+        },
         preset("redis-py", "timeout"),
         preset("redisson", "leaseTime"),
         preset("redsync", "WithExpiry"),

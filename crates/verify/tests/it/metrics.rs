@@ -55,6 +55,22 @@ fn an_addition_after_a_shutdown_is_a_new_update() {
     assert_eq!(report.metrics, reference(&plan, &trace).metrics);
 }
 
+#[test]
+fn waiting_for_a_job_that_is_already_done_is_not_unavailability() {
+    let file = json!({
+        "leaseline": 1,
+        "service": { "system": "job-queue" },
+        "network": { "one_way": "500ms" },
+        "clients": [
+            { "name": "A", "steps": [{ "acquire": {} }, { "release": {} }] },
+            { "name": "B", "starts": "5s", "steps": [{ "acquire": {} }] },
+        ],
+    });
+    let Run { plan, trace, report, .. } = run(&parse(&file));
+    assert!(report.unavailable.iter().all(|period| period.to.micros() < 5_000_000));
+    assert_eq!(report.unavailable, reference(&plan, &trace).unavailable);
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { max_shrink_iters: 500, ..Default::default() })]
 

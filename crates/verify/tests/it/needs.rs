@@ -6,10 +6,12 @@
 use leaseline::analysis::availability::{
     Availability, AvailabilityMetric, Design, FigureValue, Proposal, Tuning,
 };
+use leaseline::analysis::questionnaire::Work;
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::{Preset, print};
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Scenario};
+use leaseline_verify::fixtures;
 use leaseline_verify::fixtures::parse;
 use serde_json::{Value, json};
 
@@ -160,6 +162,21 @@ fn conflicting_needs_get_an_option_for_each_side() {
 }
 
 #[test]
+fn an_option_that_gives_up_a_need_that_was_met_says_so() {
+    let design = Measured::new(&library(&json!("controller-runtime"), "4s"));
+    let needs = json!({ "failover": "30s", "outage_tolerance": "60s" });
+    let Tuning::Conflict { closest, .. } = design.tune(&needs) else { panic!("no conflict") };
+    assert!(plain(&closest[0].effect).ends_with("no longer fail over within 30 s."));
+}
+
+#[test]
+fn a_quick_handover_lowers_lock_at_least_for() {
+    let preset = json!({ "name": "shedlock", "lockAtMostFor": "30m", "lockAtLeastFor": "30s" });
+    let answer = Measured::new(&library(&preset, "4s")).answer(&json!({ "clean_failover": "10s" }));
+    assert!(answer[0].starts_with("Set `lockAtLeastFor="), "{answer:?}");
+}
+
+#[test]
 fn needs_that_leave_little_room_get_a_value_that_is_not_round() {
     let design = Measured::new(&library(&json!("etcd-concurrency"), "4s"));
     let needs = json!({ "failover": "39s", "pause_tolerance": "25s" });
@@ -170,7 +187,8 @@ fn needs_that_leave_little_room_get_a_value_that_is_not_round() {
 fn an_impossible_need_gets_the_limit_and_the_closest_settings() {
     let azure = Measured::new(&library(&json!("azure-storage-blob"), "4s"));
     let expected = [
-        "No settings fail over within 0 s. Azure accepts no `lease_duration` shorter than 15 s.",
+        "We found no settings that fail over within 0 s. \
+         Azure accepts no `lease_duration` shorter than 15 s.",
         "Set `lease_duration=15`",
     ];
     assert_eq!(azure.answer(&json!({ "failover": "0s" })), expected);
@@ -201,9 +219,36 @@ fn without_a_preset_the_ttl_or_the_election_timeout_changes() {
         "group": { "replicas": replicas },
     });
     for (file, title) in [
-        (lock, "Set `ttl=35s` and scale the clients' intervals and deadlines with it"),
-        (group, "Set `election_timeout=25s` and `heartbeat=2500ms`"),
+        (
+            lock,
+            "Set `LeaseDuration` to 35 s and scale the clients' intervals and deadlines with it",
+        ),
+        (group, "Set the election timeout to 25 s and the heartbeat interval to 2.5 s"),
     ] {
         assert_eq!(Measured::new(&file).answer(&json!({ "pause_tolerance": "21s" })), [title]);
     }
+}
+
+/// `./dev needs-check` tries hundreds of such needs.
+#[test]
+fn needs_that_leave_little_room_are_met() {
+    for (preset, needs) in [
+        ("etcd-concurrency", json!({ "failover": "45s", "outage_tolerance": "20s" })),
+        ("controller-runtime", json!({ "failover": "30s", "pause_tolerance": "20s" })),
+        ("node-redlock", json!({ "failover": "61s", "pause_tolerance": "50s" })),
+    ] {
+        let design = fixtures::answers(preset, Work::Failover, "4s").design().unwrap();
+        let tuning = design.tune(&limits(&needs), &design.availability().unwrap()).unwrap();
+        assert!(matches!(tuning, Tuning::Found(_)), "{preset}: {tuning:?}");
+    }
+}
+
+#[test]
+fn a_long_session_raises_the_servers_maximum_and_leaves_its_tick_alone() {
+    let design = fixtures::answers("curator", Work::Failover, "4s").design().unwrap();
+    let needs = limits(&json!({ "outage_tolerance": "5m" }));
+    let tuning = design.tune(&needs, &design.availability().unwrap()).unwrap();
+    let Tuning::Found(proposal) = tuning else { panic!("{tuning:?}") };
+    assert!(proposal.title.contains("maxSessionTimeout"), "{}", proposal.title);
+    assert!(!proposal.title.contains("tickTime"), "{}", proposal.title);
 }

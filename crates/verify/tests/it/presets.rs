@@ -1,12 +1,13 @@
 //! Tests the preset files and their translation into general settings.
 
 use leaseline::run::compile;
-use leaseline::scenario::{Preset, PresetSetting, print};
+use leaseline::scenario::{CodeBlock, Preset, PresetSetting, print};
 use leaseline::sim::protocol::{LeaseOverrides, OnDoubt, Ttl};
 use leaseline::sim::setting::SettingValue;
 use leaseline::sim::time::Duration;
 use leaseline::{Document, Errors, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};
+use leaseline_verify::conformance::{TemplateCheck, TemplateResult};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 
@@ -53,13 +54,23 @@ fn every_file_is_listed_under_its_name() {
     assert_eq!(listed, files::walk("crates/core/presets"));
 }
 
-/// Returns the preset with a valid value for `setting` that is not the default.
-fn with_other_value(preset: &Preset, setting: &'static PresetSetting) -> Scenario {
-    // A setting without choices accepts at least one of the three extra values.
-    let mut values = setting.choices.iter().map(String::as_str).chain(["7s", "40s", "7"]);
+/// Returns the preset with the values that the library needs before it accepts `setting`.
+fn prerequisites(preset: &Preset, setting: &PresetSetting) -> Value {
+    match (preset.name.as_str(), setting.name.as_str()) {
+        ("redis-py", "reacquire") => json!({ "name": preset.name, "timeout": "30s" }),
+        _ => json!({ "name": preset.name }),
+    }
+}
+
+/// Returns the preset `base` with a valid value for `setting` that is not the default.
+fn with_other_value(base: &Value, setting: &'static PresetSetting) -> Scenario {
+    // A setting without choices accepts at least one of the extra values.
+    let mut values = setting.choices.iter().map(String::as_str).chain(["7s", "40s", "2m", "7"]);
+    let is_granted = |scenario: &Scenario| !warnings(scenario).contains("the server changes it");
     let scenario = values.find_map(|value| {
-        let service = json!({ "preset": { "name": preset.name, &setting.name: value } });
-        parse(&service).ok().filter(|_| value != setting.default)
+        let mut service = json!({ "preset": base });
+        service["preset"][&setting.name] = json!(value);
+        parse(&service).ok().filter(|scenario| value != setting.default && is_granted(scenario))
     });
     scenario.unwrap_or_else(|| panic!("no valid value for {}", setting.name))
 }
@@ -67,13 +78,13 @@ fn with_other_value(preset: &Preset, setting: &'static PresetSetting) -> Scenari
 #[test]
 fn every_setting_takes_effect_or_is_reported_as_not_modeled() {
     for preset in Preset::all() {
-        let default = with_preset(&json!(preset.name));
-        assert_eq!(warnings(&default), "", "{preset:?}");
+        assert_eq!(warnings(&with_preset(&json!(preset.name))), "", "{preset:?}");
         for setting in &preset.settings {
-            let changed = with_other_value(preset, setting);
+            let base = prerequisites(preset, setting);
+            let changed = with_other_value(&base, setting);
 
             // A setting that does not change the plan must be declared as not modeled.
-            if plan_text(&changed) == plan_text(&default) {
+            if plan_text(&changed) == plan_text(&with_preset(&base)) {
                 assert!(warnings(&changed).contains("has no effect"), "{}", setting.name);
                 assert!(preset.not_modeled.contains(&setting.name), "{}", setting.name);
             }
@@ -85,6 +96,90 @@ fn every_setting_takes_effect_or_is_reported_as_not_modeled() {
             for key in LeaseOverrides::KEYS {
                 let wanted = changed.service.preset_value(key);
                 assert!(wanted.is_none() || wanted == actual.get(key), "{preset:?}: {key}");
+            }
+        }
+    }
+}
+
+/// Renders the templates of a scenario's preset.
+fn configuration(scenario: &Scenario) -> Vec<CodeBlock> {
+    let blocks = scenario.service.preset.as_ref().expect("a preset").configuration();
+    assert!(!blocks.is_empty(), "{:?} has no template", scenario.service.preset);
+    for CodeBlock { code, .. } in &blocks {
+        // A comment may use the word.
+        let mut statements = code.lines().flat_map(|line| line.split(" # ").next());
+        assert!(!code.contains("{{") && !statements.any(|text| text.contains("never")), "{code}");
+    }
+    blocks
+}
+
+#[test]
+fn every_setting_changes_the_code_of_the_templates() {
+    for preset in Preset::all() {
+        configuration(&with_preset(&json!(preset.name)));
+        for setting in &preset.settings {
+            let mut base = prerequisites(preset, setting);
+            // The group's timeout applies only under the new protocol.
+            if setting.name == "consumer.session.timeout.ms" {
+                base["group.protocol"] = json!("consumer");
+            }
+            assert_ne!(
+                configuration(&with_other_value(&base, setting)),
+                configuration(&with_preset(&base)),
+                "{preset:?}: {}",
+                setting.name
+            );
+        }
+    }
+}
+
+#[test]
+fn the_templates_are_those_that_were_run() {
+    let results = TemplateResult::load_all();
+    let checks = TemplateCheck::load_all();
+    for check @ TemplateCheck { name, .. } in &checks {
+        assert_eq!(
+            results.get(name).map(|result| &result.fingerprint),
+            Some(&check.fingerprint()),
+            "run `./dev conformance templates {name}`"
+        );
+    }
+    assert_eq!(results.len(), checks.len(), "a result has no check");
+    for preset in Preset::all() {
+        assert!(results.contains_key(&preset.name), "{} has no check", preset.name);
+    }
+}
+
+#[test]
+fn settings_are_accepted_as_people_write_them() {
+    for (written, canonical) in [
+        (
+            json!({ "name": "client-go", "--leader-elect-lease-duration": "1 min" }),
+            json!({ "name": "client-go", "LeaseDuration": "60s" }),
+        ),
+        (
+            json!({ "name": "shedlock", "defaultLockAtLeastFor": "5s", "lock-at-most-for": "1d" }),
+            json!({ "name": "shedlock", "lockAtLeastFor": "5s", "lockAtMostFor": "24h" }),
+        ),
+        (
+            json!({
+                "name": "curator",
+                "connectionStateErrorPolicy": "SessionConnectionStateErrorPolicy",
+            }),
+            json!({ "name": "curator", "connectionStateErrorPolicy": "session" }),
+        ),
+    ] {
+        assert_eq!(with_preset(&written), with_preset(&canonical));
+    }
+}
+
+#[test]
+fn every_name_of_a_setting_finds_that_setting() {
+    for preset in Preset::all() {
+        for setting in &preset.settings {
+            for name in setting.aliases.iter().chain([&setting.name]) {
+                let found = preset.find_setting(name).map(|found| &found.name);
+                assert_eq!(found, Some(&setting.name), "{preset:?}: {name}");
             }
         }
     }
@@ -159,7 +254,7 @@ fn errors_and_warnings_use_the_librarys_names_and_rules() {
         json!({ "preset": { "LeaseDuration": "8s" } }),
         json!({ "preset": "client-go", "system": "redis" }),
         json!({ "preset": "client-go", "ttl": "8s" }),
-        json!({ "preset": { "name": "client-go", "leaseDuration": "8s" } }),
+        json!({ "preset": { "name": "client-go", "LeaseDuraton": "8s" } }),
         json!({ "preset": { "name": "client-go", "LeaseDuration": "8s" } }),
         json!({ "preset": { "name": "client-go", "LeaseDuration": "20s" }, "ttl": "30s" }),
         json!({ "preset": { "name": "client-go", "RetryPeriod": "9s" } }),
@@ -170,6 +265,9 @@ fn errors_and_warnings_use_the_librarys_names_and_rules() {
         json!({ "preset": { "name": "kafka-consumer", "heartbeat.interval.ms": 45000 } }),
         json!({ "preset": { "name": "shedlock", "lockAtLeastFor": "1h", "usingDbTime": true } }),
         json!({ "preset": { "name": "redis-py", "sleep": 0 } }),
+        json!({ "preset": { "name": "redis-py", "reacquire": "5s" } }),
+        json!({ "preset": { "name": "curator", "maxSessionTimeout": 5000 } }),
+        json!({ "preset": { "name": "sqs", "VisibilityTimeout": 1.5 } }),
     ]
     .map(|service| {
         parse(&service).map_or_else(|errors| errors.to_string(), |valid| warnings(&valid))
@@ -263,6 +361,7 @@ fn values_can_use_the_librarys_notation() {
         Case { preset: "shedlock", key: "lockAtMostFor", theirs: "PT1M30S", ours: "90s" },
         Case { preset: "redis-py", key: "timeout", theirs: "None", ours: "never" },
         Case { preset: "redisson", key: "leaseTime", theirs: "-1", ours: "never" },
+        Case { preset: "node-redlock", key: "retryCount", theirs: "-1", ours: "never" },
     ];
 
     for Case { preset, key, theirs, ours } in cases {

@@ -1,6 +1,6 @@
 //! Tests the scenarios that "Check my design" builds.
 
-use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
+use leaseline::analysis::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use leaseline::scenario::{Fault, Library, Preset, Service};
 use leaseline::sim::protocol::Ttl;
 use leaseline::{Answer, Options, Verdict};
@@ -8,7 +8,13 @@ use leaseline_verify::fixtures::explore_until_known;
 
 fn answers(preset: &'static Preset, work: Work, guard: TargetCheck) -> Questionnaire {
     let service = Service::from(Library::new(preset));
-    Questionnaire { service, work, duration: Questionnaire::DEFAULT_DURATION, guard }
+    Questionnaire {
+        service,
+        work,
+        duration: Questionnaire::DEFAULT_DURATION,
+        guard,
+        habits: Habits::default(),
+    }
 }
 
 #[test]
@@ -18,7 +24,7 @@ fn the_schedule_does_harm_unless_the_design_is_protected() {
             // Checks that fail in subtle ways need a search, which is too slow for every preset.
             let guards = match (preset.name.as_str(), work) {
                 (_, Work::Failover) => continue,
-                ("etcd-concurrency", _) => TargetCheck::choices(preset.system, work),
+                ("etcd-concurrency", _) => TargetCheck::choices(&Library::new(preset).into(), work),
                 (_, Work::Overwrite) => vec![TargetCheck::None],
                 (_, Work::Update) => vec![TargetCheck::None, TargetCheck::Version],
                 (_, Work::Effect) => vec![TargetCheck::None, TargetCheck::IdempotencyKey],

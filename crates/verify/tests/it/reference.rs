@@ -20,7 +20,9 @@ use leaseline::report::Overlap;
 use leaseline::run::Plan;
 use leaseline::sim::id::{GrantId, KeyId, ProcessId, RecordId, ValueId};
 use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::{Decision, MessageName, Note, Outcome, Payload, RequestKind};
+use leaseline::sim::protocol::{
+    Decision, ExitCause, MessageName, Note, Outcome, Payload, RequestKind,
+};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
 
@@ -99,7 +101,7 @@ struct KeyedValue {
 impl Checker<'_> {
     fn reference(&self) -> Reference {
         let overlaps = self.overlaps();
-        let unavailable = self.intervals(|at| self.is_unavailable(at));
+        let unavailable = self.unavailable();
 
         let mut metrics = self.counts();
         metrics.longest_unavailable = longest(&unavailable);
@@ -144,6 +146,26 @@ impl Checker<'_> {
             self.is_current(grant, at) || !self.has_finished(*client, at)
         };
         self.run_info.clients().filter(believes).collect()
+    }
+
+    /// Returns the periods of unavailability, without the waiting that led up to a worker's finding
+    /// that the job was already done.
+    fn unavailable(&self) -> Vec<TimeRange> {
+        let mut periods = self.intervals(|at| self.is_unavailable(at));
+        for record in self.records {
+            let RecordKind::Note { note: Note::Exited { reason: ExitCause::NoWork }, .. } =
+                record.kind
+            else {
+                continue;
+            };
+            for period in &mut periods {
+                if period.from < record.at && record.at <= period.to {
+                    period.from = record.at;
+                }
+            }
+        }
+        periods.retain(|period| !period.is_empty());
+        periods
     }
 
     /// Returns whether a client waits for the lock while no holder can work.

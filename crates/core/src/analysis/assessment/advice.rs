@@ -7,9 +7,10 @@
 //! - The caller runs a [`Trial`] of each proposal, which searches the changed design for harm.
 //! - [`Adviser::advice`] offers the best changes that reached their goals.
 //!
-//! A design is rated *Broken* if it fails without any fault, *Lucky* if some schedule does harm,
-//! and *Protected* if none can.
+//! A design is rated `Broken` if it fails without any fault, `Lucky` if some schedule does harm,
+//! and `Protected` if none can.
 
+use crate::analysis::assessment::code::change_code;
 use crate::analysis::assessment::fix::{new_risk, sentences};
 use crate::analysis::assessment::{Advice, Detail, Fix, MAX_FIXES, READ_FIRST_ID};
 use crate::analysis::availability::{
@@ -18,12 +19,13 @@ use crate::analysis::availability::{
 use crate::analysis::explore::remedy::{
     Outage, Proposal, Role, Trial, Writes, design_of, has_role, weakenings,
 };
-use crate::analysis::explore::{Explorer, Options, Rating, Safety, SearchTask};
+use crate::analysis::explore::{Explorer, ImpatientWaiter, Options, Rating, Safety, SearchTask};
 use crate::analysis::questionnaire::Questionnaire;
-use crate::check::Verdict;
+use crate::check::{FindingId, Verdict};
 use crate::report::AvailabilityLimits;
 use crate::scenario::{Fault, Preset, ProcessName, Scenario};
 use crate::sim::time::Duration;
+use crate::trace::describe::short_duration;
 
 /// The purpose of a change, most urgent first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -34,6 +36,10 @@ enum Goal {
     Recover,
     /// Protect the data.
     Protect,
+    /// End the harm in the user's own run, even if another run still does harm.
+    Relieve,
+    /// Keep a waiter from giving up while the holder works.
+    Wait,
     /// Keep the lock from getting stuck.
     Unstick,
     /// Let a holder that any outage replaces survive a short one.
@@ -64,9 +70,12 @@ struct Helpful {
 #[derive(Debug)]
 pub(super) struct Adviser {
     scenario: Scenario,
-    /// The answers to the three questions of *Check my design*, if they can describe the design.
-    answers: Option<Questionnaire>,
+    /// Whether the three questions of *Check my design* can describe the design.
+    is_from_questions: bool,
     rating: Rating,
+    /// Whether the user's own faults lead to harm.
+    has_incident: bool,
+    impatient_waiter: Option<ImpatientWaiter>,
     /// Whether some client never gets the lock, although nobody crashes.
     starves: bool,
     /// Whether some client's writes never take effect, even without a fault.
@@ -80,14 +89,18 @@ pub(super) struct Adviser {
 impl Adviser {
     pub(super) fn new(
         scenario: &Scenario,
-        answers: Option<Questionnaire>,
+        is_from_questions: bool,
         explorer: &Explorer,
         availability: &Availability,
+        has_incident: bool,
+        impatient_waiter: Option<ImpatientWaiter>,
     ) -> Self {
         Self {
             scenario: scenario.clone(),
-            answers,
+            is_from_questions,
             rating: explorer.rating(),
+            has_incident,
+            impatient_waiter,
             starves: explorer.starvation().is_some(),
             drops_writes: explorer.drops_writes(),
             never_writes: design_of(scenario)
@@ -105,7 +118,9 @@ impl Adviser {
 
         let repairs: &[Role] = match self.rating {
             // Other timing would only hide that a check locks some client out.
-            Rating::Broken if self.drops_writes => &[Role::Support],
+            Rating::Broken if self.drops_writes && !self.loses_lease_without_fault() => {
+                &[Role::Support]
+            }
             Rating::Broken => &[Role::Support, Role::Mitigation],
             _ if self.loses_lease_without_fault() => &[Role::Mitigation],
             _ => &[],
@@ -125,7 +140,15 @@ impl Adviser {
         if !self.rating.is_safe() {
             let guards = planner.combinations(&[Role::Guard, Role::Support]);
             self.try_all(Goal::Protect, guards, options);
+            if self.has_incident {
+                let planner = explorer.planner(&scenario).outlasting(longest_fault(&scenario));
+                self.try_all(Goal::Relieve, planner.single_changes(&[Role::Mitigation]), options);
+            }
             self.try_all(Goal::Protect, planner.single_changes(&[Role::Mitigation]), options);
+        }
+
+        if self.impatient_waiter.is_some() {
+            self.try_all(Goal::Wait, planner.single_changes(&[Role::Patience]), options);
         }
 
         if self.can_stick() {
@@ -167,8 +190,9 @@ impl Adviser {
             if attempt.goal == Goal::Weaken {
                 advice.safeguards.extend(self.safeguard(attempt, &safety));
             } else if let Some(effect) = self.benefit(attempt, &safety) {
-                let fix =
-                    Fix { cost: self.lost_work(attempt), ..self.fix(attempt, &safety, effect) };
+                let warnings = sentences([attempt.trial.store_caveat(), self.lost_work(attempt)]);
+                let cost = Some(warnings).filter(|warnings| !warnings.is_empty());
+                let fix = Fix { cost, ..self.fix(attempt, &safety, effect) };
                 helpful.push(Helpful { goal: attempt.goal, fix });
             } else if matches!(attempt.goal, Goal::Repair | Goal::Protect) && !self.rating.is_safe()
             {
@@ -176,6 +200,9 @@ impl Adviser {
                 advice.insufficient.push(self.fix(attempt, &safety, effect));
             }
         }
+
+        // A change can be tried in two sizes, and is not "not enough" if one of them helps.
+        advice.insufficient.retain(|fix| helpful.iter().all(|other| other.fix.label != fix.label));
 
         let solved = self.solved_goals(&helpful);
         advice.limits = self.limits(&solved, &advice.insufficient);
@@ -200,9 +227,10 @@ impl Adviser {
     /// Returns the goals that the `helpful` changes reach.
     fn solved_goals(&self, helpful: &[Helpful]) -> Vec<Goal> {
         let mut solved: Vec<_> = helpful.iter().map(|change| change.goal).collect();
-        // A change is tried for only one goal, but one that ends an outage may also free the lock.
-        let mut recoveries = helpful.iter().filter(|change| change.goal == Goal::Recover);
-        if self.can_stick() && recoveries.any(|change| cannot_stick(&change.fix.scenario)) {
+        // A change is tried for only one goal, but may also free the lock.
+        let mut others =
+            helpful.iter().filter(|change| matches!(change.goal, Goal::Recover | Goal::Wait));
+        if self.can_stick() && others.any(|change| cannot_stick(&change.fix.scenario)) {
             solved.push(Goal::Unstick);
         }
         solved
@@ -244,7 +272,7 @@ impl Adviser {
     /// Returns the outage in the scenario's own run, if the user wrote that run.
     fn entered_outage(&self) -> Option<Outage> {
         // The three questions come with a pause or a crash that the user never entered.
-        let is_generated = self.answers.is_some()
+        let is_generated = self.is_from_questions
             && self.scenario.faults.iter().all(|fault| matches!(fault, Fault::Crash { .. }));
         if is_generated || self.scenario.run().ok()?.report.verdict != Verdict::Degraded {
             return None;
@@ -314,8 +342,8 @@ impl Adviser {
     fn attempt(&self, goal: Goal, mut proposal: Proposal, options: Options) -> Option<Attempt> {
         // In a scenario from the three questions, the rival's start and job follow from the
         // settings.
-        if let Some(answers) = &self.answers {
-            proposal.scenario = answers.refit(proposal.scenario).ok()?;
+        if self.is_from_questions {
+            proposal.scenario = Questionnaire::refit(&proposal.scenario)?;
         }
         let changed = &proposal.scenario;
         let mut tried = self.attempts.iter().map(|attempt| &attempt.proposal.scenario);
@@ -331,6 +359,14 @@ impl Adviser {
             Goal::Repair => Some("A run without faults then does no harm.".to_owned()),
             // A change for one of these goals is pointless without its gain.
             Goal::Recover => Some(Outage::of(&self.scenario)?.improvement(changed)?),
+            Goal::Relieve => {
+                Some(is_harmless(changed).then(|| "Your run then does no harm.".to_owned())?)
+            }
+            Goal::Wait => {
+                let gain = self.patience_gain(changed)?;
+                let unsticks = self.can_stick().then(|| self.unstick_gain(changed)).flatten();
+                Some(sentences([Some(gain), unsticks]))
+            }
             Goal::Unstick => Some(self.unstick_gain(changed)?),
             Goal::Endure => Some(endurance_gain(changed)?),
             Goal::HandOver => Some(self.handover_gain(changed)?),
@@ -338,6 +374,15 @@ impl Adviser {
         };
         let trial = Trial::new(changed, options)?;
         Some(Attempt { goal, proposal, gain, trial })
+    }
+
+    /// Describes a change after which no waiter gives up while the holder works.
+    fn patience_gain(&self, changed: &Scenario) -> Option<String> {
+        let patience = short_duration(self.impatient_waiter?.patience());
+        let is_fixed = ImpatientWaiter::find(changed).is_none();
+        is_fixed.then(|| {
+            format!("A waiter then outlasts the job, instead of giving up after {patience}.")
+        })
     }
 
     /// Describes a change that keeps the lock from getting stuck, without newly costing the holder
@@ -392,7 +437,10 @@ impl Adviser {
         }
         if attempt.goal == Goal::Repair {
             let is_repaired = safety.rating != Rating::Broken && writes == Writes::Succeed;
-            if !is_repaired {
+            // Keeping the lease is a gain even if the design has a second flaw.
+            let mends_one_flaw =
+                safety.rating == Rating::Broken && self.loses_lease_without_fault();
+            if !is_repaired && !mends_one_flaw {
                 return None;
             }
             if protects && !self.loses_lease_without_fault() {
@@ -404,8 +452,8 @@ impl Adviser {
         let data = match safety.rating {
             Rating::Protected if protects => Some("It also protects the data.".to_owned()),
             Rating::Protected | Rating::NoData => None,
-            Rating::Lucky if attempt.goal == Goal::Repair => {
-                Some(format!("Still Lucky: {}", continuation(&attempt.trial.weakness()?)))
+            Rating::Lucky if matches!(attempt.goal, Goal::Repair | Goal::Relieve) => {
+                Some(format!("Still not protected: {}", continuation(&attempt.trial.weakness()?)))
             }
             Rating::Lucky | Rating::Broken => Some("It does not protect the data.".to_owned()),
             Rating::NotKnown => Some("Whether the data is safe is not known.".to_owned()),
@@ -433,14 +481,14 @@ impl Adviser {
             _ if self.writes(attempt) == Writes::AllFail => "No write succeeds.".to_owned(),
             _ if attempt.trial.starves() => "Some client never gets the lock.".to_owned(),
             Rating::Broken if self.rating == Rating::Broken => {
-                "The design still breaks without any fault.".to_owned()
+                "The design still fails in normal operation.".to_owned()
             }
-            Rating::Broken => "The design then breaks without any fault.".to_owned(),
+            Rating::Broken => "The design then fails in normal operation.".to_owned(),
             _ if attempt.goal == Goal::Repair && self.loses_lease_without_fault() => {
                 "The holder still loses its lease without any fault.".to_owned()
             }
-            Rating::Lucky => format!("Still Lucky: {reason}"),
-            Rating::NotKnown => safety.sentence.clone(),
+            Rating::Lucky => format!("Still not protected: {reason}"),
+            Rating::NotKnown => "We found no harm, but cannot rule it out.".to_owned(),
             Rating::Protected | Rating::NoData => "Some client's work is lost.".to_owned(),
         }
     }
@@ -450,8 +498,8 @@ impl Adviser {
         let condition =
             if attempt.proposal.id == READ_FIRST_ID { "If they read first" } else { "Without it" };
         let consequence = match safety.rating {
-            Rating::Broken => "the design breaks without any fault",
-            Rating::Lucky => "the design is only Lucky",
+            Rating::Broken => "the design fails in normal operation",
+            Rating::Lucky => "the design is not protected",
             Rating::NotKnown => "the guarantee no longer holds",
             Rating::Protected | Rating::NoData => return None,
         };
@@ -460,9 +508,11 @@ impl Adviser {
 
     /// Presents a change for the report, without its cost. `safety` is the result of its trial.
     fn fix(&self, attempt: &Attempt, safety: &Safety, effect: String) -> Fix {
-        let Proposal { id, title, label, note, snippets, scenario } = attempt.proposal.clone();
-        let settings = if snippets.is_empty() { self.new_checks(&scenario) } else { None };
-        let note = sentences([note, attempt.trial.store_caveat()]);
+        let Proposal { id, title, label, note, scenario } = attempt.proposal.clone();
+        let code = match attempt.goal {
+            Goal::Weaken => Vec::new(),
+            _ => change_code(&self.scenario, &scenario),
+        };
         // The report already lists the assumptions of a design that is protected.
         let assumes = safety.assumes.iter().filter(|_| self.rating != Rating::Protected);
 
@@ -474,21 +524,11 @@ impl Adviser {
             effect,
             cost: None,
             figures: Vec::new(),
-            note: (!note.is_empty()).then_some(note),
+            note,
             assumes: assumes.map(|assumed| assumed.sentence.clone()).collect(),
-            snippets: snippets.into_iter().map(str::to_owned).collect(),
-            settings,
+            code,
             scenario,
         }
-    }
-
-    /// Returns the `check` setting of the first resource whose checks differ in `changed`.
-    fn new_checks(&self, changed: &Scenario) -> Option<String> {
-        let mut resources = self.scenario.resources.iter().zip(&changed.resources);
-        let (_, resource) = resources.find(|(old, new)| old.check != new.check)?;
-        let checks = resource.check.as_ref()?.as_slice();
-        let keywords: Vec<_> = checks.iter().map(|check| check.keyword()).collect();
-        Some(format!("`check: {}`", keywords.join(", ")))
     }
 
     /// Measures a fix that is going to be offered, and describes what it makes worse.
@@ -527,7 +567,8 @@ impl Adviser {
         };
 
         if self.loses_lease_without_fault() && !solved.contains(&Goal::Repair) {
-            let general = "No setting lets the holder keep its lease for the whole job.";
+            let general =
+                "No change that we tried lets the holder keep its lease for the whole job.";
             explain(Role::Mitigation, &sentences([Some(general.to_owned()), self.ttl_cap()]));
         }
         if !self.rating.is_safe() {
@@ -540,8 +581,11 @@ impl Adviser {
                 );
             }
         }
+        if self.impatient_waiter.is_some() && !solved.contains(&Goal::Wait) {
+            explain(Role::Patience, "No change that we tried keeps a waiter trying long enough.");
+        }
         if self.can_stick() && !solved.contains(&Goal::Unstick) {
-            explain(Role::Progress, "No setting keeps the lock from getting stuck.");
+            explain(Role::Progress, "No change that we tried keeps the lock from getting stuck.");
         }
         limits
     }
@@ -558,9 +602,33 @@ fn choose(helpful: &[Helpful]) -> Vec<usize> {
         if is_current_problem { place.saturating_sub(1) } else { place }
     };
     let mut indexes: Vec<_> = (0..helpful.len()).collect();
+    // One change that does not protect the data is enough.
+    indexes.retain(|index| helpful[*index].goal != Goal::Relieve || place_within_goal(index) == 0);
     indexes.sort_by_key(place_within_goal);
     indexes.truncate(MAX_FIXES);
     indexes
+}
+
+/// Returns the length of the longest pause, delay or outage in a scenario.
+fn longest_fault(scenario: &Scenario) -> Duration {
+    let pauses = scenario.clients.iter().flat_map(|client| &client.pauses);
+    let faults = scenario.faults.iter().filter_map(|fault| match fault {
+        Fault::Delay { by, .. } => Some(*by),
+        Fault::Crash { restart_after: duration, .. }
+        | Fault::Partition { duration, .. }
+        | Fault::Service { duration, .. } => *duration,
+        _ => None,
+    });
+    pauses.map(|pause| pause.duration).chain(faults).max().unwrap_or_default()
+}
+
+/// Returns whether a scenario's own run does no harm, not even after its end.
+fn is_harmless(scenario: &Scenario) -> bool {
+    let open_ended = Scenario { until: None, ..scenario.clone() };
+    open_ended.run().is_ok_and(|run| {
+        let is_complete = run.report.findings.iter().all(|it| it.id != FindingId::RunTruncated);
+        is_complete && run.report.verdict != Verdict::Violated
+    })
 }
 
 /// Describes a change that gives the holder a finite outage tolerance above zero.

@@ -4,11 +4,17 @@
 //! as it has ended. *Needs* are the limits that the user sets on the availability figures.
 
 use crate::analysis::assessment::advice::Adviser;
+use crate::analysis::assessment::code::{change_code, design_code};
 use crate::analysis::assessment::fix::{new_risk, sentences};
-use crate::analysis::assessment::{Advice, DesignReport, Fact, design_facts};
-use crate::analysis::availability::{Availability, AvailabilityMetric, Design, Tuning};
-use crate::analysis::explore::{Explorer, Options, Phase, SearchTask};
-use crate::analysis::questionnaire::Questionnaire;
+use crate::analysis::assessment::{Advice, DesignReport, Fact, Fix, Incident, design_facts};
+use crate::analysis::availability::{
+    Availability, AvailabilityMetric, Design, Figure, FigureValue, Proposal, Tuning,
+};
+use crate::analysis::explore::{
+    Explorer, ImpatientWaiter, Options, Phase, SearchTask, without_faults,
+};
+use crate::analysis::questionnaire::{Questionnaire, most_instructive};
+use crate::check::Verdict;
 use crate::report::AvailabilityLimits;
 use crate::run::compile;
 use crate::scenario::{Errors, Scenario};
@@ -77,9 +83,11 @@ pub struct Assessor {
     /// The scenario without its needs, which can change independently.
     scenario: Scenario,
     needs: AvailabilityLimits,
-    /// The answers to the three questions of *Check my design*, if they can describe the design.
-    answers: Option<Questionnaire>,
+    /// Whether the three questions of *Check my design* can describe the design.
+    is_from_questions: bool,
     facts: Vec<Fact>,
+    incident: Option<Incident>,
+    impatient_waiter: Option<ImpatientWaiter>,
     options: Options,
     detail: Detail,
     stage: Stage,
@@ -103,9 +111,12 @@ impl Assessor {
         let facts = design_facts(scenario, &compile(scenario)?.plan);
         let needs = scenario.needs;
         let scenario = Scenario { needs: AvailabilityLimits::default(), ..scenario.clone() };
+        let is_from_questions = Questionnaire::describing(&scenario).is_some();
         Ok(Self {
             needs,
-            answers: Questionnaire::describing(&scenario),
+            incident: incident(&scenario, is_from_questions),
+            impatient_waiter: ImpatientWaiter::find(&scenario),
+            is_from_questions,
             facts,
             options,
             detail,
@@ -174,9 +185,13 @@ impl Assessor {
             title: self.scenario.title.clone(),
             facts: self.facts.clone(),
             safety: self.explorer.safety(),
+            incident: self.incident.clone(),
             figures: self.availability.figures.clone(),
+            ends_with_connection: self.scenario.service.system.releases_on_disconnect,
             starvation: self.explorer.starvation(),
-            advice: self.advice.clone().map(|advice| self.with_missed_needs(advice)),
+            impatience: self.impatient_waiter.map(ImpatientWaiter::sentence),
+            code: design_code(&self.scenario),
+            advice: self.advice.clone().map(|advice| self.in_view_of_needs(advice)),
             needs: self.needs,
             tuning: self.tuning.clone(),
             coverage: self.explorer.coverage().lines(),
@@ -189,8 +204,12 @@ impl Assessor {
         &self.explorer
     }
 
-    /// Adds a warning to each fix that changes a figure without making it meet its need.
-    fn with_missed_needs(&self, mut advice: Advice) -> Advice {
+    /// Drops each fix that the settings for the needs replace, and adds a warning to each that
+    /// changes a figure without making it meet its need.
+    fn in_view_of_needs(&self, mut advice: Advice) -> Advice {
+        if let Some(Tuning::Found(proposal)) = &self.tuning {
+            advice.fixes.retain(|fix| !self.replaces(proposal, fix));
+        }
         for fix in &mut advice.fixes {
             let mut changed =
                 fix.figures.iter().filter(|new| new.value != self.availability.value(new.metric));
@@ -200,6 +219,52 @@ impl Assessor {
             }
         }
         advice
+    }
+
+    /// Returns whether `proposal` solves every problem that a different change of settings solves.
+    fn replaces(&self, proposal: &Proposal, fix: &Fix) -> bool {
+        let is_solved = |figure: &&Figure| {
+            let mut old = self.availability.figures.iter();
+            !figure.is_bad() && old.any(|old| old.metric == figure.metric && old.is_bad())
+        };
+        let mut solved = fix.figures.iter().filter(is_solved).peekable();
+        let is_also_solved = |figure: &Figure| {
+            let mut figures = proposal.figures.figures.iter();
+            figures.any(|other| other.metric == figure.metric && !other.is_bad())
+        };
+        fix.scenario != proposal.scenario
+            && self.changes_only_settings(fix)
+            && solved.peek().is_some()
+            && solved.all(is_also_solved)
+    }
+
+    /// Returns whether a fix leaves the resources and the rating as they are, as far as faults go.
+    fn changes_only_settings(&self, fix: &Fix) -> bool {
+        let gains_protection = fix.rating.is_safe() && !self.explorer.rating().is_safe();
+        fix.scenario.resources == self.scenario.resources && !gains_protection
+    }
+
+    /// Returns the first offered fix that meets every need, if the design does not.
+    fn fix_for_needs(&self) -> Option<Proposal> {
+        let meets_needs = |figures: &[Figure]| {
+            figures.iter().all(|figure| figure.meets(&self.needs) != Some(false))
+        };
+        let is_measured = |fix: &&Fix| {
+            let is_known = |figure: &Figure| figure.value != FigureValue::NotKnown;
+            !fix.figures.is_empty() && fix.figures.iter().all(is_known)
+        };
+        if meets_needs(&self.availability.figures) {
+            return None;
+        }
+        let mut fixes = self.advice.as_ref()?.fixes.iter().filter(is_measured);
+        let fix = fixes.find(|fix| self.changes_only_settings(fix) && meets_needs(&fix.figures))?;
+        Some(Proposal {
+            title: fix.title.clone(),
+            effect: fix.summary(),
+            code: fix.code.clone(),
+            scenario: fix.scenario.clone(),
+            figures: Availability { figures: fix.figures.clone() },
+        })
     }
 
     /// Measures the next figure, and returns the stage that follows.
@@ -219,9 +284,11 @@ impl Assessor {
         let Some(adviser) = &mut self.adviser else {
             let mut adviser = Adviser::new(
                 &self.scenario,
-                self.answers.clone(),
+                self.is_from_questions,
                 &self.explorer,
                 &self.availability,
+                self.incident.is_some(),
+                self.impatient_waiter,
             );
             adviser.plan(&self.explorer, self.options, self.detail);
             self.adviser = Some(adviser);
@@ -253,6 +320,10 @@ impl Assessor {
         if self.needs.is_empty() {
             return None;
         }
+        // Two different values for one setting would leave the user guessing.
+        if let Some(proposal) = self.fix_for_needs() {
+            return Some(Tuning::Found(proposal));
+        }
         let mut tuning = self.scenario.tune(&self.needs, &self.availability).ok()?;
         let proposals = match &mut tuning {
             Tuning::Met => &mut [],
@@ -262,10 +333,30 @@ impl Assessor {
         for proposal in proposals {
             let risk = new_risk(&self.scenario, &proposal.scenario);
             proposal.effect = sentences([Some(proposal.effect.clone()), risk]);
-            if let Some(answers) = &self.answers {
-                proposal.scenario = answers.refit(proposal.scenario.clone()).ok()?;
+            if self.is_from_questions {
+                proposal.scenario = Questionnaire::refit(&proposal.scenario)?;
             }
+            proposal.code = change_code(&self.scenario, &proposal.scenario);
         }
         Some(tuning)
     }
+}
+
+/// Returns the scenario's own run, if the user entered pauses or faults and the run does harm.
+fn incident(scenario: &Scenario, is_from_questions: bool) -> Option<Incident> {
+    let design = without_faults(scenario);
+    if design == *scenario {
+        return None;
+    }
+    let report = scenario.explain().ok()?.report;
+    if report.verdict != Verdict::Violated {
+        return None;
+    }
+    // The three questions come with a pause or a crash that the user never entered.
+    let is_generated = is_from_questions && {
+        let generated = most_instructive(&Scenario { until: None, ..design });
+        generated.clients == scenario.clients && generated.faults == scenario.faults
+    };
+    let headline = report.headline.to_string();
+    (!is_generated).then(|| Incident { headline, scenario: scenario.clone() })
 }

@@ -2,8 +2,10 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::analysis::availability::Design;
 use crate::run::Plan;
 use crate::scenario::Scenario;
+use crate::sim::protocol::Ttl;
 use crate::sim::time::Duration;
 use crate::trace::describe;
 
@@ -32,20 +34,49 @@ pub fn design_facts(scenario: &Scenario, plan: &Plan) -> Vec<Fact> {
         facts.push(fact("Lock", library.preset.title.clone()));
         facts.push(fact("Settings", assignments.join(", ")));
     } else {
-        let expiry = plan.ttl.map(|ttl| format!("after {}", describe::short_duration(ttl)));
+        let service = &scenario.service;
+        let granted = plan.ttl.filter(|_| service.features().has_ttl);
+        let granted = granted.and_then(|ttl| service.granted_ttl(Ttl::After(ttl)).duration());
+        let expiry = service
+            .resolved()
+            .idle_timeout()
+            .or(granted)
+            .map(|ttl| format!("after {}", describe::short_duration(ttl)));
         facts.push(fact("Lock", scenario.service.system.name.to_owned()));
         facts.push(fact("Expires", expiry.unwrap_or_else(|| "never".to_owned())));
+        let holders = plan.clients.iter().filter(|client| client.behavior.acquires);
+        let renewals = holders.filter_map(|client| {
+            Some((client.lease.renew_every?, client.lease.deadline.renew_deadline))
+        });
+        if let Some((interval, deadline)) = renewals.max() {
+            let mut text = format!("every {}", describe::short_duration(interval));
+            if let Some(deadline) = deadline {
+                text += &format!(", with a deadline of {}", describe::short_duration(deadline));
+            }
+            facts.push(fact("Renews", text));
+        }
     }
 
     let names: Vec<_> = scenario.clients.iter().map(|client| client.name.as_str()).collect();
     facts.push(fact("Clients", describe::list(&names)));
     let job = scenario.longest_job();
     if job > Duration::ZERO {
-        facts.push(fact("Work", format!("up to {}", describe::short_duration(job))));
+        facts.push(fact("Work", work_text(scenario, job)));
     }
     for (resource, settings) in scenario.resources.iter().zip(&plan.resources) {
         let checks: Vec<_> = settings.checks.as_slice().iter().map(|check| check.label()).collect();
         facts.push(fact(&resource.name, describe::list(&checks)));
     }
     facts
+}
+
+/// States the length of the work, and the longer time that the figures count as the job.
+fn work_text(scenario: &Scenario, work: Duration) -> String {
+    let job = Design::of(scenario).map(|design| design.unrenewed_work()).unwrap_or_default();
+    let [work_text, job_text] = [work, job.max(work)].map(describe::short_duration);
+    if job_text == work_text {
+        format!("up to {work_text}")
+    } else {
+        format!("up to {job_text} with its waits and requests")
+    }
 }

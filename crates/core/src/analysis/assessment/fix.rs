@@ -4,7 +4,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::analysis::availability::Figure;
 use crate::analysis::explore::Rating;
-use crate::scenario::{Library, PresetRemedy, Scenario};
+use crate::scenario::{CodeBlock, Library, PresetRemedy, Scenario};
 use crate::trace::describe;
 
 /// The number of fixes that a report offers at most.
@@ -38,14 +38,24 @@ impl Advice {
     /// Sums up the changes that are not offered in one line, if there are any.
     #[doc(hidden)]
     pub fn others_line(&self) -> Option<String> {
-        let alternatives = labels_sentence("Also helps", &self.alternatives);
-        let insufficient = labels_sentence("Not enough", &self.insufficient);
-        Some(sentences([alternatives, insufficient])).filter(|line| !line.is_empty())
+        let lists = self.others().map(|(heading, changes)| labels_sentence(heading, &changes));
+        Some(sentences(lists)).filter(|line| !line.is_empty())
+    }
+
+    /// Groups the changes that are not offered under their headings.
+    pub(super) fn others(&self) -> [(&'static str, Vec<&Fix>); 3] {
+        let (undecided, refuted) =
+            self.insufficient.iter().partition(|fix| fix.rating == Rating::NotKnown);
+        [
+            ("Also helps", self.alternatives.iter().collect()),
+            ("Not enough to protect the data", refuted),
+            ("Not known to protect the data", undecided),
+        ]
     }
 }
 
 /// Lists the labels of `changes` after a heading, if there are any.
-fn labels_sentence(heading: &str, changes: &[Fix]) -> Option<String> {
+fn labels_sentence(heading: &str, changes: &[&Fix]) -> Option<String> {
     let mut labels: Vec<_> = changes.iter().map(|change| change.label.as_str()).collect();
     labels.dedup();
     (!labels.is_empty()).then(|| format!("{heading}: {}.", labels.join(", ")))
@@ -75,11 +85,8 @@ pub struct Fix {
     pub note: Option<String>,
     /// The assumptions under which the change protects the data, as lowercase clauses.
     pub assumes: Vec<String>,
-    /// The titles of the tested snippets on the lock service's card that show the change.
-    pub snippets: Vec<String>,
-    /// The checks that the change gives a resource, such as "`check: version`", unless a snippet
-    /// shows them. Other changes state their settings in their titles.
-    pub settings: Option<String>,
+    /// The code that makes the change. Empty if the title says enough.
+    pub code: Vec<CodeBlock>,
     /// The changed scenario.
     pub scenario: Scenario,
 }
@@ -110,7 +117,9 @@ pub(super) fn new_risk(original: &Scenario, changed: &Scenario) -> Option<String
     let new = changed.service.preset.as_ref()?;
     let is_applied = |library: &Library, remedy: &PresetRemedy| {
         let is_set = |(name, text): &(String, String)| {
-            library.get_or_default(name).is_some_and(|value| value.to_string() == *text)
+            let mut applied = library.clone();
+            applied.set(name, text).is_ok()
+                && applied.get_or_default(name) == library.get_or_default(name)
         };
         remedy.sets.iter().all(is_set)
     };

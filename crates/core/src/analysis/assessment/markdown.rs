@@ -2,6 +2,7 @@
 
 use crate::analysis::assessment::{Advice, DesignReport};
 use crate::analysis::availability::{Figure, Proposal, Tuning};
+use crate::scenario::CodeBlock;
 use crate::trace::describe;
 
 impl DesignReport {
@@ -16,8 +17,8 @@ impl DesignReport {
         let facts = self.facts.iter().map(|fact| format!("{}: {}", fact.topic, fact.text));
         blocks.push(bullets(facts));
 
-        if let Some(timing) = &self.safety.timing {
-            blocks.extend(["### How it breaks".to_owned(), escaped(timing)]);
+        if let Some(timing) = self.timing() {
+            blocks.extend(["### How it breaks".to_owned(), escaped(&timing)]);
         }
         if !self.safety.assumes.is_empty() {
             let clauses = self.safety.assumes.iter().map(|assumed| assumed.sentence.clone());
@@ -31,7 +32,12 @@ impl DesignReport {
         }
 
         blocks.extend(["### Does work continue?".to_owned(), self.figure_table()]);
-        blocks.extend(self.tuning.iter().flat_map(tuning_blocks));
+        blocks.extend(self.tuning.iter().flat_map(|tuning| self.tuning_blocks(tuning)));
+
+        if !self.code.is_empty() {
+            blocks.push("### Code for this design".to_owned());
+            blocks.extend(self.code.iter().map(fenced));
+        }
 
         if let Some(text) = &self.not_modeled {
             blocks.push(format!("Not modeled: {}", escaped(text)));
@@ -43,13 +49,36 @@ impl DesignReport {
         describe::plain(&blocks.join("\n\n")) + "\n"
     }
 
+    fn tuning_blocks(&self, tuning: &Tuning) -> Vec<String> {
+        let summary =
+            |proposal: &Proposal| escaped(&format!("{}. {}", proposal.title, proposal.effect));
+        match tuning {
+            Tuning::Met => vec![self.needs_met_sentence()],
+            Tuning::Found(proposal) => {
+                if let Some(number) = self.fix_number(proposal) {
+                    return vec![format!("**To meet your needs,** apply fix {number}.")];
+                }
+                let change = format!("**To meet your needs:** {}", summary(proposal));
+                [change].into_iter().chain(proposal.code.iter().map(fenced)).collect()
+            }
+            Tuning::Conflict { sentence, closest } => {
+                let item = |proposal: &Proposal| list_item("-", &summary(proposal), &proposal.code);
+                [escaped(sentence)].into_iter().chain(closest.iter().map(item)).collect()
+            }
+        }
+    }
+
     fn figure_table(&self) -> String {
         let has_needs = !self.needs.is_empty();
         let row = |figure: &Figure| {
-            let need = figure.metric.need(&self.needs).map(|need| {
-                let verdict =
-                    if figure.meets(&self.needs) == Some(true) { "met" } else { "**not met**" };
-                format!("{} ({verdict})", describe::short_duration(need))
+            let need = figure.meets(&self.needs).map(|is_met| {
+                let verdict = if is_met { "met" } else { "**not met**" };
+                let need = match figure.metric.need(&self.needs) {
+                    Some(time) => describe::short_duration(time),
+                    None if self.needs.stuck_lock == Some(true) => "Yes".to_owned(),
+                    None => "No".to_owned(),
+                };
+                format!("{need} ({verdict})")
             });
             let mut cells = vec![figure.metric.label().to_owned(), figure.short_text()];
             cells.extend(has_needs.then(|| need.unwrap_or_default()));
@@ -68,33 +97,32 @@ impl DesignReport {
 
 /// Returns the numbered list of fixes, and a paragraph for each remark about the other changes.
 fn advice_blocks(advice: &Advice) -> Vec<String> {
-    let mut items = Vec::new();
-    for (index, fix) in advice.fixes.iter().enumerate() {
-        let title = escaped(&fix.title);
-        items.push(format!("{}. **{title}.** {}", index + 1, escaped(&fix.explanation())));
-    }
-
     let mut blocks = Vec::new();
-    if !items.is_empty() {
-        blocks.push(items.join("\n"));
+    for (index, fix) in advice.fixes.iter().enumerate() {
+        let text = format!("**{}.** {}", escaped(&fix.title), escaped(&fix.explanation()));
+        blocks.push(list_item(&format!("{}.", index + 1), &text, &fix.code));
     }
     blocks.extend(advice.limits.iter().map(|limit| escaped(limit)));
     blocks.extend(advice.others_line().map(|line| escaped(&line)));
     blocks
 }
 
-fn tuning_blocks(tuning: &Tuning) -> Vec<String> {
-    let summary = |proposal: &Proposal| format!("{}. {}", proposal.title, proposal.effect);
-    match tuning {
-        Tuning::Met => vec!["These settings meet the needs.".to_owned()],
-        Tuning::Found(proposal) => {
-            vec![format!("**To meet the needs:** {}", escaped(&summary(proposal)))]
-        }
-        Tuning::Conflict { sentence, closest } if closest.is_empty() => vec![escaped(sentence)],
-        Tuning::Conflict { sentence, closest } => {
-            vec![escaped(sentence), bullets(closest.iter().map(summary))]
+/// Renders a block of code below its title.
+fn fenced(block: &CodeBlock) -> String {
+    format!("{}:\n\n```{}\n{}\n```", escaped(&block.title), block.language, block.code)
+}
+
+/// Renders an item of a list, with its code indented below it.
+fn list_item(marker: &str, text: &str, code: &[CodeBlock]) -> String {
+    let mut item = format!("{marker} {text}");
+    let indent = " ".repeat(marker.len() + 1);
+    for block in code {
+        item.push('\n');
+        for line in fenced(block).lines() {
+            item += format!("\n{indent}{line}").trim_end_matches(' ');
         }
     }
+    item
 }
 
 fn bullets(items: impl Iterator<Item = String>) -> String {

@@ -8,6 +8,7 @@
 
 mod advice;
 mod assessor;
+mod code;
 mod facts;
 mod fix;
 mod markdown;
@@ -16,9 +17,10 @@ mod text;
 
 use serde::{Deserialize, Serialize};
 
-use crate::analysis::availability::{AvailabilityMetric, Figure, Tuning};
+use crate::analysis::availability::{AvailabilityMetric, Figure, Proposal, Tuning};
 use crate::analysis::explore::{Rating, Safety};
 use crate::report::AvailabilityLimits;
+use crate::scenario::{CodeBlock, Scenario};
 
 pub use crate::analysis::explore::remedy::READ_FIRST_ID;
 pub use assessor::{Assessor, Detail, Stage};
@@ -36,10 +38,18 @@ pub struct DesignReport {
     pub facts: Vec<Fact>,
     /// The answer to "Is the data safe?".
     pub safety: Safety,
+    /// The user's own run, if its pauses or faults lead to harm.
+    pub incident: Option<Incident>,
     /// The worst case of each availability metric, in the order of [`AvailabilityMetric::ALL`].
     pub figures: Vec<Figure>,
+    /// Whether the lock is released as soon as its holder's connection closes.
+    pub ends_with_connection: bool,
     /// A sentence about clients that never get the lock although nobody crashes, if there are any.
     pub starvation: Option<String>,
+    /// A sentence about a waiter that gives up while a healthy holder works, if there is one.
+    pub impatience: Option<String>,
+    /// The code for the design's checks, and for its settings unless they are the defaults.
+    pub code: Vec<CodeBlock>,
     /// The fixes, once all changes have been simulated.
     pub advice: Option<Advice>,
     /// The availability that the user asked for.
@@ -51,6 +61,16 @@ pub struct DesignReport {
     pub coverage: Vec<String>,
     /// The behavior of the client library that the simulation leaves out.
     pub not_modeled: Option<String>,
+}
+
+/// A harmful run that the user has entered.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Incident {
+    /// What happened and why, in one or two sentences.
+    pub headline: String,
+    /// The scenario with the user's pauses and faults.
+    pub scenario: Scenario,
 }
 
 impl DesignReport {
@@ -67,10 +87,33 @@ impl DesignReport {
         self.advice.as_ref().filter(|advice| !(advice.is_optional && has_unmet_need))
     }
 
+    /// Returns the sentence for needs that are met, which must not hide a problem that remains.
+    #[doc(hidden)]
+    pub fn needs_met_sentence(&self) -> String {
+        match self.problem() {
+            Some(card) => {
+                let problem = card.title.to_lowercase();
+                format!("The figures meet your needs, but {problem}.")
+            }
+            None => "Your settings meet your needs.".to_owned(),
+        }
+    }
+
+    /// Returns the number of the offered fix that makes the same change as `proposal`, from 1.
+    fn fix_number(&self, proposal: &Proposal) -> Option<usize> {
+        let mut fixes = self.relevant_advice()?.fixes.iter();
+        fixes.position(|fix| fix.scenario == proposal.scenario).map(|index| index + 1)
+    }
+
     /// Returns the heading of the list of fixes.
     #[doc(hidden)]
     pub fn fixes_heading(&self) -> &'static str {
+        let has_settings = matches!(self.tuning, Some(Tuning::Found(_)));
         match &self.advice {
+            Some(advice) if advice.fixes.is_empty() && has_settings => "Other changes",
+            Some(advice) if advice.fixes.is_empty() && self.safety.rating.is_safe() => {
+                "No fix found to keep the work going"
+            }
             Some(advice) if advice.fixes.is_empty() => "No fix found",
             Some(advice) if advice.is_optional => "What would improve it",
             _ if self.safety.rating == Rating::NotKnown => "What would protect it",

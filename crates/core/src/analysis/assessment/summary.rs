@@ -1,6 +1,6 @@
 //! The two answers at the top of a report.
 
-use crate::analysis::assessment::DesignReport;
+use crate::analysis::assessment::{DesignReport, Incident};
 use crate::analysis::availability::{AvailabilityMetric, Figure, FigureValue};
 use crate::analysis::explore::Rating;
 use crate::trace::describe;
@@ -45,16 +45,38 @@ impl DesignReport {
         let safety = Card {
             question: Question::Safety,
             title: rating.title().to_owned(),
-            sentence: self.safety.sentence.clone(),
+            sentence: self.safety_sentence(),
             is_bad: matches!(rating, Rating::Lucky | Rating::Broken),
         };
         let availability = self.problem().unwrap_or_else(|| self.failover_card());
         if rating == Rating::NoData { [availability, safety] } else { [safety, availability] }
     }
 
+    /// Returns the reason for the rating. The user's own run is the best evidence, unless the
+    /// rating says more about that run.
+    fn safety_sentence(&self) -> String {
+        match &self.incident {
+            Some(incident) if self.safety.rating == Rating::Lucky && !self.explains(incident) => {
+                format!("Your run shows it. {}", incident.headline)
+            }
+            _ => self.safety.sentence.clone(),
+        }
+    }
+
+    fn explains(&self, incident: &Incident) -> bool {
+        self.safety.counterexample.as_ref() == Some(&incident.scenario)
+    }
+
+    /// Returns the exact timing of the smallest fault that does harm, as a sentence or two.
+    pub(super) fn timing(&self) -> Option<String> {
+        let timing = self.safety.timing.as_ref()?;
+        let lead = if self.incident.is_some() { "Another run does harm too. " } else { "" };
+        Some(format!("{lead}{timing}"))
+    }
+
     /// Returns the most urgent problem with availability: one that needs no fault, then an unmet
-    /// need, then a lock that can get stuck.
-    fn problem(&self) -> Option<Card> {
+    /// need, then a waiter that gives up, then a lock that can get stuck.
+    pub(super) fn problem(&self) -> Option<Card> {
         let card = |title: &str, sentence: &str| Card {
             question: Question::Availability,
             title: title.to_owned(),
@@ -79,7 +101,12 @@ impl DesignReport {
                 ));
             }
         }
-        let stuck = self.figure(AvailabilityMetric::StuckLock).filter(|figure| figure.is_bad())?;
+        let stuck = self.figure(AvailabilityMetric::StuckLock).filter(|figure| figure.is_bad());
+        let is_needed = stuck.is_some_and(|figure| figure.meets(&self.needs) == Some(false));
+        if !is_needed && let Some(sentence) = &self.impatience {
+            return Some(card("A waiter gives up too soon", sentence));
+        }
+        let stuck = stuck?;
         Some(card("The lock can get stuck", &stuck.consequence))
     }
 
@@ -92,8 +119,9 @@ impl DesignReport {
             .filter_map(|metric| self.figure(metric))
             .find(|figure| figure.value.duration().is_some());
         let sentence = match limit {
-            Some(limit) => &limit.consequence,
-            None => failover.map_or("", |figure| &figure.sentence),
+            // Such a failover time holds only if the connection closes, as its sentence says.
+            Some(limit) if !self.ends_with_connection => &limit.consequence,
+            _ => failover.map_or("", |figure| &figure.sentence),
         };
         Card {
             question: Question::Availability,
@@ -109,9 +137,6 @@ fn headline(figure: &Figure) -> String {
     let text = figure.text();
     match (figure.metric, figure.value) {
         (_, FigureValue::NotKnown) => "Not known".to_owned(),
-        (AvailabilityMetric::CleanFailover, FigureValue::NotApplicable) => {
-            "A shutdown needs no failover".to_owned()
-        }
         (_, FigureValue::NotApplicable) => "No lock to wait for".to_owned(),
         (AvailabilityMetric::Failover, FigureValue::Time(_)) => format!("Failover takes {text}"),
         (AvailabilityMetric::CleanFailover, FigureValue::Time(_)) => {

@@ -2,6 +2,7 @@
 
 use crate::analysis::assessment::{Advice, DesignReport, Detail, Fix, Question};
 use crate::analysis::availability::{Figure, Tuning};
+use crate::scenario::CodeBlock;
 use crate::trace::describe;
 
 /// The length of the longest label of a figure.
@@ -41,17 +42,38 @@ impl DesignReport {
         if detail == Detail::Full {
             lines.extend(self.evidence_lines());
         }
-        unmarked(&(lines.join("\n") + "\n"))
+        let text = unmarked(&(lines.join("\n") + "\n"));
+        if detail == Detail::Full { text + &self.code_text() } else { text }
+    }
+
+    /// Renders the code for each proposed change, and for the design itself.
+    fn code_text(&self) -> String {
+        let mut lines = Vec::new();
+        let fixes = self.relevant_advice().map_or(&[][..], |advice| &advice.fixes);
+        for (index, fix) in fixes.iter().enumerate() {
+            lines.extend(section(&format!("Code for fix {}", index + 1), code_lines(&fix.code)));
+        }
+        if let Some(Tuning::Found(proposal)) = &self.tuning
+            && self.fix_number(proposal).is_none()
+        {
+            lines.extend(section("Code to meet your needs", code_lines(&proposal.code)));
+        }
+        lines.extend(section("Code for this design", code_lines(&self.code)));
+        lines.into_iter().map(|line| line + "\n").collect()
     }
 
     fn tuning_lines(&self) -> Vec<String> {
         let Some(tuning) = &self.tuning else { return Vec::new() };
         let mut lines = vec![String::new()];
         match tuning {
-            Tuning::Met => lines.push("Your settings meet your needs.".to_owned()),
+            Tuning::Met => lines.push(self.needs_met_sentence()),
             Tuning::Found(proposal) => {
-                lines.push(format!("To meet your needs: {}", proposal.title));
-                lines.push(format!("  {}", proposal.effect));
+                if let Some(number) = self.fix_number(proposal) {
+                    lines.push(format!("To meet your needs, apply fix {number}."));
+                } else {
+                    lines.push(format!("To meet your needs: {}", proposal.title));
+                    lines.push(format!("  {}", proposal.effect));
+                }
             }
             Tuning::Conflict { sentence, closest } => {
                 lines.push(sentence.clone());
@@ -81,14 +103,12 @@ impl DesignReport {
 
         let mut lines = section(self.fixes_heading(), lines);
         if detail == Detail::Full {
-            let entries = |changes: &[Fix]| {
-                let entry =
-                    |fix: &Fix| [format!("  {}", fix.title), format!("    {}", fix.explanation())];
-                changes.iter().flat_map(entry).collect()
-            };
-            lines.extend(section("Also helps", entries(&advice.alternatives)));
-            lines.extend(section("Not enough", entries(&advice.insufficient)));
-            lines.extend(section("What protects it", entries(&advice.safeguards)));
+            let entry =
+                |fix: &Fix| [format!("  {}", fix.title), format!("    {}", fix.explanation())];
+            let safeguards = ("What protects it", advice.safeguards.iter().collect());
+            for (heading, changes) in advice.others().into_iter().chain([safeguards]) {
+                lines.extend(section(heading, changes.into_iter().flat_map(entry).collect()));
+            }
         }
         lines
     }
@@ -105,7 +125,7 @@ impl DesignReport {
             }
         });
         [
-            section("How it breaks", self.safety.timing.iter().map(indented).collect()),
+            section("How it breaks", self.timing().iter().map(indented).collect()),
             section("It assumes that", assumptions.collect()),
             section("The design", facts.collect()),
             section("How this was checked", self.coverage.iter().map(indented).collect()),
@@ -113,6 +133,15 @@ impl DesignReport {
         ]
         .concat()
     }
+}
+
+fn code_lines(blocks: &[CodeBlock]) -> Vec<String> {
+    let mut lines = Vec::new();
+    for block in blocks {
+        lines.push(format!("  {}:", block.title));
+        lines.extend(block.code.lines().map(|line| format!("    {line}").trim_end().to_owned()));
+    }
+    lines
 }
 
 /// Puts a blank line and a heading before `lines`, unless there are none.

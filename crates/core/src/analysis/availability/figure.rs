@@ -71,9 +71,11 @@ impl AvailabilityMetric {
         }
     }
 
-    /// Returns whether `value` is at least as good as the time `need`.
+    /// Returns whether `value` is at least as good as the time `need`. The need about a stuck lock
+    /// is that there is none, whatever the time.
     pub(super) fn is_met(self, value: FigureValue, need: Duration) -> bool {
         match value {
+            _ if self == Self::StuckLock => value == FigureValue::No,
             FigureValue::Time(time) if self.is_tolerance() => time >= need,
             FigureValue::Time(time) => time <= need,
             _ => value == FigureValue::Unlimited,

@@ -134,7 +134,7 @@ impl Design {
     /// Returns the part of a failover time that a successor spends waiting for a timeout, if any.
     fn expiry_wait(&self, metric: AvailabilityMetric) -> Option<Duration> {
         match &self.kind {
-            _ if metric.is_tolerance() => None,
+            _ if metric.is_tolerance() || metric == AvailabilityMetric::StuckLock => None,
             Kind::Lock(design) => design.expiry_wait(metric),
             Kind::Raft(design) => {
                 (metric == AvailabilityMetric::Failover).then_some(design.election_timeout)
@@ -148,6 +148,20 @@ impl Design {
             Kind::Lock(design) => design.ttl(),
             Kind::Raft(design) => Some(design.election_timeout),
         }
+    }
+
+    /// Returns the longest time that a holder goes without a chance to renew, including its waits
+    /// and requests.
+    pub(crate) fn unrenewed_work(&self) -> Duration {
+        match &self.kind {
+            Kind::Lock(design) => design.unrenewed_work(),
+            Kind::Raft(_) => Duration::ZERO,
+        }
+    }
+
+    /// Returns whether every holder of a lock releases it.
+    fn releases(&self) -> bool {
+        matches!(&self.kind, Kind::Lock(design) if design.releases())
     }
 
     /// Returns the TTLs to compare, in ascending order and including the design's own TTL.

@@ -32,6 +32,11 @@ pub(super) struct Runner {
 }
 
 impl Runner {
+    /// Starts a new budget. Returns the work that was spent of the last one, in simulated records.
+    pub(super) fn renew_budget(&mut self) -> u64 {
+        std::mem::take(&mut self.work)
+    }
+
     /// Runs an experiment to its end, or until shortly after `is_done` holds.
     pub(super) fn run(
         &mut self,

@@ -5,7 +5,7 @@ use crate::analysis::cause::settings::NEVER_NOTICED;
 use crate::check::{FindingId, RawFinding};
 use crate::report::{Cause, CauseKind, Report, Topic};
 use crate::run::Plan;
-use crate::sim::protocol::{BeliefEnd, LossDetection, Note};
+use crate::sim::protocol::{BeliefEnd, Note};
 use crate::trace::history::Operation;
 
 /// Returns the flaw behind a harmful write, if there is one. `confirmed_causes` lists the faults
@@ -70,8 +70,8 @@ pub(super) fn flaw(
         StaleWriteAccepted => {
             // A paused client could not have noticed anyway.
             let was_paused = history.pauses_of(write.client).next().is_some();
-            let detection = plan.clients[write.client.index()].lease.loss.loss_detection;
-            let missed_loss = write.late && !was_paused && detection == LossDetection::Never;
+            let lease = &plan.clients[write.client.index()].lease;
+            let missed_loss = write.late && !was_paused && !lease.detects_loss();
             let is_known = confirmed_causes.iter().any(|cause| cause.predicate == NEVER_NOTICED);
             let cause = cause(write, NEVER_NOTICED).filter(|_| missed_loss && !is_known)?;
             Some(Cause { topic: Topic::LeaseSetting, ..cause })

@@ -157,11 +157,10 @@ impl Suspects<'_> {
         self.add_work_limit(client);
         self.add_loss_handling_settings(client);
 
-        // Each kind of detection includes the ones that sort before it.
-        let detection = self.lease(client).loss.loss_detection;
-        if detection >= LossDetection::Deadline {
+        let lease = self.lease(client);
+        if lease.has_deadline_timer() {
             self.add_deadline_settings(client);
-        } else if detection == LossDetection::Reply && expired_while_running && !is_fault_free {
+        } else if lease.heeds_responses() && expired_while_running && !is_fault_free {
             let predicate = "had no deadline of its own";
             self.add_lease_setting(client, "loss_detection", LossDetection::Deadline, predicate);
         }
@@ -186,8 +185,9 @@ impl Suspects<'_> {
 
     /// Adds the settings that make a client miss or disregard the loss of its lease.
     fn add_loss_handling_settings(&mut self, client: ProcessId) {
-        let LeaseSettings { ttl, loss, .. } = self.lease(client);
-        if loss.loss_detection == LossDetection::Never {
+        let lease = self.lease(client);
+        let LeaseSettings { ttl, loss, .. } = lease;
+        if !lease.heeds_responses() {
             // Try the lock service's usual detection, but at least react to a denied renewal.
             let default_detection = self.scenario.service.default_client(ttl).loss.loss_detection;
             let safer_value = default_detection.max(LossDetection::Reply);

@@ -177,7 +177,10 @@ impl Search {
 
     /// Returns whether the first gap is one that makes a resource reject a client's writes.
     pub(super) fn gap_explains_dropped_writes(&self) -> bool {
-        matches!(self.first_gap(), Some(Gap::NoLock | Gap::NoToken | Gap::LocksOut))
+        matches!(
+            self.first_gap(),
+            Some(Gap::NoLock | Gap::NoToken | Gap::LocksOut | Gap::TokensReset(_))
+        )
     }
 
     /// Returns a clause for each assumption that the scenario itself contradicts.
@@ -208,7 +211,7 @@ impl Search {
     }
 
     /// Returns the harm that the unmodified scenario does before it ends. The search runs past
-    /// that end, and harm after it only makes the scenario lucky.
+    /// that end, and harm after it counts only against the design.
     fn original_harm(&self) -> Option<RawFinding> {
         self.baseline_run(Baseline::Original).harm.filter(|harm| harm.at <= self.original().end)
     }

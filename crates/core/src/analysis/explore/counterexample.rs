@@ -5,10 +5,11 @@
 
 use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::moves::Move;
-use crate::analysis::explore::runner::Runner;
+use crate::analysis::explore::runner::{RunSummary, Runner};
 use crate::analysis::explore::search::Baseline;
-use crate::check::RawFinding;
+use crate::check::{RawFinding, Verdict};
 use crate::scenario::Scenario;
+use crate::sim::protocol::RequestKind;
 use crate::sim::time::{Duration, Instant};
 
 const MILLISECOND_MICROS: u64 = 1000;
@@ -25,19 +26,28 @@ pub(super) struct Counterexample {
     pub(super) moves: Vec<Move>,
     /// The first harm that the schedule does.
     pub(super) harm: RawFinding,
+    /// Whether the harm comes before any holder has lost its lease.
+    keeps_lease: bool,
 }
 
 /// How far a schedule is from the original scenario. The fields are compared in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Distance<'a> {
-    /// Lock service faults rank last, because they would suggest that a more reliable service is
-    /// the remedy.
+    /// A write that arrives twice ranks last, because it does its harm with any lock.
+    repeats_write: bool,
+    /// Lock service faults rank next to last, because they would suggest that a more reliable
+    /// service is the remedy.
     has_service_fault: bool,
+    /// The question is about the lock, so an added fault should cost a holder its lease.
+    keeps_lease: bool,
     /// The number of moves. Removing the scenario's own faults counts as one more change, and so
     /// does staging a race.
     change_count: usize,
     /// The sum of [`Move::rarity`].
     rarity: u8,
+    /// The number of messages that are lost, or are delayed on their way to or from the lock
+    /// service. A pause explains the same harm more simply, even if it has to be a little longer.
+    lock_message_count: usize,
     /// The number of moves that add a fault, rather than resize one of the scenario's pauses.
     ///
     /// Extending an existing pause therefore ranks as nearer than adding even a tiny new pause.
@@ -52,7 +62,20 @@ pub(super) struct Distance<'a> {
 
 impl Counterexample {
     pub(super) fn new(baseline: Baseline, moves: &[Move], harm: RawFinding) -> Self {
-        Self { baseline, staged: None, moves: moves.to_vec(), harm }
+        Self { baseline, staged: None, moves: moves.to_vec(), harm, keeps_lease: false }
+    }
+
+    /// Returns the counterexample that a run of `moves` is, if that run does harm.
+    pub(super) fn from_run(baseline: Baseline, moves: &[Move], run: RunSummary) -> Option<Self> {
+        Some(Self { keeps_lease: run.keeps_lease, ..Self::new(baseline, moves, run.harm?) })
+    }
+
+    /// Returns whether the only fault is a write that arrives twice.
+    pub(super) fn repeats_write(&self) -> bool {
+        matches!(
+            self.moves[..],
+            [Move::Duplicate { message, .. }] if message.kind == RequestKind::Write && !message.reply
+        )
     }
 
     /// Removes each move that the harm does not depend on.
@@ -60,9 +83,11 @@ impl Counterexample {
         for index in (0..self.moves.len()).rev() {
             let mut moves = self.moves.clone();
             moves.remove(index);
-            if let Some(harm) = runner.run(harness, &moves).harm {
+            let run = runner.run(harness, &moves);
+            if let Some(harm) = run.harm {
                 self.moves = moves;
                 self.harm = harm;
+                self.keeps_lease = run.keeps_lease;
             }
         }
     }
@@ -72,10 +97,19 @@ impl Counterexample {
         let moves = self.moves.as_slice();
         let removes_faults = self.baseline == Baseline::FaultFree;
         let is_staged = self.staged.is_some();
+        let is_about_lock_message = |mv: &&Move| match mv {
+            Move::Delay { message, .. } => {
+                !matches!(message.kind, RequestKind::Read | RequestKind::Write)
+            }
+            _ => matches!(mv, Move::Drop { .. }),
+        };
         Distance {
+            repeats_write: self.repeats_write(),
+            keeps_lease: self.keeps_lease && !moves.is_empty(),
             has_service_fault: moves.iter().any(|mv| matches!(mv, Move::Service { .. })),
             change_count: moves.len() + usize::from(removes_faults) + usize::from(is_staged),
             rarity: moves.iter().map(Move::rarity).sum(),
+            lock_message_count: moves.iter().filter(is_about_lock_message).count(),
             new_fault_count: moves.iter().filter(|mv| !matches!(mv, Move::Resize { .. })).count(),
             magnitude: moves.iter().fold(Duration::ZERO, |sum, mv| sum + mv.magnitude()),
             moves,
@@ -132,7 +166,7 @@ impl Counterexample {
     }
 
     /// Changes a move's duration if that preserves the kind of harm, and returns whether it did.
-    pub(super) fn try_duration(
+    fn try_duration(
         &mut self,
         runner: &mut Runner,
         harness: &mut Harness,
@@ -141,15 +175,25 @@ impl Counterexample {
     ) -> bool {
         let mut moves = self.moves.clone();
         moves[index] = moves[index].with_duration(micros);
-        let harm = runner.run(harness, &moves).harm;
-        let Some(harm) = harm else { return false };
+        let run = runner.run(harness, &moves);
+        let Some(harm) = run.harm else { return false };
         // Rounding down can give a duration of zero, which would be no fault at all.
         if harm.id != self.harm.id || micros == 0 {
             return false;
         }
+        self.keeps_lease = run.keeps_lease;
         self.moves = moves;
         self.harm = harm;
         true
+    }
+
+    /// Returns whether the schedule also does harm as an ordinary scenario, which is how the user
+    /// gets it. The file format does not allow every combination, such as two faults on one message.
+    pub(super) fn replays(&self, harness: &Harness) -> bool {
+        let Ok(run) = self.scenario(harness).run() else { return false };
+        // Breaking an assumption can cause a harm that is only a warning in an ordinary run.
+        run.report.verdict == Verdict::Violated
+            || run.report.findings.iter().any(|finding| finding.id == self.harm.id)
     }
 
     /// Converts the schedule to a scenario that ends shortly after the harm.

@@ -340,15 +340,17 @@ impl<'a> Describer<'a> {
     /// Describes the kind and size of the faults that lead to harm, without their timing. Falls
     /// back on the full description unless one or two short noun phrases say everything.
     pub(super) fn weakness(&self, example: &Counterexample) -> String {
-        let faults: Option<Vec<_>> = example.moves.iter().map(|mv| self.fault_noun(mv)).collect();
-        let changes_design = !self.design_changes().is_empty();
-        match faults {
-            Some(faults) if (1..=2).contains(&faults.len()) && !changes_design => {
-                let cause = describe::capitalized(&faults.join(" together with "));
-                format!("{cause} can {}.", self.harm_verb(example))
-            }
-            _ => self.counterexample(example),
+        self.short_weakness(example).unwrap_or_else(|| self.counterexample(example))
+    }
+
+    /// Names the faults of `example` without their timing, if they have a short description.
+    pub(super) fn short_weakness(&self, example: &Counterexample) -> Option<String> {
+        if !(1..=2).contains(&example.moves.len()) || !self.design_changes().is_empty() {
+            return None;
         }
+        let faults: Option<Vec<_>> = example.moves.iter().map(|mv| self.fault_noun(mv)).collect();
+        let cause = describe::capitalized(&faults?.join(" together with "));
+        Some(format!("{cause} can {}.", self.harm_verb(example)))
     }
 
     /// Describes a move as a noun phrase, unless it takes a whole clause.
@@ -361,7 +363,7 @@ impl<'a> Describer<'a> {
             }
             Move::Drop { message } => format!("a lost {}", message_noun(message)),
             Move::Duplicate { message, .. } => {
-                format!("a duplicated {}", message_noun(message))
+                format!("a {} that is delivered twice", message_noun(message))
             }
             Move::Crash { restart_after: None, .. } => "a crash".to_owned(),
             Move::Crash { .. } => "a crash and restart".to_owned(),

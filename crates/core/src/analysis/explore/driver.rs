@@ -166,8 +166,7 @@ impl Explorer {
 
     /// Returns the results so far as a judgment of the design.
     pub(crate) fn safety(&self) -> Safety {
-        let mut safety =
-            Safety { illustration: self.search.illustration(), ..self.search.safety() };
+        let mut safety = self.search.safety();
         self.add_counterexamples(&mut safety.assumes);
         safety
     }

@@ -40,6 +40,7 @@ mod search;
 mod staging;
 mod strategy;
 mod sweep;
+mod waiter;
 
 pub use crate::report::Answer;
 pub use answer::Conclusion;
@@ -49,3 +50,4 @@ pub use driver::{Explorer, Phase, SearchTask};
 pub use options::{Budget, Clocks, FaultBounds, Options};
 pub use rating::{Rating, Safety};
 pub(crate) use staging::without_faults;
+pub(crate) use waiter::ImpatientWaiter;

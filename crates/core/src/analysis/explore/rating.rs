@@ -7,9 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::analysis::explore::TestedAssumption;
 use crate::analysis::explore::counterexample::Counterexample;
-use crate::analysis::explore::moves::Move;
 use crate::analysis::explore::progress::Blocked;
-use crate::analysis::explore::runner::Runner;
 use crate::analysis::explore::search::{Baseline, Search};
 use crate::analysis::guarantee::Gap;
 use crate::scenario::Scenario;
@@ -42,8 +40,8 @@ impl Rating {
             Self::Protected => "Protected",
             Self::NoData => "No data to protect",
             Self::NotKnown => "Not known",
-            Self::Lucky => "Lucky, not protected",
-            Self::Broken => "Broken without any fault",
+            Self::Lucky => "Not protected",
+            Self::Broken => "Fails in normal operation",
         }
     }
 
@@ -64,9 +62,6 @@ pub struct Safety {
     pub sentence: String,
     /// A run that does harm, if one was found.
     pub counterexample: Option<Scenario>,
-    /// The counterexample with a slightly longer pause or delay, which is easier to read. At the
-    /// smallest harmful length, the events that race happen at almost the same time.
-    pub illustration: Option<Scenario>,
     /// The exact timing of the faults in the counterexample, as a sentence, if it has any.
     pub timing: Option<String>,
     /// The assumptions of a protected design. Empty for every other rating.
@@ -76,7 +71,7 @@ pub struct Safety {
 impl Search {
     /// Returns the rating so far.
     pub(super) fn rating(&self) -> Rating {
-        if self.harms_without_faults() || self.dropped_writes().is_some() {
+        if self.fault_free_harm().is_some() || self.dropped_writes().is_some() {
             Rating::Broken
         } else if self.stats.nearest.is_some() {
             Rating::Lucky
@@ -89,15 +84,14 @@ impl Search {
         }
     }
 
-    /// Returns the rating so far with its explanation, but without an illustration, and without
-    /// counterexamples for the assumptions.
+    /// Returns the rating so far with its explanation, but without counterexamples for the
+    /// assumptions.
     pub(super) fn safety(&self) -> Safety {
         let rating = self.rating();
         let mut safety = Safety {
             rating,
             sentence: String::new(),
             counterexample: None,
-            illustration: None,
             timing: None,
             assumes: Vec::new(),
         };
@@ -106,16 +100,19 @@ impl Search {
             // A design that drops no writes is broken because it does harm.
             (Rating::Broken, ..) => {
                 safety.sentence = self.fault_free_headline();
-                safety.counterexample = Some(self.harness(Baseline::FaultFree).scenario.clone());
+                let harness = self.harness(Baseline::FaultFree);
+                safety.counterexample = self.fault_free_harm().map(|run| run.scenario(harness));
             }
             (Rating::Lucky, Some(example), _) => {
                 safety.sentence = self.describe_luck(example);
                 safety.counterexample = Some(example.scenario(self.harness_of(example)));
-                let timing = self.describer_for(example).counterexample(example);
+                let describer = self.describer_for(example);
                 // The sentence falls back on the exact timing if the faults have no short
                 // description.
-                let adds_detail = !example.moves.is_empty() && !safety.sentence.contains(&timing);
-                safety.timing = adds_detail.then_some(timing);
+                let omits_timing =
+                    self.blames_entered_faults() || describer.short_weakness(example).is_some();
+                let adds_detail = omits_timing && !example.moves.is_empty();
+                safety.timing = adds_detail.then(|| describer.counterexample(example));
             }
             (Rating::Protected, ..) => {
                 safety.sentence = self.describe_protection();
@@ -132,32 +129,14 @@ impl Search {
     /// Names the smallest harmful fault found, without the reason that a guard fails to stop it.
     pub(super) fn weakness(&self) -> Option<String> {
         let example = self.stats.nearest.as_ref()?;
-        Some(self.describer_for(example).weakness(example))
+        Some(self.describe_weakness(example))
     }
 
-    /// Returns [`Safety::illustration`], if the same harm results.
-    pub(super) fn illustration(&self) -> Option<Scenario> {
-        const SECOND_MICROS: u64 = 1_000_000;
-        if self.rating() != Rating::Lucky {
-            return None;
-        }
-        let mut example = self.stats.nearest.clone()?;
-        let [only_move @ (Move::Pause { .. } | Move::Delay { .. })] = example.moves[..] else {
-            return None;
-        };
-
-        // Add a third, and round up to whole seconds unless the move is short.
-        let smallest = only_move.duration()?.micros();
-        let mut longer = smallest + smallest / 3;
-        if longer > 2 * SECOND_MICROS {
-            longer = longer.next_multiple_of(SECOND_MICROS);
-        }
-
-        let mut harness = self.harness_of(&example).clone();
-        let mut runner = Runner::new(&self.guarantee, &[]);
-        let move_index = 0;
-        let does_same_harm = example.try_duration(&mut runner, &mut harness, move_index, longer);
-        does_same_harm.then(|| example.scenario(&harness))
+    fn describe_weakness(&self, example: &Counterexample) -> String {
+        let weakness = self.describer_for(example).weakness(example);
+        let remark =
+            if example.repeats_write() { " That has nothing to do with the lock." } else { "" };
+        weakness + remark
     }
 
     /// Returns a sentence about clients that never get the lock, although nobody crashes.
@@ -169,10 +148,10 @@ impl Search {
         Some(format!("Even without a fault, {}.", self.describer().blockage(&blocked)))
     }
 
-    /// Returns whether the fault-free run does harm before the scenario's own end.
-    fn harms_without_faults(&self) -> bool {
-        let end = self.harness(Baseline::FaultFree).end;
-        self.baseline_run(Baseline::FaultFree).harm.is_some_and(|harm| harm.at <= end)
+    /// Returns the run without faults if it does harm, even after the scenario's own end.
+    fn fault_free_harm(&self) -> Option<Counterexample> {
+        let harm = self.baseline_run(Baseline::FaultFree).harm?;
+        Some(Counterexample::new(Baseline::FaultFree, &[], harm))
     }
 
     /// Returns the clients that get the lock, but whose writes never take effect.
@@ -190,16 +169,23 @@ impl Search {
         }
     }
 
+    /// Returns whether the scenario's own faults break an assumption of its guarantee.
+    fn blames_entered_faults(&self) -> bool {
+        self.has_faults() && !self.broken_assumption_clauses().is_empty()
+    }
+
     fn describe_luck(&self, example: &Counterexample) -> String {
-        let broken = self.broken_assumption_clauses();
-        if !broken.is_empty() && self.has_faults() {
+        if self.blames_entered_faults() {
             return format!(
                 "The data is safe only if {}. The faults that you entered break that assumption.",
-                describe::clauses(&broken)
+                describe::clauses(&self.broken_assumption_clauses())
             );
         }
 
-        let weakness = self.describer_for(example).weakness(example);
+        let weakness = self.describe_weakness(example);
+        if example.repeats_write() {
+            return weakness;
+        }
         // A fault alone does not say why a guard that is present fails. The gaps listed here mean
         // that there is no guard, which needs no explanation.
         match self.first_gap() {

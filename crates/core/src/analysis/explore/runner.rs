@@ -13,7 +13,7 @@ use crate::run::Simulator;
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::Observer;
-use crate::sim::protocol::{ExitCause, Note, Outcome, Payload, RequestKind};
+use crate::sim::protocol::{ExitCause, GrantEnd, Note, Outcome, Payload, RequestKind};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{Record, RecordKind, Trace};
 
@@ -26,6 +26,8 @@ pub(super) struct RunSummary {
     pub(super) outcome: u64,
     /// The first harm done.
     pub(super) harm: Option<RawFinding>,
+    /// Whether no holder lost its lease before that harm.
+    pub(super) keeps_lease: bool,
     /// The clients that had made no progress by the end of the run.
     pub(super) starved: PendingGoals,
     /// Whether a resource accepted any write.
@@ -91,6 +93,8 @@ struct Progress {
     writers: ClientSet,
     /// Clients that chose not to wait for the lock.
     gave_up: ClientSet,
+    /// The first time that a lease ended without a release.
+    first_loss: Option<Instant>,
 }
 
 impl Runner {
@@ -182,10 +186,12 @@ impl Runner {
             || self.single_deliveries.iter().any(|kind| duplicates_request(plan, *kind));
         let is_truncated =
             monitors.findings().iter().any(|finding| finding.id == FindingId::RunTruncated);
+        let harm = first_harm(monitors, self.extra_harm).filter(|_| !breaks_assumption());
         RunSummary {
             signature: order.signature(),
             outcome: order.outcome(),
-            harm: first_harm(monitors, self.extra_harm).filter(|_| !breaks_assumption()),
+            harm,
+            keeps_lease: harm.is_some_and(|harm| progress.first_loss.is_none_or(|at| at > harm.at)),
             starved: progress.starved(harness, monitors),
             has_accepted_write: !progress.writers.is_empty(),
             is_truncated,
@@ -240,6 +246,9 @@ impl Observer<Payload, Note> for Observers {
         let RecordKind::Note { note, .. } = &record.kind else { return };
         match note {
             Note::BeliefStarted { .. } => self.progress.holders.insert(record.process),
+            Note::GrantEnded { by, .. } if *by != GrantEnd::Release => {
+                self.progress.first_loss.get_or_insert(record.at);
+            }
             Note::Decided(decision)
                 if decision.is_write && decision.outcome != Outcome::Rejected =>
             {

@@ -16,7 +16,7 @@ use crate::analysis::explore::runner::{Runner, first_harm};
 use crate::analysis::explore::search::Baseline;
 use crate::analysis::explore::staging::{Instance, with_lineup};
 use crate::analysis::explore::{FaultBounds, SearchTask};
-use crate::check::{Monitors, RawFinding, Verdict};
+use crate::check::{Monitors, RawFinding};
 use crate::model::service::FaultEffect;
 use crate::scenario::step_names;
 use crate::sim::id::{ProcessId, StepId};
@@ -162,9 +162,7 @@ impl Sampler {
         }
 
         example.shrink(&mut self.runner, harness);
-        // The file format does not allow every combination, such as two faults on one message.
-        let replay = example.scenario(harness).run();
-        if !replay.is_ok_and(|run| run.report.verdict == Verdict::Violated) {
+        if !example.replays(harness) {
             return;
         }
 

@@ -463,18 +463,20 @@ impl Search {
         let stats = &mut self.stats;
         stats.schedules += 1;
         stats.truncated += u64::from(summary.is_truncated);
-        let Some(harm) = summary.harm else { return };
+        let Some(mut example) = Counterexample::from_run(baseline, moves, summary) else { return };
         stats.harmful += 1;
 
         // Shrinking takes many runs, so it is normally reserved for a new best example. An example
         // that shortens a pause cannot be ranked fairly until it has been shrunk.
-        let mut example = Counterexample::new(baseline, moves, harm);
         if example.shortens_pause() {
             example.shrink(&mut self.runner, harness);
         }
         if stats.is_nearer(&example) {
             example.shrink(&mut self.runner, harness);
-            stats.nearest = Some(example);
+            // A baseline is an ordinary scenario already.
+            if moves.is_empty() || example.replays(harness) {
+                stats.nearest = Some(example);
+            }
         }
     }
 }

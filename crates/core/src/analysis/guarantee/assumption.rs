@@ -102,7 +102,9 @@ impl Assumption {
                  own writes",
                 name(resource)
             ),
-            Breach::IdentityReused => "no owner ID is granted the lock twice".to_owned(),
+            Breach::IdentityReused => {
+                "each lock request uses a new owner ID and is delivered only once".to_owned()
+            }
             Breach::WriteDuplicated => "the network never delivers a write twice".to_owned(),
             Breach::ClockDrift { allowance_ppm } => format!(
                 "no replica's clock runs more than {}% faster than another's",
@@ -118,8 +120,10 @@ impl Assumption {
 }
 
 impl Breach {
-    const fn id(self) -> &'static str {
+    fn id(self) -> &'static str {
         match self {
+            // `failover` alone is the name of an availability figure.
+            Self::ServiceFault("failover") => "replica-failover",
             Self::ServiceFault(keyword) => keyword,
             Self::ResourceRestart(_) => "durable-fence",
             Self::KeysExpire(_) => "keys-kept",

@@ -16,7 +16,6 @@ mod group;
 mod program;
 mod reason;
 mod rules;
-mod settings;
 
 pub use assumption::{Assumption, Breach, assumption_ids};
 pub(crate) use assumption::{MILLION, clock_speed, duplicates_request, stops_replica_clock};

@@ -7,7 +7,7 @@
 //! that meet combine their facts, until nothing changes. Each reachable read or write then becomes
 //! a *site*, about which `rules` argues. Loops with a fixed count are already unrolled.
 
-use crate::analysis::guarantee::settings::Library;
+use crate::model::client::Background;
 use crate::model::client::{Else, Op, OpKind, WriteElse, WriteOp};
 use crate::run::Plan;
 use crate::sim::id::{ProcessId, ResourceId, StepId};
@@ -16,7 +16,7 @@ use crate::sim::protocol::{MessageName, RequestKind};
 /// What the analysis knows about one client.
 pub(super) struct ClientSummary<'a> {
     /// What the client's library can do by itself.
-    pub(super) library: Library,
+    pub(super) library: Background,
     /// The reachable reads and writes.
     pub(super) sites: Vec<AccessSite<'a>>,
     /// Whether the program has an `acquire` or `try_acquire` step.
@@ -96,7 +96,7 @@ impl ResourceSet {
 impl<'a> ClientSummary<'a> {
     pub(super) fn new(plan: &'a Plan, client: ProcessId) -> Self {
         let settings = &plan.clients[client.index()];
-        let library = Library::new(settings, &plan.coordinator);
+        let library = settings.behavior.background;
         let states = reachable_states(&settings.program, library);
         // Leave out the steps after an exit.
         let program = &settings.program[..states.len()];
@@ -182,7 +182,7 @@ impl MayBe {
     /// Returns the state in which the next step starts, or `None` if the program ends with `op`.
     ///
     /// The patterns name every step and every field, so that a new one needs a decision here.
-    fn after(self, op: &OpKind, library: Library) -> Option<Self> {
+    fn after(self, op: &OpKind, library: Background) -> Option<Self> {
         Some(match *op {
             OpKind::Acquire { retry_every: _, give_up_after: _ }
             | OpKind::TryAcquire { on_failure: Else::Exit } => self.after_grant(library),
@@ -214,7 +214,7 @@ impl MayBe {
     }
 
     /// Returns the state after a successful lock request, which clears most facts.
-    const fn after_grant(self, library: Library) -> Self {
+    const fn after_grant(self, library: Background) -> Self {
         // If this can be the same grant as before, the earlier writes were made under it too.
         let written = if library.keeps_grant { self.written } else { ResourceSet::EMPTY };
         Self { unrequested: false, granted: true, written, ..Self::START }
@@ -234,7 +234,7 @@ impl MayBe {
 }
 
 /// Returns the state before each step. The list ends at the last step that can be reached.
-fn reachable_states(program: &[Op], library: Library) -> Vec<MayBe> {
+fn reachable_states(program: &[Op], library: Background) -> Vec<MayBe> {
     let mut states = vec![MayBe::START];
     // Facts are only ever added, so a few passes reach the fixed point.
     loop {

@@ -424,7 +424,8 @@ impl<'a> Analysis<'a> {
                 // A grant that the program never sees is enough to let its old write through.
                 let client = self.client(site);
                 let has_unseen_grant = client.retries_lock_request || client.library.retakes_lock;
-                require(!self.reuses_identity(site) && !has_unseen_grant, Gap::ComparesIdentity)?;
+                let is_reused = service.promises().reuses_owner_ids || self.reuses_identity(site);
+                require(!is_reused && !has_unseen_grant, Gap::ComparesIdentity)?;
                 vec![Breach::IdentityReused]
             }
             ComparedValue::Membership { needs_poll } => {

@@ -10,7 +10,7 @@ use crate::check::{ClientSet, FindingId, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::RecordId;
 use crate::sim::kernel::Thread;
-use crate::sim::protocol::{MessageName, Note, Payload, RequestKind};
+use crate::sim::protocol::{ExitCause, MessageName, Note, Payload, RequestKind};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{PauseInfo, Record, RecordKind, RunInfo};
 
@@ -128,6 +128,12 @@ impl Availability {
                 if *pause_count == 0 {
                     self.update(record).paused.remove(client);
                 }
+            }
+            // A worker that finds the job done has not been kept from any work.
+            RecordKind::Note { note: Note::Exited { reason: ExitCause::NoWork }, .. } => {
+                self.update(record).dead.insert(client);
+                self.clients.waiting.remove(client);
+                self.unavailable.discard_until(record.at);
             }
             RecordKind::Crashed | RecordKind::Note { note: Note::Exited { .. }, .. } => {
                 self.update(record).dead.insert(client);

@@ -61,6 +61,11 @@ impl Intervals {
         }
     }
 
+    /// Removes the last interval, if it ends at `at`.
+    pub(crate) fn discard_until(&mut self, at: Instant) {
+        self.list.pop_if(|last| last.range.to == at);
+    }
+
     pub(crate) fn longest(&self) -> Duration {
         self.list.iter().map(|interval| interval.range.duration()).max().unwrap_or_default()
     }

@@ -84,9 +84,13 @@ impl StepDowns {
             Note::Renewed { grant } | Note::GrantRevived { grant } | Note::TtlReset { grant } => {
                 let Some(owner) = self.client_of(grant, grants) else { return };
                 let holder = &mut self.holders[owner.index()];
-                // A retransmitted renewal can succeed long after a rival could have taken over.
-                let was_kept =
-                    record.at <= holder.expires_at || matches!(note, Note::TtlReset { .. });
+                let was_kept = match note {
+                    Note::TtlReset { .. } => true,
+                    // The service would have ended an expired grant, although it may do so late.
+                    Note::Renewed { .. } if !holder.lease.has_client_side_expiry => true,
+                    // A retransmitted renewal can succeed long after a rival could have taken over.
+                    _ => record.at <= holder.expires_at,
+                };
                 holder.extend(record.at, expiry);
                 findings.extend(self.on_extended(owner, record.at, was_kept));
             }

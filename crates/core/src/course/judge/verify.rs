@@ -225,6 +225,9 @@ impl Verifier<'_> {
         for (i, control) in task.controls.iter().enumerate().take(declared_count) {
             self.check_control(control, start, &format!("{path}.controls[{i}]"));
         }
+        for (i, pointer) in task.change.iter().enumerate() {
+            self.check_pointer(pointer, start, &format!("{path}.change[{i}]"));
+        }
         if !task.ask.is_empty() {
             let next = self.check_question(&task.ask, start, path)?;
             return Some(TaskOutcome { shown: next.clone(), next });

@@ -4,8 +4,8 @@ use crate::model::client::ClientSettings;
 use crate::sim::id::{IdentityId, ProcessId, ResourceId};
 use crate::sim::kernel::{Effect, Readings, Thread, When};
 use crate::sim::protocol::{
-    AfterLoss, Effects, LeaseSettings, LossDetection, MessageName, Note, OnLoss,
-    OnUnansweredAcquire, Payload,
+    AfterLoss, Effects, LeaseSettings, MessageName, Note, OnLoss, OnUnansweredAcquire, Payload,
+    Serial,
 };
 use crate::sim::time::{Duration, LocalTime};
 
@@ -61,6 +61,8 @@ pub(super) struct Context<'a> {
     pub(super) wiring: Wiring,
     pub(super) now: Readings,
     pub(super) identity: IdentityId,
+    /// The number of the process's connection, if the lock service keeps track of connections.
+    pub(super) connection: Serial,
     pub(super) out: &'a mut Effects,
 }
 
@@ -76,7 +78,7 @@ impl<'a> Context<'a> {
 
     /// Returns whether the client subscribes to loss events.
     pub(super) fn watches_lock(&self) -> bool {
-        self.lease().loss.loss_detection == LossDetection::Event
+        self.lease().watches_lock()
     }
 
     /// Returns whether a blocking acquire ends at its first error, instead of retrying.

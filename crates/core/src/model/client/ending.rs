@@ -33,7 +33,7 @@ impl Client {
     /// Starts the final release if one is due, and ends the program once no release is in progress.
     pub(super) fn continue_ending(&mut self, cx: &mut Context<'_>, ending: Ending) {
         let should_release = match ending {
-            Ending::Shutdown => cx.settings.releases_at_shutdown,
+            Ending::Shutdown => cx.settings.behavior.releases_at_shutdown,
             Ending::ExitStep => cx.lease().ownership.auto_release == AutoRelease::OnStop,
         };
         // A reentrant lock needs one release for each hold. Each release either drops a hold or

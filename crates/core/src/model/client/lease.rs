@@ -15,8 +15,8 @@ use crate::model::client::request::Request;
 use crate::sim::id::{FencingToken, GrantId};
 use crate::sim::kernel::{Label, Readings, Thread};
 use crate::sim::protocol::{
-    AfterRestart, BeliefEnd, CountedFrom, LocalCheck, LockRecord, LossDetection, LossSignal,
-    MessageName, Note, Payload, RecordWrite, ReleaseChecks, RenewalMode, TakeoverTtl, Ttl,
+    AfterRestart, BeliefEnd, CountedFrom, DoubtCountedFrom, LocalCheck, LockRecord, LossSignal,
+    MessageName, Note, Payload, RecordWrite, ReleaseChecks, RenewalMode, Serial, TakeoverTtl, Ttl,
 };
 use crate::sim::time::LocalTime;
 
@@ -53,6 +53,8 @@ struct GrantState {
     flag_cleared_at: Option<LocalTime>,
     /// The number of holds beyond the first, for [`LocalCheck::HoldCount`].
     nested_holds: u16,
+    /// The version of the lock that the last confirmed request wrote.
+    version: Serial,
 }
 
 /// The last version of the lock record that the client saw.
@@ -74,6 +76,8 @@ pub(super) struct Lease {
     negotiated_ttl: Option<Ttl>,
     /// With [`CountedFrom::Renewal`], the deadline of the renewal in progress.
     renewal_deadline: Option<LocalTime>,
+    /// Whether a renewal has been sent since the last success.
+    is_renewing: bool,
     /// Whether the lease was restored after a crash and no acquire step has used it yet.
     is_restored: bool,
 }
@@ -126,7 +130,7 @@ impl Lease {
     /// Adds a hold without asking the service, if the client counts holds and already has one.
     /// Returns whether it did.
     pub(super) fn reenter(&mut self, cx: &mut Context<'_>) -> bool {
-        let counts_holds = cx.lease().deadline.local_check == LocalCheck::HoldCount;
+        let counts_holds = cx.lease().counts_holds();
         let Some(latest) = &mut self.latest else { return false };
         if !counts_holds || !latest.is_believed {
             return false;
@@ -182,6 +186,7 @@ impl Lease {
             auto_release: None,
             flag_cleared_at: None,
             nested_holds: 0,
+            version: Serial::FIRST,
         });
         cx.note(Note::BeliefStarted { grant, token });
         self.reset_timers(cx, deadline);
@@ -204,11 +209,15 @@ impl Lease {
         let previous = self.latest;
 
         self.adopt(cx, sent_at, grant, token);
-        if keeps_credentials
-            && let Some(previous) = previous
-            && let Some(latest) = &mut self.latest
-        {
-            latest.credentials = previous.credentials;
+        if keeps_credentials && let Some(previous) = previous {
+            self.restore_credentials(previous.credentials);
+        }
+    }
+
+    /// Lets the program go on with the grant and token that it had before the latest grant.
+    pub(super) fn restore_credentials(&mut self, credentials: Credentials) {
+        if let Some(latest) = &mut self.latest {
+            latest.credentials = credentials;
         }
     }
 
@@ -218,6 +227,7 @@ impl Lease {
         let deadline = deadline(cx, self.negotiated_ttl, sent_at);
         latest.deadline = deadline;
         latest.requested_at = sent_at;
+        latest.version = latest.version.next();
         latest.ttl_deadline = ttl_deadline(cx, self.negotiated_ttl, sent_at);
         cx.note(Note::RenewalConfirmed { grant: latest.grant });
         if latest.is_believed {
@@ -228,8 +238,12 @@ impl Lease {
     /// Restarts the timers that a grant or a successful renewal pushes back.
     fn reset_timers(&mut self, cx: &mut Context<'_>, deadline: Option<LocalTime>) {
         self.renewal_deadline = None;
+        self.is_renewing = false;
         if let Some(timeout) = cx.lease().deadline.doubt_timeout {
-            cx.set_timeout(slot::DOUBT, Thread::Any, timeout);
+            match cx.lease().deadline.doubt_counted_from {
+                DoubtCountedFrom::Response => cx.set_timeout(slot::DOUBT, Thread::Any, timeout),
+                DoubtCountedFrom::Request => cx.cancel_timer(slot::DOUBT),
+            }
         }
         match cx.lease().deadline.counted_from {
             // `start_renewal` sets the timer when the next renewal begins.
@@ -238,10 +252,16 @@ impl Lease {
         }
     }
 
-    /// Marks the start of a renewal. With [`CountedFrom::Renewal`], the first attempt since the
-    /// last success starts the deadline timer.
+    /// Marks the start of a renewal. The first attempt since the last success starts the timers
+    /// that count from there.
     pub(super) fn start_renewal(&mut self, cx: &mut Context<'_>) {
         let settings = &cx.lease().deadline;
+        if !mem::replace(&mut self.is_renewing, true)
+            && settings.doubt_counted_from == DoubtCountedFrom::Request
+            && let Some(timeout) = settings.doubt_timeout
+        {
+            cx.set_timeout(slot::DOUBT, Thread::Any, timeout);
+        }
         if self.renewal_deadline.is_none() && settings.counted_from == CountedFrom::Renewal {
             let duration = settings.renew_deadline.or(cx.lease().ttl.duration());
             self.renewal_deadline =
@@ -253,9 +273,7 @@ impl Lease {
     /// Returns whether the renewal in progress has missed its deadline, and the timer has yet to
     /// fire. After a pause, the timer and a response can both be waiting.
     pub(super) fn is_renewal_overdue(&self, cx: &Context<'_>) -> bool {
-        !cx.is_before(self.renewal_deadline)
-            && cx.lease().loss.loss_detection >= LossDetection::Deadline
-            && self.is_active()
+        !cx.is_before(self.renewal_deadline) && cx.lease().has_deadline_timer() && self.is_active()
     }
 
     /// Returns whether the client believes that it holds the lock and has detected no loss.
@@ -323,6 +341,7 @@ impl Lease {
         });
         self.observed = None;
         self.negotiated_ttl = None;
+        self.is_renewing = false;
 
         if let Some(latest) = &mut self.latest {
             latest.is_believed = true;
@@ -347,6 +366,7 @@ impl Lease {
             return Some(Payload::Renew {
                 identity: cx.identity,
                 grant,
+                version: self.presented_version(cx),
                 renewal_mode: cx.lease().renewal.renewal_mode,
                 ttl: cx.lease().ttl,
                 watch: cx.watches_lock(),
@@ -439,13 +459,37 @@ impl Lease {
         }
         Some(match self.release_version(cx) {
             Some(version) => Payload::ReleaseRecord { grant, version },
-            None => Payload::Release { identity: cx.identity, grant, checks },
+            None => self.direct_release(cx, grant, checks),
         })
+    }
+
+    /// Returns a release that the service decides without the client reading anything first.
+    pub(super) fn direct_release(
+        &self,
+        cx: &Context<'_>,
+        grant: GrantId,
+        checks: ReleaseChecks,
+    ) -> Payload {
+        let version = self.presented_version(cx);
+        Payload::Release { identity: cx.identity, grant, version, checks }
+    }
+
+    /// Returns the version that the client expects the lock to have, if its requests depend on one.
+    /// A client that recognizes its lock by the owner has no use for versions.
+    fn presented_version(&self, cx: &Context<'_>) -> Serial {
+        let is_used = cx.settings.tracks_version
+            && cx.lease().ownership.release_checks == ReleaseChecks::Grant;
+        self.latest.filter(|_| is_used).map_or(Serial::NONE, |latest| latest.version)
+    }
+
+    /// Returns whether a release fails if a renewal has changed the lock without the client knowing.
+    pub(super) fn release_compares_version(&self, cx: &Context<'_>) -> bool {
+        self.release_version(cx).is_some() || self.presented_version(cx) != Serial::NONE
     }
 
     /// Returns the version that a release must find. A lock record does not name its grant, so a
     /// client can recognize its own grant only by the version that it last saw.
-    pub(super) fn release_version(&self, cx: &Context<'_>) -> Option<Label> {
+    fn release_version(&self, cx: &Context<'_>) -> Option<Label> {
         let checks_grant = cx.lease().ownership.release_checks == ReleaseChecks::Grant;
         self.observed?.version.filter(|_| checks_grant)
     }
@@ -464,7 +508,13 @@ impl Lease {
         }
         // The release names whoever holds the lock now, which may no longer be this client.
         let identity = record.identity?;
-        Some(Payload::Release { identity, grant: self.grant()?, checks: ReleaseChecks::Cached })
+        let grant = self.grant()?;
+        Some(Payload::Release {
+            identity,
+            grant,
+            version: Serial::NONE,
+            checks: ReleaseChecks::Cached,
+        })
     }
 }
 
@@ -478,6 +528,7 @@ pub(super) fn record_read_payload(cx: &Context<'_>) -> Option<Payload> {
 fn read_payload(cx: &Context<'_>) -> Payload {
     Payload::Acquire {
         identity: cx.identity,
+        connection: cx.connection,
         ttl: cx.lease().ttl,
         watch: false,
         waits: false,
@@ -519,11 +570,8 @@ fn ttl_deadline(
     negotiated_ttl: Option<Ttl>,
     sent_at: Readings,
 ) -> Option<LocalTime> {
-    let settings = &cx.lease().deadline;
     let ttl = negotiated_ttl.unwrap_or(cx.lease().ttl).duration()?;
-    // Without a limit on the grace period, there is no deadline.
-    let grace_period = settings.grace_period?;
-    let validity = ttl.saturating_sub(settings.safety_margin) + grace_period;
+    let validity = cx.lease().validity_of(ttl)?;
     Some(lease_start(cx, sent_at) + validity)
 }
 
@@ -539,7 +587,7 @@ fn lease_start(cx: &Context<'_>, sent_at: Readings) -> LocalTime {
 fn set_deadline_timer(cx: &mut Context<'_>, deadline: Option<LocalTime>) {
     let settings = cx.lease();
     if let Some(deadline) = deadline
-        && settings.loss.loss_detection >= LossDetection::Deadline
+        && settings.has_deadline_timer()
     {
         // A client that polls notices the deadline only at its next check.
         let noticed_at = deadline.next_multiple(settings.deadline.poll_interval);

@@ -10,6 +10,7 @@
 
 mod acquisition;
 mod auto_release;
+mod behavior;
 mod context;
 mod ending;
 mod lease;
@@ -22,6 +23,8 @@ mod retries;
 mod settings;
 mod steps;
 
+pub use behavior::Behavior;
+pub(crate) use behavior::{Background, Surroundings};
 pub(crate) use context::Wiring;
 pub(crate) use program::MAX_REPEAT_DEPTH;
 pub use settings::{
@@ -32,8 +35,8 @@ use crate::sim::copy::clone_in_place;
 use crate::sim::id::IdentityId;
 use crate::sim::kernel::{Readings, Thread, Wake};
 use crate::sim::protocol::{
-    BeliefEnd, Effects, ExitCause, LossDetection, LossSignal, MessageName, OnDeniedRenewal,
-    OnDoubt, OnLoss, Payload, RenewsUntil, RequestKind,
+    BeliefEnd, Effects, ExitCause, LossSignal, MessageName, OnDeniedRenewal, OnDoubt, OnLoss,
+    Payload, RenewsUntil, RequestKind, Serial,
 };
 use crate::sim::time::Duration;
 
@@ -98,7 +101,8 @@ impl Client {
     ) {
         let incarnation = if settings.new_identity_on_restart { self.restart_count } else { 0 };
         let identity = IdentityId { incarnation, ..settings.identity };
-        let cx = &mut Context { settings, wiring, now, identity, out };
+        let connection = Serial(if settings.reports_disconnect { self.restart_count } else { 0 });
+        let cx = &mut Context { settings, wiring, now, identity, connection, out };
         let was_alive = self.program.is_alive();
 
         match wake {
@@ -178,6 +182,11 @@ impl Client {
             && !self.program.may_hang(settings)
     }
 
+    /// Returns the number of the connection that the process has open, unless it has ended.
+    pub(crate) fn open_connection(&self) -> Option<Serial> {
+        self.program.is_alive().then_some(Serial(self.restart_count))
+    }
+
     /// Returns whether the client is blocked on the lock.
     pub(crate) const fn is_waiting(&self) -> bool {
         self.acquisition.is_waiting()
@@ -241,6 +250,7 @@ impl Client {
         if self.renewal.is_reacquiring() {
             return Some(Payload::Acquire {
                 identity: cx.identity,
+                connection: cx.connection,
                 ttl: cx.lease().ttl,
                 watch: cx.watches_lock(),
                 waits: true,
@@ -265,9 +275,7 @@ impl Client {
     fn handle_reported_loss(&mut self, cx: &mut Context<'_>, signal: LossSignal) {
         let is_hidden = signal == LossSignal::RenewalDenied
             && cx.lease().loss.on_denied_renewal == OnDeniedRenewal::Ignore;
-        // Each kind of detection includes the lower ones.
-        let heeds_responses = cx.lease().loss.loss_detection >= LossDetection::Reply;
-        if heeds_responses && !is_hidden {
+        if cx.lease().heeds_responses() && !is_hidden {
             self.handle_loss(cx, signal);
         }
     }

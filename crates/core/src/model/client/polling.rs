@@ -109,8 +109,7 @@ impl Client {
         let Some(grant) = self.lease.believed_grant() else { return };
         self.polling.exceeded = Some(grant);
         cx.note(Note::WorkLimitExceeded { grant });
-        let release =
-            Payload::Release { identity: cx.identity, grant, checks: ReleaseChecks::Grant };
+        let release = self.lease.direct_release(cx, grant, ReleaseChecks::Grant);
         self.give_up_grant(cx, Thread::Renewer, release);
     }
 

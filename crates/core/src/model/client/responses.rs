@@ -78,7 +78,8 @@ impl Client {
             && request.is_answered_by(response)
         {
             request.name = self.program.next_message_name(cx, RequestKind::Acquire);
-            self.program.send(cx, cx.wiring.service, request, Payload::Commit);
+            let commit = Payload::Commit { connection: cx.connection };
+            self.program.send(cx, cx.wiring.service, request, commit);
         } else {
             let attempt = MessageName { reply: false, ..response };
             let name = self.next_event_name(cx);
@@ -289,7 +290,12 @@ impl Client {
         self.lease.observe_write(cx, request);
 
         let is_regained = self.lease.has_lost(grant);
+        let credentials = self.lease.credentials();
         self.lease.adopt(cx, start, grant, token);
+        // After a failover, the hold that a release leaves can be older than the program's latest.
+        if request.name.kind == RequestKind::Release && credentials.grant > Some(grant) {
+            self.lease.restore_credentials(credentials);
+        }
         self.renewal.start(cx, &self.program);
         if is_regained {
             // The lock was still the client's own, so the request did not restart its TTL.

@@ -1,5 +1,6 @@
 //! The configuration of a client, with names resolved to ids.
 
+use crate::model::client::Behavior;
 use crate::sim::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
 use crate::sim::protocol::{LeaseSettings, WaitsFor};
 use crate::sim::setting::keyword_enums;
@@ -36,8 +37,10 @@ pub struct ClientSettings {
     pub reports_disconnect: bool,
     /// Whether a lock request opens a session, which needs renewals before the response arrives.
     pub opens_session: bool,
-    /// Whether the client releases the lock at a clean shutdown.
-    pub releases_at_shutdown: bool,
+    /// Whether each renewal changes a version, which the next renewal or release must present.
+    pub tracks_version: bool,
+    /// What the client does with these settings and this program.
+    pub behavior: Behavior,
     /// The program, with repeats unrolled.
     pub program: Vec<Op>,
     /// The pauses that start after a step, sorted.
@@ -125,6 +128,13 @@ pub enum OpKind {
         /// The offset from the start of the repeat.
         after: Duration,
     },
+}
+
+impl OpKind {
+    /// Returns whether the operation requests the lock.
+    pub(crate) const fn is_acquire(&self) -> bool {
+        matches!(self, Self::Acquire { .. } | Self::TryAcquire { .. })
+    }
 }
 
 /// The parameters of a write.

@@ -163,7 +163,7 @@ impl Client {
         }
         // A release that compares the lock record's version must wait for an outstanding renewal,
         // which changes that version. `unblock_release` continues from here.
-        if self.renewal.is_outstanding() && self.lease.release_version(cx).is_some() {
+        if self.renewal.is_outstanding() && self.lease.release_compares_version(cx) {
             self.lease.end_belief(cx, BeliefEnd::Released);
             self.is_release_blocked = true;
         } else {
@@ -277,6 +277,7 @@ impl Client {
             }
             (RequestKind::Acquire, op) => Payload::Acquire {
                 identity,
+                connection: cx.connection,
                 ttl: cx.lease().ttl,
                 watch: cx.watches_lock(),
                 waits: matches!(op, OpKind::Acquire { .. }),

@@ -1,22 +1,21 @@
 //! A SQL advisory lock, such as PostgreSQL's `pg_advisory_lock`, which lasts as long as its
 //! connection.
-//!
-//! Each incarnation of a client (its process, from a start to a crash or exit) has one connection,
-//! so a client and its `identity` together name a connection. The news that an old connection has
-//! closed can arrive after requests on the new one, and must not affect those.
 
-use crate::model::service::promises::{ComparedValue, Promises, Tokens};
-use crate::model::service::record::ADMIN_RELEASE;
+use crate::model::service::connections::{
+    Connection, Connections, KEEPALIVE_COUNT, KEEPALIVE_IDLE, KEEPALIVE_INTERVAL, Probe,
+};
+use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Tokens};
+use crate::model::service::record::{ADMIN_RELEASE, FAILOVER};
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, Effects, Features, IDLE_TIMEOUT, KeywordSetting,
-    Machine, Node, Owner, Requester, ServiceSettings, SystemSetting, Vocabulary,
-    notify_about_grant,
+    AUTOCOMMIT, ClusterSize, CodeLine, CodeValue, Description, Effects, FaultEffect, Features,
+    IDLE_TIMEOUT, KeywordSetting, Machine, Node, Owner, Requester, ServiceFault, ServiceSettings,
+    SystemSetting, Vocabulary, notify_about_grant,
 };
 use crate::sim::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake, When};
 use crate::sim::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, MessageName, Note, Payload, RequestKind,
-    Transport, Ttl,
+    Serial, Transport, Ttl,
 };
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::LocalTime;
@@ -30,8 +29,8 @@ pub(super) const DESCRIPTION: Description = Description {
         unless the database closes the connection after `idle_timeout`. \
         When a client's process ends, the operating system closes the connection, and the next \
         waiter gets the lock. A partition delays this. If the partition persists or the machine \
-        dies, the lock stays held. TCP keepalive would notice after about two hours, but is not \
-        simulated. A database restart closes all connections. A client that locks twice must \
+        dies, the lock stays held until TCP keepalive notices, if `keepalive_idle` is set. A \
+        database restart closes all connections. A client that locks twice must \
         unlock twice. The nodes of a cluster do not share locks: each client locks only the node \
         that it `connects_to`.",
     ttl: Ttl::Never,
@@ -39,7 +38,13 @@ pub(super) const DESCRIPTION: Description = Description {
     needs_client_quorum: false,
     supports_lock_key: true,
     promises: |settings| {
-        let tokens = if has_sequence(settings) { Tokens::Counter } else { Tokens::Absent };
+        let tokens = if !has_sequence(settings) {
+            Tokens::Absent
+        } else if settings.commits_automatically() {
+            Tokens::Counter
+        } else {
+            Tokens::ResetBy(CRASH.keyword)
+        };
         Promises::new(tokens, ComparedValue::Grant)
     },
     owner: Owner::Session,
@@ -57,7 +62,7 @@ pub(super) const DESCRIPTION: Description = Description {
                 key: "sequence",
                 kind: SettingKind::Keyword(|| vec!["no", "yes"]),
                 description: "Whether the holder takes a fencing token from a sequence \
-                (`nextval`), which never decreases",
+                (`nextval`)",
             },
             default: SettingValue::Keyword("no"),
         },
@@ -72,8 +77,21 @@ pub(super) const DESCRIPTION: Description = Description {
             },
             default: SettingValue::Never,
         },
+        SystemSetting {
+            setting: Setting {
+                key: AUTOCOMMIT,
+                kind: SettingKind::Keyword(|| vec!["yes", "no"]),
+                description: "Whether each statement commits automatically. If not, the holder's \
+                transaction stays open: a crash can undo its `nextval`, and its connection never \
+                counts as idle",
+            },
+            default: SettingValue::Keyword("yes"),
+        },
+        KEEPALIVE_IDLE,
+        KEEPALIVE_INTERVAL,
+        KEEPALIVE_COUNT,
     ],
-    faults: &[ADMIN_RELEASE],
+    faults: &[ADMIN_RELEASE, CRASH, FAILOVER],
     nodes: ClusterSize { default: 1, max: 9 },
     acquire_code: &[
         CodeLine::showing("SELECT pg_advisory_lock(1);", CodeValue::Granted),
@@ -88,12 +106,26 @@ pub(super) const DESCRIPTION: Description = Description {
         own_store_snippet: Some("Write on the lock's connection"),
         own_store_advice: "Keep the data in PostgreSQL, and write on the connection that holds \
             the lock",
-        token_snippet: Some("Get the token"),
         ..Vocabulary::with_token(
-            "a PostgreSQL sequence",
-            &[KeywordSetting { key: "sequence", keyword: "yes" }],
+            "a PostgreSQL sequence with autocommit on",
+            &[
+                KeywordSetting { key: "sequence", keyword: "yes" },
+                KeywordSetting { key: AUTOCOMMIT, keyword: "yes" },
+            ],
         )
     },
+};
+
+/// Observed with PostgreSQL 15: only a commit forces the record of `nextval` to disk.
+pub(super) const CRASH: ServiceFault = ServiceFault {
+    keyword: "crash-recovery",
+    predicate: "crashed and recovered",
+    title: "database crash",
+    short_title: Some("crash"),
+    description: "the database crashes and recovers what was committed. Without `autocommit`, the \
+        holder's token is issued again; `for` sets the downtime",
+    effect: FaultEffect::Restart,
+    token_reset: TokenReset::Ordinary,
 };
 
 fn has_sequence(settings: &ServiceSettings) -> bool {
@@ -102,38 +134,23 @@ fn has_sequence(settings: &ServiceSettings) -> bool {
 
 /// The slot of the timer that closes an idle connection.
 const IDLE_TIMER: u8 = 0;
+/// The slot of the timer for the next TCP keepalive probe.
+const KEEPALIVE_TIMER: u8 = 1;
 
 #[derive(Clone, Debug, Default)]
 struct AdvisoryLock {
     holder: Option<Holder>,
     queue: Vec<Waiter>,
-    /// The abandoned requests of each client.
-    abandoned: Vec<Abandoned>,
+    connections: Connections,
+    /// The last attempt that each client has rolled back. It may still be on its way.
+    rolled_back: Vec<Option<Label>>,
     next_token: FencingToken,
     latest_token: Option<FencingToken>,
 }
 
-/// The requests that a client has given up on.
-///
-/// A real connection delivers in order, so a slow request cannot outlive a later unlock or the end
-/// of its connection. Simulated messages can overtake each other, so the server drops these.
-#[derive(Clone, Copy, Debug, Default)]
-struct Abandoned {
-    /// The incarnations below this number are known to have closed their connections.
-    first_open_incarnation: u16,
-    /// The last attempt that was rolled back.
-    attempt: Option<Label>,
-}
-
-impl Abandoned {
-    fn is_closed(self, identity: IdentityId) -> bool {
-        identity.incarnation < self.first_open_incarnation
-    }
-
-    fn contains(self, identity: IdentityId, request: Label) -> bool {
-        self.is_closed(identity)
-            || self.attempt.is_some_and(|last| MessageName::is_attempt_up_to(request, last))
-    }
+/// Returns the connection that presents `identity`, which is new after every restart.
+const fn connection(client: ProcessId, identity: IdentityId) -> Connection {
+    Connection { client, number: Serial(identity.incarnation) }
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -148,6 +165,8 @@ struct Holder {
     hold_count: u32,
     /// The time of the last statement on the connection.
     active_at: LocalTime,
+    /// The number of TCP keepalive probes in a row that got no answer.
+    missed_probes: u64,
     /// Whether the client subscribes to loss events.
     watch: bool,
 }
@@ -180,10 +199,11 @@ impl Machine for AdvisoryLock {
     fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {
         self.holder = None;
         self.queue.clear();
-        self.abandoned.clear();
+        self.connections.reset(node.settings);
+        self.rolled_back.clear();
         // Clients have the ids below the first node's.
         let client_count = node.settings.first_node.index();
-        self.abandoned.resize(client_count, Abandoned::default());
+        self.rolled_back.resize(client_count, None);
         self.next_token = node.settings.first_token;
         self.latest_token = None;
     }
@@ -195,20 +215,24 @@ impl Machine for AdvisoryLock {
                 self.handle_request(node, Requester { client: from, thread, label }, payload, out);
             }
             Wake::Timer { slot: IDLE_TIMER } => self.check_idle_timeout(node, out),
+            Wake::Timer { slot: KEEPALIVE_TIMER } => self.probe_holder(node, out),
             Wake::Fault { fault }
                 if node.settings.fault_keyword(fault) == ADMIN_RELEASE.keyword =>
             {
                 self.disconnect_holder(GrantEnd::AdminRelease, out);
                 self.grant_next_waiter(node, out);
             }
-            // The only other fault that reaches the state machine is a restart. Like a crash, it
-            // closes every connection.
-            Wake::Fault { .. } | Wake::Crashed => {
-                self.disconnect_holder(GrantEnd::Disconnected, out);
-                for waiter in self.queue.drain(..) {
-                    waiter.requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out);
+            Wake::Fault { fault } => {
+                let keyword = node.settings.fault_keyword(fault);
+                let is_uncommitted =
+                    self.holder.is_some() && !node.settings.commits_automatically();
+                if keyword == FAILOVER.keyword || (keyword == CRASH.keyword && is_uncommitted) {
+                    // The last `nextval` never reached the replica or the disk.
+                    self.next_token = self.latest_token.take().unwrap_or(self.next_token);
                 }
+                self.close_all_connections(out);
             }
+            Wake::Crashed => self.close_all_connections(out),
             _ => {}
         }
     }
@@ -222,6 +246,7 @@ impl Machine for AdvisoryLock {
     fn store_changed(&mut self, now: Readings) {
         if let Some(holder) = &mut self.holder {
             holder.active_at = now.monotonic;
+            holder.missed_probes = 0;
         }
     }
 }
@@ -237,6 +262,7 @@ impl AdvisoryLock {
             && holder.is_connection(client, identity)
         {
             holder.active_at = now.monotonic;
+            holder.missed_probes = 0;
         }
     }
 
@@ -255,6 +281,55 @@ impl AdvisoryLock {
         }
     }
 
+    /// Probes the holder's connection if it has been silent for long enough, and closes it if its
+    /// machine is gone.
+    fn probe_holder(&mut self, node: &Node<'_>, out: &mut Effects) {
+        let Some(holder) = &mut self.holder else { return };
+        let Some(keepalive) = node.settings.keepalive() else { return };
+
+        let now = node.now.monotonic;
+        let next_probe_at = if now < holder.active_at + keepalive.idle {
+            Some(holder.active_at + keepalive.idle)
+        } else if holder.missed_probes == keepalive.count {
+            None
+        } else {
+            match (node.probe)(connection(holder.client, holder.identity)) {
+                Probe::Acknowledged => {
+                    holder.missed_probes = 0;
+                    Some(now + keepalive.idle)
+                }
+                Probe::Unanswered => {
+                    holder.missed_probes += 1;
+                    Some(now + keepalive.interval)
+                }
+                Probe::Reset => None,
+            }
+        };
+
+        if let Some(at) = next_probe_at {
+            let when = When::Monotonic(at);
+            out.push(Effect::SetTimer { slot: KEEPALIVE_TIMER, thread: Thread::Any, when });
+        } else {
+            self.disconnect_holder(GrantEnd::Disconnected, out);
+            self.grant_next_waiter(node, out);
+        }
+    }
+
+    /// Ends the grant and fails the waiters, as a restart, a crash or a failover does.
+    fn close_all_connections(&mut self, out: &mut Effects) {
+        self.disconnect_holder(GrantEnd::Disconnected, out);
+        for waiter in self.queue.drain(..) {
+            waiter.requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out);
+        }
+    }
+
+    /// Returns whether the client gave up on a lock request before it arrived.
+    fn is_abandoned(&self, requester: Requester, identity: IdentityId) -> bool {
+        let rolled_back = self.rolled_back[requester.client.index()];
+        self.connections.is_closed(connection(requester.client, identity))
+            || rolled_back.is_some_and(|last| MessageName::is_attempt_up_to(requester.label, last))
+    }
+
     fn handle_request(
         &mut self,
         node: &Node<'_>,
@@ -264,9 +339,7 @@ impl AdvisoryLock {
     ) {
         let client = requester.client;
         match payload {
-            // The client gave up on this request before it arrived.
-            Payload::Acquire { identity, .. }
-                if self.abandoned[client.index()].contains(identity, requester.label) => {}
+            Payload::Acquire { identity, .. } if self.is_abandoned(requester, identity) => {}
             // A request from before a restart must not replace that of the new connection.
             Payload::Acquire { identity, .. } if self.has_newer_waiter(client, identity) => {}
             Payload::Acquire { identity, watch, waits, adopts, .. } => {
@@ -326,19 +399,16 @@ impl AdvisoryLock {
 
     /// Removes the queue entry and ends the grant of a connection that has closed.
     fn handle_disconnect(&mut self, node: &Node<'_>, requester: Requester, out: &mut Effects) {
-        // The message's number is that of the client's next incarnation, so it also covers all
-        // earlier connections. The messages can arrive out of order.
-        let client = requester.client;
-        let next_incarnation = MessageName::from_label(requester.label).n;
-        let abandoned = &mut self.abandoned[client.index()];
-        abandoned.first_open_incarnation = abandoned.first_open_incarnation.max(next_incarnation);
-
-        let abandoned = *abandoned;
-        let is_closed = |owner, identity| owner == client && abandoned.is_closed(identity);
-        if self.queue.iter().any(|waiter| is_closed(waiter.requester.client, waiter.identity)) {
-            self.dequeue(client, out);
+        self.connections.close(requester);
+        let is_closed = |client, identity| self.connections.is_closed(connection(client, identity));
+        let was_waiting =
+            self.queue.iter().any(|waiter| is_closed(waiter.requester.client, waiter.identity));
+        let was_holding =
+            self.holder.is_some_and(|holder| is_closed(holder.client, holder.identity));
+        if was_waiting {
+            self.dequeue(requester.client, out);
         }
-        if self.holder.is_some_and(|holder| is_closed(holder.client, holder.identity)) {
+        if was_holding {
             self.end_grant(GrantEnd::Disconnected, out);
             self.grant_next_waiter(node, out);
         }
@@ -371,7 +441,7 @@ impl AdvisoryLock {
 
     /// Undoes `attempt` and the earlier attempts of that request, even if they have yet to arrive.
     fn roll_back(&mut self, node: &Node<'_>, client: ProcessId, attempt: Label, out: &mut Effects) {
-        self.abandoned[client.index()].attempt = Some(attempt);
+        self.rolled_back[client.index()] = Some(attempt);
         // A label includes its client, so only this client's requests can match.
         let is_match = |request| MessageName::is_attempt_up_to(request, attempt);
         if self.queue.iter().any(|waiter| is_match(waiter.requester.label)) {
@@ -398,11 +468,13 @@ impl AdvisoryLock {
             token,
             hold_count: 1,
             active_at: node.now.monotonic,
+            missed_probes: 0,
             watch,
         });
         out.push(Effect::Note(Note::Granted { grant, client, token }));
         requester.respond(Payload::Granted { grant, token, stamped_at: None }, out);
         self.check_idle_timeout(node, out);
+        self.probe_holder(node, out);
     }
 
     fn grant_next_waiter(&mut self, node: &Node<'_>, out: &mut Effects) {
@@ -596,6 +668,45 @@ mod tests {
         assert_eq!(handover("none", "never"), ["10.1 ends A: idle-timeout", "10.1 grants B"]);
         assert_eq!(handover("lock-key", "never"), ["15.3 ends A: idle-timeout", "15.3 grants B"]);
         assert_eq!(handover("none", "8s"), ["35.5 ends A: release", "35.5 grants B"]);
+    }
+
+    #[test]
+    fn crash_reissues_a_token_only_without_autocommit_and_a_failover_always_does() {
+        let second_grant = |autocommit: &str, fault: &str| {
+            let log = decisions(json!({
+                "service": { "system": "advisory-lock", "sequence": "yes", "autocommit": autocommit },
+                "clients": [holder("A", "0s", "10s"), holder("B", "5s", "1s")],
+                "faults": [{ "at": "3s", "service": fault }],
+            }));
+            log[2].clone()
+        };
+        assert_eq!(second_grant("no", "crash-recovery"), "5.1 grants B #1");
+        assert_eq!(second_grant("no", "restart"), "5.1 grants B #2");
+        assert_eq!(second_grant("yes", "crash-recovery"), "5.1 grants B #2");
+        assert_eq!(second_grant("yes", "failover"), "5.1 grants B #1");
+    }
+
+    #[test]
+    fn keepalive_frees_the_lock_of_a_dead_machine_but_not_of_a_paused_client() {
+        let ends = |pauses: Value, faults: Value| {
+            let mut a = holder("A", "0s", "1m");
+            a["pauses"] = pauses;
+            let service = json!({
+                "system": "advisory-lock",
+                "keepalive_idle": "10s", "keepalive_interval": "2s", "keepalive_count": 3,
+            });
+            let scenario =
+                json!({ "until": "50s", "service": service, "clients": [a], "faults": faults });
+            decisions(scenario).split_off(1)
+        };
+        assert!(ends(json!([{ "at": "1s", "for": "40s" }]), json!([])).is_empty());
+        let cut = |duration| json!({ "at": "5s", "for": duration, "partition": "A" });
+        assert!(ends(json!([]), json!([cut("8s")])).is_empty());
+        assert_eq!(ends(json!([]), json!([cut("30s")])), ["16.1 ends A: disconnected"]);
+
+        // The machine is back before the third probe, but no longer has the connection.
+        let crash = json!({ "at": "6s", "crash": { "process": "A" } });
+        assert_eq!(ends(json!([]), json!([cut("7s"), crash])), ["12.1 ends A: disconnected"]);
     }
 
     #[test]

@@ -145,7 +145,7 @@ impl CasStore {
                 requester.respond(Payload::Record(record), out);
             }
             Payload::WriteRecord(write) => self.write(node, requester, write, out),
-            Payload::Release { identity, grant, checks } => {
+            Payload::Release { identity, grant, checks, .. } => {
                 let is_match = |holder: Holder| {
                     checks.allow(holder.identity == identity, holder.grant == grant)
                 };

@@ -117,7 +117,6 @@ pub(super) const DESCRIPTION: Description = Description {
         ttl: Some("session TTL"),
         own_store_snippet: Some("Check it in Consul itself"),
         own_store_advice: "Keep the data in Consul, and use check-session in the same transaction",
-        token_snippet: Some("Get the token"),
         ..Vocabulary::with_token(
             "the lock key's ModifyIndex",
             &[KeywordSetting { key: "index", keyword: "modify" }],

@@ -43,7 +43,7 @@ pub(super) const DESCRIPTION: Description = Description {
     errors: ErrorNames::NONE,
     client_defaults: LeaseSettings::plain,
     validate: |_| None,
-    settings: &[STAMPED_BY, COMPARED_BY, VERSION_COLUMN, REENTRANT, AUTOCOMMIT],
+    settings: &[STAMPED_BY, COMPARED_BY, VERSION_COLUMN, REENTRANT, AUTOCOMMIT, MIN_HOLD],
     faults: &[ADMIN_RELEASE, DELETE_RECORD, FAILOVER],
     nodes: ClusterSize { default: 1, max: 5 },
     acquire_code: &[
@@ -87,7 +87,6 @@ pub(super) const DESCRIPTION: Description = Description {
             in each write",
         own_store_settings: &[KeywordSetting { key: "version_column", keyword: "yes" }],
         server_clock_settings: SERVER_CLOCK_SETTINGS,
-        token_snippet: Some("Get the token"),
         ..Vocabulary::with_token(
             "a version column in the lease row",
             &[KeywordSetting { key: "version_column", keyword: "yes" }],
@@ -116,12 +115,23 @@ const REENTRANT: SystemSetting = SystemSetting {
 
 const AUTOCOMMIT: SystemSetting = SystemSetting {
     setting: Setting {
-        key: "autocommit",
+        key: super::AUTOCOMMIT,
         kind: SettingKind::Keyword(|| vec!["yes", "no"]),
         description: "Whether a lock request commits automatically. If not, the row stays locked, \
             regardless of the TTL, until the client commits or its connection closes",
     },
     default: SettingValue::Keyword("yes"),
+};
+
+const MIN_HOLD: SystemSetting = SystemSetting {
+    setting: Setting {
+        key: super::MIN_HOLD,
+        kind: SettingKind::NON_NEGATIVE,
+        description: "The time after a grant during which the lock stays taken, even if its holder \
+            releases it. This keeps a node whose schedule fires a little later from running a \
+            short job again",
+    },
+    default: SettingValue::Duration(Duration::ZERO),
 };
 
 fn has_version(settings: &ServiceSettings) -> bool {
@@ -195,6 +205,18 @@ mod tests {
         };
         assert_eq!(grants("service"), ["1.1 grants B #2"]);
         assert_eq!(grants("client"), ["15.6 grants B #2"]);
+    }
+
+    #[test]
+    fn released_lock_stays_taken_until_its_minimum_hold_has_passed() {
+        let mut a = holder("A", "0s", "1s");
+        push_step(&mut a, json!({ "release": {} }));
+        let mut log = decisions(json!({
+            "service": { "system": "database", "min_hold": "5s" },
+            "clients": [a, holder("B", "2s", "0s")],
+        }));
+        log.retain(|line| !line.contains("denies"));
+        assert_eq!(log[..3], ["0.1 grants A #1", "1.3 ends A: release", "5.1 grants B #2"]);
     }
 
     #[test]

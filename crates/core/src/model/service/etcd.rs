@@ -77,7 +77,6 @@ pub(super) const DESCRIPTION: Description = Description {
     vocabulary: Vocabulary {
         own_store_snippet: Some("Check it in etcd itself"),
         own_store_advice: "Keep the data in etcd, and check the lock key in the same transaction",
-        token_snippet: Some("Get the token"),
         ..Vocabulary::with_token("the lock key's create revision", &[])
     },
 };

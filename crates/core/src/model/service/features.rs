@@ -32,6 +32,8 @@ pub(crate) struct Features {
     pub(crate) has_sessions: bool,
     /// Whether a lock request opens a transaction, which ends with a commit or a disconnect.
     pub(crate) has_transactions: bool,
+    /// Whether each renewal changes a version, which the next renewal or release must present.
+    pub(crate) has_versions: bool,
     /// Whether a holder is told the wall clock timestamp from which its expiry counts.
     pub(crate) has_timestamp: bool,
     /// Whether the stored expiry comes from the requesting client's wall clock.

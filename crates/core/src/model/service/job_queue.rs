@@ -5,7 +5,7 @@
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::{
     ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, Features, Machine, Node,
-    Owner, Requester, ServiceSettings, Vocabulary, note_until,
+    Owner, Requester, ServiceSettings, SystemSetting, Vocabulary, note_until,
 };
 use crate::sim::id::GrantId;
 use crate::sim::kernel::{Effect, Wake, When};
@@ -13,10 +13,13 @@ use crate::sim::protocol::{
     DenialReason, ErrorNames, GrantEnd, LeaseSettings, Note, OnLoss, Payload, ReleaseChecks,
     RenewsUntil, RequestKind, Ttl,
 };
+use crate::sim::setting::{Setting, SettingKind, SettingValue};
 use crate::sim::time::{Duration, LocalTime};
 
 /// The longest time for which one delivery can hide the job, including all extensions.
 const MAX_HIDDEN: Duration = Duration::from_seconds(12 * 3600);
+
+const AFTER_TIMEOUT: &str = "after_timeout";
 
 pub(super) const DESCRIPTION: Description = Description {
     keyword: "job-queue",
@@ -42,7 +45,16 @@ pub(super) const DESCRIPTION: Description = Description {
     errors: ErrorNames::NONE,
     client_defaults,
     validate,
-    settings: &[],
+    settings: &[SystemSetting {
+        setting: Setting {
+            key: AFTER_TIMEOUT,
+            kind: SettingKind::Keyword(|| vec!["accept", "deny"]),
+            description: "What the queue does with an extension or an acknowledgment that comes \
+                after the timeout, but before the next delivery: `accept` it, as SQS does, or \
+                `deny` it, as BullMQ does",
+        },
+        default: SettingValue::Keyword("accept"),
+    }],
     faults: &[],
     nodes: ClusterSize::ONE,
     acquire_code: &[
@@ -92,6 +104,7 @@ fn validate(lease: &LeaseSettings) -> Option<ConfigError> {
 /// The state of the job, which survives a restart of the queue.
 #[derive(Clone, Copy, Debug)]
 enum Job {
+    /// Nobody has a valid receipt handle.
     New,
     Hidden(Delivery),
     /// The visibility timeout has passed, but the receipt handle is still the latest.
@@ -126,6 +139,9 @@ impl Machine for Job {
             && delivery.hidden_until <= node.now.monotonic
         {
             self.end_delivery(GrantEnd::Expiry, out);
+            if node.settings.is_set_to(AFTER_TIMEOUT, "deny") {
+                *self = Self::New;
+            }
         }
         if let Wake::Message { from, thread, label, payload } = wake {
             self.handle_request(node, Requester { client: from, thread, label }, payload, out);

@@ -10,6 +10,7 @@
 
 mod ballots;
 mod cas_store;
+mod connections;
 mod description;
 mod features;
 mod node;
@@ -24,13 +25,14 @@ mod vocabulary;
 
 use std::cell::{Cell, RefCell};
 
+pub(crate) use connections::{Connection, Keepalive, Probe};
 pub(crate) use description::ConfigError;
 pub use description::{
     ClusterSize, CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, System,
     SystemSetting,
 };
 pub(crate) use features::{CappedSetting, Features};
-pub(crate) use node::IDLE_TIMEOUT;
+pub(crate) use node::{AUTOCOMMIT, IDLE_TIMEOUT, MIN_HOLD, Prober};
 pub use node::{ScheduledFault, ServiceSettings};
 pub(crate) use promises::Change;
 pub use promises::{ComparedValue, Precondition, Promises, TokenReset, Tokens};
@@ -95,6 +97,9 @@ impl System {
     ];
 }
 
+/// The prober of a node that is not handling an event, and so sends no probes.
+const NO_PROBES: Prober<'static> = &|_| Probe::Unanswered;
+
 /// The nodes of a run's lock service. Can be reused across runs.
 #[derive(Debug, Default)]
 pub(crate) struct Service {
@@ -132,8 +137,14 @@ impl Service {
         if me == settings.first_node {
             self.reset_shared_state(settings);
         }
-        let node =
-            Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
+        let node = Node {
+            settings,
+            me,
+            now,
+            probe: NO_PROBES,
+            grant_count: &self.grant_count,
+            ballots: &self.ballots,
+        };
         self.nodes[index_of(settings, me)].reset(&node, out);
     }
 
@@ -144,10 +155,17 @@ impl Service {
         me: ProcessId,
         now: Readings,
         wake: Wake<Payload>,
+        probe: Prober<'_>,
         out: &mut Effects,
     ) {
-        let node =
-            Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
+        let node = Node {
+            settings,
+            me,
+            now,
+            probe,
+            grant_count: &self.grant_count,
+            ballots: &self.ballots,
+        };
         let own_index = index_of(settings, me);
         // The hosts of a shared store all use the first node's state machine.
         let index = if own_index > 0 && self.nodes[0].is_shared() { 0 } else { own_index };
@@ -164,8 +182,14 @@ impl Service {
         membership: Membership,
     ) -> bool {
         let me = settings.first_node;
-        let node =
-            Node { settings, me, now, grant_count: &self.grant_count, ballots: &self.ballots };
+        let node = Node {
+            settings,
+            me,
+            now,
+            probe: NO_PROBES,
+            grant_count: &self.grant_count,
+            ballots: &self.ballots,
+        };
         let machine = &self.nodes[0];
         match grant {
             Some(grant) => {

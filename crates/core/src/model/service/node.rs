@@ -4,7 +4,8 @@ use std::cell::{Cell, RefCell};
 use std::fmt;
 
 use crate::model::service::ballots::Ballot;
-use crate::model::service::{Features, System};
+use crate::model::service::connections::{KEEPALIVE_IDLE, KEEPALIVE_INTERVAL};
+use crate::model::service::{Connection, Features, Keepalive, Probe, System};
 use crate::sim::id::{FencingToken, GrantId, ProcessId};
 use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake, When};
 use crate::sim::protocol::{
@@ -15,6 +16,10 @@ use crate::sim::time::Duration;
 
 /// The key of the setting that takes the place of a TTL if a lock belongs to a connection.
 pub(crate) const IDLE_TIMEOUT: &str = "idle_timeout";
+/// The key of the setting that says whether each statement commits by itself.
+pub(crate) const AUTOCOMMIT: &str = "autocommit";
+/// The key of the setting for the time after a grant in which a release does not free the lock.
+pub(crate) const MIN_HOLD: &str = "min_hold";
 
 /// The key of the setting for the interval at which the server deletes unused locks.
 pub(super) const CLEANUP_INTERVAL_KEY: &str = "cleanup_interval";
@@ -115,15 +120,29 @@ pub struct ServiceSettings {
 impl ServiceSettings {
     /// Returns the time after which the server closes a silent holder's connection, if it does.
     pub fn idle_timeout(&self) -> Option<Duration> {
-        self.duration(IDLE_TIMEOUT)
+        // A connection with an open transaction does not count as idle.
+        self.duration(IDLE_TIMEOUT).filter(|_| self.commits_automatically())
+    }
+
+    /// Returns whether each statement commits by itself, as it does in a system without SQL.
+    pub(crate) fn commits_automatically(&self) -> bool {
+        !self.is_set_to(AUTOCOMMIT, "no")
+    }
+
+    /// Returns the time after a grant in which a release does not free the lock, if there is one.
+    pub(crate) fn min_hold(&self) -> Option<Duration> {
+        self.duration(MIN_HOLD).filter(|duration| *duration > Duration::ZERO)
     }
 
     /// Returns the system-specific durations that can delay a failover.
     pub(crate) fn timeouts(&self) -> impl Iterator<Item = Duration> {
         let keys = self.system.settings.iter().map(|entry| entry.setting.key);
         // These two only decide when an unused lock is forgotten.
-        keys.filter(|key| ![CLEANUP_INTERVAL_KEY, ID_EXPIRY_KEY].contains(key))
+        let cleanup = [CLEANUP_INTERVAL_KEY, ID_EXPIRY_KEY];
+        let keepalive = [KEEPALIVE_IDLE.setting.key, KEEPALIVE_INTERVAL.setting.key];
+        keys.filter(move |key| !cleanup.contains(key) && !keepalive.contains(key))
             .filter_map(|key| self.duration(key))
+            .chain(self.keepalive().map(Keepalive::longest_wait))
     }
 
     /// Returns the value of a system-specific setting.
@@ -149,11 +168,15 @@ impl ServiceSettings {
     }
 }
 
+/// Sends a TCP keepalive probe, and returns its result. Probes take no time and leave no trace.
+pub(crate) type Prober<'a> = &'a dyn Fn(Connection) -> Probe;
+
 /// The inputs of a node while it handles one event.
 pub(crate) struct Node<'a> {
     pub(super) settings: &'a ServiceSettings,
     pub(super) me: ProcessId,
     pub(super) now: Readings,
+    pub(super) probe: Prober<'a>,
     /// The number of grants across all nodes.
     pub(super) grant_count: &'a Cell<u32>,
     /// The votes of independent nodes, which all nodes share.

@@ -26,7 +26,8 @@ pub(super) const DESCRIPTION: Description = Description {
         the TTL, using `If-Match`. It takes the file's age from the store's wall clock, unless \
         `stamped_by` or `compared_by` is `client`. Until the file is replaced, the holder can \
         still renew by rewriting it. Every write includes a nonce, because the same bytes would \
-        bring back an old ETag. ETags are not ordered, so they cannot serve as fencing tokens. A \
+        bring back an old ETag. A holder that misses the response to a renewal has an old ETag, \
+        and can neither renew nor release. ETags are not ordered, so they cannot serve as fencing tokens. A \
         condition covers only the object being written, so a write to another object cannot check \
         the lock.",
     ttl: Ttl::Never,
@@ -65,6 +66,7 @@ pub(super) const DESCRIPTION: Description = Description {
             Rules {
                 clock: ClockKind::Wall,
                 identifies_grant: true,
+                has_versions: true,
                 has_tokens: has_epoch(settings),
                 has_events: false,
                 at_expiry: AtExpiry::Revivable,

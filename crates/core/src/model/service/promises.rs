@@ -1,7 +1,9 @@
 //! The promises that a lock service makes about its tokens and its `lock-key` check.
 
 use crate::model::service::record::RESTART_WITHOUT_STATE;
-use crate::model::service::{KeywordSetting, ServiceFault, ServiceSettings, kafka, kafka_group};
+use crate::model::service::{
+    KeywordSetting, ServiceFault, ServiceSettings, advisory, kafka, kafka_group,
+};
 use crate::sim::id::{FencingToken, GrantId, IdentityId};
 
 /// The properties of a configured lock service on which the guarantee analysis relies.
@@ -11,7 +13,9 @@ pub struct Promises {
     pub tokens: Tokens,
     /// The value that the `lock-key` check compares, if the system supports that check.
     pub lock_key: ComparedValue,
-    /// Whether that value is an epoch, which stays valid after its grant ends, until the next
+    /// Whether ordinary use of the client library gives two grants the same owner ID.
+    pub reuses_owner_ids: bool,
+    /// Whether the compared value is an epoch, which stays valid after its grant ends, until the next
     /// grant.
     pub checks_epoch: bool,
     /// Whether the service tells a holder that its grant has ended only if it has. Consul, for
@@ -69,6 +73,7 @@ impl Promises {
         Self {
             tokens,
             lock_key,
+            reuses_owner_ids: false,
             checks_epoch: false,
             reports_only_real_losses: false,
             idle_reset: None,
@@ -135,9 +140,11 @@ impl ServiceSettings {
 
     /// Returns whether `fault` can occur in normal operation with these settings.
     pub fn is_ordinary(&self, fault: &ServiceFault) -> bool {
-        // A Redis server that logs every write to disk keeps its state in a restart.
-        let is_prevented =
-            fault.keyword == RESTART_WITHOUT_STATE.keyword && self.is_set_to("appendonly", "yes");
+        // A Redis server that logs every write to disk keeps its state in a restart. After a crash
+        // with everything committed, a database does too.
+        let is_prevented = (fault.keyword == RESTART_WITHOUT_STATE.keyword
+            && self.is_set_to("appendonly", "yes"))
+            || (fault.keyword == advisory::CRASH.keyword && self.commits_automatically());
         !is_prevented && !matches!(fault.token_reset, TokenReset::Exceptional(_))
     }
 }

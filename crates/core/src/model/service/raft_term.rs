@@ -68,7 +68,6 @@ pub(super) const DESCRIPTION: Description = Description {
         ttl: Some("election timeout"),
         holder: "leader",
         own_store_advice: "Write through the Raft log",
-        token_snippet: Some("Get the token"),
         ..Vocabulary::with_token("the term", &[])
     },
 };

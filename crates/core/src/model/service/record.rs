@@ -18,7 +18,7 @@ use crate::sim::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::sim::kernel::{Effect, Label, Readings, Wake};
 use crate::sim::protocol::{
     ClockKind, DenialReason, GrantEnd, MessageName, Note, Payload, ReleaseChecks, RenewalMode,
-    RequestKind, Ttl,
+    RequestKind, Serial, Ttl,
 };
 use crate::sim::time::LocalTime;
 
@@ -86,6 +86,8 @@ pub(super) struct Rules {
     pub(super) is_compared_by_client: bool,
     /// Whether the record identifies the grant, by a random value, instead of the holder.
     pub(super) identifies_grant: bool,
+    /// Whether each renewal changes a version that the next request must present, such as an ETag.
+    pub(super) has_versions: bool,
     /// Whether grants carry a fencing token.
     pub(super) has_tokens: bool,
     /// Whether the server can notify a holder of a lost lock.
@@ -111,6 +113,7 @@ impl Rules {
         is_stamped_by_client: false,
         is_compared_by_client: false,
         identifies_grant: false,
+        has_versions: false,
         has_tokens: true,
         has_events: true,
         at_expiry: AtExpiry::Ends,
@@ -185,6 +188,9 @@ pub(super) struct Lease {
     /// The expiry as written in the record. If clients compare it with their own clocks, it is a
     /// time of day, and `expires` serves only the trace. Otherwise the two are equal.
     stamp: Option<LocalTime>,
+    version: Serial,
+    /// The time before which a release does not free the lock, on the same clock as `stamp`.
+    kept_until: Option<LocalTime>,
     /// Whether the holder subscribes to loss events.
     watch: bool,
     /// Whether the end of the lease has been recorded in the trace.
@@ -206,10 +212,18 @@ impl Lease {
             expires,
             stamp,
             hold_count: 1,
+            version: Serial::FIRST,
+            kept_until: None,
             watch,
             has_ended: false,
             is_broken: false,
         }
+    }
+
+    /// Returns whether a request that presents `grant` and `version` is for this lease. A client
+    /// that missed the response to a renewal presents an old version.
+    fn is_grant(&self, grant: GrantId, version: Serial) -> bool {
+        self.grant == grant && [Serial::NONE, self.version].contains(&version)
     }
 }
 
@@ -231,6 +245,8 @@ pub(super) struct Record {
     pub(super) lease: Option<Lease>,
     next_token: FencingToken,
     latest_token: Option<FencingToken>,
+    /// The `kept_until` of a lease that was released before that time.
+    kept_until: Option<LocalTime>,
     /// The clients to notify of a release.
     pub(super) subscribers: Vec<ProcessId>,
     /// The state before the last write, which a failover restores.
@@ -248,6 +264,8 @@ struct Request {
     requester: Requester,
     kind: RequestKind,
     identity: IdentityId,
+    /// The version that a renewal presents.
+    version: Serial,
     ttl: Ttl,
     /// The client's wall clock when it sent the request.
     wall: LocalTime,
@@ -273,6 +291,7 @@ impl Machine for Record {
             checks_identity: !rules.identifies_grant,
             has_events: rules.has_events,
             is_shared: rules.is_shared,
+            has_versions: rules.has_versions,
             has_timestamp: rules.has_timestamp,
             stores_client_clocks: rules.is_stamped_by_client,
             compares_client_clocks: rules.is_compared_by_client,
@@ -289,6 +308,7 @@ impl Machine for Record {
         self.lease = None;
         self.next_token = node.settings.first_token;
         self.latest_token = None;
+        self.kept_until = None;
         self.subscribers.clear();
         self.replica = self.snapshot();
         self.saved_at = None;
@@ -358,6 +378,7 @@ impl Record {
             lease: None,
             next_token: FencingToken::default(),
             latest_token: None,
+            kept_until: None,
             subscribers: Vec::new(),
             replica: Snapshot::default(),
             saved_at: None,
@@ -391,7 +412,14 @@ impl Record {
 
     /// Returns whether a request that was sent at the client's `wall` time finds no valid lease.
     pub(super) fn is_free(&self, now: Readings, wall: LocalTime) -> bool {
-        self.lease_seen_by(now, wall).is_none()
+        self.lease_seen_by(now, wall).is_none() && !self.is_kept(now, wall)
+    }
+
+    /// Returns whether a released lock still looks taken to a request sent at the client's `wall`
+    /// time, because it was granted so recently.
+    fn is_kept(&self, now: Readings, wall: LocalTime) -> bool {
+        let time = if self.rules.is_compared_by_client { wall } else { self.rules.clock.read(now) };
+        self.kept_until.is_some_and(|until| time < until)
     }
 
     /// Returns the valid lease if `attempt` or an earlier attempt of that request created it.
@@ -461,39 +489,47 @@ impl Record {
     ) {
         let now = node.now;
         match payload {
+            Payload::Acquire { waits, wall, .. } if self.is_kept(now, wall) => {
+                // To a client that asks only once, this means that the job has just run.
+                let reason = if waits { DenialReason::Held } else { DenialReason::Done };
+                requester.deny(RequestKind::Acquire, reason, out);
+            }
             Payload::Acquire { identity, ttl, watch, adopts, wall, .. } => {
                 if adopts {
                     self.drop_lease_of_earlier_attempt(now, requester.label, out);
                 }
                 let kind = RequestKind::Acquire;
                 let watch = watch && self.rules.has_events;
-                let request = Request { requester, kind, identity, ttl, wall, watch };
+                let version = Serial::NONE;
+                let request = Request { requester, kind, identity, version, ttl, wall, watch };
                 self.acquire(node, request, out);
             }
-            Payload::Renew { identity, grant, renewal_mode, ttl, watch, wall } => {
+            Payload::Renew { identity, grant, version, renewal_mode, ttl, watch, wall } => {
                 let kind = RequestKind::Renew;
                 let watch = watch && self.rules.has_events;
-                let request = Request { requester, kind, identity, ttl, wall, watch };
+                let request = Request { requester, kind, identity, version, ttl, wall, watch };
                 match renewal_mode {
                     RenewalMode::Reacquire => self.acquire(node, request, out),
                     RenewalMode::Overwrite => self.overwrite(now, request, grant, out),
                     RenewalMode::Grant => {
-                        self.renew(now, request, |lease| lease.grant == grant, out)
+                        self.renew(now, request, |lease| lease.is_grant(grant, version), out)
                     }
                     RenewalMode::Owner => {
                         self.renew(now, request, |lease| lease.identity == identity, out)
                     }
                 }
             }
-            Payload::Release { identity, grant, checks } => {
-                let is_match =
-                    |lease: &Lease| checks.allow(lease.identity == identity, lease.grant == grant);
+            Payload::Release { identity, grant, version, checks } => {
+                let is_match = |lease: &Lease| {
+                    checks.allow(lease.identity == identity, lease.is_grant(grant, version))
+                };
                 match self.live_lease(now).copied().filter(is_match) {
                     Some(lease) if lease.hold_count > 1 => {
                         self.release_one_hold(now, lease, requester, out)
                     }
                     Some(lease) => {
                         self.release(lease, requester, out);
+                        self.kept_until = lease.kept_until;
                         requester.respond(Payload::Released { grant }, out);
                     }
                     None => self.release_without_lease(requester, grant, checks, is_match, out),
@@ -578,7 +614,11 @@ impl Record {
 
         let grant = node.next_grant();
         let expiry = self.expiry(node.now, &request);
-        self.lease = Some(Lease { hold_count, ..Lease::new(grant, request, expiry) });
+        let kept_until = node.settings.min_hold().and_then(|min_hold| {
+            self.expiry(node.now, &Request { ttl: Ttl::After(min_hold), ..request }).stamp
+        });
+        self.kept_until = None;
+        self.lease = Some(Lease { hold_count, kept_until, ..Lease::new(grant, request, expiry) });
 
         let client = request.requester.client;
         self.note_until(Note::Granted { grant, client, token }, expiry.expires, out);
@@ -609,7 +649,8 @@ impl Record {
         // The trace must show the expiry before the revival.
         self.note_expiry(now, out);
         let Expiry { expires, stamp } = self.expiry(now, &request);
-        self.lease = Some(Lease { expires, stamp, has_ended: false, ..lease });
+        let version = request.version.next();
+        self.lease = Some(Lease { expires, stamp, version, has_ended: false, ..lease });
 
         let grant = lease.grant;
         let note = if was_live { Note::Renewed { grant } } else { Note::GrantRevived { grant } };
@@ -634,7 +675,8 @@ impl Record {
         };
 
         let expiry = self.expiry(now, &request);
-        self.lease = Some(Lease::new(grant, request, expiry));
+        let version = request.version.next();
+        self.lease = Some(Lease { version, ..Lease::new(grant, request, expiry) });
         self.note_until(note, expiry.expires, out);
         let stamped_at = self.stamped_at(now, &request);
         request.requester.respond(Payload::Renewed { grant, stamped_at }, out);
@@ -759,6 +801,7 @@ impl Record {
         let unended_lease = self.lease.filter(|lease| !lease.has_ended);
         self.end_grant(by, out);
         self.lease = None;
+        self.kept_until = None;
         if matches!(by, GrantEnd::StateLost | GrantEnd::RecordDeleted) {
             self.next_token = settings.first_token;
             self.latest_token = None;
@@ -786,6 +829,7 @@ impl Record {
     fn fail_over(&mut self, now: Readings, out: &mut Effects) {
         self.note_expiry(now, out);
         let Snapshot { lease: replica_lease, next_token, latest_token } = self.replica;
+        self.kept_until = None;
         self.next_token = next_token;
         self.latest_token = latest_token;
 

@@ -75,7 +75,6 @@ pub(super) const DESCRIPTION: Description = Description {
         own_store_advice: "Keep the data in Redis, and write with a script that checks the lock's \
             random value",
         own_store_settings: &[KeywordSetting { key: "lock_value", keyword: "random" }],
-        token_snippet: Some("Get the token"),
         ..Vocabulary::with_token(
             "an INCR counter with appendonly on",
             &[

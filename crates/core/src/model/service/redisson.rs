@@ -1,6 +1,6 @@
 //! Redisson's `RLock` and `RFencedLock`: a reentrant Redis lock that a watchdog thread renews.
 
-use crate::model::service::promises::ComparedValue;
+use crate::model::service::promises::{ComparedValue, Promises};
 use crate::model::service::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record, Rules,
 };
@@ -36,12 +36,18 @@ pub(super) const DESCRIPTION: Description = Description {
         If a renewal finds the lock gone, the watchdog stops silently; only `unlock` throws. \
         Waiting clients retry when they are notified of an unlock or when the lock is due to \
         expire. The lock is reentrant: each acquire needs a matching release. Redisson's fenced \
-        lock takes a new token from a counter for each acquire.",
+        lock takes a new token from a counter for each acquire. The owner ID names a client and a \
+        thread, so it does not tell two of that thread's grants apart.",
     ttl: WATCHDOG_TTL,
     first_token: 1,
     needs_client_quorum: false,
     supports_lock_key: true,
-    promises: |settings| promises(settings, ComparedValue::Identity),
+    // The ID names the client and its thread, so a pooled thread that runs the job again reuses it.
+    // With replicated servers, the library also resends a lock request after a connection reset.
+    promises: |settings| Promises {
+        reuses_owner_ids: true,
+        ..promises(settings, ComparedValue::Identity)
+    },
     owner: Owner::Process,
     releases_on_disconnect: false,
     errors: ErrorNames { held: "false", lost: "IllegalMonitorStateException", ..ErrorNames::NONE },
@@ -93,7 +99,6 @@ pub(super) const DESCRIPTION: Description = Description {
         ttl: Some("lock timeout"),
         own_store_snippet: Some("Check it in Redis itself"),
         own_store_advice: "Keep the data in Redis, and write with a script that checks the lock",
-        token_snippet: Some("Get the token"),
         ..Vocabulary::with_token(
             "RFencedLock's counter with appendonly on",
             &[

@@ -5,6 +5,7 @@
 
 use std::collections::VecDeque;
 
+use crate::model::service::connections::{Connection, Connections};
 use crate::model::service::description::RESTART;
 use crate::model::service::record::{FAILOVER, Record, Rules};
 use crate::model::service::{Effects, Features, Machine, Node, Requester, ServiceSettings};
@@ -16,6 +17,7 @@ use crate::sim::protocol::{DenialReason, MessageName, Note, Payload, RequestKind
 #[derive(Clone, Debug)]
 pub(super) struct Transactions {
     record: Record,
+    connections: Connections,
     open: Option<Transaction>,
     /// The requests that are waiting for the row.
     blocked: VecDeque<BlockedRequest>,
@@ -23,6 +25,7 @@ pub(super) struct Transactions {
 
 #[derive(Clone, Copy, Debug)]
 struct BlockedRequest {
+    connection: Connection,
     requester: Requester,
     payload: Payload,
 }
@@ -30,6 +33,7 @@ struct BlockedRequest {
 /// A lock request that has locked the row and awaits its commit.
 #[derive(Clone, Copy, Debug)]
 struct Transaction {
+    connection: Connection,
     requester: Requester,
     /// The lock request, which reaches the record only at the commit.
     request: Payload,
@@ -41,7 +45,12 @@ struct Transaction {
 
 impl Transactions {
     pub(super) fn machine(make_rules: fn(&ServiceSettings) -> Rules) -> Box<dyn Machine> {
-        Box::new(Self { record: Record::new(make_rules), open: None, blocked: VecDeque::new() })
+        Box::new(Self {
+            record: Record::new(make_rules),
+            connections: Connections::default(),
+            open: None,
+            blocked: VecDeque::new(),
+        })
     }
 
     /// Handles a request. Every change joins the queue for the row, which it leaves immediately
@@ -53,9 +62,17 @@ impl Transactions {
         payload: Payload,
         out: &mut Effects,
     ) {
-        let is_own = |open: &Transaction| open.requester.client == requester.client;
+        let client = requester.client;
+        let connection = match payload {
+            Payload::Acquire { connection: number, .. }
+            | Payload::Commit { connection: number } => Connection { client, number },
+            // A single statement needs its connection only to stop waiting when that closes.
+            _ => self.connections.first_open(client),
+        };
+        let request = BlockedRequest { connection, requester, payload };
+        let is_own = |open: &Transaction| open.connection == connection;
         match payload {
-            Payload::Commit => match self.end_if(is_own, out) {
+            Payload::Commit { .. } => match self.end_if(is_own, out) {
                 Some(Transaction { request, started_at, .. }) => {
                     // The statement takes effect now, but as of the time at which it ran.
                     self.forward(&Node { now: started_at, ..*node }, requester, request, out);
@@ -63,25 +80,30 @@ impl Transactions {
                 None => requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out),
             },
             Payload::Disconnected => {
-                self.end_if(is_own, out);
-                self.blocked.retain(|blocked| blocked.requester.client != requester.client);
+                self.connections.close(requester);
+                let is_orphaned = |open: Transaction| self.connections.is_closed(open.connection);
+                if self.open.is_some_and(is_orphaned) {
+                    self.end_if(|_| true, out);
+                }
+                self.blocked.retain(|blocked| !self.connections.is_closed(blocked.connection));
             }
+            Payload::Acquire { .. } if self.connections.is_closed(connection) => {}
             Payload::Rollback { attempt } => {
                 let is_abandoned = |open: &Transaction| {
                     MessageName::is_attempt_up_to(open.requester.label, attempt)
                 };
                 self.end_if(is_abandoned, out);
                 // The attempt may have committed already, in which case the record undoes it.
-                self.blocked.push_back(BlockedRequest { requester, payload });
+                self.blocked.push_back(request);
             }
             Payload::Acquire { .. } => {
                 // A client that retries has closed the connection of its earlier attempt.
                 self.end_if(|open| is_own(open) && open.requester != requester, out);
                 self.note_blocked(requester.client, out);
-                self.blocked.push_back(BlockedRequest { requester, payload });
+                self.blocked.push_back(request);
             }
             Payload::Renew { .. } | Payload::Release { .. } => {
-                self.blocked.push_back(BlockedRequest { requester, payload });
+                self.blocked.push_back(request);
             }
             _ => self.forward(node, requester, payload, out),
         }
@@ -91,11 +113,12 @@ impl Transactions {
     /// Runs the waiting requests in order, until one of them opens a transaction.
     fn run_blocked_requests(&mut self, node: &Node<'_>, out: &mut Effects) {
         while self.open.is_none()
-            && let Some(BlockedRequest { requester, payload }) = self.blocked.pop_front()
+            && let Some(next) = self.blocked.pop_front()
         {
+            let BlockedRequest { requester, payload, .. } = next;
             match payload {
                 Payload::Acquire { wall, .. } if self.record.is_free(node.now, wall) => {
-                    self.begin(node.now, requester, payload, out);
+                    self.begin(node.now, next, out);
                 }
                 // A lock request that finds a valid lease is decided without a transaction.
                 _ => self.forward(node, requester, payload, out),
@@ -104,9 +127,15 @@ impl Transactions {
     }
 
     /// Opens a transaction for a lock request, which blocks the lock requests that are waiting.
-    fn begin(&mut self, now: Readings, requester: Requester, request: Payload, out: &mut Effects) {
-        self.open =
-            Some(Transaction { requester, request, started_at: now, has_blocked_others: false });
+    fn begin(&mut self, now: Readings, next: BlockedRequest, out: &mut Effects) {
+        let BlockedRequest { connection, requester, payload: request } = next;
+        self.open = Some(Transaction {
+            connection,
+            requester,
+            request,
+            started_at: now,
+            has_blocked_others: false,
+        });
         requester.respond(Payload::Uncommitted, out);
 
         for index in 0..self.blocked.len() {
@@ -147,7 +176,7 @@ impl Transactions {
     /// Rolls back the open transaction and fails the blocked requests.
     fn close_connections(&mut self, out: &mut Effects) {
         self.end_if(|_| true, out);
-        for BlockedRequest { requester, payload } in self.blocked.drain(..) {
+        for BlockedRequest { requester, payload, .. } in self.blocked.drain(..) {
             if matches!(payload, Payload::Acquire { .. }) {
                 requester.deny(RequestKind::Acquire, DenialReason::Disconnected, out);
             }
@@ -156,7 +185,7 @@ impl Transactions {
 }
 
 fn uses_transactions(settings: &ServiceSettings) -> bool {
-    settings.is_set_to("autocommit", "no")
+    !settings.commits_automatically()
 }
 
 impl Machine for Transactions {
@@ -165,6 +194,7 @@ impl Machine for Transactions {
     }
 
     fn reset(&mut self, node: &Node<'_>, out: &mut Effects) {
+        self.connections.reset(node.settings);
         self.open = None;
         self.blocked.clear();
         self.record.reset(node, out);

@@ -17,8 +17,6 @@ pub(crate) struct Vocabulary {
     pub(crate) can_check: bool,
     /// The best fencing token, or `None` if an application cannot obtain a token.
     pub(crate) token: Option<BestToken>,
-    /// The title of the tested snippet that gets this token on the system's card, if there is one.
-    pub(crate) token_snippet: Option<&'static str>,
     /// The advice to protect data with the system's own check (`lock-key`), if it has one.
     pub(crate) own_store_advice: &'static str,
     /// The title of the tested snippet for that check on the system's card, if there is one.
@@ -50,10 +48,14 @@ pub(crate) struct KeywordSetting {
 }
 
 impl Vocabulary {
-    /// The snippet that compares tokens, which is on the card of every system that has good ones.
-    pub(crate) const TOKEN_CHECK_SNIPPET: &str = "Check it in a database";
+    /// The snippet that prepares a grant for the system's own check, on the cards that need one.
+    pub(crate) const TAKE_LOCK_SNIPPET: &str = "Take the lock";
+    /// The snippet that gets the token, on the card of every system that has good ones.
+    pub(crate) const GET_TOKEN_SNIPPET: &str = "Get the token";
+    /// The snippet that compares tokens, on the same cards.
+    pub(crate) const CHECK_TOKEN_SNIPPET: &str = "Check it in a database";
     /// The snippet that detects duplicates, which is on every card.
-    pub(crate) const KEY_SNIPPET: &str = "Without tokens: an idempotency key";
+    pub(crate) const CHECK_KEY_SNIPPET: &str = "Without tokens: an idempotency key";
 
     /// The textbook vocabulary.
     pub(crate) const DEFAULT: Self = Self {
@@ -64,7 +66,6 @@ impl Vocabulary {
         renew: "Renew",
         can_check: true,
         token: Some(BestToken { name: None, settings: &[] }),
-        token_snippet: None,
         own_store_advice: "Keep the data in the lock service's own store",
         own_store_snippet: None,
         own_store_settings: &[],
@@ -72,6 +73,14 @@ impl Vocabulary {
         version: "version",
         tolerance_limits: None,
     };
+
+    /// Returns the name of the TTL in Markdown, without an article.
+    pub(crate) fn ttl_term(self) -> String {
+        let name = self.ttl.unwrap_or("TTL");
+        // A term such as "session timeout" is prose, but one such as `SessionTTL` is code.
+        let is_identifier = name != "TTL" && !name.contains(' ');
+        if is_identifier { format!("`{name}`") } else { name.to_owned() }
+    }
 
     /// Returns the textbook vocabulary with a system-specific token.
     pub(super) const fn with_token(

@@ -82,6 +82,15 @@ pub(super) const DESCRIPTION: Description = Description {
         },
         SystemSetting {
             setting: Setting {
+                key: "max_ttl",
+                kind: SettingKind::POSITIVE_OR_NEVER,
+                description: "The longest session timeout that the server grants \
+                    (`maxSessionTimeout`). `never` leaves it at 20 ticks",
+            },
+            default: SettingValue::Never,
+        },
+        SystemSetting {
+            setting: Setting {
                 key: "token_from",
                 kind: SettingKind::Keyword(|| vec!["czxid", "sequence", "version"]),
                 description: "The source of the token: the id of the transaction that created the \
@@ -134,7 +143,6 @@ pub(super) const DESCRIPTION: Description = Description {
         ttl: Some("session timeout"),
         own_store_snippet: Some("Check it in ZooKeeper itself"),
         own_store_advice: "Keep the data in ZooKeeper, and check the lock node in the same multi",
-        token_snippet: Some("Get the token"),
         ..Vocabulary::with_token(
             "the lock node's czxid",
             &[KeywordSetting { key: "token_from", keyword: "czxid" }],
@@ -159,12 +167,17 @@ fn rules(settings: &ServiceSettings) -> Rules {
         Some(SettingValue::Keyword("version")) => TokenSource::Constant,
         _ => TokenSource::Revision,
     };
+    let server = server_rules(settings.duration("tick").unwrap_or(TICK));
+    let max_ttl = settings.duration("max_ttl").unwrap_or(server.max_ttl);
     Rules {
+        // The server applies the maximum last.
+        min_ttl: server.min_ttl.min(max_ttl),
+        max_ttl,
         token_source: tokens,
         has_fixed_first_token: tokens != TokenSource::Revision,
         ignores_identity: settings.is_set_to("owner_id", "label"),
         hooks: &ZooKeeper,
-        ..server_rules(settings.duration("tick").unwrap_or(TICK))
+        ..server
     }
 }
 

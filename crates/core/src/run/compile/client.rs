@@ -7,7 +7,8 @@
 use std::collections::BTreeMap;
 
 use crate::model::client::{
-    ClientSettings, Else, Op, OpKind, PinnedPause, TokenChoice, WriteElse, WriteOp,
+    Behavior, ClientSettings, Else, Op, OpKind, PinnedPause, Surroundings, TokenChoice, WriteElse,
+    WriteOp,
 };
 use crate::model::service::Owner;
 use crate::run::compile::until::total_duration;
@@ -19,7 +20,7 @@ use crate::scenario::{
 };
 use crate::sim::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
 use crate::sim::kernel::{PauseSetup, Thread};
-use crate::sim::protocol::{AfterRestart, AutoRelease, LeaseSettings};
+use crate::sim::protocol::{AfterRestart, LeaseSettings};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::Instant;
 use crate::trace::{PauseInfo, ProgramInfo, StepInfo, WriteInfo, WriteStep};
@@ -46,28 +47,38 @@ impl<'a> Compiler<'a> {
             Some(name) if !uses_all_nodes => self.names.node(name),
             _ => None,
         };
-        let releases_lock = lease.ownership.auto_release == AutoRelease::OnStop
-            || program.iter().any(|op| op.kind == OpKind::Release);
+        let new_identity_on_restart = match system.owner {
+            Owner::Name => false,
+            // A client that persists its lease also persists its owner ID.
+            Owner::Process => {
+                client.identity.is_none() && lease.loss.after_restart == AfterRestart::Forget
+            }
+            Owner::Session => true,
+        };
+        let fanout = if uses_all_nodes { self.service.node_count } else { 1 };
+        let has_lock_service = self.scenario.group.is_none();
+        let surroundings = Surroundings {
+            needs_quorum: fanout > 1,
+            clients_decide_expiry: features.has_client_side_expiry,
+            is_owned_by_session: system.owner == Owner::Session,
+            reports_only_real_losses: has_lock_service
+                && self.service.promises().reports_only_real_losses,
+            release_completes_job: features.release_completes_job,
+            keeps_identity: !new_identity_on_restart,
+        };
 
         ClientSettings {
             identity: self.identity(client),
-            new_identity_on_restart: match system.owner {
-                Owner::Name => false,
-                // A client that persists its lease also persists its owner ID.
-                Owner::Process => {
-                    client.identity.is_none() && lease.loss.after_restart == AfterRestart::Forget
-                }
-                Owner::Session => true,
-            },
+            new_identity_on_restart,
             node: chosen_node.unwrap_or(self.run_info.service()),
             starts_at: client.starts.unwrap_or_default(),
             seed: self.scenario.seed.unwrap_or_default(),
             lease,
-            fanout: if uses_all_nodes { self.service.node_count } else { 1 },
+            fanout,
             reports_disconnect: system.releases_on_disconnect || features.has_transactions,
             opens_session: features.has_sessions,
-            // A worker does not acknowledge a job that it abandons.
-            releases_at_shutdown: releases_lock && !features.release_completes_job,
+            tracks_version: features.has_versions,
+            behavior: Behavior::new(&lease, &program, surroundings),
             program,
             pinned_pauses,
         }

@@ -141,7 +141,7 @@ impl Compiler<'_> {
         }
 
         let may_release_without_step = client.lease.ownership.auto_release != AutoRelease::Off
-            || (client.releases_at_shutdown && self.is_shut_down(sender));
+            || (client.behavior.releases_at_shutdown && self.is_shut_down(sender));
         if name.kind == RequestKind::Release && may_release_without_step {
             return None;
         }

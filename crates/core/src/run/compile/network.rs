@@ -10,7 +10,7 @@ use crate::scenario::names::SERVICE;
 use crate::scenario::{Link, Resource};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::{Connections, Hop};
-use crate::sim::protocol::{LeaseSettings, MessageName, RequestKind, Transport};
+use crate::sim::protocol::{MessageName, RequestKind, Transport};
 use crate::sim::time::Duration;
 
 /// Returns whether a resource lives in the lock service's own store.
@@ -49,14 +49,9 @@ impl Compiler<'_> {
     /// Connects the clients that use TCP to the lock service.
     pub(super) fn compile_connections(&mut self, clients: &[ClientSettings]) {
         for (id, client) in self.run_info.clients().zip(clients) {
-            let LeaseSettings { retry, deadline, renew_every, .. } = client.lease;
-
-            // A client gives up on a connection after `doubt_timeout` of silence. When the first
-            // renewal is lost, the silence has already lasted one renewal interval.
-            let silence_left = deadline.doubt_timeout.map(|limit| match renew_every {
-                Some(interval) if interval < limit => limit.saturating_sub(interval),
-                _ => limit,
-            });
+            let retry = client.lease.retry;
+            // A client gives up on a connection once its lease is in doubt.
+            let silence_left = client.lease.silence_after_renewal();
             // Only persistent TCP sends all messages over one shared connection.
             let shared_timeout = match retry.transport {
                 Transport::Datagram => continue,

@@ -4,7 +4,6 @@ use crate::model::client::ClientSettings;
 use crate::run::compile::Compiler;
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::{FaultKind, Hop, Setup};
-use crate::sim::protocol::{CountedFrom, LeaseSettings, LossDetection};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::{LeaseInfo, ServiceOutage};
@@ -18,8 +17,9 @@ impl Compiler<'_> {
             self.run_info.leases.push(LeaseInfo {
                 ttl: self.service.idle_timeout().or(lease.ttl.duration()),
                 renew_every: lease.renew_every,
+                has_client_side_expiry: service.features().has_client_side_expiry,
                 checks_state: !lease.deadline.local_check.reads_clock(),
-                watches_timestamp: watches_timestamp(lease) && service.features().has_timestamp,
+                watches_timestamp: lease.watches_timestamp() && service.features().has_timestamp,
                 renew_deadline_name: service.setting_name("renew_deadline"),
             });
 
@@ -29,14 +29,6 @@ impl Compiler<'_> {
                 .extend(outages.into_iter().map(|range| ServiceOutage { client, range }));
         }
     }
-}
-
-/// Returns whether a client's timer fires no later than the expiry that it was told.
-fn watches_timestamp(lease: &LeaseSettings) -> bool {
-    lease.deadline.counted_from == CountedFrom::Timestamp
-        && lease.loss.loss_detection >= LossDetection::Deadline
-        && lease.deadline.grace_period == Some(Duration::ZERO)
-        && lease.deadline.poll_interval == Duration::ZERO
 }
 
 /// The start or the end of one node's outage. Edges sort by time.

@@ -108,7 +108,7 @@ fn start_time(value: &Value) -> Result<Timestamp, String> {
 }
 
 /// The regular expression for a duration in the schema.
-const DURATION: &str = r"([0-9]+(\.[0-9]+)?(h|ms|m|s|us))+";
+const DURATION: &str = r"([0-9]+(\.[0-9]+)?(d|h|min|ms|m|s|us|µs))+";
 /// Text that contains a time of day. Only the parser checks the details.
 const TIMESTAMP: &str = r"[\s\S]*[0-9]:[0-9]{2}[\s\S]*";
 

@@ -19,7 +19,7 @@ pub use group::{FollowerStart, Group, GroupStart, Transfer};
 
 use crate::codec::is_default;
 use crate::model::resource::{Checks, ResourceKind};
-use crate::model::service::{IDLE_TIMEOUT, System};
+use crate::model::service::{AUTOCOMMIT, IDLE_TIMEOUT, KeywordSetting, System};
 use crate::report::AvailabilityLimits;
 use crate::scenario::format::{Integer, Shorthand, SystemSettings};
 use crate::scenario::validate::{
@@ -136,6 +136,10 @@ impl Scenario {
         let service = &mut self.service;
         if service.system.setting(IDLE_TIMEOUT).is_some() {
             service.set_setting(IDLE_TIMEOUT, ttl.to_value());
+            if ttl != Ttl::Never {
+                // Otherwise, the connection would never count as idle.
+                service.configure(&[KeywordSetting { key: AUTOCOMMIT, keyword: "yes" }]);
+            }
         } else {
             service.ttl = Some(ttl);
         }
@@ -168,6 +172,19 @@ impl Scenario {
 
     /// Returns the longest time that one client spends on work steps. A loop counts once.
     pub(crate) fn longest_job(&self) -> Duration {
+        self.clients.iter().map(Client::job).max().unwrap_or_default()
+    }
+
+    /// Returns the Raft replicas, or the explicitly declared nodes of the lock service.
+    #[doc(hidden)]
+    pub fn nodes(&self) -> &[Node] {
+        self.group.as_ref().map_or(&self.service.nodes, |group| &group.replicas)
+    }
+}
+
+impl Client {
+    /// Returns the total duration of the `work` steps, counting each `repeat` once.
+    pub(crate) fn job(&self) -> Duration {
         fn total_work(steps: &[Step]) -> Duration {
             steps.iter().fold(Duration::ZERO, |total, step| match &step.action {
                 Action::Work(duration) => total + *duration,
@@ -175,13 +192,7 @@ impl Scenario {
                 _ => total,
             })
         }
-        self.clients.iter().map(|client| total_work(&client.steps)).max().unwrap_or_default()
-    }
-
-    /// Returns the Raft replicas, or the explicitly declared nodes of the lock service.
-    #[doc(hidden)]
-    pub fn nodes(&self) -> &[Node] {
-        self.group.as_ref().map_or(&self.service.nodes, |group| &group.replicas)
+        total_work(&self.steps)
     }
 }
 

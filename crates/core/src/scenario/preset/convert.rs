@@ -34,7 +34,8 @@ impl Scenario {
     pub fn fold_into_preset(&mut self, before: &Self) -> Vec<(&'static str, SettingValue)> {
         let mut changes: Vec<(&str, SettingValue)> = Vec::new();
         let Some(mut library) = self.service.preset.clone() else { return changes };
-        for key in library.formulas().into_iter().map(|formula| formula.setting.key) {
+        let keys: Vec<_> = library.formulas().iter().map(|formula| formula.setting.key).collect();
+        for key in keys {
             let Some(value) = self.shared_value(key) else { continue };
             let predates_edit = before.shared_value(key).is_some();
             if predates_edit {

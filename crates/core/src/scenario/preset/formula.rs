@@ -4,12 +4,13 @@
 //! ```text
 //! comparison = formula ("<" | "<=" | ">" | ">=" | "==" | "!=") formula
 //! formula    = sum | "max(" sum ", " sum ")"
-//! sum        = product {"+" product}
+//! sum        = product {("+" | "-") product}
 //! product    = atom {("*" | "/") integer}
 //! atom       = setting | duration | integer | "never" | keyword
 //! ```
 //!
-//! Operators are surrounded by spaces. `never` is longer than every duration.
+//! Operators are surrounded by spaces. `never` is longer than every duration. A difference is
+//! never less than zero.
 
 use crate::scenario::parse_duration;
 use crate::sim::setting::SettingValue;
@@ -33,9 +34,16 @@ pub(super) fn evaluate(formula: &'static str, lookup: Lookup<'_>) -> SettingValu
         return duration(operand(left).max(operand(right)));
     }
 
-    // A sum is a count or a duration, depending on its first operand.
-    if let Some((left, right)) = formula.split_once(" + ") {
-        let sum = operand(left).saturating_add(operand(right));
+    // A sum is a count or a duration, depending on its first operand. It is left-associative, so
+    // split it at its last operator.
+    if let Some(index) = formula.rfind(" + ").max(formula.rfind(" - ")) {
+        let (left, rest) = formula.split_at(index);
+        let (operator, right) = rest.split_at(" + ".len());
+        let sum = match (operand(left), operator) {
+            (NEVER, _) => NEVER,
+            (left, " + ") => left.saturating_add(operand(right)),
+            (left, _) => left.saturating_sub(operand(right)),
+        };
         return match evaluate(left, lookup) {
             SettingValue::Number(_) => SettingValue::Number(sum),
             _ => duration(sum),
@@ -108,5 +116,23 @@ fn magnitude(value: SettingValue) -> u64 {
         SettingValue::Number(number) => number,
         SettingValue::Never => NEVER,
         SettingValue::Keyword(keyword) => panic!("{keyword} is neither a duration nor a count"),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn subtracts_from_left_to_right_and_stops_at_zero() {
+        for (formula, expected) in [
+            ("10s - 3s - 2s", "5s"),
+            ("10s - 4s / 2 + 1s", "9s"),
+            ("1s - 3s", "0s"),
+            ("5 - 2", "3"),
+            ("never - 1s", "never"),
+        ] {
+            assert_eq!(evaluate(formula, &|_| None).to_string(), expected, "{formula}");
+        }
     }
 }

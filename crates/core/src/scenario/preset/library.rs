@@ -4,6 +4,9 @@
 //! general settings have a `key`, such as `renew_deadline`. The preset's formulas compute the
 //! general settings from the library's own.
 
+use std::fmt;
+use std::sync::{Arc, OnceLock};
+
 use super::{Preset, PresetRule, formula};
 use crate::codec::unknown;
 use crate::sim::protocol::{LeaseOverrides, Ttl};
@@ -16,36 +19,57 @@ pub(super) struct Formula {
     pub(super) setting: &'static Setting,
     /// An expression over the library's own settings, or a keyword.
     text: &'static str,
+    /// The result, given the library's current settings.
+    value: SettingValue,
 }
 
 /// A configured client library.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone)]
 pub struct Library {
     /// The description of the library.
     pub preset: &'static Preset,
     /// The value of each of the preset's settings. `None` selects the default.
     values: Vec<Option<SettingValue>>,
+    /// The formulas that apply to `values`, evaluated on first use. Clones share them, because an
+    /// analysis copies a scenario for each of its experiments.
+    formulas: Arc<OnceLock<Vec<Formula>>>,
+}
+
+impl PartialEq for Library {
+    fn eq(&self, other: &Self) -> bool {
+        self.preset == other.preset && self.values == other.values
+    }
+}
+
+impl Eq for Library {}
+
+impl fmt::Debug for Library {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { preset, values, .. } = self;
+        f.debug_struct("Library").field("preset", preset).field("values", values).finish()
+    }
 }
 
 impl Library {
     /// Creates a library with its default settings.
     pub fn new(preset: &'static Preset) -> Self {
-        Self { preset, values: vec![None; preset.settings.len()] }
+        Self { preset, values: vec![None; preset.settings.len()], formulas: Arc::default() }
     }
 
-    /// Sets a setting from text such as `15s`. A bare number is in the library's own unit.
+    /// Sets a setting from text such as `15s`. A bare number is in the library's own unit, and
+    /// `name` is any of the names that the setting has.
     ///
     /// # Errors
     ///
     /// Fails if the setting is unknown or the text is malformed. The library's rules are checked
     /// later, when the scenario is validated.
     pub fn set(&mut self, name: &str, text: &str) -> Result<(), String> {
-        let settings = &self.preset.settings;
-        let Some(index) = self.preset.index_of(name) else {
-            let names: Vec<_> = settings.iter().map(|setting| setting.name.as_str()).collect();
+        let Some(setting) = self.preset.find_setting(name) else {
+            let settings = self.preset.settings.iter();
+            let names: Vec<_> = settings.map(|setting| setting.name.as_str()).collect();
             return Err(unknown(name, "setting", &names));
         };
-        self.values[index] = Some(settings[index].parse(text.trim())?);
+        self.replace(&setting.name, Some(setting.parse(text.trim())?));
         Ok(())
     }
 
@@ -63,7 +87,7 @@ impl Library {
     /// Returns a setting and its value in the library's notation as Markdown code, such as
     /// "`ttl=30`", or `None` if the setting is unknown.
     pub(crate) fn assignment(&self, name: &str) -> Option<String> {
-        let setting = &self.preset.settings[self.preset.index_of(name)?];
+        let setting = self.preset.setting(name)?;
         Some(format!("`{name}={}`", setting.format(self.get_or_default(name)?)))
     }
 
@@ -71,6 +95,7 @@ impl Library {
     pub(crate) fn replace(&mut self, name: &str, value: Option<SettingValue>) {
         if let Some(index) = self.preset.index_of(name) {
             self.values[index] = value;
+            self.formulas = Arc::default();
         }
     }
 
@@ -81,28 +106,40 @@ impl Library {
         Some(self.values[index].unwrap_or_else(|| self.preset.settings[index].default_value()))
     }
 
-    fn holds(&self, comparison: &'static str) -> bool {
-        formula::holds(comparison, &|name| self.get_or_default(name))
+    pub(super) fn holds(&self, comparison: &'static str) -> bool {
+        if let Some(name) = comparison.strip_suffix(" in whole seconds") {
+            return matches!(self.get_or_default(name), Some(SettingValue::Duration(time))
+                if time.micros().is_multiple_of(1_000_000));
+        }
+        match comparison.strip_suffix(" is unset") {
+            Some(name) => self.get(name).is_none(),
+            None => formula::holds(comparison, &|name| self.get_or_default(name)),
+        }
     }
 
     /// Returns the formula that applies to each general setting that the library determines.
-    pub(super) fn formulas(&self) -> Vec<Formula> {
+    pub(super) fn formulas(&self) -> &[Formula] {
+        self.formulas.get_or_init(|| self.evaluate_formulas())
+    }
+
+    fn evaluate_formulas(&self) -> Vec<Formula> {
         let preset = self.preset;
         let cases = preset.cases.iter().filter(|case| self.holds(&case.when));
         let mut formulas: Vec<Formula> = Vec::new();
         for (key, text) in preset.sets.iter().chain(cases.flat_map(|case| &case.sets)) {
             // A later formula for the same setting replaces an earlier one.
             formulas.retain(|formula| formula.setting.key != key);
-            formulas.push(Formula { setting: preset.general_setting(key), text });
+            let setting = preset.general_setting(key);
+            formulas.push(Formula { setting, text, value: self.evaluate(setting, text) });
         }
         formulas
     }
 
     fn formula(&self, key: &str) -> Option<Formula> {
-        self.formulas().into_iter().find(|formula| formula.setting.key == key)
+        self.formulas().iter().find(|formula| formula.setting.key == key).copied()
     }
 
-    fn evaluate(&self, Formula { setting, text }: Formula) -> SettingValue {
+    fn evaluate(&self, setting: &Setting, text: &'static str) -> SettingValue {
         match setting.kind {
             // A keyword comes from the library's setting of that name, or stands for itself.
             SettingKind::Keyword(_) => {
@@ -115,7 +152,7 @@ impl Library {
     /// Returns the value that the library gives to the general setting `key`, if any.
     #[doc(hidden)]
     pub fn general_value(&self, key: &str) -> Option<SettingValue> {
-        self.formula(key).map(|formula| self.evaluate(formula))
+        self.formula(key).map(|formula| formula.value)
     }
 
     /// Returns the library's name for the general setting `key`, if the library has that setting.
@@ -128,10 +165,10 @@ impl Library {
     /// Returns a copy in which the setting that stands for the TTL has the value `ttl`.
     pub(crate) fn with_ttl(&self, ttl: Ttl) -> Self {
         let mut library = self.clone();
-        if let Some(index) = self.name_of("ttl").and_then(|name| self.preset.index_of(name))
+        if let Some(name) = self.name_of("ttl")
             && self.general_value("ttl") != Some(ttl.to_value())
         {
-            library.values[index] = Some(ttl.to_value());
+            library.replace(name, Some(ttl.to_value()));
         }
         library
     }
@@ -140,7 +177,7 @@ impl Library {
     pub(crate) fn lease(&self) -> LeaseOverrides {
         let mut lease = LeaseOverrides::default();
         for formula in self.formulas() {
-            lease.set(formula.setting.key, self.evaluate(formula));
+            lease.set(formula.setting.key, formula.value);
         }
         lease
     }
@@ -149,7 +186,7 @@ impl Library {
     pub(crate) fn keys_depending_on(&self, name: &str) -> Vec<&'static str> {
         let mentions = |text: &str| formula::words(text).any(|word| word == name);
         let mut keys = Vec::new();
-        for formula in self.formulas().into_iter().filter(|formula| mentions(formula.text)) {
+        for formula in self.formulas().iter().filter(|formula| mentions(formula.text)) {
             keys.push(formula.setting.key);
         }
         // The setting can also decide which formulas apply.
@@ -157,6 +194,21 @@ impl Library {
             keys.extend(case.sets.iter().map(|(key, _)| key.as_str()));
         }
         keys
+    }
+
+    /// Returns the count or duration that affects nothing but the general setting `key`, if any.
+    pub(crate) fn dedicated_setting(&self, key: &str) -> Option<&'static str> {
+        let settings = self.preset.settings.iter().filter(|setting| setting.choices.is_empty());
+        settings.map(|setting| setting.name.as_str()).find(|name| {
+            let keys = self.keys_depending_on(name);
+            !keys.is_empty() && keys.iter().all(|other| *other == key)
+        })
+    }
+
+    /// Returns whether one of the library's own settings affects the general setting `key`.
+    pub(crate) fn lets_user_choose(&self, key: &str) -> bool {
+        let mut settings = self.preset.settings.iter();
+        settings.any(|setting| self.keys_depending_on(&setting.name).contains(&key))
     }
 
     /// Returns the first of the library's own rules that the settings break.
@@ -170,8 +222,8 @@ impl Library {
     pub(crate) fn error(&self) -> Option<(&'static str, String)> {
         let (expression, message) = match self.broken_rule() {
             Some(rule) => (rule.requires.as_str(), rule.error.clone()),
-            None => self.formulas().into_iter().find_map(|formula| {
-                let message = range_error(formula.setting, self.evaluate(formula))?;
+            None => self.formulas().iter().find_map(|formula| {
+                let message = range_error(formula.setting, formula.value)?;
                 Some((formula.text, message))
             })?,
         };

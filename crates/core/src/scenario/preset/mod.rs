@@ -9,13 +9,15 @@
 mod convert;
 mod formula;
 mod library;
+mod template;
 
 use std::fmt;
-use std::sync::LazyLock;
+use std::sync::{LazyLock, OnceLock};
 
 use serde::Deserialize;
 
 pub use library::Library;
+pub use template::{CodeBlock, Template};
 
 use crate::codec::{self, describe_value, one_of, pairs};
 use crate::model::service::System;
@@ -77,6 +79,10 @@ pub struct Preset {
     #[serde(default)]
     #[doc(hidden)]
     pub remedies: Vec<PresetRemedy>,
+    /// The library's own configuration, one template for each file.
+    #[serde(default)]
+    #[doc(hidden)]
+    pub templates: Vec<Template>,
 }
 
 /// What a client library makes of one general remedy.
@@ -111,16 +117,29 @@ pub struct PresetRemedy {
 pub struct PresetSetting {
     /// The library's name for the setting.
     pub name: String,
-    /// The default: a choice, a count, a duration, or `never` for an optional duration.
+    /// The other names that the setting really has, such as its command-line flag.
+    #[serde(default)]
+    pub aliases: Vec<String>,
+    /// The default: a choice, a count, a duration, or else `never` or `unset` for an optional
+    /// duration. `unset` is for one that the library then derives, and is `never` in formulas.
     pub default: String,
+    /// The default, parsed on first use.
+    #[serde(skip)]
+    default_value: OnceLock<SettingValue>,
     /// The unit of a duration that is given as a bare number (default `s`).
     pub unit: Option<String>,
     /// Whether the library takes a duration only as a bare number.
     #[serde(default)]
     pub is_number: bool,
+    /// Whether a count can be `-1`, which means no limit. Formulas see that value as `never`.
+    #[serde(default)]
+    pub can_be_unlimited: bool,
     /// The allowed keywords. Empty for a count or a duration.
     #[serde(default)]
     pub choices: Vec<String>,
+    /// The library's other names for the choices, each with the choice that it stands for.
+    #[serde(default, deserialize_with = "pairs::deserialize")]
+    pub choice_aliases: Vec<(String, String)>,
     /// The help text.
     pub description: String,
 }
@@ -142,7 +161,8 @@ pub struct PresetCase {
 pub struct PresetRule {
     /// A comparison that must hold for the rule to apply.
     pub when: Option<String>,
-    /// A comparison of two formulas, which valid settings satisfy.
+    /// What valid settings satisfy: a comparison of two formulas, `NAME is unset`, or
+    /// `NAME in whole seconds`.
     pub requires: String,
     /// The library's error message.
     pub error: String,
@@ -176,6 +196,24 @@ impl Preset {
         self.remedies.iter().find(|remedy| remedy.id == id)
     }
 
+    /// Returns the reason that no check can be added to the library's writes, if there is one.
+    pub(crate) fn check_limit(&self) -> Option<&str> {
+        // Of all checks, compare-and-set asks the least of a library.
+        self.remedy("compare-and-set")?.limit.as_deref()
+    }
+
+    /// Looks up a setting by any of its names. Case and punctuation do not count, because
+    /// `LeaseDuration` in code is `leaseDuration` in YAML.
+    #[doc(hidden)]
+    pub fn find_setting(&self, name: &str) -> Option<&PresetSetting> {
+        let wanted = letters(name);
+        self.settings.iter().find(|setting| setting.names().any(|other| letters(other) == wanted))
+    }
+
+    fn setting(&self, name: &str) -> Option<&PresetSetting> {
+        Some(&self.settings[self.index_of(name)?])
+    }
+
     fn index_of(&self, name: &str) -> Option<usize> {
         self.settings.iter().position(|setting| setting.name == name)
     }
@@ -203,9 +241,18 @@ impl fmt::Debug for Preset {
 }
 
 impl PresetSetting {
+    fn names(&self) -> impl Iterator<Item = &String> {
+        [&self.name].into_iter().chain(&self.aliases)
+    }
+
+    fn is_optional(&self) -> bool {
+        matches!(self.default.as_str(), "never" | "unset")
+    }
+
     /// Returns the parsed default.
     pub fn default_value(&'static self) -> SettingValue {
-        self.parse(&self.default).expect("a preset has valid defaults")
+        let parse = || self.parse(&self.default).expect("a preset has valid defaults");
+        *self.default_value.get_or_init(parse)
     }
 
     /// Formats a value as the library's own configuration has it.
@@ -216,15 +263,23 @@ impl PresetSetting {
                 (time.micros() / 1000).to_string()
             }
             SettingValue::Duration(time) => time.seconds().to_string(),
+            SettingValue::Never if self.can_be_unlimited => "-1".to_owned(),
+            SettingValue::Never if self.is_optional() => self.default.clone(),
             other => other.to_string(),
         }
     }
 
     fn parse(&'static self, text: &str) -> Result<SettingValue, String> {
         if !self.choices.is_empty() {
+            let alias = self.choice_aliases.iter().find(|(alias, _)| alias == text);
+            let text = alias.map_or(text, |(_, choice)| choice);
             let choices: Vec<_> = self.choices.iter().map(String::as_str).collect();
-            let choice = choices.iter().copied().find(|choice| *choice == text);
+            let choice = choices.iter().copied().find(|choice| choice.eq_ignore_ascii_case(text));
             return choice.map(SettingValue::Keyword).ok_or_else(|| one_of(&choices, &text.into()));
+        }
+
+        if self.can_be_unlimited && matches!(text, "never" | "-1") {
+            return Ok(SettingValue::Never);
         }
 
         // The default tells whether the setting is a count or a duration.
@@ -232,7 +287,7 @@ impl PresetSetting {
             text.parse()
                 .map(SettingValue::Number)
                 .map_err(|_| "must be a whole number, 0 or more".into())
-        } else if matches!(text, "never" | "None" | "-1") && self.default == "never" {
+        } else if matches!(text, "never" | "unset" | "None" | "-1") && self.is_optional() {
             // The libraries' own ways to say "no limit" are accepted too.
             Ok(SettingValue::Never)
         } else if let Some(iso_8601) = text.strip_prefix("PT") {
@@ -246,6 +301,11 @@ impl PresetSetting {
         };
         result.map_err(|message| format!("{message} (found {})", describe_value(&text.into())))
     }
+}
+
+/// Returns the letters and digits of a name, in lowercase.
+pub(crate) fn letters(name: &str) -> String {
+    name.chars().filter(char::is_ascii_alphanumeric).map(|c| c.to_ascii_lowercase()).collect()
 }
 
 fn is_number(text: &str) -> bool {

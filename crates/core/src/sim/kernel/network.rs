@@ -77,9 +77,11 @@ impl Network {
         setup: &Setup,
         link: Hop,
         label: Label,
+        sent_at: Instant,
         now: Instant,
     ) -> Option<Instant> {
-        let stall = self.stall(link, now).or_else(|| Stall::begin(setup, link, label, now))?;
+        let stall =
+            self.stall(link, now).or_else(|| Stall::begin(setup, link, label, sent_at, now))?;
         if stall.is_shared {
             // Later messages on the connection have to wait for the same retransmission.
             self.stalls.retain(|other| other.link != link);

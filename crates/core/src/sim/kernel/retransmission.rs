@@ -27,11 +27,17 @@ pub(crate) struct Stall {
 
 impl Stall {
     /// Returns the stall that begins when a message is lost at `now`, or `None` if the message is
-    /// not retransmitted.
+    /// not retransmitted. The sender's timeout counts from `sent_at`.
     ///
     /// Only faults that have already started count, so that a run's past never depends on later
     /// faults. The explorer relies on this when it resumes from a checkpoint.
-    pub(crate) fn begin(setup: &Setup, link: Hop, label: Label, now: Instant) -> Option<Self> {
+    pub(crate) fn begin(
+        setup: &Setup,
+        link: Hop,
+        label: Label,
+        sent_at: Instant,
+        now: Instant,
+    ) -> Option<Self> {
         let connections = setup.connections(link.from, link.to)?;
         let started = setup.faults.iter().filter(|fault| fault.at <= now);
         let outages = started.filter_map(|fault| Outage::of(fault, setup, connections, link));
@@ -44,7 +50,7 @@ impl Stall {
             // The operating system of a crashed sender keeps retransmitting, but not for as long.
             timeout = timeout.min(ORPHAN_TIMEOUT);
         }
-        let abandoned_at = now + timeout;
+        let abandoned_at = sent_at + timeout;
 
         // Waiting as long as has already passed doubles the backoff each time.
         let mut retry_at = now;

@@ -211,6 +211,10 @@ lease_settings! {
         poll_interval: Duration = Duration::ZERO, SettingKind::NON_NEGATIVE;
         /// The time without a response after which the client's lease is in doubt
         doubt_timeout: Option<Duration> = None, SettingKind::POSITIVE_OR_NEVER;
+        /// The start of `doubt_timeout`: the last `response`, or the first renewal `request` after
+        /// it. With `request`, only the network can cause doubt, as with TCP keepalive
+        doubt_counted_from: DoubtCountedFrom = DoubtCountedFrom::Response,
+            SettingKind::Keyword(DoubtCountedFrom::keywords);
         /// The reaction when the lease is in doubt: `ignore` it, or treat it as a `loss`
         on_doubt: OnDoubt = OnDoubt::Ignore, SettingKind::Keyword(OnDoubt::keywords);
         /// The event that the deadline counts from: sending the `request`; the `first-request` for
@@ -322,6 +326,14 @@ keyword_enums! {
         /// The time of day in the response. If another machine stamped it, the deadline is off by
         /// the difference between the clocks. Without a timestamp, this is like `Request`.
         Timestamp = "timestamp",
+    }
+
+    /// The event from which a client measures the silence of the lock service.
+    pub enum DoubtCountedFrom {
+        /// The last response. A pause of the client counts as silence.
+        Response = "response",
+        /// The first renewal that has yet to be answered.
+        Request = "request",
     }
 
     /// The responses of independent nodes that end a request. A majority decides in either case.

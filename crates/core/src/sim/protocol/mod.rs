@@ -9,16 +9,16 @@ mod payload;
 mod raft;
 
 pub use lease_settings::{
-    AfterLoss, AfterRestart, AutoRelease, ClockKind, CountedFrom, Deadline, InFlight,
-    LeaseOverrides, LeaseSettings, LocalCheck, Loss, LossDetection, OnDeniedRenewal, OnDoubt,
-    OnLoss, OnReentry, OnRejection, OnUnansweredAcquire, Ownership, ReleaseChecks, Renewal,
-    RenewalMode, RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl, UnknownAcquire,
-    WaitsFor,
+    AfterLoss, AfterRestart, AutoRelease, ClockKind, CountedFrom, Deadline, DoubtCountedFrom,
+    InFlight, LeaseOverrides, LeaseSettings, LocalCheck, Loss, LossDetection, OnDeniedRenewal,
+    OnDoubt, OnLoss, OnReentry, OnRejection, OnUnansweredAcquire, Ownership, ReleaseChecks,
+    Renewal, RenewalMode, RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl,
+    UnknownAcquire, WaitsFor,
 };
 pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note, RequestError};
 pub use payload::{
     DenialReason, ErrorNames, LockRecord, Membership, MessageName, Outcome, Payload, Reason,
-    RecordWrite, RequestKind, SessionNames, WriteRequest,
+    RecordWrite, RequestKind, Serial, SessionNames, WriteRequest,
 };
 pub use raft::{
     Command, LogEntry, LogPosition, RaftMessage, RaftNote, ReadMode, ReplicaRole, SafetyRule,

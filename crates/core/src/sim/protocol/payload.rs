@@ -4,12 +4,39 @@
 //! request, and lets a scenario aim a fault at one message. The kernel carries the name as an
 //! opaque [`Label`].
 
+use std::hash::{Hash, Hasher};
+
 use crate::sim::id::{FencingToken, GrantId, IdentityId, KeyId, ProcessId, ValueId};
 use crate::sim::kernel::Label;
 use crate::sim::protocol::{RaftMessage, ReleaseChecks, RenewalMode, Ttl};
 use crate::sim::setting::keyword_enums;
 use crate::sim::time::{Duration, LocalTime};
 use serde::{Deserialize, Serialize};
+
+/// The number of a connection or of a lock's version, which only some lock services compare.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Serial(pub u16);
+
+impl Serial {
+    /// The value for a lock service that has no use for the number.
+    pub const NONE: Self = Self(0);
+    /// The version of a lock that has just been granted.
+    pub(crate) const FIRST: Self = Self(1);
+
+    /// Returns the following version, which is never [`Self::NONE`].
+    pub(crate) fn next(self) -> Self {
+        self.0.checked_add(1).map_or(Self::FIRST, Self)
+    }
+}
+
+impl Hash for Serial {
+    /// An unused number adds nothing, so it has no part in the fingerprint of a run.
+    fn hash<H: Hasher>(&self, state: &mut H) {
+        if *self != Self::NONE {
+            self.0.hash(state);
+        }
+    }
+}
 
 /// The contents of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -18,6 +45,8 @@ pub enum Payload {
     Acquire {
         /// The client's identity.
         identity: IdentityId,
+        /// The connection on which the request is sent. Each restart opens the next one.
+        connection: Serial,
         /// The requested TTL.
         ttl: Ttl,
         /// Whether the client subscribes to loss events.
@@ -46,6 +75,8 @@ pub enum Payload {
         identity: IdentityId,
         /// The grant to renew.
         grant: GrantId,
+        /// The version that the client expects the lock to have.
+        version: Serial,
         /// The condition for renewing.
         renewal_mode: RenewalMode,
         /// The requested TTL.
@@ -61,6 +92,8 @@ pub enum Payload {
         identity: IdentityId,
         /// The grant concerned.
         grant: GrantId,
+        /// The version that the client expects the lock to have.
+        version: Serial,
         /// The condition for releasing.
         checks: ReleaseChecks,
     },
@@ -217,7 +250,10 @@ pub enum Payload {
     /// Confirms that a lock request has updated the record in a transaction that is still open.
     Uncommitted,
     /// Commits the client's transaction. The response is `Granted` or `Denied`.
-    Commit,
+    Commit {
+        /// The connection that has the transaction open.
+        connection: Serial,
+    },
 
     /// Asks a holder to give up its grant at its next poll. `Revoked` follows.
     Revoke {

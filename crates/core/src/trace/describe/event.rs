@@ -213,7 +213,7 @@ impl EventFormatter<'_> {
                 let verb = if write.renews.is_some() { "renews" } else { "claims" };
                 format!("{subject} {verb} the lock record with a compare-and-set")
             }
-            Payload::Commit => format!("{subject} commits its lock request"),
+            Payload::Commit { .. } => format!("{subject} commits its lock request"),
             Payload::Read { .. } => format!("{subject} sends a read to {to}{again}"),
             Payload::Write(write) => {
                 let token = write.token.filter(|_| self.run_info.sees_tokens(message.to));

@@ -12,6 +12,7 @@ use leaseline::trace::history::Operation;
 
 use super::{DataDisplay, ResourceTrack};
 use crate::view::Anchor::Middle;
+use crate::view::labels::LINE_HEIGHT;
 use crate::view::series::Member;
 use crate::view::{
     Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, LabelRequest, Mark, MarkKind,
@@ -70,7 +71,7 @@ impl ResourceTrack {
         canvas: &mut Canvas<'_>,
         sign: &PlacedSign<'_>,
         is_below: bool,
-        texts: Vec<String>,
+        mut texts: Vec<String>,
     ) {
         let Canvas { run, frame, .. } = *canvas;
         let PlacedSign { op, at, mark } = *sign;
@@ -81,8 +82,24 @@ impl ResourceTrack {
             _ if op.late => (Tone::Strong, Priority::State),
             _ => (Tone::Plain, Priority::Repetition),
         };
-        let placements = self.mark_placements(op, at, is_below);
+        let mut placements = self.mark_placements(op, at, is_below);
         let to_right_edge = Span::new(frame.scale.start(), frame.size.x - size::GAP_XS);
+
+        // Before the sign, a label would seem to describe the value that the write has replaced.
+        // Two lines after the sign are better.
+        if tone == Tone::BadStrong && self.has_cells() {
+            let mut after = placements[0];
+            let room = to_right_edge.end - after.at.x;
+            let lines = texts.first().map(|text| tone.font().wrap(text, room)).unwrap_or_default();
+            if lines.len() == 2 {
+                if !is_below {
+                    after.at = after.at.shifted(Px::ZERO, -LINE_HEIGHT);
+                }
+                texts.insert(0, lines.join("\n"));
+                placements.insert(0, after);
+            }
+        }
+
         let within = frame.orientation.area(to_right_edge, frame.lanes);
         let request = LabelRequest { texts, tone, placements, within, max_crossings: 0 };
         canvas.queue(label_priority(canvas, op, priority), request, Some(mark));
@@ -103,9 +120,8 @@ impl ResourceTrack {
             },
             (Sign::Harmful, Some(harm)) => self.harm_texts(canvas, op, harm),
             (Sign::Harmful, None) => texts!["stale"],
-            (Sign::Rejected, _) if matches!(self.data, DataDisplay::Dots) => {
-                rejection_texts(canvas, op)
-            }
+            // With a remark and the resource's name, the label would reach other marks.
+            (Sign::Rejected, _) if has_several_resources(canvas) => rejection_texts(canvas, op),
             (Sign::Rejected, _) => with_remark(remark, rejection_texts(canvas, op)),
             (Sign::Deduplicated, _) => texts!["skipped"],
             // A series may be late only in part.
@@ -214,7 +230,7 @@ fn with_remark(remark: Option<&str>, texts: Vec<String>) -> Vec<String> {
 fn rejection_texts(canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
     let token = op.token.filter(|_| canvas.shows_tokens(op.resource));
     let fence = op.highest_before;
-    match (op.reason, token) {
+    let mut texts = match (op.reason, token) {
         (Some(Reason::StaleToken), Some(token)) => {
             texts!["{token} < {fence}: rejected", "rejected"]
         }
@@ -226,7 +242,16 @@ fn rejection_texts(canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
         (Some(Reason::TokenDiffers), _) => texts!["wrong token: rejected", "rejected"],
         (Some(Reason::FencedOut), _) => texts!["fenced out: rejected", "rejected"],
         _ => texts!["rejected"],
+    };
+    // A label between two resources could belong to either.
+    if has_several_resources(canvas) {
+        texts.insert(0, format!("{} by {}", texts[0], canvas.info.name(op.resource)));
     }
+    texts
+}
+
+fn has_several_resources(canvas: &Canvas<'_>) -> bool {
+    canvas.info.resources().nth(1).is_some()
 }
 
 /// Returns a dot in the color of an operation's client.

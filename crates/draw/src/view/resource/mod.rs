@@ -432,6 +432,11 @@ impl ResourceTrack {
         }
     }
 
+    /// Returns whether the lane starts with a fence.
+    pub(super) const fn is_fenced(&self) -> bool {
+        self.is_fenced
+    }
+
     /// Returns whether the data is a band of cells, which has its signs outside the lane.
     pub(super) const fn has_cells(&self) -> bool {
         matches!(self.data, DataDisplay::Values | DataDisplay::Entries)

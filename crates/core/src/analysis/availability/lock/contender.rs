@@ -9,7 +9,7 @@ use crate::run::Plan;
 use crate::scenario::defaults::lease_settings;
 use crate::scenario::{Client, Clock, ProcessName, Scenario};
 use crate::sim::id::ProcessId;
-use crate::sim::protocol::{AutoRelease, LeaseSettings, RenewedBy};
+use crate::sim::protocol::RenewedBy;
 use crate::sim::time::{Duration, Instant};
 
 /// A kind of client that acquires the lock.
@@ -51,6 +51,8 @@ pub(super) struct Usage {
     pub(super) makes_single_attempts: bool,
     /// Whether the program has a `release` step.
     pub(super) releases: bool,
+    /// Whether the client releases the lock at a clean shutdown.
+    pub(super) releases_at_shutdown: bool,
     /// The longest stretch of work without a chance to renew: the whole critical section of a
     /// client that never renews, or the longest step of a worker that renews between steps.
     pub(super) busy_for: Duration,
@@ -148,11 +150,6 @@ impl Contender {
         Some(SlowedHolder { holder, interval })
     }
 
-    /// Returns whether the client, whose settings are `lease`, releases the lock at a shutdown.
-    pub(super) fn releases(&self, lease: &LeaseSettings) -> bool {
-        self.usage.releases || lease.ownership.auto_release == AutoRelease::OnStop
-    }
-
     /// Returns the one-way delay to the most distant node.
     pub(super) fn one_way(&self) -> Duration {
         self.delays.iter().map(|delay| delay.one_way).max().unwrap_or_default()
@@ -179,7 +176,11 @@ impl Usage {
         let round_trip = |to| one_way(plan, client, to).times(2);
         let to_resource = |resource| round_trip(plan.run_info.resource(resource));
 
-        let mut usage = Self { patience: patience(plan, client), ..Self::default() };
+        let mut usage = Self {
+            patience: patience(plan, client),
+            releases_at_shutdown: settings.behavior.releases_at_shutdown,
+            ..Self::default()
+        };
         let mut clock = ProgramClock::new(settings.starts_at);
         // The start of the current critical section, if any.
         let mut held_since = None;
@@ -239,6 +240,7 @@ impl Usage {
         self.gives_up |= other.gives_up;
         self.makes_single_attempts |= other.makes_single_attempts;
         self.releases &= other.releases;
+        self.releases_at_shutdown &= other.releases_at_shutdown;
         self.busy_for = self.busy_for.max(other.busy_for);
         self.unpolled_for = self.unpolled_for.max(other.unpolled_for);
         self.work_slack = self.work_slack.into_iter().chain(other.work_slack).min();

@@ -123,7 +123,7 @@ impl Handover {
 impl Pair<'_> {
     /// Returns whether the holder releases the lock in the experiments for `metric`.
     pub(super) fn releases(&self, metric: AvailabilityMetric) -> bool {
-        metric == AvailabilityMetric::CleanFailover && self.holder.releases(&self.lease)
+        metric == AvailabilityMetric::CleanFailover && self.holder.usage.releases_at_shutdown
     }
 
     /// Returns the figure for successors that give up before a stopped holder's lease has expired,
@@ -207,7 +207,6 @@ impl Pair<'_> {
 
         let value = match worst.time {
             Some(time) => FigureValue::Time(upper_bound(time)),
-            None if worst.is_unnecessary() => FigureValue::NotApplicable,
             None => FigureValue::Never,
         };
         let mut wording = self.explain_failover(metric, value, &worst.alone);
@@ -296,11 +295,13 @@ impl Pair<'_> {
             }
         }
 
-        // Show the whole wait if starting whole intervals earlier gives the same result.
+        // Show the whole wait if starting whole intervals earlier gives the same result. It does
+        // not if the successor's own session expires while it waits, and a later one takes over.
         let wait = starts.since(alone.stopped_at.unwrap_or(starts));
         let intervals = (wait.micros() / self.slowest_retry().micros()).min(MAX_ATTEMPTS);
         let waiting = search.run(starts - self.slowest_retry().times(intervals))?;
-        Ok(if waiting.score() >= steady.score() { waiting } else { steady })
+        let is_as_slow = waiting.time.is_some() && waiting.score() >= steady.score();
+        Ok(if is_as_slow { waiting } else { steady })
     }
 
     /// Returns an experiment without a successor, shifted so that the lock service's expiry scan

@@ -127,9 +127,7 @@ impl LockDesign {
     /// Returns the time that the lock stays unavailable after the stop that `metric` is about,
     /// without any delays. Returns `None` if a successor does not wait for a lease to expire.
     pub(super) fn expiry_wait(&self, metric: AvailabilityMetric) -> Option<Duration> {
-        let releases = |contender: &Contender| {
-            contender.releases(&lease_settings(&self.base, &contender.client.lease))
-        };
+        let releases = |contender: &Contender| contender.usage.releases_at_shutdown;
         if metric == AvailabilityMetric::CleanFailover && self.contenders.iter().all(releases) {
             return None;
         }
@@ -146,6 +144,11 @@ impl LockDesign {
         let lifetime = if features.doubles_ttl { ttl.times(2) } else { ttl };
         let lock_delay = features.capped_setting.map_or(Duration::ZERO, |capped| capped.effective);
         Some(lifetime + lock_delay)
+    }
+
+    /// Returns whether every kind of client has a `release` step.
+    pub(super) fn releases(&self) -> bool {
+        self.contenders.iter().all(|contender| contender.usage.releases)
     }
 
     /// Returns the lease settings of each kind of client.
@@ -200,8 +203,7 @@ impl LockDesign {
                 lease.retry_every = Some(scale(old.retry.retry_every));
                 lease.retry_jitter = Some(scale(old.retry.retry_jitter));
             }
-            // An explicit deadline would otherwise change the way the client detects a loss.
-            lease.loss_detection = Some(old.loss.loss_detection);
+            lease.keep_detection(&old);
 
             // Compiling a scenario with only this client validates its new settings.
             let clients = vec![Client { name: pair::HOLDER.into(), ..client.clone() }];

@@ -3,6 +3,7 @@
 use crate::analysis::availability::AvailabilityMetric;
 use crate::analysis::availability::lock::pair::Pair;
 use crate::analysis::availability::switch::Switch;
+use crate::model::service::{Keepalive, MIN_HOLD};
 use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
 use crate::trace::describe;
@@ -53,14 +54,19 @@ impl Pair<'_> {
         service.setting_name(key).map(|name| format!("`{name}`"))
     }
 
-    /// Returns the name of a setting as code: the library's name, or else the scenario's key.
-    pub(super) fn setting_or_key(&self, key: &str, value: Duration) -> String {
-        self.setting(key, Some(value)).unwrap_or_else(|| format!("`{key}`"))
+    /// Returns the library's name for a setting as code, or else a noun phrase with its article.
+    pub(super) fn setting_or_term(&self, key: &str, value: Duration) -> String {
+        self.setting(key, Some(value)).unwrap_or_else(|| match key {
+            "renew_every" => "the renewal interval".to_owned(),
+            "renew_deadline" => "the renewal deadline".to_owned(),
+            MIN_HOLD => "the minimum hold time".to_owned(),
+            _ => format!("the {}", key.replace('_', " ")),
+        })
     }
 
-    /// Returns the name of a setting with its value: "`renew_every` (5 s)".
+    /// Returns the name of a setting with its value: "`RetryPeriod` (5 s)".
     pub(super) fn setting_with_value(&self, key: &str, value: Duration) -> String {
-        format!("{} ({})", self.setting_or_key(key, value), amount(value))
+        format!("{} ({})", self.setting_or_term(key, value), amount(value))
     }
 
     /// Returns the name of the library's switch that would improve the general setting `key`.
@@ -72,10 +78,7 @@ impl Pair<'_> {
 
     /// Returns the name of the TTL without an article: "`SessionTTL`" or "session timeout".
     pub(super) fn ttl_name(&self) -> String {
-        let general = self.base.service.system.vocabulary.ttl.unwrap_or("TTL");
-        // A term such as "session timeout" is prose, but one such as `SessionTTL` is code.
-        let is_identifier = general != "TTL" && !general.contains(' ');
-        let general = if is_identifier { format!("`{general}`") } else { general.to_owned() };
+        let general = self.base.service.system.vocabulary.ttl_term();
         self.setting("ttl", self.lease.ttl.duration()).unwrap_or(general)
     }
 
@@ -97,6 +100,11 @@ impl Pair<'_> {
             Some(ttl) => format!("twice the {} of {}", amount(ttl), self.ttl_name()),
             None => self.ttl_phrase(),
         }
+    }
+
+    /// Returns the way the server probes its connections, if it does.
+    pub(super) fn keepalive(&self) -> Option<Keepalive> {
+        self.base.service.resolved().keepalive()
     }
 
     /// Returns the time after which the server closes a silent holder's connection.

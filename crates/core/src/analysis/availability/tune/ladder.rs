@@ -27,7 +27,7 @@ impl Ladder {
                 .chain((60..=100).step_by(10))
                 .chain([150])
                 .collect(),
-            Self::Fine => (1..=180).collect(),
+            Self::Fine => (1..=600).collect(),
         };
         let millis =
             [10, 20, 50, 100, 200, 300, 400, 500, 800].map(|count| MILLISECOND.times(count));
@@ -37,6 +37,10 @@ impl Ladder {
             .flat_map(|unit| counts.iter().map(move |count| unit.times(*count)));
 
         let mut rungs: Vec<_> = multiples.chain(millis).chain(days).collect();
+        // A setting that must be at least a second long usually takes only whole seconds.
+        if self == Self::Fine && shortest < SECOND {
+            rungs.extend((1..100).map(|tenths| MILLISECOND.times(100 * tenths)));
+        }
         rungs.retain(|rung| (shortest..=HORIZON).contains(rung));
         rungs.sort_unstable();
         rungs.dedup();

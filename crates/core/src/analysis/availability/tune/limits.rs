@@ -5,7 +5,7 @@ use crate::analysis::availability::{Design, Kind, with_explicit_end};
 use crate::scenario::{Scenario, Service};
 use crate::sim::protocol::{CountedFrom, LeaseSettings, Ttl};
 use crate::sim::time::Duration;
-use crate::trace::describe::short_duration;
+use crate::trace::describe::{capitalized, short_duration};
 
 /// The number of renewals that must fit into a TTL, so that one of them may fail.
 pub(super) const RENEWALS_PER_TTL: u64 = 3;
@@ -61,20 +61,26 @@ impl Rules {
 /// Checks that the server grants a changed TTL as requested, and that the job fits into it.
 fn check_ttl(service: &Service, before: &LockDesign, after: &LockDesign) -> Result<(), Refusal> {
     let Some(ttl) = after.ttl().filter(|ttl| Some(*ttl) != before.ttl()) else { return Ok(()) };
-    let name = service.setting_name("ttl").unwrap_or("ttl");
 
     let granted = service.granted_ttl(Ttl::After(ttl)).duration().unwrap_or(ttl);
     if granted != ttl {
         let server = server_subject(service);
         let bound = if granted < ttl { "at most" } else { "at least" };
-        let sentence =
-            format!("{server} grants a `{name}` of {bound} {}.", short_duration(granted));
+        let sentence = format!(
+            "{server} grants a {} of {bound} {}.",
+            ttl_name(service),
+            short_duration(granted)
+        );
         return Err(Refusal::Limit(sentence));
     }
 
     let work = after.unrenewed_work();
     if ttl <= work {
-        let sentence = format!("`{name}` must be longer than the job ({}).", short_duration(work));
+        let sentence = format!(
+            "{} must be longer than the job ({}).",
+            capitalized(&ttl_phrase(service)),
+            short_duration(work)
+        );
         return Err(Refusal::Limit(sentence));
     }
     Ok(())
@@ -95,13 +101,29 @@ fn check_renewals(
     let required = before.leases().filter_map(renewals_per_ttl).fold(RENEWALS_PER_TTL, u64::min);
     let has_too_few =
         after.leases().filter_map(renewals_per_ttl).any(|count| count < required.max(1));
-    // The interval counts only if the library has a setting for it.
-    let has_own_interval = service.setting_name("renew_every").is_some();
+    // The interval counts only if the user has a setting for it.
+    let has_own_interval =
+        service.preset.is_none() || service.setting_name("renew_every").is_some();
     if has_own_interval && has_too_few {
-        let name = service.setting_name("ttl").unwrap_or("ttl");
-        return Err(Refusal::Mismatch(format!("`{name}` must leave time for several renewals.")));
+        let sentence =
+            format!("{} must leave time for several renewals.", capitalized(&ttl_phrase(service)));
+        return Err(Refusal::Mismatch(sentence));
     }
     Ok(())
+}
+
+/// Returns the library's name for the TTL as code, or else the lock service's term.
+pub(super) fn ttl_name(service: &Service) -> String {
+    match service.setting_name("ttl") {
+        Some(name) => format!("`{name}`"),
+        None => service.system.vocabulary.ttl_term(),
+    }
+}
+
+/// Returns the name of the TTL with its article, if it needs one.
+pub(super) fn ttl_phrase(service: &Service) -> String {
+    let name = ttl_name(service);
+    if name.starts_with('`') { name } else { format!("the {name}") }
 }
 
 /// Returns the name of the server for the start of a sentence.

@@ -15,10 +15,10 @@ use crate::analysis::availability::{
     Availability, AvailabilityMetric, Design, Figure, FigureValue,
 };
 use crate::report::AvailabilityLimits;
-use crate::scenario::{Errors, Scenario};
+use crate::scenario::{CodeBlock, Errors, Scenario};
+use crate::sim::time::Duration;
 
-use ladder::Ladder;
-use solver::{Need, Solver};
+use solver::{EFFORTS, Need, Solver};
 
 /// The answer to a set of needs.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -44,6 +44,8 @@ pub struct Proposal {
     pub title: String,
     /// Sentences about the figures that were needed, and about those that get worse.
     pub effect: String,
+    /// The library's configuration with the new values. Empty until a report fills it in.
+    pub code: Vec<CodeBlock>,
     /// The changed scenario.
     pub scenario: Scenario,
     /// The figures of the changed scenario, without their schedules.
@@ -53,8 +55,8 @@ pub struct Proposal {
 impl Scenario {
     /// Finds the smallest change of the library's own settings that meets `needs`.
     ///
-    /// `figures` are the scenario's own figures. A limit on `stuck_lock` is ignored. Without a
-    /// preset, the change is to the TTL or the election timeout.
+    /// `figures` are the scenario's own figures. Without a preset, the change is to the TTL and
+    /// the renewal interval, or to the election timeout.
     ///
     /// # Errors
     ///
@@ -66,8 +68,19 @@ impl Scenario {
         figures: &Availability,
     ) -> Result<Tuning, Errors> {
         let design = Design::of(self)?;
-        // Tolerances come first, because testing them is cheaper.
-        let need = |metric: AvailabilityMetric| Some(Need { metric, time: metric.need(needs)? });
+        let expects_stuck_lock = needs.stuck_lock == Some(true);
+        if expects_stuck_lock && figures.value(AvailabilityMetric::StuckLock) != FigureValue::Yes {
+            let sentence = "The file expects a lock that can get stuck, but found none.".to_owned();
+            return Ok(Tuning::Conflict { sentence, closest: Vec::new() });
+        }
+
+        let need = |metric: AvailabilityMetric| match metric {
+            AvailabilityMetric::StuckLock => {
+                (needs.stuck_lock == Some(false)).then_some(Need { metric, time: Duration::ZERO })
+            }
+            _ => Some(Need { metric, time: metric.need(needs)? }),
+        };
+        // Tolerances come before failover times, because testing them is cheaper.
         let needs: Vec<_> = AvailabilityMetric::ALL.into_iter().rev().filter_map(need).collect();
 
         let mut solver = Solver::new(self, design, &needs);
@@ -80,17 +93,6 @@ impl Scenario {
 }
 
 impl Need {
-    /// Returns a need that is easier by about the distance between two round values.
-    fn loosened(self) -> Self {
-        let slack = self.time.divided_by(4);
-        let time = if self.metric.is_tolerance() {
-            self.time.saturating_sub(slack)
-        } else {
-            self.time + slack
-        };
-        Self { time, ..self }
-    }
-
     fn is_met_by(self, figures: &Availability) -> bool {
         self.metric.is_met(figures.value(self.metric), self.time)
     }
@@ -104,7 +106,7 @@ struct Tuner<'a> {
     solver: Solver<'a>,
 }
 
-/// The explanation for needs that no settings meet.
+/// The explanation for needs that the search could not meet.
 struct Shortfall {
     sentence: String,
     /// The change that comes closest, if any is an improvement.
@@ -124,7 +126,7 @@ impl Tuner<'_> {
         if let Some(figure) = self.figures.figures.iter().find(is_moot) {
             return Tuning::Conflict { sentence: figure.consequence.clone(), closest: Vec::new() };
         }
-        if let Some(proposal) = self.propose(needs) {
+        if let Some(proposal) = self.meet(needs) {
             return Tuning::Found(proposal);
         }
 
@@ -132,44 +134,61 @@ impl Tuner<'_> {
         let (tolerances, failovers): (Vec<Need>, Vec<Need>) =
             needs.iter().partition(|need| need.metric.is_tolerance());
         let mut closest = Vec::new();
-        // The reason that one side is out of reach even by itself.
-        let mut obstacle = None;
+        // The reasons that a side is out of reach even by itself.
+        let mut obstacles = Vec::new();
         for side in [&failovers, &tolerances] {
             if side.iter().all(|need| need.is_met_by(self.figures)) {
                 continue;
             }
             // A side that has all the needs has just been tried.
-            let alone = if side.len() < needs.len() { self.propose(side) } else { None };
+            let alone = if side.len() < needs.len() { self.meet(side) } else { None };
             if alone.is_some() {
                 closest.extend(alone);
             } else {
                 let shortfall = self.approach(side);
-                obstacle.get_or_insert(shortfall.sentence);
+                obstacles.push(shortfall.sentence);
                 closest.extend(shortfall.nearest);
             }
         }
 
-        // Each side can be met alone. If some settings almost meet both, round values may be all
-        // that stands between them, so search again with finer ones.
-        let is_near_miss =
-            |figures: &Availability| needs.iter().all(|need| need.loosened().is_met_by(figures));
-        let has_near_miss = is_near_miss(self.figures)
-            || closest.iter().any(|proposal| is_near_miss(&proposal.figures));
-        if obstacle.is_none() && has_near_miss {
-            self.solver.ladder = Ladder::Fine;
-            if let Some(proposal) = self.propose(needs) {
-                return Tuning::Found(proposal);
+        for option in &mut closest {
+            let is_lost =
+                |need: &Need| need.is_met_by(self.figures) && !need.is_met_by(&option.figures);
+            let lost: Vec<_> = needs.iter().copied().filter(is_lost).collect();
+            if !lost.is_empty() {
+                option.effect += &format!(" {}", wording::no_longer_met(&lost));
             }
         }
 
-        let sentence =
-            obstacle.unwrap_or_else(|| wording::conflict(self.original, &failovers, &tolerances));
+        let sentence = if obstacles.is_empty() {
+            wording::conflict(self.original, &failovers, &tolerances)
+        } else {
+            obstacles.join(" ")
+        };
         Tuning::Conflict { sentence, closest }
     }
 
-    /// Searches for settings that meet `needs`, and confirms them by measuring every figure.
+    /// Searches for any settings that meet `needs`.
+    fn meet(&mut self, needs: &[Need]) -> Option<Proposal> {
+        self.propose(needs).or_else(|| self.propose_tight(needs))
+    }
+
+    /// Searches for the fewest changes that meet `needs`.
     fn propose(&mut self, needs: &[Need]) -> Option<Proposal> {
         let scenario = self.solver.solve(needs)?;
+        self.confirm(scenario, needs)
+    }
+
+    /// Searches for settings that meet `needs` with little room to spare, however many must change.
+    fn propose_tight(&mut self, needs: &[Need]) -> Option<Proposal> {
+        EFFORTS.into_iter().find_map(|effort| {
+            let scenarios = self.solver.solve_tight(needs, effort);
+            scenarios.into_iter().find_map(|scenario| self.confirm(scenario, needs))
+        })
+    }
+
+    /// Measures every figure of changed settings, and returns a proposal if they meet `needs`.
+    fn confirm(&self, scenario: Scenario, needs: &[Need]) -> Option<Proposal> {
         let mut figures = scenario.availability().ok()?;
         for figure in &mut figures.figures {
             figure.schedule = None;
@@ -189,9 +208,9 @@ impl Tuner<'_> {
         }
 
         let effect = wording::effect(needs, self.figures, &figures);
-        let scales_clients = scenario.clients != self.original.clients;
+        let scales_clients = settings::scales_deadlines(self.original, &scenario);
         let title = wording::title(&changes, scales_clients);
-        Some(Proposal { title, effect, scenario, figures })
+        Some(Proposal { title, effect, code: Vec::new(), scenario, figures })
     }
 
     /// Explains why no settings meet `needs`, which pull in one direction, and returns the change
@@ -219,8 +238,10 @@ impl Tuner<'_> {
                 reachable.push(need);
                 continue;
             }
+            // Nobody would choose the shortest possible TTL for a need that it cannot meet anyway.
             if let Some(time) = best.value.duration()
                 && best.is_visibly_better_than(before)
+                && !extreme.is_beyond_ttl(need, &best)
             {
                 reachable.push(Need { time: need.metric.round(time), ..need });
             }

@@ -1,12 +1,17 @@
 //! The settings that the solver may change. A library's setting gets its role from the general
 //! setting that the preset maps it to.
 
+use std::cmp::Ordering;
+
+use crate::analysis::availability::tune::limits::ttl_phrase;
 use crate::analysis::availability::{Design, MICROS_PER_MILLI, scaled};
+use crate::model::service::MIN_HOLD;
 use crate::scenario::defaults::{HEARTBEAT, lease_settings};
-use crate::scenario::{Library, PresetSetting, Scenario};
+use crate::scenario::{Client, Library, PresetSetting, Scenario, parse_duration};
 use crate::sim::protocol::Ttl;
 use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
+use crate::trace::describe::short_duration;
 
 const SECOND: Duration = Duration::from_seconds(1);
 
@@ -28,7 +33,7 @@ pub(super) enum Role {
 }
 
 /// The role of each general setting.
-const ROLES: [(&str, Role); 9] = [
+const ROLES: [(&str, Role); 10] = [
     ("ttl", Role::Ttl),
     ("renew_deadline", Role::Limit),
     ("work_limit", Role::Limit),
@@ -36,7 +41,8 @@ const ROLES: [(&str, Role); 9] = [
     ("renew_every", Role::Renewal),
     ("retry_every", Role::Wait),
     ("lock_delay", Role::Wait),
-    ("tick", Role::Ceiling),
+    (MIN_HOLD, Role::Wait),
+    ("max_ttl", Role::Ceiling),
     ("request_timeout", Role::Timeout),
 ];
 
@@ -54,17 +60,8 @@ pub(super) struct Knob {
 impl Knob {
     /// Returns the knobs of a scenario, without those that the scenario overrides.
     pub(super) fn all(scenario: &Scenario, design: &Design) -> Vec<Self> {
-        let service = &scenario.service;
-        let Some(library) = &service.preset else {
-            // Without a preset, only the TTL or the election timeout can change.
-            let can_expire = service.features().has_ttl && service.system.vocabulary.ttl.is_some();
-            let name = match scenario.group {
-                Some(_) => "election_timeout",
-                None if can_expire => "ttl",
-                None => return Vec::new(),
-            };
-            let shortest = Duration::from_millis(100);
-            return vec![Self { name, role: Role::Ttl, original: design.ttl(), shortest }];
+        let Some(library) = &scenario.service.preset else {
+            return Self::general(scenario, design);
         };
 
         let mut knobs: Vec<Self> = Vec::new();
@@ -79,30 +76,80 @@ impl Knob {
             let shortest = shortest_value(setting, role, original);
             knobs.push(Self { name: &setting.name, role, original, shortest });
         }
+        for setting in &library.preset.settings {
+            if knobs.iter().all(|knob| knob.name != setting.name) {
+                knobs.extend(Self::indirect(scenario, library, setting));
+            }
+        }
         knobs
     }
 
-    /// Returns `scenario` with another value for this knob. `original` is the scenario before any
-    /// change. A `value` of `None` restores the original value.
-    pub(super) fn set(
-        self,
+    /// Returns the knob for a setting that is only a term in the formula of an interval.
+    fn indirect(
         scenario: &Scenario,
-        value: Option<Duration>,
-        original: &Scenario,
-    ) -> Scenario {
-        let value = value.filter(|value| Some(*value) != self.original);
-        // Without a preset, this is the only knob, so `scenario` has no other change to keep.
-        let Some(before) = &original.service.preset else {
-            return value.map_or_else(|| original.clone(), |ttl| self.rescale(original, ttl));
-        };
-        let mut scenario = scenario.clone();
-        if let Some(library) = &mut scenario.service.preset {
-            library.replace(self.name, value.map(SettingValue::Duration).or(before.get(self.name)));
+        library: &Library,
+        setting: &'static PresetSetting,
+    ) -> Option<Self> {
+        let name = setting.name.as_str();
+        let current = library.get_or_default(name)?;
+        let original = duration(current);
+        if setting.can_be_unlimited || (original.is_none() && current != SettingValue::Never) {
+            return None;
         }
-        scenario
+        // Two values show in which direction the setting moves an interval.
+        let trend = |key: &str| {
+            let [short, long] = [SECOND.divided_by(2), SECOND].map(|time| {
+                let mut changed = library.clone();
+                changed.replace(name, Some(SettingValue::Duration(time)));
+                changed.general_value(key).and_then(duration)
+            });
+            if is_overridden(scenario, key) { Ordering::Equal } else { long.cmp(&short) }
+        };
+        let role = match (trend("renew_every"), trend("retry_every")) {
+            (Ordering::Greater, _) => Role::Renewal,
+            // The time that is left at a renewal is the time that the holder may stay silent.
+            (Ordering::Less, _) => Role::Limit,
+            (_, Ordering::Greater) if original.is_some() => Role::Wait,
+            _ => return None,
+        };
+        Some(Self { name, role, original, shortest: shortest_value(setting, role, original) })
     }
 
-    /// Sets the TTL of a scenario without a preset. Explicit intervals and deadlines follow it.
+    /// Returns the knobs of a scenario without a preset: the TTL or the election timeout, and the
+    /// renewal interval.
+    fn general(scenario: &Scenario, design: &Design) -> Vec<Self> {
+        let service = &scenario.service;
+        let shortest = Duration::from_millis(100);
+        let ttl = Self { name: "ttl", role: Role::Ttl, original: design.ttl(), shortest };
+        if scenario.group.is_some() {
+            return vec![ttl];
+        }
+        if !service.features().has_ttl || service.system.vocabulary.ttl.is_none() {
+            return Vec::new();
+        }
+
+        let original = renewal_interval(scenario);
+        let renewal = Self { name: "renew_every", role: Role::Renewal, original, shortest };
+        // A holder that starts to renew, but never releases, would keep the lock.
+        let can_renew = original.is_some() || design.releases();
+        let is_knob = can_renew && !has_renew_deadline(scenario);
+        [ttl].into_iter().chain(is_knob.then_some(renewal)).collect()
+    }
+
+    /// Gives this knob another value. Without a preset, the TTL must be set first.
+    pub(super) fn set(self, scenario: &mut Scenario, value: Duration) {
+        if let Some(library) = &mut scenario.service.preset {
+            library.replace(self.name, Some(SettingValue::Duration(value)));
+        } else if self.role == Role::Ttl {
+            *scenario = self.rescale(scenario, value);
+        } else {
+            for client in scenario.clients.iter_mut().filter(|client| client.acquires()) {
+                client.lease.renew_every = Some(Some(value));
+            }
+        }
+    }
+
+    /// Sets the TTL of a scenario without a preset. Explicit deadlines follow it.
     fn rescale(self, original: &Scenario, ttl: Duration) -> Scenario {
         let scale = |duration: &mut Duration| {
             let micros = scaled(*duration, self.original.unwrap_or(ttl), ttl).micros();
@@ -127,8 +174,9 @@ impl Knob {
             // Make these settings explicit, so that they are scaled too.
             if old.deadline.renew_deadline.is_some() {
                 lease.renew_deadline = Some(old.deadline.renew_deadline);
-                lease.loss_detection = Some(old.loss.loss_detection);
+                lease.keep_detection(&old);
                 lease.renew_every = Some(old.renew_every);
+                lease.renew_every.iter_mut().flatten().for_each(scale);
                 lease.retry_every = Some(old.retry.retry_every);
                 lease.retry_jitter = Some(old.retry.retry_jitter);
                 lease.retry_every.iter_mut().chain(&mut lease.retry_jitter).for_each(scale);
@@ -141,12 +189,9 @@ impl Knob {
             }
 
             // Only a setting that is explicit, and is not "never", has a duration to scale.
-            for setting in [
-                &mut lease.renew_every,
-                &mut lease.renew_deadline,
-                &mut lease.renewal_window,
-                &mut lease.doubt_timeout,
-            ] {
+            for setting in
+                [&mut lease.renew_deadline, &mut lease.renewal_window, &mut lease.doubt_timeout]
+            {
                 if let Some(Some(duration)) = setting {
                     scale(duration);
                 }
@@ -155,6 +200,28 @@ impl Knob {
         }
         scenario
     }
+}
+
+/// Returns the longest interval at which a client renews, if any does.
+fn renewal_interval(scenario: &Scenario) -> Option<Duration> {
+    let holders = scenario.clients.iter().filter(|client| client.acquires());
+    holders.filter_map(|client| lease_settings(scenario, &client.lease).renew_every).max()
+}
+
+/// Returns whether a client has a renew deadline, with which its intervals scale.
+fn has_renew_deadline(scenario: &Scenario) -> bool {
+    let mut leases = scenario.clients.iter().map(|client| lease_settings(scenario, &client.lease));
+    leases.any(|lease| lease.deadline.renew_deadline.is_some())
+}
+
+/// Returns whether a change has also scaled settings of the clients that [`changes`] does not list.
+pub(super) fn scales_deadlines(before: &Scenario, after: &Scenario) -> bool {
+    let others = |client: &Client| {
+        let mut lease = client.lease;
+        lease.renew_every = None;
+        lease
+    };
+    !before.clients.iter().map(others).eq(after.clients.iter().map(others))
 }
 
 /// Returns the shortest value to propose for a library's setting, whose value is `original`.
@@ -207,12 +274,11 @@ const fn duration(value: SettingValue) -> Option<Duration> {
 }
 
 /// A setting that differs between two scenarios.
-pub(super) struct Change {
-    pub(super) name: &'static str,
-    /// The new value as the library takes it, or `None` if the setting is dropped.
-    pub(super) text: Option<String>,
-    /// Whether the setting belongs to the server rather than the library.
-    pub(super) is_on_server: bool,
+pub(super) enum Change {
+    /// A new value as a noun phrase in Markdown: "`ttl=30`" or "the TTL to 30 s".
+    Set(String),
+    /// The name of a library's setting that goes back to "never".
+    Drop(&'static str),
 }
 
 /// Returns the settings that the solver has changed.
@@ -220,24 +286,37 @@ pub(super) fn changes(before: &Scenario, after: &Scenario) -> Vec<Change> {
     match (&before.service.preset, &after.service.preset) {
         (Some(old), Some(new)) => library_changes(old, new),
         _ if before == after => Vec::new(),
-        _ => general_changes(after),
+        _ => general_changes(before, after),
     }
 }
 
 /// Returns the settings that the solver changes in a scenario without a preset.
-fn general_changes(scenario: &Scenario) -> Vec<Change> {
-    let change = |name, value: Option<Duration>| Change {
-        name,
-        text: value.map(Duration::with_one_unit),
-        is_on_server: false,
+fn general_changes(before: &Scenario, after: &Scenario) -> Vec<Change> {
+    let change = |name: &str, value: &dyn Fn(&Scenario) -> Option<Duration>| {
+        let time = value(after).filter(|time| Some(*time) != value(before))?;
+        Some(Change::Set(format!("{name} to {}", exact_duration(time))))
     };
-    match &scenario.group {
-        Some(group) => vec![
-            change("election_timeout", group.election_timeout),
-            change("heartbeat", group.heartbeat),
-        ],
-        None => vec![change("ttl", scenario.service.effective_ttl().duration())],
-    }
+    let changes = if after.group.is_some() {
+        [
+            change("the election timeout", &|it| it.group.as_ref()?.election_timeout),
+            change("the heartbeat interval", &|it| it.group.as_ref()?.heartbeat),
+        ]
+    } else {
+        // An interval that is not set follows the TTL by itself.
+        let sets_interval = after.clients.iter().any(|client| client.lease.renew_every.is_some())
+            && !has_renew_deadline(after);
+        [
+            change(&ttl_phrase(&after.service), &|it| it.service.effective_ttl().duration()),
+            change("the renewal interval", &renewal_interval).filter(|_| sets_interval),
+        ]
+    };
+    changes.into_iter().flatten().collect()
+}
+
+/// Formats a value to configure, which must not be rounded.
+fn exact_duration(time: Duration) -> String {
+    let short = short_duration(time);
+    if parse_duration(&short) == Ok(time) { short } else { time.with_one_unit() }
 }
 
 fn library_changes(old: &Library, new: &Library) -> Vec<Change> {
@@ -245,10 +324,13 @@ fn library_changes(old: &Library, new: &Library) -> Vec<Change> {
         let name = setting.name.as_str();
         let value =
             new.get_or_default(name).filter(|value| Some(*value) != old.get_or_default(name))?;
-        let text = (value != SettingValue::Never).then(|| setting.format(value));
+        if value == SettingValue::Never {
+            return Some(Change::Drop(name));
+        }
         let is_ceiling =
             |(key, role): &(&str, Role)| *role == Role::Ceiling && new.name_of(key) == Some(name);
-        Some(Change { name, text, is_on_server: ROLES.iter().any(is_ceiling) })
+        let place = if ROLES.iter().any(is_ceiling) { "the server's " } else { "" };
+        Some(Change::Set(format!("{place}{}", new.assignment(name)?)))
     };
     new.preset.settings.iter().filter_map(change).collect()
 }

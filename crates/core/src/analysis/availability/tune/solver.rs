@@ -4,6 +4,9 @@
 //! far as a need demands. Switches and other durations are *aids*, which improve that trade. The
 //! search tries ever larger sets of aids, and then moves each setting back as far as it can.
 //!
+//! Needs that leave little room can defeat that search. A second one starts from the best trade that
+//! there is: every aid, the longest TTL that fails over in time, and the longest limits below it.
+//!
 //! A *knob* is a duration that the search may change, and its [`Role`] says what it does. The
 //! *limits* are the knobs that bound how long a holder may stay silent: the TTL and any deadlines.
 //! A knob takes only round values, the *rungs* of a [`Ladder`].
@@ -15,7 +18,7 @@ use crate::analysis::availability::switch::Switch;
 use crate::analysis::availability::tune::ladder::{Ladder, first_passing};
 use crate::analysis::availability::tune::limits::{RENEWALS_PER_TTL, Refusal, Rules};
 use crate::analysis::availability::tune::settings::{Knob, Role, changes};
-use crate::analysis::availability::{AvailabilityMetric, Design, Kind};
+use crate::analysis::availability::{AvailabilityMetric, Design, Figure, Kind};
 use crate::scenario::Scenario;
 use crate::sim::time::Duration;
 
@@ -23,8 +26,24 @@ use crate::sim::time::Duration;
 const MAX_STRETCH: u64 = 8;
 /// The least duration that [`MAX_STRETCH`] multiplies.
 const MIN_SCALE: Duration = Duration::from_seconds(10);
-/// The shortest interval to try, as a fraction of the shortest need. Shorter ones gain little.
-const MAX_SQUEEZE: u64 = 20;
+/// The work allowed for all tests together, in simulated records.
+const BUDGET: u64 = 30_000_000;
+
+/// The lengths to which a search goes.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Effort {
+    ladder: Ladder,
+    /// The shortest interval to try, as a fraction of the shortest need.
+    squeeze: u64,
+}
+
+/// Ever greater efforts. The first gives the settings that an operator likes best.
+pub(super) const EFFORTS: [Effort; 4] = [
+    Effort { ladder: Ladder::Round, squeeze: 20 },
+    Effort { ladder: Ladder::Fine, squeeze: 20 },
+    Effort { ladder: Ladder::Fine, squeeze: 100 },
+    Effort { ladder: Ladder::Fine, squeeze: 1000 },
+];
 
 /// The direction in which the search moves the TTL and the other limits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -61,6 +80,8 @@ enum Aid {
 #[derive(Clone, Debug)]
 struct Candidate {
     scenario: Scenario,
+    /// The original scenario with the chosen switches, before any knob was changed.
+    switched: Scenario,
     knobs: Vec<Knob>,
     /// The value of each knob, or `None` for "never".
     values: Vec<Option<Duration>>,
@@ -95,6 +116,19 @@ pub(super) struct Extreme {
     pub(super) direction: Direction,
 }
 
+impl Extreme {
+    /// Returns whether these settings, whose figure is `best`, have a TTL that is short enough for
+    /// `need`, but would miss it even without one. A limit on the TTL is then not the obstacle.
+    pub(super) fn is_beyond_ttl(&self, need: Need, best: &Figure) -> bool {
+        let wait = Design::of(&self.scenario).ok().and_then(|it| it.expiry_wait(need.metric));
+        let times = best.value.duration().zip(wait);
+        need.direction() == Direction::Shorter
+            && times.is_some_and(|(time, wait)| {
+                wait <= need.time && time.saturating_sub(wait) > need.time
+            })
+    }
+}
+
 /// The result of one test, kept because searches often return to a design.
 struct Outcome {
     design: Design,
@@ -110,22 +144,25 @@ pub(super) struct Solver<'a> {
     design: Design,
     /// The rules that changed settings must obey.
     pub(super) rules: Rules,
-    pub(super) ladder: Ladder,
+    effort: Effort,
     shortest_need: Duration,
-    /// All tests share one budget.
     runner: Runner,
+    /// The part of [`BUDGET`] that has been spent.
+    work_done: u64,
     outcomes: Vec<Outcome>,
 }
 
 impl<'a> Solver<'a> {
     pub(super) fn new(original: &'a Scenario, design: Design, needs: &[Need]) -> Self {
+        let times = needs.iter().map(|need| need.time).filter(|time| *time > Duration::ZERO);
         Self {
             original,
             rules: Rules::new(original, &design),
             design,
-            ladder: Ladder::Round,
-            shortest_need: needs.iter().map(|need| need.time).min().unwrap_or_default(),
+            effort: EFFORTS[0],
+            shortest_need: times.min().unwrap_or(MIN_SCALE),
             runner: Runner::default(),
+            work_done: 0,
             outcomes: Vec::new(),
         }
     }
@@ -179,6 +216,87 @@ impl<'a> Solver<'a> {
         best
     }
 
+    /// Returns scenarios that meet all `needs` with any number of changes, best first.
+    pub(super) fn solve_tight(&mut self, needs: &[Need], effort: Effort) -> Vec<Scenario> {
+        self.effort = effort;
+        // A shorter interval never hurts. A switch can, and so can a timeout that delays a retry.
+        let is_interval =
+            |aid: &Aid| matches!(aid, Aid::Set(knob, _) if knob.role != Role::Timeout);
+        let (intervals, options): (Vec<Aid>, Vec<Aid>) =
+            self.aids(needs).into_iter().partition(is_interval);
+        let mut scenarios = Vec::new();
+        for chosen in subsets(&options) {
+            let start = self.with_aids(&[chosen, intervals.clone()].concat());
+            let Some(found) = self.best_trade(&start, needs) else { continue };
+            // A test tries only the needed length of a fault, so measuring the relaxed settings
+            // can still find a shorter one that they do not survive.
+            let relaxed = self.relax(found.clone(), needs);
+            scenarios = vec![relaxed.scenario, found.scenario];
+            scenarios.retain(|scenario| self.rules.keeps_protection(scenario));
+            if !scenarios.is_empty() {
+                break;
+            }
+        }
+        self.effort = EFFORTS[0];
+        scenarios
+    }
+
+    /// Returns `start` with the longest TTL that fails over in time, if that meets all `needs`.
+    fn best_trade(&mut self, start: &Candidate, needs: &[Need]) -> Option<Candidate> {
+        let Some(index) = start.index(Role::Ttl) else {
+            return self.meets(start, needs).then(|| start.clone());
+        };
+        let failovers: Vec<_> =
+            needs.iter().copied().filter(|need| !need.metric.is_tolerance()).collect();
+        let crash = needs.iter().find(|need| need.metric == AvailabilityMetric::Failover);
+        let longest = crash.map_or_else(|| self.longest_limit(needs, None), |need| need.time);
+
+        // The TTLs that the rules allow are contiguous. Find the longest, and go down from there.
+        let mut ttls = self.effort.ladder.rungs(start.knobs[index].shortest);
+        ttls.retain(|ttl| *ttl <= longest);
+        ttls.reverse();
+        let first_allowed = ttls.iter().position(|ttl| self.stretched(start, *ttl).is_some())?;
+        ttls.drain(..first_allowed);
+        ttls.truncate(ttls.partition_point(|ttl| self.stretched(start, *ttl).is_some()));
+
+        let chosen = first_passing(ttls.len(), 0, &mut |index| {
+            self.stretched(start, ttls[index]).is_some_and(|it| self.meets(&it, &failovers))
+        })?;
+        self.stretched(start, ttls[chosen]).filter(|candidate| self.meets(candidate, needs))
+    }
+
+    /// Returns `start` with the given TTL and the longest limits that the rules allow for it.
+    fn stretched(&self, start: &Candidate, ttl: Duration) -> Option<Candidate> {
+        let mut candidate = self.with_value(start, start.index(Role::Ttl)?, Some(ttl));
+        if matches!(self.rules.check(&candidate.scenario), Err(Refusal::Limit(_))) {
+            candidate = self.with_ceiling(&candidate, ttl)?;
+        }
+        let is_allowed = |candidate: &Candidate| self.rules.check(&candidate.scenario).is_ok();
+        for index in candidate.indexes(Role::Limit) {
+            let Some(current) = candidate.values[index] else { continue };
+            let mut rungs = self.effort.ladder.rungs(candidate.knobs[index].shortest);
+            rungs.retain(|rung| (ttl.divided_by(8)..=ttl.max(current)).contains(rung));
+            let with_limit = |rung: &Duration| self.with_value(&candidate, index, Some(*rung));
+            let allowed_count = rungs.partition_point(|rung| is_allowed(&with_limit(rung)));
+            if let Some(longest) = rungs[..allowed_count].last() {
+                candidate = with_limit(longest);
+            }
+        }
+        Some(candidate).filter(is_allowed)
+    }
+
+    /// Raises the server's cap on the TTL to `ttl`, if the library has such a setting.
+    fn with_ceiling(&self, candidate: &Candidate, ttl: Duration) -> Option<Candidate> {
+        Some(self.with_value(candidate, candidate.index(Role::Ceiling)?, Some(ttl)))
+    }
+
+    /// Returns the longest limit that is worth trying, given the `current` one.
+    fn longest_limit(&self, needs: &[Need], current: Option<Duration>) -> Duration {
+        let longest_need = needs.iter().map(|need| need.time).max().unwrap_or_default();
+        let scale = longest_need + self.work() + current.unwrap_or_default();
+        scale.max(MIN_SCALE).times(MAX_STRETCH)
+    }
+
     /// Returns the settings that do the most for `needs`, which must pull in one direction.
     pub(super) fn extreme(&self, needs: &[Need]) -> Extreme {
         let wants_tolerance = needs.iter().any(|need| need.metric.is_tolerance());
@@ -221,7 +339,7 @@ impl<'a> Solver<'a> {
             // The successor's waits affect only the failover times.
             Role::Wait if needs.iter().all(|need| need.metric.is_tolerance()) => None,
             Role::Renewal | Role::Wait => {
-                let time = round_up(self.shortest_need.divided_by(MAX_SQUEEZE))?;
+                let time = round_up(self.shortest_need.divided_by(self.effort.squeeze))?;
                 knob.original.is_none_or(|original| time < original).then_some(time)
             }
             Role::Timeout => {
@@ -246,7 +364,7 @@ impl<'a> Solver<'a> {
         // A switch can decide which setting is the TTL.
         let knobs = Knob::all(&scenario, &self.design);
         let values = knobs.iter().map(|knob| knob.original).collect();
-        let mut candidate = Candidate { scenario, knobs, values };
+        let mut candidate = Candidate { switched: scenario.clone(), scenario, knobs, values };
         for aid in aids {
             if let Aid::Set(knob, time) = aid
                 && let Some(index) = candidate.knobs.iter().position(|other| other == knob)
@@ -264,10 +382,15 @@ impl<'a> Solver<'a> {
         index: usize,
         value: Option<Duration>,
     ) -> Candidate {
-        let scenario = candidate.knobs[index].set(&candidate.scenario, value, self.original);
-        let mut values = candidate.values.clone();
-        values[index] = value;
-        Candidate { scenario, knobs: candidate.knobs.clone(), values }
+        let mut changed = candidate.clone();
+        changed.values[index] = value;
+        changed.scenario = changed.switched.clone();
+        for (knob, value) in changed.knobs.iter().zip(&changed.values) {
+            if let Some(time) = value.filter(|time| Some(*time) != knob.original) {
+                knob.set(&mut changed.scenario, time);
+            }
+        }
+        changed
     }
 
     /// Lengthens the limits until the tolerances are met, then shortens the TTL until the failover
@@ -366,13 +489,10 @@ impl<'a> Solver<'a> {
         let Some(shortest) = lower_bounds.max() else { return Vec::new() };
         let current = movable.iter().filter_map(|index| candidate.values[*index]).min();
 
-        // Values far beyond the needs are not worth trying.
-        let longest_need = needs.iter().map(|need| need.time).max().unwrap_or_default();
-        let scale = longest_need + self.work() + current.unwrap_or_default();
-        let longest = scale.max(MIN_SCALE).times(MAX_STRETCH);
+        let longest = self.longest_limit(needs, current);
 
         // `current` is `None` if every limit is "never", which can only be shortened.
-        let mut steps = self.ladder.rungs(shortest);
+        let mut steps = self.effort.ladder.rungs(shortest);
         steps.retain(|step| *step <= longest);
         match direction {
             Direction::Longer => {
@@ -409,11 +529,9 @@ impl<'a> Solver<'a> {
         // If the rules reject the move, another knob may make room for it.
         let Err(refusal) = self.rules.check(&moved.scenario) else { return Ok(moved) };
         let repaired = match (direction, &refusal) {
-            // The server caps the TTL at a multiple of its own setting. ZooKeeper allows 20 ticks,
-            // so try values from half to twice that share.
-            (Direction::Longer, Refusal::Limit(_)) => {
-                self.repair(&moved, Role::Ceiling, time.divided_by(40)..time.divided_by(10))
-            }
+            (Direction::Longer, Refusal::Limit(_)) => self
+                .with_ceiling(&moved, time)
+                .filter(|raised| self.rules.check(&raised.scenario).is_ok()),
             // The TTL may have to be longer than the limit that was just raised.
             (Direction::Longer, _) if moved.index(Role::Limit).is_some() => {
                 self.repair(&moved, Role::Ttl, time..time.times(4))
@@ -435,7 +553,7 @@ impl<'a> Solver<'a> {
 
         // A shorter deadline was not enough, so renew more often as well.
         let index = candidate.index(Role::Renewal)?;
-        let rungs = self.ladder.rungs(candidate.knobs[index].shortest);
+        let rungs = self.effort.ladder.rungs(candidate.knobs[index].shortest);
         let interval = rungs.into_iter().rfind(|rung| rung.times(RENEWALS_PER_TTL) <= ttl)?;
         let interval = interval.min(candidate.values[index]?);
         candidate = self.with_value(&candidate, index, Some(interval));
@@ -454,7 +572,7 @@ impl<'a> Solver<'a> {
     ) -> Option<Candidate> {
         let index = candidate.index(role)?;
         let current = candidate.values[index]?;
-        let mut rungs = self.ladder.rungs(candidate.knobs[index].shortest);
+        let mut rungs = self.effort.ladder.rungs(candidate.knobs[index].shortest);
         rungs.retain(|rung| range.contains(rung));
         rungs.sort_by_key(|rung| rung.micros().abs_diff(current.micros()));
         let mut repairs =
@@ -465,6 +583,11 @@ impl<'a> Solver<'a> {
     /// Moves each changed setting back toward its original value while the needs stay met.
     fn relax(&mut self, mut candidate: Candidate, needs: &[Need]) -> Candidate {
         for index in 0..candidate.knobs.len() {
+            // A ceiling that the TTL needs has no better value than the TTL.
+            if candidate.knobs[index].role == Role::Ceiling {
+                candidate = self.lower_ceiling(candidate, index);
+                continue;
+            }
             let Some(options) = self.way_back(&candidate, index) else { continue };
             let current = options.len() - 1;
             let mut passes = |option: usize| {
@@ -483,6 +606,14 @@ impl<'a> Solver<'a> {
         candidate
     }
 
+    /// Restores the ceiling at `index` if the TTL fits below it, or else lowers it to the TTL.
+    fn lower_ceiling(&self, candidate: Candidate, index: usize) -> Candidate {
+        let ttl = candidate.index(Role::Ttl).and_then(|ttl| candidate.values[ttl]);
+        let values = [candidate.knobs[index].original, ttl].into_iter();
+        let mut lowered = values.map(|value| self.with_value(&candidate, index, value));
+        lowered.find(|it| self.rules.check(&it.scenario).is_ok()).unwrap_or(candidate.clone())
+    }
+
     /// Returns the values that lead from the original value of the knob at `index` to its current
     /// value, which is always the last. Returns `None` if the knob has nowhere to go back to.
     fn way_back(&self, candidate: &Candidate, index: usize) -> Option<Vec<Duration>> {
@@ -492,7 +623,7 @@ impl<'a> Solver<'a> {
         let ttl = candidate.index(Role::Ttl).and_then(|ttl| candidate.values[ttl]);
         let target = knob.original.or(ttl)?;
 
-        let mut between = self.ladder.rungs(knob.shortest);
+        let mut between = Ladder::Round.rungs(knob.shortest);
         between.retain(|step| target.min(current) < *step && *step < target.max(current));
         if current < target {
             between.reverse();
@@ -515,7 +646,11 @@ impl<'a> Solver<'a> {
         if let Some(is_met) = self.known_result(design, need) {
             return is_met;
         }
-        let is_met = design.meets(need.metric, need.time, &mut self.runner).ok();
+        let mut is_met = None;
+        if self.work_done < BUDGET {
+            is_met = design.meets(need.metric, need.time, &mut self.runner).ok();
+            self.work_done += self.runner.renew_budget();
+        }
         self.outcomes.push(Outcome { design: design.clone(), need, is_met });
         is_met == Some(true)
     }

@@ -1,6 +1,6 @@
 //! The sentences of proposals and conflicts.
 
-use crate::analysis::availability::tune::limits::{Refusal, server_subject};
+use crate::analysis::availability::tune::limits::{Refusal, server_subject, ttl_name};
 use crate::analysis::availability::tune::settings::{Change, overridden};
 use crate::analysis::availability::tune::solver::{Direction, Extreme, Need};
 use crate::analysis::availability::{Availability, AvailabilityMetric, Figure, FigureValue};
@@ -11,13 +11,14 @@ use crate::trace::describe::{capitalized, list, short_duration};
 /// States a change. `scales_clients` says whether the clients' own settings have changed along with
 /// the TTL.
 pub(super) fn title(changes: &[Change], scales_clients: bool) -> String {
-    let dropped = changes.iter().filter(|change| change.text.is_none());
-    let mut clauses: Vec<_> = dropped.map(|change| format!("drop `{}`", change.name)).collect();
-    let assignment = |change: &Change| {
-        let place = if change.is_on_server { "the server's " } else { "" };
-        Some(format!("{place}`{}={}`", change.name, change.text.as_ref()?))
-    };
-    let assignments: Vec<_> = changes.iter().filter_map(assignment).collect();
+    let mut clauses = Vec::new();
+    let mut assignments = Vec::new();
+    for change in changes {
+        match change {
+            Change::Drop(name) => clauses.push(format!("drop `{name}`")),
+            Change::Set(assignment) => assignments.push(assignment.as_str()),
+        }
+    }
     if !assignments.is_empty() {
         clauses.push(format!("set {}", list(&assignments)));
     }
@@ -45,7 +46,9 @@ pub(super) fn effect(needs: &[Need], before: &Availability, after: &Availability
         }
     }
 
+    let is_about_sticking = |figure: &&Figure| figure.metric == AvailabilityMetric::StuckLock;
     let sentences = [
+        needed.iter().any(is_about_sticking).then(|| "The lock cannot get stuck.".to_owned()),
         failovers(&needed, "takes"),
         tolerances(&needed).map(|faults| format!("Survives {faults}.")),
         failovers(&worse, "then takes"),
@@ -86,13 +89,14 @@ fn fault(metric: AvailabilityMetric) -> &'static str {
     if metric == AvailabilityMetric::OutageTolerance { "an outage" } else { "a pause" }
 }
 
-/// Returns a verb phrase for needs, which follows "No settings".
+/// Returns a verb phrase for needs, which follows "settings that".
 fn goal(needs: &[Need]) -> String {
     let phrase = |need: &Need| {
         let time = short_duration(need.time);
         match need.metric {
             AvailabilityMetric::Failover => format!("fail over within {time}"),
             AvailabilityMetric::CleanFailover => format!("fail over within {time} of a shutdown"),
+            AvailabilityMetric::StuckLock => "keep the lock from getting stuck".to_owned(),
             metric => format!("survive {} of {time}", fault(metric)),
         }
     };
@@ -101,13 +105,21 @@ fn goal(needs: &[Need]) -> String {
 
 /// Explains that the `failovers` and the `tolerances` can each be met, but not together.
 pub(super) fn conflict(scenario: &Scenario, failovers: &[Need], tolerances: &[Need]) -> String {
-    let general = if scenario.group.is_some() { "election_timeout" } else { "ttl" };
+    let name = match scenario.group {
+        Some(_) => "election timeout".to_owned(),
+        None => ttl_name(&scenario.service),
+    };
     format!(
-        "No settings {} and also {}. A longer `{}` tolerates more, but slows failover.",
+        "We found no settings that {} and also {}. A longer {name} tolerates more, but slows \
+         failover.",
         goal(failovers),
         goal(tolerances),
-        scenario.service.setting_name("ttl").unwrap_or(general)
     )
+}
+
+/// Warns that a change gives up needs that the current settings meet.
+pub(super) fn no_longer_met(needs: &[Need]) -> String {
+    format!("These settings no longer {}.", goal(needs))
 }
 
 pub(super) fn not_measurable(need: Need) -> String {
@@ -116,7 +128,7 @@ pub(super) fn not_measurable(need: Need) -> String {
 
 /// Explains needs that only settings with some other defect would meet.
 pub(super) fn harmful(needs: &[Need]) -> String {
-    format!("No settings {} without breaking the lock in another way.", goal(needs))
+    format!("We found no settings that {} without breaking the lock in another way.", goal(needs))
 }
 
 /// Explains a need that is missed even by `best`, which is the figure of the `extreme` settings.
@@ -130,11 +142,14 @@ pub(super) fn out_of_reach(need: Need, extreme: &Extreme, best: &Figure) -> Stri
         }
         // No duration affects a tolerance of zero.
         _ if best.value == FigureValue::Time(Duration::ZERO) => best.consequence.clone(),
+        _ if extreme.is_beyond_ttl(need, best) => {
+            format!("No {} is short enough, because a successor needs time too.", ttl_name(service))
+        }
         (_, Some(Refusal::Limit(sentence) | Refusal::Mismatch(sentence))) => sentence.clone(),
         (_, Some(Refusal::Invalid)) if extreme.scenario.group.is_none() => format!(
-            "{} accepts no `{}` {} than {}.",
+            "{} accepts no {} {} than {}.",
             server_subject(service),
-            name.unwrap_or("ttl"),
+            ttl_name(service),
             if extreme.direction == Direction::Longer { "longer" } else { "shorter" },
             short_duration(service.effective_ttl().duration().unwrap_or_default())
         ),
@@ -143,5 +158,5 @@ pub(super) fn out_of_reach(need: Need, extreme: &Extreme, best: &Figure) -> Stri
         }
         _ => best.sentence.clone(),
     };
-    format!("No settings {}. {reason}", goal(&[need]))
+    format!("We found no settings that {}. {reason}", goal(&[need]))
 }

@@ -19,7 +19,7 @@ use crate::analysis::explore::moves::{Move, Start};
 use crate::analysis::explore::race::{CLIENT, FAULT_OFFSET, Race, Races};
 use crate::analysis::explore::staging::{Instance, apply_change, with_lineup, without_faults};
 use crate::analysis::guarantee::{Access, Breach, Gap, Guard, Pattern};
-use crate::model::client::{Op, OpKind};
+use crate::model::client::OpKind;
 use crate::model::service::{ComparedValue, FaultEffect, Precondition, TokenReset};
 use crate::run::Plan;
 use crate::scenario::{Scenario, step_names};
@@ -502,11 +502,8 @@ impl Pauses {
         let client = target.client;
         let earlier_ops = &plan.clients[client.index()].program[..target.step.index()];
 
-        // A scenario places a pause by naming the step before it, but not every step has a name.
-        let names = step_names(&harness.scenario.clients[client.index()]);
         let pause_before = |step: usize| {
-            let last_named = names[..step].iter().rposition(Option::is_some)?;
-            let start = Start::After(StepId(last_named as u16));
+            let start = start_after(harness, client, step.checked_sub(1)?)?;
             Some(Move::Pause { process: client, start, duration })
         };
 
@@ -514,7 +511,7 @@ impl Pauses {
             OpKind::Read { from, .. } => plan.run_info.resource(from) == target.resource,
             _ => false,
         });
-        let last_acquire = earlier_ops.iter().rposition(is_acquire);
+        let last_acquire = earlier_ops.iter().rposition(|op| op.kind.is_acquire());
         let compares_membership = plan.coordinator.lock().is_some_and(|service| {
             matches!(service.promises().lock_key, ComparedValue::Membership { .. })
         });
@@ -546,8 +543,12 @@ pub(super) fn first_lock_request(client: ProcessId, attempt: u16) -> MessageName
     MessageName { attempt, ..MessageName::new(client, RequestKind::Acquire, 1) }
 }
 
-pub(super) const fn is_acquire(op: &Op) -> bool {
-    matches!(op.kind, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })
+/// Returns the start of a pause after `step`. A scenario places a pause by naming a step, so one
+/// that has no name gives way to the last that does.
+pub(super) fn start_after(harness: &Harness, client: ProcessId, step: usize) -> Option<Start> {
+    let names = step_names(&harness.scenario.clients[client.index()]);
+    let last_named = names[..=step].iter().rposition(Option::is_some)?;
+    Some(Start::After(StepId(last_named as u16)))
 }
 
 /// Returns a move that injects the fault with this keyword, without any downtime.

@@ -130,18 +130,22 @@ impl Races {
             return;
         }
         self.schedules += 1;
-        let Some(harm) = self.runner.run(harness, moves).harm else { return };
+        let run = self.runner.run(harness, moves);
+        let Some(mut example) = Counterexample::from_run(Baseline::FaultFree, moves, run) else {
+            return;
+        };
 
         let is_staged = harness.scenario != without_faults(&self.original.scenario);
-        let mut example = Counterexample::new(Baseline::FaultFree, moves, harm);
         example.remove_unneeded_moves(&mut self.runner, harness);
         // An example of a broken assumption keeps its durations. Shrinking them would crowd the
         // breach and the harm into one instant.
         if self.breaches.is_empty() {
             example.shrink(&mut self.runner, harness);
         }
-        example.staged = is_staged.then(|| Box::new(harness.clone()));
-        self.counterexample = Some(example);
+        if example.replays(harness) {
+            example.staged = is_staged.then(|| Box::new(harness.clone()));
+            self.counterexample = Some(example);
+        }
     }
 }
 

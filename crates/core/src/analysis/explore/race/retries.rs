@@ -5,16 +5,15 @@
 //! [`Target`].
 
 use crate::analysis::explore::harness::{Harness, max_lock_wait};
-use crate::analysis::explore::moves::{Move, Start};
+use crate::analysis::explore::moves::Move;
 use crate::analysis::explore::race::lock::{
-    LOCK_ATTEMPTS, Target, first_lock_request, is_acquire, next_second,
+    LOCK_ATTEMPTS, Target, first_lock_request, next_second, start_after,
 };
 use crate::analysis::explore::race::{CLIENT, FAULT_OFFSET, RIVAL, Races};
 use crate::analysis::explore::staging::{Instance, with_lineup};
 use crate::analysis::guarantee::Access;
 use crate::model::service::FaultEffect;
 use crate::scenario::Scenario;
-use crate::sim::id::StepId;
 use crate::sim::protocol::{MessageName, OnLoss, RequestKind};
 use crate::sim::time::{Duration, Instant, Offset};
 
@@ -183,17 +182,16 @@ fn ways_to_restart(harness: &Harness, target: &Target) -> Option<Vec<[Move; 3]>>
     let renew_every = settings.lease.renew_every?;
 
     let earlier_ops = &settings.program[..target.step.index()];
-    let acquire_step = earlier_ops.iter().rposition(is_acquire)?;
+    let acquire_step = earlier_ops.iter().rposition(|op| op.kind.is_acquire())?;
     // `earlier_ops` is not empty, because it contains the acquire step.
     let step_before_write = earlier_ops.len() - 1;
-    let pause_after = |step: usize, duration| Move::Pause {
-        process: client,
-        start: Start::After(StepId(step as u16)),
-        duration,
+    let pause_after = |step: usize, duration| {
+        let start = start_after(harness, client, step)?;
+        Some(Move::Pause { process: client, start, duration })
     };
 
     // This pause postpones the rest of the program, so that a renewal comes before the write.
-    let wait_for_renewal = pause_after(acquire_step, renew_every);
+    let wait_for_renewal = pause_after(acquire_step, renew_every)?;
     let write_due_at = target.sent_at + renew_every;
 
     let latency = harness.one_way(settings.node, client);
@@ -208,7 +206,7 @@ fn ways_to_restart(harness: &Harness, target: &Target) -> Option<Vec<[Move; 3]>>
         if write_due_at < healed_at {
             let cut = Move::Cut { between: [client, settings.node], at: cut_at, duration: outage };
             // The client wakes up and sends its write just before it notices the deadline.
-            let wait_for_healing = pause_after(step_before_write, healed_at.since(write_due_at));
+            let wait_for_healing = pause_after(step_before_write, healed_at.since(write_due_at))?;
             ways.push([cut, wait_for_renewal, wait_for_healing]);
         }
     }

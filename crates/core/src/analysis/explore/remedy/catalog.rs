@@ -38,6 +38,8 @@ pub(crate) enum Role {
     Progress,
     /// Keeps the lease through a short outage.
     Tolerance,
+    /// Keeps a waiter trying until the holder has finished.
+    Patience,
     /// Hands the lock over at a clean shutdown.
     Handover,
     /// Ends an outage in the scenario's own run.
@@ -70,9 +72,11 @@ pub(super) const LOCK: &[Candidate] = &[
     library("leases-end", Role::Progress, lock::add_ttl),
     own("wait-for-lock", Role::Progress, lock::wait_for_lock),
     library("keep-trying", Role::Progress, lock::keep_trying),
+    library("wait-longer", Role::Progress, lock::wait_longer),
     library("add-timeout", Role::Progress, outage::add_timeout),
     library("release-unknown", Role::Progress, outage::release_unknown),
     library("tolerate-suspension", Role::Tolerance, outage::tolerate_suspension),
+    library("wait-longer", Role::Patience, lock::wait_longer),
     library("release", Role::Handover, outage::release_when_done),
     library("token", Role::Guard, guard::check_token).labeled("a fencing token"),
     own("idempotency-key", Role::Guard, guard::use_idempotency_keys).labeled("an idempotency key"),
@@ -80,7 +84,7 @@ pub(super) const LOCK: &[Candidate] = &[
     library("lock-store", Role::Guard, guard::keep_in_lock_store)
         .labeled("checking the lock in each write"),
     own("compare-and-set", Role::Guard, guard::rewrite_for_compare_and_set)
-        .labeled("compare-and-set"),
+        .labeled("computing each write from a read"),
     own("newer-tokens", Role::Support, guard::accept_newer_tokens),
     own("fence-reads", Role::Support, guard::fence_reads).labeled("fencing reads"),
     own("token-source", Role::Support, guard::use_best_token).labeled("another token"),
@@ -99,10 +103,13 @@ pub(super) const LOCK: &[Candidate] = &[
         .labeled("using the server's clock"),
     library("no-auto-release", Role::Mitigation, lock::stop_without_release)
         .labeled("not releasing the lease"),
+    library("hold-longer", Role::Mitigation, lock::hold_longer).labeled("keeping the lock longer"),
     library("longer-work-limit", Role::Mitigation, lock::longer_work_limit)
         .labeled("more time between polls"),
     library("longer-ttl", Role::Mitigation, lock::longer_ttl).labeled("a longer {ttl}"),
     library("renew", Role::Mitigation, lock::renew).labeled("renewing the lease"),
+    library("renew-more-often", Role::Mitigation, lock::renew_sooner)
+        .labeled("renewing more often"),
     library("check-first", Role::Mitigation, lock::check_before_write)
         .labeled("checking the lease before writing"),
     library("stop-in-time", Role::Mitigation, lock::stop_before_expiry)

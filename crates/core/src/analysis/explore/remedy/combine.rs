@@ -26,8 +26,6 @@ pub(crate) struct Proposal {
     pub(crate) label: String,
     /// A sentence on how to make the main change, if the title does not suffice.
     pub(crate) note: Option<String>,
-    /// The titles of the tested snippets on the lock service's card that show the change.
-    pub(crate) snippets: Vec<&'static str>,
     pub(crate) scenario: Scenario,
 }
 
@@ -35,7 +33,7 @@ impl Proposal {
     /// Creates a proposal whose title says everything.
     pub(crate) fn new(id: &'static str, title: String, scenario: Scenario) -> Self {
         let label = format!("“{title}”");
-        Self { id, title, label, note: None, snippets: Vec::new(), scenario }
+        Self { id, title, label, note: None, scenario }
     }
 }
 
@@ -43,7 +41,6 @@ impl Proposal {
 struct Wording {
     title: String,
     note: Option<String>,
-    snippets: Vec<&'static str>,
 }
 
 /// The result of applying a set of changes.
@@ -86,9 +83,16 @@ pub(crate) struct Planner<'a> {
     pub(super) ttl: Option<Duration>,
     /// Whether a client makes no progress even without faults.
     pub(super) is_blocked: bool,
+    /// The longest fault that a longer lease should outlast, or zero.
+    pub(super) fault_length: Duration,
 }
 
 impl Planner<'_> {
+    /// Sizes the changes for a fault of the given length.
+    pub(crate) fn outlasting(self, fault_length: Duration) -> Self {
+        Self { fault_length, ..self }
+    }
+
     /// Returns a proposal for each applicable change that has one of the roles, least invasive
     /// first. A proposal includes the other changes that its main change needs to protect the data.
     pub(crate) fn combinations(&self, roles: &[Role]) -> Vec<Proposal> {
@@ -174,8 +178,6 @@ impl Planner<'_> {
             proposal.label = label.replace("{ttl}", &self.ttl_name());
         }
         proposal.note = wordings.values().find_map(|wording| wording.note.clone());
-        proposal.snippets =
-            wordings.values().flat_map(|wording| &wording.snippets).copied().collect();
         Some(proposal)
     }
 
@@ -246,7 +248,7 @@ impl Planner<'_> {
 
     /// Applies each change in turn, and skips those that do not apply.
     fn apply(&self, changes: &Changes) -> Applied {
-        let Self { scenario: original, is_blocked, .. } = *self;
+        let Self { scenario: original, is_blocked, fault_length, .. } = *self;
         let ttl = self.ttl.filter(|_| uses_lock(original));
         let mut applied = Applied { scenario: original.clone(), wordings: BTreeMap::new() };
         for &change in changes {
@@ -258,13 +260,12 @@ impl Planner<'_> {
                 resource: change.resource,
                 ttl,
                 is_blocked,
+                fault_length,
                 stated_setting: None,
                 note: None,
-                snippets: Vec::new(),
             };
             if let Some(title) = library::apply(self.candidate(change), &mut editor) {
-                let Editor { note, snippets, .. } = editor;
-                applied.wordings.insert(change, Wording { title, note, snippets });
+                applied.wordings.insert(change, Wording { title, note: editor.note });
                 applied.scenario = edited;
             }
         }

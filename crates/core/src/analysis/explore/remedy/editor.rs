@@ -24,12 +24,12 @@ pub(super) struct Editor<'a> {
     pub(super) ttl: Option<Duration>,
     /// Whether a client makes no progress even without faults.
     pub(super) is_blocked: bool,
+    /// The longest fault that a longer lease should outlast, or zero.
+    pub(super) fault_length: Duration,
     /// The setting whose new value the remedy's title already states, if any.
     pub(super) stated_setting: Option<&'static str>,
     /// A sentence on how to make the change, if the title does not suffice.
     pub(super) note: Option<String>,
-    /// The titles of the tested snippets on the lock service's card that show the change.
-    pub(super) snippets: Vec<&'static str>,
 }
 
 /// Recognizes the steps that access one resource.
@@ -248,7 +248,7 @@ pub(super) fn remove_checks(resource: &mut Resource, matches: impl Fn(Check) -> 
 }
 
 /// Returns whether the written value is independent of what the client read.
-pub(super) fn is_blind(write: &Write) -> bool {
+pub(in crate::analysis) fn is_blind(write: &Write) -> bool {
     write.depends_on_read != Some(true) && write.add.is_none()
 }
 
@@ -289,7 +289,7 @@ pub(super) fn is_acquire(step: &Step) -> bool {
 }
 
 /// Returns whether any step matches, including steps inside repeats.
-pub(super) fn any_step(steps: &[Step], predicate: &dyn Fn(&Step) -> bool) -> bool {
+pub(in crate::analysis) fn any_step(steps: &[Step], predicate: &dyn Fn(&Step) -> bool) -> bool {
     steps.iter().any(|step| match &step.action {
         Action::Repeat { steps, .. } => any_step(steps, predicate),
         _ => predicate(step),

@@ -39,8 +39,10 @@ pub(super) fn check_title(
 /// Adds a check to the resource and returns `title`, or `None` if it already has that check.
 pub(super) fn add_check(editor: &mut Editor<'_>, check: Check, title: String) -> Option<String> {
     // A token check that blocks clients would still block them after the new check is added.
-    let replaces_token =
-        editor.is_blocked && editor.checks_tokens() && check != Check::IdempotencyKey;
+    // A key can take its place only where duplicates are the only harm.
+    let can_replace =
+        check != Check::IdempotencyKey || editor.kind() == Some(ResourceKind::Effects);
+    let replaces_token = editor.is_blocked && editor.checks_tokens() && can_replace;
     let resource = editor.resource()?;
     if checks(resource).contains(&check) {
         return None;
@@ -70,8 +72,6 @@ pub(super) fn check_token(editor: &mut Editor<'_>) -> Option<String> {
     editor.scenario.service.configure(token.settings);
 
     editor.note = token.name.map(|name| format!("Use {name}."));
-    editor.snippets.extend(editor.vocabulary().token_snippet);
-    editor.snippets.push(Vocabulary::TOKEN_CHECK_SNIPPET);
     Some(title)
 }
 
@@ -141,7 +141,6 @@ pub(super) fn keep_in_lock_store(editor: &mut Editor<'_>) -> Option<String> {
     let vocabulary = editor.vocabulary();
     let is_reconfigured = editor.scenario.service.configure(vocabulary.own_store_settings);
     let title = vocabulary.own_store_advice.to_owned();
-    editor.snippets.extend(vocabulary.own_store_snippet);
     // If the resource already has the check, stricter settings alone are a remedy too.
     add_check(editor, Check::LockKey, title.clone()).or(is_reconfigured.then_some(title))
 }
@@ -150,7 +149,6 @@ pub(super) fn keep_in_lock_store(editor: &mut Editor<'_>) -> Option<String> {
 pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
     let kind = editor.kind()?;
     let checks_keys = checks(editor.resource()?).contains(&Check::IdempotencyKey);
-    editor.snippets.push(Vocabulary::KEY_SNIPPET);
     if kind == ResourceKind::Register && editor.has_gap(Gap::CountedTwice) {
         return key_additions(editor);
     }
@@ -206,7 +204,7 @@ fn key_by_value(editor: &mut Editor<'_>) -> Option<String> {
 
     let title = format!("Send an idempotency key that names the work{}", editor.destination());
     // The new keys are a remedy even if the resource already has the check.
-    add_check(editor, Check::IdempotencyKey, title.clone());
+    let title = add_check(editor, Check::IdempotencyKey, title.clone()).unwrap_or(title);
     editor.note = Some("Every retry and every successor must send the same key.".to_owned());
     Some(title)
 }

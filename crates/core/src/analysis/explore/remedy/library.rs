@@ -59,9 +59,6 @@ fn reword(entry: &'static PresetRemedy, general_title: String, editor: &mut Edit
     if let Some(note) = &entry.note {
         editor.note = Some(note.clone());
     }
-    if !entry.snippets.is_empty() {
-        editor.snippets = entry.snippets.iter().map(String::as_str).collect();
-    }
     entry.title.clone().unwrap_or(general_title)
 }
 

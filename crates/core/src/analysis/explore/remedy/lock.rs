@@ -8,12 +8,15 @@
 //! an `Option<Option<_>>`.
 
 use crate::analysis::explore::remedy::editor::{Editor, all_steps, any_step, holders, uses_lock};
+use crate::analysis::explore::without_faults;
+use crate::model::service::MIN_HOLD;
 use crate::scenario::defaults::lease_settings;
 use crate::scenario::{Action, CheckMethod, CheckStep, Clock, Service, Step};
 use crate::sim::protocol::{
     AfterRestart, AutoRelease, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
     OnDeniedRenewal, OnLoss, ReleaseChecks, RenewalMode, Ttl,
 };
+use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
 use crate::trace::describe::short_duration;
 
@@ -59,7 +62,7 @@ pub(super) fn add_ttl(editor: &mut Editor<'_>) -> Option<String> {
     let title = format!("Let the lock expire: set {name} to {}", short_duration(ttl));
     // The clients of a lock that normally has no TTL must learn to renew it.
     let needs_renewal = system_ttl.is_none() || ttl < job_with_margin;
-    if needs_renewal && let Some(renewal) = renew(editor) {
+    if needs_renewal && let Some(renewal) = renew_often_enough(editor) {
         return Some(format!("{title}. {renewal}"));
     }
     Some(title)
@@ -90,15 +93,88 @@ pub(super) fn keep_trying(editor: &mut Editor<'_>) -> Option<String> {
     changed.then(|| "Keep trying until the lock is granted".to_owned())
 }
 
+/// Lets clients that give up keep trying for as long as two jobs take.
+pub(super) fn wait_longer(editor: &mut Editor<'_>) -> Option<String> {
+    const MAX_ATTEMPTS: u64 = 1000;
+    // A waiter that times the lease itself must also outlast that of a dead holder.
+    let times_lease = editor.scenario.service.features().has_client_side_expiry;
+    let watch_time = editor.ttl.filter(|_| times_lease).unwrap_or_default();
+    let patience = editor.scenario.longest_job().max(watch_time).times(2);
+    let mut changed = false;
+    for step in all_steps(editor.scenario) {
+        if let Action::Acquire { give_up_after: Some(limit), .. } = &mut step.action {
+            changed |= *limit < patience;
+            *limit = patience.max(*limit);
+        }
+    }
+
+    let library = editor.original.service.preset.as_ref();
+    let timeout_setting = library.and_then(|library| library.dedicated_setting("acquire_timeout"));
+    let mut timeout_is_short = false;
+    for client in holders(editor.scenario) {
+        let retry = lease_settings(editor.original, &client.lease).retry;
+        if retry.acquire_timeout.is_some_and(|timeout| timeout < patience) {
+            timeout_is_short = true;
+            if timeout_setting.is_none() || client.lease.acquire_timeout.is_some() {
+                client.lease.acquire_timeout = Some(Some(patience));
+            }
+        }
+
+        let interval = retry.retry_every + retry.retry_jitter.divided_by(2);
+        let attempts = patience.micros().div_ceil(interval.micros()).next_multiple_of(10);
+        if retry.acquire_attempts > 0 && u64::from(retry.acquire_attempts) < attempts {
+            changed = true;
+            client.lease.acquire_attempts = Some(attempts.min(MAX_ATTEMPTS) as u16);
+            if attempts > MAX_ATTEMPTS {
+                let seconds = patience.divided_by(MAX_ATTEMPTS).micros().div_ceil(1_000_000);
+                client.lease.retry_every = Some(Duration::from_seconds(seconds));
+            }
+        }
+    }
+
+    let mut title = format!("Keep trying for about {}", short_duration(patience));
+    if timeout_is_short
+        && let Some(name) = timeout_setting
+        && let Some(library) = &mut editor.scenario.service.preset
+    {
+        library.replace(name, Some(SettingValue::Duration(patience)));
+        title += &format!(" ({})", library.assignment(name)?);
+    }
+    (changed || timeout_is_short).then_some(title)
+}
+
+/// Keeps the lock taken after a short job, until every client has had its one attempt.
+pub(super) fn hold_longer(editor: &mut Editor<'_>) -> Option<String> {
+    let service = &editor.original.service;
+    service.system.setting(MIN_HOLD)?;
+    let is_single_attempt = |step: &Step| matches!(step.action, Action::TryAcquire { .. });
+    let clients = editor.original.clients.iter();
+    let callers = clients.filter(|client| any_step(&client.steps, &is_single_attempt));
+    let starts = callers.map(|client| client.starts.unwrap_or_default());
+    let spread = starts.clone().max()?.since(starts.min()?);
+    // The change helps only against a job that runs twice without any fault.
+    let repeats = without_faults(editor.original).run().ok()?.report.metrics.duplicate_effects > 0;
+    if !repeats || editor.scenario.longest_job() >= spread {
+        return None;
+    }
+
+    let hold = choose_ttl(service, spread.times(2))?;
+    editor.scenario.service.set_setting(MIN_HOLD, SettingValue::Duration(hold));
+    if editor.ttl.is_some_and(|ttl| ttl < hold) {
+        set_ttl(editor, hold);
+    }
+    Some(format!("Keep the lock taken for at least {}", short_duration(hold)))
+}
+
 /// Raises the TTL, so that it takes a longer pause to lose the lease.
 pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     let general_name = editor.vocabulary().ttl?;
     let old = editor.ttl?;
     let job = editor.scenario.longest_job();
-    let renews = holders(editor.scenario)
-        .all(|client| lease_settings(editor.original, &client.lease).renew_every.is_some());
     // A lease that is not renewed must cover the job, with room to spare.
-    let min = if job >= old && !renews { job.times(2) } else { old.times(4) };
+    let min = if job >= old && !all_renew(editor) { job.times(2) } else { old.times(4) };
+    // Up to half of a lease has passed when a fault starts.
+    let min = min.max(editor.fault_length.times(3));
     let ttl = choose_ttl(&editor.scenario.service, min).filter(|ttl| *ttl > old)?;
     set_ttl(editor, ttl);
     let name = editor.state_ttl_name(general_name);
@@ -175,9 +251,29 @@ pub(super) fn add_releases(editor: &mut Editor<'_>) -> bool {
     changed
 }
 
+/// Makes holders renew, if some do not.
+pub(super) fn renew(editor: &mut Editor<'_>) -> Option<String> {
+    if all_renew(editor) { None } else { renew_often_enough(editor) }
+}
+
+/// Shortens the renewal interval of holders that already renew.
+pub(super) fn renew_sooner(editor: &mut Editor<'_>) -> Option<String> {
+    if !all_renew(editor) {
+        return None;
+    }
+    renew_often_enough(editor)?;
+    editor.stated_setting = editor.original.service.setting_name("renew_every");
+    Some(format!("Renew more often: every {}", short_duration(renewal_interval(editor.ttl?))))
+}
+
+fn all_renew(editor: &mut Editor<'_>) -> bool {
+    holders(editor.scenario)
+        .all(|client| lease_settings(editor.original, &client.lease).renew_every.is_some())
+}
+
 /// Makes every holder renew often enough. A holder that renews must also release, or it would keep
 /// the lock.
-pub(super) fn renew(editor: &mut Editor<'_>) -> Option<String> {
+fn renew_often_enough(editor: &mut Editor<'_>) -> Option<String> {
     let every = renewal_interval(editor.ttl?);
     let mut changed = false;
     for client in holders(editor.scenario) {
@@ -209,6 +305,7 @@ pub(super) fn check_before_write(editor: &mut Editor<'_>) -> Option<String> {
 pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
     let ttl = editor.ttl.filter(|_| editor.scenario.service.features().has_ttl)?;
     let margin = ttl.divided_by(5);
+    let renews = all_renew(editor);
     let target = editor.target()?;
     let is_write = |step: &Step| target.is_written_by(step);
     let check = Action::Check(CheckStep { method: CheckMethod::Local, on_failure: None });
@@ -225,9 +322,13 @@ pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
         changed |= client.lease != old_overrides;
         changed |= insert_before(&mut client.steps, &is_write, &check);
     }
-    let title_suffix = if add_releases(editor) { RELEASE_SUFFIX } else { "" };
-    changed
-        .then(|| format!("Renew{title_suffix}, and stop {} before expiry", short_duration(margin)))
+    let margin = short_duration(margin);
+    let title = match (add_releases(editor), renews) {
+        (true, _) => format!("Renew{RELEASE_SUFFIX}, and stop {margin} before expiry"),
+        (false, false) => format!("Renew, and stop {margin} before expiry"),
+        (false, true) => format!("Stop {margin} before expiry"),
+    };
+    changed.then_some(title)
 }
 
 /// Makes a client with the settings `old` stop at least `margin` before its lease expires, without
@@ -264,8 +365,7 @@ pub(super) fn cancel_on_loss(editor: &mut Editor<'_>) -> Option<String> {
 
 /// Makes a client with the settings `old` detect a loss and interrupt its work immediately.
 fn cancel_work(lease: &mut LeaseOverrides, old: &LeaseSettings, detection: LossDetection) {
-    // Each level of detection includes the lower ones, so keep a higher level.
-    lease.loss_detection = Some(old.loss.loss_detection.max(detection));
+    lease.detect_at_least(old, detection);
     lease.in_flight = Some(InFlight::Cancel);
     lease.stop_delay = None;
     if old.loss.on_loss == OnLoss::Ignore {

@@ -18,10 +18,12 @@ use crate::analysis::explore::search::{Baseline, Search};
 use crate::analysis::explore::{Explorer, Options, Rating, Safety, SearchTask, without_faults};
 use crate::analysis::guarantee::store_caveat;
 use crate::scenario::Scenario;
+use crate::sim::time::Duration;
 use crate::trace::describe::capitalized;
 
 pub(crate) use catalog::{Role, has_role};
 pub(crate) use combine::{Planner, Proposal};
+pub(in crate::analysis) use editor::{any_step, is_blind};
 pub(crate) use outage::Outage;
 
 pub use safeguard::READ_FIRST_ID;
@@ -48,6 +50,7 @@ impl Explorer {
             resources: search.resources_by_urgency(),
             ttl: search.original().plan.ttl,
             is_blocked: search.is_blocked_without_faults(),
+            fault_length: Duration::ZERO,
         }
     }
 }

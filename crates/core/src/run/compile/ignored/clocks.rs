@@ -101,30 +101,22 @@ struct ClockUsage<'a> {
 }
 
 impl ClockUsage<'_> {
-    fn lease_usage<'a>(&self, client: &'a ClientSettings) -> LeaseUsage<'a> {
-        LeaseUsage::new(client, self.features)
-    }
-
     /// Returns whether any client requests a lease that expires.
     fn has_expiry(&self) -> bool {
-        let mut holders = self.clients.iter().filter(|client| self.lease_usage(client).acquires());
+        let mut holders = self.clients.iter().filter(|client| client.behavior.acquires);
         holders.any(|client| client.lease.ttl.duration().is_some())
     }
 
     /// Returns the reason that the start of a client's deadline does not matter, if there is one.
     fn why_deadline_start_is_unused(&self, client: &ClientSettings) -> Option<&'static str> {
-        self.lease_usage(client).why_deadline_is_unused("counted_from")
+        LeaseUsage::new(client, self.features).why_deadline_is_unused("counted_from")
     }
 
     /// Returns whether the client checks a deadline that it computes from the lease's timestamp.
     fn reads_timestamp(&self, client: &ClientSettings) -> bool {
-        let usage = self.lease_usage(client);
-        // A holder whose next lock request times out also consults its deadline.
-        let uses_deadline =
-            self.why_deadline_start_is_unused(client).is_none() || usage.acquires_twice();
         client.lease.deadline.counted_from == CountedFrom::Timestamp
-            && usage.acquires()
-            && uses_deadline
+            && client.behavior.acquires
+            && self.why_deadline_start_is_unused(client).is_none()
     }
 
     fn holder_reads_timestamp(&self) -> bool {
@@ -135,7 +127,7 @@ impl ClockUsage<'_> {
     fn why_client_offset_is_unused(&self, client: &ClientSettings) -> Option<&'static str> {
         let features = self.features;
         let deadline = &client.lease.deadline;
-        if !self.lease_usage(client).acquires() {
+        if !client.behavior.acquires {
             return Some(NEVER_ACQUIRES);
         }
         // Periodic checks fall on multiples of their interval, so an offset moves them.

@@ -7,10 +7,10 @@
 //! 2. Do the program or other settings make it irrelevant? See [`LeaseUsage::why_unused`].
 //! 3. Does it change something, but not what it is meant to? See [`LeaseUsage::caveat`].
 //!
-//! Settings are identified by their keys in the scenario file. The levels of `loss_detection` are
-//! ordered from least to most attentive: never, reply, deadline, event.
+//! Settings are identified by their keys in the scenario file. What the client does with them
+//! is up to its [`Behavior`].
 
-use crate::model::client::{ClientSettings, OpKind};
+use crate::model::client::{Behavior, ClientSettings, OpKind};
 use crate::model::resource::Check;
 use crate::model::service::Features;
 use crate::run::compile::Compiler;
@@ -18,15 +18,15 @@ use crate::run::compile::network::is_hosted;
 use crate::scenario::error::Path;
 use crate::scenario::{Client, Resource};
 use crate::sim::protocol::{
-    AfterLoss, AfterRestart, AutoRelease, CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck,
-    LossDetection, OnDoubt, OnLoss, OnUnansweredAcquire, ReleaseChecks, RenewalMode, Transport,
-    UnknownAcquire,
+    AfterLoss, CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck, OnDoubt, OnLoss,
+    OnUnansweredAcquire, ReleaseChecks, RenewalMode, Transport,
 };
 use crate::sim::time::Duration;
 
 const GIVES_UP_BEFORE_DEADLINE: &str =
     "the client already gives up at doubt_timeout; set on_doubt to \"ignore\"";
 const NEVER_DETECTS_LOSS: &str = "the client never detects a loss; set loss_detection";
+const NEVER_IN_DOUBT: &str = "the lease is never in doubt; set doubt_timeout";
 const NEVER_RENEWS: &str = "the client never renews; set renew_every";
 const NO_DEADLINE: &str = "the client has no deadline; set renew_deadline";
 pub(super) const NEVER_ACQUIRES: &str = "the client never requests a lock";
@@ -47,10 +47,6 @@ fn is_fenced(resource: &Resource) -> bool {
     resource.check.as_ref().is_some_and(|checks| checks.as_slice().iter().any(fences))
 }
 
-fn is_acquire(op: &OpKind) -> bool {
-    matches!(op, OpKind::Acquire { .. } | OpKind::TryAcquire { .. })
-}
-
 impl Compiler<'_> {
     /// Checks the identity and the lease settings of the client at `path`.
     pub(super) fn check_lease(
@@ -66,7 +62,7 @@ impl Compiler<'_> {
             ..LeaseUsage::new(settings, features)
         };
 
-        if client.identity.is_some() && !usage.acquires() {
+        if client.identity.is_some() && !settings.behavior.acquires {
             self.warn_no_effect(path.key("identity"), NEVER_ACQUIRES);
         } else if client.identity.is_some() && !usage.uses_identity() {
             self.warn_no_effect(path.key("identity"), "this lock does not compare identities");
@@ -76,6 +72,11 @@ impl Compiler<'_> {
         let has_hosted_resource = self.scenario.resources.iter().any(is_hosted);
         let service = &self.scenario.service;
         let defaults = LeaseOverrides::from(service.default_client(settings.lease.ttl));
+        let without_ttl = LeaseOverrides::from(service.default_client(service.effective_ttl()));
+        let ttl_sets_timeouts =
+            ["request_timeout", "retry_backoff", "reconnect_timeout"].iter().any(|key| {
+                client.lease.get(key).is_none() && defaults.get(key) != without_ttl.get(key)
+            });
         for &key in LeaseOverrides::KEYS {
             let Some(value) = client.lease.get(key) else { continue };
             let path = path.key(key);
@@ -88,7 +89,9 @@ impl Compiler<'_> {
                 _ => false,
             };
 
-            if !usage.acquires() && !applies_to_resources {
+            if !settings.behavior.acquires && key == "ttl" && ttl_sets_timeouts {
+                self.warn_at(path, &format!("only sets the default timeouts: {NEVER_ACQUIRES}"));
+            } else if !settings.behavior.acquires && !applies_to_resources {
                 self.warn_no_effect(path, NEVER_ACQUIRES);
             } else if key == "ttl" {
                 self.check_ttl(path, settings.lease.ttl, features);
@@ -110,6 +113,7 @@ impl Compiler<'_> {
 pub(super) struct LeaseUsage<'a> {
     settings: &'a ClientSettings,
     lease: &'a LeaseSettings,
+    behavior: &'a Behavior,
     features: Features,
     /// Whether any resource rejects the writes of a former holder.
     has_fenced_resource: bool,
@@ -123,6 +127,7 @@ impl<'a> LeaseUsage<'a> {
         Self {
             settings,
             lease: &settings.lease,
+            behavior: &settings.behavior,
             features,
             has_fenced_resource: false,
             is_shut_down: false,
@@ -131,10 +136,6 @@ impl<'a> LeaseUsage<'a> {
 
     fn has_step(&self, predicate: fn(&OpKind) -> bool) -> bool {
         self.settings.program.iter().any(|op| predicate(&op.kind))
-    }
-
-    pub(super) fn acquires(&self) -> bool {
-        self.has_step(is_acquire)
     }
 
     fn renews(&self) -> bool {
@@ -146,11 +147,6 @@ impl<'a> LeaseUsage<'a> {
         self.settings.fanout > 1
     }
 
-    /// Returns whether the client sets a timer that detects a loss when its deadline passes.
-    fn has_deadline_timer(&self) -> bool {
-        self.lease.loss.loss_detection >= LossDetection::Deadline
-    }
-
     /// Returns whether the lock service ever compares this client's identity with the holder's.
     fn uses_identity(&self) -> bool {
         let LeaseSettings { renewal, ownership, .. } = self.lease;
@@ -160,60 +156,6 @@ impl<'a> LeaseUsage<'a> {
         let on_release =
             ownership.release_checks == ReleaseChecks::Owner && self.is_supported("release_checks");
         self.features.checks_identity || on_acquire || on_renewal || on_release
-    }
-
-    /// Returns whether the client always treats silence as a loss before its deadline passes.
-    fn gives_up_before_deadline(&self) -> bool {
-        let deadline = &self.lease.deadline;
-        let Some(doubt_timeout) = deadline.doubt_timeout else { return false };
-        let ttl_deadline = match (self.lease.ttl.duration(), deadline.grace_period) {
-            (Some(ttl), Some(grace)) => Some(ttl.saturating_sub(deadline.safety_margin) + grace),
-            _ => None,
-        };
-        deadline.on_doubt == OnDoubt::Loss
-            && ttl_deadline.is_none_or(|end| doubt_timeout < end)
-            && deadline.renew_deadline.is_none_or(|end| doubt_timeout < end)
-    }
-
-    /// Returns whether the program has a local check that reads `state`.
-    fn has_local_check(&self, state: LocalCheck) -> bool {
-        self.lease.deadline.local_check == state
-            && self.has_step(|op| matches!(op, OpKind::CheckLocal { .. }))
-    }
-
-    /// Returns whether the program has a local check that reads the clock.
-    fn checks_clock(&self) -> bool {
-        self.has_local_check(LocalCheck::Deadline) || self.has_local_check(LocalCheck::Ttl)
-    }
-
-    /// Returns whether the client ever sends a request again after it fails.
-    fn retries(&self) -> bool {
-        let LeaseSettings { retry, ownership, .. } = self.lease;
-        retry.retries > 0
-            || (retry.connect_attempts > 1 && !self.uses_quorum())
-            || ownership.unknown_acquire == UnknownAcquire::Adopt
-    }
-
-    pub(super) fn acquires_twice(&self) -> bool {
-        self.settings.program.iter().filter(|op| is_acquire(&op.kind)).count() > 1
-    }
-
-    /// Returns whether the client derives a deadline from its TTL. A `grace_period` of `never`,
-    /// which is stored as `None`, turns that off.
-    fn ttl_sets_deadline(&self) -> bool {
-        self.lease.ttl.duration().is_some() && self.lease.deadline.grace_period.is_some()
-    }
-
-    /// Returns whether the client has a time after which it considers its lease expired.
-    fn has_deadline(&self) -> bool {
-        let deadline = &self.lease.deadline;
-        let counts_from_renewal =
-            deadline.counted_from == CountedFrom::Renewal && self.lease.ttl.duration().is_some();
-        self.ttl_sets_deadline() || deadline.renew_deadline.is_some() || counts_from_renewal
-    }
-
-    fn stops_at_deadline(&self) -> bool {
-        self.has_deadline_timer() && self.has_deadline() && !self.gives_up_before_deadline()
     }
 
     /// Returns whether the lock service supports the client's value of the setting `key`.
@@ -229,9 +171,7 @@ impl<'a> LeaseUsage<'a> {
             "takeover_ttl" => features.has_client_side_expiry,
             "renewal_mode" => features.renewal_modes.contains(&lease.renewal.renewal_mode),
             "release_checks" => features.release_checks.contains(&lease.ownership.release_checks),
-            "loss_detection" => {
-                features.has_events || lease.loss.loss_detection != LossDetection::Event
-            }
+            "loss_detection" => features.has_events || !lease.watches_lock(),
             _ => true,
         }
     }
@@ -287,7 +227,7 @@ impl<'a> LeaseUsage<'a> {
             "reconnect_timeout" if retry.transport != Transport::PersistentTcp => {
                 "transport is not \"persistent-tcp\""
             }
-            "retry_backoff" if !self.retries() => "no request is retried; set retries",
+            "retry_backoff" if !self.behavior.retries => "no request is retried; set retries",
             "waits_for" if !self.uses_quorum() => "each request goes to only one node",
             _ => return None,
         })
@@ -295,21 +235,20 @@ impl<'a> LeaseUsage<'a> {
 
     /// Like [`Self::why_unused`], for the settings that need a certain step in the program.
     fn why_step_setting_is_unused(&self, key: &str) -> Option<&'static str> {
-        let local_check = self.lease.deadline.local_check;
-        let releases = self.has_step(|op| matches!(op, OpKind::Release))
-            || self.lease.ownership.auto_release != AutoRelease::Off;
         // An operation "polls" if it only waits, for the lock or for time to pass.
         let works = self.has_step(|op| !op.polls());
 
         Some(match key {
-            "local_check" if !self.has_local_check(local_check) && !self.acquires_twice() => {
+            "local_check" if !self.behavior.checks_locally && !self.behavior.acquires_twice => {
                 "the program has no local check"
             }
-            "on_reentry" if !self.acquires_twice() => "the program acquires the lock only once",
-            "on_reentry" if local_check == LocalCheck::HoldCount => {
+            "on_reentry" if !self.behavior.acquires_twice => {
+                "the program acquires the lock only once"
+            }
+            "on_reentry" if self.lease.counts_holds() => {
                 "the client counts its holds instead; change local_check"
             }
-            "release_checks" if !releases => "the client never releases the lock",
+            "release_checks" if !self.behavior.releases => "the client never releases the lock",
             "work_limit" if !works => "the client only waits",
             _ => return None,
         })
@@ -318,13 +257,12 @@ impl<'a> LeaseUsage<'a> {
     /// Like [`Self::why_unused`], for the settings that control the reaction to a lost lease.
     fn why_loss_setting_is_unused(&self, key: &str) -> Option<&'static str> {
         let LeaseSettings { deadline, loss, renewal, .. } = self.lease;
-        let ignores_replies = loss.loss_detection == LossDetection::Never;
+        let ignores_replies = !self.lease.heeds_responses();
         let treats_doubt_as_loss = deadline.on_doubt == OnDoubt::Loss;
-        let detects_silence = treats_doubt_as_loss && deadline.doubt_timeout.is_some();
         let rereads_record =
             self.features.has_client_side_expiry && renewal.renewal_mode == RenewalMode::Owner;
-        let uses_stop_delay =
-            loss.on_loss == OnLoss::Stop || self.has_local_check(LocalCheck::Flag);
+        let uses_stop_delay = loss.on_loss == OnLoss::Stop
+            || (self.behavior.checks_locally && deadline.local_check == LocalCheck::Flag);
 
         // The first arm that matches wins, so a key's most basic reason comes first.
         Some(match key {
@@ -333,12 +271,11 @@ impl<'a> LeaseUsage<'a> {
                 "the client reads the lock record again after a denial, until its deadline"
             }
             "on_rejection" if !self.has_fenced_resource => "no resource rejects a former holder",
+            "doubt_counted_from" if deadline.doubt_timeout.is_none() => NEVER_IN_DOUBT,
             "on_doubt" if treats_doubt_as_loss && deadline.doubt_timeout.is_none() => {
-                "the lease is never in doubt; set doubt_timeout"
+                NEVER_IN_DOUBT
             }
-            "on_loss" | "after_loss" | "stop_delay" | "in_flight"
-                if ignores_replies && !detects_silence =>
-            {
+            "on_loss" | "after_loss" | "stop_delay" | "in_flight" if !self.lease.detects_loss() => {
                 NEVER_DETECTS_LOSS
             }
             "stop_delay" if !uses_stop_delay => "on_loss is not \"stop\"",
@@ -349,27 +286,19 @@ impl<'a> LeaseUsage<'a> {
 
     /// Like [`Self::why_unused`], for the settings that determine the client's deadline.
     pub(super) fn why_deadline_is_unused(&self, key: &str) -> Option<&'static str> {
-        let LeaseSettings { loss, ttl, .. } = self.lease;
-        // A timer or a local check consults the deadline. So do a restart that restores the lease,
-        // a quorum lock, and the renewal of a lock whose expiry is up to the clients.
-        let is_checked = self.has_deadline_timer()
-            || self.checks_clock()
-            || loss.after_restart == AfterRestart::Believe
-            || self.uses_quorum()
-            || (self.features.has_client_side_expiry && self.renews());
-
+        let ttl = self.lease.ttl;
         Some(match key {
             "safety_margin" | "grace_period" if ttl.duration().is_none() => NO_TTL,
-            "safety_margin" if !self.ttl_sets_deadline() => {
+            "safety_margin" if !self.lease.ttl_sets_deadline() => {
                 "the TTL sets no deadline for this client; set grace_period to \"0s\""
             }
-            "poll_interval" | "counted_from" | "deadline_clock" if !self.has_deadline() => {
+            "poll_interval" | "counted_from" | "deadline_clock" if !self.lease.has_deadline() => {
                 NO_DEADLINE
             }
-            "poll_interval" if !self.has_deadline_timer() => {
+            "poll_interval" if !self.lease.has_deadline_timer() => {
                 "loss_detection is not \"deadline\" or \"event\""
             }
-            _ if !is_checked => {
+            _ if !self.behavior.consults_deadline => {
                 "the client never checks its deadline; set loss_detection to \"deadline\" or add a \
                  local check"
             }
@@ -383,7 +312,7 @@ impl<'a> LeaseUsage<'a> {
             "loss_detection" | "on_loss" | "in_flight" => self.loss_caveat(key),
             "renew_deadline" | "safety_margin" | "grace_period" | "poll_interval"
             | "counted_from" | "deadline_clock" => self.deadline_caveat(key),
-            "auto_release" if !self.stops_at_deadline() && !self.stops_cleanly() => Some(
+            "auto_release" if !self.behavior.notices_deadline && !self.stops_cleanly() => Some(
                 "affects only the failover after a shutdown, because no deadline stops the client",
             ),
             "retry_every" | "retry_jitter" if retries_at_expiry(self.lease, self.features) => {
@@ -392,7 +321,7 @@ impl<'a> LeaseUsage<'a> {
             "renewal_window" if self.stops_before_retrying_renewal() => {
                 Some("the deadline passes before a renewal is retried")
             }
-            "after_restart" if !self.has_deadline() => {
+            "after_restart" if !self.lease.has_deadline() => {
                 Some("only a lease with a deadline is restored; set renew_deadline")
             }
             _ => None,
@@ -405,25 +334,26 @@ impl<'a> LeaseUsage<'a> {
     }
 
     fn stops_before_retrying_renewal(&self) -> bool {
-        let LeaseSettings { deadline, loss, retry, .. } = self.lease;
+        let LeaseSettings { deadline, retry, .. } = self.lease;
         let retry_delay = retry.renewal_timeout.unwrap_or(retry.retry_every);
-        self.has_deadline_timer()
-            && loss.on_loss != OnLoss::Ignore
+        self.lease.has_deadline_timer()
+            && self.behavior.stops_on_loss
             && deadline.renew_deadline.is_some_and(|limit| limit <= retry_delay)
     }
 
     /// Like [`Self::caveat`], for the settings that control how a loss is detected and handled.
     fn loss_caveat(&self, key: &str) -> Option<&'static str> {
         let LeaseSettings { deadline, loss, .. } = self.lease;
-        let detection = loss.loss_detection;
+        let has_timer = self.lease.has_deadline_timer();
+        let heeds_only_responses = self.lease.heeds_responses() && !has_timer;
         // A passive client neither renews nor reacts to silence, so it learns of a loss only from
         // the responses to the requests in its program.
         let is_passive = !self.renews() && deadline.on_doubt == OnDoubt::Ignore;
         let learns_between_steps =
-            is_passive && detection == LossDetection::Reply && loss.stop_delay == Duration::ZERO;
+            is_passive && heeds_only_responses && loss.stop_delay == Duration::ZERO;
         // It never asks the lock service, and even its release would report success.
         let is_never_told = is_passive
-            && detection <= LossDetection::Reply
+            && !has_timer
             && !self.has_step(|op| matches!(op, OpKind::CheckService { .. }))
             && self.features.confirms_stale_release;
 
@@ -434,11 +364,14 @@ impl<'a> LeaseUsage<'a> {
             "in_flight" if learns_between_steps => {
                 "the client detects a loss only when a step ends"
             }
-            "loss_detection" => match detection {
-                LossDetection::Reply if self.gives_up_before_deadline() => GIVES_UP_BEFORE_DEADLINE,
-                LossDetection::Deadline if !self.has_deadline() => NO_DEADLINE,
-                _ => return None,
-            },
+            "loss_detection" if heeds_only_responses && self.lease.gives_up_before_deadline() => {
+                GIVES_UP_BEFORE_DEADLINE
+            }
+            "loss_detection"
+                if has_timer && !self.lease.watches_lock() && !self.lease.has_deadline() =>
+            {
+                NO_DEADLINE
+            }
             _ => return None,
         })
     }
@@ -451,16 +384,16 @@ impl<'a> LeaseUsage<'a> {
             (Some(limit), Some(ttl)) => limit + deadline.safety_margin <= ttl,
             _ => false,
         };
-        let is_unchecked = !self.has_deadline_timer() && !self.checks_clock();
+        let is_unchecked = !self.lease.has_deadline_timer() && !self.behavior.checks_clock;
 
         Some(match key {
             "renew_deadline" | "safety_margin" | "grace_period" | "poll_interval"
-                if self.gives_up_before_deadline() =>
+                if self.lease.gives_up_before_deadline() =>
             {
                 GIVES_UP_BEFORE_DEADLINE
             }
             "counted_from" if from_renewal && !self.renews() => NEVER_RENEWS,
-            "safety_margin" | "grace_period" if from_renewal && !self.checks_clock() => {
+            "safety_margin" | "grace_period" if from_renewal && !self.behavior.checks_clock => {
                 "does not stop a client that counts from \"renewal\"; set renew_deadline instead"
             }
             "safety_margin" | "grace_period" if !from_renewal && limit_precedes_ttl => {
@@ -470,7 +403,7 @@ impl<'a> LeaseUsage<'a> {
             "deadline_clock" if self.features.has_client_side_expiry => return None,
             "renew_deadline" | "safety_margin" | "grace_period" | "counted_from"
             | "deadline_clock"
-                if is_unchecked =>
+                if is_unchecked && !self.behavior.acquires_twice =>
             {
                 "the program never checks its deadline; set loss_detection to \"deadline\""
             }

@@ -9,7 +9,7 @@ use std::fmt::Display;
 
 use crate::model::client::{ClientSettings, TokenChoice};
 use crate::model::resource::{Check, ResourceKind};
-use crate::model::service::{CappedSetting, Features};
+use crate::model::service::{CappedSetting, Features, IDLE_TIMEOUT};
 use crate::run::compile::Compiler;
 use crate::scenario::error::Path;
 use crate::scenario::{Action, Client, FenceOn, Group, Pause, PauseCause, Resource, Step, Write};
@@ -69,6 +69,7 @@ impl Compiler<'_> {
             }
         }
         self.check_preset(&path.key("preset"), features);
+        self.check_connection_settings(path);
 
         if service.first_token.is_some() {
             let path = path.key("first_token");
@@ -89,6 +90,27 @@ impl Compiler<'_> {
         let handles_renewals = true;
         for (index, node) in service.nodes.iter().enumerate() {
             self.check_pauses(&path.key("nodes").item(index), &node.pauses, handles_renewals);
+        }
+    }
+
+    /// Checks the settings of a lock that belongs to a connection.
+    fn check_connection_settings(&mut self, path: &Path<'_>) {
+        let service = &self.scenario.service;
+        let has_timeout =
+            matches!(service.configured(IDLE_TIMEOUT), Some(SettingValue::Duration(_)));
+        if has_timeout && self.service.idle_timeout().is_none() {
+            let reason = "a connection with an open transaction is not idle; turn on autocommit";
+            match service.setting_name(IDLE_TIMEOUT) {
+                Some(name) if service.explicit(IDLE_TIMEOUT).is_none() => {
+                    self.warn_no_effect(path.key("preset").key(name), reason);
+                }
+                _ => self.warn_no_effect(path.key(IDLE_TIMEOUT), reason),
+            }
+        }
+        for key in ["keepalive_interval", "keepalive_count"] {
+            if service.explicit(key).is_some() && self.service.keepalive().is_none() {
+                self.warn_no_effect(path.key(key), "no probes are sent; set keepalive_idle");
+            }
         }
     }
 

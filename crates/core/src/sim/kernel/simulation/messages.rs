@@ -77,14 +77,17 @@ impl<P: Copy> Kernel<P> {
         let mut delivery = self.network.delivery(setup, from, to, label);
         let loss = if delivery.is_dropped {
             Some(LossCause::Dropped)
-        } else if self.network.is_partitioned(from, to)
-            || self.network.stall(Hop { from, to }, self.now).is_some()
-        {
+        } else if self.network.is_partitioned(from, to) {
             // TCP turns the outage into a delay, unless it gives up first.
-            let resent_at = self.network.retransmit(setup, Hop { from, to }, label, self.now);
+            let link = Hop { from, to };
+            let resent_at = self.network.retransmit(setup, link, label, self.now, self.now);
             delivery.delay += resent_at.unwrap_or(self.now).since(self.now);
             resent_at.is_none().then_some(LossCause::Partition)
         } else {
+            // After an outage, a message waits for the retransmission or for a new connection.
+            if let Some(stall) = self.network.stall(Hop { from, to }, self.now) {
+                delivery.delay += stall.until.since(self.now);
+            }
             None
         };
 
@@ -158,9 +161,10 @@ impl<P: Copy> Kernel<P> {
             && setup.fails_fast(from, to)
             && !self.is_down(from)
             && !self.network.is_partitioned(to, from);
+        let sent_at = self.now - self.network.latency(setup, from, to);
         if !is_refused
             && let Some(arrives_at) =
-                self.network.retransmit(setup, Hop { from, to }, label, self.now)
+                self.network.retransmit(setup, Hop { from, to }, label, sent_at, self.now)
         {
             return self.queue.push(arrives_at, Class::Delivery, Event::Deliver { message: index });
         }
@@ -204,6 +208,11 @@ impl<P: Copy> Kernel<P> {
             return Some((to, Wake::ConnectionRefused { label }));
         }
         Some((to, Wake::Message { from, thread, label, payload }))
+    }
+
+    /// Returns whether packets get from one process's machine to another's, and back.
+    pub(crate) fn is_reachable(&self, from: ProcessId, to: ProcessId) -> bool {
+        !self.network.is_partitioned(from, to) && !self.network.is_partitioned(to, from)
     }
 
     /// Returns whether a process or its host is down.

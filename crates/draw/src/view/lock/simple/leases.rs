@@ -5,6 +5,7 @@
 
 use leaseline::Run;
 use leaseline::sim::protocol::{GrantEnd, RequestKind};
+use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Duration, TimeRange};
 use leaseline::trace::describe::{self, short_duration};
 use leaseline::trace::history::{Grant, GrantEnding, GrantRenewal, Message};
@@ -45,11 +46,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
         }
     }
 
-    if let Some(first) = history.grants.first() {
-        draw_ttl_bracket(canvas, first, bar);
-    }
+    let mut crosses = Vec::new();
     for kind in [RequestKind::Renew, RequestKind::Release] {
-        draw_lost_requests(canvas, kind, bar.start);
+        crosses.extend(draw_lost_requests(canvas, kind, bar.start));
+    }
+    if let Some(first) = history.grants.first() {
+        draw_ttl_bracket(canvas, first, bar, &crosses);
     }
 }
 
@@ -279,7 +281,8 @@ fn label_foreign_end(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
 
 /// Draws a bracket of the TTL's length, from the last renewal, over a lease whose bar does not end
 /// with its TTL. That is needed if the lease was released, or to explain the TTL's knob.
-fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
+/// `crosses` are the positions of the lost requests on the bar.
+fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span, crosses: &[Px]) {
     let Canvas { run, frame, options, .. } = *canvas;
     let appearance = Appearance::for_client(grant.client);
     let Some(expiry) = grant.expires_at else { return };
@@ -322,8 +325,10 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     let end = Point::new(area.right(), area.y);
     let beside = Placement::near(end, 8, 3, Anchor::Start);
     let mut placements = vec![Placement::near(end, -8, -5, Anchor::End), beside];
+    // Above a cross, the label would seem to describe it.
+    let room = widest_gap(Span::new(area.x, area.right()), crosses);
     // Beside the bracket, the label would be over the next holder's bar.
-    let fits_above = |text: &String| Tone::Plain.font().width(text) < area.w + size::GAP_XL;
+    let fits_above = |text: &String| Tone::Plain.font().width(text) < room.length() + size::GAP_XL;
     if texts.iter().any(fits_above) {
         texts.retain(fits_above);
     } else {
@@ -336,9 +341,19 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) {
     if is_followed {
         placements.retain(|placement| *placement != beside);
     }
+    placements.push(Placement::near(Point::new(room.center(), area.y), 0, -5, Anchor::Middle));
     let within = canvas.strategy.label_bounds(frame, canvas.lane_span());
     let request = LabelRequest::new(texts, Tone::Holder(appearance.hue), placements, within);
     canvas.queue_label_request(Priority::State, request.uncrossed());
+}
+
+/// Returns the longest part of `span` that has none of `positions` inside it.
+fn widest_gap(span: Span, positions: &[Px]) -> Span {
+    let inside = positions.iter().copied().filter(|at| span.start < *at && *at < span.end);
+    let mut edges: Vec<_> = inside.chain([span.start, span.end]).collect();
+    edges.sort_compact_by_key(|at| *at);
+    let gaps = edges.array_windows().map(|&[start, end]| Span::new(start, end));
+    gaps.max_by_key(|gap| gap.length()).unwrap_or(span)
 }
 
 /// Formats a duration for use before a noun: "10-second", "2.5 s".
@@ -355,7 +370,8 @@ fn duration_adjective(duration: Duration) -> String {
 }
 
 /// Draws a cross for each of the holder's requests that was lost on its way to the lock service.
-fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) {
+/// Returns the positions of the crosses along the time axis.
+fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) -> Vec<Px> {
     let Canvas { frame, info, history, options, .. } = *canvas;
     let position = |message: &Message| frame.point(message.sent_at, across);
     let is_from_holder = |message: &Message| {
@@ -411,4 +427,5 @@ fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) {
             texts,
         );
     }
+    lost.into_iter().map(|message| position(message).x).collect()
 }

@@ -25,6 +25,7 @@ const OWN_DEADLINE: &str = "its own deadline";
 const CARRIES_ON: &str = "carries on";
 const GIVES_UP: &str = "gives up";
 const RELEASING: &str = "tries to release";
+const COUNTS: &str = "counts from here";
 const QUITS: &str = "quits";
 
 /// What a client is doing, as far as its line shows.
@@ -214,7 +215,10 @@ fn is_long_job(canvas: &Canvas<'_>, track: &ProgramTrack, range: TimeRange) -> b
         || history.outages_of(track.client).next().is_some();
     let is_whole = frame.shows(range.from) && frame.shows(range.to) && range.to < frame.until;
     let is_long = frame.span(range).length() > frame.plot().w / 3;
-    layout.layers.remarks && !is_interrupted && is_whole && is_long
+    // Among the marks of local reads, the label would seem to describe one of them.
+    let has_marks =
+        history.reads.iter().any(|read| read.client == track.client && read.sent_record.is_none());
+    layout.layers.remarks && !is_interrupted && !has_marks && is_whole && is_long
 }
 
 /// Returns whether a check found the lease valid, or `None` if the check never completed.
@@ -295,7 +299,9 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         let mut area = Area::around(at, size::DOT);
         let offset = group.iter().find_map(|event| DeadlineOffset::new(canvas, track, event));
         let unmeasured = offset.filter(|offset| !offset.draw(canvas, track));
-        if group.iter().any(|event| event.is_deadline) {
+        // A measured margin starts at the deadline, so a flag would only crowd it.
+        let is_measured = offset.is_some() && unmeasured.is_none();
+        if group.iter().any(|event| event.is_deadline) && !is_measured {
             area = draw_flag(canvas, at, track);
         } else {
             let tick = frame.line_at(first.at, Span::around(track.line, size::DOT));
@@ -325,9 +331,12 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
             let distance = offset.text();
             texts.splice(..0, texts!["{verb}its deadline, {distance}", "deadline, {distance}"]);
         }
-        if offset.is_some() && unmeasured.is_none() && first.texts == last.texts {
-            // The margin's own label explains the flag.
+        if is_measured && first.texts == last.texts {
+            // The margin's own label explains the mark.
             texts.clear();
+        } else if is_measured {
+            // A longer label would reach the other end of the margin, and seem to describe that.
+            texts = texts!["{outcome}"];
         }
         let priority = if texts == last_texts { Priority::Repetition } else { Priority::Fault };
         last_texts.clone_from(&texts);
@@ -340,14 +349,19 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         }
         // Level with the flag's cloth, the label would touch the lock's bar.
         if group.iter().any(|event| event.is_deadline) {
-            let near_pole = [
-                Placement::near(at, 5, -14, Anchor::Start),
-                Placement::near(at, 5, -7, Anchor::Start),
-                Placement::near(at, 9, 16, Anchor::Start),
-            ];
+            // A client that has quit leaves room on its own line.
+            let on_line = (outcome == QUITS).then(|| Placement::near(at, 15, 4, Anchor::Start));
+            let above = [-14, -7].map(|dy| Placement::near(at, 15, dy, Anchor::Start));
+            let below = Placement::near(at, 9, 16, Anchor::Start);
+            let near_pole = above.into_iter().chain(on_line).chain([below]);
             placements.splice(..0, near_pole);
         }
+        if outcome == COUNTS {
+            // The space above the line belongs to the arrow of the grant.
+            placements.insert(0, Placement::near(at, 4, 16, Anchor::Start));
+        }
         if outcome == RELEASING {
+            draw_work_after_release(canvas, track, first.at);
             placements.push(Placement::near(at, 0, 18, Anchor::Middle));
         }
         let within = canvas.strategy.label_bounds(frame, track.lane);
@@ -359,6 +373,14 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         };
         canvas.queue(priority, request, Some(mark));
     }
+}
+
+/// Colors the line of a client that goes on working after it has tried to release its lease.
+fn draw_work_after_release(canvas: &mut Canvas<'_>, track: &ProgramTrack, released_at: Instant) {
+    let Canvas { frame, history, .. } = *canvas;
+    let Some(belief) = history.belief_at(track.client, released_at) else { return };
+    let range = TimeRange::new(released_at, belief.range.to.min(frame.until));
+    canvas.add(Depth::Activity, Shape::lines([frame.line(range, track.line)], "m op loud bad"));
 }
 
 /// The visible distance between a client's deadline and the end of its lease.
@@ -408,7 +430,9 @@ impl DeadlineOffset {
             let rows = [track.line, track.line - size::LABEL_ROW];
             let along = frame.span(self.range());
             let text = self.text();
-            return rows.into_iter().any(|row| draw_measure(canvas, along, row, &text));
+            // A text that hides most of its line would not show where the margin starts.
+            let has_room = Tone::Plain.font().width(&text) + size::WORD <= along.length();
+            return has_room && rows.into_iter().any(|row| draw_measure(canvas, along, row, &text));
         }
         if let Some(area) = frame.area(self.range(), Span::new(track.lane.start, track.line)) {
             canvas.mark_shaded(area, "");
@@ -451,6 +475,12 @@ impl Event {
             || canvas.run.report.missing_writes.iter().any(|it| it.client == track.client);
         let was_paused = || history.pauses_of(track.client).any(|it| it.range.to == at);
         let texts = match entry.note {
+            // The deadline passed when the release began, which has its own mark.
+            _ if is_deadline
+                && Self::futile_release(canvas, track).is_some_and(|release| release.at < at) =>
+            {
+                return None;
+            }
             // The write came first. A flag on the same spot would suggest the opposite.
             _ if is_deadline && was_paused() && has_just_written() => return None,
             // A client that is paused at its deadline notices only when it resumes.
@@ -459,7 +489,7 @@ impl Event {
             // The pause's handle hides the mark, so the label says where it is.
             Note::LossDetected { grant, .. } if carries_on(grant) && was_paused() => {
                 vec![
-                    "wakes, learns of the loss, but carries on",
+                    "wakes, sees its lease is gone, but carries on",
                     "wakes and carries on",
                     CARRIES_ON,
                 ]
@@ -507,7 +537,7 @@ impl Event {
         let is_blamed = run.report.causes.iter().any(|cause| cause.path == path)
             && run.plan.clients[index].lease.deadline.counted_from == CountedFrom::Reply;
         let belief = history.clients[index].beliefs.first().filter(|_| is_blamed)?;
-        let texts = vec!["counts the whole TTL from here", "counts from here"];
+        let texts = vec!["counts the whole TTL from here", COUNTS];
         Some(Self { at: belief.range.from, is_deadline: false, texts })
     }
 
@@ -532,10 +562,10 @@ impl Event {
 
 /// Draws a flag on a pole that stands at `foot`. Returns the area that labels must avoid.
 fn draw_flag(canvas: &mut Canvas<'_>, foot: Point, track: &ProgramTrack) -> Area {
-    // A lower flag stays below the box of a partition. It points away from a measured margin.
+    // A lower flag stays below the box of a partition. It points at its own label.
     let has_fault = canvas.history.faults.iter().any(|span| span.process == track.client);
     let top = foot.shifted(Px::ZERO, px(if has_fault { -15 } else { -24 }));
-    let tip = top.shifted(px(-11), px(4));
+    let tip = top.shifted(px(11), px(4));
     let hem = top.shifted(Px::ZERO, px(8));
     let class = Appearance::for_client(track.client).solid().with("flag");
     canvas.add(Depth::Marks, Shape::polyline(vec![foot, top, tip, hem], class));
@@ -568,6 +598,11 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
             continue;
         }
 
+        // A belief that is restored at a restart has a label of its own, and no lease ends there.
+        if history.outages_of(track.client).any(|outage| outage.range.to == range.from) {
+            continue;
+        }
+
         let (from, to) = frame.line_at(range.from, Span::new(lock_edge, track.line));
         let class = appearance.stroke().with("m thin ghost");
         canvas.add(Depth::BackLines, Shape::lines([(from, to)], class));
@@ -577,6 +612,14 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
         let (top, bottom) = frame.line_at(range.from, above_pauses);
         let mut placements =
             canvas.strategy.placements(frame, Site::Beside(Area::between(top, bottom)));
+        // Below a later fault of the lock service, the label would seem to be about that fault.
+        let precedes_fault = history.faults.iter().any(|span| {
+            let at = canvas.run.trace.get(span.start_record).at;
+            span.process != track.client && range.from < at && at < range.to
+        });
+        if precedes_fault {
+            placements.sort_compact_by_key(|placement| placement.anchor == Anchor::Start);
+        }
         // A fault may take up that space.
         placements.extend(Placement::either_side(to, 6, 16));
         let has_noticed = client_history.notes.iter().any(|entry| {
@@ -588,7 +631,18 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
         });
         let has_given_up =
             Event::futile_release(canvas, track).is_some_and(|release| release.at <= range.from);
-        if has_noticed || has_given_up || frame.span(range).length() < size::MIN_LABELED {
+        // The flag of a deadline that comes too late already says so.
+        let has_late_deadline = history.pauses_of(track.client).next().is_none()
+            && client_history.notes.iter().any(|entry| {
+                let deadline = BeliefEnd::Lost(LossSignal::Deadline);
+                entry.at == range.to
+                    && matches!(entry.note, Note::BeliefEnded { reason, .. } if reason == deadline)
+            });
+        if has_noticed
+            || has_given_up
+            || has_late_deadline
+            || frame.span(range).length() < size::MIN_LABELED
+        {
             continue;
         }
         let texts = texts!["{name} has no idea", "unaware"];

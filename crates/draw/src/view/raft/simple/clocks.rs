@@ -33,8 +33,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
         let frame = canvas.frame;
         let texts = clock::rate_texts(replica.rate_ppm);
         let gutter = frame.gutter().inset(Px::ZERO, px(4));
-        let label =
-            frame.fit(&texts, gutter, replica.lease_bar.center(), Anchor::Start, Tone::Strong);
+        let label = frame.fit(&texts, gutter, replica.lease_bar.center(), Anchor::Start, Tone::Bad);
         canvas.extend(Depth::Text, label);
     }
 
@@ -49,7 +48,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
             texts!["no lease: asks a majority before each answer", "asks a majority first"]
         }
         ReadMode::LeaseWithoutClock => {
-            texts!["answers alone for as long as it thinks it leads", "answers alone"]
+            texts!["answers reads without asking a majority", "answers alone"]
         }
         ReadMode::Local => texts!["no lease: answers from its own copy", "answers alone"],
     };
@@ -197,7 +196,12 @@ fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
         draw_bar(canvas, missing, across, if is_blamed { "cell-wrong" } else { "doubt" });
 
         let tone = if is_blamed { Tone::BadStrong } else { Tone::Faint };
-        let texts = texts!["cut short by {name}'s clock", "cut short"];
+        // Below a leader's bar, a label without its subject would seem to be about the term.
+        let mut texts =
+            texts!["promise cut short by {name}'s clock", "promise cut short", "cut short"];
+        if is_blamed {
+            texts.insert(1, format!("cut short by {name}'s clock"));
+        }
         let room = frame.span(missing).inset(size::GAP_L, size::GAP_XS);
         match frame.fit(&texts, room, across.center(), Anchor::Start, tone) {
             Some(label) => canvas.add(Depth::BarText, label),
@@ -281,7 +285,9 @@ pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tra
     };
     let Some(lease) = group.change.lease.filter(is_final) else { return };
     let Some(leader) = tracks.replica(lease.leader) else { return };
-    if !frame.shows(lease.range.from) {
+    // After a transfer, it no longer matters when the lease began.
+    let is_handed_over = group.history.transfers.iter().any(|it| lease.range.contains(it.at));
+    if !frame.shows(lease.range.from) || is_handed_over {
         return;
     }
 
@@ -330,25 +336,32 @@ pub(super) fn draw_safety_gap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks:
 
     // The line runs from the end of the lease to that of the promise, and the margin is shaded.
     let across = Span::new(old.lease_bar.start, new.lease_bar.end);
-    let (from, to) = frame.line_at(at, across);
+    let (from, to) = frame.line_at(at, Span::new(across.start, across.end + size::LABEL_ROW));
     let margin =
         change.lease.and_then(|lease| frame.area(TimeRange::new(lease.range.to, at), across));
     canvas.select_lane(None);
     canvas.extend(Depth::Backdrop, margin.map(|area| Shape::rect(area, "alone")));
     canvas.add(Depth::Lines, Shape::lines([(from, to)], "wall"));
     canvas.placer.avoid_line(from, to);
+
+    // The line's own label is at its foot, where nothing else can claim it.
     let time = frame.precise_time(at);
-    let name = canvas.info.name(old.process);
-    let texts = texts![
-        "{name}'s lease ends first: no new leader before {time}",
-        "no new leader before {time}",
-        "{time}"
-    ];
-    let [first_row, last_row] = label_rows(old, tracks);
-    // The label leaves the shading visible.
-    let start = margin.map_or(from.x, |area| area.x.max(from.x - size::SHORT_LABEL));
-    let points = [last_row, first_row].map(|y| Point::new(start, y));
-    label_beside(canvas, Priority::Fault, &points, Tone::Strong, texts);
+    let foot = to.shifted(Px::ZERO, -size::GAP_S);
+    let texts = texts!["no new leader before {time}", "{time}"];
+    label_beside(canvas, Priority::Fault, &[foot], Tone::Strong, texts);
+
+    if let Some(margin) = margin {
+        let name = canvas.info.name(old.process);
+        let [first_row, last_row] = label_rows(old, tracks);
+        let points = [last_row, first_row].map(|y| Point::new(margin.x, y));
+        label_beside(
+            canvas,
+            Priority::Event,
+            &points,
+            Tone::Strong,
+            texts!["{name}'s lease ends first"],
+        );
+    }
 }
 
 /// Marks the check of the lease on which a stale read relied, if it was visibly earlier.
@@ -372,7 +385,7 @@ pub(super) fn draw_reused_check(canvas: &mut Canvas<'_>, group: Group<'_>, track
     let mark = canvas.add_mark(MarkKind::Check, Outline::Disc { center, radius: size::SIGN });
     let texts = texts!["still mine? yes, and it does not check again", "still mine? yes"];
     let site = Site::Beside(mark.outline.bounds());
-    canvas.label_mark(mark, Priority::Fault, site, Tone::Holder(appearance.hue), texts);
+    canvas.label_mark(mark, Priority::Fault, site, Tone::BadStrong, texts);
 }
 
 /// Shades the time in which both the old and the new leader would answer reads without a quorum.

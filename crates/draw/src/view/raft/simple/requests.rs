@@ -107,6 +107,7 @@ fn draw_request(
         true => Priority::Outcome,
         false => Priority::Fault,
     };
+    canvas.placer.block(Area::around(frame.point(op.sent_at, row.line), size::DOT));
     let points = label_points(tracks, row, on_client.x);
     label_mark_beside(canvas, Some(mark), priority, &points, caption.tone, caption.texts);
 
@@ -250,7 +251,12 @@ impl Caption {
         if op.is_write {
             return match canvas.run.report.harm(op.sent_record).map(|harm| &harm.cost) {
                 Some(cost) => Self::harmful(texts!["writes {value}: {cost}", "{cost}"]),
-                None => Self::harmless(texts!["writes {value}", "writes"], tone),
+                None => {
+                    // The arrow can cross other replicas on its way.
+                    let name = canvas.info.name(replica.process);
+                    let texts = texts!["writes {value} to {name}", "writes {value}", "writes"];
+                    Self::harmless(texts, tone)
+                }
             };
         }
         if group.change.stale_reads.iter().any(|read| read.request == op.sent_record) {
@@ -269,8 +275,12 @@ impl Caption {
                 && write.completed_at.is_some_and(|at| op.sent_at < at && at < completed_at)
         });
         if overlaps_newer_write && !group.change.stale_reads.is_empty() {
-            let reason = "asked before the write";
-            texts.splice(..0, texts!["reads {value}: fine, it {reason}", "fine: {reason}"]);
+            // Without the name, "fine" could be taken for a verdict on the stale read.
+            let name = canvas.info.name(op.client);
+            texts.splice(
+                ..0,
+                texts!["{name} asked before the write: fine", "{name}'s read is fine"],
+            );
         }
         Self::harmless(texts, tone)
     }
@@ -448,7 +458,9 @@ fn draw_forwarded_write(
         let texts = texts!["{name} writes, term {term}", "writes, term {term}", "term {term}"];
         let below_replicas = Point::new(to.x, tracks.end - LABEL_ROW_RISE);
         let near_tail = from.toward(to, LABEL_DISTANCE);
-        label_beside(canvas, Priority::State, &[below_replicas, near_tail], tone, texts);
+        let mark = canvas.add_mark(MarkKind::Request, Outline::Line { from, to });
+        let points = [below_replicas, near_tail];
+        label_mark_beside(canvas, Some(mark), Priority::State, &points, tone, texts);
     }
 }
 

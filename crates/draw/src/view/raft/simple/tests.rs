@@ -31,8 +31,10 @@ fn stale_read_is_explained_on_a_laptop_and_on_a_phone() {
 
 #[test]
 fn unanswered_read_is_blamed_on_the_majority_only_if_the_leader_asked_for_one() {
-    let blames_majority =
-        |run: &Run| has_text(&Scene::new(run, &layout(868)), "can't reach a majority");
+    let blames_majority = |run: &Run| {
+        let scene = Scene::new(run, &layout(868));
+        has_text(&scene, "can't reach a majority") || has_text(&scene, "no majority, no answer")
+    };
     let read_index =
         edited_run("fast-follower-clock", |file| file["group"]["reads"] = json!("read-index"));
     assert!(blames_majority(&read_index));

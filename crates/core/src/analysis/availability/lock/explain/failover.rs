@@ -6,7 +6,7 @@ use crate::analysis::availability::lock::pair::{MAX_HANDOVER_MESSAGES, Pair};
 use crate::analysis::availability::lock::terms::{amount, aside, is_exact};
 use crate::analysis::availability::watch::Watch;
 use crate::analysis::availability::{AvailabilityMetric, FigureValue};
-use crate::model::service::CappedSetting;
+use crate::model::service::{CappedSetting, MIN_HOLD};
 use crate::sim::protocol::GrantEnd;
 use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
@@ -29,8 +29,11 @@ impl Pair<'_> {
         let successor = self.successor_noun();
         let releases = self.releases(metric);
         let sentence = match value {
-            FigureValue::NotApplicable => {
-                format!("The {holder} finishes the job, which leaves nothing to take over.")
+            _ if metric == AvailabilityMetric::CleanFailover
+                && self.base.service.features().release_completes_job
+                && self.ttl.is_some() =>
+            {
+                format!("The {holder} abandons its job, so a {successor} waits as after a crash.")
             }
             _ if metric == AvailabilityMetric::CleanFailover && !releases && self.ttl.is_some() => {
                 match self.switch("auto_release") {
@@ -60,9 +63,6 @@ impl Pair<'_> {
         let outcome = match value {
             FigureValue::Time(time) => {
                 format!("a {} takes over within {}", self.successor_noun(), metric.format(time))
-            }
-            FigureValue::NotApplicable => {
-                "its job is done, and nobody needs to take over".to_owned()
             }
             _ => UNTIL_AN_OPERATOR.to_owned(),
         };
@@ -94,6 +94,10 @@ impl Pair<'_> {
 
     /// Explains a failover that takes `time` after the holder has released the lock.
     fn explain_release(&self, time: Duration) -> String {
+        if let Some(min_hold) = self.base.service.resolved().min_hold() {
+            let name = self.setting_with_value(MIN_HOLD, min_hold);
+            return format!("A release does not free the lock until {name} after its grant.");
+        }
         let start = format!(
             "The {} releases the lock, and a {}",
             self.holder_noun(),
@@ -101,6 +105,10 @@ impl Pair<'_> {
         );
         if self.is_prompt(time) {
             return format!("{start} gets it immediately.");
+        }
+        if self.successor.usage.patience == Some(Duration::ZERO) {
+            // No setting of the library times the attempts of a client that tries only once.
+            return format!("{start} notices at its next attempt.");
         }
         format!("{start} notices at its next request{}.", aside(self.retry_setting()))
     }
@@ -209,6 +217,9 @@ impl Pair<'_> {
             _ if usage.makes_single_attempts => {
                 format!(" Assumes an attempt every {}.", amount(self.slowest_retry()))
             }
+            Some(Duration::ZERO) => {
+                format!(" Assumes a new attempt every {}.", amount(self.slowest_retry()))
+            }
             Some(_) => " Assumes that it keeps trying.".to_owned(),
             None => String::new(),
         }
@@ -217,6 +228,13 @@ impl Pair<'_> {
     /// Explains why waiting does not free the lock.
     fn explain_no_expiry(&self) -> String {
         if self.holder_lease_expires() {
+            let has_sessions = self.base.service.features().has_sessions;
+            if has_sessions && self.successor_lease.renew_every.is_none() {
+                let successor = self.successor_noun();
+                return format!(
+                    "A {successor} that never renews does not learn that the lock is free."
+                );
+            }
             return "The lock is not freed when its lease ends.".to_owned();
         }
         match self.setting("ttl", None) {
@@ -233,11 +251,15 @@ impl Pair<'_> {
     ) -> String {
         let length = match held_for {
             Some(_) if self.idle_timeout().is_some() => format!("for {}", self.lifetime()),
+            Some(time) if self.keepalive().is_some() => {
+                let time = AvailabilityMetric::Failover.format(time);
+                format!("for up to {time}, until TCP keepalive notices")
+            }
             Some(time) => format!("for {}", amount(time)),
             None => "indefinitely".to_owned(),
         };
         format!(
-            "The lock ends with its connection. If the whole machine dies, it stays held {length}."
+            "A crashed process closes its connection, which frees the lock. If the whole machine dies, it stays held {length}."
         )
     }
 
@@ -321,6 +343,9 @@ impl Pair<'_> {
     pub(in crate::analysis::availability::lock) fn explain_recovery(&self) -> Wording {
         let sentence = if self.ttl.is_some() || self.idle_timeout().is_some() {
             format!("An abandoned lock can be taken after {}.", self.lifetime())
+        } else if let Some(keepalive) = self.keepalive() {
+            let time = AvailabilityMetric::Failover.format(keepalive.longest_wait());
+            format!("TCP keepalive frees the lock of a dead machine, but only after up to {time}.")
         } else {
             format!(
                 "A {} does not have to wait for the old {}.",

@@ -6,8 +6,9 @@ use crate::analysis::availability::lock::pair::Pair;
 use crate::analysis::availability::lock::terms::{amount, aside};
 use crate::analysis::availability::lock::tolerance::{Disruption, Failure};
 use crate::analysis::availability::watch::Loss;
-use crate::sim::protocol::{CountedFrom, GrantEnd, LossSignal};
+use crate::sim::protocol::{CountedFrom, DoubtCountedFrom, GrantEnd, LossSignal};
 use crate::sim::time::Duration;
+use crate::trace::describe::capitalized;
 
 impl Pair<'_> {
     /// Explains a finite tolerance of `time`, beyond which `disruption` leads to `failure`.
@@ -38,10 +39,15 @@ impl Pair<'_> {
         };
         let verb =
             if matches!(loss, Loss::StepDown(_)) { "steps down" } else { "can lose the lock" };
-        let consequence = format!("The {} {verb} if {condition}.", self.holder_noun());
+        let needs_longer_job = self.needs_longer_job(loss);
+        let opening = if needs_longer_job { "During a longer job, the" } else { "The" };
+        let consequence = format!("{opening} {} {verb} if {condition}.", self.holder_noun());
 
+        // These renewals present the version that the previous one left behind.
+        let is_conditional =
+            self.has_client_side_expiry || self.base.service.features().has_versions;
         let missed_own_renewal = was_denied
-            && self.has_client_side_expiry
+            && is_conditional
             && disruption == Disruption::Partition
             && matches!(loss, Loss::StepDown(LossSignal::RenewalDenied) | Loss::Takeover);
         let mut sentence = if fails_at_any_restart {
@@ -55,7 +61,24 @@ impl Pair<'_> {
         if fails_at_any_restart && let Some(partition) = partition {
             sentence += &format!(" If the server stays up, the limit is {}.", rounded(partition));
         }
+        if needs_longer_job {
+            sentence += " Assumes a job long enough to renew.";
+        }
         Wording { sentence, consequence }
+    }
+
+    /// Returns whether `loss` involves a renewal, although the user's own job ends before its
+    /// first one. The experiments let a holder that renews work for as long as it takes.
+    fn needs_longer_job(&self, loss: Loss) -> bool {
+        let involves_renewal = matches!(
+            loss,
+            Loss::Takeover
+                | Loss::Ended(GrantEnd::Expiry)
+                | Loss::StepDown(LossSignal::Deadline | LossSignal::RenewalDenied)
+        );
+        let usage = &self.holder.usage;
+        let ends_first = |interval| usage.releases && usage.unpolled_for < interval;
+        involves_renewal && self.lease.renew_every.is_some_and(ends_first)
     }
 
     /// Explains why even the briefest restart of the lock service costs the lease.
@@ -83,12 +106,15 @@ impl Pair<'_> {
         let deadline = &self.lease.deadline;
         let missed_own_deadline = loss == Loss::StepDown(LossSignal::Deadline);
 
+        // A deadline that counts from the next renewal starts one interval into the lease.
+        let counts_from_renewal = deadline.counted_from == CountedFrom::Renewal;
+        let delay = self.lease.renew_every.filter(|_| counts_from_renewal).unwrap_or_default();
         if missed_own_deadline
             && let Some(limit) = deadline.renew_deadline
-            && self.ttl.is_none_or(|ttl| limit < ttl)
+            && self.ttl.is_none_or(|ttl| delay + limit < ttl)
         {
-            let name = self.setting_or_key("renew_deadline", limit);
-            if disruption == Disruption::Pause && deadline.counted_from == CountedFrom::Renewal {
+            let name = self.setting_or_term("renew_deadline", limit);
+            if disruption == Disruption::Pause && counts_from_renewal {
                 return format!("A pause in the middle of a renewal uses up {name}.");
             }
             return format!("The {holder} gives up when no renewal succeeds within {name}.");
@@ -96,11 +122,20 @@ impl Pair<'_> {
         if loss == Loss::StepDown(LossSignal::Silence)
             && let Some(timeout) = deadline.doubt_timeout
         {
-            return format!(
+            let mut sentence = format!(
                 "The {holder} gives up after {} without a response{}.",
                 amount(timeout),
                 aside(self.switch("on_doubt"))
             );
+            if deadline.doubt_counted_from == DoubtCountedFrom::Response
+                && let Some(interval) = self.lease.renew_every
+            {
+                sentence += &format!(" The last one may already be {} old.", amount(interval));
+            }
+            return sentence;
+        }
+        if loss == Loss::Ended(GrantEnd::Disconnected) && self.keepalive().is_some() {
+            return "The connection closes when its TCP keepalive probes go unanswered.".to_owned();
         }
         if self.ttl.is_none() && self.idle_timeout().is_none() {
             return format!("The {holder}'s connection fails, which ends the lock.");
@@ -109,7 +144,7 @@ impl Pair<'_> {
         // A holder's own deadline does not follow a server that waits for longer than the TTL.
         let lifetime = if missed_own_deadline { self.ttl_phrase() } else { self.lifetime() };
         let has_margin = missed_own_deadline && deadline.safety_margin > Duration::ZERO;
-        let margin = if has_margin { ", less `safety_margin`" } else { "" };
+        let margin = if has_margin { ", less the safety margin" } else { "" };
         let work = self.holder.usage.busy_for;
         let fault = if disruption == Disruption::Pause { "pause" } else { "outage" };
         let Some(interval) = self.lease.renew_every else {
@@ -126,10 +161,11 @@ impl Pair<'_> {
             Some(name) => format!("{name} ({})", amount(interval)),
             None => format!("the renewal interval ({})", amount(interval)),
         };
-        match disruption {
-            Disruption::Pause => format!("The pause and {age} must fit into {lifetime}{margin}."),
-            _ => format!("The outage, {age} and retry delays must fit into {lifetime}{margin}."),
-        }
+        let sum = match disruption {
+            Disruption::Pause => format!("The pause and {age}"),
+            _ => format!("The outage, {age} and retry delays"),
+        };
+        format!("{sum} must fit into {lifetime}{margin}.")
     }
 
     /// Explains why the holder loses the lock without any fault.
@@ -148,7 +184,7 @@ impl Pair<'_> {
             }
             Some(interval) if exceeds(interval) => {
                 let setting = self.setting_with_value("renew_every", interval);
-                format!("{setting} is too long for {}.", self.lifetime())
+                capitalized(&format!("{setting} is too long for {}.", self.lifetime()))
             }
             _ if self.skew > Duration::ZERO && !matches!(loss, Loss::StepDown(_)) => {
                 format!("The clocks disagree, so {} seems to pass too soon.", self.ttl_phrase())
@@ -216,7 +252,7 @@ impl Pair<'_> {
         sentence: &str,
         slack: Duration,
     ) -> String {
-        let name = self.setting_or_key("work_limit", self.holder.usage.unpolled_for + slack);
+        let name = self.setting_or_term("work_limit", self.holder.usage.unpolled_for + slack);
         format!("{sentence} A write that waits for {} exceeds {name}.", amount(slack))
     }
 

@@ -1,77 +1,48 @@
-//! Reduces a design's settings to the behavior that the safety argument depends on.
+//! Reduces a client's settings to the behavior that the guarantee analysis depends on.
 //!
 //! Every struct here is destructured once without `..`, and every keyword that matters is matched
 //! without a wildcard. A new setting therefore does not compile until someone has decided what it
 //! means for the argument. Most settings cannot matter, because the argument already allows any
 //! request to be late, lost or repeated, and any lease to end at any moment.
 
-use crate::model::client::ClientSettings;
-use crate::model::service::Owner;
-use crate::run::Coordinator;
+use crate::model::client::behavior::Surroundings;
 use crate::sim::protocol::{
-    AfterLoss, AfterRestart, CountedFrom, Deadline, LeaseSettings, LocalCheck, Loss, OnDoubt,
-    OnLoss, OnRejection, OnUnansweredAcquire, Ownership, Renewal, RenewalMode, Retry,
-    UnknownAcquire,
+    AfterLoss, AfterRestart, CountedFrom, Deadline, LeaseSettings, Loss, OnDoubt, OnLoss,
+    OnRejection, OnUnansweredAcquire, Ownership, Renewal, RenewalMode, Retry, UnknownAcquire,
 };
 
 /// The things that a client's library can do without a step that asks for them.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Library {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct Background {
     /// Whether the program can start over while the client still has its old grant and token.
-    pub(super) restarts_with_grant: bool,
+    pub(crate) restarts_with_grant: bool,
     /// Whether that grant can still be current when the program starts over.
-    pub(super) restarts_with_live_grant: bool,
+    pub(crate) restarts_with_live_grant: bool,
     /// Whether an acquire step can yield the grant that the client already had.
-    pub(super) keeps_grant: bool,
+    pub(crate) keeps_grant: bool,
     /// Whether a renewal can replace the grant and token that the program uses.
-    pub(super) renewal_replaces_grant: bool,
+    pub(crate) renewal_replaces_grant: bool,
     /// Whether a renewal can bring back a grant after another client has held the lock.
-    pub(super) renewal_revives_grant: bool,
+    pub(crate) renewal_revives_grant: bool,
     /// Whether the library can take the lock again in the background, under the same owner ID.
-    pub(super) retakes_lock: bool,
+    pub(crate) retakes_lock: bool,
     /// Whether a read or write is sent again while an earlier attempt may still be in flight.
-    pub(super) retries_requests: bool,
+    pub(crate) retries_requests: bool,
     /// Like `retries_requests`, for the lock request of a `try_acquire` step.
-    pub(super) retries_try_acquire: bool,
+    pub(crate) retries_try_acquire: bool,
     /// Like `retries_requests`, for the lock request of an `acquire` step.
-    pub(super) retries_acquire: bool,
+    pub(crate) retries_acquire: bool,
     /// Whether a restarted process presents its old owner ID.
-    pub(super) keeps_identity: bool,
+    pub(crate) keeps_identity: bool,
 }
 
-impl Library {
-    pub(super) fn new(client: &ClientSettings, coordinator: &Coordinator) -> Self {
-        let ClientSettings {
-            lease,
-            new_identity_on_restart,
-            // The rules compare these between clients, and `program` follows the steps.
-            identity: _,
-            node: _,
-            program: _,
-            // These only decide when a grant begins or ends.
-            fanout: _,
-            reports_disconnect: _,
-            opens_session: _,
-            releases_at_shutdown: _,
-            starts_at: _,
-            seed: _,
-            pinned_pauses: _,
-        } = client;
-        let LeaseSettings { ttl: _, renew_every, retry, deadline, loss, ownership, renewal } =
+impl Background {
+    pub(super) fn new(lease: &LeaseSettings, service: Surroundings) -> Self {
+        let LeaseSettings { ttl: _, renew_every, retry, deadline: _, loss, ownership, renewal } =
             lease;
 
-        let service = coordinator.lock();
-        let has_sessions = service.is_some_and(|service| match service.system.owner {
-            Owner::Session => true,
-            Owner::Name | Owner::Process => false,
-        });
-        // In such a service, the lock is only a record, which clients read and overwrite.
-        let clients_decide_expiry = service.is_some_and(|service| {
-            (service.system.machine)().features(service).has_client_side_expiry
-        });
         // If so, a client that acts on a loss has really lost its grant.
-        let knows_of_loss = !guesses_loss(lease)
-            && service.is_some_and(|service| service.promises().reports_only_real_losses);
+        let knows_of_loss = !guesses_loss(lease) && service.reports_only_real_losses;
 
         let loss = LossHandling::new(loss);
         let retries = Retries::new(retry, ownership);
@@ -81,7 +52,7 @@ impl Library {
             None | Some(RenewalMode::Grant | RenewalMode::Reacquire) => false,
             // Such a client reads the lock record, and writes its own grant over one that looks
             // free or has its name.
-            Some(RenewalMode::Owner) => clients_decide_expiry,
+            Some(RenewalMode::Owner) => service.clients_decide_expiry,
             Some(RenewalMode::Overwrite) => true,
         };
         let renewal_replaces_grant = mode == Some(RenewalMode::Reacquire);
@@ -92,7 +63,7 @@ impl Library {
             // A session that still holds the lock, perhaps because its release was lost, gets the
             // same grant when it asks again. A client that restores its lease or counts its holds
             // does not even ask.
-            keeps_grant: has_sessions || loss.restores_lease || counts_holds(deadline),
+            keeps_grant: service.is_owned_by_session || loss.restores_lease || lease.counts_holds(),
             renewal_replaces_grant,
             renewal_revives_grant: overwrites_record,
             retakes_lock: overwrites_record
@@ -101,7 +72,7 @@ impl Library {
             retries_requests: retries.requests,
             retries_try_acquire: retries.try_acquire,
             retries_acquire: retries.acquire,
-            keeps_identity: !new_identity_on_restart,
+            keeps_identity: service.keeps_identity,
         }
     }
 }
@@ -207,7 +178,19 @@ impl LossHandling {
 
 /// Returns whether the client can give up a lease without being told that it has ended.
 fn guesses_loss(lease: &LeaseSettings) -> bool {
-    let Deadline { renew_deadline, grace_period, counted_from, on_doubt, .. } = lease.deadline;
+    let Deadline {
+        renew_deadline,
+        grace_period,
+        counted_from,
+        on_doubt,
+        // These only decide when the client reaches that conclusion, or what a local check says.
+        safety_margin: _,
+        poll_interval: _,
+        doubt_timeout: _,
+        doubt_counted_from: _,
+        deadline_clock: _,
+        local_check: _,
+    } = lease.deadline;
     let has_deadline =
         renew_deadline.is_some() || grace_period.is_some() || counted_from == CountedFrom::Renewal;
     has_deadline
@@ -216,27 +199,6 @@ fn guesses_loss(lease: &LeaseSettings) -> bool {
         || lease.renewal.work_limit.is_some()
         // With several renewals in flight, a denial may be about an earlier grant.
         || lease.retry.renewal_timeout.is_some()
-}
-
-/// Returns whether a holder acquires the lock again without asking the lock service.
-const fn counts_holds(deadline: &Deadline) -> bool {
-    let Deadline {
-        local_check,
-        // These only decide when the client believes that its lease ends. A new way to reach that
-        // belief belongs in `guesses_loss` too.
-        renew_deadline: _,
-        safety_margin: _,
-        grace_period: _,
-        poll_interval: _,
-        doubt_timeout: _,
-        on_doubt: _,
-        counted_from: _,
-        deadline_clock: _,
-    } = deadline;
-    match local_check {
-        LocalCheck::HoldCount => true,
-        LocalCheck::Deadline | LocalCheck::Ttl | LocalCheck::Flag => false,
-    }
 }
 
 const fn renewal_mode(renewal: &Renewal) -> RenewalMode {

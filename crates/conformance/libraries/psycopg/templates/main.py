@@ -1,0 +1,22 @@
+import sys
+
+import psycopg
+
+conninfo = f"postgresql://postgres@{sys.argv[1]}"
+observer = psycopg.connect(conninfo, autocommit=True)
+
+
+def count_locks():
+    return observer.execute("SELECT count(*) FROM pg_locks WHERE locktype = 'advisory'").fetchone()[0]
+
+
+def run_job(conn):
+    print("locks", count_locks())
+    print("transaction", conn.info.transaction_status.name)
+    # Where the server has no value of its own, it would report the machine's.
+    for name, value in conn.execute("""SELECT name, current_setting(name) FROM pg_settings
+            WHERE name ~ '^(idle_session|tcp_keepalives)' AND source <> 'default' ORDER BY name"""):
+        print(name, value)
+
+
+# template: Take the lock

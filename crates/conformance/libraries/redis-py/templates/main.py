@@ -1,0 +1,24 @@
+import contextlib
+import math
+import sys
+import threading
+import time
+
+import redis
+
+url = f"redis://{sys.argv[1]}"
+worker_id = "worker-1"
+
+
+def run_job():
+    ttl = client.pttl("report")
+    print("never expires" if ttl == -1 else f"expires in {math.ceil(ttl / 1000)} s")
+    print("fixed token", client.get("report") == worker_id.encode())
+    print("sleep", lock.sleep)
+    print("socket timeout", client.connection_pool.get_connection().socket_timeout)
+    time.sleep(4)
+    print("held after 4 s", lock.owned())
+
+
+# template: Take the lock
+print("released", not client.exists("report"))
