@@ -111,7 +111,9 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     output.warn(input.name, &input.run(&scenario)?.warnings);
 
     // The schedule of a figure needs no search.
-    if let Some(metric) = arguments.why.as_deref().and_then(AvailabilityMetric::from_keyword) {
+    // The flags for needs spell the same figures with dashes.
+    let keyword = arguments.why.as_ref().map(|id| id.replace('-', "_"));
+    if let Some(metric) = keyword.as_deref().and_then(AvailabilityMetric::from_keyword) {
         return Ok(output.with_json(&figure_schedule(&input, &scenario, metric)?));
     }
 

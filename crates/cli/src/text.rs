@@ -31,7 +31,9 @@ pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
     }
     text += &section("Grants", history.grants.iter().map(|grant| grant_line(run, grant)));
     let handled = history.writes.iter().map(|write| operation_line(run, write));
-    let missing = report.missing_writes.iter().map(|writes| missing_line(run, writes));
+    let mut missing: Vec<_> = report.missing_writes.iter().collect();
+    missing.sort_by_key(|writes| writes.at);
+    let missing = missing.into_iter().map(|writes| missing_line(run, writes));
     text += &section("Writes", handled.chain(missing));
     text += &section("Reads", history.reads.iter().map(|read| operation_line(run, read)));
 

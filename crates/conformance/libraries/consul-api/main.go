@@ -25,7 +25,7 @@ func acquire(kv *api.KV, lock *api.Lock, key, owner string) (*api.KVPair, <-chan
 	if err != nil || grant == nil || grant.Session == "" || string(grant.Value) != owner {
 		return nil, nil, errors.Join(errors.New("no token"), err, lock.Unlock())
 	}
-	return grant, lost, nil // the token is grant.LockIndex
+	return grant, lost, nil // the token is grant.ModifyIndex: a delete resets LockIndex
 }
 
 // end
@@ -113,7 +113,7 @@ func (c *client) IsHeld() bool {
 	}
 }
 
-func (c *client) Token() int64 { return int64(c.grant.LockIndex) }
+func (c *client) Token() int64 { return int64(c.grant.ModifyIndex) }
 
 func (c *client) WriteGuarded(value string) string {
 	if common.Must(put(c.consul, c.grant, "data/"+key, []byte(value))) {

@@ -20,7 +20,7 @@ def acquire():
     if key is None or key.get("Session") != session:
         return session, None  # the lock was already lost
     # Nothing renews the session: call client.session.renew(session) every 10 s.
-    return session, key["LockIndex"]  # never delete the key: that resets this to 1
+    return session, key["ModifyIndex"]  # unlike LockIndex, it survives a delete
 # end
 
 

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
 use leaseline::analysis::assessment::{DesignReport, Detail, Fix, MAX_FIXES, Question, Stage};
-use leaseline::analysis::availability::{AvailabilityMetric, Design, FigureValue, Tuning};
+use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, FigureValue, Tuning};
 use leaseline::analysis::explore::{Budget, Options, Rating};
 use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::model::service::System;
@@ -215,8 +215,8 @@ fn conflicting_needs_fit_the_terminal_and_appear_in_the_markdown() {
 fn a_fix_that_misses_a_need_says_so() {
     let mut scenario = answers("redis-py", Work::Failover, "1m").design().unwrap();
     scenario.needs.failover = Some(duration("1ms"));
-    let summary = fixes(&assess(&scenario))[0].summary();
-    assert!(summary.ends_with("That does not meet your needs."), "{summary}");
+    let summary = plain(&fixes(&assess(&scenario))[0].summary());
+    assert!(summary.ends_with("That misses your need to fail over within 1 ms."), "{summary}");
 }
 
 #[test]
@@ -624,5 +624,112 @@ fn a_preset_declares_only_remedies_that_exist() {
                 assert_eq!(Library::new(preset).set(name, value), Ok(()), "{preset:?}");
             }
         }
+    }
+}
+
+#[test]
+fn a_change_that_protects_the_data_is_never_called_not_enough() {
+    let report = design_report(&answers("consul ttl=30s renew_every=never", Work::Overwrite, "2m"));
+    let text = text(&report);
+    assert!(text.contains("Protects the data, but loses work: a fencing token"), "{text}");
+    assert!(text.contains("(2 × 30 s) and the lock delay."), "{text}");
+}
+
+#[test]
+fn a_holder_that_ignores_a_denied_renewal_is_told_about_the_denial() {
+    let lock = "object-store ttl=60s renew_every=20s on_loss=ignore";
+    let report = design_report(&answers(lock, Work::Failover, "4s"));
+    let outage = report.figure(AvailabilityMetric::OutageTolerance).unwrap();
+    assert!(outage.sentence.contains("the next one is denied"), "{}", outage.sentence);
+
+    let run = outage.schedule.as_ref().unwrap().explain().unwrap();
+    let story = format!("{:?}", run.report.fault_impacts);
+    assert!(story.contains("never renewed again") && !story.contains("kept its lease"), "{story}");
+}
+
+#[test]
+fn needs_that_take_a_fix_and_new_settings_get_both() {
+    let lock = "zookeeper ttl=30s renew_every=10s";
+    let mut design = answers(lock, Work::Failover, "4s").design().unwrap();
+    design.needs.outage_tolerance = Some(duration("5s"));
+    design.needs.pause_tolerance = Some(duration("25s"));
+    let report = assess(&design);
+    let Some(Tuning::Found(proposal)) = &report.tuning else { panic!("{}", text(&report)) };
+    assert!(proposal.title.starts_with("Keep working while"), "{}", proposal.title);
+    assert_eq!(proposal.scenario.availability().unwrap().shortfalls(&design.needs).len(), 0);
+}
+
+#[test]
+fn tokens_that_can_repeat_are_not_blamed_for_a_run_in_which_they_increase() {
+    let plain = answers("redis-py timeout=10", Work::Update, "4s");
+    let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
+    let sentence = report.safety.sentence;
+    assert!(sentence.contains("There is a second flaw. The check"), "{sentence}");
+}
+
+#[test]
+fn a_snippet_with_a_ttl_of_its_own_says_so() {
+    let plain = answers("redis-py timeout=10", Work::Overwrite, "4s");
+    let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
+    let snippet = report.code.iter().find(|block| block.code.contains("30000")).unwrap();
+    assert!(snippet.title.contains("use your own TTL"), "{}", snippet.title);
+}
+
+fn figure_of(lock: &str, metric: AvailabilityMetric) -> Figure {
+    let design = answers(lock, Work::Failover, "45s").design().expect("valid answers");
+    Design::of(&design).expect("a valid design").figure(metric)
+}
+
+#[test]
+fn failover_after_a_minimum_hold_includes_the_wait_for_the_next_attempt() {
+    let figure = figure_of("shedlock lockAtLeastFor=10s", AvailabilityMetric::CleanFailover);
+    assert!(figure.value.duration() >= Some(duration("10.49s")), "{}", figure.text());
+}
+
+#[test]
+fn a_figure_names_the_limit_that_its_experiment_runs_into() {
+    let lock = "consul ttl=60s renew_every=5s on_loss=ignore";
+    let outage = figure_of(lock, AvailabilityMetric::OutageTolerance);
+    assert!(outage.sentence.contains("stops renewing after 60"), "{}", outage.sentence);
+    let shutdown = figure_of("kafka-group renew_every=never", AvailabilityMetric::CleanFailover);
+    assert!(shutdown.sentence.contains("does not learn"), "{}", shutdown.sentence);
+    let crash = figure_of("bullmq", AvailabilityMetric::Failover);
+    assert!(crash.sentence.contains("stalledInterval"), "{}", crash.sentence);
+}
+
+#[test]
+fn a_ttl_that_the_lock_service_ignores_changes_no_advice() {
+    let advice = |lock| {
+        let report = design_report(&answers(lock, Work::Update, "1s"));
+        Vec::from_iter(report.advice.unwrap().changes().map(|fix| fix.title.clone()))
+    };
+    assert_eq!(advice("advisory-lock ttl=10s"), advice("advisory-lock"));
+}
+
+#[test]
+fn a_limit_that_the_settings_for_a_need_overcome_is_not_listed() {
+    let lock = "kafka-group ttl=60s renew_every=never";
+    let mut design = answers(lock, Work::Failover, "500ms").design().unwrap();
+    design.needs.failover = Some(duration("30s"));
+    let text = text(&assess(&design));
+    assert!(text.contains("The lock cannot get stuck.") && !text.contains("No change"), "{text}");
+}
+
+#[test]
+fn a_ttl_that_the_server_shortens_only_needs_a_higher_ceiling() {
+    let lock = "curator-mutex sessionTimeoutMs=120s";
+    let mut design = answers(lock, Work::Failover, "20s").design().unwrap();
+    design.needs.outage_tolerance = Some(duration("60s"));
+    let report = assess(&design);
+    let Some(Tuning::Found(proposal)) = &report.tuning else { panic!("{}", text(&report)) };
+    assert_eq!(proposal.title, "Set the server's `maxSessionTimeout=120000`");
+}
+
+#[test]
+fn consuls_code_takes_the_token_that_was_simulated() {
+    for lock in ["consul-session Behavior=delete", "consul"] {
+        let plain = answers(lock, Work::Overwrite, "4s");
+        let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
+        assert!(report.code.iter().any(|block| block.code.contains("ModifyIndex")), "{lock}");
     }
 }

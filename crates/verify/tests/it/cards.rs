@@ -100,7 +100,7 @@ fn every_card_has_snippets_and_only_executed_ones_have_results() {
 
 /// The report offers these snippets as code to paste, also where it cannot fetch a card.
 #[test]
-fn the_reports_snippets_are_those_of_the_cards() {
+fn the_reports_copy_of_the_snippets_is_up_to_date() {
     let mut cards = BTreeMap::new();
     for system in System::ALL {
         let mut recordings = recordings_of(*system);

@@ -27,6 +27,12 @@ use crate::scenario::{Fault, Preset, ProcessName, Scenario};
 use crate::sim::time::Duration;
 use crate::trace::describe::short_duration;
 
+/// Opens the limit for a lease that is lost without any fault.
+pub(super) const NO_REPAIR: &str =
+    "No change that we tried lets the holder keep its lease for the whole job.";
+/// Opens the limit for a lock that can get stuck.
+pub(super) const NO_UNSTICK: &str = "No change that we tried keeps the lock from getting stuck.";
+
 /// The purpose of a change, most urgent first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Goal {
@@ -567,9 +573,7 @@ impl Adviser {
         };
 
         if self.loses_lease_without_fault() && !solved.contains(&Goal::Repair) {
-            let general =
-                "No change that we tried lets the holder keep its lease for the whole job.";
-            explain(Role::Mitigation, &sentences([Some(general.to_owned()), self.ttl_cap()]));
+            explain(Role::Mitigation, &sentences([Some(NO_REPAIR.to_owned()), self.ttl_cap()]));
         }
         if !self.rating.is_safe() {
             if !self.attempts.iter().any(|attempt| attempt.trial.protects()) {
@@ -581,11 +585,17 @@ impl Adviser {
                 );
             }
         }
-        if self.impatient_waiter.is_some() && !solved.contains(&Goal::Wait) {
-            explain(Role::Patience, "No change that we tried keeps a waiter trying long enough.");
+        if let Some(waiter) = self.impatient_waiter.filter(|_| !solved.contains(&Goal::Wait)) {
+            // The answers above may be about a more urgent problem, so name this one.
+            let patience = short_duration(waiter.patience());
+            let general = format!(
+                "A waiter gives up after {patience}, and no change that we tried lets it outlast \
+                 the job."
+            );
+            explain(Role::Patience, &general);
         }
         if self.can_stick() && !solved.contains(&Goal::Unstick) {
-            explain(Role::Progress, "No change that we tried keeps the lock from getting stuck.");
+            explain(Role::Progress, NO_UNSTICK);
         }
         limits
     }

@@ -3,7 +3,7 @@
 //! An [`Assessor`] does its work in small slices, so that the page can show each [`Stage`] as soon
 //! as it has ended. *Needs* are the limits that the user sets on the availability figures.
 
-use crate::analysis::assessment::advice::Adviser;
+use crate::analysis::assessment::advice::{Adviser, NO_REPAIR, NO_UNSTICK};
 use crate::analysis::assessment::code::{change_code, design_code};
 use crate::analysis::assessment::fix::{new_risk, sentences};
 use crate::analysis::assessment::{Advice, DesignReport, Fact, Fix, Incident, design_facts};
@@ -204,17 +204,23 @@ impl Assessor {
         &self.explorer
     }
 
-    /// Drops each fix that the settings for the needs replace, and adds a warning to each that
-    /// changes a figure without making it meet its need.
+    /// Drops each fix that the settings for the needs replace, and each limit that they overcome.
+    /// Adds a warning to each fix that changes a figure without making it meet its need.
     fn in_view_of_needs(&self, mut advice: Advice) -> Advice {
         if let Some(Tuning::Found(proposal)) = &self.tuning {
             advice.fixes.retain(|fix| !self.replaces(proposal, fix));
         }
-        for fix in &mut advice.fixes {
-            let mut changed =
-                fix.figures.iter().filter(|new| new.value != self.availability.value(new.metric));
-            if changed.any(|figure| figure.meets(&self.needs) == Some(false)) {
-                let warning = "That does not meet your needs.".to_owned();
+        for Proposal { figures, .. } in self.tuning.iter().flat_map(Tuning::proposals) {
+            if figures.value(AvailabilityMetric::StuckLock) == FigureValue::No {
+                advice.limits.retain(|limit| !limit.starts_with(NO_UNSTICK));
+            }
+            if figures.value(AvailabilityMetric::PauseTolerance) != FigureValue::Never {
+                advice.limits.retain(|limit| !limit.starts_with(NO_REPAIR));
+            }
+        }
+        for fix in advice.fixes.iter_mut().filter(|fix| !fix.figures.is_empty()) {
+            let figures = Availability { figures: fix.figures.clone() };
+            if let Some(warning) = figures.missed_since(&self.availability, &self.needs) {
                 fix.cost = Some(sentences([fix.cost.take(), Some(warning)]));
             }
         }
@@ -244,27 +250,30 @@ impl Assessor {
         fix.scenario.resources == self.scenario.resources && !gains_protection
     }
 
-    /// Returns the first offered fix that meets every need, if the design does not.
-    fn fix_for_needs(&self) -> Option<Proposal> {
-        let meets_needs = |figures: &[Figure]| {
-            figures.iter().all(|figure| figure.meets(&self.needs) != Some(false))
-        };
-        let is_measured = |fix: &&Fix| {
+    /// Returns the offered fixes that change only settings, and meet a need that the design misses.
+    fn fixes_for_needs(&self) -> Vec<Proposal> {
+        let is_measured = |fix: &Fix| {
             let is_known = |figure: &Figure| figure.value != FigureValue::NotKnown;
             !fix.figures.is_empty() && fix.figures.iter().all(is_known)
         };
-        if meets_needs(&self.availability.figures) {
-            return None;
-        }
-        let mut fixes = self.advice.as_ref()?.fixes.iter().filter(is_measured);
-        let fix = fixes.find(|fix| self.changes_only_settings(fix) && meets_needs(&fix.figures))?;
-        Some(Proposal {
-            title: fix.title.clone(),
-            effect: fix.summary(),
-            code: fix.code.clone(),
-            scenario: fix.scenario.clone(),
-            figures: Availability { figures: fix.figures.clone() },
-        })
+        let meets_new_need = |fix: &Fix| {
+            fix.figures.iter().zip(&self.availability.figures).any(|(new, old)| {
+                new.meets(&self.needs) == Some(true) && old.meets(&self.needs) == Some(false)
+            })
+        };
+        let fixes = self.advice.iter().flat_map(|advice| &advice.fixes);
+        fixes
+            .filter(|fix| {
+                is_measured(fix) && self.changes_only_settings(fix) && meets_new_need(fix)
+            })
+            .map(|fix| Proposal {
+                title: fix.title.clone(),
+                effect: fix.summary(),
+                code: fix.code.clone(),
+                scenario: fix.scenario.clone(),
+                figures: Availability { figures: fix.figures.clone() },
+            })
+            .collect()
     }
 
     /// Measures the next figure, and returns the stage that follows.
@@ -321,16 +330,21 @@ impl Assessor {
             return None;
         }
         // Two different values for one setting would leave the user guessing.
-        if let Some(proposal) = self.fix_for_needs() {
-            return Some(Tuning::Found(proposal));
-        }
-        let mut tuning = self.scenario.tune(&self.needs, &self.availability).ok()?;
-        let proposals = match &mut tuning {
-            Tuning::Met => &mut [],
-            Tuning::Found(proposal) => std::slice::from_mut(proposal),
-            Tuning::Conflict { closest, .. } => &mut closest[..],
+        let fixes = self.fixes_for_needs();
+        let meets_needs = |fix: &&Proposal| {
+            fix.figures.figures.iter().all(|figure| figure.meets(&self.needs) != Some(false))
         };
-        for proposal in proposals {
+        if let Some(fix) = fixes.iter().find(meets_needs) {
+            return Some(Tuning::Found(fix.clone()));
+        }
+
+        let mut tuning = self.scenario.tune(&self.needs, &self.availability).ok()?;
+        // A fix may remove an obstacle that no duration does.
+        if matches!(tuning, Tuning::Conflict { .. }) {
+            let tune_after = |fix| self.scenario.tune_after(fix, &self.needs, &self.availability);
+            tuning = fixes.iter().find_map(tune_after).unwrap_or(tuning);
+        }
+        for proposal in tuning.proposals_mut() {
             let risk = new_risk(&self.scenario, &proposal.scenario);
             proposal.effect = sentences([Some(proposal.effect.clone()), risk]);
             if self.is_from_questions {

@@ -34,7 +34,8 @@ fn all_code(scenario: &Scenario) -> Vec<CodeBlock> {
     for (index, resource) in scenario.resources.iter().enumerate() {
         let checks = resource.check.iter().flat_map(|checks| checks.as_slice());
         for check in checks.filter(|check| is_as_in_code(scenario, resource, **check)) {
-            for block in check_code(scenario, *check, scenario.resource_kind(index)) {
+            let code = check_code(scenario, *check, scenario.resource_kind(index));
+            for block in code.into_iter().map(flag_example_ttl) {
                 if !blocks.contains(&block) {
                     blocks.push(block);
                 }
@@ -84,11 +85,21 @@ fn check_code(scenario: &Scenario, check: Check, kind: ResourceKind) -> Vec<Code
             titles.filter_map(|title| card.in_any_language(title)).collect()
         }),
         Check::IdempotencyKey if kind == ResourceKind::Effects => vec![shared_request()],
-        Check::IdempotencyKey => {
+        Check::IdempotencyKey if kind == ResourceKind::Log => {
             Vec::from_iter(card.in_any_language(Vocabulary::CHECK_KEY_SNIPPET))
         }
         _ => Vec::new(),
     }
+}
+
+/// Adds a warning to the title of a snippet that sets a TTL. The snippets were tested with 30 s,
+/// whatever the design's TTL is.
+fn flag_example_ttl(mut block: CodeBlock) -> CodeBlock {
+    let mut numbers = block.code.split(|character: char| !character.is_ascii_digit());
+    if numbers.any(|number| ["30", "30000"].contains(&number)) {
+        block.title += " (use your own TTL for its 30 s)";
+    }
+    block
 }
 
 /// The tested snippets for a design's lock service.

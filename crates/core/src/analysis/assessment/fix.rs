@@ -43,13 +43,15 @@ impl Advice {
     }
 
     /// Groups the changes that are not offered under their headings.
-    pub(super) fn others(&self) -> [(&'static str, Vec<&Fix>); 3] {
-        let (undecided, refuted) =
-            self.insufficient.iter().partition(|fix| fix.rating == Rating::NotKnown);
+    pub(super) fn others(&self) -> [(&'static str, Vec<&Fix>); 4] {
+        let rated = |ratings: &[Rating]| {
+            self.insufficient.iter().filter(|fix| ratings.contains(&fix.rating)).collect()
+        };
         [
             ("Also helps", self.alternatives.iter().collect()),
-            ("Not enough to protect the data", refuted),
-            ("Not known to protect the data", undecided),
+            ("Protects the data, but loses work", rated(&[Rating::Protected, Rating::NoData])),
+            ("Not enough to protect the data", rated(&[Rating::Lucky, Rating::Broken])),
+            ("Not known to protect the data", rated(&[Rating::NotKnown])),
         ]
     }
 }

@@ -95,6 +95,9 @@ impl DesignReport {
                 let problem = card.title.to_lowercase();
                 format!("The figures meet your needs, but {problem}.")
             }
+            None if self.ends_with_connection && self.needs.failover.is_some() => {
+                "Your settings meet your needs. The failover time is for a crashed process, not a dead machine.".to_owned()
+            }
             None => "Your settings meet your needs.".to_owned(),
         }
     }
@@ -110,7 +113,7 @@ impl DesignReport {
     pub fn fixes_heading(&self) -> &'static str {
         let has_settings = matches!(self.tuning, Some(Tuning::Found(_)));
         match &self.advice {
-            Some(advice) if advice.fixes.is_empty() && has_settings => "Other changes",
+            Some(advice) if advice.fixes.is_empty() && has_settings => "With your current settings",
             Some(advice) if advice.fixes.is_empty() && self.safety.rating.is_safe() => {
                 "No fix found to keep the work going"
             }

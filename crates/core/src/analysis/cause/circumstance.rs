@@ -416,6 +416,8 @@ impl<'a> Context<'a> {
                     .any(|renewal| (from..=write.decided_at).contains(&renewal.at))
         });
 
+        let stops_renewals = grant.renewals.last().is_some_and(|renewal| renewal.at <= to);
+
         let mut notes = self.history.clients[grant.client.index()].notes_between(from, to);
         let has_stepped_down =
             notes.any(|it| matches!(it.note, Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. }));
@@ -450,6 +452,10 @@ impl<'a> Context<'a> {
             _ if has_stepped_down => format!("{name} gave up its lease"),
             _ if has_gone_down => format!("{name} went down meanwhile"),
             _ if has_written => format!("{name} had already written"),
+            (_, Some(ending)) if stops_renewals && !self.is_harmless => {
+                let gap = short_duration(ending.at.since(to));
+                format!("{name} never renewed again, and lost its lease {gap} afterward")
+            }
             _ => format!("{name} kept its lease"),
         })
     }

@@ -248,7 +248,7 @@ impl Consequence {
             Self::Harm { .. } => without("there would have been no harm"),
             Self::Hindrance { finding, is_caused } => {
                 let hindrance = match finding {
-                    Some(FindingId::NeedlessStepDown) => "a needless step-down",
+                    Some(FindingId::NeedlessStepDown) => "a needless loss of the lease",
                     Some(FindingId::WorkStopped) => "a halt in the work",
                     Some(FindingId::ValidWriteRejected) => "the rejection of a valid write",
                     _ => "a long delay",

@@ -345,8 +345,11 @@ impl<'a> Describer<'a> {
 
     /// Names the faults of `example` without their timing, if they have a short description.
     pub(super) fn short_weakness(&self, example: &Counterexample) -> Option<String> {
-        if !(1..=2).contains(&example.moves.len()) || !self.design_changes().is_empty() {
+        if example.moves.is_empty() || !self.design_changes().is_empty() {
             return None;
+        }
+        if example.moves.len() > 2 {
+            return Some(format!("Several faults together can {}.", self.harm_verb(example)));
         }
         let faults: Option<Vec<_>> = example.moves.iter().map(|mv| self.fault_noun(mv)).collect();
         let cause = describe::capitalized(&faults?.join(" together with "));

@@ -190,8 +190,19 @@ impl Search {
         // that there is no guard, which needs no explanation.
         match self.first_gap() {
             None | Some(Gap::Unchecked | Gap::NotDeduplicated | Gap::UnconfirmedRead) => weakness,
+            Some(Gap::TokensRepeat | Gap::TokensReset(_)) if self.tokens_increase(example) => {
+                format!("{weakness} There is a second flaw. {}", self.guarantee.reason)
+            }
             Some(_) => format!("{weakness} {}", self.guarantee.reason),
         }
+    }
+
+    /// Returns whether each grant in the run of `example` has a higher token than the one before.
+    fn tokens_increase(&self, example: &Counterexample) -> bool {
+        example.scenario(self.harness_of(example)).run().is_ok_and(|run| {
+            let tokens = run.report.history.grants.iter().map(|grant| grant.token);
+            tokens.is_sorted_by(|earlier, later| earlier < later)
+        })
     }
 
     fn describe_protection(&self) -> String {

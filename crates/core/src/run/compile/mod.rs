@@ -158,7 +158,8 @@ impl<'a> Compiler<'a> {
         // Clients of a Raft group never request a lease.
         let ttl = match group {
             Some(_) => None,
-            None => self.service.idle_timeout().or(longest_ttl(&clients)),
+            None if self.scenario.service.features().has_ttl => longest_ttl(&clients),
+            None => self.service.idle_timeout(),
         };
         Compiled {
             simulated_records: 0,

@@ -90,6 +90,11 @@ pub fn plain(text: &str) -> String {
     text.replace('\u{a0}', " ")
 }
 
+/// Puts "the" before the name of a setting, unless the name is code: "the TTL", but "`ttl`".
+pub(crate) fn with_article(name: &str) -> String {
+    if name.starts_with('`') { name.to_owned() } else { format!("the {name}") }
+}
+
 /// Converts the first character to uppercase if it is ASCII.
 pub fn capitalized(text: &str) -> String {
     let mut text = text.to_owned();

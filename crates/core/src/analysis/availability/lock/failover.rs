@@ -333,8 +333,10 @@ impl Pair<'_> {
         let period = self.retry_period();
         match alone.freed {
             Some(freed) => {
+                let min_hold = self.base.service.resolved().min_hold().unwrap_or_default();
+                let held_until = freed.at.max(acquired + min_hold);
                 // The last attempt that arrives while the lock is still held.
-                let last = freed.at - self.successor.shortest_one_way() - GRAIN;
+                let last = held_until - self.successor.shortest_one_way() - GRAIN;
                 TimeRange::new((last - period).max(acquired), last)
             }
             // The lock neither becomes free nor expires, so the timing makes no difference.

@@ -59,6 +59,7 @@ impl Pair<'_> {
         self.setting(key, Some(value)).unwrap_or_else(|| match key {
             "renew_every" => "the renewal interval".to_owned(),
             "renew_deadline" => "the renewal deadline".to_owned(),
+            "work_limit" => "the time allowed between two polls".to_owned(),
             MIN_HOLD => "the minimum hold time".to_owned(),
             _ => format!("the {}", key.replace('_', " ")),
         })
@@ -82,13 +83,16 @@ impl Pair<'_> {
         self.setting("ttl", self.lease.ttl.duration()).unwrap_or(general)
     }
 
+    /// Returns the name of the TTL with its article, if it needs one.
+    fn ttl_noun(&self) -> String {
+        describe::with_article(&self.ttl_name())
+    }
+
     /// Returns the holder's granted TTL as a noun phrase: "`timeout` (5 s)" or "the TTL (5 s)".
     pub(super) fn ttl_phrase(&self) -> String {
-        let name = self.ttl_name();
-        let article = if name.starts_with('`') { "" } else { "the " };
         let granted = self.base.service.granted_ttl(self.lease.ttl);
         let remark = if granted == self.lease.ttl { "" } else { " granted" };
-        format!("{article}{name} ({}{remark})", amount(granted.duration().unwrap_or_default()))
+        format!("{} ({}{remark})", self.ttl_noun(), amount(granted.duration().unwrap_or_default()))
     }
 
     /// Returns a noun phrase for the time that the lock service keeps a lease without renewals.
@@ -97,7 +101,7 @@ impl Pair<'_> {
             return self.setting_with_value("idle_timeout", timeout);
         }
         match self.lease.ttl.duration().filter(|_| self.base.service.features().doubles_ttl) {
-            Some(ttl) => format!("twice the {} of {}", amount(ttl), self.ttl_name()),
+            Some(ttl) => format!("twice {} (2 × {})", self.ttl_noun(), amount(ttl)),
             None => self.ttl_phrase(),
         }
     }

@@ -5,7 +5,7 @@ use crate::analysis::availability::{Design, Kind, with_explicit_end};
 use crate::scenario::{Scenario, Service};
 use crate::sim::protocol::{CountedFrom, LeaseSettings, Ttl};
 use crate::sim::time::Duration;
-use crate::trace::describe::{capitalized, short_duration};
+use crate::trace::describe::{capitalized, short_duration, with_article};
 
 /// The number of renewals that must fit into a TTL, so that one of them may fail.
 pub(super) const RENEWALS_PER_TTL: u64 = 3;
@@ -122,8 +122,7 @@ pub(super) fn ttl_name(service: &Service) -> String {
 
 /// Returns the name of the TTL with its article, if it needs one.
 pub(super) fn ttl_phrase(service: &Service) -> String {
-    let name = ttl_name(service);
-    if name.starts_with('`') { name } else { format!("the {name}") }
+    with_article(&ttl_name(service))
 }
 
 /// Returns the name of the server for the start of a sentence.

@@ -18,6 +18,7 @@ use crate::report::AvailabilityLimits;
 use crate::scenario::{CodeBlock, Errors, Scenario};
 use crate::sim::time::Duration;
 
+use ladder::Ladder;
 use solver::{EFFORTS, Need, Solver};
 
 /// The answer to a set of needs.
@@ -67,6 +68,35 @@ impl Scenario {
         needs: &AvailabilityLimits,
         figures: &Availability,
     ) -> Result<Tuning, Errors> {
+        self.tune_with_baseline(needs, figures, figures)
+    }
+
+    /// Like [`Scenario::tune`], but every proposal starts with the change `first`.
+    ///
+    /// Returns `None` if `first` changes settings that the search could change by itself.
+    pub(crate) fn tune_after(
+        &self,
+        first: &Proposal,
+        needs: &AvailabilityLimits,
+        figures: &Availability,
+    ) -> Option<Tuning> {
+        if !settings::changes(self, &first.scenario).is_empty() {
+            return None;
+        }
+        let mut tuning = first.scenario.tune_with_baseline(needs, &first.figures, figures).ok()?;
+        for proposal in tuning.proposals_mut() {
+            proposal.title = format!("{}. {}", first.title, proposal.title);
+        }
+        Some(tuning)
+    }
+
+    /// Searches from this scenario, which has `figures`, and compares proposals with `baseline`.
+    fn tune_with_baseline(
+        &self,
+        needs: &AvailabilityLimits,
+        figures: &Availability,
+        baseline: &Availability,
+    ) -> Result<Tuning, Errors> {
         let design = Design::of(self)?;
         let expects_stuck_lock = needs.stuck_lock == Some(true);
         if expects_stuck_lock && figures.value(AvailabilityMetric::StuckLock) != FigureValue::Yes {
@@ -74,25 +104,58 @@ impl Scenario {
             return Ok(Tuning::Conflict { sentence, closest: Vec::new() });
         }
 
-        let need = |metric: AvailabilityMetric| match metric {
-            AvailabilityMetric::StuckLock => {
-                (needs.stuck_lock == Some(false)).then_some(Need { metric, time: Duration::ZERO })
-            }
-            _ => Some(Need { metric, time: metric.need(needs)? }),
-        };
-        // Tolerances come before failover times, because testing them is cheaper.
-        let needs: Vec<_> = AvailabilityMetric::ALL.into_iter().rev().filter_map(need).collect();
-
+        let needs = Need::all(needs);
         let mut solver = Solver::new(self, design, &needs);
         for &need in &needs {
             solver.assume(need, need.is_met_by(figures));
         }
-        let mut tuner = Tuner { original: self, figures, solver };
+        let mut tuner = Tuner { original: self, figures, baseline, solver };
         Ok(tuner.answer(&needs))
     }
 }
 
+impl Tuning {
+    /// Returns the change that meets the needs, or those that come closest.
+    pub(crate) fn proposals(&self) -> &[Proposal] {
+        match self {
+            Self::Met => &[],
+            Self::Found(proposal) => std::slice::from_ref(proposal),
+            Self::Conflict { closest, .. } => closest,
+        }
+    }
+
+    pub(crate) fn proposals_mut(&mut self) -> &mut [Proposal] {
+        match self {
+            Self::Met => &mut [],
+            Self::Found(proposal) => std::slice::from_mut(proposal),
+            Self::Conflict { closest, .. } => closest,
+        }
+    }
+}
+
+impl Availability {
+    /// Names the needs that these figures miss, among the figures that differ from `before`.
+    pub(crate) fn missed_since(&self, before: &Self, needs: &AvailabilityLimits) -> Option<String> {
+        let mut missed = Need::all(needs);
+        missed.retain(|need| {
+            self.value(need.metric) != before.value(need.metric) && !need.is_met_by(self)
+        });
+        (!missed.is_empty()).then(|| wording::missed(&missed))
+    }
+}
+
 impl Need {
+    /// Lists the needs. Tolerances come before failover times, because testing them is cheaper.
+    fn all(needs: &AvailabilityLimits) -> Vec<Self> {
+        let need = |metric: AvailabilityMetric| match metric {
+            AvailabilityMetric::StuckLock => {
+                (needs.stuck_lock == Some(false)).then_some(Self { metric, time: Duration::ZERO })
+            }
+            _ => Some(Self { metric, time: metric.need(needs)? }),
+        };
+        AvailabilityMetric::ALL.into_iter().rev().filter_map(need).collect()
+    }
+
     fn is_met_by(self, figures: &Availability) -> bool {
         self.metric.is_met(figures.value(self.metric), self.time)
     }
@@ -103,6 +166,8 @@ struct Tuner<'a> {
     original: &'a Scenario,
     /// The figures of the original scenario.
     figures: &'a Availability,
+    /// The figures that the user has now, with which a proposal is compared.
+    baseline: &'a Availability,
     solver: Solver<'a>,
 }
 
@@ -153,7 +218,7 @@ impl Tuner<'_> {
 
         for option in &mut closest {
             let is_lost =
-                |need: &Need| need.is_met_by(self.figures) && !need.is_met_by(&option.figures);
+                |need: &Need| need.is_met_by(self.baseline) && !need.is_met_by(&option.figures);
             let lost: Vec<_> = needs.iter().copied().filter(is_lost).collect();
             if !lost.is_empty() {
                 option.effect += &format!(" {}", wording::no_longer_met(&lost));
@@ -207,7 +272,7 @@ impl Tuner<'_> {
             return None;
         }
 
-        let effect = wording::effect(needs, self.figures, &figures);
+        let effect = wording::effect(needs, self.baseline, &figures);
         let scales_clients = settings::scales_deadlines(self.original, &scenario);
         let title = wording::title(&changes, scales_clients);
         Some(Proposal { title, effect, code: Vec::new(), scenario, figures })
@@ -243,7 +308,7 @@ impl Tuner<'_> {
                 && best.is_visibly_better_than(before)
                 && !extreme.is_beyond_ttl(need, &best)
             {
-                reachable.push(Need { time: need.metric.round(time), ..need });
+                reachable.push(Need { time: modest_goal(time, before), ..need });
             }
             sentence.get_or_insert_with(|| wording::out_of_reach(need, &extreme, &best));
         }
@@ -252,4 +317,15 @@ impl Tuner<'_> {
         let nearest = if is_progress { self.propose(&reachable) } else { None };
         Shortfall { sentence: sentence.unwrap_or_else(|| wording::harmful(needs)), nearest }
     }
+}
+
+/// Returns the value to aim for if extreme settings improve the figure `before` to `best`.
+///
+/// The last seconds of a tolerance take absurdly frequent renewals, so it is rounded down.
+fn modest_goal(best: Duration, before: &Figure) -> Duration {
+    let mut rungs = Ladder::Round.rungs(Duration::ZERO).into_iter();
+    let below = rungs.rfind(|rung| *rung <= best);
+    let is_gain = |rung: &Duration| Some(*rung) > before.value.duration();
+    let modest = below.filter(|rung| before.metric.is_tolerance() && is_gain(rung));
+    modest.unwrap_or_else(|| before.metric.round(best))
 }

@@ -611,7 +611,14 @@ impl<'a> Solver<'a> {
         let ttl = candidate.index(Role::Ttl).and_then(|ttl| candidate.values[ttl]);
         let values = [candidate.knobs[index].original, ttl].into_iter();
         let mut lowered = values.map(|value| self.with_value(&candidate, index, value));
-        lowered.find(|it| self.rules.check(&it.scenario).is_ok()).unwrap_or(candidate.clone())
+        // The rules accept the original TTL even if the server shortens it.
+        let granted = |it: &Candidate| {
+            let service = &it.scenario.service;
+            service.granted_ttl(service.effective_ttl())
+        };
+        let keeps_ttl = |it: &Candidate| granted(it) == granted(&candidate);
+        let found = lowered.find(|it| keeps_ttl(it) && self.rules.check(&it.scenario).is_ok());
+        found.unwrap_or_else(|| candidate.clone())
     }
 
     /// Returns the values that lead from the original value of the knob at `index` to its current

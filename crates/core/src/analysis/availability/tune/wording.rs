@@ -47,8 +47,12 @@ pub(super) fn effect(needs: &[Need], before: &Availability, after: &Availability
     }
 
     let is_about_sticking = |figure: &&Figure| figure.metric == AvailabilityMetric::StuckLock;
+    let unsticks = !needs.is_empty()
+        && before.value(AvailabilityMetric::StuckLock) == FigureValue::Yes
+        && after.value(AvailabilityMetric::StuckLock) == FigureValue::No;
+    let mentions_sticking = unsticks || needed.iter().any(is_about_sticking);
     let sentences = [
-        needed.iter().any(is_about_sticking).then(|| "The lock cannot get stuck.".to_owned()),
+        mentions_sticking.then(|| "The lock cannot get stuck.".to_owned()),
         failovers(&needed, "takes"),
         tolerances(&needed).map(|faults| format!("Survives {faults}.")),
         failovers(&worse, "then takes"),
@@ -91,9 +95,15 @@ fn fault(metric: AvailabilityMetric) -> &'static str {
 
 /// Returns a verb phrase for needs, which follows "settings that".
 fn goal(needs: &[Need]) -> String {
+    let has = |metric| needs.iter().any(|need| need.metric == metric);
+    let has_both_failovers =
+        has(AvailabilityMetric::Failover) && has(AvailabilityMetric::CleanFailover);
     let phrase = |need: &Need| {
         let time = short_duration(need.time);
         match need.metric {
+            AvailabilityMetric::Failover if has_both_failovers => {
+                format!("fail over within {time} of a crash")
+            }
             AvailabilityMetric::Failover => format!("fail over within {time}"),
             AvailabilityMetric::CleanFailover => format!("fail over within {time} of a shutdown"),
             AvailabilityMetric::StuckLock => "keep the lock from getting stuck".to_owned(),
@@ -120,6 +130,11 @@ pub(super) fn conflict(scenario: &Scenario, failovers: &[Need], tolerances: &[Ne
 /// Warns that a change gives up needs that the current settings meet.
 pub(super) fn no_longer_met(needs: &[Need]) -> String {
     format!("These settings no longer {}.", goal(needs))
+}
+
+/// Warns that a fix leaves needs unmet.
+pub(super) fn missed(needs: &[Need]) -> String {
+    format!("That misses your need to {}.", goal(needs))
 }
 
 pub(super) fn not_measurable(need: Need) -> String {

@@ -11,6 +11,7 @@ use crate::model::resource::{Check, Checks, ResourceKind};
 use crate::model::service::{IDLE_TIMEOUT, Vocabulary};
 use crate::scenario::{Action, Client, ProcessName, Resource, Scenario, Step, Write};
 use crate::sim::time::Duration;
+use crate::trace::describe::with_article;
 
 /// A scenario to edit and the resource to protect.
 pub(super) struct Editor<'a> {
@@ -64,11 +65,14 @@ impl Editor<'_> {
 
     /// Returns the name of the TTL for a title that states its new value, and records that in
     /// `stated_setting`. `general` is the lock service's name for it.
-    pub(super) fn state_ttl_name(&mut self, general: &str) -> String {
+    pub(super) fn state_ttl_name(&mut self) -> String {
         let service = &self.scenario.service;
         // A lock that belongs to a connection has an idle timeout in place of a TTL.
         self.stated_setting = service.setting_name("ttl").or(service.setting_name(IDLE_TIMEOUT));
-        self.stated_setting.map_or_else(|| format!("the {general}"), |name| format!("`{name}`"))
+        match self.stated_setting {
+            Some(name) => format!("`{name}`"),
+            None => with_article(&self.vocabulary().ttl_term()),
+        }
     }
 
     /// Returns " to NAME" if the scenario has several resources, and otherwise nothing. The

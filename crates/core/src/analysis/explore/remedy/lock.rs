@@ -48,7 +48,8 @@ pub(super) fn add_ttl(editor: &mut Editor<'_>) -> Option<String> {
     if editor.ttl.is_some() || !uses_lock(editor.scenario) {
         return None;
     }
-    let general_name = editor.vocabulary().ttl?;
+    // Only a lock service with a name for the TTL lets the user set it.
+    editor.vocabulary().ttl?;
     let job_with_margin = editor.scenario.longest_job().times(2);
     let system_ttl = editor.scenario.service.system.ttl.duration();
     let ttl = match system_ttl {
@@ -58,7 +59,7 @@ pub(super) fn add_ttl(editor: &mut Editor<'_>) -> Option<String> {
     editor.scenario.set_ttl(Ttl::After(ttl));
     editor.ttl = Some(ttl);
 
-    let name = editor.state_ttl_name(general_name);
+    let name = editor.state_ttl_name();
     let title = format!("Let the lock expire: set {name} to {}", short_duration(ttl));
     // The clients of a lock that normally has no TTL must learn to renew it.
     let needs_renewal = system_ttl.is_none() || ttl < job_with_margin;
@@ -168,7 +169,8 @@ pub(super) fn hold_longer(editor: &mut Editor<'_>) -> Option<String> {
 
 /// Raises the TTL, so that it takes a longer pause to lose the lease.
 pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
-    let general_name = editor.vocabulary().ttl?;
+    // Only a lock service with a name for the TTL lets the user set it.
+    editor.vocabulary().ttl?;
     let old = editor.ttl?;
     let job = editor.scenario.longest_job();
     // A lease that is not renewed must cover the job, with room to spare.
@@ -177,7 +179,7 @@ pub(super) fn longer_ttl(editor: &mut Editor<'_>) -> Option<String> {
     let min = min.max(editor.fault_length.times(3));
     let ttl = choose_ttl(&editor.scenario.service, min).filter(|ttl| *ttl > old)?;
     set_ttl(editor, ttl);
-    let name = editor.state_ttl_name(general_name);
+    let name = editor.state_ttl_name();
     Some(format!("Raise {name} to {}", short_duration(ttl)))
 }
 

@@ -46,12 +46,16 @@ impl Pair<'_> {
                     ),
                 }
             }
-            FigureValue::Time(time) if releases => self.explain_release(time) + &self.assumption(),
+            FigureValue::Time(time) if releases && !self.needs_no_release(time) => {
+                self.explain_release(time) + &self.assumption()
+            }
             FigureValue::Time(_) if self.ttl.is_none() => format!(
                 "A {successor} gets the lock as soon as it asks. Its startup time is not included."
             ),
             FigureValue::Time(time) => self.explain_expiry(time, alone) + &self.assumption(),
-            _ if releases => format!("The {holder}'s release does not free the lock."),
+            _ if releases && alone.freed.is_none() => {
+                format!("The {holder}'s release does not free the lock.")
+            }
             _ => self.explain_no_expiry(),
         };
         Wording { sentence, consequence: self.failover_consequence(metric, value) }
@@ -81,13 +85,27 @@ impl Pair<'_> {
         time <= self.message_time().min(self.slowest_retry().divided_by(2))
     }
 
+    /// Returns whether a successor that took only `time` would have got the lock without a release.
+    /// Otherwise, one that makes single attempts would have had to wait for its next.
+    fn needs_no_release(&self, time: Duration) -> bool {
+        self.ttl.is_none() && self.successor.usage.makes_single_attempts && self.is_prompt(time)
+    }
+
     /// Returns the library's name for the interval between the successor's requests.
     fn retry_setting(&self) -> Option<String> {
-        if let Some(name) = self.setting("retry_every", Some(self.successor.usage.retry_every)) {
+        let interval = self.successor.usage.retry_every;
+        if let Some(name) = self.setting("retry_every", Some(interval)) {
             return Some(name);
         }
+        // The interval can also be a multiple of a setting.
+        let service = &self.base.service;
+        if service.preset_value("retry_every") == Some(SettingValue::Duration(interval))
+            && let Some(name) = service.preset.as_ref()?.dedicated_setting("retry_every")
+        {
+            return Some(format!("`{name}`"));
+        }
         // A client with a session also hears from the server at each heartbeat.
-        let has_sessions = self.base.service.features().has_sessions;
+        let has_sessions = service.features().has_sessions;
         let heartbeat = self.successor_lease.renew_every.filter(|_| has_sessions)?;
         self.setting("renew_every", Some(heartbeat))
     }
@@ -342,7 +360,9 @@ impl Pair<'_> {
     /// Explains why no single fault leaves the lock stuck.
     pub(in crate::analysis::availability::lock) fn explain_recovery(&self) -> Wording {
         let sentence = if self.ttl.is_some() || self.idle_timeout().is_some() {
-            format!("An abandoned lock can be taken after {}.", self.lifetime())
+            let delay = self.lock_delay_name().map(|name| format!(" and the {name}"));
+            let delay = delay.unwrap_or_default();
+            format!("An abandoned lock can be taken after {}{delay}.", self.lifetime())
         } else if let Some(keepalive) = self.keepalive() {
             let time = AvailabilityMetric::Failover.format(keepalive.longest_wait());
             format!("TCP keepalive frees the lock of a dead machine, but only after up to {time}.")

@@ -6,7 +6,7 @@ use crate::analysis::availability::lock::pair::Pair;
 use crate::analysis::availability::lock::terms::{amount, aside};
 use crate::analysis::availability::lock::tolerance::{Disruption, Failure};
 use crate::analysis::availability::watch::Loss;
-use crate::sim::protocol::{CountedFrom, DoubtCountedFrom, GrantEnd, LossSignal};
+use crate::sim::protocol::{CountedFrom, DoubtCountedFrom, GrantEnd, LossSignal, OnLoss};
 use crate::sim::time::Duration;
 use crate::trace::describe::capitalized;
 
@@ -37,8 +37,10 @@ impl Pair<'_> {
             Disruption::Partition => format!("{server} is unreachable {length}"),
             Disruption::Pause | Disruption::None => format!("it pauses {length}"),
         };
-        let verb =
-            if matches!(loss, Loss::StepDown(_)) { "steps down" } else { "can lose the lock" };
+        // The figure is the worst case, so a longer fault at a better time may do nothing.
+        let steps_down =
+            matches!(loss, Loss::StepDown(_)) && self.lease.loss.on_loss != OnLoss::Ignore;
+        let verb = if steps_down { "can step down" } else { "can lose the lock" };
         let needs_longer_job = self.needs_longer_job(loss);
         let opening = if needs_longer_job { "During a longer job, the" } else { "The" };
         let consequence = format!("{opening} {} {verb} if {condition}.", self.holder_noun());
@@ -49,7 +51,12 @@ impl Pair<'_> {
         let missed_own_renewal = was_denied
             && is_conditional
             && disruption == Disruption::Partition
-            && matches!(loss, Loss::StepDown(LossSignal::RenewalDenied) | Loss::Takeover);
+            && matches!(
+                loss,
+                Loss::StepDown(LossSignal::RenewalDenied)
+                    | Loss::Takeover
+                    | Loss::Ended(GrantEnd::Expiry)
+            );
         let mut sentence = if fails_at_any_restart {
             self.explain_loss_at_restart(loss)
         } else if missed_own_renewal {
@@ -141,6 +148,14 @@ impl Pair<'_> {
             return format!("The {holder}'s connection fails, which ends the lock.");
         }
 
+        if let Some(window) = self.short_renewal_window()
+            && disruption != Disruption::Pause
+            && !missed_own_deadline
+        {
+            let window = amount(window);
+            return format!("The {holder} stops renewing after {window} without a response.");
+        }
+
         // A holder's own deadline does not follow a server that waits for longer than the TTL.
         let lifetime = if missed_own_deadline { self.ttl_phrase() } else { self.lifetime() };
         let has_margin = missed_own_deadline && deadline.safety_margin > Duration::ZERO;
@@ -166,6 +181,14 @@ impl Pair<'_> {
             _ => format!("The outage, {age} and retry delays"),
         };
         format!("{sum} must fit into {lifetime}{margin}.")
+    }
+
+    /// Returns the time for which the holder retries a renewal, if its lease lasts longer.
+    fn short_renewal_window(&self) -> Option<Duration> {
+        let factor = if self.base.service.features().doubles_ttl { 2 } else { 1 };
+        let lifetime = self.ttl?.times(factor);
+        let window = self.lease.retry.renewal_window?;
+        (self.lease.renew_every.is_some() && window < lifetime).then_some(window)
     }
 
     /// Explains why the holder loses the lock without any fault.
