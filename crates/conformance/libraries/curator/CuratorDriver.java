@@ -13,22 +13,11 @@ import org.apache.zookeeper.data.Stat;
 
 /** The driver for Curator's LeaderLatch, or its InterProcessMutex with `preset=curator-mutex`. */
 class CuratorDriver extends Driver {
-  /** Exposes the path of the lock's node. */
-  private static class Mutex extends InterProcessMutex {
-    Mutex(CuratorFramework client, String path) {
-      super(client, path);
-    }
-
-    String node() {
-      return getLockPath();
-    }
-  }
-
   private final CuratorFramework client;
   private final String path = "/locks/" + settings.get("lock");
   private final String dataPath = "/data/" + settings.get("lock");
   private LeaderLatch latch;
-  private volatile Mutex mutex;
+  private volatile FencedMutex mutex;
   /** The node that the program captured with its grant. */
   private String node;
 
@@ -53,15 +42,15 @@ class CuratorDriver extends Driver {
     client.create().orSetData().creatingParentsIfNeeded().forPath(dataPath);
     String warmUpPath = "/warm-up/" + ProcessHandle.current().pid();
     try (var warmUp = new LeaderLatch(client, warmUpPath)) {
+      warmUp.start();
       lead(warmUp);
     }
-    if ("curator-mutex".equals(settings.get("preset"))) mutex = new Mutex(client, path);
+    if ("curator-mutex".equals(settings.get("preset"))) mutex = new FencedMutex(client, path);
   }
 
   // snippet: Get the token
   long lead(LeaderLatch latch) throws Exception {
-    latch.start();
-    latch.await(); // waits until this client leads
+    latch.await(); // waits until this client leads; start the latch first
     // Keep the node and the token. After a loss, the latch may create a new node.
     node = latch.getLastPathIsLeader();
     Stat stat = client.checkExists().forPath(node);
@@ -70,14 +59,32 @@ class CuratorDriver extends Driver {
   }
   // end
 
+  // snippet: Get a mutex's node and token
+  // Use this in place of InterProcessMutex, whose getLockPath() is protected.
+  static class FencedMutex extends InterProcessMutex {
+    FencedMutex(CuratorFramework client, String path) { super(client, path); }
+    String node() { return getLockPath(); }
+  }
+
+  long lock(FencedMutex mutex) throws Exception {
+    mutex.acquire();
+    node = mutex.node();
+    Stat stat = client.checkExists().forPath(node);
+    if (stat == null) throw new IllegalStateException("the lock was already lost");
+    return stat.getCzxid();
+  }
+  // end
+
   @Override String acquire(boolean waits) throws Exception {
     if (mutex == null) {
       latch = new LeaderLatch(client, path, settings.get("identity"));
       latch.addListener(new Reporter(), Executors.newSingleThreadExecutor());
+      latch.start();
       token = lead(latch);
-    } else {
+    } else if (mutex.isOwnedByCurrentThread()) {
       mutex.acquire();
-      if (!mutex.node().equals(node)) token = czxid(node = mutex.node());
+    } else {
+      token = lock(mutex);
     }
     if ("sequence".equals(settings.get("token_from"))) token = sequenceNumber(node);
     return "granted " + token;

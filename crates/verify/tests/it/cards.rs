@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use leaseline::Document;
 use leaseline::model::service::System;
-use leaseline::scenario::CodeBlock;
+use leaseline::scenario::{CodeBlock, Preset};
 use leaseline_verify::conformance::{Recording, recorded_systems};
 use leaseline_verify::files;
 use serde_json::Value;
@@ -118,4 +118,16 @@ fn the_reports_copy_of_the_snippets_is_up_to_date() {
     }
     let text = serde_json::to_string_pretty(&cards).expect("serializable") + "\n";
     assert_up_to_date("crates/core/snippets/cards.json", &text);
+}
+
+/// The report would leave out a snippet that it cannot find.
+#[test]
+fn every_snippet_that_a_preset_names_was_recorded() {
+    for preset in Preset::all() {
+        let recordings = recordings_of(preset.system);
+        for title in preset.remedies.iter().flat_map(|remedy| &remedy.snippets) {
+            let mut recorded = recordings.iter().flat_map(|recording| &recording.snippets);
+            assert!(recorded.any(|snippet| snippet.title == *title), "{}: {title}", preset.name);
+        }
+    }
 }

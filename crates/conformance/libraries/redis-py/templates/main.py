@@ -11,9 +11,9 @@ worker_id = "worker-1"
 
 
 def run_job():
-    ttl = client.pttl("report")
+    ttl = client.pttl("lock:report")
     print("never expires" if ttl == -1 else f"expires in {math.ceil(ttl / 1000)} s")
-    print("fixed token", client.get("report") == worker_id.encode())
+    print("fixed token", client.get("lock:report") == worker_id.encode())
     print("sleep", lock.sleep)
     print("socket timeout", client.connection_pool.get_connection().socket_timeout)
     time.sleep(4)
@@ -21,4 +21,4 @@ def run_job():
 
 
 # template: Take the lock
-print("released", not client.exists("report"))
+print("released", not client.exists("lock:report"))
