@@ -733,3 +733,69 @@ fn consuls_code_takes_the_token_that_was_simulated() {
         assert!(report.code.iter().any(|block| block.code.contains("ModifyIndex")), "{lock}");
     }
 }
+
+#[test]
+fn a_token_that_restarts_after_a_cleanup_is_rated_alike_at_every_ttl() {
+    for ttl in ["10s", "60s", "4m"] {
+        let plain =
+            answers(&format!("kafka-consumer session.timeout.ms={ttl}"), Work::Update, "4s");
+        let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
+        assert_eq!(report.safety.rating, Rating::Broken, "{ttl}: {}", report.safety.sentence);
+    }
+}
+
+#[test]
+fn a_lease_that_no_waiter_outlasts_is_not_said_to_be_lost() {
+    let lock = "dynamodb ttl=15s renew_every=never acquire_timeout=5s on_loss=ignore";
+    let report = design_report(&answers(lock, Work::Effect, "2m"));
+    assert_eq!(report.cards()[1].title, "A waiter gives up too soon");
+
+    let pause = report.figure(AvailabilityMetric::PauseTolerance).unwrap();
+    assert!(pause.sentence.ends_with("Assumes a waiter that keeps trying."), "{}", pause.sentence);
+    let advice = report.advice.as_ref().unwrap();
+    let [limit] = &advice.limits[..] else { panic!("{:?}", advice.limits) };
+    assert!(limit.contains("would fail in normal operation"), "{limit}");
+}
+
+#[test]
+fn the_label_of_a_change_mentions_the_renewals_that_it_adds() {
+    let label = |lock| {
+        let report = design_report(&answers(lock, Work::Update, "4s"));
+        let advice = report.advice.unwrap();
+        advice.changes().find(|fix| fix.id == "stop-in-time").unwrap().label.clone()
+    };
+    assert_eq!(label("redis ttl=30s renew_every=never"), "renewing and stopping before expiry");
+    assert_eq!(label("redis ttl=30s renew_every=10s"), "stopping before expiry");
+}
+
+#[test]
+fn a_lock_that_ends_with_its_connection_is_stuck_only_while_that_is_open() {
+    let stuck = figure_of("psycopg", AvailabilityMetric::StuckLock);
+    assert!(stuck.consequence.ends_with("until its connection closes."), "{}", stuck.consequence);
+}
+
+#[test]
+fn a_denied_renewal_is_blamed_rather_than_the_deadline_that_follows_it() {
+    let lock =
+        "dynamodb-lock-client heartbeatPeriod=2s safeTimeWithoutHeartbeat=12s socketTimeout=5s";
+    let outage = figure_of(lock, AvailabilityMetric::OutageTolerance);
+    assert!(outage.sentence.contains("the next one is denied"), "{}", outage.sentence);
+}
+
+#[test]
+fn the_snippets_of_a_design_fit_together() {
+    let code = |lock, guard| {
+        let report =
+            design_report(&Questionnaire { guard, ..answers(lock, Work::Overwrite, "4s") });
+        Vec::from_iter(report.code.into_iter().map(|block| block.code)).join("\n")
+    };
+    let redis = code("redis-py timeout=10", TargetCheck::LockKey);
+    assert!(redis.contains(r#"lock("lock:report""#) && redis.contains(r#"2, "lock:report""#));
+
+    let mutex = code("curator-mutex sessionTimeoutMs=30s", TargetCheck::Token);
+    assert!(mutex.contains("getCzxid") && !mutex.contains("LeaderLatch"), "{mutex}");
+
+    // A second start throws an exception.
+    let latch = code("curator sessionTimeoutMs=30s", TargetCheck::Token);
+    assert_eq!(latch.matches("latch.start();").count(), 1, "{latch}");
+}

@@ -585,16 +585,31 @@ impl Adviser {
                 );
             }
         }
+        // A longer wait can expose a flaw that the waiter's impatience has hidden so far.
+        let premature_wait = self.attempts.iter().find(|attempt| {
+            attempt.goal == Goal::Wait
+                && self.rating != Rating::Broken
+                && attempt.trial.safety().rating == Rating::Broken
+        });
         if let Some(waiter) = self.impatient_waiter.filter(|_| !solved.contains(&Goal::Wait)) {
             // The answers above may be about a more urgent problem, so name this one.
             let patience = short_duration(waiter.patience());
-            let general = format!(
-                "A waiter gives up after {patience}, and no change that we tried lets it outlast \
-                 the job."
-            );
+            let general = if premature_wait.is_some() {
+                format!(
+                    "A waiter gives up after {patience}. If it kept trying, the design would fail \
+                     in normal operation, so apply a fix first."
+                )
+            } else {
+                format!(
+                    "A waiter gives up after {patience}, and no change that we tried lets it \
+                     outlast the job."
+                )
+            };
             explain(Role::Patience, &general);
         }
-        if self.can_stick() && !solved.contains(&Goal::Unstick) {
+        let wait_unsticks =
+            premature_wait.is_some_and(|attempt| cannot_stick(&attempt.proposal.scenario));
+        if self.can_stick() && !solved.contains(&Goal::Unstick) && !wait_unsticks {
             explain(Role::Progress, NO_UNSTICK);
         }
         limits

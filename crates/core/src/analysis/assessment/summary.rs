@@ -88,6 +88,13 @@ impl DesignReport {
         }
         let pause = self.figure(AvailabilityMetric::PauseTolerance)?;
         if pause.value == FigureValue::Never {
+            // Some leases end only in a takeover, for which such a waiter does not stay.
+            let failover = self.figure(AvailabilityMetric::Failover)?;
+            if let Some(sentence) = &self.impatience
+                && failover.value == FigureValue::Never
+            {
+                return Some(card("A waiter gives up too soon", sentence));
+            }
             return Some(card("The lease is lost without any fault", &pause.sentence));
         }
         for figure in &self.figures {

@@ -59,7 +59,7 @@ impl Coverage {
             let limit = if self.races_cut_short { " (stopped at the search limit)" } else { "" };
             lines.push(format!(
                 "Races between a late request and a rival, which may change start times, add an \
-                 instance and combine faults: {}{limit}",
+                 instance, and use more and longer faults: {}{limit}",
                 format_count(self.races)
             ));
         }

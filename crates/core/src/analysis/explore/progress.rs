@@ -1,11 +1,13 @@
 //! Decides whether a design blocks a client forever.
 //!
 //! The answer comes from a few fixed runs that give each client the best possible chance, so it
-//! depends on neither the scenario's timing nor the search budget. There are three experiments:
+//! depends on neither the scenario's timing nor the search budget. There are four experiments:
 //!
 //! 1. The holder crashes. Does a waiting client ever get the lock?
 //! 2. The clients run one at a time. Does each get the lock, and have a write accepted?
 //! 3. The same, with a second instance of each client.
+//! 4. The clients run together, and the lock service cleans up the unused lock. Does a second
+//!    instance still have a write accepted?
 //!
 //! Each runs a *lineup*: a list of instances of the scenario's clients, which are numbered by their
 //! position in it. An experiment that cannot be run, such as one with too many clients, finds
@@ -51,7 +53,7 @@ pub(super) fn find_blocked(original: &Harness) -> Option<Blocked> {
     if let Some(starved) = starved_in_turns(&design) {
         return Some(Blocked { starved, after_crash_of: None, is_second_instance: false });
     }
-    let starved = starved_second_instances(&design)?;
+    let starved = starved_second_instances(&design).or_else(|| starved_after_cleanup(&design))?;
     Some(Blocked { starved, after_crash_of: None, is_second_instance: true })
 }
 
@@ -175,6 +177,32 @@ fn starved_second_instances(design: &Harness) -> Option<PendingGoals> {
         write: originals(starved.write),
         swallowed: originals(starved.swallowed),
     })
+}
+
+/// Returns a client whose second instance has no write accepted, because a cleanup has reset the
+/// token. Clients that take turns meet a cleanup only by chance, depending on the length of a turn.
+fn starved_after_cleanup(design: &Harness) -> Option<PendingGoals> {
+    let interval = design.scenario.service.features().cleanup_interval?;
+    let writer = design.goals.write.iter().next()?;
+    let turn = takeover_time(&design.plan) + max_lock_wait(&design.plan);
+    let mut crashes = Vec::new();
+    let mut now = Instant::ZERO;
+    for process in design.plan.run_info.clients() {
+        now += turn;
+        crashes.push(Move::Crash { process, at: now, restart_after: None });
+    }
+
+    let mut lineup = everyone(design);
+    let latecomer = ProcessId(lineup.len() as u8);
+    let starts = now + turn + interval;
+    lineup.push(Instance::new(writer.index(), starts));
+    let mut harness = extended_harness(design, with_lineup(&design.scenario, &lineup), starts)?;
+    let summary = Runner::default().run(&mut harness, &crashes);
+
+    let is_blocked = summary.starved.write.contains(latecomer)
+        && !summary.starved.lock.contains(latecomer)
+        && !summary.is_truncated;
+    is_blocked.then(|| PendingGoals { write: ClientSet::only(writer), ..PendingGoals::default() })
 }
 
 /// Returns a harness that keeps running well past `last_start`, or `None` if the run would be

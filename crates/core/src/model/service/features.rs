@@ -50,6 +50,9 @@ pub(crate) struct Features {
     pub(crate) confirms_stale_release: bool,
     /// Whether a release marks the work as done, so that nobody is granted the lock again.
     pub(crate) release_completes_job: bool,
+    /// The interval at which the server deletes an unused lock, if it does. That can reset its
+    /// token.
+    pub(crate) cleanup_interval: Option<Duration>,
     /// The system-specific setting that the server caps, if any.
     pub(crate) capped_setting: Option<CappedSetting>,
 }

@@ -176,6 +176,7 @@ fn rules(settings: &ServiceSettings) -> Rules {
         token_source: tokens,
         has_fixed_first_token: tokens != TokenSource::Revision,
         ignores_identity: settings.is_set_to("owner_id", "label"),
+        cleanup_interval: CONTAINER_CHECK_INTERVAL,
         hooks: &ZooKeeper,
         ..server
     }
@@ -199,7 +200,8 @@ impl Hooks for ZooKeeper {
 
     /// Sequence numbers restart if the empty parent node has been cleaned up.
     fn on_create_entry(&self, server: &mut Sessions, now: LocalTime) {
-        let cleanup = server.idle_since().map(|idle| idle.next_multiple(CONTAINER_CHECK_INTERVAL));
+        let interval = server.rules.cleanup_interval;
+        let cleanup = server.idle_since().map(|idle| idle.next_multiple(interval));
         if cleanup.is_some_and(|cleanup| cleanup <= now) {
             server.reset_counter();
         }

@@ -126,6 +126,13 @@ impl Pair<'_> {
         metric == AvailabilityMetric::CleanFailover && self.holder.usage.releases_at_shutdown
     }
 
+    /// Returns whether the successor times the lease itself, but does not wait for a whole TTL.
+    pub(super) fn successor_gives_up_too_soon(&self) -> bool {
+        let limits = self.successor.usage.patience.zip(self.awaited_ttl());
+        self.has_client_side_expiry
+            && limits.is_some_and(|(patience, ttl)| patience <= ttl + self.successor.round_trip())
+    }
+
     /// Returns the figure for successors that give up before a stopped holder's lease has expired,
     /// or `None` if one of them takes over.
     ///
@@ -140,9 +147,7 @@ impl Pair<'_> {
         else {
             return Ok(None);
         };
-        let is_too_short =
-            self.has_client_side_expiry && patience <= ttl + self.successor.round_trip();
-        if !is_too_short || metric.is_tolerance() || self.releases(metric) {
+        if !self.successor_gives_up_too_soon() || metric.is_tolerance() || self.releases(metric) {
             return Ok(None);
         }
 

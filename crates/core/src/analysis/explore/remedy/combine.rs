@@ -41,6 +41,7 @@ impl Proposal {
 struct Wording {
     title: String,
     note: Option<String>,
+    label: Option<&'static str>,
 }
 
 /// The result of applying a set of changes.
@@ -174,7 +175,8 @@ impl Planner<'_> {
         titles.dedup();
         let candidate = self.candidate(main_change);
         let mut proposal = Proposal::new(candidate.id, titles.join(". "), scenario);
-        if let Some(label) = candidate.label {
+        let own_label = wordings.get(&main_change).and_then(|wording| wording.label);
+        if let Some(label) = own_label.or(candidate.label) {
             proposal.label = label.replace("{ttl}", &self.ttl_name());
         }
         proposal.note = wordings.values().find_map(|wording| wording.note.clone());
@@ -263,9 +265,11 @@ impl Planner<'_> {
                 fault_length,
                 stated_setting: None,
                 note: None,
+                label: None,
             };
             if let Some(title) = library::apply(self.candidate(change), &mut editor) {
-                applied.wordings.insert(change, Wording { title, note: editor.note });
+                let Editor { note, label, .. } = editor;
+                applied.wordings.insert(change, Wording { title, note, label });
                 applied.scenario = edited;
             }
         }

@@ -31,6 +31,8 @@ pub(super) struct Editor<'a> {
     pub(super) stated_setting: Option<&'static str>,
     /// A sentence on how to make the change, if the title does not suffice.
     pub(super) note: Option<String>,
+    /// A short name for the change, if the one in the catalog would leave out part of it.
+    pub(super) label: Option<&'static str>,
 }
 
 /// Recognizes the steps that access one resource.

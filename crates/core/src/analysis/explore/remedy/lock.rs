@@ -324,6 +324,9 @@ pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
         changed |= client.lease != old_overrides;
         changed |= insert_before(&mut client.steps, &is_write, &check);
     }
+    if !renews {
+        editor.label = Some("renewing and stopping before expiry");
+    }
     let margin = short_duration(margin);
     let title = match (add_releases(editor), renews) {
         (true, _) => format!("Renew{RELEASE_SUFFIX}, and stop {margin} before expiry"),

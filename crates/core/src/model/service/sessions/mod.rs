@@ -137,6 +137,7 @@ impl Machine for Sessions {
             has_sessions: true,
             capped_setting: Some(CappedSetting { key: "lock_delay", effective: rules.lock_delay }),
             tracks_requests: true,
+            cleanup_interval: Some(rules.cleanup_interval).filter(|time| *time > Duration::ZERO),
             ..Features::default()
         }
     }

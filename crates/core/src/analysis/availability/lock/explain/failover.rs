@@ -321,6 +321,19 @@ impl Pair<'_> {
             Mishap::LostRelease => "a release is lost".to_owned(),
         };
 
+        let is_connected =
+            matches!(mishap, Mishap::LostGrant | Mishap::RepeatedGrant | Mishap::LostRelease);
+        if is_connected && self.base.service.system.releases_on_disconnect && !renews {
+            return Wording {
+                sentence: format!(
+                    "If {condition}, the lock is held for as long as the client stays connected."
+                ),
+                consequence: format!(
+                    "If {condition}, the client keeps the lock until its connection closes."
+                ),
+            };
+        }
+
         let sentence = match mishap {
             Mishap::DeadMachine => {
                 let reason = self

@@ -53,7 +53,7 @@ impl Pair<'_> {
             && disruption == Disruption::Partition
             && matches!(
                 loss,
-                Loss::StepDown(LossSignal::RenewalDenied)
+                Loss::StepDown(LossSignal::RenewalDenied | LossSignal::Deadline)
                     | Loss::Takeover
                     | Loss::Ended(GrantEnd::Expiry)
             );
@@ -68,10 +68,21 @@ impl Pair<'_> {
         if fails_at_any_restart && let Some(partition) = partition {
             sentence += &format!(" If the server stays up, the limit is {}.", rounded(partition));
         }
+        if disruption == Disruption::Pause && loss == Loss::Takeover && self.outlasts_ttl(time) {
+            sentence += &format!(" A {} notices a moment later.", self.successor_noun());
+        }
         if needs_longer_job {
             sentence += " Assumes a job long enough to renew.";
         }
         Wording { sentence, consequence }
+    }
+
+    /// Returns whether a `pause` and the time since the last renewal visibly exceed the TTL, which
+    /// a holder can survive if its successor times the lease.
+    fn outlasts_ttl(&self, pause: Duration) -> bool {
+        let age = self.holder.usage.busy_for.max(self.lease.renew_every.unwrap_or_default());
+        let total = AvailabilityMetric::PauseTolerance.round(pause) + age;
+        self.has_client_side_expiry && self.ttl.is_some_and(|ttl| total > ttl)
     }
 
     /// Returns whether `loss` involves a renewal, although the user's own job ends before its
@@ -200,7 +211,7 @@ impl Pair<'_> {
             let messages = self.holder.round_trip().times(2);
             lifetime.is_some_and(|lifetime| time + messages >= lifetime)
         };
-        let sentence = match self.lease.renew_every {
+        let mut sentence = match self.lease.renew_every {
             None if exceeds(work) => format!("The job takes longer than {}.", self.lifetime()),
             Some(_) if exceeds(work) => {
                 format!("One step of the job takes longer than {}.", self.lifetime())
@@ -218,6 +229,9 @@ impl Pair<'_> {
             ),
             _ => format!("The lease ends before the {} renews it or finishes.", self.holder_noun()),
         };
+        if loss == Loss::Takeover && self.successor_gives_up_too_soon() {
+            sentence += " Assumes a waiter that keeps trying.";
+        }
         self.without_fault(sentence)
     }
 
