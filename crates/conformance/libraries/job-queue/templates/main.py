@@ -1,5 +1,4 @@
 import concurrent.futures
-import contextlib
 import time
 
 import boto3

@@ -1,4 +1,3 @@
-import contextlib
 import math
 import sys
 import threading
