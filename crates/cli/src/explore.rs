@@ -188,8 +188,11 @@ impl Arguments {
 /// Returns the closing line, which says how to get more.
 fn hint(report: &DesignReport, detail: Detail) -> &'static str {
     match detail {
-        _ if report.safety.rating == Rating::NotKnown => {
+        Detail::Brief if report.safety.rating == Rating::NotKnown => {
             "Use --thorough or --within to search further, and --verbose for details.\n"
+        }
+        Detail::Full if report.safety.rating == Rating::NotKnown => {
+            "\nUse --thorough or --within to search further.\n"
         }
         Detail::Brief if report.needs.is_empty() => {
             "Use --verbose for details and code, or state a need such as --outage 60s.\n"

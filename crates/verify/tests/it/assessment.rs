@@ -672,7 +672,7 @@ fn a_snippet_with_a_ttl_of_its_own_says_so() {
     let plain = answers("redis-py timeout=10", Work::Overwrite, "4s");
     let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
     let snippet = report.code.iter().find(|block| block.code.contains("30000")).unwrap();
-    assert!(snippet.title.contains("use your own TTL"), "{}", snippet.title);
+    assert!(snippet.title.contains("your own TTL"), "{}", snippet.title);
 }
 
 fn figure_of(lock: &str, metric: AvailabilityMetric) -> Figure {
@@ -798,4 +798,43 @@ fn the_snippets_of_a_design_fit_together() {
     // A second start throws an exception.
     let latch = code("curator sessionTimeoutMs=30s", TargetCheck::Token);
     assert_eq!(latch.matches("latch.start();").count(), 1, "{latch}");
+}
+
+#[test]
+fn an_outage_must_leave_time_to_acknowledge_a_job() {
+    for lock in ["sqs VisibilityTimeout=60", "bullmq lockDuration=60s skipLockRenewal=true"] {
+        let outage = figure_of(lock, AvailabilityMetric::OutageTolerance);
+        assert_eq!(plain(&outage.text()), "14.9 s", "{lock}");
+        assert!(outage.sentence.contains("acknowledgment"), "{}", outage.sentence);
+    }
+}
+
+#[test]
+fn the_label_of_a_change_names_every_guard_in_it() {
+    let report = design_report(&answers("consul ttl=60s", Work::Overwrite, "4s"));
+    let advice = report.advice.unwrap();
+    let change = advice.changes().find(|fix| fix.title.starts_with("Compute every")).unwrap();
+    assert_eq!(change.label, "compare-and-set on writes computed from a read");
+}
+
+#[test]
+fn a_deadline_that_ends_with_the_lease_is_named() {
+    let lock = "controller-runtime RenewDeadline=12s RetryPeriod=3s";
+    let outage = figure_of(lock, AvailabilityMetric::OutageTolerance);
+    assert!(outage.sentence.contains("`RenewDeadline`"), "{}", outage.sentence);
+}
+
+#[test]
+fn a_change_that_guards_two_resources_is_named_for_both() {
+    let steps = r#"[{"acquire": {}}, {"write": {"to": "db", "value": "x"}},
+        {"write": {"to": "mail", "value": "receipt"}}, {"release": {}}]"#;
+    let file = format!(
+        r#"{{"leaseline": 1, "service": {{"system": "etcd"}},
+            "resources": [{{"name": "db", "check": "none"}},
+                {{"name": "mail", "kind": "effects", "check": "none"}}],
+            "clients": [{{"name": "A", "steps": {steps}}}, {{"name": "B", "steps": {steps}}}]}}"#
+    );
+    let report = assess(&Document::parse(&file).unwrap().scenario);
+    let label = &fixes(&report)[0].label;
+    assert!(label.contains("fencing token") && label.contains("idempotency key"), "{label}");
 }

@@ -462,6 +462,9 @@ impl Adviser {
                 Some(format!("Still not protected: {}", continuation(&attempt.trial.weakness()?)))
             }
             Rating::Lucky | Rating::Broken => Some("It does not protect the data.".to_owned()),
+            Rating::NotKnown if self.rating != Rating::NotKnown => {
+                Some("It is not known to protect the data.".to_owned())
+            }
             Rating::NotKnown => Some("Whether the data is safe is not known.".to_owned()),
         };
         Some(sentences([Some(attempt.gain.clone()?), data]))

@@ -10,6 +10,7 @@ use crate::analysis::explore::remedy::{any_step, is_blind};
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::Vocabulary;
 use crate::scenario::{Action, CodeBlock, FenceOn, Library, Resource, Scenario, Step};
+use crate::sim::time::Duration;
 
 /// Returns the code for a design's checks, and for its settings unless they are the defaults.
 pub(super) fn design_code(scenario: &Scenario) -> Vec<CodeBlock> {
@@ -35,7 +36,7 @@ fn all_code(scenario: &Scenario) -> Vec<CodeBlock> {
         let checks = resource.check.iter().flat_map(|checks| checks.as_slice());
         for check in checks.filter(|check| is_as_in_code(scenario, resource, **check)) {
             let code = check_code(scenario, *check, scenario.resource_kind(index));
-            for block in code.into_iter().map(flag_example_ttl) {
+            for block in code.into_iter().map(|block| flag_example_ttl(scenario, block)) {
                 if !blocks.contains(&block) {
                     blocks.push(block);
                 }
@@ -92,12 +93,13 @@ fn check_code(scenario: &Scenario, check: Check, kind: ResourceKind) -> Vec<Code
     }
 }
 
-/// Adds a warning to the title of a snippet that sets a TTL. The snippets were tested with 30 s,
-/// whatever the design's TTL is.
-fn flag_example_ttl(mut block: CodeBlock) -> CodeBlock {
+/// Adds a warning to the title of a snippet that sets another TTL than the design's. The snippets
+/// were tested with 30 s.
+fn flag_example_ttl(scenario: &Scenario, mut block: CodeBlock) -> CodeBlock {
     let mut numbers = block.code.split(|character: char| !character.is_ascii_digit());
-    if numbers.any(|number| ["30", "30000"].contains(&number)) {
-        block.title += " (use your own TTL for its 30 s)";
+    let sets_ttl = numbers.any(|number| ["30", "30000"].contains(&number));
+    if sets_ttl && scenario.service.effective_ttl().duration() != Some(Duration::from_seconds(30)) {
+        block.title += " (replace its 30 s with your own TTL)";
     }
     block
 }

@@ -14,7 +14,7 @@ use crate::analysis::availability::lock::pair::{
 use crate::analysis::availability::search::{GRAIN, Result, Runner, Threshold, around, peak};
 use crate::analysis::availability::watch::{FIRST_RENEWAL, Loss, Lost, SECOND_RENEWAL, Watch};
 use crate::analysis::availability::{AvailabilityMetric, Figure, FigureValue};
-use crate::scenario::{Action, Cut, Fault, Pause, PauseStart, SERVICE, Scenario};
+use crate::scenario::{Action, Cut, Fault, Pause, PauseStart, SERVICE, Scenario, Step};
 use crate::sim::protocol::CountedFrom;
 use crate::sim::time::{Duration, Instant, TimeRange};
 
@@ -292,8 +292,12 @@ impl Pair<'_> {
             }
             rounds.retain(|starts| !starts.is_empty());
         }
-        // Without renewals, the disruption starts right after the grant.
-        if rounds.is_empty() {
+        // Without renewals, the disruption starts just in time to block an acknowledgment, or else
+        // right after the grant.
+        if self.delays_acknowledgment(endless.disruption) {
+            let work = self.holder.usage.busy_for.saturating_sub(GRAIN.times(2));
+            rounds.push(vec![endless.at + work]);
+        } else if rounds.is_empty() {
             rounds.push(vec![endless.at]);
         }
 
@@ -331,9 +335,23 @@ impl Pair<'_> {
         Ok(offsets)
     }
 
+    /// Returns whether `disruption` holds up the release of a job that nobody renews. Such a job is
+    /// delivered again unless its lease lasts until that release gets through.
+    pub(super) fn delays_acknowledgment(&self, disruption: Disruption) -> bool {
+        matches!(disruption, Disruption::Partition | Disruption::Restart)
+            && self.base.service.features().release_completes_job
+            && self.lease.renew_every.is_none()
+    }
+
     /// Returns the experiment for `trial`, in which a holder that renews works for `length`.
     fn disrupted(&self, trial: Trial, length: Duration) -> Scenario {
         let mut scenario = self.working(trial.offset, length);
+        if self.delays_acknowledgment(trial.disruption) {
+            let steps = &mut holder_mut(&mut scenario).steps;
+            let wait = Step { label: None, action: Action::WaitUntil(trial.end()) };
+            steps.insert(steps.len() - 1, wait);
+        }
+
         let at = trial.at + trial.offset;
         let duration = Some(trial.duration);
         match trial.disruption {

@@ -66,10 +66,13 @@ fn check_ttl(service: &Service, before: &LockDesign, after: &LockDesign) -> Resu
     if granted != ttl {
         let server = server_subject(service);
         let bound = if granted < ttl { "at most" } else { "at least" };
+        let reason = service.setting_name("tick").filter(|_| granted > ttl);
+        let reason = reason.map(|name| format!(", unless you lower its `{name}`"));
         let sentence = format!(
-            "{server} grants a {} of {bound} {}.",
+            "{server} grants a {} of {bound} {}{}.",
             ttl_name(service),
-            short_duration(granted)
+            short_duration(granted),
+            reason.unwrap_or_default()
         );
         return Err(Refusal::Limit(sentence));
     }

@@ -51,11 +51,17 @@ pub(super) fn effect(needs: &[Need], before: &Availability, after: &Availability
         && before.value(AvailabilityMetric::StuckLock) == FigureValue::Yes
         && after.value(AvailabilityMetric::StuckLock) == FigureValue::No;
     let mentions_sticking = unsticks || needed.iter().any(is_about_sticking);
+    // After a sentence about a shutdown, "failover" alone would seem to mean the same figure.
+    let follows_shutdown =
+        needed.iter().any(|figure| figure.metric == AvailabilityMetric::CleanFailover);
+    let is_crash_worse = worse.iter().any(|figure| figure.metric == AvailabilityMetric::Failover);
+    let verb =
+        if follows_shutdown && is_crash_worse { "after a crash then takes" } else { "then takes" };
     let sentences = [
         mentions_sticking.then(|| "The lock cannot get stuck.".to_owned()),
         failovers(&needed, "takes"),
         tolerances(&needed).map(|faults| format!("Survives {faults}.")),
-        failovers(&worse, "then takes"),
+        failovers(&worse, verb),
         tolerances(&worse).map(|faults| format!("The holder then survives only {faults}.")),
     ];
     sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")

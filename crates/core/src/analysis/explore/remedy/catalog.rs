@@ -84,7 +84,7 @@ pub(super) const LOCK: &[Candidate] = &[
     library("lock-store", Role::Guard, guard::keep_in_lock_store)
         .labeled("checking the lock in each write"),
     own("compare-and-set", Role::Guard, guard::rewrite_for_compare_and_set)
-        .labeled("computing each write from a read"),
+        .labeled("compare-and-set on writes computed from a read"),
     own("newer-tokens", Role::Support, guard::accept_newer_tokens),
     own("fence-reads", Role::Support, guard::fence_reads).labeled("fencing reads"),
     own("token-source", Role::Support, guard::use_best_token).labeled("another token"),

@@ -175,12 +175,27 @@ impl Planner<'_> {
         titles.dedup();
         let candidate = self.candidate(main_change);
         let mut proposal = Proposal::new(candidate.id, titles.join(". "), scenario);
-        let own_label = wordings.get(&main_change).and_then(|wording| wording.label);
-        if let Some(label) = own_label.or(candidate.label) {
-            proposal.label = label.replace("{ttl}", &self.ttl_name());
+        if let Some(label) = self.label(main_change, &wordings) {
+            proposal.label = label;
         }
         proposal.note = wordings.values().find_map(|wording| wording.note.clone());
         Some(proposal)
+    }
+
+    /// Returns a short name for `main_change` and for any other guard that comes with it, or
+    /// `None` if one of them has no such name.
+    fn label(&self, main_change: Change, wordings: &BTreeMap<Change, Wording>) -> Option<String> {
+        let is_other_guard = |change: &Change| {
+            self.role(*change) == Role::Guard && change.candidate != main_change.candidate
+        };
+        let other_guards = wordings.keys().copied().filter(is_other_guard);
+        let mut labels = Vec::new();
+        for change in std::iter::once(main_change).chain(other_guards) {
+            let own_label = wordings.get(&change).and_then(|wording| wording.label);
+            labels.push(own_label.or(self.candidate(change).label)?);
+        }
+        labels.dedup();
+        Some(labels.join(" with ").replace("{ttl}", &self.ttl_name()))
     }
 
     /// Returns the library's name for the TTL as Markdown code, or else the lock service's term.

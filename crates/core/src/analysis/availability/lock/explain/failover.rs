@@ -367,7 +367,14 @@ impl Pair<'_> {
             }
             _ => self.explain_no_expiry(),
         };
-        Wording { sentence, consequence: format!("If {condition}, {UNTIL_AN_OPERATOR}.") }
+        let outcome = match mishap {
+            Mishap::OpenTransaction => format!(
+                "nobody gets the lock until {} drops that connection, which can take hours",
+                self.server()
+            ),
+            _ => UNTIL_AN_OPERATOR.to_owned(),
+        };
+        Wording { sentence, consequence: format!("If {condition}, {outcome}.") }
     }
 
     /// Explains why no single fault leaves the lock stuck.

@@ -71,6 +71,9 @@ impl Pair<'_> {
         if disruption == Disruption::Pause && loss == Loss::Takeover && self.outlasts_ttl(time) {
             sentence += &format!(" A {} notices a moment later.", self.successor_noun());
         }
+        if self.delays_acknowledgment(disruption) {
+            sentence += " Assumes that the acknowledgment is sent as soon as the outage ends.";
+        }
         if needs_longer_job {
             sentence += " Assumes a job long enough to renew.";
         }
@@ -129,7 +132,7 @@ impl Pair<'_> {
         let delay = self.lease.renew_every.filter(|_| counts_from_renewal).unwrap_or_default();
         if missed_own_deadline
             && let Some(limit) = deadline.renew_deadline
-            && self.ttl.is_none_or(|ttl| delay + limit < ttl)
+            && self.ttl.is_none_or(|ttl| delay + limit <= ttl)
         {
             let name = self.setting_or_term("renew_deadline", limit);
             if disruption == Disruption::Pause && counts_from_renewal {
