@@ -838,3 +838,49 @@ fn a_change_that_guards_two_resources_is_named_for_both() {
     let label = &fixes(&report)[0].label;
     assert!(label.contains("fencing token") && label.contains("idempotency key"), "{label}");
 }
+
+#[test]
+fn a_loss_that_takes_a_longer_job_than_the_users_says_so() {
+    let report = design_report(&answers("etcd ttl=10s renew_every=10s", Work::Effect, "2s"));
+    let [_, card] = report.cards();
+    assert_eq!(card.title, "A longer job would lose its lease");
+    assert!(fixes(&report).iter().all(|fix| !fix.effect.contains("the whole job")));
+
+    // This job outlasts a renewal, but not the lease.
+    let report = design_report(&answers("etcd ttl=10s renew_every=3s", Work::Effect, "5s"));
+    let consequence = |metric| &report.figure(metric).unwrap().consequence;
+    assert!(consequence(AvailabilityMetric::OutageTolerance).starts_with("During a longer job"));
+    assert!(consequence(AvailabilityMetric::PauseTolerance).starts_with("The holder"));
+}
+
+#[test]
+fn a_delay_between_tries_does_not_time_a_single_try() {
+    let crash = figure_of("redsync WithTries=1 WithRetryDelay=2s", AvailabilityMetric::Failover);
+    assert!(!crash.sentence.contains("WithRetryDelay"), "{}", crash.sentence);
+}
+
+#[test]
+fn needs_that_are_given_up_are_joined_by_or() {
+    let lock = "sqs VisibilityTimeout=60s ChangeMessageVisibility=15s read_timeout=25s";
+    let mut design = answers(lock, Work::Update, "45s").design().unwrap();
+    design.needs.outage_tolerance = Some(duration("15s"));
+    design.needs.pause_tolerance = Some(duration("10s"));
+    design.needs.clean_failover = Some(duration("2s"));
+    let text = plain(&assess(&design).to_markdown(None));
+    assert!(text.contains("no longer survive an outage of 15 s or survive a pause"), "{text}");
+}
+
+#[test]
+fn a_change_that_is_not_enough_comes_without_instructions() {
+    let report = design_report(&answers("redis-py timeout=30s", Work::Update, "2s"));
+    assert!(report.advice.unwrap().insufficient.iter().all(|change| change.note.is_none()));
+}
+
+#[test]
+fn a_lease_that_others_can_take_over_is_not_said_never_to_expire() {
+    let lock = "raft-term ttl=30s renew_every=5s on_loss=restart";
+    let report = design_report(&answers(lock, Work::Effect, "2s"));
+    let run = report.safety.counterexample.unwrap().explain().unwrap();
+    let story = format!("{:?}", run.report.fault_impacts);
+    assert!(story.contains("still held the lock") && !story.contains("not expire"), "{story}");
+}

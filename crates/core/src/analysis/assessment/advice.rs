@@ -203,7 +203,8 @@ impl Adviser {
             } else if matches!(attempt.goal, Goal::Repair | Goal::Protect) && !self.rating.is_safe()
             {
                 let effect = self.shortcoming(attempt, &safety);
-                advice.insufficient.push(self.fix(attempt, &safety, effect));
+                // After the shortcoming, a note on how to make the change would read as its remedy.
+                advice.insufficient.push(Fix { note: None, ..self.fix(attempt, &safety, effect) });
             }
         }
 
@@ -359,7 +360,10 @@ impl Adviser {
 
         let gain = match goal {
             Goal::Repair if self.loses_lease_without_fault() => {
-                keeps_lease(changed).then(|| "The lease then lasts for the whole job.".to_owned())
+                let mut figures = self.availability.figures.iter();
+                let fits = figures.any(Figure::needs_longer_job);
+                let job = if fits { "a longer job too" } else { "the whole job" };
+                keeps_lease(changed).then(|| format!("The lease then lasts for {job}."))
             }
             Goal::Repair if self.drops_writes => Some("Every client can then write.".to_owned()),
             Goal::Repair => Some("A run without faults then does no harm.".to_owned()),

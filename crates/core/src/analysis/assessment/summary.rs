@@ -95,7 +95,12 @@ impl DesignReport {
             {
                 return Some(card("A waiter gives up too soon", sentence));
             }
-            return Some(card("The lease is lost without any fault", &pause.sentence));
+            let title = if pause.needs_longer_job() {
+                "A longer job would lose its lease"
+            } else {
+                "The lease is lost without any fault"
+            };
+            return Some(card(title, &pause.sentence));
         }
         for figure in &self.figures {
             if let Some(need) = figure.metric.need(&self.needs)

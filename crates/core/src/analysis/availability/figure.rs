@@ -171,6 +171,9 @@ pub struct Figure {
     pub schedule: Option<Scenario>,
 }
 
+/// Opens the consequence of a figure whose experiment needs a longer job than the user's.
+pub(super) const DURING_A_LONGER_JOB: &str = "During a longer job,";
+
 /// The texts of a [`Figure`].
 pub(super) struct Wording {
     pub(super) sentence: String,
@@ -194,6 +197,11 @@ impl Figure {
         let summary = without_markup(&format!("{consequence} {sentence}"));
         let schedule = Some(Scenario { title, summary, ..schedule });
         Self { metric, value, sentence, consequence, schedule }
+    }
+
+    /// Returns whether the user's own job ends too soon to meet the limit that this figure states.
+    pub(crate) fn needs_longer_job(&self) -> bool {
+        self.consequence.starts_with(DURING_A_LONGER_JOB)
     }
 
     /// Returns the text that follows [`AvailabilityMetric::label`], such as "up to 23.9 s" or "No".

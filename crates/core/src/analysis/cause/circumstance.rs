@@ -523,7 +523,7 @@ impl<'a> Context<'a> {
                 format!("{name}'s write arrived with {} of its lease left", short_duration(left))
             }
             None if grant.expires_at.is_none() => {
-                format!("{name} still held the lock, which does not expire")
+                format!("{name} still held the lock, which has no fixed expiry")
             }
             None => format!("{name} still held the lock when its write arrived"),
         };

@@ -46,7 +46,7 @@ struct Trial {
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Failure {
     /// The time of the loss.
-    at: Instant,
+    pub(super) at: Instant,
     pub(super) loss: Loss,
     /// Whether a renewal was denied after the disruption had ended.
     pub(super) was_denied: bool,
@@ -247,7 +247,7 @@ impl Pair<'_> {
         let never = |wording, schedule| Figure::new(metric, FigureValue::Never, wording, schedule);
         if let Some(failure) = self.failure(self.calm(), runner)? {
             let schedule = self.schedule(self.calm(), Some(failure));
-            return Ok(Some(never(self.explain_calm_loss(failure.loss), schedule)));
+            return Ok(Some(never(self.explain_calm_loss(failure), schedule)));
         }
         let schedule = self.step_down_after_waiting(runner)?;
         Ok(schedule.map(|schedule| never(self.explain_used_up_deadline(), schedule)))

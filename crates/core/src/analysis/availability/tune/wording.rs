@@ -101,6 +101,11 @@ fn fault(metric: AvailabilityMetric) -> &'static str {
 
 /// Returns a verb phrase for needs, which follows "settings that".
 fn goal(needs: &[Need]) -> String {
+    list(&phrases(needs))
+}
+
+/// Returns a verb phrase for each need.
+fn phrases(needs: &[Need]) -> Vec<String> {
     let has = |metric| needs.iter().any(|need| need.metric == metric);
     let has_both_failovers =
         has(AvailabilityMetric::Failover) && has(AvailabilityMetric::CleanFailover);
@@ -116,7 +121,7 @@ fn goal(needs: &[Need]) -> String {
             metric => format!("survive {} of {time}", fault(metric)),
         }
     };
-    list(&needs.iter().rev().map(phrase).collect::<Vec<_>>())
+    needs.iter().rev().map(phrase).collect()
 }
 
 /// Explains that the `failovers` and the `tolerances` can each be met, but not together.
@@ -135,7 +140,7 @@ pub(super) fn conflict(scenario: &Scenario, failovers: &[Need], tolerances: &[Ne
 
 /// Warns that a change gives up needs that the current settings meet.
 pub(super) fn no_longer_met(needs: &[Need]) -> String {
-    format!("These settings no longer {}.", goal(needs))
+    format!("These settings no longer {}.", phrases(needs).join(" or "))
 }
 
 /// Warns that a fix leaves needs unmet.

@@ -93,6 +93,10 @@ impl Pair<'_> {
 
     /// Returns the library's name for the interval between the successor's requests.
     fn retry_setting(&self) -> Option<String> {
+        // No setting of the library times the attempts of a client that tries only once.
+        if self.successor.usage.patience == Some(Duration::ZERO) {
+            return None;
+        }
         let interval = self.successor.usage.retry_every;
         if let Some(name) = self.setting("retry_every", Some(interval)) {
             return Some(name);
@@ -125,7 +129,6 @@ impl Pair<'_> {
             return format!("{start} gets it immediately.");
         }
         if self.successor.usage.patience == Some(Duration::ZERO) {
-            // No setting of the library times the attempts of a client that tries only once.
             return format!("{start} notices at its next attempt.");
         }
         format!("{start} notices at its next request{}.", aside(self.retry_setting()))

@@ -1,7 +1,7 @@
 //! The sentences about outages and pauses.
 
 use crate::analysis::availability::AvailabilityMetric;
-use crate::analysis::availability::figure::Wording;
+use crate::analysis::availability::figure::{DURING_A_LONGER_JOB, Wording};
 use crate::analysis::availability::lock::pair::Pair;
 use crate::analysis::availability::lock::terms::{amount, aside};
 use crate::analysis::availability::lock::tolerance::{Disruption, Failure};
@@ -41,9 +41,7 @@ impl Pair<'_> {
         let steps_down =
             matches!(loss, Loss::StepDown(_)) && self.lease.loss.on_loss != OnLoss::Ignore;
         let verb = if steps_down { "can step down" } else { "can lose the lock" };
-        let needs_longer_job = self.needs_longer_job(loss);
-        let opening = if needs_longer_job { "During a longer job, the" } else { "The" };
-        let consequence = format!("{opening} {} {verb} if {condition}.", self.holder_noun());
+        let consequence = format!("the {} {verb} if {condition}.", self.holder_noun());
 
         // These renewals present the version that the previous one left behind.
         let is_conditional =
@@ -74,10 +72,8 @@ impl Pair<'_> {
         if self.delays_acknowledgment(disruption) {
             sentence += " Assumes that the acknowledgment is sent as soon as the outage ends.";
         }
-        if needs_longer_job {
-            sentence += " Assumes a job long enough to renew.";
-        }
-        Wording { sentence, consequence }
+        let job = self.shortest_affected_job(disruption, loss, time);
+        self.for_jobs_from(job.filter(|_| !fails_at_any_restart), sentence, &consequence)
     }
 
     /// Returns whether a `pause` and the time since the last renewal visibly exceed the TTL, which
@@ -88,18 +84,45 @@ impl Pair<'_> {
         self.has_client_side_expiry && self.ttl.is_some_and(|ttl| total > ttl)
     }
 
-    /// Returns whether `loss` involves a renewal, although the user's own job ends before its
-    /// first one. The experiments let a holder that renews work for as long as it takes.
-    fn needs_longer_job(&self, loss: Loss) -> bool {
-        let involves_renewal = matches!(
+    /// Returns how long a holder that renews must work to suffer `loss` from a disruption beyond
+    /// `time`, or `None` if any job does. The experiments let it work for as long as it takes.
+    fn shortest_affected_job(
+        &self,
+        disruption: Disruption,
+        loss: Loss,
+        time: Duration,
+    ) -> Option<Duration> {
+        let interval = self.lease.renew_every?;
+        let expires = matches!(loss, Loss::Takeover | Loss::Ended(GrantEnd::Expiry));
+        let times_out = matches!(
             loss,
-            Loss::Takeover
-                | Loss::Ended(GrantEnd::Expiry)
-                | Loss::StepDown(LossSignal::Deadline | LossSignal::RenewalDenied)
+            Loss::StepDown(LossSignal::Deadline | LossSignal::RenewalDenied | LossSignal::Silence)
         );
+        match disruption {
+            _ if !expires && !times_out => None,
+            // A pause stops the job as well, whereas a job runs on during an outage.
+            Disruption::Pause => Some(interval),
+            _ if expires => self.idle_timeout().or(self.ttl),
+            _ => Some(interval + time),
+        }
+    }
+
+    /// Completes the wording for a loss that takes a job of at least `length`. `consequence` starts
+    /// in lowercase.
+    fn for_jobs_from(
+        &self,
+        length: Option<Duration>,
+        sentence: String,
+        consequence: &str,
+    ) -> Wording {
         let usage = &self.holder.usage;
-        let ends_first = |interval| usage.releases && usage.unpolled_for < interval;
-        involves_renewal && self.lease.renew_every.is_some_and(ends_first)
+        if usage.releases && length.is_some_and(|length| usage.unpolled_for < length) {
+            return Wording {
+                sentence: format!("{sentence} Assumes a longer job than yours."),
+                consequence: format!("{DURING_A_LONGER_JOB} {consequence}"),
+            };
+        }
+        Wording { sentence, consequence: capitalized(consequence) }
     }
 
     /// Explains why even the briefest restart of the lock service costs the lease.
@@ -206,7 +229,11 @@ impl Pair<'_> {
     }
 
     /// Explains why the holder loses the lock without any fault.
-    pub(in crate::analysis::availability::lock) fn explain_calm_loss(&self, loss: Loss) -> Wording {
+    pub(in crate::analysis::availability::lock) fn explain_calm_loss(
+        &self,
+        failure: Failure,
+    ) -> Wording {
+        let loss = failure.loss;
         let work = self.holder.usage.busy_for;
         let lifetime = self.idle_timeout().or(self.ttl);
         // Whether `time` and the messages around it outlast the lease.
@@ -235,7 +262,8 @@ impl Pair<'_> {
         if loss == Loss::Takeover && self.successor_gives_up_too_soon() {
             sentence += " Assumes a waiter that keeps trying.";
         }
-        self.without_fault(sentence)
+        let held_for = self.lease.renew_every.map(|_| failure.at.since(self.acquired_at));
+        self.without_fault(held_for, sentence)
     }
 
     /// Explains that the job exceeds the work limit, which is the longest time without polling.
@@ -243,22 +271,23 @@ impl Pair<'_> {
         &self,
         limit: Duration,
     ) -> Wording {
-        self.without_fault(format!("The job takes longer than {}.", self.work_limit(limit)))
+        self.without_fault(None, format!("The job takes longer than {}.", self.work_limit(limit)))
     }
 
     pub(in crate::analysis::availability::lock) fn explain_used_up_deadline(&self) -> Wording {
         self.without_fault(
+            None,
             "The deadline counts from the first request, so waiting for the lock uses it up."
                 .to_owned(),
         )
     }
 
     /// Returns the wording for a lease that is lost without any fault, for the reason in
-    /// `sentence`.
-    fn without_fault(&self, sentence: String) -> Wording {
+    /// `sentence`. `job` is the length of the shortest job that loses it, unless all do.
+    fn without_fault(&self, job: Option<Duration>, sentence: String) -> Wording {
         let consequence =
-            format!("The {} can lose the lock even without a fault.", self.holder_noun());
-        Wording { sentence, consequence }
+            format!("the {} can lose the lock even without a fault.", self.holder_noun());
+        self.for_jobs_from(job, sentence, &consequence)
     }
 
     fn work_limit(&self, limit: Duration) -> String {
