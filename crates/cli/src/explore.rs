@@ -111,8 +111,11 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
     output.warn(input.name, &input.run(&scenario)?.warnings);
 
     // The schedule of a figure needs no search.
-    // The flags for needs spell the same figures with dashes.
-    let keyword = arguments.why.as_ref().map(|id| id.replace('-', "_"));
+    // Also accept the names of the flags for needs.
+    let keyword = arguments.why.as_deref().map(|id| match id {
+        "outage" | "pause" => format!("{id}_tolerance"),
+        _ => id.replace('-', "_"),
+    });
     if let Some(metric) = keyword.as_deref().and_then(AvailabilityMetric::from_keyword) {
         return Ok(output.with_json(&figure_schedule(&input, &scenario, metric)?));
     }

@@ -367,9 +367,10 @@ impl Questionnaire {
         // Zero attempts means no limit.
         let gives_up =
             retry.acquire_attempts > 0 || self.habits.lease.acquire_timeout.flatten().is_some();
-        let delay = if gives_up || self.tries_once() {
+        let features = design.service.features();
+        let delay = if (gives_up || self.tries_once()) && !features.always_grants {
             // A rival that does not keep waiting must arrive when the lock is free.
-            ttl.duration().unwrap_or(self.duration) + SECOND
+            ttl.duration().filter(|_| features.has_ttl).unwrap_or(self.duration) + SECOND
         } else {
             // Any other rival arrives early in the holder's work, and waits.
             SECOND.min(self.duration.divided_by(4))

@@ -43,6 +43,7 @@ mod questionnaire;
 mod random_designs;
 mod reference;
 mod remedies;
+mod report_claims;
 mod reported_runs;
 mod rules;
 mod schema;

@@ -11,7 +11,7 @@
 //! and `Protected` if none can.
 
 use crate::analysis::assessment::code::change_code;
-use crate::analysis::assessment::fix::{new_risk, sentences};
+use crate::analysis::assessment::fix::{PROTECTS, new_risk, sentences};
 use crate::analysis::assessment::{Advice, Detail, Fix, MAX_FIXES, READ_FIRST_ID};
 use crate::analysis::availability::{
     Availability, AvailabilityMetric, Design, Figure, FigureValue, Tuning,
@@ -443,7 +443,7 @@ impl Adviser {
 
         let protects = safety.rating == Rating::Protected && self.rating != Rating::Protected;
         if attempt.goal == Goal::Protect {
-            return protects.then(|| "Protects the data.".to_owned());
+            return protects.then(|| PROTECTS.to_owned());
         }
         if attempt.goal == Goal::Repair {
             let is_repaired = safety.rating != Rating::Broken && writes == Writes::Succeed;
@@ -454,7 +454,7 @@ impl Adviser {
                 return None;
             }
             if protects && !self.loses_lease_without_fault() {
-                return Some("Protects the data.".to_owned());
+                return Some(PROTECTS.to_owned());
             }
         }
 
@@ -593,29 +593,24 @@ impl Adviser {
             }
         }
         // A longer wait can expose a flaw that the waiter's impatience has hidden so far.
-        let premature_wait = self.attempts.iter().find(|attempt| {
-            attempt.goal == Goal::Wait
-                && self.rating != Rating::Broken
-                && attempt.trial.safety().rating == Rating::Broken
-        });
+        let longer_wait = self.attempts.iter().find(|attempt| attempt.goal == Goal::Wait);
         if let Some(waiter) = self.impatient_waiter.filter(|_| !solved.contains(&Goal::Wait)) {
             // The answers above may be about a more urgent problem, so name this one.
             let patience = short_duration(waiter.patience());
-            let general = if premature_wait.is_some() {
-                format!(
-                    "A waiter gives up after {patience}. If it kept trying, the design would fail \
-                     in normal operation, so apply a fix first."
-                )
-            } else {
-                format!(
+            let general = match longer_wait {
+                Some(attempt) => format!(
+                    "A waiter gives up after {patience}, but waiting longer is not enough: {}",
+                    continuation(&self.shortcoming(attempt, &attempt.trial.safety()))
+                ),
+                None => format!(
                     "A waiter gives up after {patience}, and no change that we tried lets it \
                      outlast the job."
-                )
+                ),
             };
             explain(Role::Patience, &general);
         }
         let wait_unsticks =
-            premature_wait.is_some_and(|attempt| cannot_stick(&attempt.proposal.scenario));
+            longer_wait.is_some_and(|attempt| cannot_stick(&attempt.proposal.scenario));
         if self.can_stick() && !solved.contains(&Goal::Unstick) && !wait_unsticks {
             explain(Role::Progress, NO_UNSTICK);
         }
@@ -688,9 +683,9 @@ fn keeps_lease(scenario: &Scenario) -> bool {
     })
 }
 
-/// Lowercases the article or conjunction that opens a sentence, so that it can follow a colon.
+/// Lowercases the first word of a sentence, unless that is a name, so that it can follow a colon.
 fn continuation(sentence: &str) -> String {
-    for word in ["A ", "If ", "The "] {
+    for word in ["A ", "If ", "No ", "Some ", "Still ", "The ", "We "] {
         if let Some(rest) = sentence.strip_prefix(word) {
             return word.to_lowercase() + rest;
         }

@@ -29,6 +29,9 @@ pub struct Advice {
     pub safeguards: Vec<Fix>,
 }
 
+/// The effect of a change that was made to protect the data, and does.
+pub(super) const PROTECTS: &str = "Protects the data.";
+
 impl Advice {
     /// Returns every change that was simulated, best first, apart from the safeguards.
     pub fn changes(&self) -> impl Iterator<Item = &Fix> {
@@ -43,12 +46,15 @@ impl Advice {
     }
 
     /// Groups the changes that are not offered under their headings.
-    pub(super) fn others(&self) -> [(&'static str, Vec<&Fix>); 4] {
+    pub(super) fn others(&self) -> [(&'static str, Vec<&Fix>); 5] {
+        let (guards, others) =
+            self.alternatives.iter().partition(|fix| fix.effect.starts_with(PROTECTS));
         let rated = |ratings: &[Rating]| {
             self.insufficient.iter().filter(|fix| ratings.contains(&fix.rating)).collect()
         };
         [
-            ("Also helps", self.alternatives.iter().collect()),
+            ("Also protects the data", guards),
+            ("Also helps", others),
             ("Protects the data, but loses work", rated(&[Rating::Protected, Rating::NoData])),
             ("Not enough to protect the data", rated(&[Rating::Lucky, Rating::Broken])),
             ("Not known to protect the data", rated(&[Rating::NotKnown])),

@@ -13,7 +13,9 @@ use crate::sim::protocol::{
 };
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::describe::{self, short_duration};
-use crate::trace::history::{ClientStatus, Grant, GrantEnding, History, Message, Operation};
+use crate::trace::history::{
+    Belief, ClientStatus, Grant, GrantEnding, History, Message, Operation,
+};
 use crate::trace::{Role, RunInfo};
 
 /// A pause or a fault that happens at some point of a run, unlike the drift of a clock.
@@ -308,8 +310,7 @@ impl<'a> Context<'a> {
     }
 
     fn has_stopped(self, client: ProcessId) -> bool {
-        use ClientStatus::{Down, Exited, Finished};
-        matches!(self.status(client), Finished | Exited(_) | Down)
+        is_stopped(self.status(client))
     }
 
     /// Describes a client that was not running a step of its program.
@@ -417,8 +418,22 @@ impl<'a> Context<'a> {
         });
 
         let stops_renewals = grant.renewals.last().is_some_and(|renewal| renewal.at <= to);
+        let renews_later = grant.renewals.iter().any(|renewal| renewal.at > to);
+        let loses_while_working = |ending: &GrantEnding| {
+            let status = self.history.activity_at(grant.client, ending.at).status;
+            (!renews_later || !self.is_harmless) && !is_stopped(status)
+        };
 
-        let mut notes = self.history.clients[grant.client.index()].notes_between(from, to);
+        // A holder that does not recover from the incident may give up some time after it.
+        let client = &self.history.clients[grant.client.index()];
+        let has_not_recovered = |belief: &&Belief| {
+            let mut notes = client.notes_between(to, belief.range.to);
+            let is_confirmed = notes.any(|it| matches!(it.note, Note::RenewalConfirmed { .. }));
+            belief.grant == grant.id && !is_confirmed
+        };
+        let belief = self.history.belief_at(grant.client, to).filter(has_not_recovered);
+        let belief_end = belief.map_or(to, |belief| belief.range.to);
+        let mut notes = client.notes_between(from, belief_end);
         let has_stepped_down =
             notes.any(|it| matches!(it.note, Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. }));
         let mut outages = self.history.outages_of(grant.client);
@@ -449,12 +464,23 @@ impl<'a> Context<'a> {
                 return Circumstance { margin: Some(left), ..Circumstance::holder(clause) };
             }
             (Some(timing), _) => return timing,
-            _ if has_stepped_down => format!("{name} gave up its lease"),
+            _ if has_stepped_down && belief_end == to => {
+                format!("{name} gave up its lease")
+            }
             _ if has_gone_down => format!("{name} went down meanwhile"),
             _ if has_written => format!("{name} had already written"),
             (_, Some(ending)) if stops_renewals && !self.is_harmless => {
                 let gap = short_duration(ending.at.since(to));
                 format!("{name} never renewed again, and lost its lease {gap} afterward")
+            }
+            (_, Some(ending)) if loses_while_working(&ending) => {
+                format!("{name} lost its lease {} afterward", short_duration(ending.at.since(to)))
+            }
+            _ if has_stepped_down => {
+                format!(
+                    "{name} gave up its lease {} afterward",
+                    short_duration(belief_end.since(to))
+                )
             }
             _ => format!("{name} kept its lease"),
         })
@@ -529,4 +555,8 @@ impl<'a> Context<'a> {
         };
         Some(Circumstance { margin, ..Circumstance::holder(clause) })
     }
+}
+
+fn is_stopped(status: ClientStatus) -> bool {
+    matches!(status, ClientStatus::Finished | ClientStatus::Exited(_) | ClientStatus::Down)
 }

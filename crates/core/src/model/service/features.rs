@@ -12,6 +12,8 @@ pub(crate) struct Features {
     pub(crate) has_client_side_expiry: bool,
     /// Whether the server waits for twice the TTL.
     pub(crate) doubles_ttl: bool,
+    /// Whether every lock request is granted at once, which displaces the holder.
+    pub(crate) always_grants: bool,
     /// Whether grants carry a token.
     pub(crate) has_tokens: bool,
     /// Whether the tokens start at a value that the scenario cannot choose.

@@ -136,7 +136,7 @@ struct Coordinator {
 
 impl Machine for Coordinator {
     fn features(&self, _: &ServiceSettings) -> Features {
-        Features { has_tokens: true, ..Features::default() }
+        Features { always_grants: true, has_tokens: true, ..Features::default() }
     }
 
     fn reset(&mut self, node: &Node<'_>, _: &mut Effects) {

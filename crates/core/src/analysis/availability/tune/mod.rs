@@ -134,11 +134,17 @@ impl Tuning {
 }
 
 impl Availability {
-    /// Names the needs that these figures miss, among the figures that differ from `before`.
+    /// Names the needs that these figures miss, among the figures that were met `before` or
+    /// visibly differ from it.
     pub(crate) fn missed_since(&self, before: &Self, needs: &AvailabilityLimits) -> Option<String> {
         let mut missed = Need::all(needs);
         missed.retain(|need| {
-            self.value(need.metric) != before.value(need.metric) && !need.is_met_by(self)
+            let differs = |(new, old): (&Figure, &Figure)| {
+                new.metric == need.metric && new.text() != old.text()
+            };
+            let is_affected =
+                need.is_met_by(before) || self.figures.iter().zip(&before.figures).any(differs);
+            is_affected && !need.is_met_by(self)
         });
         (!missed.is_empty()).then(|| wording::missed(&missed))
     }

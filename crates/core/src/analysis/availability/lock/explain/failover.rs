@@ -88,7 +88,10 @@ impl Pair<'_> {
     /// Returns whether a successor that took only `time` would have got the lock without a release.
     /// Otherwise, one that makes single attempts would have had to wait for its next.
     fn needs_no_release(&self, time: Duration) -> bool {
-        self.ttl.is_none() && self.successor.usage.makes_single_attempts && self.is_prompt(time)
+        let is_inferred = self.ttl.is_none()
+            && self.successor.usage.makes_single_attempts
+            && self.is_prompt(time);
+        is_inferred || self.base.service.features().always_grants
     }
 
     /// Returns the library's name for the interval between the successor's requests.
@@ -241,7 +244,7 @@ impl Pair<'_> {
             Some(Duration::ZERO) => {
                 format!(" Assumes a new attempt every {}.", amount(self.slowest_retry()))
             }
-            Some(_) => " Assumes that it keeps trying.".to_owned(),
+            Some(_) => " Assumes a waiter that keeps trying.".to_owned(),
             None => String::new(),
         }
     }
@@ -292,7 +295,8 @@ impl Pair<'_> {
     ) -> Wording {
         let habit = match patience {
             Duration::ZERO => format!("tries only once{}", aside(self.switch("acquire_attempts"))),
-            _ => format!("gives up after {}", amount(patience)),
+            // The wait ends with an attempt, so it can be longer than `patience`.
+            _ => "gives up sooner".to_owned(),
         };
         Wording {
             sentence: format!(

@@ -24,6 +24,9 @@ impl Pair<'_> {
         let server = self.server();
         let rounded = |time| AvailabilityMetric::OutageTolerance.format(time);
         let fails_at_any_restart = disruption == Disruption::Restart && time == Duration::ZERO;
+        let fails_at_any_partition = disruption == Disruption::Partition
+            && time == Duration::ZERO
+            && matches!(loss, Loss::Takeover | Loss::Ended(GrantEnd::Expiry));
 
         let length = match time {
             Duration::ZERO => "even briefly".to_owned(),
@@ -60,6 +63,8 @@ impl Pair<'_> {
         } else if missed_own_renewal {
             let timeout = aside(self.setting("request_timeout", self.lease.retry.request_timeout));
             format!("If a renewal takes effect but times out{timeout}, the next one is denied.")
+        } else if fails_at_any_partition && self.lease.renew_every.is_some() {
+            format!("A lost renewal is retried too late for {}.", self.lifetime())
         } else {
             self.explain_loss(disruption, loss)
         };

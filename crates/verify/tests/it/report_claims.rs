@@ -1,0 +1,325 @@
+//! Tests that the sentences and the code in a report are true, also for unusual designs.
+
+use leaseline::Document;
+use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, Tuning};
+use leaseline::analysis::explore::Rating;
+use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
+use leaseline::scenario::Preset;
+use leaseline::trace::describe::plain;
+use leaseline_verify::fixtures::answers;
+
+use crate::assessment::{assess, design_report, duration, fixes, text};
+
+fn figure_of(lock: &str, metric: AvailabilityMetric) -> Figure {
+    let design = answers(lock, Work::Failover, "45s").design().expect("valid answers");
+    Design::of(&design).expect("a valid design").figure(metric)
+}
+
+#[test]
+fn a_change_that_protects_the_data_is_never_called_not_enough() {
+    let report = design_report(&answers("consul ttl=30s renew_every=never", Work::Overwrite, "2m"));
+    let text = text(&report);
+    assert!(text.contains("Protects the data, but loses work: a fencing token"), "{text}");
+    assert!(text.contains("(2 × 30 s) and the lock delay."), "{text}");
+}
+
+#[test]
+fn a_holder_that_ignores_a_denied_renewal_is_told_about_the_denial() {
+    let lock = "object-store ttl=60s renew_every=20s on_loss=ignore";
+    let report = design_report(&answers(lock, Work::Failover, "4s"));
+    let outage = report.figure(AvailabilityMetric::OutageTolerance).unwrap();
+    assert!(outage.sentence.contains("the next one is denied"), "{}", outage.sentence);
+
+    let run = outage.schedule.as_ref().unwrap().explain().unwrap();
+    let story = format!("{:?}", run.report.fault_impacts);
+    assert!(story.contains("never renewed again") && !story.contains("kept its lease"), "{story}");
+}
+
+#[test]
+fn needs_that_take_a_fix_and_new_settings_get_both() {
+    let lock = "zookeeper ttl=30s renew_every=10s";
+    let mut design = answers(lock, Work::Failover, "4s").design().unwrap();
+    design.needs.outage_tolerance = Some(duration("5s"));
+    design.needs.pause_tolerance = Some(duration("25s"));
+    let report = assess(&design);
+    let Some(Tuning::Found(proposal)) = &report.tuning else { panic!("{}", text(&report)) };
+    assert!(proposal.title.starts_with("Keep working while"), "{}", proposal.title);
+    assert_eq!(proposal.scenario.availability().unwrap().shortfalls(&design.needs).len(), 0);
+}
+
+#[test]
+fn tokens_that_can_repeat_are_not_blamed_for_a_run_in_which_they_increase() {
+    let plain = answers("redis-py timeout=10", Work::Update, "4s");
+    let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
+    let sentence = report.safety.sentence;
+    assert!(sentence.contains("There is a second flaw. The check"), "{sentence}");
+}
+
+#[test]
+fn a_snippet_with_a_ttl_of_its_own_says_so() {
+    let plain = answers("redis-py timeout=10", Work::Overwrite, "4s");
+    let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
+    let snippet = report.code.iter().find(|block| block.code.contains("30000")).unwrap();
+    assert!(snippet.title.contains("your own TTL"), "{}", snippet.title);
+}
+
+#[test]
+fn failover_after_a_minimum_hold_includes_the_wait_for_the_next_attempt() {
+    let figure = figure_of("shedlock lockAtLeastFor=10s", AvailabilityMetric::CleanFailover);
+    assert!(figure.value.duration() >= Some(duration("10.49s")), "{}", figure.text());
+}
+
+#[test]
+fn a_figure_names_the_limit_that_its_experiment_runs_into() {
+    let lock = "consul ttl=60s renew_every=5s on_loss=ignore";
+    let outage = figure_of(lock, AvailabilityMetric::OutageTolerance);
+    assert!(outage.sentence.contains("stops renewing after 60"), "{}", outage.sentence);
+    let shutdown = figure_of("kafka-group renew_every=never", AvailabilityMetric::CleanFailover);
+    assert!(shutdown.sentence.contains("does not learn"), "{}", shutdown.sentence);
+    let crash = figure_of("bullmq", AvailabilityMetric::Failover);
+    assert!(crash.sentence.contains("stalledInterval"), "{}", crash.sentence);
+}
+
+#[test]
+fn a_ttl_that_the_lock_service_ignores_changes_no_advice() {
+    let advice = |lock| {
+        let report = design_report(&answers(lock, Work::Update, "1s"));
+        Vec::from_iter(report.advice.unwrap().changes().map(|fix| fix.title.clone()))
+    };
+    assert_eq!(advice("advisory-lock ttl=10s"), advice("advisory-lock"));
+}
+
+#[test]
+fn a_limit_that_the_settings_for_a_need_overcome_is_not_listed() {
+    let lock = "kafka-group ttl=60s renew_every=never";
+    let mut design = answers(lock, Work::Failover, "500ms").design().unwrap();
+    design.needs.failover = Some(duration("30s"));
+    let text = text(&assess(&design));
+    assert!(text.contains("The lock cannot get stuck.") && !text.contains("No change"), "{text}");
+}
+
+#[test]
+fn a_ttl_that_the_server_shortens_only_needs_a_higher_ceiling() {
+    let lock = "curator-mutex sessionTimeoutMs=120s";
+    let mut design = answers(lock, Work::Failover, "20s").design().unwrap();
+    design.needs.outage_tolerance = Some(duration("60s"));
+    let report = assess(&design);
+    let Some(Tuning::Found(proposal)) = &report.tuning else { panic!("{}", text(&report)) };
+    assert_eq!(proposal.title, "Set the server's `maxSessionTimeout=120000`");
+}
+
+#[test]
+fn consuls_code_takes_the_token_that_was_simulated() {
+    for lock in ["consul-session Behavior=delete", "consul"] {
+        let plain = answers(lock, Work::Overwrite, "4s");
+        let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
+        assert!(report.code.iter().any(|block| block.code.contains("ModifyIndex")), "{lock}");
+    }
+}
+
+#[test]
+fn a_token_that_restarts_after_a_cleanup_is_rated_alike_at_every_ttl() {
+    for ttl in ["10s", "60s", "4m"] {
+        let plain =
+            answers(&format!("kafka-consumer session.timeout.ms={ttl}"), Work::Update, "4s");
+        let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
+        assert_eq!(report.safety.rating, Rating::Broken, "{ttl}: {}", report.safety.sentence);
+    }
+}
+
+#[test]
+fn a_lease_that_no_waiter_outlasts_is_not_said_to_be_lost() {
+    let lock = "dynamodb ttl=15s renew_every=never acquire_timeout=5s on_loss=ignore";
+    let report = design_report(&answers(lock, Work::Effect, "2m"));
+    assert_eq!(report.cards()[1].title, "A waiter gives up too soon");
+
+    let pause = report.figure(AvailabilityMetric::PauseTolerance).unwrap();
+    assert!(pause.sentence.ends_with("Assumes a waiter that keeps trying."), "{}", pause.sentence);
+    let advice = report.advice.as_ref().unwrap();
+    let [limit] = &advice.limits[..] else { panic!("{:?}", advice.limits) };
+    assert!(limit.contains("then fails in normal operation"), "{limit}");
+}
+
+#[test]
+fn the_label_of_a_change_mentions_the_renewals_that_it_adds() {
+    let label = |lock| {
+        let report = design_report(&answers(lock, Work::Update, "4s"));
+        let advice = report.advice.unwrap();
+        advice.changes().find(|fix| fix.id == "stop-in-time").unwrap().label.clone()
+    };
+    assert_eq!(label("redis ttl=30s renew_every=never"), "renewing and stopping before expiry");
+    assert_eq!(label("redis ttl=30s renew_every=10s"), "stopping before expiry");
+}
+
+#[test]
+fn a_lock_that_ends_with_its_connection_is_stuck_only_while_that_is_open() {
+    let stuck = figure_of("psycopg", AvailabilityMetric::StuckLock);
+    assert!(stuck.consequence.ends_with("until its connection closes."), "{}", stuck.consequence);
+}
+
+#[test]
+fn a_denied_renewal_is_blamed_rather_than_the_deadline_that_follows_it() {
+    let lock =
+        "dynamodb-lock-client heartbeatPeriod=2s safeTimeWithoutHeartbeat=12s socketTimeout=5s";
+    let outage = figure_of(lock, AvailabilityMetric::OutageTolerance);
+    assert!(outage.sentence.contains("the next one is denied"), "{}", outage.sentence);
+}
+
+#[test]
+fn the_snippets_of_a_design_fit_together() {
+    let code = |lock, guard| {
+        let report =
+            design_report(&Questionnaire { guard, ..answers(lock, Work::Overwrite, "4s") });
+        Vec::from_iter(report.code.into_iter().map(|block| block.code)).join("\n")
+    };
+    let redis = code("redis-py timeout=10", TargetCheck::LockKey);
+    assert!(redis.contains(r#"lock("lock:report""#) && redis.contains(r#"2, "lock:report""#));
+
+    let mutex = code("curator-mutex sessionTimeoutMs=30s", TargetCheck::Token);
+    assert!(mutex.contains("getCzxid") && !mutex.contains("LeaderLatch"), "{mutex}");
+
+    // A second start throws an exception.
+    let latch = code("curator sessionTimeoutMs=30s", TargetCheck::Token);
+    assert_eq!(latch.matches("latch.start();").count(), 1, "{latch}");
+}
+
+#[test]
+fn an_outage_must_leave_time_to_acknowledge_a_job() {
+    for lock in ["sqs VisibilityTimeout=60", "bullmq lockDuration=60s skipLockRenewal=true"] {
+        let outage = figure_of(lock, AvailabilityMetric::OutageTolerance);
+        assert_eq!(plain(&outage.text()), "14.9 s", "{lock}");
+        assert!(outage.sentence.contains("acknowledgment"), "{}", outage.sentence);
+    }
+}
+
+#[test]
+fn the_label_of_a_change_names_every_guard_in_it() {
+    let report = design_report(&answers("consul ttl=60s", Work::Overwrite, "4s"));
+    let advice = report.advice.unwrap();
+    let change = advice.changes().find(|fix| fix.title.starts_with("Compute every")).unwrap();
+    assert_eq!(change.label, "compare-and-set on writes computed from a read");
+}
+
+#[test]
+fn a_deadline_that_ends_with_the_lease_is_named() {
+    let lock = "controller-runtime RenewDeadline=12s RetryPeriod=3s";
+    let outage = figure_of(lock, AvailabilityMetric::OutageTolerance);
+    assert!(outage.sentence.contains("`RenewDeadline`"), "{}", outage.sentence);
+}
+
+#[test]
+fn a_change_that_guards_two_resources_is_named_for_both() {
+    let steps = r#"[{"acquire": {}}, {"write": {"to": "db", "value": "x"}},
+        {"write": {"to": "mail", "value": "receipt"}}, {"release": {}}]"#;
+    let file = format!(
+        r#"{{"leaseline": 1, "service": {{"system": "etcd"}},
+            "resources": [{{"name": "db", "check": "none"}},
+                {{"name": "mail", "kind": "effects", "check": "none"}}],
+            "clients": [{{"name": "A", "steps": {steps}}}, {{"name": "B", "steps": {steps}}}]}}"#
+    );
+    let report = assess(&Document::parse(&file).unwrap().scenario);
+    let label = &fixes(&report)[0].label;
+    assert!(label.contains("fencing token") && label.contains("idempotency key"), "{label}");
+}
+
+#[test]
+fn a_loss_that_takes_a_longer_job_than_the_users_says_so() {
+    let report = design_report(&answers("etcd ttl=10s renew_every=10s", Work::Effect, "2s"));
+    let [_, card] = report.cards();
+    assert_eq!(card.title, "A longer job would lose its lease");
+    assert!(fixes(&report).iter().all(|fix| !fix.effect.contains("the whole job")));
+
+    // This job outlasts a renewal, but not the lease.
+    let report = design_report(&answers("etcd ttl=10s renew_every=3s", Work::Effect, "5s"));
+    let consequence = |metric| &report.figure(metric).unwrap().consequence;
+    assert!(consequence(AvailabilityMetric::OutageTolerance).starts_with("During a longer job"));
+    assert!(consequence(AvailabilityMetric::PauseTolerance).starts_with("The holder"));
+}
+
+#[test]
+fn a_delay_between_tries_does_not_time_a_single_try() {
+    let crash = figure_of("redsync WithTries=1 WithRetryDelay=2s", AvailabilityMetric::Failover);
+    assert!(!crash.sentence.contains("WithRetryDelay"), "{}", crash.sentence);
+}
+
+#[test]
+fn needs_that_are_given_up_are_joined_by_or() {
+    let lock = "sqs VisibilityTimeout=60s ChangeMessageVisibility=15s read_timeout=25s";
+    let mut design = answers(lock, Work::Update, "45s").design().unwrap();
+    design.needs.outage_tolerance = Some(duration("15s"));
+    design.needs.pause_tolerance = Some(duration("10s"));
+    design.needs.clean_failover = Some(duration("2s"));
+    let text = plain(&assess(&design).to_markdown(None));
+    assert!(text.contains("no longer survive an outage of 15 s or survive a pause"), "{text}");
+}
+
+#[test]
+fn a_change_that_is_not_enough_comes_without_instructions() {
+    let report = design_report(&answers("redis-py timeout=30s", Work::Update, "2s"));
+    assert!(report.advice.unwrap().insufficient.iter().all(|change| change.note.is_none()));
+}
+
+#[test]
+fn a_lease_that_others_can_take_over_is_not_said_never_to_expire() {
+    let lock = "raft-term ttl=30s renew_every=5s on_loss=restart";
+    let report = design_report(&answers(lock, Work::Effect, "2s"));
+    let run = report.safety.counterexample.unwrap().explain().unwrap();
+    let story = format!("{:?}", run.report.fault_impacts);
+    assert!(story.contains("still held the lock") && !story.contains("not expire"), "{story}");
+}
+
+#[test]
+fn the_schedule_of_a_tolerance_never_says_that_the_holder_kept_its_lease() {
+    let others = [
+        "kubernetes ttl=10s renew_every=5s renew_deadline=8s",
+        "redis ttl=60s",
+        "dynamodb ttl=60s",
+    ];
+    for lock in Preset::names().into_iter().chain(others) {
+        for metric in [AvailabilityMetric::OutageTolerance, AvailabilityMetric::PauseTolerance] {
+            let figure = figure_of(lock, metric);
+            if figure.value.duration().is_some() {
+                let run = figure.schedule.unwrap().explain().unwrap();
+                let story = format!("{:?}", run.report.fault_impacts);
+                assert!(!story.contains("holder kept its lease"), "{lock}, {metric:?}: {story}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_rival_that_is_never_denied_does_not_wait_for_the_holder_to_finish() {
+    let report = design_report(&answers("kafka ttl=60s acquire_timeout=5s", Work::Update, "25s"));
+    assert_eq!(report.safety.rating, Rating::Broken);
+    let shutdown = report.figure(AvailabilityMetric::CleanFailover).unwrap();
+    assert!(!shutdown.sentence.contains("releases"), "{}", shutdown.sentence);
+}
+
+#[test]
+fn a_tolerance_of_zero_is_not_explained_by_a_sum_that_fits() {
+    let outage = figure_of("generic ttl=10s renew_every=5s", AvailabilityMetric::OutageTolerance);
+    assert!(
+        outage.sentence.starts_with("A lost renewal is retried too late"),
+        "{}",
+        outage.sentence
+    );
+}
+
+#[test]
+fn a_fix_is_not_blamed_for_a_need_that_it_hardly_affects() {
+    let plain = answers("redisson leaseTime=20s", Work::Overwrite, "10s");
+    let mut design = Questionnaire { guard: TargetCheck::Token, ..plain }.design().unwrap();
+    design.needs.pause_tolerance = Some(duration("15s"));
+    let report = assess(&design);
+    let fix = fixes(&report).iter().find(|fix| fix.id == "compare-and-set").unwrap();
+    assert!(!fix.summary().contains("misses"), "{}", fix.summary());
+}
+
+#[test]
+fn a_longer_wait_that_was_tried_is_not_said_to_be_missing() {
+    let lock = "redis ttl=10s renew_every=10s acquire_timeout=5s on_loss=restart";
+    let plain = answers(lock, Work::Overwrite, "2m");
+    let report = design_report(&Questionnaire { guard: TargetCheck::Version, ..plain });
+    let limits = report.advice.unwrap().limits.join(" ");
+    assert!(limits.contains("waiting longer is not enough"), "{limits}");
+}
