@@ -323,3 +323,31 @@ fn a_longer_wait_that_was_tried_is_not_said_to_be_missing() {
     let limits = report.advice.unwrap().limits.join(" ");
     assert!(limits.contains("waiting longer is not enough"), "{limits}");
 }
+
+#[test]
+fn a_copy_that_overwrites_newer_data_is_said_to_be_late() {
+    let lock = "dynamodb ttl=15s renew_every=5s acquire_timeout=5s";
+    let sentence = design_report(&answers(lock, Work::Overwrite, "25s")).safety.sentence;
+    assert!(sentence.ends_with("the copy arrives after the next holder's write."), "{sentence}");
+}
+
+#[test]
+fn a_waiter_that_misses_its_grant_does_not_block_later_clients() {
+    let report =
+        design_report(&answers("kafka-group ttl=10s renew_every=never", Work::Failover, "1s"));
+    let text = text(&report);
+    assert!(!text.contains("operator") && !text.contains("Nobody"), "{text}");
+}
+
+#[test]
+fn a_job_as_long_as_its_lease_is_not_said_to_be_longer() {
+    let pause = figure_of("redis ttl=45s", AvailabilityMetric::PauseTolerance);
+    assert!(pause.sentence.starts_with("The job and its messages take"), "{}", pause.sentence);
+}
+
+#[test]
+fn the_cost_of_a_fix_says_when_it_takes_a_longer_job() {
+    let report = design_report(&answers("azure-storage-blob renew=5s", Work::Effect, "45s"));
+    let fix = fixes(&report).iter().find(|fix| fix.id == "leases-end").unwrap();
+    assert!(fix.summary().contains("During a longer job, the holder then"), "{}", fix.summary());
+}

@@ -154,6 +154,7 @@ fn headline(figure: &Figure) -> String {
         (AvailabilityMetric::CleanFailover, FigureValue::Time(_)) => {
             format!("Failover after a shutdown takes {text}")
         }
+        _ if figure.blocks_only_waiters() => "A waiter never takes over".to_owned(),
         (AvailabilityMetric::Failover, _) => "Nobody takes over after a crash".to_owned(),
         (AvailabilityMetric::CleanFailover, _) => "Nobody takes over after a shutdown".to_owned(),
         (AvailabilityMetric::OutageTolerance, _) if figure.is_bad() => {

@@ -174,6 +174,9 @@ pub struct Figure {
 /// Opens the consequence of a figure whose experiment needs a longer job than the user's.
 pub(super) const DURING_A_LONGER_JOB: &str = "During a longer job,";
 
+/// Ends the consequence of a fault that blocks only the successors that were waiting at the time.
+pub(super) const WAITER_NEVER_STARTS: &str = "a client that is already waiting never starts.";
+
 /// The texts of a [`Figure`].
 pub(super) struct Wording {
     pub(super) sentence: String,
@@ -202,6 +205,11 @@ impl Figure {
     /// Returns whether the user's own job ends too soon to meet the limit that this figure states.
     pub(crate) fn needs_longer_job(&self) -> bool {
         self.consequence.starts_with(DURING_A_LONGER_JOB)
+    }
+
+    /// Returns whether only the clients that are already waiting fail to take over.
+    pub(crate) fn blocks_only_waiters(&self) -> bool {
+        self.consequence.ends_with(WAITER_NEVER_STARTS)
     }
 
     /// Returns the text that follows [`AvailabilityMetric::label`], such as "up to 23.9 s" or "No".

@@ -474,7 +474,13 @@ impl<'a> Context<'a> {
                 format!("{name} never renewed again, and lost its lease {gap} afterward")
             }
             (_, Some(ending)) if loses_while_working(&ending) => {
-                format!("{name} lost its lease {} afterward", short_duration(ending.at.since(to)))
+                let gap = ending.at.since(to);
+                // A harmless incident had no part in a loss that comes much later.
+                if self.is_harmless && gap >= Duration::from_seconds(1) {
+                    format!("{name}'s lease lasted for another {}", short_duration(gap))
+                } else {
+                    format!("{name} lost its lease {} afterward", short_duration(gap))
+                }
             }
             _ if has_stepped_down => {
                 format!(

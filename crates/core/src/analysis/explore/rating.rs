@@ -10,6 +10,7 @@ use crate::analysis::explore::counterexample::Counterexample;
 use crate::analysis::explore::progress::Blocked;
 use crate::analysis::explore::search::{Baseline, Search};
 use crate::analysis::guarantee::Gap;
+use crate::check::FindingId;
 use crate::scenario::Scenario;
 use crate::sim::setting::keyword_enums;
 use crate::trace::describe;
@@ -134,8 +135,14 @@ impl Search {
 
     fn describe_weakness(&self, example: &Counterexample) -> String {
         let weakness = self.describer_for(example).weakness(example);
-        let remark =
-            if example.repeats_write() { " That has nothing to do with the lock." } else { "" };
+        let remark = match example.harm.id {
+            _ if !example.repeats_write() => "",
+            FindingId::StaleWriteAccepted | FindingId::LostUpdate => {
+                " That has nothing to do with the lock being lost: the copy arrives after the next \
+                 holder's write."
+            }
+            _ => " That has nothing to do with the lock.",
+        };
         weakness + remark
     }
 

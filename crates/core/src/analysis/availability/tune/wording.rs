@@ -1,5 +1,6 @@
 //! The sentences of proposals and conflicts.
 
+use crate::analysis::availability::figure::DURING_A_LONGER_JOB;
 use crate::analysis::availability::tune::limits::{Refusal, server_subject, ttl_name};
 use crate::analysis::availability::tune::settings::{Change, overridden};
 use crate::analysis::availability::tune::solver::{Direction, Extreme, Need};
@@ -57,12 +58,17 @@ pub(super) fn effect(needs: &[Need], before: &Availability, after: &Availability
     let is_crash_worse = worse.iter().any(|figure| figure.metric == AvailabilityMetric::Failover);
     let verb =
         if follows_shutdown && is_crash_worse { "after a crash then takes" } else { "then takes" };
+    let holder = if worse.iter().any(|figure| figure.needs_longer_job()) {
+        format!("{DURING_A_LONGER_JOB} the holder")
+    } else {
+        "The holder".to_owned()
+    };
     let sentences = [
         mentions_sticking.then(|| "The lock cannot get stuck.".to_owned()),
         failovers(&needed, "takes"),
         tolerances(&needed).map(|faults| format!("Survives {faults}.")),
         failovers(&worse, verb),
-        tolerances(&worse).map(|faults| format!("The holder then survives only {faults}.")),
+        tolerances(&worse).map(|faults| format!("{holder} then survives only {faults}.")),
     ];
     sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }

@@ -1,6 +1,6 @@
 //! The sentences about failover times and stuck locks.
 
-use crate::analysis::availability::figure::Wording;
+use crate::analysis::availability::figure::{WAITER_NEVER_STARTS, Wording};
 use crate::analysis::availability::lock::failover::Mishap;
 use crate::analysis::availability::lock::pair::{MAX_HANDOVER_MESSAGES, Pair};
 use crate::analysis::availability::lock::terms::{amount, aside, is_exact};
@@ -12,7 +12,7 @@ use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
 use crate::trace::describe::capitalized;
 
-const UNTIL_AN_OPERATOR: &str = "nobody gets the lock until an operator steps in";
+const UNTIL_AN_OPERATOR: &str = "nobody gets the lock until an operator steps in.";
 
 /// The precision of a measured time.
 const MEASUREMENT_ERROR: Duration = Duration::from_millis(2);
@@ -66,11 +66,12 @@ impl Pair<'_> {
             if metric == AvailabilityMetric::CleanFailover { "shuts down" } else { "crashes" };
         let outcome = match value {
             FigureValue::Time(time) => {
-                format!("a {} takes over within {}", self.successor_noun(), metric.format(time))
+                format!("a {} takes over within {}.", self.successor_noun(), metric.format(time))
             }
+            _ if self.waiter_misses_grant() => WAITER_NEVER_STARTS.to_owned(),
             _ => UNTIL_AN_OPERATOR.to_owned(),
         };
-        format!("If the {} {stop}, {outcome}.", self.holder_noun())
+        format!("If the {} {stop}, {outcome}", self.holder_noun())
     }
 
     /// Returns an upper bound on the time that the messages of one handover take.
@@ -249,16 +250,21 @@ impl Pair<'_> {
         }
     }
 
+    /// Returns whether the successor would hear of its grant only in the response to a renewal,
+    /// which it never sends.
+    fn waiter_misses_grant(&self) -> bool {
+        self.holder_lease_expires()
+            && self.base.service.features().has_sessions
+            && self.successor_lease.renew_every.is_none()
+    }
+
     /// Explains why waiting does not free the lock.
     fn explain_no_expiry(&self) -> String {
+        if self.waiter_misses_grant() {
+            let successor = self.successor_noun();
+            return format!("A waiting {successor} that never renews does not learn of its turn.");
+        }
         if self.holder_lease_expires() {
-            let has_sessions = self.base.service.features().has_sessions;
-            if has_sessions && self.successor_lease.renew_every.is_none() {
-                let successor = self.successor_noun();
-                return format!(
-                    "A {successor} that never renews does not learn that the lock is free."
-                );
-            }
             return "The lock is not freed when its lease ends.".to_owned();
         }
         match self.setting("ttl", None) {
@@ -376,12 +382,13 @@ impl Pair<'_> {
         };
         let outcome = match mishap {
             Mishap::OpenTransaction => format!(
-                "nobody gets the lock until {} drops that connection, which can take hours",
+                "nobody gets the lock until {} drops that connection, which can take hours.",
                 self.server()
             ),
+            _ if self.waiter_misses_grant() => WAITER_NEVER_STARTS.to_owned(),
             _ => UNTIL_AN_OPERATOR.to_owned(),
         };
-        Wording { sentence, consequence: format!("If {condition}, {outcome}.") }
+        Wording { sentence, consequence: format!("If {condition}, {outcome}") }
     }
 
     /// Explains why no single fault leaves the lock stuck.

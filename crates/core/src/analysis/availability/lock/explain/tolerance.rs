@@ -69,7 +69,11 @@ impl Pair<'_> {
             self.explain_loss(disruption, loss)
         };
         if fails_at_any_restart && let Some(partition) = partition {
-            sentence += &format!(" If the server stays up, the limit is {}.", rounded(partition));
+            let usage = &self.holder.usage;
+            let ends_first = usage.releases && usage.unpolled_for < partition;
+            let scope = if ends_first { " for a longer job" } else { "" };
+            let limit = rounded(partition);
+            sentence += &format!(" If the server stays up, the limit{scope} is {limit}.");
         }
         if disruption == Disruption::Pause && loss == Loss::Takeover && self.outlasts_ttl(time) {
             sentence += &format!(" A {} notices a moment later.", self.successor_noun());
@@ -247,9 +251,10 @@ impl Pair<'_> {
             lifetime.is_some_and(|lifetime| time + messages >= lifetime)
         };
         let mut sentence = match self.lease.renew_every {
-            None if exceeds(work) => format!("The job takes longer than {}.", self.lifetime()),
-            Some(_) if exceeds(work) => {
-                format!("One step of the job takes longer than {}.", self.lifetime())
+            interval if exceeds(work) => {
+                let subject = if interval.is_some() { "One step of the job" } else { "The job" };
+                let verb = if lifetime < Some(work) { "takes" } else { "and its messages take" };
+                format!("{subject} {verb} longer than {}.", self.lifetime())
             }
             Some(interval) if exceeds(interval) => {
                 let setting = self.setting_with_value("renew_every", interval);
