@@ -201,7 +201,7 @@ fn hint(report: &DesignReport, detail: Detail) -> &'static str {
             "Use --verbose for details and code, or state a need such as --outage 60s.\n"
         }
         Detail::Brief => "Use --verbose for details and code.\n",
-        Detail::Full if report.safety.counterexample.is_none() => {
+        Detail::Full if failing_run(&report.safety).is_none() => {
             "\nUse --why with a figure such as failover to get its schedule.\n"
         }
         Detail::Full => {
@@ -238,11 +238,16 @@ pub(crate) fn run_in_parallel(tasks: &mut [&mut dyn SearchTask], progress: &Prog
     });
 }
 
+/// Returns the run that shows why a design is not protected.
+fn failing_run(safety: &Safety) -> Option<&Scenario> {
+    safety.counterexample.as_ref().or(safety.dropped_writes.as_ref())
+}
+
 /// Returns the harmful schedule, or the scenario that breaks the assumption `id`, or an error
 /// message.
 fn counterexample<'a>(safety: &'a Safety, id: &str) -> Result<&'a Scenario, String> {
     if id == "harm"
-        && let Some(example) = &safety.counterexample
+        && let Some(example) = failing_run(safety)
     {
         return Ok(example);
     }
@@ -260,7 +265,7 @@ fn counterexample<'a>(safety: &'a Safety, id: &str) -> Result<&'a Scenario, Stri
     }
 
     let mut allowed = Vec::new();
-    if safety.counterexample.is_some() {
+    if failing_run(safety).is_some() {
         allowed.push("harm");
     }
     allowed.extend(safety.assumes.iter().map(|assumed| assumed.id.as_str()));

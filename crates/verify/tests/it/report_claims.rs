@@ -5,6 +5,7 @@ use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, Tuni
 use leaseline::analysis::explore::Rating;
 use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::scenario::Preset;
+use leaseline::sim::protocol::Outcome;
 use leaseline::trace::describe::plain;
 use leaseline_verify::fixtures::answers;
 
@@ -349,5 +350,36 @@ fn a_job_as_long_as_its_lease_is_not_said_to_be_longer() {
 fn the_cost_of_a_fix_says_when_it_takes_a_longer_job() {
     let report = design_report(&answers("azure-storage-blob renew=5s", Work::Effect, "45s"));
     let fix = fixes(&report).iter().find(|fix| fix.id == "leases-end").unwrap();
-    assert!(fix.summary().contains("During a longer job, the holder then"), "{}", fix.summary());
+    assert!(fix.summary().contains("(in a longer job) and a pause"), "{}", fix.summary());
+}
+
+#[test]
+fn a_design_that_drops_writes_comes_with_a_run_that_shows_it() {
+    let plain = answers("kafka-consumer session.timeout.ms=10s", Work::Effect, "8s");
+    let safety = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain }).safety;
+    assert!(
+        safety.sentence.starts_with("Once the idle lock has been cleaned"),
+        "{}",
+        safety.sentence
+    );
+
+    let schedule = safety.dropped_writes.unwrap();
+    assert_eq!(schedule.faults, []);
+    let run = schedule.run().unwrap();
+    assert_ne!(run.report.history.writes.last().unwrap().outcome, Outcome::Accepted);
+}
+
+#[test]
+fn a_waiters_patience_does_not_depend_on_its_random_delays() {
+    let report = design_report(&answers("node-redlock retryCount=3", Work::Failover, "4s"));
+    let sentence = plain(&report.cards()[0].sentence);
+    assert!(sentence.starts_with("A waiter gives up after about 0.6"), "{sentence}");
+}
+
+#[test]
+fn a_lock_that_can_get_stuck_is_mentioned_beside_an_unmet_need() {
+    let mut design = answers("consul-session", Work::Failover, "4s").design().unwrap();
+    design.needs.outage_tolerance = Some(duration("10s"));
+    let sentence = &assess(&design).cards()[0].sentence;
+    assert!(sentence.ends_with("The lock can also get stuck."), "{sentence}");
 }

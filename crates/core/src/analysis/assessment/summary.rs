@@ -48,7 +48,16 @@ impl DesignReport {
             sentence: self.safety_sentence(),
             is_bad: matches!(rating, Rating::Lucky | Rating::Broken),
         };
-        let availability = self.problem().unwrap_or_else(|| self.failover_card());
+        let mut availability = self.problem().unwrap_or_else(|| self.failover_card());
+        // A more urgent problem must not hide this one, unless it is the same.
+        let stuck = self.figure(AvailabilityMetric::StuckLock).filter(|figure| figure.is_bad());
+        let is_untold = |stuck: &Figure| {
+            let sentence = &availability.sentence;
+            !sentence.contains(&stuck.sentence) && !sentence.contains(&stuck.consequence)
+        };
+        if stuck.is_some_and(is_untold) {
+            availability.sentence += " The lock can also get stuck.";
+        }
         if rating == Rating::NoData { [availability, safety] } else { [safety, availability] }
     }
 

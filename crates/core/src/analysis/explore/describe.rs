@@ -300,8 +300,13 @@ impl<'a> Describer<'a> {
             1 => String::new(),
             n => format!("{} ", ordinal(n.into())),
         };
+        let takes_two_messages = self.scenario.service.features().has_client_side_expiry;
         let attempt = match name.attempt {
             1 => String::new(),
+            // Here, one attempt reads the lock's record and then claims it.
+            number if name.kind == RequestKind::Acquire && takes_two_messages => {
+                format!(" (message {number})")
+            }
             attempt => format!(" (attempt {attempt})"),
         };
         format!("{prefix}{}'s {nth}{kind}{attempt}", self.name(name.client))
@@ -436,7 +441,12 @@ impl<'a> Describer<'a> {
         if blocked.is_second_instance
             && let Some(name) = names.first()
         {
-            return format!("a second instance of {name} never gets {goal}");
+            let opening = if blocked.follows_cleanup {
+                "once the idle lock has been cleaned up, "
+            } else {
+                ""
+            };
+            return format!("{opening}a second instance of {name} never gets {goal}");
         }
         let verb = if names.len() == 1 { "gets" } else { "get" };
         let condition = blocked

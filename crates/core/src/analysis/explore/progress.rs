@@ -5,9 +5,9 @@
 //!
 //! 1. The holder crashes. Does a waiting client ever get the lock?
 //! 2. The clients run one at a time. Does each get the lock, and have a write accepted?
-//! 3. The same, with a second instance of each client.
-//! 4. The clients run together, and the lock service cleans up the unused lock. Does a second
+//! 3. The clients run together, and the lock service cleans up the unused lock. Does a second
 //!    instance still have a write accepted?
+//! 4. The clients run one at a time, and then a second instance of each. Do those make progress?
 //!
 //! Each runs a *lineup*: a list of instances of the scenario's clients, which are numbered by their
 //! position in it. An experiment that cannot be run, such as one with too many clients, finds
@@ -29,7 +29,7 @@ use crate::trace::RecordKind;
 const MIN_WORK: Duration = Duration::from_millis(1);
 
 /// Clients that can never make progress.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Blocked {
     /// The blocked clients, by what they never achieve.
     pub(super) starved: PendingGoals,
@@ -37,6 +37,26 @@ pub(super) struct Blocked {
     pub(super) after_crash_of: Option<ProcessId>,
     /// Whether only a second instance of each of these clients is blocked.
     pub(super) is_second_instance: bool,
+    /// Whether they are blocked once the lock service has cleaned up the unused lock.
+    pub(super) follows_cleanup: bool,
+    /// The run of the experiment.
+    pub(super) schedule: Scenario,
+}
+
+impl Blocked {
+    /// Describes an experiment in which `starved` made no progress. `stops` ended the clients' turns.
+    fn in_turns(starved: PendingGoals, harness: &mut Harness, stops: &[Move]) -> Self {
+        // Clients that stop by themselves need no crash, which would look like the cause.
+        let unstopped = Runner::default().run(harness, &[]);
+        let stops = if unstopped.starved == starved { &[] } else { stops };
+        Self {
+            starved,
+            after_crash_of: None,
+            is_second_instance: false,
+            follows_cleanup: false,
+            schedule: harness.to_scenario(stops),
+        }
+    }
 }
 
 /// Returns the clients that the design blocks, if there are any.
@@ -47,14 +67,10 @@ pub(super) fn find_blocked(original: &Harness) -> Option<Blocked> {
     let design = best_case(original)?;
 
     let by_crash = design.goals.lock.iter().find_map(|holder| blocked_by_crash(&design, holder));
-    if by_crash.is_some() {
-        return by_crash;
-    }
-    if let Some(starved) = starved_in_turns(&design) {
-        return Some(Blocked { starved, after_crash_of: None, is_second_instance: false });
-    }
-    let starved = starved_second_instances(&design).or_else(|| starved_after_cleanup(&design))?;
-    Some(Blocked { starved, after_crash_of: None, is_second_instance: true })
+    by_crash
+        .or_else(|| starved_in_turns(&design))
+        .or_else(|| starved_after_cleanup(&design))
+        .or_else(|| starved_second_instances(&design))
 }
 
 /// Returns the design without faults, clock steps or long steps, or `None` if that is invalid.
@@ -121,10 +137,12 @@ fn blocked_by_crash(design: &Harness, holder: ProcessId) -> Option<Blocked> {
 
     // A run that hit the record limit proves nothing.
     let is_blocked = summary.starved.lock.contains(STAGED_SUCCESSOR) && !summary.is_truncated;
-    is_blocked.then_some(Blocked {
+    is_blocked.then(|| Blocked {
         starved: PendingGoals { lock: ClientSet::only(successor), ..PendingGoals::default() },
         after_crash_of: Some(holder),
         is_second_instance: false,
+        follows_cleanup: false,
+        schedule: harness.to_scenario(&[crash]),
     })
 }
 
@@ -138,7 +156,7 @@ fn waits_forever(client: &ClientSettings) -> bool {
 
 /// Runs the clients one at a time, and returns those that still make no progress. Each client is
 /// stopped after its turn, because a leader would otherwise renew its lease forever.
-fn starved_in_turns(design: &Harness) -> Option<PendingGoals> {
+fn starved_in_turns(design: &Harness) -> Option<Blocked> {
     let turn = takeover_time(&design.plan) + max_lock_wait(&design.plan);
     let mut scenario = design.scenario.clone();
     let mut crashes = Vec::new();
@@ -153,15 +171,15 @@ fn starved_in_turns(design: &Harness) -> Option<PendingGoals> {
     let mut harness = extended_harness(design, scenario, now)?;
     let summary = Runner::default().run(&mut harness, &crashes);
     let is_blocked = !summary.starved.clients().is_empty() && !summary.is_truncated;
-    is_blocked.then_some(summary.starved)
+    is_blocked.then(|| Blocked::in_turns(summary.starved, &mut harness, &crashes))
 }
 
 /// Returns the clients whose second instance makes no progress after everyone has had a turn.
-fn starved_second_instances(design: &Harness) -> Option<PendingGoals> {
+fn starved_second_instances(design: &Harness) -> Option<Blocked> {
     let lineup = everyone(design).repeat(2);
     // This fails if there would be too many clients.
     let doubled = Harness::new(with_lineup(&design.scenario, &lineup)).ok()?;
-    let starved = starved_in_turns(&doubled)?;
+    let blocked = starved_in_turns(&doubled)?;
 
     // With two clients, instances 2 and 3 are copies of clients 0 and 1.
     let client_count = design.plan.clients.len();
@@ -172,16 +190,17 @@ fn starved_second_instances(design: &Harness) -> Option<PendingGoals> {
         }
         clients
     };
-    Some(PendingGoals {
-        lock: originals(starved.lock),
-        write: originals(starved.write),
-        swallowed: originals(starved.swallowed),
-    })
+    let starved = PendingGoals {
+        lock: originals(blocked.starved.lock),
+        write: originals(blocked.starved.write),
+        swallowed: originals(blocked.starved.swallowed),
+    };
+    Some(Blocked { starved, is_second_instance: true, ..blocked })
 }
 
 /// Returns a client whose second instance has no write accepted, because a cleanup has reset the
 /// token. Clients that take turns meet a cleanup only by chance, depending on the length of a turn.
-fn starved_after_cleanup(design: &Harness) -> Option<PendingGoals> {
+fn starved_after_cleanup(design: &Harness) -> Option<Blocked> {
     let interval = design.scenario.service.features().cleanup_interval?;
     let writer = design.goals.write.iter().next()?;
     let turn = takeover_time(&design.plan) + max_lock_wait(&design.plan);
@@ -202,7 +221,12 @@ fn starved_after_cleanup(design: &Harness) -> Option<PendingGoals> {
     let is_blocked = summary.starved.write.contains(latecomer)
         && !summary.starved.lock.contains(latecomer)
         && !summary.is_truncated;
-    is_blocked.then(|| PendingGoals { write: ClientSet::only(writer), ..PendingGoals::default() })
+    is_blocked.then(|| Blocked {
+        starved: PendingGoals { write: ClientSet::only(writer), ..PendingGoals::default() },
+        is_second_instance: true,
+        follows_cleanup: true,
+        ..Blocked::in_turns(summary.starved, &mut harness, &crashes)
+    })
 }
 
 /// Returns a harness that keeps running well past `last_start`, or `None` if the run would be

@@ -63,6 +63,9 @@ pub struct Safety {
     pub sentence: String,
     /// A run that does harm, if one was found.
     pub counterexample: Option<Scenario>,
+    /// A run in which some client's write never takes effect, if that is the reason for
+    /// [`Rating::Broken`].
+    pub dropped_writes: Option<Scenario>,
     /// The exact timing of the faults in the counterexample, as a sentence, if it has any.
     pub timing: Option<String>,
     /// The assumptions of a protected design. Empty for every other rating.
@@ -93,11 +96,15 @@ impl Search {
             rating,
             sentence: String::new(),
             counterexample: None,
+            dropped_writes: None,
             timing: None,
             assumes: Vec::new(),
         };
         match (rating, &self.stats.nearest, self.dropped_writes()) {
-            (Rating::Broken, _, Some(blocked)) => safety.sentence = self.describe_drop(&blocked),
+            (Rating::Broken, _, Some(blocked)) => {
+                safety.sentence = self.describe_drop(blocked);
+                safety.dropped_writes = Some(blocked.schedule.clone());
+            }
             // A design that drops no writes is broken because it does harm.
             (Rating::Broken, ..) => {
                 safety.sentence = self.fault_free_headline();
@@ -148,11 +155,11 @@ impl Search {
 
     /// Returns a sentence about clients that never get the lock, although nobody crashes.
     pub(super) fn starvation(&self) -> Option<String> {
-        let blocked = self.blocked?;
+        let blocked = self.blocked.as_ref()?;
         if blocked.after_crash_of.is_some() || blocked.starved.lock.is_empty() {
             return None;
         }
-        Some(format!("Even without a fault, {}.", self.describer().blockage(&blocked)))
+        Some(format!("Even without a fault, {}.", self.describer().blockage(blocked)))
     }
 
     /// Returns the run without faults if it does harm, even after the scenario's own end.
@@ -162,8 +169,8 @@ impl Search {
     }
 
     /// Returns the clients that get the lock, but whose writes never take effect.
-    pub(super) fn dropped_writes(&self) -> Option<Blocked> {
-        self.blocked.filter(|blocked| blocked.starved.lock.is_empty())
+    pub(super) fn dropped_writes(&self) -> Option<&Blocked> {
+        self.blocked.as_ref().filter(|blocked| blocked.starved.lock.is_empty())
     }
 
     fn describe_drop(&self, blocked: &Blocked) -> String {

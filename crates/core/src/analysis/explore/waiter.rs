@@ -4,6 +4,7 @@ use crate::analysis::explore::staging::{Instance, with_lineup};
 use crate::model::client::{ClientSettings, OpKind};
 use crate::run::compile;
 use crate::scenario::Scenario;
+use crate::scenario::defaults::lease_settings;
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{ExitCause, Note};
 use crate::sim::time::{Duration, Instant};
@@ -40,7 +41,14 @@ impl ImpatientWaiter {
         let arrival = Instant::ZERO + job.divided_by(100);
         let lineup = [Instance::new(holder, Instant::ZERO), Instance::new(waiter, arrival)];
         let until = Some(Instant::ZERO + job);
-        let run = Scenario { until, ..with_lineup(scenario, &lineup) }.run().ok()?;
+        let mut experiment = Scenario { until, ..with_lineup(scenario, &lineup) };
+
+        // Wait for the mean of the random delay, so that the result is the typical one.
+        let lease = &mut experiment.clients[WAITER.index()].lease;
+        let retry = lease_settings(scenario, lease).retry;
+        lease.retry_every = Some(retry.retry_every + retry.retry_jitter.divided_by(2));
+        lease.retry_jitter = Some(Duration::ZERO);
+        let run = experiment.run().ok()?;
 
         let gave_up = run.trace.records.iter().find(|record| {
             let RecordKind::Note { note, .. } = record.kind else { return false };

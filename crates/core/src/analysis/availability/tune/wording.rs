@@ -58,17 +58,12 @@ pub(super) fn effect(needs: &[Need], before: &Availability, after: &Availability
     let is_crash_worse = worse.iter().any(|figure| figure.metric == AvailabilityMetric::Failover);
     let verb =
         if follows_shutdown && is_crash_worse { "after a crash then takes" } else { "then takes" };
-    let holder = if worse.iter().any(|figure| figure.needs_longer_job()) {
-        format!("{DURING_A_LONGER_JOB} the holder")
-    } else {
-        "The holder".to_owned()
-    };
     let sentences = [
         mentions_sticking.then(|| "The lock cannot get stuck.".to_owned()),
         failovers(&needed, "takes"),
-        tolerances(&needed).map(|faults| format!("Survives {faults}.")),
+        tolerances(&needed, |_| "").map(|faults| format!("Survives {faults}.")),
         failovers(&worse, verb),
-        tolerances(&worse).map(|faults| format!("{holder} then survives only {faults}.")),
+        lower_tolerances(&worse),
     ];
     sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
 }
@@ -93,11 +88,25 @@ fn failovers(figures: &[&Figure], verb: &str) -> Option<String> {
     })
 }
 
-/// Lists the tolerances among `figures`, such as "an outage of 5 s and a pause of 9 s".
-fn tolerances(figures: &[&Figure]) -> Option<String> {
-    let tolerances = figures.iter().filter(|figure| figure.metric.is_tolerance());
+/// Returns a sentence about the tolerances among the figures that get `worse`, if there are any.
+fn lower_tolerances(worse: &[&Figure]) -> Option<String> {
+    let mut lowered = worse.iter().filter(|figure| figure.metric.is_tolerance());
+    if lowered.all(|figure| figure.needs_longer_job()) {
+        let faults = tolerances(worse, |_| "")?;
+        return Some(format!("{DURING_A_LONGER_JOB} the holder then survives only {faults}."));
+    }
+    let scope = |figure: &Figure| if figure.needs_longer_job() { " (in a longer job)" } else { "" };
+    Some(format!("The holder then survives only {}.", tolerances(worse, scope)?))
+}
+
+/// Lists the tolerances among `figures`, each followed by its `remark`: "an outage of 5 s and a
+/// pause of 9 s".
+fn tolerances(figures: &[&Figure], remark: fn(&Figure) -> &'static str) -> Option<String> {
+    let phrase = |figure: &&Figure| {
+        format!("{} of {}{}", fault(figure.metric), figure.text(), remark(figure))
+    };
     let faults: Vec<_> =
-        tolerances.map(|figure| format!("{} of {}", fault(figure.metric), figure.text())).collect();
+        figures.iter().filter(|figure| figure.metric.is_tolerance()).map(phrase).collect();
     (!faults.is_empty()).then(|| list(&faults))
 }
 

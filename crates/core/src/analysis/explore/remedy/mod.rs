@@ -61,9 +61,9 @@ impl Search {
         // The search does not look for blocked clients if the scenario does harm. Check for them
         // here, because a token check that blocks them would still block them after a remedy.
         let checks_tokens = self.original().scenario.resources.iter().any(editor::checks_tokens);
-        let blocked = match self.blocked {
+        let blocked = match &self.blocked {
             None if checks_tokens => find_blocked(self.original()),
-            blocked => blocked,
+            blocked => blocked.clone(),
         };
         blocked.is_some_and(|blocked| blocked.after_crash_of.is_none())
     }

@@ -133,7 +133,11 @@ impl Pair<'_> {
             return format!("{start} gets it immediately.");
         }
         if self.successor.usage.patience == Some(Duration::ZERO) {
-            return format!("{start} notices at its next attempt.");
+            // A successor that is queued hears of its turn only when it renews its session.
+            let is_queued = self.base.service.features().has_sessions
+                && time > self.slowest_retry() + self.message_time();
+            let occasion = if is_queued { "renewal" } else { "attempt" };
+            return format!("{start} notices at its next {occasion}.");
         }
         format!("{start} notices at its next request{}.", aside(self.retry_setting()))
     }

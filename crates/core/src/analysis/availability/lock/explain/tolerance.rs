@@ -332,7 +332,11 @@ impl Pair<'_> {
         slack: Duration,
     ) -> String {
         let name = self.setting_or_term("work_limit", self.holder.usage.unpolled_for + slack);
-        format!("{sentence} A write that waits for {} exceeds {name}.", amount(slack))
+        let server = self.server();
+        format!(
+            "{sentence} If the job writes to {server}, a wait of {} exceeds {name}.",
+            amount(slack)
+        )
     }
 
     /// Explains why the holder survives an outage or a pause of any length.
@@ -350,12 +354,12 @@ impl Pair<'_> {
             }
             None if is_pause => format!("The lock does not expire while the {holder} is paused."),
             None if !self.holder_lease_expires() => format!(
-                "The lock never expires, so the {holder} does not need {server} while it works."
+                "The lock never expires, so the {holder} does not need {server} to keep it."
             ),
             None if self.lease.renew_every.is_none() => {
                 format!(
-                    "The {holder} never renews, so it does not notice an outage. \
-                     The job must still fit into {}.",
+                    "The {holder} never renews, so an outage does not shorten its lease. The job \
+                     must still fit into {}, including any write that waits for {server}.",
                     self.ttl_phrase()
                 )
             }
