@@ -219,10 +219,7 @@ fn without_a_preset_the_ttl_or_the_election_timeout_changes() {
         "group": { "replicas": replicas },
     });
     for (file, title) in [
-        (
-            lock,
-            "Set `LeaseDuration` to 35 s and scale the clients' intervals and deadlines with it",
-        ),
+        (lock, "Set `LeaseDuration` to 35 s and scale the timers that must fit into it"),
         (group, "Set the election timeout to 25 s and the heartbeat interval to 2.5 s"),
     ] {
         assert_eq!(Measured::new(&file).answer(&json!({ "pause_tolerance": "21s" })), [title]);

@@ -342,7 +342,8 @@ fn a_waiter_that_misses_its_grant_does_not_block_later_clients() {
 
 #[test]
 fn a_job_as_long_as_its_lease_is_not_said_to_be_longer() {
-    let pause = figure_of("redis ttl=45s", AvailabilityMetric::PauseTolerance);
+    let report = design_report(&answers("redis ttl=45s", Work::Update, "45s"));
+    let pause = report.figure(AvailabilityMetric::PauseTolerance).unwrap();
     assert!(pause.sentence.starts_with("The job and its messages take"), "{}", pause.sentence);
 }
 

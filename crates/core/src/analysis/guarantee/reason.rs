@@ -191,7 +191,7 @@ fn describe_gap(scenario: &Scenario, plan: &Plan, access: &Access, gap: Gap) -> 
         }
         Gap::FenceForgotten => format!("{check} works only until a restart erases the fence."),
         Gap::OwnWritesUnordered => format!(
-            "{check} cannot tell {client}'s older write from its newer one under the same lease."
+            "{check} cannot tell a holder's older write from its newer one under the same lease."
         ),
         Gap::CountedTwice => format!("{write} can run again after it has succeeded."),
         Gap::CachedRead => format!("{client}'s own copy of {resource} can be out of date."),

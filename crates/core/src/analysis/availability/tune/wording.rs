@@ -24,7 +24,7 @@ pub(super) fn title(changes: &[Change], scales_clients: bool) -> String {
         clauses.push(format!("set {}", list(&assignments)));
     }
     if scales_clients {
-        clauses.push("scale the clients' intervals and deadlines with it".to_owned());
+        clauses.push("scale the timers that must fit into it".to_owned());
     }
     capitalized(&list(&clauses))
 }

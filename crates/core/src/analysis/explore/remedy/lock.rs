@@ -139,7 +139,9 @@ pub(super) fn wait_longer(editor: &mut Editor<'_>) -> Option<String> {
         && let Some(library) = &mut editor.scenario.service.preset
     {
         library.replace(name, Some(SettingValue::Duration(patience)));
-        title += &format!(" ({})", library.assignment(name)?);
+        // A library may add its own time to that of the setting.
+        let assignment = library.assignment(name)?;
+        title = format!("Keep trying for at least {} ({assignment})", short_duration(patience));
     }
     (changed || timeout_is_short).then_some(title)
 }

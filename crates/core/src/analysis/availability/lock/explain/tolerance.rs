@@ -245,15 +245,15 @@ impl Pair<'_> {
         let loss = failure.loss;
         let work = self.holder.usage.busy_for;
         let lifetime = self.idle_timeout().or(self.ttl);
+        let messages = self.holder.round_trip().times(2);
         // Whether `time` and the messages around it outlast the lease.
-        let exceeds = |time: Duration| {
-            let messages = self.holder.round_trip().times(2);
-            lifetime.is_some_and(|lifetime| time + messages >= lifetime)
-        };
+        let exceeds = |time: Duration| lifetime.is_some_and(|lifetime| time + messages >= lifetime);
         let mut sentence = match self.lease.renew_every {
             interval if exceeds(work) => {
                 let subject = if interval.is_some() { "One step of the job" } else { "The job" };
-                let verb = if lifetime < Some(work) { "takes" } else { "and its messages take" };
+                // `work` includes the requests to read and to write.
+                let is_longer = lifetime < Some(work.saturating_sub(messages));
+                let verb = if is_longer { "takes" } else { "and its messages take" };
                 format!("{subject} {verb} longer than {}.", self.lifetime())
             }
             Some(interval) if exceeds(interval) => {
