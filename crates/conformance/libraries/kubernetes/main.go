@@ -98,7 +98,7 @@ func (d *responseDropper) RoundTrip(request *http.Request) (*http.Response, erro
 
 func readToken(ctx context.Context, leases coordination.LeaseInterface) (int64, error) {
 	// snippet: Get the token
-	// Run this once in OnStartedLeading, before any work. The elector can
+	// Run this once on becoming the leader, before any work. The elector can
 	// silently retake the Lease, so a later read could give old work a new token.
 	lease, err := leases.Get(ctx, name, metav1.GetOptions{})
 	if err != nil {

@@ -384,3 +384,18 @@ fn a_lock_that_can_get_stuck_is_mentioned_beside_an_unmet_need() {
     let sentence = &assess(&design).cards()[0].sentence;
     assert!(sentence.ends_with("The lock can also get stuck."), "{sentence}");
 }
+
+#[test]
+fn fixes_that_do_not_protect_are_not_listed_as_protection() {
+    let lock = "consul ttl=10s renew_every=never acquire_timeout=30s on_loss=restart";
+    let plain = answers(lock, Work::Update, "45s");
+    let report = design_report(&Questionnaire { guard: TargetCheck::TokenOnReads, ..plain });
+    assert_eq!(report.fixes_heading(), "What would help");
+}
+
+#[test]
+fn the_most_attempts_that_are_allowed_are_offered_if_they_outlast_the_job() {
+    let report = design_report(&answers("redsync WithExpiry=30s Extend=10s", Work::Update, "2m"));
+    let fix = fixes(&report).iter().find(|fix| fix.id == "wait-longer").unwrap();
+    assert_eq!(plain(&fix.title), "Keep trying for about 2 min 30 s (`WithTries=1000`)");
+}

@@ -119,7 +119,10 @@ impl DesignReport {
             }
             Some(advice) if advice.fixes.is_empty() => "No fix found",
             Some(advice) if advice.is_optional => "What would improve it",
-            _ if self.safety.rating == Rating::NotKnown => "What would protect it",
+            Some(advice) if self.safety.rating == Rating::NotKnown => {
+                let protects = advice.fixes.iter().all(|fix| fix.rating.is_safe());
+                if protects { "What would protect it" } else { "What would help" }
+            }
             _ => "What fixes it",
         }
     }

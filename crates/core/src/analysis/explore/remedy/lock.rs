@@ -100,7 +100,9 @@ pub(super) fn wait_longer(editor: &mut Editor<'_>) -> Option<String> {
     // A waiter that times the lease itself must also outlast that of a dead holder.
     let times_lease = editor.scenario.service.features().has_client_side_expiry;
     let watch_time = editor.ttl.filter(|_| times_lease).unwrap_or_default();
-    let patience = editor.scenario.longest_job().max(watch_time).times(2);
+    let needed = editor.scenario.longest_job().max(watch_time);
+    let patience = needed.times(2);
+    let mut shortest_wait = patience;
     let mut changed = false;
     for step in all_steps(editor.scenario) {
         if let Action::Acquire { give_up_after: Some(limit), .. } = &mut step.action {
@@ -126,14 +128,18 @@ pub(super) fn wait_longer(editor: &mut Editor<'_>) -> Option<String> {
         if retry.acquire_attempts > 0 && u64::from(retry.acquire_attempts) < attempts {
             changed = true;
             client.lease.acquire_attempts = Some(attempts.min(MAX_ATTEMPTS) as u16);
-            if attempts > MAX_ATTEMPTS {
+            let longest_wait = interval.times(MAX_ATTEMPTS);
+            // Not every library can change the interval, so keep it if that is enough.
+            if longest_wait > needed {
+                shortest_wait = shortest_wait.min(longest_wait);
+            } else {
                 let seconds = patience.divided_by(MAX_ATTEMPTS).micros().div_ceil(1_000_000);
                 client.lease.retry_every = Some(Duration::from_seconds(seconds));
             }
         }
     }
 
-    let mut title = format!("Keep trying for about {}", short_duration(patience));
+    let mut title = format!("Keep trying for about {}", short_duration(shortest_wait));
     if timeout_is_short
         && let Some(name) = timeout_setting
         && let Some(library) = &mut editor.scenario.service.preset
