@@ -98,6 +98,19 @@ impl OpenDocument {
         &self.history
     }
 
+    /// Returns the scenario on display with the fencing that it last had, if that is now off.
+    pub(in crate::app) fn with_fencing_restored(&self) -> Option<Scenario> {
+        let scenario = &self.shown.scenario;
+        if fencing::is_fenced(scenario) {
+            return None;
+        }
+        // A reload loses the history, but not the document that was opened.
+        let original = Version::new(self.version.source.clone(), self.version.variant.clone()).ok();
+        let past = self.history.past().take_while(|past| past.has_same_origin(&self.version));
+        let fenced = past.chain(&original).find(|past| fencing::is_fenced(&past.scenario))?;
+        fencing::restored(scenario, &fenced.scenario)
+    }
+
     /// Describes the latest change in one sentence.
     pub(crate) fn last_change(&self) -> &str {
         &self.last_change

@@ -55,12 +55,37 @@ pub(crate) fn is_fenced(scenario: &Scenario) -> bool {
 
 /// Removes every token check.
 pub(in crate::app) fn turn_off(scenario: &mut Scenario) {
-    for resource in scenario.resources.iter_mut().filter(|resource| compares_tokens(resource)) {
-        let others: Vec<_> =
-            checks(resource).iter().copied().filter(|check| !check.compares_tokens()).collect();
-        resource.check = Some(if others.is_empty() { Checks::default() } else { others.into() });
-        resource.fence_on = None;
+    scenario
+        .resources
+        .iter_mut()
+        .filter(|resource| compares_tokens(resource))
+        .for_each(remove_fence);
+}
+
+fn remove_fence(resource: &mut Resource) {
+    let others: Vec<_> =
+        checks(resource).iter().copied().filter(|check| !check.compares_tokens()).collect();
+    resource.check = Some(if others.is_empty() { Checks::default() } else { others.into() });
+    resource.fence_on = None;
+}
+
+/// Returns `scenario` with the token checks that its `earlier` version had, flaws included. Returns
+/// `None` if they no longer fit the design.
+pub(in crate::app) fn restored(scenario: &Scenario, earlier: &Scenario) -> Option<Scenario> {
+    if scenario.service.system != earlier.service.system {
+        return None;
     }
+    let mut restored = scenario.clone();
+    for (resource, old) in restored.resources.iter_mut().zip(&earlier.resources) {
+        let mut switched_off = old.clone();
+        remove_fence(&mut switched_off);
+        if compares_tokens(old) && checks(resource) == checks(&switched_off) {
+            resource.check.clone_from(&old.check);
+            resource.fence_on = old.fence_on;
+        }
+    }
+    // Any resource that was added in the meantime still needs a check.
+    turned_on(&restored).ok().filter(|_| restored != *scenario)
 }
 
 /// Returns the scenario with fencing on.
@@ -327,7 +352,7 @@ pub(crate) fn side_effects(before: &Scenario, after: &Scenario) -> Option<String
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::page;
+    use crate::app::{Command, Edit, page};
     use leaseline::course::gallery::gallery;
     use leaseline::model::service::System;
     use leaseline::scenario::Document;
@@ -344,6 +369,24 @@ mod tests {
         assert!(is_fenced(&scenario));
         turn_off(&mut scenario);
         assert_eq!(checks(&scenario.resources[0]), [Check::IdempotencyKey]);
+    }
+
+    #[test]
+    fn switching_off_and_on_gives_back_the_design() {
+        for entry in gallery() {
+            let mut app = page(entry.name);
+            let variants = app.document.version().source.document.variants.clone();
+            for variant in variants.into_iter().map(|it| Some(it.name)).chain([None]) {
+                app.apply(Command::SelectVariant(variant));
+                let before = Scenario::clone(app.scenario());
+                if is_fenced(&before) {
+                    app.apply(Command::Edit(Edit::Fencing(false)));
+                    app.apply(Command::Edit(Edit::Fencing(true)));
+                    let after = Scenario { until: before.until, ..Scenario::clone(app.scenario()) };
+                    assert_eq!(after, before, "{}", entry.name);
+                }
+            }
+        }
     }
 
     #[test]

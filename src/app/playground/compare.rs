@@ -33,7 +33,7 @@ impl OpenDocument {
         let mut options = Vec::new();
         let mut add = |compare, label| options.push(CompareOption { compare, label });
         add(Compare::Nothing, "nothing".to_owned());
-        if self.shown().toggled_fencing_run().is_some() {
+        if self.toggled_fencing_run().is_some() {
             let other = if is_fenced(&version.scenario) { "off" } else { "on" };
             add(Compare::Fencing, format!("this run with fencing {other}"));
         }
@@ -64,7 +64,7 @@ impl OpenDocument {
         let scenario = match compare {
             Compare::Nothing => return None,
             Compare::Fencing => {
-                let run = self.shown().toggled_fencing_run()?.clone();
+                let run = self.toggled_fencing_run()?.clone();
                 return Some(ComparedRun { title: capitalized(&title), run });
             }
             Compare::Previous => self.history().previous()?.scenario.clone(),

@@ -3,6 +3,7 @@
 //! A run ends at the scenario's `until`. It is *cut off* if a client had not finished its reads and
 //! writes by then.
 
+use crate::app::document::OpenDocument;
 use crate::app::edit::fencing::is_fenced;
 use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::run::{Run, ShownScenario};
@@ -20,17 +21,24 @@ pub(crate) struct CutOff {
     pub edit: Edit,
 }
 
-impl ShownScenario {
-    /// Returns the run with fencing toggled, or `None` if the design cannot be fenced.
+impl OpenDocument {
+    /// Returns the run that the fencing switch would give, or `None` if the design cannot be fenced.
     pub(crate) fn toggled_fencing_run(&self) -> Option<&Shared<Run>> {
+        let shown = self.shown();
+        let toggled = || {
+            let mut other = Scenario::clone(&shown.scenario);
+            Edit::Fencing(!is_fenced(&other)).apply(&mut other).ok()?;
+            Some(other)
+        };
         let run = || {
-            let mut other = Scenario::clone(&self.scenario);
-            Edit::Fencing(!is_fenced(&self.scenario)).apply(&mut other).ok()?;
+            let other = self.with_fencing_restored().or_else(toggled)?;
             Run::from_scenario(&other).ok().map(Shared::new)
         };
-        self.toggled_fencing_run.get_or_init(run).as_ref()
+        shown.toggled_fencing_run.get_or_init(run).as_ref()
     }
+}
 
+impl ShownScenario {
     /// Returns a way to extend the run, if that would produce more reads or writes.
     pub(crate) fn cut_off(&self) -> Option<&CutOff> {
         self.cut_off.get_or_init(|| self.find_cut_off()).as_ref()
@@ -75,9 +83,9 @@ mod tests {
     #[test]
     fn toggled_fencing_run_requires_a_fenceable_resource() {
         let app = page("paused-holder", None);
-        let other = app.shown().toggled_fencing_run().expect("storage can check tokens");
+        let other = app.document.toggled_fencing_run().expect("storage can check tokens");
         assert_eq!(other.report.verdict, Verdict::Violated);
-        assert!(page("external-api", None).shown().toggled_fencing_run().is_none());
+        assert!(page("external-api", None).document.toggled_fencing_run().is_none());
     }
 
     #[test]

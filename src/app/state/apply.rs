@@ -128,6 +128,9 @@ impl App {
     /// Applies an edit as one undo step.
     fn edit(&mut self, edit: Edit) {
         match edit {
+            Edit::Fencing(true) if let Some(restored) = self.document.with_fencing_restored() => {
+                self.edit(Edit::Replace(Rc::new(restored), "Fencing is on".to_owned()));
+            }
             // A refusal is not a plain error, because it can offer an alternative.
             Edit::Fencing(true)
                 if let Err(refusal) = fencing::turned_on(&self.document.version().scenario) =>
