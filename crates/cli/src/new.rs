@@ -32,9 +32,11 @@ pub(crate) struct Arguments {
     #[arg(long, value_name = "DURATION", value_parser = parse_duration, requires = "lock")]
     #[arg(default_value_t = Questionnaire::DEFAULT_DURATION)]
     takes: Duration,
-    /// What does the target check?
+    /// What does the target check? An idempotency key can join another check, as in
+    /// `version,idempotency-key`.
     #[arg(long, default_value = "none", value_parser = keyword::<TargetCheck>(), requires = "lock")]
-    check: TargetCheck,
+    #[arg(value_delimiter = ',')]
+    check: Vec<TargetCheck>,
     /// Write the scenario to this file instead of standard output.
     #[arg(short, long, value_name = "FILE", requires = "lock")]
     output: Option<PathBuf>,
@@ -42,12 +44,11 @@ pub(crate) struct Arguments {
 
 pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
     let Some(lock) = &arguments.lock else { return Ok(Output::text(list_locks())) };
-    // The questionnaire calls the target's check its guard.
-    let Arguments { work, takes: duration, check: guard, .. } = *arguments;
-    let Lock { service, habits } = Lock::parse(lock, &arguments.settings)?;
+    let Arguments { work, takes: duration, .. } = *arguments;
+    let Lock { service, mut habits } = Lock::parse(lock, &arguments.settings)?;
 
     let choices = TargetCheck::choices(&service, work);
-    if !choices.contains(&guard) {
+    if let Some(guard) = arguments.check.iter().find(|guard| !choices.contains(guard)) {
         let keywords: Vec<_> = choices.iter().map(|guard| guard.keyword()).collect();
         let allowed = match keywords[..] {
             [only] => only.to_owned(),
@@ -60,6 +61,23 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
             "--check: with {lock} and --work {work}, must be {allowed} (found {found}){reason}"
         )));
     }
+
+    let guard = match arguments.check[..] {
+        [guard] => guard,
+        [guard, TargetCheck::IdempotencyKey] | [TargetCheck::IdempotencyKey, guard]
+            if let Some(checks) = guard.with_key() =>
+        {
+            habits.target_checks = checks;
+            guard
+        }
+        _ => {
+            let found: Vec<_> = arguments.check.iter().map(|guard| guard.keyword()).collect();
+            return Err(Error(format!(
+                "--check: must be one check, or one check and idempotency-key (found {})",
+                found.join(", ")
+            )));
+        }
+    };
 
     let invalid = |errors| {
         let Error(lines) = Error::invalid(lock, &errors);

@@ -123,15 +123,16 @@ fn drawn_runs_are_fully_explained() {
 fn drawn_runs_do_not_mislead() {
     let start = new_scenario();
     let mut found = Vec::new();
-    for (index, drawing) in samples(drawings(), 500).iter().enumerate() {
+    for drawing in samples(drawings(), 500) {
         let app = drawing.draw(start.clone());
         let run = app.shown().run();
         for layout in leaseline_verify::drawing::layouts(ViewMode::Simple) {
             let defects = leaseline_verify::drawing::defects(run, &Scene::new(run, &layout));
-            found.extend(defects.iter().map(|it| format!("run {index} at {}: {it}", layout.width)));
+            let file = || leaseline::scenario::print(app.scenario());
+            found.extend(defects.iter().map(|it| format!("at {}: {it}\n{}", layout.width, file())));
         }
     }
-    assert!(found.is_empty(), "{} defects: {found:#?}", found.len());
+    assert!(found.is_empty(), "{} defects:\n{}", found.len(), found.join("\n"));
 }
 
 fn ensure(condition: bool, law: &str) -> Result<(), String> {

@@ -247,16 +247,30 @@ impl DesignForm {
 
     /// Switches to another lock, with its default settings.
     pub(crate) fn choose(&mut self, lock: Lock) {
+        let adds_key = self.adds_key() == Some(true);
         self.lock = lock;
         self.settings = lock.defaults();
         self.extras = Extras::default();
+        self.set_adds_key(adds_key);
     }
 
-    /// Switches to another check, which replaces all that the target had.
+    /// Switches to another check, which replaces all that the target had except an added key.
     pub(crate) fn choose_guard(&mut self, guard: TargetCheck) {
+        let adds_key = self.adds_key() == Some(true);
         self.chosen_guard = guard;
-        self.extras.habits.target_checks.clear();
+        self.set_adds_key(adds_key);
         self.extras.check_settings.clear();
+    }
+
+    /// Returns whether the target also checks an idempotency key, or `None` if it has no other check.
+    pub(crate) fn adds_key(&self) -> Option<bool> {
+        self.guard().with_key()?;
+        Some(self.extras.habits.target_checks.contains(&Check::IdempotencyKey))
+    }
+
+    pub(crate) fn set_adds_key(&mut self, adds_key: bool) {
+        let checks = self.guard().with_key().filter(|_| adds_key);
+        self.extras.habits.target_checks = checks.unwrap_or_default();
     }
 
     /// Describes the changes that no field shows, each as a lowercase clause.

@@ -12,6 +12,7 @@ use crate::ui::navigation::follow;
 use crate::ui::report::answer_icon;
 use crate::ui::shell::{ExplorerResults, PageContext};
 use crate::ui::widgets::{Choice, caption, click, compact_menu};
+use leaseline::analysis::explore::Rating;
 use leaseline::{Answer, Verdict};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
@@ -137,10 +138,17 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
     let displayed = answer.filter(|_| !has_no_data);
     let design = context.explorer.design.as_ref();
     let has_assumptions = design.is_some_and(|design| !design.assumes.is_empty());
+    // A run that went badly was not lucky.
+    let is_degraded = context.settled.shown().run().report.verdict == Verdict::Degraded;
+    let title = match displayed {
+        Some(Answer::Lucky) if is_degraded => Some(Rating::Lucky.title()),
+        answer => answer.map(Answer::title),
+    };
     let qualifier = match displayed {
         None if has_no_data => "No reads or writes to protect",
         Some(Answer::Protected) if has_assumptions => ", with assumptions",
         Some(Answer::Protected) => " by design",
+        Some(Answer::Lucky) if is_degraded => ": see why",
         Some(Answer::Lucky) => ", not protected",
         Some(Answer::Unsafe) => ": see what fixes it",
         Some(Answer::NotKnown) if context.explorer.retry.is_some() => {
@@ -161,7 +169,7 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
         <a {class} href="?page=check" data-testid="answer" data-answer={keyword}
             onclick={follow(&context.dispatch, Command::GoTo(Place::Check))}>
             { answer_icon(displayed, 16) }
-            <span><b>{ displayed.map(Answer::title) }</b>{ qualifier }</span>
+            <span><b>{ title }</b>{ qualifier }</span>
             <span aria-hidden="true">{ "→" }</span>
         </a>
     }

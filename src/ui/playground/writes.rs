@@ -88,6 +88,7 @@ pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
 fn write(EntryProps { entry, time, can_edit, dispatch }: &EntryProps) -> Html {
     let class = match entry.sign {
         Some(Sign::Accepted) => "is-accepted",
+        Some(Sign::Late) => "is-late",
         Some(Sign::Harmful) => "is-harmful",
         Some(_) => "is-rejected",
         None if entry.unsent_reason.is_some() => "is-missing",

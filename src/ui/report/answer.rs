@@ -252,7 +252,7 @@ pub(crate) fn answer_icon(answer: Option<Answer>, size: u32) -> Html {
         Some(Answer::Lucky) => html! {
             <>
                 <circle class="broken" cx="16" cy="16" r="13" />
-                <path class="bare" d="m10.5 16.5 4 4 7-8" />
+                <path class="bare" d="M16 9.5v8M16 22.2v.2" />
             </>
         },
         Some(Answer::Unsafe) => html! {

@@ -361,11 +361,19 @@ impl Fields {
         let selected = self.form.guard().keyword();
         let hint =
             self.form.guard_limit().unwrap_or("The storage or API that the holder writes to.");
+        let toggle_key = self.on_value(|form, _| form.set_adds_key(form.adds_key() == Some(false)));
         html! {
             <fieldset>
                 <legend>{ "What does the target check?" }</legend>
                 { compact_menu("Check", "design-guard", selected, choices.collect(), choose) }
                 <small>{ hint }</small>
+                if let Some(checked) = self.form.adds_key() {
+                    <label class="field check">
+                        <span class="label">{ "And an idempotency key" }</span>
+                        <input type="checkbox" data-testid="design-key" {checked}
+                            onchange={toggle_key.reform(|_| String::new())} />
+                    </label>
+                }
             </fieldset>
         }
     }

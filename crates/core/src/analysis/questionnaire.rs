@@ -7,7 +7,7 @@
 //! *schedule*: the pause or crash that best shows what the design does or prevents.
 
 use crate::analysis::explore::{Explorer, Options, without_faults};
-use crate::check::Verdict;
+use crate::check::{FindingId, Verdict};
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::{KeywordSetting, System};
 use crate::report::{Answer, AvailabilityLimits};
@@ -147,6 +147,13 @@ impl TargetCheck {
             Self::LockKey => "the lock, in the same transaction".to_owned(),
             Self::IdempotencyKey => "an idempotency key".to_owned(),
         }
+    }
+
+    /// Returns the [`Habits::target_checks`] that add an idempotency key to this check. The key goes
+    /// first, so that a repeat gets the original result instead of a rejection.
+    pub fn with_key(self) -> Option<Vec<Check>> {
+        let is_ordering = !matches!(self, Self::None | Self::IdempotencyKey);
+        is_ordering.then(|| vec![Check::IdempotencyKey, self.check()])
     }
 
     /// Returns the check of a scenario's resource.
@@ -295,13 +302,16 @@ impl Questionnaire {
             };
             service.configure(&Vec::from_iter(token.settings.iter().filter(is_free).copied()));
         }
+        // A queue has one job, which it may deliver to both workers.
+        let shares_job = self.work == Work::Update && service.features().release_completes_job;
+        let rival_job = if shares_job { HOLDER_JOB } else { RIVAL_JOB };
         let lock = self.preset().map_or(system.name, |preset| preset.title.as_str());
         Scenario {
             title: format!("My design ({lock})"),
             summary: self.summary(),
             service,
             resources: self.resources(),
-            clients: vec![self.client("A", HOLDER_JOB), self.client("B", RIVAL_JOB)],
+            clients: vec![self.client("A", HOLDER_JOB), self.client("B", rival_job)],
             ..Scenario::default()
         }
     }
@@ -356,7 +366,8 @@ impl Questionnaire {
         if releases {
             clauses.push("the holder releases the lock".to_owned());
         }
-        for guard in self.other_guards() {
+        for guard in self.other_guards().into_iter().filter(|it| *it != TargetCheck::IdempotencyKey)
+        {
             clauses.push(format!("the target checks {}", guard.label(self.service.system)));
         }
         clauses
@@ -398,7 +409,7 @@ impl Questionnaire {
         let mut write = Write::default();
         match self.work {
             Work::Overwrite => write.value = format!("from {name}"),
-            // The clients add different amounts, so the total shows whose update was lost.
+            // Different jobs add different amounts, so the total shows whose update was lost.
             Work::Update => write.add = Some(10 * i64::from(job)),
             Work::Effect => write.value = format!("order {job}"),
             Work::Failover => {}
@@ -497,14 +508,17 @@ fn bare_design(scenario: &Scenario) -> serde_json::Value {
 ///
 /// That is the simplest schedule that does harm, or else one in which the target's check prevents
 /// harm. If a crash leaves the lock stuck, or there is no target, the holder crashes instead. A
-/// design that does harm without faults is returned unchanged.
+/// design that fails without faults is returned unchanged.
 pub fn most_instructive(design: &Scenario) -> Scenario {
     find_schedule(design).unwrap_or_else(|| design.clone())
 }
 
-/// Returns `None` if the design is invalid, does harm without faults, or never grants the lock.
+/// Returns `None` if the design is invalid, fails without faults, or never grants the lock.
 fn find_schedule(design: &Scenario) -> Option<Scenario> {
     let run = design.run().ok().filter(|run| run.report.verdict != Verdict::Violated)?;
+    if run.report.findings.iter().any(|finding| finding.id == FindingId::AllWritesRejected) {
+        return None;
+    }
     let granted_at = grant_time(&run, HOLDER)?;
     let work = work_duration(&design.clients[HOLDER.index()])?;
     let midway = middle_of_work(granted_at, work);

@@ -48,6 +48,8 @@ keyword_enums! {
         Unavailability = "unavailable",
         /// A resource rejected a write by the current holder or leader.
         ValidWriteRejected = "valid-write-rejected",
+        /// Every write was rejected, although the run has no pause or fault.
+        AllWritesRejected = "all-writes-rejected",
         /// A crashed or exited holder kept others waiting.
         OrphanedLock = "orphaned-lock",
         /// A holder with a paused worker kept others waiting.
@@ -103,6 +105,7 @@ impl FindingId {
             | Self::StaleRead => Severity::Harm,
             Self::Unavailability
             | Self::ValidWriteRejected
+            | Self::AllWritesRejected
             | Self::KeyCollision
             | Self::OrphanedLock
             | Self::StuckHolder

@@ -34,6 +34,8 @@ impl Plan {
 
     /// Returns the configuration for the run's monitors.
     pub fn config(&self) -> MonitorConfig {
-        MonitorConfig { ttl: self.ttl, until: self.kernel.until }
+        let kernel::Setup { pauses, faults, message_faults, until, .. } = &self.kernel;
+        let is_fault_free = pauses.is_empty() && faults.is_empty() && message_faults.is_empty();
+        MonitorConfig { is_fault_free, ttl: self.ttl, until: *until }
     }
 }

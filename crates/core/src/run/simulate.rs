@@ -60,6 +60,11 @@ impl Simulator {
         self.nodes.group()
     }
 
+    /// Returns whether a client has gone down and rerun its program after sending an addition.
+    pub fn has_rerun_addition(&self) -> bool {
+        self.clients.iter().any(Client::has_rerun_addition)
+    }
+
     /// Runs a plan to its end and returns the number of records.
     pub fn run<O: Observer<Payload, Note>>(&mut self, plan: &Plan, observer: &mut O) -> u32 {
         self.reset(plan, observer);

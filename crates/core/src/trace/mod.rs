@@ -59,8 +59,8 @@ pub struct RunInfo {
     pub(crate) numeric: BTreeMap<ProcessId, Numeric>,
     /// The verb for each resource's effects, such as "charged". It comes from the `unit` key.
     pub(crate) effect_verbs: BTreeMap<ProcessId, String>,
-    /// The amount of each write with `add`.
-    pub(crate) additions: BTreeMap<WriteStep, i64>,
+    /// The write steps that have `add`.
+    pub(crate) additions: BTreeMap<WriteStep, AdditionInfo>,
     /// The lock service's display name; `None` for a generic service.
     pub service: Option<&'static str>,
     /// Whether the `lock-key` check accepts any member of a group, and not only the holder.
@@ -113,6 +113,22 @@ pub(crate) struct WriteStep {
     pub(crate) client: ProcessId,
     /// The number of the write in the program, as in `A.write#2`.
     pub(crate) n: u16,
+}
+
+/// A write step with `add`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct AdditionInfo {
+    pub(crate) deposit: DepositId,
+    pub(crate) amount: i64,
+}
+
+/// An addition that a number must include at most once, however often it is sent.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct DepositId {
+    /// The client that makes it, or `None` if it belongs to a queue's job, which any worker can run.
+    pub(crate) owner: Option<ProcessId>,
+    /// The number of additions before it in the program.
+    pub(crate) index: u16,
 }
 
 /// A period in which one client cannot reach the lock service.
@@ -237,6 +253,8 @@ pub struct StepInfo {
 /// The parameters of the monitors.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MonitorConfig {
+    /// Whether the run has no pauses and no faults.
+    pub is_fault_free: bool,
     /// The TTL, used as the threshold for unavailability; `None` if leases never expire.
     pub ttl: Option<Duration>,
     /// The scheduled end of the run.
@@ -357,7 +375,7 @@ impl RunInfo {
 
     /// Returns the amount that a client's `n`th write adds, or `None` if that write has no `add`.
     pub fn addition(&self, client: ProcessId, n: u16) -> Option<i64> {
-        self.additions.get(&WriteStep { client, n }).copied()
+        self.additions.get(&WriteStep { client, n }).map(|addition| addition.amount)
     }
 
     pub(crate) fn write_info(&self, client: ProcessId, n: u16) -> Option<&WriteInfo> {

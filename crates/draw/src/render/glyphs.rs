@@ -62,6 +62,10 @@ pub(super) fn sign(sign: Sign, at: Point, radius: Px) -> [Shape; 2] {
             let check_mark = vec![point(-46, 2), point(-12, 38), point(48, -36)];
             [disc(100, "ok"), Shape::polyline(check_mark, "ok-line")]
         }
+        Sign::Late => {
+            let clock_hands = vec![point(0, -55), point(0, 5), point(42, 30)];
+            [disc(95, "overdue"), Shape::polyline(clock_hands, "overdue-line")]
+        }
         Sign::Rejected => [disc(100, "no"), Shape::cross(at, scaled(38), "no-line")],
         Sign::Deduplicated => [disc(100, "same"), Shape::lines([dash(-22), dash(22)], "same-line")],
         Sign::Concurrent => [disc(90, "same"), Shape::lines([dash(0)], "same-line")],

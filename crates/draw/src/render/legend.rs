@@ -68,6 +68,7 @@ const SIMPLE_LOCK: &[Entry] = &[
     ("the client's deadline", &[Path("flag h0", "M9 14V1l10 3-10 3")]),
     ("read or write", &[Path("m op h0-line", "M0 7h19"), Path("h0-tip", "M26 7l-7 4V3z")]),
     ("accepted", &[Symbol(Sign::Accepted)]),
+    ("accepted, but late", &[Symbol(Sign::Late)]),
     ("rejected", &[Symbol(Sign::Rejected)]),
     ("accepted, and it does harm", &[Symbol(Sign::Harmful)]),
     ("skipped as a duplicate", &[Symbol(Sign::Deduplicated)]),
@@ -105,6 +106,7 @@ const SIMPLE_RAFT: &[Entry] = &[
     PAUSE,
     START,
     ("write accepted", &[Symbol(Sign::Accepted)]),
+    ("write accepted, but late", &[Symbol(Sign::Late)]),
     ("write rejected", &[Symbol(Sign::Rejected)]),
     ("stale read, or harmful write", &[Symbol(Sign::Harmful)]),
     ("lower terms are rejected", FENCE),
@@ -112,6 +114,7 @@ const SIMPLE_RAFT: &[Entry] = &[
 
 const RESOURCE: &[Entry] = &[
     ("write accepted", &[Symbol(Sign::Accepted)]),
+    ("write accepted, but late", &[Symbol(Sign::Late)]),
     ("write rejected", &[Symbol(Sign::Rejected)]),
     ("write accepted, and it does harm", &[Symbol(Sign::Harmful)]),
 ];

@@ -441,9 +441,14 @@ impl Placer {
                         2 * self.crossings(area) + self.leader_obstacles(leader, owner.mark);
                     let cost = base_cost + obstacles * CROSSING_COST;
                     if best.is_none_or(|best| cost < best.cost) {
-                        let at = Point::new(area.middle().x, area.y - size.y);
-                        let placement =
-                            Placement { at, anchor: Anchor::Middle, connector: Some(leader) };
+                        // Lines of unequal length align toward the leader, so that it touches one.
+                        let (x, anchor) = match gap.on_label.x {
+                            x if x == area.x => (x, Anchor::Start),
+                            x if x == area.right() => (x, Anchor::End),
+                            _ => (area.middle().x, Anchor::Middle),
+                        };
+                        let at = Point::new(x, area.y - size.y);
+                        let placement = Placement { at, anchor, connector: Some(leader) };
                         best = Some(Candidate { cost, text_index, placement, area });
                     }
                 }

@@ -170,8 +170,10 @@ pub enum Delivery {
 /// The symbol for the result of a read or write.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sign {
-    /// A harmless write or a fresh read.
+    /// A harmless write within its lease, or a fresh read.
     Accepted,
+    /// A write that was accepted after its lease had ended, and did no harm itself.
+    Late,
     /// A rejected operation.
     Rejected,
     /// A duplicate write that was not applied again.
@@ -375,6 +377,7 @@ impl Sign {
         let does_harm = report.harm(op.record).is_some() || is_stale_read;
         match op.outcome {
             Outcome::Accepted if does_harm => Self::Harmful,
+            Outcome::Accepted if op.is_write && op.late => Self::Late,
             Outcome::Accepted => Self::Accepted,
             Outcome::Rejected => Self::Rejected,
             Outcome::Deduplicated => Self::Deduplicated,

@@ -326,6 +326,7 @@ fn stretch_shapes(stretch: &Stretch, area: Area) -> Vec<Shape> {
         OutcomeClass::Harm => [label.clone(), short_label.clone(), "!".to_owned()].to_vec(),
         OutcomeClass::Stopped => texts!["× {label}", "× {short_label}", "×"].to_vec(),
         OutcomeClass::Late | OutcomeClass::Degraded => vec![label.clone(), short_label.clone()],
+        OutcomeClass::Unfinished => vec![label.clone(), short_label.clone(), "?".to_owned()],
         OutcomeClass::Fine => texts!["✓ {label}", "✓ {short_label}", "✓"].to_vec(),
     };
     let bar_shape = Shape::rounded(bar, px(2).min(bar.w.half()), class);
@@ -354,6 +355,7 @@ impl Look {
             OutcomeClass::Stopped => Self { class: "stopped", text_class: "inverse", inset: px(1) },
             OutcomeClass::Late => Self { class: "late-write", ..light },
             OutcomeClass::Degraded => Self { class: "stalled", ..light },
+            OutcomeClass::Unfinished => Self { class: "unfinished", ..light },
             OutcomeClass::Fine => light,
         }
     }

@@ -20,6 +20,7 @@ use leaseline::analysis::guarantee::Guarantee;
 use leaseline::model::service::System;
 use leaseline::scenario::{Action, Client, Resource, Step};
 use leaseline::sim::kernel::Observer as _;
+use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Answer, Conclusion, Document, Options, Run, Scenario, Verdict};
 use serde_json::value::Index;
@@ -157,7 +158,7 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
         return Ok(());
     }
 
-    // One real exception: once tokens have started over, a fence rejects the next holder only if
+    // One exception: once tokens have started over, a fence rejects the next holder only if
     // enough earlier ones have raised it. Another instance can therefore block a protected design.
     let checks_tokens = |resource: &Resource| {
         resource.check.iter().flat_map(|checks| checks.as_slice()).any(|it| it.compares_tokens())
@@ -166,7 +167,11 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
         && second.answer == Answer::Blocked
         && second.sentence.contains("a write accepted")
         && design.resources.iter().any(checks_tokens);
-    if is_locked_out {
+    // The other exception: work that outlasts its lease can have every write rejected.
+    let drops_all = |conclusion: &Conclusion, scenario| {
+        conclusion.answer == Answer::Blocked && rejects_every_write(scenario)
+    };
+    if is_locked_out || drops_all(&first, &design) || drops_all(&second, &varied) {
         return Ok(());
     }
 
@@ -178,6 +183,12 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
         describe(&first, &design),
         describe(&second, &varied)
     ))
+}
+
+fn rejects_every_write(design: &Scenario) -> bool {
+    let run = Scenario { until: None, ..design.clone() }.run().expect("a valid design");
+    let writes = &run.report.history.writes;
+    !writes.is_empty() && writes.iter().all(|write| write.outcome == Outcome::Rejected)
 }
 
 /// Changes what is not part of a design: start times, work durations, the end of the run and the

@@ -14,7 +14,7 @@ use leaseline::model::resource::ResourceKind;
 use leaseline::run::Plan;
 use leaseline::sim::id::{KeyId, ProcessId};
 use leaseline::sim::kernel::Observer;
-use leaseline::sim::protocol::{Decision, MessageName, Note, Outcome, Payload};
+use leaseline::sim::protocol::{Decision, Note, Outcome, Payload};
 use leaseline::trace::{Record, RecordKind};
 
 /// A way in which the data is wrong.
@@ -33,42 +33,42 @@ pub enum Damage {
 /// Collects the applied writes of one run.
 #[derive(Debug, Default)]
 pub(super) struct Oracle {
-    /// The number of times that each client has started over.
-    restarts: BTreeMap<ProcessId, u32>,
-    /// The value of `restarts` when each write was sent.
-    restarts_at_send: BTreeMap<MessageName, u32>,
     /// The writes that each resource applied, in order.
     applied: BTreeMap<ProcessId, Vec<Decision>>,
 }
 
 impl Observer<Payload, Note> for Oracle {
     fn observe(&mut self, record: &Record) {
-        match record.kind {
-            RecordKind::Restarted | RecordKind::Note { note: Note::ProgramRestarted, .. } => {
-                *self.restarts.entry(record.process).or_default() += 1;
-            }
-            RecordKind::Sent { label, payload: Payload::Write(_), .. } => {
-                let restarts = self.restarts.get(&record.process).copied().unwrap_or(0);
-                self.restarts_at_send.entry(MessageName::from_label(label)).or_insert(restarts);
-            }
-            RecordKind::Note { note: Note::Decided(write), .. }
-                if write.is_write && write.outcome == Outcome::Accepted =>
-            {
-                self.applied.entry(record.process).or_default().push(write);
-            }
-            _ => {}
+        if let RecordKind::Note { note: Note::Decided(write), .. } = record.kind
+            && write.is_write
+            && write.outcome == Outcome::Accepted
+        {
+            self.applied.entry(record.process).or_default().push(write);
         }
     }
 }
 
 /// One write step that went into a register's number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-struct Term {
-    client: ProcessId,
-    /// The number of the write in the client's program.
-    write_number: u16,
-    /// The number of times that the client had started over when it sent the write.
-    restarts: u32,
+enum Term {
+    /// The write with this number in one client's program.
+    Step { client: ProcessId, n: u16 },
+    /// The addition with this index in a queue's job, whichever worker makes it.
+    Job(usize),
+}
+
+impl Term {
+    fn of(plan: &Plan, write: &Decision) -> Self {
+        let client = write.client;
+        let n = write.request.n;
+        let adds = |n: &u16| plan.run_info.addition(client, *n).is_some();
+        let is_queue = plan.coordinator.lock().is_some_and(|it| it.system.keyword == "job-queue");
+        if is_queue && plan.clients[client.index()].behavior.acquires && adds(&n) {
+            Self::Job((1..n).filter(adds).count())
+        } else {
+            Self::Step { client, n }
+        }
+    }
 }
 
 impl Oracle {
@@ -84,7 +84,9 @@ impl Oracle {
                 if kind != ResourceKind::Effects && overwrites_later_grant(write, earlier) {
                     damage.insert(Damage::OldData);
                 }
-                if misses_other_client(write, earlier) {
+                // `wrong_sum` judges the additions.
+                let is_addition = plan.run_info.addition(write.client, write.request.n).is_some();
+                if !is_addition && misses_other_client(plan, write, earlier) {
                     damage.insert(Damage::LostUpdate);
                 }
                 if earlier.iter().any(|other| is_same_operation(kind, &coarse_keys, write, other)) {
@@ -105,9 +107,8 @@ impl Oracle {
         // Indexed by version. The initial value contains no write.
         let mut versions: Vec<Vec<Term>> = vec![Vec::new()];
         for write in writes {
-            let restarts = self.restarts_at_send.get(&write.request).copied().unwrap_or(0);
-            let term = Term { client: write.client, write_number: write.request.n, restarts };
-            let is_addition = plan.run_info.addition(term.client, term.write_number).is_some();
+            let term = Term::of(plan, write);
+            let is_addition = plan.run_info.addition(write.client, write.request.n).is_some();
             let Some(read_version) = write.computed_from.filter(|_| is_addition) else {
                 // Any other write replaces the number.
                 versions.push(vec![term]);
@@ -137,25 +138,23 @@ fn overwrites_later_grant(write: &Decision, earlier: &[Decision]) -> bool {
 }
 
 /// Returns whether `write` was computed before another client's write that it now replaces.
-fn misses_other_client(write: &Decision, earlier: &[Decision]) -> bool {
+fn misses_other_client(plan: &Plan, write: &Decision, earlier: &[Decision]) -> bool {
     let Some(read_version) = write.computed_from else { return false };
-    if repeats_last(write, earlier) {
+    if repeats_last(plan, write, earlier) {
         return false;
     }
     // The write at index `i` creates version `i + 1`, so these are the writes since the read.
     let mut unseen = read_version as usize..earlier.len();
     unseen.any(|index| {
         let missed = &earlier[index];
-        missed.client != write.client && !repeats_last(missed, &earlier[..index])
+        missed.client != write.client && !repeats_last(plan, missed, &earlier[..index])
     })
 }
 
 /// Returns whether `write` is a copy of the write right before it, and so changes nothing.
-fn repeats_last(write: &Decision, earlier: &[Decision]) -> bool {
+fn repeats_last(plan: &Plan, write: &Decision, earlier: &[Decision]) -> bool {
     earlier.last().is_some_and(|last| {
-        last.client == write.client
-            && last.request.n == write.request.n
-            && last.computed_from == write.computed_from
+        Term::of(plan, last) == Term::of(plan, write) && last.computed_from == write.computed_from
     })
 }
 

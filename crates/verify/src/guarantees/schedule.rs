@@ -231,6 +231,9 @@ impl Attacker<'_> {
         self.events.monitors.finish();
         self.keep_if_new();
 
+        if self.excluded.contains(&Breach::Rerun) && simulator.has_rerun_addition() {
+            return None;
+        }
         let is_violated = self.events.monitors.verdict() == Verdict::Violated;
         let damage = self.events.oracle.damage(&self.plan);
         (is_violated || !damage.is_empty()).then(|| Attack {

@@ -760,7 +760,8 @@ fn expectations_have_known_keys_and_valid_values() {
                     \"stale-write-rejected\", \"late-write-accepted\", \"written-without-lock\", \
                     \"lost-update\", \"duplicate-effect\", \"stale-read\", \"repeated-write\", \
                     \"key-collision\", \"own-writes-reordered\", \"unavailable\", \
-                    \"valid-write-rejected\", \"orphaned-lock\", \"stuck-holder\", \
+                    \"valid-write-rejected\", \"all-writes-rejected\", \
+                    \"orphaned-lock\", \"stuck-holder\", \
                     \"unaware-holder\", \"needless-step-down\", \"work-stopped\", \
                     \"expired-late\", \"lock-delay\", \"thundering-herd\", \"never-stepped-down\", \
                     \"defective-token\", \"lease-resurrected\", \"two-leaders\", \"no-leader\" or \

@@ -155,7 +155,7 @@ fn a_long_job_is_blamed_on_the_limit_as_its_library_calls_it() {
                     { "try_acquire": {} },
                     { "read": {} },
                     { "work": "1m" },
-                    { "write": { "add": 1 } },
+                    { "write": { "value": "1", "depends_on_read": true } },
                     { "release": {} },
                 ],
             })

@@ -5,6 +5,7 @@ mod analysis;
 mod answers;
 mod assessment;
 mod availability;
+mod balance;
 mod build;
 mod cards;
 mod causes;

@@ -42,7 +42,7 @@ fn a_lock_regranted_at_the_last_instant_is_held_unknowingly() {
 }
 
 #[test]
-fn an_addition_after_a_shutdown_is_a_new_update() {
+fn an_addition_after_a_shutdown_is_the_same_deposit() {
     let file = json!({
         "leaseline": 1,
         "network": { "one_way": "5s" },
@@ -51,7 +51,7 @@ fn an_addition_after_a_shutdown_is_a_new_update() {
         "faults": [{ "at": "100ms", "shutdown": { "process": "A", "restart_after": "1s" } }],
     });
     let Run { plan, trace, report, .. } = run(&parse(&file));
-    assert_eq!(report.metrics.lost_updates, 1);
+    assert_eq!(report.metrics.lost_updates, 0);
     assert_eq!(report.metrics, reference(&plan, &trace).metrics);
 }
 

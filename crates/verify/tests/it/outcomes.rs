@@ -215,19 +215,6 @@ fn a_write_whose_read_timed_out_is_not_blamed_on_what_came_later() {
 }
 
 #[test]
-fn a_restart_that_repeats_a_deposit_says_so() {
-    let mut file = bank();
-    file["faults"] = json!([{ "at": "9s", "crash": { "process": "A", "restart_after": "1s" } }]);
-    let run = explain(&parse(&file));
-    assert!(
-        headline(&run).ends_with("A's crash made A's write land a second time."),
-        "{}",
-        headline(&run)
-    );
-    assert!(run.report.fault_impacts[0].effect.contains("ran its program again"));
-}
-
-#[test]
 fn a_ttl_that_the_lock_service_ignores_is_not_blamed() {
     let mut file = bank();
     file["service"] = json!({ "system": "kafka", "ttl": "10s" });

@@ -80,7 +80,7 @@ fn a_deadline_that_must_count_from_the_renewal_is_not_blamed() {
 fn an_update_under_a_librarys_own_check_has_a_known_answer() {
     for (preset, expected) in [
         ("kafka-controller", Answer::Protected),
-        ("patroni", Answer::Lucky),
+        ("patroni", Answer::Protected),
         ("dynamodb-lock-client", Answer::Lucky),
         ("azure-storage-blob", Answer::Lucky),
     ] {

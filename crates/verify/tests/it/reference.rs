@@ -97,6 +97,29 @@ struct KeyedValue {
     value: ValueId,
 }
 
+/// The number that a write stores.
+#[derive(PartialEq)]
+struct Sum {
+    /// The version that the deposits were added to.
+    start: u32,
+    /// Newest first.
+    deposits: Vec<Deposit>,
+}
+
+#[derive(PartialEq)]
+struct Deposit {
+    /// `None` for a queue's job.
+    owner: Option<ProcessId>,
+    index: usize,
+    amount: i64,
+}
+
+impl Deposit {
+    fn is_same(&self, other: &Self) -> bool {
+        self.owner == other.owner && self.index == other.index
+    }
+}
+
 // The metrics and the verdict.
 impl Checker<'_> {
     fn reference(&self) -> Reference {
@@ -211,9 +234,12 @@ impl Checker<'_> {
             return Verdict::Violated;
         }
 
+        let writes = || self.operations().filter(|op| op.decision.is_write);
+        let rejects_all = writes().count() > 0 && !writes().any(|op| op.is_accepted());
         let is_degraded = self.any_client(|client| self.blocks_waiters(client))
             || metrics.longest_unavailable > self.max_wait()
             || metrics.valid_writes_rejected > 0
+            || (rejects_all && self.config.is_fault_free)
             || self.operations().any(|op| self.is_swallowed(op));
         if is_degraded { Verdict::Degraded } else { Verdict::Safe }
     }
@@ -366,25 +392,41 @@ impl<'a> Checker<'a> {
         steps
     }
 
-    /// Returns whether an addition builds on a number that includes the same addition.
+    /// Returns whether an addition builds on a number that includes the same deposit.
     fn is_counted_twice(&self, write: Operation<'_>) -> bool {
-        let addition = write.decision;
-        if !self.is_addition(addition) {
-            return false;
-        }
         let earlier = self.earlier_writes(write);
-        let is_same_step = |other: &Decision| {
-            self.is_same_run(other, addition) && other.request.n == addition.request.n
-        };
+        let sum = self.sum(write.decision, &earlier);
+        let Some((own, included)) = sum.deposits.split_first() else { return false };
         // A copy of the addition writes the same number again, so it adds nothing.
-        let is_copy = earlier
-            .iter()
-            .any(|other| is_same_step(other) && other.computed_from == addition.computed_from);
-        let was_read = |other: &Decision| Some(other.version) <= addition.computed_from;
-
+        let is_copy = earlier.iter().any(|other| self.sum(other, &earlier) == sum);
         // A write that sets the number discards the additions before it.
-        let mut since_last_set = earlier.iter().rev().take_while(|other| self.is_addition(other));
-        !is_copy && since_last_set.any(|other| is_same_step(other) && was_read(other))
+        let is_discarded = earlier[sum.start as usize..].iter().any(|it| !self.is_addition(it));
+        !is_copy && !is_discarded && included.iter().any(|other| other.is_same(own))
+    }
+
+    /// Follows the reads behind `write` back to a version that is not a sum.
+    fn sum(&self, write: &Decision, earlier: &[&Decision]) -> Sum {
+        let mut sum = Sum { start: write.version, deposits: Vec::new() };
+        let mut next = Some(write);
+        while let Some(write) = next
+            && let Some(amount) = self.run_info.addition(write.client, write.request.n)
+            && let Some(read) = write.computed_from
+        {
+            let is_queue =
+                self.plan.coordinator.lock().is_some_and(|it| it.system.keyword == "job-queue");
+            let is_worker = is_queue && self.plan.clients[write.client.index()].behavior.acquires;
+            let index = (1..write.request.n)
+                .filter_map(|n| self.run_info.addition(write.client, n))
+                .count();
+            sum.deposits.push(Deposit {
+                owner: (!is_worker).then_some(write.client),
+                index,
+                amount,
+            });
+            sum.start = read;
+            next = earlier.iter().copied().find(|other| other.version == read);
+        }
+        sum
     }
 
     /// Returns whether a write arrives again or out of order, and wipes out an addition.
@@ -438,14 +480,14 @@ impl<'a> Checker<'a> {
     /// Returns whether a write is a copy of the last write that its resource accepted before it.
     fn is_copy(&self, write: Operation<'_>) -> bool {
         let copy = write.decision;
-        self.applied_writes(write.resource()).any(|Operation { decision: original, .. }| {
-            original.version + 1 == copy.version
-                && original.client == copy.client
-                && original.request.n == copy.request.n
-                && original.computed_from == copy.computed_from
-                // After a restart, the same step makes a new addition.
-                && (!self.is_addition(copy) || self.is_same_run(original, copy))
-        })
+        let earlier = self.earlier_writes(write);
+        let Some(original) = earlier.last() else { return false };
+        if self.is_addition(copy) {
+            return self.sum(original, &earlier) == self.sum(copy, &earlier);
+        }
+        original.client == copy.client
+            && original.request.n == copy.request.n
+            && original.computed_from == copy.computed_from
     }
 
     /// Returns the accepted writes between a write's read and the write itself, without copies.
@@ -522,6 +564,10 @@ impl<'a> Checker<'a> {
 
         // Reads and new effects replace nothing, so their order does not matter.
         if !op.decision.is_write || self.is_new_effect(op) {
+            return false;
+        }
+
+        if self.is_addition(op.decision) && self.is_copy(op) {
             return false;
         }
 

@@ -387,9 +387,8 @@ fn a_lock_that_can_get_stuck_is_mentioned_beside_an_unmet_need() {
 
 #[test]
 fn fixes_that_do_not_protect_are_not_listed_as_protection() {
-    let lock = "consul ttl=10s renew_every=never acquire_timeout=30s on_loss=restart";
-    let plain = answers(lock, Work::Update, "45s");
-    let report = design_report(&Questionnaire { guard: TargetCheck::TokenOnReads, ..plain });
+    let plain = answers("sqs", Work::Update, "45s");
+    let report = design_report(&Questionnaire { guard: TargetCheck::IdempotencyKey, ..plain });
     assert_eq!(report.fixes_heading(), "What would help");
 }
 

@@ -143,7 +143,10 @@ impl Adviser {
             self.try_all(Goal::Recover, proposals, options);
         }
 
-        if !self.rating.is_safe() {
+        // A guarded design that rejects every write needs a repair, and not another guard.
+        let is_guarded = scenario.guarantee().is_ok_and(|guarantee| guarantee.is_covered());
+        let needs_only_repair = is_guarded && self.drops_writes && self.loses_lease_without_fault();
+        if !self.rating.is_safe() && !needs_only_repair {
             let guards = planner.combinations(&[Role::Guard, Role::Support]);
             self.try_all(Goal::Protect, guards, options);
             if self.has_incident {
@@ -534,6 +537,7 @@ impl Adviser {
             title,
             label,
             rating: safety.rating,
+            prevents_harm: safety.rating.is_safe() || attempt.trial.protects(),
             effect,
             cost: None,
             figures: Vec::new(),

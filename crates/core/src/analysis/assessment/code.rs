@@ -1,7 +1,7 @@
 //! Chooses the code that a user can paste for a design, or for a change to it.
 //!
 //! A library's settings come from its preset's templates. The code for a check comes from the
-//! tested snippets of the lock service's card, or else from two examples that suit any library.
+//! tested snippets of the lock service's card, or else from examples that suit any library.
 
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
@@ -89,6 +89,11 @@ fn check_code(scenario: &Scenario, check: Check, kind: ResourceKind) -> Vec<Code
         Check::IdempotencyKey if kind == ResourceKind::Log => {
             Vec::from_iter(card.in_any_language(Vocabulary::CHECK_KEY_SNIPPET))
         }
+        Check::IdempotencyKey => vec![CodeBlock::new(
+            "Record the key with the write",
+            "sql",
+            include_str!("../../../snippets/applied.sql"),
+        )],
         _ => Vec::new(),
     }
 }

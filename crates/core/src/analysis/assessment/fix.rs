@@ -50,12 +50,18 @@ impl Advice {
         let (guards, others) =
             self.alternatives.iter().partition(|fix| fix.effect.starts_with(PROTECTS));
         let rated = |ratings: &[Rating]| {
-            self.insufficient.iter().filter(|fix| ratings.contains(&fix.rating)).collect()
+            self.insufficient
+                .iter()
+                .filter(|fix| !fix.prevents_harm && ratings.contains(&fix.rating))
+                .collect()
         };
         [
             ("Also protects the data", guards),
             ("Also helps", others),
-            ("Protects the data, but loses work", rated(&[Rating::Protected, Rating::NoData])),
+            (
+                "Protects the data, but loses work",
+                self.insufficient.iter().filter(|fix| fix.prevents_harm).collect(),
+            ),
             ("Not enough to protect the data", rated(&[Rating::Lucky, Rating::Broken])),
             ("Not known to protect the data", rated(&[Rating::NotKnown])),
         ]
@@ -81,6 +87,8 @@ pub struct Fix {
     pub label: String,
     /// The rating of the changed design.
     pub rating: Rating,
+    /// Whether no schedule does harm. That is also true of a design that rejects every write.
+    pub prevents_harm: bool,
     /// What the change achieves, or why it is not enough, in full sentences.
     pub effect: String,
     /// What gets worse, in full sentences. Availability is measured only for the fixes that are

@@ -316,18 +316,13 @@ impl<'a> Context<'a> {
     /// Describes a client that was not running a step of its program.
     fn idle_client(self, client: ProcessId) -> Option<Circumstance> {
         let last_start = self.run_info.programs.get(client.index()).map(|it| it.last_start);
-        let is_termination = matches!(self.incident.kind, IncidentKind::Termination);
         let delays_start = !self.is_harmless
             && matches!(self.incident.kind, IncidentKind::Pause)
             && last_start.is_some_and(|start| self.incident.range.contains(start));
-        let restarts = is_termination && self.incident.range.to < self.history.end;
 
         let state = match self.status(client) {
             ClientStatus::NotStarted if delays_start => "could not start on time",
             _ if delays_start && self.has_stopped(client) => "could not restart on time",
-            ClientStatus::Finished if restarts && !self.is_harmless => {
-                "had already finished, but ran its program again after the restart"
-            }
             ClientStatus::NotStarted => "had not started yet",
             ClientStatus::WaitingForLock if self.is_harmless => "was only waiting",
             ClientStatus::WaitingForLock if let Some(at) = self.next_grant_to(client) => &format!(

@@ -15,7 +15,7 @@
 
 use crate::analysis::explore::harness::{Harness, max_lock_wait, takeover_time};
 use crate::analysis::explore::moves::Move;
-use crate::analysis::explore::runner::{PendingGoals, Runner};
+use crate::analysis::explore::runner::{PendingGoals, RunSummary, Runner};
 use crate::analysis::explore::staging::{Instance, with_lineup};
 use crate::check::ClientSet;
 use crate::model::client::{ClientSettings, OpKind};
@@ -71,6 +71,21 @@ pub(super) fn find_blocked(original: &Harness) -> Option<Blocked> {
         .or_else(|| starved_in_turns(&design))
         .or_else(|| starved_after_cleanup(&design))
         .or_else(|| starved_second_instances(&design))
+}
+
+/// Returns the writers of a run without faults, if every one of their writes was rejected.
+pub(super) fn all_rejected(fault_free: &Harness, run: &RunSummary) -> Option<Blocked> {
+    let is_blocked = fault_free.strategy.checks_progress
+        && !run.rejected.is_empty()
+        && !run.has_accepted_write
+        && !run.is_truncated;
+    is_blocked.then(|| Blocked {
+        starved: PendingGoals { write: run.rejected, ..PendingGoals::default() },
+        after_crash_of: None,
+        is_second_instance: false,
+        follows_cleanup: false,
+        schedule: Scenario { until: None, ..fault_free.scenario.clone() },
+    })
 }
 
 /// Returns the design without faults, clock steps or long steps, or `None` if that is invalid.

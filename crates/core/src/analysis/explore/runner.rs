@@ -32,6 +32,8 @@ pub(super) struct RunSummary {
     pub(super) starved: PendingGoals,
     /// Whether a resource accepted any write.
     pub(super) has_accepted_write: bool,
+    /// The clients that had a write rejected.
+    pub(super) rejected: ClientSet,
     /// Whether the run hit the record limit.
     pub(super) is_truncated: bool,
 }
@@ -61,6 +63,8 @@ pub(super) struct Runner {
     /// The requests that the design assumes to arrive only once. Harm does not count in a run that
     /// delivers one of them twice.
     single_deliveries: Vec<RequestKind>,
+    /// Whether a duplicate does not count in a run that has a [`Breach::Rerun`].
+    excuses_reruns: bool,
     /// The total number of records simulated.
     pub(super) record_count: u64,
 }
@@ -91,6 +95,8 @@ struct Progress {
     holders: ClientSet,
     /// Clients that had a write accepted or deduplicated.
     writers: ClientSet,
+    /// Clients that had a write rejected.
+    rejected: ClientSet,
     /// Clients that chose not to wait for the lock.
     gave_up: ClientSet,
     /// The first time that a lease ended without a release.
@@ -105,6 +111,11 @@ impl Runner {
         if matches!(breaches, [Breach::OwnWritesReordered(_)]) {
             runner.extra_harm = Some(FindingId::OwnWritesReordered);
         }
+        // A rerun repeats an addition under any lock and any check but a key. As a counterexample, it
+        // would hide what is wrong with this design in particular.
+        let mut allowed = guarantee.broken.iter().map(|it| &it.breach).chain(breaches);
+        runner.excuses_reruns =
+            !allowed.any(|it| matches!(it, Breach::Rerun | Breach::KeysExpire(_)));
         if guarantee.is_covered() {
             let assumed = guarantee.assumptions.iter().map(|assumption| assumption.breach);
             let upheld = assumed.filter(|breach| !breaches.contains(breach));
@@ -186,7 +197,8 @@ impl Runner {
             || self.single_deliveries.iter().any(|kind| duplicates_request(plan, *kind));
         let is_truncated =
             monitors.findings().iter().any(|finding| finding.id == FindingId::RunTruncated);
-        let harm = first_harm(monitors, self.extra_harm).filter(|_| !breaks_assumption());
+        let harm = first_harm(monitors, self.extra_harm)
+            .filter(|harm| !breaks_assumption() && !self.excuses(harm));
         RunSummary {
             signature: order.signature(),
             outcome: order.outcome(),
@@ -194,8 +206,16 @@ impl Runner {
             keeps_lease: harm.is_some_and(|harm| progress.first_loss.is_none_or(|at| at > harm.at)),
             starved: progress.starved(harness, monitors),
             has_accepted_write: !progress.writers.is_empty(),
+            rejected: progress.rejected,
             is_truncated,
         }
+    }
+
+    /// Returns whether `harm`, from the last run, is a duplicate that a rerun accounts for.
+    pub(super) fn excuses(&self, harm: &RawFinding) -> bool {
+        self.excuses_reruns
+            && harm.id == FindingId::DuplicateEffect
+            && self.simulator.has_rerun_addition()
     }
 
     /// Takes the last run's event order. The next run reuses the allocations of `other`.
@@ -253,6 +273,9 @@ impl Observer<Payload, Note> for Observers {
                 if decision.is_write && decision.outcome != Outcome::Rejected =>
             {
                 self.progress.writers.insert(decision.client);
+            }
+            Note::Decided(decision) if decision.is_write => {
+                self.progress.rejected.insert(decision.client)
             }
             Note::Exited {
                 reason:

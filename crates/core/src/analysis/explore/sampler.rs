@@ -76,6 +76,7 @@ impl Sampler {
         fault_free: &Harness,
         suspect: ProcessId,
         bounds: FaultBounds,
+        runner: Runner,
         max_records: u64,
     ) -> Self {
         let clients = fault_free.plan.clients.iter().enumerate();
@@ -96,7 +97,7 @@ impl Sampler {
             bounds,
             seen: BTreeSet::new(),
             random: Random::default(),
-            runner: Runner::default(),
+            runner,
             events: Events::default(),
             max_records,
             schedules: 0,
@@ -145,7 +146,9 @@ impl Sampler {
         if self.seen.len() > seen_count {
             self.corpus.push(schedule.clone());
         }
-        if let Some(harm) = first_harm(&self.events.monitors, None) {
+        if let Some(harm) = first_harm(&self.events.monitors, None)
+            && !self.runner.excuses(&harm)
+        {
             self.keep(schedule.harness, &moves, harm);
         }
     }

@@ -171,6 +171,12 @@ impl Search {
             search.races = Some(search.new_races(budget));
         }
 
+        // The experiments above shorten the work, so they miss a job that always outlasts its lease.
+        if search.dropped_writes().is_none() {
+            let BaselineRun { harness, summary } = &search.baselines[Baseline::FaultFree as usize];
+            search.blocked = progress::all_rejected(harness, summary).or(search.blocked.take());
+        }
+
         // Without faults, the two baselines are the same, so the first can be skipped.
         let baseline = if search.has_faults() { Baseline::Original } else { Baseline::FaultFree };
         search.enter_stage(Stage::Singles(baseline));
@@ -307,7 +313,8 @@ impl Search {
         let is_open =
             self.rating() == Rating::NotKnown && fault_free.plan.coordinator.lock().is_some();
         let records = budget.race_records();
-        is_open.then(|| Sampler::new(fault_free, uncovered.client, self.bounds, records))
+        let runner = Runner::new(&self.guarantee, &[]);
+        is_open.then(|| Sampler::new(fault_free, uncovered.client, self.bounds, runner, records))
     }
 
     /// Merges the results of [`Search::sampler`].

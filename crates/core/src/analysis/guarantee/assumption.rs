@@ -6,11 +6,13 @@
 
 use crate::analysis::guarantee::{Gap, add_distinct};
 use crate::model::service::{Precondition, System, TokenReset};
-use crate::run::Plan;
+use crate::run::{Plan, Simulator};
 use crate::scenario::{Fault, Scenario};
 use crate::sim::id::{ProcessId, ResourceId};
 use crate::sim::kernel::MessageFault;
 use crate::sim::protocol::{MessageName, RequestKind};
+use crate::sim::time::Instant;
+use crate::trace::Trace;
 use crate::trace::describe::percent;
 
 /// The speed of a correct clock, in parts per million.
@@ -44,6 +46,8 @@ pub enum Breach {
     IdentityReused,
     /// The network delivers a write twice, and its sender hears only that the copy was rejected.
     WriteDuplicated,
+    /// A client goes down after it has sent an addition, and reruns its program when it restarts.
+    Rerun,
     /// One replica's clock outruns another's by more than the allowance.
     ClockDrift {
         /// The drift that the lease tolerates, in parts per million.
@@ -64,6 +68,7 @@ pub fn assumption_ids() -> Vec<&'static str> {
         Breach::OwnWritesReordered(ResourceId(0)),
         Breach::IdentityReused,
         Breach::WriteDuplicated,
+        Breach::Rerun,
         Breach::ClockDrift { allowance_ppm: 0 },
         Breach::ClockStops,
     ];
@@ -106,6 +111,9 @@ impl Assumption {
                 "each lock request uses a new owner ID and is delivered only once".to_owned()
             }
             Breach::WriteDuplicated => "the network never delivers a write twice".to_owned(),
+            Breach::Rerun => {
+                "no crash or shutdown makes a client redo an update that it already sent".to_owned()
+            }
             Breach::ClockDrift { allowance_ppm } => format!(
                 "no replica's clock runs more than {}% faster than another's",
                 percent(allowance_ppm)
@@ -130,6 +138,7 @@ impl Breach {
             Self::OwnWritesReordered(_) => "own-writes-in-order",
             Self::IdentityReused => "fresh-identity",
             Self::WriteDuplicated => "writes-arrive-once",
+            Self::Rerun => "no-rerun",
             Self::ClockDrift { .. } => "bounded-drift",
             Self::ClockStops => "clocks-run",
             Self::Unmet(precondition) => precondition.id,
@@ -159,6 +168,7 @@ impl Breach {
             | Self::KeysExpire(_)
             | Self::IdentityReused
             | Self::WriteDuplicated
+            | Self::Rerun
             | Self::Unmet(_) => None,
         }
     }
@@ -180,7 +190,7 @@ impl Breach {
             Self::KeysExpire(_) => Gap::KeysExpire,
             Self::OwnWritesReordered(_) => Gap::OwnWritesUnordered,
             Self::IdentityReused => Gap::ComparesIdentity,
-            Self::WriteDuplicated => Gap::CountedTwice,
+            Self::WriteDuplicated | Self::Rerun => Gap::CountedTwice,
             Self::ClockDrift { .. } => Gap::ClockDrift,
             Self::ClockStops => Gap::ClockStops,
             Self::Unmet(_) => Gap::Unchecked,
@@ -209,10 +219,32 @@ impl Breach {
             Self::IdentityReused | Self::WriteDuplicated => {
                 self.duplicated_request().is_some_and(|kind| duplicates_request(plan, kind))
             }
+            Self::Rerun => reruns_addition(scenario, plan),
             Self::ClockDrift { allowance_ppm } => exceeds_drift(plan, allowance_ppm),
             Self::ClockStops => stops_replica_clock(plan),
         }
     }
+}
+
+/// Returns whether one of the scenario's own restarts makes a client rerun an addition. That depends
+/// on how far the client had got, so this simulates the run up to the last restart.
+fn reruns_addition(scenario: &Scenario, plan: &Plan) -> bool {
+    let restarts = scenario.faults.iter().filter_map(|fault| match fault {
+        Fault::Crash { at, restart_after, .. } | Fault::Shutdown { at, restart_after, .. } => {
+            Some(*at + (*restart_after)?)
+        }
+        _ => None,
+    });
+    let Some(last_restart) = restarts.max() else { return false };
+
+    let mut plan = plan.clone();
+    // A shutdown can take any time, and its restart counts from the end of it.
+    let has_shutdown = scenario.faults.iter().any(|it| matches!(it, Fault::Shutdown { .. }));
+    plan.kernel.until =
+        if has_shutdown { Instant::max(plan.until(), last_restart) } else { last_restart };
+    let mut simulator = Simulator::default();
+    simulator.run(&plan, &mut Trace::default());
+    simulator.has_rerun_addition()
 }
 
 /// Returns the microseconds that a process's clock advances in one second of true time.

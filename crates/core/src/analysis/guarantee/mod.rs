@@ -1,6 +1,6 @@
 //! Decides from a design alone whether a guard covers every read and write.
 //!
-//! The analysis runs no simulation. It assumes that any number of instances of each client start
+//! The argument needs no simulation. It assumes that any number of instances of each client start
 //! at any time, that processes pause, crash and restart, that a lease can end at any moment, and
 //! that messages are lost, delayed or delivered twice. An access is covered only if
 //! the argument in `rules` applies to it on every path through its program (`program`), given
@@ -63,6 +63,8 @@ pub struct Access {
     /// The guard that covers the access, or the reason that none does. A guard holds only if the
     /// other accesses to the resource are covered too.
     pub cover: Result<Guard, Gap>,
+    /// Whether the access is an addition that can be counted twice, whatever other gap it has.
+    pub may_repeat: bool,
 }
 
 /// A way to use a resource, which determines the harm to prevent.
@@ -150,8 +152,10 @@ pub enum Gap {
     FenceForgotten,
     /// A late or repeated write can undo another write made under the same grant.
     OwnWritesUnordered,
-    /// `else: again` can repeat an addition that has already been applied.
+    /// The client can repeat an addition that has already been applied.
     CountedTwice,
+    /// A queue can give the job to another worker after its addition has been applied.
+    Redelivered,
     /// The client reads its own copy.
     CachedRead,
     /// A replica serves the read without knowing that it is the leader.
@@ -204,6 +208,7 @@ impl Guarantee {
                 resource: site.resource,
                 pattern: analysis.pattern(site),
                 cover,
+                may_repeat: analysis.may_repeat(site),
             });
         }
 

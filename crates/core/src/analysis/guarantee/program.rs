@@ -11,7 +11,7 @@ use crate::model::client::Background;
 use crate::model::client::{Else, Op, OpKind, WriteElse, WriteOp};
 use crate::run::Plan;
 use crate::sim::id::{ProcessId, ResourceId, StepId};
-use crate::sim::protocol::{MessageName, RequestKind};
+use crate::sim::protocol::{MessageName, OnLoss, RequestKind};
 
 /// What the analysis knows about one client.
 pub(super) struct ClientSummary<'a> {
@@ -25,6 +25,8 @@ pub(super) struct ClientSummary<'a> {
     pub(super) acquires_again: bool,
     /// Whether two attempts of one lock request can be in flight, so that both may be granted.
     pub(super) retries_lock_request: bool,
+    /// Whether a lost lease can start the program over.
+    pub(super) restarts_on_loss: bool,
     /// Whether the program has a `fence_out` step.
     pub(super) fences_out: bool,
     /// The resources that the client can write to more than once under one grant.
@@ -108,6 +110,9 @@ impl<'a> ClientSummary<'a> {
             requests_lock: false,
             acquires_again: false,
             retries_lock_request: false,
+            restarts_on_loss: settings.behavior.acquires
+                && settings.behavior.stops_on_loss
+                && settings.lease.loss.on_loss == OnLoss::Restart,
             fences_out: false,
             rewrites: ResourceSet::EMPTY,
         };

@@ -194,6 +194,9 @@ fn describe_gap(scenario: &Scenario, plan: &Plan, access: &Access, gap: Gap) -> 
             "{check} cannot tell a holder's older write from its newer one under the same lease."
         ),
         Gap::CountedTwice => format!("{write} can run again after it has succeeded."),
+        Gap::Redelivered => {
+            format!("The queue can deliver the job again after {write} has succeeded.")
+        }
         Gap::CachedRead => format!("{client}'s own copy of {resource} can be out of date."),
         Gap::UnconfirmedRead => {
             format!("{client}'s read can be served by a replica that is not the current leader.")

@@ -14,6 +14,7 @@
 //! and the first that fails ends the proof with a [`Gap`]. A premise that the design cannot enforce
 //! is assumed instead, by adding the [`Breach`] that would violate it to `unless`.
 
+use std::cell::OnceCell;
 use std::collections::{BTreeMap, BTreeSet};
 
 use crate::analysis::guarantee::assumption::counter_resets;
@@ -25,6 +26,7 @@ use crate::model::service::{ComparedValue, Owner, ServiceSettings, Tokens};
 use crate::run::Plan;
 use crate::scenario::Scenario;
 use crate::sim::id::{KeyId, ValueId};
+use crate::trace::{DepositId, WriteStep};
 
 /// The claim that a guard covers an access unless one of the listed breaches occurs.
 pub(super) struct Claim {
@@ -48,6 +50,7 @@ struct WriteSummary {
     /// The idempotency keys that each value is sent with. `None` stands for a write without a key.
     keys_by_value: BTreeMap<ValueId, BTreeSet<Option<KeyId>>>,
     values_by_key: BTreeMap<KeyId, BTreeSet<ValueId>>,
+    keys_by_deposit: BTreeMap<DepositId, BTreeSet<Option<KeyId>>>,
 }
 
 impl WriteSummary {
@@ -83,6 +86,8 @@ pub(super) struct Analysis<'a> {
     clients: Vec<ClientSummary<'a>>,
     /// The writes to each resource, followed by those to the Raft register.
     writes: Vec<WriteSummary>,
+    /// Whether the scenario contains [`Breach::Rerun`], which takes a simulation to find out.
+    has_rerun: OnceCell<bool>,
 }
 
 impl<'a> Analysis<'a> {
@@ -91,15 +96,19 @@ impl<'a> Analysis<'a> {
             plan.run_info.clients().map(|client| ClientSummary::new(plan, client)).collect();
 
         let mut writes = vec![WriteSummary::default(); plan.resources.len() + 1];
-        for write in clients.iter().flat_map(|client| &client.sites).filter_map(|site| site.write) {
+        for site in clients.iter().flat_map(|client| &client.sites) {
+            let Some(write) = site.write else { continue };
             let summary = &mut writes[write.store.index()];
+            if let Some(deposit) = deposit(plan, site) {
+                summary.keys_by_deposit.entry(deposit).or_default().insert(write.key);
+            }
             let value = plan.run_info.aliases.canonical(write.store, write.value);
             summary.keys_by_value.entry(value).or_default().insert(write.key);
             if let Some(key) = write.key {
                 summary.values_by_key.entry(key).or_default().insert(value);
             }
         }
-        Self { scenario, plan, clients, writes }
+        Self { scenario, plan, clients, writes, has_rerun: OnceCell::new() }
     }
 
     /// Returns the reachable reads and writes, ordered by client and step.
@@ -159,7 +168,10 @@ impl<'a> Analysis<'a> {
 
     /// Returns an event in the scenario that defeats `claim`.
     pub(super) fn contradiction(&self, claim: &Claim) -> Option<Breach> {
-        claim.unless.iter().copied().find(|breach| breach.occurs_in(self.scenario, self.plan))
+        claim.unless.iter().copied().find(|breach| {
+            let occurs = || breach.occurs_in(self.scenario, self.plan);
+            if *breach == Breach::Rerun { *self.has_rerun.get_or_init(occurs) } else { occurs() }
+        })
     }
 
     /// Returns the strongest claim for one site, regardless of what other writes rely on.
@@ -203,8 +215,8 @@ impl<'a> Analysis<'a> {
         // These patterns name every field, so that a new one needs a decision here.
         let WriteOp {
             key,
-            add,
             // The functions below consider these.
+            add: _,
             depends_on_read: _,
             to: _,
             store: _,
@@ -247,9 +259,7 @@ impl<'a> Analysis<'a> {
         if must_happen_once {
             claim.unless.extend(self.at_most_once(site, write)?);
         }
-        if add.is_some() {
-            claim.unless.extend(self.counted_once(site, write)?);
-        }
+        claim.unless.extend(self.counted_once(site)?);
         Ok(claim)
     }
 
@@ -287,26 +297,58 @@ impl<'a> Analysis<'a> {
         Ok(vec![Breach::KeysExpire(site.resource)])
     }
 
-    /// Requires that `else: again` cannot add an amount to a number that already includes it.
-    fn counted_once(&self, site: &AccessSite<'_>, write: &WriteOp) -> Conditions {
-        // Only `else: again`, on this write or on a later one, makes a step run twice.
-        if !site.is_in_loop && write.on_failure != WriteElse::Again {
-            return Ok(Vec::new());
-        }
+    /// Returns whether a site is an addition that can be counted twice.
+    pub(super) fn may_repeat(&self, site: &AccessSite<'_>) -> bool {
+        let Ok(unless) = self.counted_once(site) else { return true };
+        self.contradiction(&Claim { guard: Guard::IdempotencyKey, unless }).is_some()
+    }
 
-        // The loop could set the number again, and the key would then keep the addition out.
+    /// Requires that a site cannot add an amount to a number that already includes it.
+    fn counted_once(&self, site: &AccessSite<'_>) -> Conditions {
+        let (Some(write), Some(deposit)) = (site.write, deposit(self.plan, site)) else {
+            return Ok(Vec::new());
+        };
+
+        // A loop could set the number again, and a key would then keep the addition out.
         let sets_number = |other: &AccessSite<'_>| {
             other.resource == site.resource && other.write.is_some_and(|write| write.add.is_none())
         };
         let may_be_reset = site.is_in_loop && self.client(site).sites.iter().any(sets_number);
         require(!may_be_reset, Gap::OwnWritesUnordered)?;
 
-        if write.key.is_some() && self.resource(site).checks.contains(Check::IdempotencyKey) {
-            return Ok(vec![Breach::KeysExpire(site.resource)]);
+        let resource = self.resource(site);
+        let without_key = self.sent_once(site, write, deposit);
+        let has_key = write.key.is_some() && resource.checks.contains(Check::IdempotencyKey);
+        // Keys that expire do not weaken a design that is safe without them.
+        if !has_key || (resource.retention.is_some() && without_key.is_ok()) {
+            return without_key;
         }
-        // Without a key, a later write's rejection would repeat this one although it succeeded.
+        require(self.writes_to(site).keys_by_deposit[&deposit].len() == 1, Gap::KeysDiffer)?;
+        Ok(vec![Breach::KeysExpire(site.resource)])
+    }
+
+    /// Requires that nobody computes an addition afresh once it has been applied.
+    fn sent_once(&self, site: &AccessSite<'_>, write: &WriteOp, deposit: DepositId) -> Conditions {
+        require(deposit.owner.is_some(), Gap::Redelivered)?;
+        // A later write's rejection would repeat this one although it succeeded.
         require(!site.is_in_loop, Gap::CountedTwice)?;
-        self.rejection_is_final(site, write)
+
+        let mut unless = vec![Breach::Rerun];
+        if write.on_failure == WriteElse::Again {
+            unless.extend(self.rejection_is_final(site, write)?);
+        }
+
+        let client = self.client(site);
+        if client.restarts_on_loss {
+            // The whole job starts over if any other write is unsent or rejected.
+            let is_other_write =
+                |other: &AccessSite<'_>| other.write.is_some() && other.step != site.step;
+            require(!client.sites.iter().any(is_other_write), Gap::CountedTwice)?;
+            // It also does if a retry or a copy is rejected after the first attempt has succeeded.
+            require(!client.library.retries_requests, Gap::CountedTwice)?;
+            unless.push(Breach::WriteDuplicated);
+        }
+        Ok(unless)
     }
 
     /// Requires that a rejection proves either that no attempt of the write is ever applied, or
@@ -500,13 +542,14 @@ impl<'a> Analysis<'a> {
         if has_version_check || !client.rewrites.contains(site.resource) {
             return Ok(Vec::new());
         }
-        require(write.add.is_none(), Gap::OwnWritesUnordered)?;
 
-        // The runs of a single step write the same value, so their order cannot matter.
+        // The runs of a single step write the same value or make the same deposit, so their order
+        // cannot matter.
         let has_other_write = client.sites.iter().any(|other| {
             other.write.is_some() && other.resource == site.resource && other.step != site.step
         });
         if has_other_write {
+            require(write.add.is_none(), Gap::OwnWritesUnordered)?;
             Ok(vec![Breach::OwnWritesReordered(site.resource)])
         } else {
             Ok(Vec::new())
@@ -527,6 +570,13 @@ impl<'a> Analysis<'a> {
             || client.acquires_again
             || self.shares_identity(site)
     }
+}
+
+/// Returns the deposit that a site makes, if it is an addition.
+fn deposit(plan: &Plan, site: &AccessSite<'_>) -> Option<DepositId> {
+    let message = site.write.and(site.message)?;
+    let step = WriteStep { client: site.client, n: message.n };
+    Some(plan.run_info.additions.get(&step)?.deposit)
 }
 
 /// An accepted compare-and-set has seen every earlier write, with or without a lock.

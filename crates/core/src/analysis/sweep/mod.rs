@@ -157,9 +157,7 @@ impl Sweeper {
         if let Some(longer) = extent.and_then(|extent| extent.extend(&edited, &run)) {
             run = run_and_count(&longer)?;
         }
-        // A run whose end is fixed may only look fine because its last write was cut off.
-        let is_unfinished = extent.is_none() && run.report.cut_off_clause.is_some();
-        RunOutcome::of(&run).filter(|it| !is_unfinished || it.class != OutcomeClass::Fine)
+        RunOutcome::of(&run)
     }
 
     /// Returns what is known so far. The stretches cover all positions, in order.
@@ -239,7 +237,10 @@ mod tests {
     #[test]
     fn a_write_that_a_fixed_end_cuts_off_is_not_fine() {
         let stretches = Sweep { extent: None, ..pause_end(None) }.run();
-        assert!(classes(&stretches).ends_with(&[Some(OutcomeClass::Harm), None]));
+        assert!(
+            classes(&stretches)
+                .ends_with(&[Some(OutcomeClass::Harm), Some(OutcomeClass::Unfinished)])
+        );
     }
 
     #[test]

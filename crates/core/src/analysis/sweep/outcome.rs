@@ -19,6 +19,8 @@ pub enum OutcomeClass {
     Late,
     /// The verdict is Degraded.
     Degraded,
+    /// The run ended before the fate of some write was known.
+    Unfinished,
     /// None of the above.
     Fine,
 }
@@ -82,12 +84,20 @@ impl RunOutcome {
         let has = |id| report.findings.iter().any(|finding| finding.id == id);
         let degraded =
             |label: &str, short_label| outcome(OutcomeClass::Degraded, label, short_label);
+        let is_unfinished = report.cut_off_clause.is_some()
+            || report
+                .missing_writes
+                .iter()
+                .any(|it| matches!(it.fate, Fate::InFlight | Fate::NotSentYet));
         match report.verdict {
             Verdict::Degraded if has(FindingId::WorkStopped) => degraded("the work stops", "stops"),
             Verdict::Degraded if has(FindingId::NeedlessStepDown) => {
                 degraded("the holder steps down", "steps down")
             }
             Verdict::Degraded => degraded("no harm, but a long delay", "delay"),
+            _ if is_unfinished => {
+                outcome(OutcomeClass::Unfinished, "the run ends too soon to tell", "not known")
+            }
             _ => outcome(OutcomeClass::Fine, fine_label(run), "fine"),
         }
     }

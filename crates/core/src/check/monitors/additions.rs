@@ -1,7 +1,7 @@
 //! Detects an addition that is counted twice in a register's number, or that an old write erases.
 //!
-//! A write with `add` is one addition, however often it is retried, delivered, or run again through
-//! `else: again`. After a restart, the same step makes a new addition.
+//! A write step with `add` is one *deposit*, however often it is retried, delivered or run again.
+//! The workers of a job queue share their deposits; see [`DepositId`].
 //!
 //! Any write without `add` is a *set*. Each accepted write gives the register a new version, and an
 //! addition computes its sum from the version that its client last saw, its *base*.
@@ -10,12 +10,14 @@ use crate::check::monitors::updates::AcceptedWrite;
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId, ResourceId};
 use crate::sim::protocol::{Decision, MessageName};
-use crate::trace::{RunInfo, WriteStep};
+use crate::trace::{AdditionInfo, DepositId, RunInfo, WriteStep};
 
 #[derive(Debug, Default)]
 pub(super) struct Additions {
     /// The program steps that write with `add`, sorted. If there are none, nothing is tracked.
     steps: Vec<WriteStep>,
+    /// What each of `steps` adds.
+    additions: Vec<AdditionInfo>,
     /// The number of times that each client's program has started over.
     restarts: Vec<u32>,
     /// The attempts that were sent after a restart.
@@ -24,7 +26,7 @@ pub(super) struct Additions {
     applied: Vec<AppliedWrite>,
 }
 
-clone_in_place!(Additions { steps, restarts, attempts, applied });
+clone_in_place!(Additions { steps, additions, restarts, attempts, applied });
 
 /// A write request, and the number of times that its program had started over when it was sent. The
 /// name alone is ambiguous, because a restarted program reuses its message names.
@@ -47,9 +49,19 @@ struct Execution {
 struct AppliedWrite {
     resource: ResourceId,
     execution: Execution,
-    /// For an addition, the version that the sum was computed from.
-    base: Option<u32>,
+    /// `None` for a set.
+    sum: Option<Sum>,
+    /// The first version that was computed in the same way, and so holds the same number.
+    original: u32,
     write: AcceptedWrite,
+}
+
+/// The computation of an addition. Equal sums include the same deposits.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Sum {
+    /// The [`AppliedWrite::original`] of the version that was read.
+    base: u32,
+    addition: AdditionInfo,
 }
 
 /// The relation of an accepted write to the writes before it.
@@ -62,6 +74,8 @@ pub(super) enum Application {
     OutdatedSet(RecordId),
     /// The write adds to the number for the first time.
     Addition,
+    /// The write stores the sum that the register already holds.
+    Unchanged,
     /// The addition was applied before, but this write does not build on the result.
     RepeatedAddition,
     /// The write adds to a number that already includes the same addition, from this record.
@@ -83,6 +97,8 @@ impl Additions {
     pub(super) fn reset(&mut self, run_info: &RunInfo) {
         self.steps.clear();
         self.steps.extend(run_info.additions.keys());
+        self.additions.clear();
+        self.additions.extend(run_info.additions.values());
         self.restarts.clear();
         self.restarts.resize(run_info.client_count, 0);
         self.attempts.clear();
@@ -101,7 +117,7 @@ impl Additions {
     }
 
     /// Returns the number of times that the program had started over when it sent `name`.
-    pub(super) fn restarts_before(&self, name: MessageName) -> u32 {
+    fn restarts_before(&self, name: MessageName) -> u32 {
         if self.restarts[name.client.index()] == 0 {
             return 0;
         }
@@ -122,46 +138,49 @@ impl Additions {
 
         let MessageName { client, n, .. } = decision.request;
         let execution = Execution { client, n, restarts: self.restarts_before(decision.request) };
-        let is_addition = self.steps.binary_search(&WriteStep { client, n }).is_ok();
-        let base = decision.computed_from.filter(|_| is_addition);
-
+        let step = self.steps.binary_search(&WriteStep { client, n }).ok();
         let earlier = self.applied.iter().rev().filter(|applied| applied.resource == resource);
-        let application = match base {
-            Some(base) => classify_addition(execution, base, earlier),
+
+        let sum = step.zip(decision.computed_from).map(|(step, version)| {
+            let read = earlier.clone().find(|applied| applied.write.version == version);
+            Sum { base: read.map_or(version, |read| read.original), addition: self.additions[step] }
+        });
+        let twin = sum.and_then(|sum| earlier.clone().find(|applied| applied.sum == Some(sum)));
+        let original = twin.map_or(write.version, |twin| twin.original);
+        let is_unchanged = earlier.clone().next().is_some_and(|last| last.original == original);
+
+        let application = match sum {
+            Some(_) if is_unchanged => Application::Unchanged,
+            Some(_) if twin.is_some() => Application::RepeatedAddition,
+            Some(sum) => classify_addition(sum.addition.deposit, sum.base, earlier),
             None => classify_set(execution, decision.computed_from, earlier),
         };
-        self.applied.push(AppliedWrite { resource, execution, base, write });
+        self.applied.push(AppliedWrite { resource, execution, sum, original, write });
         application
     }
 }
 
-/// Classifies an addition, given the earlier writes to its resource, newest first.
+/// Classifies a new sum, given the earlier writes to its resource, newest first.
 fn classify_addition<'a>(
-    execution: Execution,
+    deposit: DepositId,
     base: u32,
     earlier: impl Iterator<Item = &'a AppliedWrite>,
 ) -> Application {
     let mut application = Application::Addition;
-    // A write that sets the number erases the applications before it.
-    let mut is_erased = false;
+    // The versions that went into the sum form a chain. This is its next link.
+    let mut ancestor = base;
     for applied in earlier {
-        is_erased |= applied.base.is_none();
-        if applied.execution != execution {
-            continue;
+        // A write that sets the number erases the deposits before it.
+        let Some(sum) = applied.sum else { break };
+        let is_included = applied.write.version == ancestor;
+        if is_included {
+            ancestor = sum.base;
         }
-
-        // `applied` is an earlier application of the same addition.
-        if applied.base == Some(base) {
-            // Both have the same base, so they store the same sum.
-            return Application::RepeatedAddition;
-        }
-        if !is_erased {
-            let base_includes_it = applied.write.version <= base;
-            application = if base_includes_it {
-                Application::CountedTwice(applied.write.record)
-            } else {
-                Application::RepeatedAddition
-            };
+        if sum.addition.deposit == deposit {
+            if is_included {
+                return Application::CountedTwice(applied.write.record);
+            }
+            application = Application::RepeatedAddition;
         }
     }
     application
@@ -176,7 +195,7 @@ fn classify_set<'a>(
 ) -> Application {
     // A set can erase an addition only if that addition is the newest write.
     let newest = earlier.clone().next();
-    let Some(addition) = newest.filter(|applied| applied.base.is_some()) else {
+    let Some(addition) = newest.filter(|applied| applied.sum.is_some()) else {
         return Application::Set;
     };
     let has_seen_addition = computed_from.is_some_and(|read| read >= addition.write.version);

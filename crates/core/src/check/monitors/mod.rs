@@ -79,6 +79,7 @@ pub struct RawFinding {
 pub struct Monitors {
     /// The scheduled end of the run.
     until: Instant,
+    is_fault_free: bool,
     resources: Resources,
     coordinator: CoordinatorMonitor,
     metrics: Metrics,
@@ -87,7 +88,15 @@ pub struct Monitors {
     truncated_at: Option<Instant>,
 }
 
-clone_in_place!(Monitors { until, resources, coordinator, metrics, findings, truncated_at });
+clone_in_place!(Monitors {
+    until,
+    is_fault_free,
+    resources,
+    coordinator,
+    metrics,
+    findings,
+    truncated_at
+});
 
 impl RawFinding {
     /// Returns the time range, which is empty for an instantaneous finding.
@@ -124,6 +133,7 @@ impl Monitors {
     /// Prepares for a new run, keeping the buffers.
     pub fn reset(&mut self, run_info: &RunInfo, config: &MonitorConfig) {
         self.until = config.until;
+        self.is_fault_free = config.is_fault_free;
         self.resources.reset(run_info);
         self.coordinator.reset(run_info, config.ttl);
         self.metrics = Metrics::default();
@@ -152,6 +162,11 @@ impl Monitors {
     pub fn finish(&mut self) {
         let end = self.truncated_at.unwrap_or(self.until);
         self.resources.flush(&self.coordinator, &mut self.findings);
+        // A rejected holder is a hindrance already. After a fault, a rejection is the check at work.
+        let is_reported = self.findings.iter().any(|it| it.id == FindingId::ValidWriteRejected);
+        if self.is_fault_free && !is_reported && !self.coordinator.is_raft {
+            self.findings.extend(self.resources.all_writes_rejected());
+        }
         self.metrics = Metrics {
             longest_unavailable: self.coordinator.finish(end, &mut self.findings),
             overlap: self.coordinator.lock.beliefs.overlaps.total(),

@@ -95,7 +95,7 @@ impl RegisterMonitor {
 
         // A write that depends on no read has no base, so it cannot lose an update.
         let sent = self.dependent_writes.iter().rfind(|sent| (sent.client, sent.n) == (client, n));
-        let update = sent.copied().unwrap_or(Update { client, n, restarts: 0, base: None });
+        let update = sent.copied().unwrap_or(Update { client, n, base: None });
         let write = AcceptedWrite { record: record.number, version };
         // Only a resource can hold a number to add to.
         let is_addition = false;
@@ -155,8 +155,7 @@ impl RegisterMonitor {
         if let Payload::Write(write) = payload
             && write.computed_from.is_some()
         {
-            let update =
-                Update { client: name.client, n: name.n, restarts: 0, base: write.computed_from };
+            let update = Update { client: name.client, n: name.n, base: write.computed_from };
             self.dependent_writes.push(update);
         }
     }

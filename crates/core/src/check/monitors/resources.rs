@@ -51,6 +51,8 @@ pub(crate) struct Resources {
     /// The decisions of the current instant, not yet classified as late. A later record of the
     /// same instant may still end their epoch.
     pending: Vec<PendingDecision>,
+    /// The finding to report if no write is ever accepted. It is about the first rejected write.
+    first_rejection: Option<RawFinding>,
 }
 
 clone_in_place!(Resources {
@@ -63,7 +65,8 @@ clone_in_place!(Resources {
     client_count,
     node_count,
     classifications,
-    pending
+    pending,
+    first_rejection
 });
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -122,6 +125,10 @@ struct Access<'a> {
 }
 
 impl Access<'_> {
+    const fn write(&self) -> AcceptedWrite {
+        AcceptedWrite { record: self.record, version: self.decision.version }
+    }
+
     /// Reports a finding about this access if there is an `earlier` operation that it conflicts
     /// with.
     fn report(&self, id: FindingId, earlier: Option<RecordId>, findings: &mut Vec<RawFinding>) {
@@ -130,14 +137,6 @@ impl Access<'_> {
             findings.push(RawFinding::from_decision(id, self.at, self.decision, evidence));
         }
     }
-}
-
-/// What an accepted write did to the data.
-struct WriteImpact {
-    /// Whether it should have left its register's number as it was.
-    is_redundant: bool,
-    /// Whether it was computed from a read and erased no update.
-    builds_on_current_data: bool,
 }
 
 /// A decision that has yet to be checked for lateness and for a missing lock.
@@ -172,6 +171,7 @@ impl Resources {
         self.newest.resize(resource_count * self.client_count, None);
         self.classifications.clear();
         self.pending.clear();
+        self.first_rejection = None;
     }
 
     /// Checks a record. Must be called before `coordinator` observes the record, because pending
@@ -261,19 +261,21 @@ impl Resources {
         let is_new_effect = self.resources[resource.index()].has_effects
             && decision.outcome == Outcome::Accepted
             && repetition.is_none();
+        let application = (decision.is_write && decision.outcome == Outcome::Accepted)
+            .then(|| self.additions.on_accepted(resource, decision, access.write()));
+        let replaces_nothing = is_new_effect || application == Some(Application::Unchanged);
         let superseded_by = match epoch {
-            Some(epoch) if !is_new_effect => self.superseded_by(resource, epoch, decision),
+            Some(epoch) if !replaces_nothing => self.superseded_by(resource, epoch, decision),
             _ => None,
         };
 
         let mut needs_lock = !is_new_effect;
-        let mut is_redundant = false;
         match decision.outcome {
-            Outcome::Accepted if decision.is_write => {
+            Outcome::Accepted if let Some(application) = application => {
                 access.report(FindingId::StaleWriteAccepted, superseded_by, findings);
-                let impact = self.on_accepted_write(access, superseded_by.is_some(), findings);
-                needs_lock &= !impact.builds_on_current_data;
-                is_redundant = impact.is_redundant;
+                let builds_on_current_data =
+                    self.on_accepted_write(access, application, superseded_by.is_some(), findings);
+                needs_lock &= !builds_on_current_data;
             }
             // A read that raised the fence.
             Outcome::Accepted if decision.highest_after > decision.highest_before => {
@@ -281,6 +283,15 @@ impl Resources {
             }
             Outcome::Rejected if decision.is_write => {
                 access.report(FindingId::StaleWriteRejected, superseded_by, findings);
+                self.first_rejection.get_or_insert_with(|| {
+                    let evidence = Evidence { earlier: None, offending: Some(record.number) };
+                    RawFinding::from_decision(
+                        FindingId::AllWritesRejected,
+                        record.at,
+                        decision,
+                        evidence,
+                    )
+                });
             }
             _ => {}
         }
@@ -299,39 +310,38 @@ impl Resources {
             record: record.number,
             stale: superseded_by.is_some(),
             late: false,
-            is_redundant,
+            is_redundant: application.is_some_and(Application::is_redundant),
         });
     }
 
     /// Tracks an accepted write. Reports it if it counts an addition twice, erases an update, or
     /// was overtaken by a later write of its own client.
+    ///
+    /// Returns whether it was computed from a read and erased no update.
     fn on_accepted_write(
         &mut self,
         access: Access<'_>,
+        application: Application,
         is_stale: bool,
         findings: &mut Vec<RawFinding>,
-    ) -> WriteImpact {
+    ) -> bool {
         let Access { decision, resource, epoch, record, .. } = access;
         let request = decision.request;
-        let write = AcceptedWrite { record, version: decision.version };
+        let write = access.write();
 
         let state = &mut self.resources[resource.index()];
         raise(&mut state.write_epoch, epoch, record);
         raise(&mut state.fence_epoch, epoch, record);
 
-        let application = self.additions.on_accepted(resource, decision, write);
         if let Application::CountedTwice(first) = application {
             access.report(FindingId::DuplicateEffect, Some(first), findings);
         }
 
-        let is_addition = application.is_addition();
-        let update = Update {
-            client: decision.client,
-            n: request.n,
-            restarts: if is_addition { self.additions.restarts_before(request) } else { 0 },
-            base: decision.computed_from,
+        let update = Update { client: decision.client, n: request.n, base: decision.computed_from };
+        let overwritten = match application {
+            Application::Unchanged => None,
+            _ => state.updates.apply(update, application.is_addition(), write),
         };
-        let overwritten = state.updates.apply(update, is_addition, write);
         let lost_update = match application {
             // A stale write has already been reported as such.
             Application::OutdatedSet(erased_addition) if !is_stale => Some(erased_addition),
@@ -346,10 +356,7 @@ impl Resources {
             access.report(FindingId::OwnWritesReordered, later, findings);
         }
 
-        WriteImpact {
-            is_redundant: application.is_redundant(),
-            builds_on_current_data: update.base.is_some() && lost_update.is_none(),
-        }
+        update.base.is_some() && lost_update.is_none()
     }
 
     /// Tracks `write`. Returns an already accepted write that the same client sent after `write`
@@ -402,6 +409,12 @@ impl Resources {
             }
         }
         Some(latest.first_record)
+    }
+
+    /// Returns a finding if there were writes, and every one of them was rejected.
+    pub(super) fn all_writes_rejected(&self) -> Option<RawFinding> {
+        let is_untouched = self.resources.iter().all(|state| state.updates.version() == 0);
+        self.first_rejection.filter(|_| is_untouched)
     }
 
     /// Classifies the pending decisions using the coordinator's state at the end of their instant.

@@ -10,9 +10,6 @@ pub(super) struct Update {
     pub(super) client: ProcessId,
     /// The number of the write in the client's program.
     pub(super) n: u16,
-    /// For an addition, the number of times that the program had started over. Any other write is
-    /// the same after a restart, and has 0.
-    pub(super) restarts: u32,
     /// The version that the value was computed from, if it depends on a read.
     pub(super) base: Option<u32>,
 }

@@ -13,6 +13,7 @@ mod auto_release;
 mod behavior;
 mod context;
 mod ending;
+mod job;
 mod lease;
 mod polling;
 mod program;
@@ -187,6 +188,12 @@ impl Client {
         self.program.is_alive().then_some(Serial(self.restart_count))
     }
 
+    /// Returns whether a crash or a shutdown has made the client rerun its program after it had sent
+    /// an addition.
+    pub(crate) const fn has_rerun_addition(&self) -> bool {
+        self.program.job().has_rerun_addition
+    }
+
     /// Returns whether the client is blocked on the lock.
     pub(crate) const fn is_waiting(&self) -> bool {
         self.acquisition.is_waiting()
@@ -302,7 +309,9 @@ impl Client {
             }
             OnLoss::Restart => {
                 self.abandon_lease(cx, BeliefEnd::Lost(signal));
-                if self.program.must_finish_step(cx) {
+                // Canceling the release of a finished job would only send it again.
+                let is_wrapping_up = self.program.job().is_done() && self.program.is_releasing(cx);
+                if is_wrapping_up || self.program.must_finish_step(cx) {
                     self.program.restart_after_step();
                 } else {
                     self.cancel_step(cx);
@@ -371,13 +380,12 @@ impl Client {
         self.renewal.clear();
     }
 
-    /// Starts over after a crash or a shutdown. Message counters continue, to keep names unique.
+    /// Comes back after a crash or a shutdown. Message counters continue, to keep names unique.
     fn recover(&mut self, cx: &mut Context<'_>) {
         self.restart_count = self.restart_count.saturating_add(1);
-        self.program.recover();
+        self.program.recover(cx);
         if self.lease.recover(cx) {
             self.renewal.start(cx, &self.program);
         }
-        self.program.start(cx);
     }
 }

@@ -3,8 +3,9 @@
 use std::mem::take;
 
 use crate::model::client::context::{Context, slot};
+use crate::model::client::job::Job;
 use crate::model::client::request::Request;
-use crate::model::client::{ClientSettings, OpKind, PinnedPause, TokenChoice};
+use crate::model::client::{ClientSettings, OpKind, PinnedPause, TokenChoice, WriteOp};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{FencingToken, ProcessId, ResourceId, StepId};
 use crate::sim::kernel::{Effect, Thread, When};
@@ -51,6 +52,7 @@ pub(super) struct Versions {
 #[derive(Debug, Default)]
 pub(super) struct Program {
     phase: Phase,
+    job: Job,
     /// The index of the current step, or of the next one if none is in progress.
     pc: u16,
     /// The index of the step that completed last.
@@ -77,6 +79,7 @@ pub(super) struct Program {
 
 clone_in_place!(Program {
     phase,
+    job,
     pc,
     last_completed,
     is_busy,
@@ -172,6 +175,7 @@ impl Program {
             Some(_) => cx.note(Note::StepStarted { step: StepId(self.pc), scheduled_at }),
             None => {
                 self.phase = Phase::Idle;
+                self.job.has_finished = true;
                 cx.note(Note::ProgramEnded);
             }
         }
@@ -187,12 +191,19 @@ impl Program {
         match self.phase {
             Phase::Stopping => self.exit(cx, ExitCause::Loss),
             Phase::Running if self.restarts_after_step => {
+                self.pc += 1;
                 self.cancel_step(cx);
                 self.restart(cx);
             }
             Phase::Running => {
                 self.last_completed = Some(self.pc);
                 self.pc += 1;
+                // A leader that has campaigned again continues after its job.
+                if self.job.is_done()
+                    && let Some(last_write) = cx.settings.behavior.last_write
+                {
+                    self.pc = self.pc.max(last_write + 1);
+                }
                 cx.out.push(Effect::Step);
             }
             Phase::Ending(_) | Phase::Idle | Phase::Exited | Phase::Crashed => {}
@@ -206,6 +217,7 @@ impl Program {
         self.complete_step(cx);
         if !is_interrupted {
             self.pc = target;
+            self.job.rewind(target);
         }
     }
 
@@ -237,6 +249,7 @@ impl Program {
 
     pub(super) fn start_ending(&mut self, ending: Ending) {
         self.phase = Phase::Ending(ending);
+        self.job.has_finished |= ending == Ending::ExitStep;
     }
 
     /// Makes a release the current step. Its first message is called `name`.
@@ -261,9 +274,10 @@ impl Program {
         self.restarts_after_step = true;
     }
 
-    /// Schedules the first step.
-    pub(super) fn start(&mut self, cx: &mut Context<'_>) {
-        self.pc = 0;
+    /// Schedules the step with index `step`.
+    fn start_at(&mut self, cx: &mut Context<'_>, step: u16) {
+        self.phase = Phase::Running;
+        self.pc = step;
         self.last_completed = None;
         self.is_busy = false;
         self.restarts_after_step = false;
@@ -271,14 +285,45 @@ impl Program {
         cx.out.push(Effect::Step);
     }
 
-    /// Starts over after losing the lease.
+    /// Reacts to a lost lease under `on_loss: restart`.
+    ///
+    /// An unfinished job starts over. Otherwise a leader only campaigns again, and any other client
+    /// skips ahead to its release.
     pub(super) fn restart(&mut self, cx: &mut Context<'_>) {
-        self.phase = Phase::Running;
-        cx.note(Note::ProgramRestarted);
-        self.start(cx);
+        if !self.job.is_done() {
+            self.job.rewind(0);
+            cx.note(Note::ProgramRestarted);
+            self.start_at(cx, 0);
+        } else if let Some(campaign) = cx.settings.behavior.campaign {
+            cx.note(Note::ProgramRestarted);
+            self.start_at(cx, campaign);
+        } else if self.phase != Phase::Idle {
+            let remaining = cx.settings.program[self.position()..].iter();
+            let skipped =
+                remaining.take_while(|op| !matches!(op.kind, OpKind::Release | OpKind::Exit));
+            self.start_at(cx, self.pc + skipped.count() as u16);
+        }
+    }
+
+    pub(super) const fn job(&self) -> Job {
+        self.job
+    }
+
+    /// Records that the current step is sending `write`.
+    pub(super) fn record_write(&mut self, cx: &Context<'_>, write: &WriteOp) {
+        self.job.has_sent_last_write = cx.settings.behavior.last_write == Some(self.pc);
+        self.job.has_sent_addition |= write.add.is_some();
+    }
+
+    /// Records that the current step's write was rejected.
+    pub(super) fn record_rejection(&mut self) {
+        self.job.rejected_step.get_or_insert(self.pc);
     }
 
     pub(super) fn exit(&mut self, cx: &mut Context<'_>, reason: ExitCause) {
+        // A loss that only interrupts the last step leaves nothing to do.
+        let is_last_step = self.position() + 1 == cx.settings.program.len();
+        self.job.has_finished |= reason == ExitCause::Loss && is_last_step && self.job.is_done();
         self.phase = Phase::Exited;
         cx.note(Note::Exited { reason });
     }
@@ -289,9 +334,29 @@ impl Program {
         self.final_release = None;
     }
 
-    pub(super) fn recover(&mut self) {
-        self.phase = Phase::Running;
+    /// Returns the step at which a restarted process begins, or `None` if it has nothing to do.
+    const fn recovery_step(&self, cx: &Context<'_>) -> Option<u16> {
+        match cx.settings.behavior.campaign {
+            _ if !self.job.has_finished => Some(0),
+            // Without writes, there is nothing to do twice.
+            Some(_) if cx.settings.behavior.last_write.is_none() => Some(0),
+            campaign => campaign,
+        }
+    }
+
+    /// Starts a new process after a crash or a shutdown.
+    pub(super) fn recover(&mut self, cx: &mut Context<'_>) {
         self.versions.fill(Versions::default());
+        let step = self.recovery_step(cx).unwrap_or(cx.settings.program.len() as u16);
+        if self.job.has_finished {
+            // The new process knows only that the job is over.
+            self.job.has_sent_last_write = cx.settings.behavior.last_write.is_some();
+            self.job.rejected_step = None;
+        } else {
+            self.job.has_rerun_addition |= self.job.has_sent_addition;
+            self.job.rewind(0);
+        }
+        self.start_at(cx, step);
     }
 
     pub(super) fn start_repeat(&mut self, cx: &mut Context<'_>, depth: u8) {

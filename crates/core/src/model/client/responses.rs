@@ -223,6 +223,9 @@ impl Client {
 
     /// Fails a read or write that the resource rejected.
     fn handle_rejection(&mut self, cx: &mut Context<'_>, reason: Reason) {
+        if matches!(self.program.op(cx), Some(OpKind::Write(_))) {
+            self.program.record_rejection();
+        }
         if reason.implies_loss() && cx.lease().loss.on_rejection == OnRejection::Loss {
             self.handle_reported_loss(cx, LossSignal::WriteRejected);
         }

@@ -228,6 +228,11 @@ impl Client {
 
     /// Sends a new request for the current step.
     pub(super) fn send_request(&mut self, cx: &mut Context<'_>, kind: RequestKind) {
+        if kind == RequestKind::Write
+            && let Some(OpKind::Write(write)) = self.program.op(cx)
+        {
+            self.program.record_write(cx, write);
+        }
         let name = self.program.next_message_name(cx, kind);
         if let Some((to, payload)) = self.build_request(cx, kind) {
             self.program.send(cx, to, Request::new(cx, name), payload);

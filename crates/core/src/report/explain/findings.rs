@@ -102,6 +102,10 @@ impl FindingFormatter<'_> {
                 let role = if write.grant.is_some() { "held the lease" } else { "was the leader" };
                 format!("{} {role}, but {}", facts.sender_name(write), self.rejected_write(write))
             }
+            (FindingId::AllWritesRejected, Some(write)) => format!(
+                "no write was accepted, even without a fault: {}",
+                self.rejected_write(write)
+            ),
             (FindingId::StaleWriteAccepted, Some(write)) => self.stale_write(write),
             (FindingId::LateWriteAccepted, Some(write)) => self.late_write(write, finding),
             (FindingId::WrittenWithoutLock, Some(write)) => self.unlocked_write(write, finding),

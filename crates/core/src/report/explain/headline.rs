@@ -128,10 +128,28 @@ impl Facts<'_> {
                 None => Draft::new(format!("{client} overwrote its own update"))
                     .because("the write was based on an older value"),
             },
-            FindingId::DuplicateEffect if let Some(amount) = self.added_amount(operation) => {
-                Draft::new(format!("{client}'s addition of {amount} was applied twice"))
-                    .because(format!("{client} repeated a write that had succeeded"))
+            FindingId::AllWritesRejected => {
+                let reason = if operation.late {
+                    format!("{client}'s lease ended before its write arrived")
+                } else {
+                    self.short_rejection_reason(operation)
+                };
+                Draft::new("every write was rejected, even without a fault")
+                    .because(reason)
                     .ranked_as(Topic::Flaw)
+            }
+            FindingId::DuplicateEffect if let Some(amount) = self.added_amount(operation) => {
+                let is_money =
+                    self.run_info.numeric(operation.resource).is_some_and(|it| it.is_money());
+                let is_deposit = is_money && operation.addition.is_some_and(|it| it.amount > 0);
+                let noun = if is_deposit { "deposit" } else { "addition" };
+                let draft = match rival.map(|rival| self.name(rival)) {
+                    Some(rival) => Draft::new(format!("one job's {noun} was applied twice"))
+                        .because(format!("the queue gave the job to both {rival} and {client}")),
+                    None => Draft::new(format!("{client}'s {noun} of {amount} was applied twice"))
+                        .because(format!("{client} repeated a write that had succeeded")),
+                };
+                draft.ranked_as(Topic::Flaw)
             }
             FindingId::DuplicateEffect => {
                 let reason = match rival {

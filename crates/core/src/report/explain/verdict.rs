@@ -222,6 +222,7 @@ impl<'a> Facts<'a> {
         self.main_harm()
             .map(Subject::Finding)
             .or_else(|| finding(&[FindingId::KeyCollision, FindingId::ValidWriteRejected]))
+            .or_else(|| finding(&[FindingId::AllWritesRejected]))
             .or_else(|| finding(&[FindingId::StaleWriteRejected]))
             .or_else(|| write(Outcome::Rejected))
             .or_else(|| finding(&[FindingId::OwnWritesReordered]))

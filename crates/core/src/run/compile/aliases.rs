@@ -10,13 +10,16 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::model::client::{ClientSettings, OpKind};
 use crate::model::resource::ResourceKind;
 use crate::sim::id::{KeyId, ResourceId, ValueId};
-use crate::trace::{Alias, Aliases};
+use crate::trace::{Alias, Aliases, RunInfo};
 
-/// Finds the aliases in the clients' programs, given the kind of each resource.
-pub(super) fn find(clients: &[ClientSettings], kinds: &[ResourceKind]) -> Aliases {
+/// Finds the aliases in the clients' programs.
+pub(super) fn find(clients: &[ClientSettings], run_info: &RunInfo) -> Aliases {
+    // A queue's workers make the same deposits, even if their amounts differ.
+    let shares_deposits = run_info.additions.values().any(|it| it.deposit.owner.is_none());
     let mut entries = Vec::new();
-    for (index, kind) in kinds.iter().enumerate() {
-        if *kind != ResourceKind::Register {
+    for (index, resource) in run_info.resources().enumerate() {
+        let has_shared_deposits = shares_deposits && run_info.numeric(resource).is_some();
+        if run_info.kinds[index] != ResourceKind::Register || has_shared_deposits {
             entries.extend(resource_aliases(clients, ResourceId(index as u8)));
         }
     }

@@ -23,7 +23,9 @@ use crate::sim::kernel::{PauseSetup, Thread};
 use crate::sim::protocol::{AfterRestart, LeaseSettings};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::Instant;
-use crate::trace::{PauseInfo, ProgramInfo, StepInfo, WriteInfo, WriteStep};
+use crate::trace::{
+    AdditionInfo, DepositId, PauseInfo, ProgramInfo, StepInfo, WriteInfo, WriteStep,
+};
 
 impl<'a> Compiler<'a> {
     /// Compiles a client. Also adds its pauses to the kernel and its steps to the run's info.
@@ -89,14 +91,26 @@ impl<'a> Compiler<'a> {
         let mut program: Vec<Op> = Vec::with_capacity(flat.len());
         for op in flat {
             let kind = self.compile_op(op, &program);
-            if let OpKind::Write(WriteOp { add: Some(amount), .. }) = kind {
-                let write_step = WriteStep { client: process, n: op.n };
-                self.run_info.additions.insert(write_step, amount);
-            }
             program.push(Op { kind, n: op.n, source: op.source });
         }
+        self.record_additions(process, &program);
         self.run_info.steps.push(flat.iter().map(step_info).collect());
         program
+    }
+
+    /// Assigns each of a client's additions to a deposit.
+    fn record_additions(&mut self, client: ProcessId, program: &[Op]) {
+        let is_queue_worker = self.scenario.service.features().release_completes_job
+            && program.iter().any(|op| op.kind.is_acquire());
+        let owner = (!is_queue_worker).then_some(client);
+        let mut deposit = DepositId { owner, index: 0 };
+        for op in program {
+            if let OpKind::Write(WriteOp { add: Some(amount), .. }) = op.kind {
+                let step = WriteStep { client, n: op.n };
+                self.run_info.additions.insert(step, AdditionInfo { deposit, amount });
+                deposit.index += 1;
+            }
+        }
     }
 
     /// Describes what a client's program sets out to do. `program` is compiled from `flat`.

@@ -146,7 +146,7 @@ impl<'a> Compiler<'a> {
         self.mark_forwarded_writes(&clients);
 
         let resources = self.compile_resources();
-        self.run_info.aliases = aliases::find(&clients, &self.run_info.kinds);
+        self.run_info.aliases = aliases::find(&clients, &self.run_info);
         self.warn_about_numeric_writes(&clients);
 
         let group = self.scenario.group.as_ref().map(|group| self.compile_group(group));

@@ -129,7 +129,7 @@ fn interleaved_deposits(fence_on: &str, faults: &str) -> Run {
 fn lost_update_is_marked_with_its_cost() {
     let scene = wide_scene(&interleaved_deposits("writes", ""));
     let writes = signs(&scene).into_iter().map(|(_, sign)| sign).filter(|sign| *sign != Sign::Read);
-    assert_eq!(Vec::from_iter(writes), [Sign::Accepted, Sign::Harmful]);
+    assert_eq!(Vec::from_iter(writes), [Sign::Late, Sign::Harmful]);
     assert!(has_text(&scene, "$50 lost"));
 }
 

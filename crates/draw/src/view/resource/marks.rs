@@ -171,6 +171,9 @@ impl ResourceTrack {
         {
             texts.insert(0, format!("{}'s {cost}", canvas.info.name(previous.client)));
         }
+        if harm.finding == FindingId::DuplicateEffect {
+            texts.push("again".to_owned());
+        }
         texts.extend(op.timing().map(str::to_owned));
         texts
     }

@@ -143,6 +143,7 @@ pub(super) fn guards() -> Vec<Row> {
         Row::new("`idempotency-key`", "idempotency-key"),
         Row::new("`token` on writes, then `version`", ["token", "version"]),
         Row::new("`idempotency-key`, then `token` on writes", ["idempotency-key", "token"]),
+        Row::new("`idempotency-key`, then `version`", ["idempotency-key", "version"]),
     ]
 }
 
@@ -195,6 +196,14 @@ pub(super) fn variations() -> Vec<Row> {
             ..Row::new("`idempotency-key`; finite `retention`", "idempotency-key")
                 .set("retention", "24h")
         },
+        Row::new("Job queue; `version`", "version").on("job-queue", Lock::Queue),
+        Row::new("Job queue; `version`, and a key for the job", ["idempotency-key", "version"])
+            .on("job-queue", Lock::Queue)
+            .edit(|client, _| {
+                if write(client).get("add").is_some() {
+                    write(client)["idempotency_key"] = json!("job");
+                }
+            }),
         Row::new("No check; the client asks the lock service first", "none")
             .edit(|client, _| steps(client).insert(WRITE, json!({ "check": "service" }))),
         Row::new("No check; `fence_out` of one other client", "none").edit(|client, index| {

@@ -89,7 +89,7 @@ struct TableFault {
     is_relevant: bool,
 }
 
-fn faults(design: &Scenario, lock: Lock) -> [TableFault; 4] {
+fn faults(design: &Scenario, lock: Lock) -> [TableFault; 5] {
     let checks = design.resources[0].check.clone().unwrap_or_default();
     let compares_tokens = checks.as_slice().iter().any(|check| check.compares_tokens());
     [
@@ -105,6 +105,11 @@ fn faults(design: &Scenario, lock: Lock) -> [TableFault; 4] {
             letter: "I",
             is_relevant: lock == Lock::ComparesIdentity,
         },
+        TableFault {
+            fault: Fault::Rerun,
+            letter: "R",
+            is_relevant: design.resources[0].initial.is_some(),
+        },
     ]
 }
 
@@ -116,6 +121,7 @@ fn is_same(breach: Breach, fault: Fault) -> bool {
             | (Breach::ResourceRestart(_), Fault::ForgetFence)
             | (Breach::KeysExpire(_), Fault::ExpireKeys)
             | (Breach::IdentityReused, Fault::ReuseIdentity)
+            | (Breach::Rerun, Fault::Rerun)
     )
 }
 

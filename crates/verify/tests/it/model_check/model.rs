@@ -8,7 +8,7 @@
 //! second holder. Methods identify a holder by its `index` in [`State::holders`].
 //!
 //! To detect lost updates, the model gives each write step of each holder its own bit. A value is
-//! then the set of the updates that went into it.
+//! then the set of the updates that went into it. Holders that run the same job share their bits.
 
 use std::num::NonZeroU32;
 
@@ -47,6 +47,8 @@ pub(super) enum Lock {
     ComparesIdentity,
     /// The service's own check accepts every member of a group, and a removed member can rejoin.
     ComparesMembership,
+    /// Every holder gets the same job.
+    Queue,
 }
 
 /// A fault that an assumption can rule out. It happens at most once.
@@ -60,6 +62,8 @@ pub(super) enum Fault {
     ExpireKeys,
     /// A client presents the same owner ID under a later grant.
     ReuseIdentity,
+    /// A client crashes, and its next execution is a rerun of the same job.
+    Rerun,
 }
 
 /// The result of exploring a model.
@@ -116,6 +120,8 @@ struct Message {
     request: WriteRequest,
     /// The updates that the written value includes.
     updates: u32,
+    /// Whether the write adds to a value that already included its update.
+    adds_twice: bool,
     /// Whether one of the two possible copies has been applied.
     was_applied: bool,
 }
@@ -242,8 +248,8 @@ impl Model for Untimed {
                 match fault {
                     Fault::ResetTokens => state.last_token = 0,
                     Fault::ForgetFence => state.stores[0].resource.forget_fence(),
-                    // These faults take effect in `Untimed::request`.
-                    Fault::ExpireKeys | Fault::ReuseIdentity => {}
+                    // These faults take effect in `Untimed::request` and `Untimed::job`.
+                    Fault::ExpireKeys | Fault::ReuseIdentity | Fault::Rerun => {}
                 }
             }
         }
@@ -318,6 +324,16 @@ impl Untimed {
         }
     }
 
+    /// Returns the index of the first holder that runs the same job as this one.
+    fn job(&self, state: &State, index: usize) -> usize {
+        // A design with keys does not assume reruns away, so they also come with expiring keys.
+        let reruns = matches!(self.fault, Some(Fault::Rerun | Fault::ExpireKeys));
+        let client = state.holders[index].client;
+        let has_same_job =
+            |other: &Holder| self.lock == Lock::Queue || (reruns && other.client == client);
+        state.holders[..index].iter().position(has_same_job).unwrap_or(index)
+    }
+
     /// Gives the lock to a holder, whoever has it now.
     fn grant(&self, state: &mut State, index: usize) {
         let holder = &mut state.holders[index];
@@ -355,9 +371,12 @@ impl Untimed {
         };
 
         let id = 1 << (BITS_PER_HOLDER * index + next_step);
+        let update = 1 << (BITS_PER_HOLDER * self.job(state, index) + next_step);
+        let adds_twice = write.add.is_some() && seen.updates & update != 0;
         // A blind write replaces the value, so it includes no updates.
-        let updates = if write.depends_on_read { seen.updates | id } else { 0 };
-        let message = Message { id, client, to: write.to, request, updates, was_applied: false };
+        let updates = if write.depends_on_read { seen.updates | update } else { 0 };
+        let message =
+            Message { id, client, to: write.to, request, updates, adds_twice, was_applied: false };
         // Keeping the network sorted merges states that differ only in the order of sending.
         let position = state.network.partition_point(|other| other.id < id);
         state.network.insert(position, message);
@@ -373,7 +392,8 @@ impl Untimed {
     /// Delivers the write at `position` in the network, judges the result, and returns whether the
     /// write was applied.
     fn deliver(&self, state: &mut State, position: usize) -> bool {
-        let Message { client, to, request, updates, was_applied, .. } = state.network[position];
+        let Message { client, to, request, updates, adds_twice, was_applied, .. } =
+            state.network[position];
         let response = self.request(state, client, to, Payload::Write(request));
         let Payload::WriteResponse { outcome: Outcome::Accepted, version, .. } = response else {
             return false;
@@ -392,15 +412,15 @@ impl Untimed {
             // All holders perform the same effect.
             store.data.version > 0
         } else if request.computed_from.is_some() {
-            // The write lacks an update that the value includes.
-            store.data.updates & !updates != 0
+            // The write lacks an update that the value includes, or includes its own twice.
+            store.data.updates & !updates != 0 || adds_twice
         } else {
             // A blind write replaces that of a later holder.
             request.grant < store.newest_writer
         };
 
         let is_successor = store.newest_writer.is_some() && request.grant > store.newest_writer;
-        state.is_useful |= is_effect || is_successor;
+        state.is_useful |= is_effect || is_successor || self.lock == Lock::Queue;
         store.newest_writer = store.newest_writer.max(request.grant);
         store.data = Data { version, updates };
         true
@@ -433,7 +453,7 @@ impl Untimed {
 
         // The request is not a write under the latest grant, so only a weaker check can pass it.
         match self.lock {
-            Lock::Strict | Lock::TokenPerIdentity => false,
+            Lock::Strict | Lock::TokenPerIdentity | Lock::Queue => false,
             Lock::ComparesMembership => true,
             Lock::ComparesIdentity => {
                 let reuses_identity = state.is_faulty && self.fault == Some(Fault::ReuseIdentity);

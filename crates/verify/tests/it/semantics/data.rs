@@ -454,13 +454,7 @@ fn an_addition_that_runs_again_after_it_succeeded_is_counted_twice() {
 }
 
 #[test]
-fn a_restart_or_the_next_round_of_a_loop_is_a_new_addition() {
-    let mut restarted = unconfirmed_deposit(ends_with("safe", "200"));
-    restarted["faults"] =
-        json!([{ "at": "2s", "crash": { "process": "A", "restart_after": "1s" } }]);
-    // The balances are the initial one, and one after each of the two additions.
-    assert_eq!(balances(&assert_scenario(restarted))[2], correct(200));
-
+fn the_next_round_of_a_loop_is_a_new_addition() {
     let mut repeated = unconfirmed_deposit(ends_with("safe", "200"));
     let round = repeated["clients"][0]["steps"].take();
     repeated["clients"][0]["steps"] = json!([{ "repeat": { "times": 2, "steps": round } }]);
@@ -469,7 +463,7 @@ fn a_restart_or_the_next_round_of_a_loop_is_a_new_addition() {
 }
 
 #[test]
-fn an_addition_after_a_restart_can_lose_the_one_before_it() {
+fn an_addition_after_a_restart_is_the_same_deposit() {
     let report = assert_scenario(json!({
         "resources": [{ "name": "storage", "initial": 100 }],
         "clients": [{ "name": "A", "steps": [{ "read": {} }, { "write": { "add": 50 } }] }],
@@ -477,12 +471,9 @@ fn an_addition_after_a_restart_can_lose_the_one_before_it() {
             { "delay": { "message": "A.write#1", "by": "10s" } },
             { "at": "2s", "crash": { "process": "A", "restart_after": "1s" } },
         ],
-        "expect": ends_with("violated", "150"),
+        "expect": ends_with("safe", "150"),
     }));
-    assert_eq!(
-        balances(&report),
-        [correct(100), correct(150), Balance { actual: 150, expected: 200 }]
-    );
+    assert_eq!(balances(&report), [correct(100), correct(150), correct(150)]);
 }
 
 #[test]

@@ -65,9 +65,9 @@ fn endless_program_is_cut_off_at_the_estimated_end() {
     let client = json!({
         "name": "A",
         "lease": { "loss_detection": "deadline", "on_loss": "restart" },
-        "steps": [{ "acquire": {} }, { "write": "x" }],
+        "steps": [{ "acquire": {} }, { "write": "x" }, { "wait": "2s" }, { "write": "y" }],
     });
     let report = run("1s", &json!({ "clients": [client] }));
-    assert_eq!(report.history.end.to_string(), "20s");
+    assert_eq!(report.history.end.to_string(), "22s");
     assert!(report.cut_off_clause.is_some());
 }

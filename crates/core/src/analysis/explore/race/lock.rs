@@ -114,8 +114,7 @@ impl Races {
         let may_count_twice = access.cover == Err(Gap::CountedTwice)
             || self.breaches.contains(&Breach::WriteDuplicated);
         if may_count_twice {
-            self.race_repeated_write(design, access);
-            return;
+            self.race_repeated_write(design.clone(), access);
         }
         // Leave this gap to the races with a rival, which need nothing but delays.
         if access.cover != Err(Gap::ComparesIdentity) {
@@ -265,6 +264,8 @@ impl Races {
         let hold_duration = self.cap_duration(run_length.max(self.bounds.max_duration));
         let Some(target) = self.locate_access(&mut harness, access, client, setup) else { return };
 
+        self.try_redoing_addition(&mut harness, access, &target, hold_duration);
+
         // `None` stands for leaving the token counter alone.
         let mut resets = vec![None];
         for fault in self.token_resets(access) {
@@ -290,10 +291,9 @@ impl Races {
         target: &Target,
         hold_duration: Duration,
     ) {
-        if access.cover == Err(Gap::OwnWritesUnordered) {
-            self.try_lost_release(harness, target, hold_duration);
-            self.try_restart_under_same_grant(harness, target, hold_duration);
-        } else if self.breaches.contains(&Breach::OwnWritesReordered(access.resource)) {
+        if access.cover == Err(Gap::OwnWritesUnordered)
+            || self.breaches.contains(&Breach::OwnWritesReordered(access.resource))
+        {
             self.try_lost_release(harness, target, hold_duration);
         }
 

@@ -5,35 +5,96 @@
 //! [`Target`].
 
 use crate::analysis::explore::harness::{Harness, max_lock_wait};
-use crate::analysis::explore::moves::Move;
+use crate::analysis::explore::moves::{Move, Start};
 use crate::analysis::explore::race::lock::{
     LOCK_ATTEMPTS, Target, first_lock_request, next_second, start_after,
 };
 use crate::analysis::explore::race::{CLIENT, FAULT_OFFSET, RIVAL, Races};
 use crate::analysis::explore::staging::{Instance, with_lineup};
-use crate::analysis::guarantee::Access;
+use crate::analysis::guarantee::{Access, Breach};
 use crate::model::service::FaultEffect;
 use crate::scenario::Scenario;
-use crate::sim::protocol::{MessageName, OnLoss, RequestKind};
+use crate::sim::protocol::{MessageName, Note, RequestKind};
 use crate::sim::time::{Duration, Instant, Offset};
+use crate::trace::RecordKind;
 
 /// The time between an event and a fault that must come after it, but before anything else.
 const TICK: Duration = Duration::from_micros(1);
 
 impl Races {
-    /// Cuts the client off until it gives up a lease that it still holds. It then starts over under
-    /// the same grant, and its first write lands between its second read and write.
-    pub(super) fn try_restart_under_same_grant(
+    /// Lets an addition land, and then has its job run again.
+    pub(super) fn try_redoing_addition(
         &mut self,
         harness: &mut Harness,
+        access: &Access,
         target: &Target,
         hold_duration: Duration,
     ) {
-        let Some(message) = target.message else { return };
-        let late_write = Move::Delay { message, by: hold_duration };
-        let Some(ways) = ways_to_restart(harness, target) else { return };
-        for faults in ways {
-            self.try_arrival_times(harness, target, &faults, late_write);
+        let client = target.client;
+        let is_addition = |name: &MessageName| {
+            name.kind == RequestKind::Write
+                && harness.plan.run_info.addition(client, name.n).is_some()
+        };
+        let Some(write) = target.message.filter(is_addition) else { return };
+        let lands_at = target.normal_arrival(harness);
+
+        // The client crashes before the response arrives. Keys take time to expire.
+        let downtime = self.breaches.iter().find_map(|breach| match breach {
+            Breach::Rerun => Some(Duration::from_seconds(1)),
+            Breach::KeysExpire(resource) => harness.plan.resources[resource.index()].retention,
+            _ => None,
+        });
+        if downtime.is_some() {
+            let crash = Move::Crash { process: client, at: lands_at, restart_after: downtime };
+            self.try_schedule(harness, &[crash]);
+        }
+
+        // In the remaining schedules, the client loses its lease during a pause.
+        let pause = |start| Move::Pause { process: client, start, duration: hold_duration };
+        let pause_before_response = pause(Start::At(lands_at));
+        if access.may_repeat {
+            if let Some(start) = start_after(harness, client, target.step.index()) {
+                self.try_schedule(harness, &[pause(start)]);
+            }
+            let lost_response = Move::Drop { message: write.response() };
+            self.try_schedule(harness, &[lost_response, pause_before_response]);
+        }
+        if self.breaches.contains(&Breach::WriteDuplicated) {
+            self.try_late_rejected_copy(harness, target, write, hold_duration);
+        }
+    }
+
+    /// Has a write land just before a rival takes over, and its copy just after. A partition swallows
+    /// the first response, so the client hears only of the rejection.
+    fn try_late_rejected_copy(
+        &mut self,
+        harness: &mut Harness,
+        target: &Target,
+        write: MessageName,
+        hold_duration: Duration,
+    ) {
+        let Some(step_before) = target.step.index().checked_sub(1) else { return };
+        let Some(start) = start_after(harness, target.client, step_before) else { return };
+        let pause = |duration| Move::Pause { process: target.client, start, duration };
+        let arrival = target.normal_arrival(harness);
+        let latency = harness.one_way(target.client, target.resource);
+
+        // A fence starts to reject at the rival's first request, and a check of the lock at expiry.
+        let trace = self.runner.trace(harness, &[pause(hold_duration)]);
+        let turning_points = trace.iter().filter(|record| {
+            record.at > arrival + FAULT_OFFSET
+                && matches!(
+                    record.kind,
+                    RecordKind::Note { note: Note::Decided(_) | Note::GrantEnded { .. }, .. }
+                )
+        });
+        for record in turning_points.take(2) {
+            let lands_at = record.at - FAULT_OFFSET;
+            let outage = latency + FAULT_OFFSET;
+            let between = [target.client, target.resource];
+            let cut = Move::Cut { between, at: lands_at + TICK, duration: outage };
+            let copy = Move::Duplicate { message: write, after: outage.times(2) };
+            self.try_schedule(harness, &[pause(lands_at.since(arrival)), cut, copy]);
         }
     }
 
@@ -57,8 +118,6 @@ impl Races {
         let mut faults = harness.scenario.service.system.faults();
         if let Some(clock_fault) = faults.find(|fault| fault.effect == FaultEffect::StepClock) {
             self.try_revived_lease(&mut harness, &target, write, clock_fault.keyword);
-            // The write may also do harm simply by arriving late.
-            self.hold_back(harness.scenario, access, access.client, &[]);
         }
     }
 
@@ -162,53 +221,4 @@ impl Races {
             }
         }
     }
-}
-
-/// Returns the sets of faults that make a client start over while its grant is still current.
-/// Returns `None` unless the client renews its lease and restarts after a loss.
-///
-/// A partition starts just after the first renewal reaches the service. The service extends the
-/// lease, but the client never hears of that, so the lease outlasts the client's deadline. The sets
-/// differ only in the length of the partition.
-fn ways_to_restart(harness: &Harness, target: &Target) -> Option<Vec<[Move; 3]>> {
-    /// The partitions last one to nine of this many equal parts of the TTL.
-    const TTL_PARTS: u64 = 10;
-    let client = target.client;
-    let settings = &harness.plan.clients[client.index()];
-    if settings.lease.loss.on_loss != OnLoss::Restart {
-        return None;
-    }
-    let ttl = settings.lease.ttl.duration()?;
-    let renew_every = settings.lease.renew_every?;
-
-    let earlier_ops = &settings.program[..target.step.index()];
-    let acquire_step = earlier_ops.iter().rposition(|op| op.kind.is_acquire())?;
-    // `earlier_ops` is not empty, because it contains the acquire step.
-    let step_before_write = earlier_ops.len() - 1;
-    let pause_after = |step: usize, duration| {
-        let start = start_after(harness, client, step)?;
-        Some(Move::Pause { process: client, start, duration })
-    };
-
-    // This pause postpones the rest of the program, so that a renewal comes before the write.
-    let wait_for_renewal = pause_after(acquire_step, renew_every)?;
-    let write_due_at = target.sent_at + renew_every;
-
-    let latency = harness.one_way(settings.node, client);
-    let grant_received_at = target.granted_at? + latency;
-    let renewal_received_at = grant_received_at + renew_every + latency;
-    let cut_at = renewal_received_at + TICK;
-
-    let mut ways = Vec::new();
-    for parts in 1..TTL_PARTS {
-        let outage = ttl.divided_by(TTL_PARTS).times(parts);
-        let healed_at = cut_at + outage;
-        if write_due_at < healed_at {
-            let cut = Move::Cut { between: [client, settings.node], at: cut_at, duration: outage };
-            // The client wakes up and sends its write just before it notices the deadline.
-            let wait_for_healing = pause_after(step_before_write, healed_at.since(write_due_at))?;
-            ways.push([cut, wait_for_renewal, wait_for_healing]);
-        }
-    }
-    Some(ways)
 }

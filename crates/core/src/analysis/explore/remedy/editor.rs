@@ -6,7 +6,6 @@
 
 use std::collections::BTreeMap;
 
-use crate::analysis::guarantee::Gap;
 use crate::model::resource::{Check, Checks, ResourceKind};
 use crate::model::service::{IDLE_TIMEOUT, Vocabulary};
 use crate::scenario::{Action, Client, ProcessName, Resource, Scenario, Step, Write};
@@ -103,13 +102,11 @@ impl Editor<'_> {
         self.scenario.resources.get(self.resource).is_some_and(checks_tokens)
     }
 
-    /// Returns whether the guarantee analysis gives `gap` as the reason that a read or write of the
-    /// resource is unsafe.
-    pub(super) fn has_gap(&self, gap: Gap) -> bool {
-        // An invalid scenario has no analysis, and so no gaps.
+    /// Returns whether an addition to the resource can be counted twice.
+    pub(super) fn may_repeat_addition(&self) -> bool {
         let Ok(guarantee) = self.scenario.guarantee() else { return false };
         let mut accesses = guarantee.accesses.iter();
-        accesses.any(|access| access.resource.index() == self.resource && access.cover == Err(gap))
+        accesses.any(|access| access.resource.index() == self.resource && access.may_repeat)
     }
 
     /// Returns whether one client sends the resource different values under the same key.

@@ -13,7 +13,6 @@ use crate::analysis::explore::remedy::editor::{
     Editor, Target, all_steps, any_step, as_write, checks, holders, is_acquire, is_blind,
     remove_checks, uses_lock,
 };
-use crate::analysis::guarantee::Gap;
 use crate::model::client::{Else, TokenChoice};
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::Vocabulary;
@@ -149,7 +148,7 @@ pub(super) fn keep_in_lock_store(editor: &mut Editor<'_>) -> Option<String> {
 pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
     let kind = editor.kind()?;
     let checks_keys = checks(editor.resource()?).contains(&Check::IdempotencyKey);
-    if kind == ResourceKind::Register && editor.has_gap(Gap::CountedTwice) {
+    if kind == ResourceKind::Register && editor.may_repeat_addition() {
         return key_additions(editor);
     }
 
@@ -228,22 +227,19 @@ impl KeyUsage {
     }
 }
 
-/// Gives each addition a key of its own. A step in a loop would need a new key in every round,
-/// which a scenario cannot express.
+/// Gives each deposit a key of its own.
 fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
     let target = editor.target().filter(|_| editor.can_add_checks())?;
+    let is_queue = editor.scenario.service.features().release_completes_job;
     for client in &mut editor.scenario.clients {
-        let is_loop_with_write = |step: &Step| match &step.action {
-            Action::Repeat { steps, .. } => any_step(steps, &|step| target.is_written_by(step)),
-            _ => false,
-        };
-        if client.steps.iter().any(is_loop_with_write) {
-            return None;
-        }
+        client.steps = unroll_writes(&client.steps, &target)?;
+        let is_worker = is_queue && any_step(&client.steps, &is_acquire);
+        let owner = if is_worker { "job" } else { &client.name };
+
         let steps = client.steps.iter_mut().filter(|step| target.is_written_by(step));
         let additions = steps.filter_map(as_write).filter(|write| write.add.is_some());
         for (index, write) in additions.enumerate() {
-            write.idempotency_key = Some(format!("{} {}", client.name, index + 1));
+            write.idempotency_key = Some(format!("{owner} {}", index + 1));
         }
     }
 
@@ -256,6 +252,26 @@ fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
     resource.check =
         Some(iter::once(Check::IdempotencyKey).chain(others).collect::<Vec<_>>().into());
     Some(format!("Send {} an idempotency key with each addition", resource.name))
+}
+
+/// Writes out the rounds of each loop that writes to `target`, so that each can have its own key.
+/// Returns `None` if such a loop is periodic, which plain steps cannot express.
+fn unroll_writes(steps: &[Step], target: &Target) -> Option<Vec<Step>> {
+    let mut unrolled = Vec::new();
+    for step in steps {
+        match &step.action {
+            Action::Repeat { times, every, steps: body }
+                if any_step(body, &|step| target.is_written_by(step)) =>
+            {
+                let round = unroll_writes(body, target).filter(|_| every.is_none())?;
+                for _ in 0..*times {
+                    unrolled.extend_from_slice(&round);
+                }
+            }
+            _ => unrolled.push(step.clone()),
+        }
+    }
+    Some(unrolled)
 }
 
 /// Removes the limit on how long the resource remembers idempotency keys.

@@ -15,7 +15,7 @@ mod safeguard;
 
 use crate::analysis::explore::progress::find_blocked;
 use crate::analysis::explore::search::{Baseline, Search};
-use crate::analysis::explore::{Explorer, Options, Rating, Safety, SearchTask, without_faults};
+use crate::analysis::explore::{Explorer, Options, Safety, SearchTask, without_faults};
 use crate::analysis::guarantee::store_caveat;
 use crate::scenario::Scenario;
 use crate::sim::time::Duration;
@@ -123,9 +123,10 @@ impl Trial {
         self.search.weakness()
     }
 
-    /// Returns whether the changed design is protected, as far as the trial has run.
+    /// Returns whether the changed design does no harm, even if only by rejecting every write.
     pub(crate) fn protects(&self) -> bool {
-        self.search.rating() == Rating::Protected
+        let search = &self.search;
+        search.is_proven() && search.guarantee.has_writes() && search.stats.nearest.is_none()
     }
 
     /// Returns a warning if the data would live in a store that can lose it.

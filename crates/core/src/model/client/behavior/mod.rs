@@ -62,6 +62,11 @@ pub struct Behavior {
     /// Whether the client stops working before its lease expires, by a clock that cannot jump. A
     /// pause or a slow request can still make a write late.
     pub stops_before_expiry: bool,
+    /// The index of the program's last write.
+    pub(crate) last_write: Option<u16>,
+    /// For a leader, the index of the step at which it campaigns. A *leader* is a client that means
+    /// to keep the lock after its last step.
+    pub(crate) campaign: Option<u16>,
     /// The things that the library does without a step that asks for them.
     pub(crate) background: Background,
 }
@@ -98,6 +103,22 @@ impl Behavior {
             && deadline.deadline_clock == ClockKind::Monotonic
             && lease.margin() > delay + deadline.poll_interval;
 
+        let exit = program.iter().position(|op| op.kind == OpKind::Exit);
+        let reachable = &program[..exit.unwrap_or(program.len())];
+        let last = |is_match: fn(&OpKind) -> bool| {
+            reachable.iter().rposition(|op| is_match(&op.kind)).map(|index| index as u16)
+        };
+        let last_write = last(|op| matches!(op, OpKind::Write(_)));
+        let last_acquire = last(OpKind::is_acquire);
+        // A job that ends with its write may leave the lease to expire instead of releasing it.
+        let lets_lease_expire = loss.on_loss != OnLoss::Restart
+            && lease.renew_every.is_none()
+            && lease.ttl.duration().is_some()
+            && last_write == last(|_| true);
+        let is_leader = exit.is_none()
+            && last_acquire > last(|op| *op == OpKind::Release)
+            && !lets_lease_expire;
+
         Self {
             acquires: acquire_count > 0,
             acquires_twice,
@@ -114,6 +135,8 @@ impl Behavior {
             stops_on_loss,
             cancels_work: stops_on_loss && loss.in_flight == InFlight::Cancel,
             stops_before_expiry,
+            last_write,
+            campaign: last_acquire.filter(|_| is_leader),
             background: Background::new(lease, service),
         }
     }
