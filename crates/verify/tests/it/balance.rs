@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::analysis::assessment::Stage;
+use leaseline::analysis::assessment::{Detail, Stage};
 use leaseline::analysis::explore::{Rating, Safety};
 use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::analysis::sweep::{OutcomeClass, RunOutcome};
@@ -206,4 +206,28 @@ fn a_run_that_ends_before_a_write_is_not_fine() {
     let mut scenario = gallery_variant("two-deposits", "pause before the check");
     scenario.clients[0].pauses[0].duration = Duration::from_seconds(17);
     assert_eq!(RunOutcome::of(&scenario.run().unwrap()).unwrap().class, OutcomeClass::Unfinished);
+}
+
+#[test]
+fn only_a_key_is_offered_against_a_rerun() {
+    let report =
+        example("crash-before-confirmation").assess(Options::default(), Detail::Full).unwrap();
+    let ids: Vec<_> = report.advice.unwrap().fixes.into_iter().map(|fix| fix.id).collect();
+    assert_eq!(ids, ["idempotency-key"]);
+}
+
+#[test]
+fn a_design_whose_reads_are_all_rejected_is_degraded() {
+    let mut scenario = example("rejected-then-redone");
+    scenario.clients.remove(0);
+    scenario.resources[0].highest_token = Some(99);
+    assert_eq!(replay(&scenario).verdict, Verdict::Degraded);
+}
+
+#[test]
+fn the_headline_is_about_the_deposit_that_never_landed() {
+    let mut file = json!(example("rejected-then-redone"));
+    assert!(run(&file).report.headline.to_string().ends_with("A tried again and succeeded."));
+    file["clients"][1]["pauses"] = json!([{ "at": "12s", "for": "11s" }]);
+    assert_eq!(run(&file).report.headline.outcome, "Storage rejected B's late write.");
 }

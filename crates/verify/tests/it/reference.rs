@@ -235,7 +235,15 @@ impl Checker<'_> {
         }
 
         let writes = || self.operations().filter(|op| op.decision.is_write);
-        let rejects_all = writes().count() > 0 && !writes().any(|op| op.is_accepted());
+        let mut ops = self
+            .plan
+            .clients
+            .iter()
+            .flat_map(|it| it.program.iter().take_while(|op| op.kind != OpKind::Exit));
+        let means_to_write = ops.any(|op| matches!(op.kind, OpKind::Write(_)));
+        let rejects_all = means_to_write
+            && self.operations().any(|op| !op.is_accepted())
+            && !writes().any(|op| op.is_accepted());
         let is_degraded = self.any_client(|client| self.blocks_waiters(client))
             || metrics.longest_unavailable > self.max_wait()
             || metrics.valid_writes_rejected > 0

@@ -20,6 +20,7 @@ use crate::analysis::explore::remedy::{
     Outage, Proposal, Role, Trial, Writes, design_of, has_role, weakenings,
 };
 use crate::analysis::explore::{Explorer, ImpatientWaiter, Options, Rating, Safety, SearchTask};
+use crate::analysis::guarantee::Breach;
 use crate::analysis::questionnaire::Questionnaire;
 use crate::check::{FindingId, Verdict};
 use crate::report::AvailabilityLimits;
@@ -194,8 +195,16 @@ impl Adviser {
     pub(super) fn advice(&self) -> Advice {
         let mut advice = Advice::default();
         let mut helpful = Vec::new();
+        let broken = self.scenario.guarantee().map(|it| it.broken).unwrap_or_default();
+        let rerun = broken.iter().find(|assumption| assumption.breach == Breach::Rerun);
         for attempt in &self.attempts {
             let safety = attempt.trial.safety();
+            // A change that only shifts the write away from the user's crash has fixed nothing.
+            let dodges_crash =
+                rerun.is_some_and(|it| safety.assumes.iter().any(|assumed| assumed.id == it.id));
+            if dodges_crash && matches!(attempt.goal, Goal::Protect | Goal::Relieve) {
+                continue;
+            }
             if attempt.goal == Goal::Weaken {
                 advice.safeguards.extend(self.safeguard(attempt, &safety));
             } else if let Some(effect) = self.benefit(attempt, &safety) {

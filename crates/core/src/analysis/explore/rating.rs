@@ -204,6 +204,11 @@ impl Search {
         // that there is no guard, which needs no explanation.
         match self.first_gap() {
             None | Some(Gap::Unchecked | Gap::NotDeduplicated | Gap::UnconfirmedRead) => weakness,
+            Some(Gap::OwnWritesUnordered | Gap::ReadNotFenced)
+                if example.harm.id == FindingId::DuplicateEffect =>
+            {
+                weakness
+            }
             Some(Gap::TokensRepeat | Gap::TokensReset(_)) if self.tokens_increase(example) => {
                 format!("{weakness} There is a second flaw. {}", self.guarantee.reason)
             }

@@ -2,11 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::check::{FindingId, Verdict};
+use crate::check::{ClientSet, FindingId, Verdict};
 use crate::report::Fate;
 use crate::run::Run;
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::Outcome;
+use crate::trace::describe;
 
 /// The kind of a run's outcome, from the worst to the best. A run is in the first class that fits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -60,8 +61,16 @@ impl RunOutcome {
             return None;
         }
 
-        if let Some(write) = writes.iter().find(|write| write.outcome == Outcome::Rejected) {
-            return stopped(write.client, "rejected");
+        let mut failed = ClientSet::EMPTY;
+        report.history.failed_writes().for_each(|write| failed.insert(write.client));
+        match Vec::from_iter(failed.iter())[..] {
+            [] => {}
+            [client] => return stopped(client, "rejected"),
+            ref clients => {
+                let names: Vec<_> = clients.iter().map(|client| run.name(*client)).collect();
+                let label = format!("writes by {} are rejected", describe::clients(&names));
+                return outcome(OutcomeClass::Stopped, &label, "rejected");
+            }
         }
         if let Some(missing) = report.missing_writes.iter().find(|it| it.fate.is_failure()) {
             let client = missing.client;
@@ -75,6 +84,22 @@ impl RunOutcome {
             }
             let fate = if missing.fate == Fate::Lost { "lost" } else { "never sent" };
             return stopped(missing.client, fate);
+        }
+        if let Some(write) = writes.iter().find(|write| write.outcome == Outcome::Rejected) {
+            let client = run.name(write.client);
+            return if report.history.was_redone(write) {
+                outcome(
+                    OutcomeClass::Stopped,
+                    &format!("{client}'s write is rejected, then redone"),
+                    "redone",
+                )
+            } else {
+                outcome(
+                    OutcomeClass::Stopped,
+                    &format!("a repeat of {client}'s write is rejected"),
+                    "rejected",
+                )
+            };
         }
         if let Some(write) = writes.iter().find(|it| it.late && it.outcome == Outcome::Accepted) {
             let label = format!("{}'s write is late, but accepted", run.name(write.client));

@@ -51,8 +51,10 @@ pub(crate) struct Resources {
     /// The decisions of the current instant, not yet classified as late. A later record of the
     /// same instant may still end their epoch.
     pending: Vec<PendingDecision>,
-    /// The finding to report if no write is ever accepted. It is about the first rejected write.
+    /// The finding to report if no write is ever accepted. It is about the first rejection.
     first_rejection: Option<RawFinding>,
+    /// Whether any program means to write.
+    has_write_steps: bool,
 }
 
 clone_in_place!(Resources {
@@ -66,7 +68,8 @@ clone_in_place!(Resources {
     node_count,
     classifications,
     pending,
-    first_rejection
+    first_rejection,
+    has_write_steps
 });
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -172,6 +175,7 @@ impl Resources {
         self.classifications.clear();
         self.pending.clear();
         self.first_rejection = None;
+        self.has_write_steps = run_info.programs.iter().any(|it| !it.writes.is_empty());
     }
 
     /// Checks a record. Must be called before `coordinator` observes the record, because pending
@@ -281,8 +285,10 @@ impl Resources {
             Outcome::Accepted if decision.highest_after > decision.highest_before => {
                 raise(&mut self.resources[resource.index()].fence_epoch, epoch, record.number);
             }
-            Outcome::Rejected if decision.is_write => {
-                access.report(FindingId::StaleWriteRejected, superseded_by, findings);
+            Outcome::Rejected => {
+                if decision.is_write {
+                    access.report(FindingId::StaleWriteRejected, superseded_by, findings);
+                }
                 self.first_rejection.get_or_insert_with(|| {
                     let evidence = Evidence { earlier: None, offending: Some(record.number) };
                     RawFinding::from_decision(
@@ -353,7 +359,9 @@ impl Resources {
         if let Some(epoch) = epoch {
             self.writes.push(EpochWrite { resource, epoch, version: state.updates.version() });
             let later = self.later_own_write(resource, SentWrite { epoch, request, record });
-            access.report(FindingId::OwnWritesReordered, later, findings);
+            if application != Application::Unchanged {
+                access.report(FindingId::OwnWritesReordered, later, findings);
+            }
         }
 
         update.base.is_some() && lost_update.is_none()
@@ -411,10 +419,10 @@ impl Resources {
         Some(latest.first_record)
     }
 
-    /// Returns a finding if there were writes, and every one of them was rejected.
+    /// Returns a finding if there were writes, and each was rejected or had its read rejected.
     pub(super) fn all_writes_rejected(&self) -> Option<RawFinding> {
         let is_untouched = self.resources.iter().all(|state| state.updates.version() == 0);
-        self.first_rejection.filter(|_| is_untouched)
+        self.first_rejection.filter(|_| self.has_write_steps && is_untouched)
     }
 
     /// Classifies the pending decisions using the coordinator's state at the end of their instant.

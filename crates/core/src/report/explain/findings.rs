@@ -189,7 +189,8 @@ impl FindingFormatter<'_> {
         let sender = self.facts.sender_name(write);
         let at = self.at(write.decided_at);
         let reason = self.facts.rejection_reason(write);
-        format!("{resource} rejected {sender}'s {adjective}write{at}, because {reason}")
+        let noun = self.facts.operation_noun(write);
+        format!("{resource} rejected {sender}'s {adjective}{noun}{at}, because {reason}")
     }
 
     fn stale_write(&self, write: &Operation) -> String {

@@ -130,11 +130,14 @@ impl Facts<'_> {
             },
             FindingId::AllWritesRejected => {
                 let reason = if operation.late {
-                    format!("{client}'s lease ended before its write arrived")
+                    format!(
+                        "{client}'s lease ended before its {} arrived",
+                        self.operation_noun(operation)
+                    )
                 } else {
                     self.short_rejection_reason(operation)
                 };
-                Draft::new("every write was rejected, even without a fault")
+                Draft::new("no write was accepted, even without a fault")
                     .because(reason)
                     .ranked_as(Topic::Flaw)
             }
@@ -300,7 +303,12 @@ impl Facts<'_> {
             format!("{resource} rejected {sender}'s {adjective}write")
         };
 
-        Draft::new(outcome).because(self.short_rejection_reason(write)).ranked_as(Topic::Flaw)
+        let reason = if self.history.was_redone(write) && self.raft().is_none() {
+            format!("{sender} tried again and succeeded")
+        } else {
+            self.short_rejection_reason(write)
+        };
+        Draft::new(outcome).because(reason).ranked_as(Topic::Flaw)
     }
 
     /// Like [`Self::rejection_reason`], but short enough for a headline.

@@ -219,10 +219,22 @@ impl<'a> Facts<'a> {
         let skipped_count = self.skipped_runs().count();
         let has_skipped_runs = skipped_count > usize::from(first_failure.is_some());
 
+        // A rejected write that was made again matters less than one that never landed.
+        let mut rejected = self.history.writes.iter().filter(|it| it.outcome == Outcome::Rejected);
+        let is_first_redone = rejected.next().is_some_and(|write| self.history.was_redone(write));
+        let failed_write = || {
+            self.history
+                .failed_writes()
+                .next()
+                .map(Subject::Write)
+                .or(first_failure.map(about_missing))
+        };
+
         self.main_harm()
             .map(Subject::Finding)
             .or_else(|| finding(&[FindingId::KeyCollision, FindingId::ValidWriteRejected]))
             .or_else(|| finding(&[FindingId::AllWritesRejected]))
+            .or_else(|| failed_write().filter(|_| is_first_redone))
             .or_else(|| finding(&[FindingId::StaleWriteRejected]))
             .or_else(|| write(Outcome::Rejected))
             .or_else(|| finding(&[FindingId::OwnWritesReordered]))

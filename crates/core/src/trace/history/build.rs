@@ -503,6 +503,7 @@ impl Builder<'_> {
             // The monitors set these three flags later.
             stale: false,
             is_redundant: false,
+            n: decision.request.n,
             late: false,
             record: record.number,
             sent_record: request.map(|request| request.number),
@@ -555,6 +556,7 @@ fn cache_read(record: &Record, resource: ProcessId) -> Operation {
         highest_after: FencingToken::default(),
         stale: false,
         is_redundant: false,
+        n: 0,
         late: false,
         record: record.number,
         sent_record: None,

@@ -1,10 +1,11 @@
 //! The contents of resources over time: values, balances and tallies of effects.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::Outcome;
 use crate::sim::time::Instant;
+use crate::trace::WriteStep;
 use crate::trace::history::{History, Operation, last_at};
 
 /// The value of a numeric register between two accepted writes.
@@ -118,6 +119,23 @@ impl History {
         let mut writes = self.writes.iter().filter(|write| write.resource == resource);
         let effect = writes.find(|write| write.value == name).map_or(name, |write| &write.effect);
         self.accepted_writes(resource).filter(|write| write.effect == effect).count() as u64
+    }
+
+    /// Returns whether a later attempt of the same step as `write` was accepted.
+    pub(crate) fn was_redone(&self, write: &Operation) -> bool {
+        self.accepted_writes(write.resource).any(|other| {
+            other.client == write.client
+                && other.n == write.n
+                && other.sent_record > write.sent_record
+        })
+    }
+
+    /// Returns the rejected writes of the steps that never landed.
+    pub(crate) fn failed_writes(&self) -> impl Iterator<Item = &Operation> {
+        let mut landed = BTreeSet::new();
+        let step = |write: &Operation| WriteStep { client: write.client, n: write.n };
+        landed.extend(self.writes.iter().filter(|it| it.outcome != Outcome::Rejected).map(step));
+        self.writes.iter().filter(move |write| !landed.contains(&step(write)))
     }
 
     fn accepted_writes(&self, resource: ProcessId) -> impl Iterator<Item = &Operation> {

@@ -296,6 +296,8 @@ pub struct Operation {
     /// is an outdated write that erases one. Set by the monitors.
     #[doc(hidden)]
     pub is_redundant: bool,
+    /// The number of its step, as in `A.write#2`, or 0 for a read of a local copy.
+    pub n: u16,
     /// The record of the decision or local read.
     pub record: RecordId,
     /// The request's `Sent` record; `None` for a local read.

@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use crate::analysis::guarantee::Gap;
 use crate::model::resource::{Check, Checks, ResourceKind};
 use crate::model::service::{IDLE_TIMEOUT, Vocabulary};
 use crate::scenario::{Action, Client, ProcessName, Resource, Scenario, Step, Write};
@@ -102,11 +103,14 @@ impl Editor<'_> {
         self.scenario.resources.get(self.resource).is_some_and(checks_tokens)
     }
 
-    /// Returns whether an addition to the resource can be counted twice.
-    pub(super) fn may_repeat_addition(&self) -> bool {
+    /// Returns whether an addition to the resource can be counted twice, or mistaken for another.
+    pub(super) fn additions_need_keys(&self) -> bool {
         let Ok(guarantee) = self.scenario.guarantee() else { return false };
-        let mut accesses = guarantee.accesses.iter();
-        accesses.any(|access| access.resource.index() == self.resource && access.may_repeat)
+        let is_number = self.scenario.resources[self.resource].initial.is_some();
+        let mut accesses =
+            guarantee.accesses.iter().filter(|it| it.resource.index() == self.resource);
+        accesses
+            .any(|access| access.may_repeat || (is_number && access.cover == Err(Gap::KeyReused)))
     }
 
     /// Returns whether one client sends the resource different values under the same key.

@@ -148,7 +148,7 @@ pub(super) fn keep_in_lock_store(editor: &mut Editor<'_>) -> Option<String> {
 pub(super) fn use_idempotency_keys(editor: &mut Editor<'_>) -> Option<String> {
     let kind = editor.kind()?;
     let checks_keys = checks(editor.resource()?).contains(&Check::IdempotencyKey);
-    if kind == ResourceKind::Register && editor.may_repeat_addition() {
+    if kind == ResourceKind::Register && editor.additions_need_keys() {
         return key_additions(editor);
     }
 
@@ -251,7 +251,14 @@ fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
         .filter(|check| !check.is_noop() && *check != Check::IdempotencyKey);
     resource.check =
         Some(iter::once(Check::IdempotencyKey).chain(others).collect::<Vec<_>>().into());
-    Some(format!("Send {} an idempotency key with each addition", resource.name))
+    let title = if is_queue {
+        format!("Send {} an idempotency key that names the job and its addition", resource.name)
+    } else {
+        format!("Send {} a separate idempotency key for each addition", resource.name)
+    };
+    editor.note =
+        Some("Every attempt sends the same key, but each round of a loop has its own.".to_owned());
+    Some(title)
 }
 
 /// Writes out the rounds of each loop that writes to `target`, so that each can have its own key.
