@@ -63,10 +63,10 @@ test("the TTL is a field in the toolbar, and each lane's name opens its settings
 test("the fencing switch is undone and redone by keyboard, and agrees with the resource's check", async (t) => {
   const page = await open(t);
   await press(page, "fencing");
-  await page.keyboard.press("Control+z");
+  await page.keyboard.press("ControlOrMeta+z");
   await idle(page);
   assert.equal(await verdict(page), "safe");
-  await page.keyboard.press("Control+Shift+z");
+  await page.keyboard.press("ControlOrMeta+Shift+z");
   await idle(page);
   assert.equal(await verdict(page), "violated");
   assert.match(await status(page), /Redone/);

@@ -117,7 +117,7 @@ test("Ctrl+Z undoes an edit in a duration field, and the search result updates",
   await field.press("Enter");
   await idle(page);
   assert.equal(await verdict(page), "safe");
-  await field.press("Control+z");
+  await field.press("ControlOrMeta+z");
   await idle(page);
   assert.equal(await field.inputValue(), "1");
   assert.equal(await verdict(page), "violated");

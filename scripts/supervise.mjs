@@ -4,13 +4,15 @@
 //   node scripts/supervise.mjs TRUNK_PID DIST
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import path from "node:path";
 import { setTimeout as delay } from "node:timers/promises";
 
 const POLL_MS = 300;
 const [trunk, dist] = process.argv.slice(2);
 // Each file holds the id of a supervisor.
-const LATEST = `target/background-${trunk}.latest`;
-const RUNNING = `target/background-${trunk}.running`;
+const LATEST = path.join(tmpdir(), `leaseline-${trunk}.latest`);
+const RUNNING = path.join(tmpdir(), `leaseline-${trunk}.running`);
 
 function isAlive(pid) {
   try {

@@ -27,4 +27,4 @@ jobs:
           key: tests-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'scripts/dev/tools.sh') }}
           restore-keys: tests-${{ runner.os }}-
       # Installs missing tools, then lints and tests every package.
-      - run: ./dev test --full
+      - run: .ci/run

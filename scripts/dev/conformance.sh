@@ -61,7 +61,7 @@ need_clients() {
 }
 
 # Lists the systems that `./dev conformance` accepts.
-conformance_systems() { basename --suffix .json crates/conformance/behaviors/*.json; }
+conformance_systems() { basename -s .json crates/conformance/behaviors/*.json; }
 
 # The runner knows which suite each preset needs, so it installs the suites itself.
 conformance_templates() {
@@ -79,7 +79,7 @@ conformance() {
     conformance_templates "${@:2}"
     return
   fi
-  [ $# -gt 0 ] || mapfile -t targets < <(conformance_systems)
+  [ $# -gt 0 ] || read -ra targets <<<"$(conformance_systems | xargs)"
   for target in "${targets[@]}"; do
     [ -e "crates/conformance/behaviors/${target%%/*}.json" ] ||
       fail "unknown system \`${target%%/*}\`; expected one of: $(conformance_systems | xargs)."

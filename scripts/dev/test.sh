@@ -17,7 +17,7 @@ step() {
 summary() {
   [ -s "$LOG" ] || return 0
   printf '\n== Summary (%s min total)\n' $((SECONDS / 60))
-  sed 's/\x1b\[[0-9;]*m//g' "$LOG" |
+  sed $'s/\033\\[[0-9;]*m//g' "$LOG" |
     grep -E '^test result: |^(# |ℹ )(tests|pass|fail|cancelled|skipped)' || true
 }
 
@@ -75,21 +75,31 @@ run_tests() {
     *) fail "\`./dev test\` takes only the option --full, but got \`$*\`. To run some tests by name: ./dev quick FILTER" ;;
   esac
 
-  need_page_tools
+  # The browser comes first: if it is missing, the user should not have to wait to hear so.
   need_browser
-  if [ "$full" ]; then need_xz; fi
+  need_page_tools
+  on_path clippy-driver || fail "the tests need Clippy. Run: rustup component add clippy"
+  if [ "$full" ]; then need_release_tools; fi
   mkdir -p target
   : >"$LOG"
   trap 'stop_background; summary' EXIT
   # Filling the incremental caches would slow down the first build of each crate.
   export CARGO_INCREMENTAL=${CARGO_INCREMENTAL:-0}
 
-  step "Formatting" cargo fmt --all --check
+  # A later Rust may bring new lints or format differently. That should stop a change, but not a user.
+  local wrapper=rustc-with-lints
+  if [ "${LEASELINE_LINTS:-}" = deny ]; then
+    wrapper=rustc-denying-lints
+    step "Formatting" cargo fmt --all --check
+  else
+    start_step "Formatting" ""
+    cargo fmt --all --check || echo "warning: \`cargo fmt --all --check\` did not pass."
+  fi
   step "Formatting and lints of JavaScript and CSS" biome ci --error-on-warnings
 
   start_background build_and_test_wasm
   # Includes the page, which also compiles natively.
-  local cargo=(env "RUSTC_WORKSPACE_WRAPPER=$PWD/scripts/dev/rustc-with-lints" cargo)
+  local cargo=(env "RUSTC_WORKSPACE_WRAPPER=$PWD/scripts/dev/$wrapper" cargo)
   step "Native build and lints" "${cargo[@]}" build ${full:+--workspace} --all-targets
   local target_dir
   target_dir=$(cargo metadata --no-deps --format-version 1 | node -p 'JSON.parse(fs.readFileSync(0)).target_directory')
@@ -106,6 +116,9 @@ run_tests() {
     finish_background "Release build" "To rerun only the failed stage: ./dev build"
     # A release build starts differently, so the tests of loading run again.
     browser_tests "Browser tests of the release build" dist e2e/release/*.test.mjs e2e/loading.test.mjs
+    # Packs what is already built. Only `./dev release` optimizes the tool and compiles the library's package.
+    step "Packaging the library" cargo package --locked --allow-dirty --no-verify --package leaseline
+    LEASELINE_RELEASE_DIR=target/test-release pack_and_check --profile debug
   fi
   end_step
   heading "All passed"

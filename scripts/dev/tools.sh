@@ -7,15 +7,15 @@ on_path() { command -v "$1" >/dev/null 2>&1; }
 
 # apt_install PACKAGE…: installs Debian packages if that is possible without a password prompt.
 apt_install() {
-  local sudo=()
+  local as_root=(env)
   on_path apt-get || return 1
   if [ "$(id -u)" != 0 ]; then
     sudo -n true 2>/dev/null || return 1
-    sudo=(sudo -n)
+    as_root=(sudo -n env)
   fi
   start_step "Installing with apt-get: $*" "apt-get's error is shown above. Install these packages yourself and run ./dev again: $*"
-  "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get update -q >/dev/null || true
-  "${sudo[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y -q --no-install-recommends "$@"
+  "${as_root[@]}" DEBIAN_FRONTEND=noninteractive apt-get update -q >/dev/null || true
+  "${as_root[@]}" DEBIAN_FRONTEND=noninteractive apt-get -o DPkg::Lock::Timeout=300 install -y -q --no-install-recommends "$@"
 }
 
 need_rust() {
@@ -29,7 +29,7 @@ need_rust() {
   local have want
   have=$(rustc --version | cut -d' ' -f2)
   want=$(sed -n 's/^rust-version = "\(.*\)"/\1/p' Cargo.toml)
-  [ "$(printf '%s\n' "$want" "${have%%-*}" | sort -V | head -n1)" = "$want" ] ||
+  [ "$(printf '%s\n' "$want" "${have%%-*}" | sort -t. -k1,1n -k2,2n -k3,3n | head -n1)" = "$want" ] ||
     fail "Rust $have is too old, at least $want is needed. Run: rustup update stable"
 }
 
@@ -42,15 +42,15 @@ need_wasm_target() {
 }
 
 # cargo_tool COMMAND VERSION CRATE [CARGO OPTIONS]: installs a tool globally, or into
-# .tools/ if another version is already installed.
+# .tools/ if another version is already installed or Cargo's directory is read-only.
 cargo_tool() {
-  local command=$1 version=$2 crate=$3 root=()
+  local command=$1 version=$2 crate=$3 root=${CARGO_HOME:-$HOME/.cargo}
   shift 3
   [ "$("$command" --version 2>/dev/null | cut -d' ' -f2)" = "$version" ] && return
-  if on_path "$command"; then root=(--root .tools); fi
+  if on_path "$command" || [ ! -w "$root" ]; then root=.tools; fi
   if on_path cargo-binstall; then
     start_step "Downloading $crate $version with cargo binstall" ""
-    if cargo binstall --no-confirm --disable-strategies compile "${root[@]}" "$crate@$version"; then
+    if cargo binstall --no-confirm --disable-strategies compile --root "$root" "$crate@$version"; then
       hash -r
       return
     fi
@@ -61,7 +61,7 @@ cargo_tool() {
   # An unoptimized build compiles in a third of the time and is fast enough.
   env -u CARGO_TARGET_DIR CARGO_PROFILE_RELEASE_OPT_LEVEL=0 CARGO_PROFILE_RELEASE_LTO=false \
     CARGO_PROFILE_RELEASE_CODEGEN_UNITS=16 CARGO_PROFILE_RELEASE_DEBUG=false \
-    cargo install "$crate" --version "$version" --no-default-features "${root[@]}" "$@"
+    cargo install "$crate" --version "$version" --no-default-features --root "$root" "$@"
   hash -r
 }
 
@@ -108,7 +108,9 @@ first_on_path() {
 }
 
 need_browser() {
-  local browsers=(chromium chromium-browser google-chrome-stable google-chrome)
+  local browsers=(chromium chromium-browser google-chrome-stable google-chrome
+    {,"${HOME:-}"}"/Applications/Google Chrome.app/Contents/MacOS/Google Chrome"
+    {,"${HOME:-}"}"/Applications/Chromium.app/Contents/MacOS/Chromium")
   if [ -z "${CHROMIUM:-}" ] && ! first_on_path "${browsers[@]}" >/dev/null; then apt_install chromium || true; fi
   # The headless shell is optional. It runs the end-to-end tests with about 40% less CPU time.
   if [ -z "${CHROMIUM:-}" ] && { on_path chromium-headless-shell || apt_install chromium-headless-shell; }; then
@@ -116,7 +118,7 @@ need_browser() {
     export HEADLESS_SHELL
   fi
   CHROMIUM=${CHROMIUM:-$(first_on_path "${browsers[@]}")} ||
-    fail "the tests need Chromium or Chrome. Install it (Debian: apt-get install chromium), or set CHROMIUM."
+    fail "the tests need Chromium or Chrome. Install it (Debian: sudo apt-get install chromium. macOS: brew install --cask google-chrome), or set CHROMIUM to its path."
   export CHROMIUM
 }
 

@@ -21,11 +21,12 @@ test("the command line tool runs, searches and draws with nothing on PATH", () =
   const unpacked = (name) => path.join(cwd, CLI_FOLDER, name);
   const leaseline = (...args) => run(unpacked(EXECUTABLE), args, { cwd, env: { PATH: "" } });
   assert.equal(leaseline("--version").trim(), `leaseline ${VERSION}`);
-  assert.match(leaseline("run", "paused-holder"), /rejected/);
-  assert.match(
-    leaseline("explore", "paused-holder", "--variant", "fencing off"),
-    /Lucky, not protected/,
+  const json = (...args) => JSON.parse(leaseline(...args, "--json"));
+  assert.deepEqual(
+    json("run", "paused-holder").writes.map((write) => write.outcome),
+    ["accepted", "rejected"],
   );
+  assert.equal(json("explore", "paused-holder", "--variant", "fencing off").answer, "lucky");
   leaseline("svg", "paused-holder", "-o", "figure.svg");
   assert.match(readFileSync(path.join(cwd, "figure.svg"), "utf8"), /<svg/);
   assert.match(readFileSync(unpacked("THIRD-PARTY-LICENSES.txt"), "utf8"), /^clap v/m);

@@ -11,7 +11,7 @@ const SYSTEM = { darwin: "macos", win32: "windows" }[process.platform] ?? proces
 export const VERSION = readFileSync("Cargo.toml", "utf8").match(
   /^\[workspace\.package\]\s+version = "(.+)"/m,
 )[1];
-export const RELEASE_DIR = path.resolve("release");
+export const RELEASE_DIR = path.resolve(process.env.LEASELINE_RELEASE_DIR ?? "release");
 export const CLI_FOLDER = `leaseline-${VERSION}-${SYSTEM}-${process.arch}`;
 export const EXECUTABLE = IS_WINDOWS ? "leaseline.exe" : "leaseline";
 /** Windows' own tar handles zip files, unlike the tar that Git puts on PATH. */

@@ -1,6 +1,6 @@
 // Packs finished builds into release/, replacing its contents. See `./dev release`.
 //
-//   node scripts/release/pack.mjs [--cli-only]
+//   node scripts/release/pack.mjs [--cli-only] [--profile debug]
 import {
   cpSync,
   mkdirSync,
@@ -25,7 +25,9 @@ import {
 } from "./files.mjs";
 import { thirdPartyNotices, xzDecoderNotice } from "./notices.mjs";
 
-const { values: options } = parseArgs({ options: { "cli-only": { type: "boolean" } } });
+const { values: options } = parseArgs({
+  options: { "cli-only": { type: "boolean" }, profile: { type: "string", default: "release" } },
+});
 const { packages, target_directory: targetDirectory } = JSON.parse(
   run("cargo", ["metadata", "--locked", "--format-version=1"]),
 );
@@ -45,7 +47,7 @@ function stage(folder, notices, contents) {
 function packCli() {
   const notices = thirdPartyNotices(packages, ["--package=leaseline-cli"]);
   stage(CLI_FOLDER, notices, {
-    [EXECUTABLE]: path.join(targetDirectory, "release", EXECUTABLE),
+    [EXECUTABLE]: path.join(targetDirectory, options.profile, EXECUTABLE),
     docs: "docs",
   });
   run(TAR, ["-acf", FILES.cli, CLI_FOLDER], { cwd: staging });
