@@ -4,6 +4,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { test } from "node:test";
 import { ready, useBrowser } from "./support/browser.mjs";
+import { holdFinger } from "./support/input.mjs";
 import { center } from "./support/leaseline.mjs";
 import { SITE } from "./support/server.mjs";
 
@@ -21,25 +22,33 @@ async function reloadToPlaceholder(page) {
   };
 }
 
-async function hold(page, { x, y }, distance) {
-  await page.mouse.move(x, y);
-  await page.mouse.down();
-  await page.mouse.move(x + distance, y, { steps: 3 });
-}
-
 const pauseEnd = (page) => page.getByTestId("pause-A-1-end").first();
 const solved = (page) => page.locator("[data-testid=task][data-state=solved]").waitFor();
 
-test("a drag that begins before the app is ready continues afterward", async (t) => {
-  const page = await open(t, { firstVisit: true });
-  const start = await reloadToPlaceholder(page);
-  const knob = await center(pauseEnd(page));
-  await hold(page, knob, 50);
-  await start();
-  await page.mouse.move(knob.x + 500, knob.y);
-  await page.mouse.up();
-  await solved(page);
-});
+async function holdMouse(page, { x, y }) {
+  await page.mouse.move(x, y);
+  await page.mouse.down();
+  return { move: (to) => page.mouse.move(to.x, to.y), release: () => page.mouse.up() };
+}
+
+for (const [pointer, hold] of Object.entries({ mouse: holdMouse, touch: holdFinger })) {
+  test(`a ${pointer} drag changes the balance before the app is ready, and continues afterward`, async (t) => {
+    const page = await open(t, { firstVisit: true, hasTouch: pointer === "touch" });
+    const start = await reloadToPlaceholder(page);
+    const { x, y } = await center(pauseEnd(page));
+    const drag = await hold(page, { x, y });
+    await drag.move({ x: x + 350, y });
+    await page.locator(".drawing-outcome").getByText("$150").waitFor();
+    const before = await center(pauseEnd(page));
+
+    await start();
+    assert.ok(Math.abs((await center(pauseEnd(page))).x - before.x) < 1);
+    await drag.move({ x: x + 220, y });
+    await drag.release();
+    await page.locator(".drawing-outcome").getByText("$120").waitFor();
+    await solved(page);
+  });
+}
 
 test("early keys and clicks are replayed in order", async (t) => {
   const page = await open(t, { firstVisit: true });
@@ -49,34 +58,6 @@ test("early keys and clicks are replayed in order", async (t) => {
   await start();
   await page.getByRole("button", { name: "How long should a lease last?" }).waitFor();
   assert.ok(Number(await pauseEnd(page).getAttribute("aria-valuenow")) > 3);
-});
-
-test("an early drag on an embed's picture moves the pause", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder&variant=fencing+off&ui=min" });
-  const before = await pauseEnd(page).getAttribute("aria-valuenow");
-  const start = await reloadToPlaceholder(page);
-  const middleOfPause = await page.locator("#first-paint img").evaluate(async (image) => {
-    await image.decode();
-    const picture = new DOMParser().parseFromString(
-      await (await fetch(image.src)).text(),
-      "image/svg+xml",
-    ).documentElement;
-    const { x, y, width, height } = image.getBoundingClientRect();
-    picture.style.cssText = `position: fixed; left: ${x}px; top: ${y}px; width: ${width}px; height: ${height}px`;
-    const box = document.body
-      .appendChild(picture)
-      .querySelector("[data-testid=pause-A-1]")
-      .getBoundingClientRect();
-    picture.remove();
-    return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
-  });
-  await hold(page, middleOfPause, 100);
-  await page.mouse.up();
-  await start();
-  await page.waitForFunction(
-    ([end, before]) => Number(end.ariaValueNow) > Number(before) + 1,
-    [await pauseEnd(page).elementHandle(), before],
-  );
 });
 
 test("the HTML contains a prerendered timeline", () => {

@@ -71,7 +71,7 @@ function prerender() {
     `<div class="ll-wide">${draw(1284)}</div><div class="ll-narrow">${draw(390)}</div>`,
   );
 
-  inject("first-lesson", run(executable("first-lesson"), []).trim());
+  inject("first-lesson", run(executable("first-lesson"), [staging]).trim());
 
   const gallery = JSON.parse(leaseline("pictures", path.join(staging, "pictures")));
   html = injectGallery(html, gallery);

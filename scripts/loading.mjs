@@ -8,7 +8,8 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { parseArgs } from "node:util";
-import { DESKTOP, launch } from "../e2e/support/browser.mjs";
+import { DESKTOP, PHONE, launch } from "../e2e/support/browser.mjs";
+import { holdFinger } from "../e2e/support/input.mjs";
 import { serve } from "../e2e/support/server.mjs";
 
 const VISITS = 5;
@@ -25,9 +26,9 @@ const SLOW = {
   uploadThroughput: 750_000 / 8,
 };
 
-/** Loads the page uncached and returns the milliseconds until first paint and until ready. */
-async function visit(browser, url, slow) {
-  const context = await browser.newContext({ viewport: DESKTOP });
+/** Starts to load the page uncached. */
+async function load(browser, url, { slow, hasTouch = false }) {
+  const context = await browser.newContext({ viewport: hasTouch ? PHONE : DESKTOP, hasTouch });
   const page = await context.newPage();
   const control = await context.newCDPSession(page);
   if (slow) {
@@ -36,6 +37,39 @@ async function visit(browser, url, slow) {
     await control.send("Emulation.setCPUThrottlingRate", { rate: 4 });
   }
   await page.goto(url, { waitUntil: "commit" });
+  return page;
+}
+
+/** Drags the first lesson's pause as soon as it shows. Returns the milliseconds until the balance changes. */
+async function firstDrag(browser, url, hasTouch) {
+  const page = await load(browser, url, { slow: true, hasTouch });
+  const handle = await page.waitForFunction(() =>
+    [...document.querySelectorAll(".knob-target")]
+      .map((it) => it.getBoundingClientRect().toJSON())
+      .find((box) => box.width > 0),
+  );
+  const { x, y, width, height } = await handle.jsonValue();
+  const from = { x: x + width / 2, y: y + height / 2 };
+  const to = { x: page.viewportSize().width - 10, y: from.y };
+  if (hasTouch) {
+    await (await holdFinger(page, from)).move(to);
+  } else {
+    await page.mouse.move(from.x, from.y);
+    await page.mouse.down();
+    await page.mouse.move(to.x, to.y);
+  }
+  const changedAt = await page.waitForFunction(
+    () =>
+      document.querySelector(".drawing-outcome").textContent.includes("$150") && performance.now(),
+  );
+  const milliseconds = await changedAt.jsonValue();
+  await page.context().close();
+  return milliseconds;
+}
+
+/** Returns the milliseconds until first paint and until the app is ready. */
+async function visit(browser, url, slow) {
+  const page = await load(browser, url, { slow });
   const times = await page.evaluate(async () => {
     const frame = () => new Promise(requestAnimationFrame);
     while (document.documentElement.dataset.leaseline !== "ready") await frame();
@@ -44,7 +78,7 @@ async function visit(browser, url, slow) {
     while (painted().length === 0) await frame();
     return { seen: painted()[0].startTime, ready };
   });
-  await context.close();
+  await page.context().close();
   return times;
 }
 
@@ -85,6 +119,16 @@ const { values: options, positionals: queries } = parseArgs({
 const servers = [await serve(undefined, { gzip: true })];
 if (options.baseline) servers.push(await serve(path.resolve(options.baseline), { gzip: true }));
 const browser = await launch();
+if (queries.length === 0 || queries.includes("")) {
+  for (const pointer of ["mouse", "touch"]) {
+    const times = [];
+    for (let n = 0; n < VISITS; n++)
+      times.push(await firstDrag(browser, servers[0].url, pointer === "touch"));
+    console.log(
+      `first visit, slow: a ${pointer} drag changes the balance after ${seconds(median(times))}`,
+    );
+  }
+}
 for (const query of queries.length > 0 ? queries : QUERIES) {
   for (const slow of [true, false]) {
     const visits = servers.map(() => []);
@@ -92,11 +136,11 @@ for (const query of queries.length > 0 ? queries : QUERIES) {
       for (const [index, { url }] of servers.entries())
         visits[index].push(await visit(browser, url + query, slow));
     }
-    const [[seen], [ready, baseline]] = ["seen", "ready"].map((key) =>
+    const [[seen, baselineSeen], [ready, baseline]] = ["seen", "ready"].map((key) =>
       visits.map((all) => median(all.map((times) => times[key]))),
     );
     const comparison = baseline
-      ? `, ${(ready / baseline).toFixed(2)} of the baseline's ${seconds(baseline)}`
+      ? `, ${(ready / baseline).toFixed(2)} of the baseline's ${seconds(baseline)} (its first paint: ${seconds(baselineSeen)})`
       : "";
     console.log(
       `${query || "first visit"}, ${slow ? "slow" : "fast"}: first paint after ${seconds(seen)}, ready after ${seconds(ready)}${comparison}`,

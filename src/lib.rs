@@ -10,7 +10,8 @@ mod web;
 // Used by the build scripts.
 pub use app::share::snippet::{HEIGHT, LinkTarget, Snippet, Tool};
 pub use app::{Settings, Ui};
-pub use ui::lesson::first_step;
+#[cfg(not(target_arch = "wasm32"))]
+pub use ui::lesson::{first_step, write_previews};
 
 /// Mounts the page.
 ///

@@ -67,6 +67,11 @@ pub(crate) fn may_block_downloads() -> Option<bool> {
     script_global("leaselineMayBlockDownloads").as_bool()
 }
 
+/// Returns the value to which the visitor has dragged the placeholder's handle, if they have.
+fn previewed_value() -> Option<i64> {
+    find_by_id("first-paint")?.get_attribute("data-value")?.parse().ok()
+}
+
 /// Removes the prerendered placeholder and signals to tests that the page is ready.
 pub(crate) fn mark_ready() {
     if let Some(placeholder) = find_by_id("first-paint") {

@@ -71,6 +71,9 @@ pub(crate) fn open() -> Shared<App> {
     let latest = read(local_storage(), &latest_draft_key());
     let mut app = App::from_page_load(&url::parse(), entry_draft().as_ref(), latest.as_ref());
     app.course.merge(stored_progress());
+    if let Some(value) = super::previewed_value() {
+        app.set_first_handle(value);
+    }
     let app = Shared::new(app);
     LAST_SAVED.set(Some(app.clone()));
 

@@ -4,6 +4,7 @@
 //! the user goes to another place, the lesson is *suspended*: it keeps its progress, but
 //! [`App::lesson`] no longer returns it.
 
+use crate::app::control::sliders;
 use crate::app::document::OpenDocument;
 use crate::app::document::version::Version;
 use crate::app::lesson::progress::TaskStatus;
@@ -11,11 +12,21 @@ use crate::app::lesson::{LessonCommand, OpenLesson, TaskCommand};
 use crate::app::place::Place;
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
+use crate::app::{Command, Edit};
 use leaseline::course::gallery::resolve_step;
 use leaseline_draw::Shared;
 use std::rc::Rc;
 
 impl App {
+    /// Moves the first handle of the lesson's step to `value`, as a finished drag does.
+    pub(crate) fn set_first_handle(&mut self, value: i64) {
+        let Some(lesson) = self.lesson() else { return };
+        if let Some(mut slider) = sliders(lesson.controls(), self.shown()).into_iter().next() {
+            slider.value = value;
+            self.apply(Command::Edit(Edit::Sliders(vec![slider])));
+        }
+    }
+
     /// Returns the active lesson.
     pub(crate) fn lesson(&self) -> Option<&OpenLesson> {
         self.lesson.as_ref().filter(|lesson| !lesson.is_suspended)

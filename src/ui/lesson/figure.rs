@@ -58,7 +58,7 @@ pub(crate) fn lesson_figure(
 }
 
 /// Renders the state of the data and the badge, or the progress of an attack.
-fn outcome(app: &App, lesson: &OpenLesson) -> Html {
+pub(super) fn outcome(app: &App, lesson: &OpenLesson) -> Html {
     let drawn = app.drawn_scenario();
     let run = lesson.truncated().unwrap_or(drawn).run();
     // The summary describes the data at this instant, or at the end of the run for `None`.

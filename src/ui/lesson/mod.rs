@@ -8,6 +8,7 @@ mod marks;
 mod menu;
 mod overlay;
 mod page;
+#[cfg(not(target_arch = "wasm32"))]
 mod prerender;
 mod present;
 mod press;
@@ -24,6 +25,7 @@ pub(crate) use focus::use_lesson_focus;
 pub(crate) use frame::lesson_frame;
 pub(crate) use menu::lesson_link;
 pub(crate) use page::lesson_page;
-pub use prerender::first_step;
+#[cfg(not(target_arch = "wasm32"))]
+pub use prerender::{first_step, write_previews};
 pub(crate) use present::use_clicker;
 pub(crate) use task::task_announcement;
