@@ -18,13 +18,13 @@ test("the lease's end sets the TTL", async (t) => {
     return { x: -2 * scale.x, y: 0 };
   };
 
-  await press(page, "view-detailed");
+  await press(page, "messages");
   await drag(page, knob, await twoSecondsEarlier());
-  assert.equal(await ttl(), "8s", "in the Detailed view");
+  assert.equal(await ttl(), "8s", "with Messages on");
   await press(page, "undo");
   assert.equal(await ttl(), "10s", "a drag is one undo step");
 
-  await press(page, "view-simple");
+  await press(page, "messages");
   const earlier = await twoSecondsEarlier();
   await drag(page, knob, earlier, async () => {
     assert.equal(await ttl(), "8s", "while dragging");

@@ -144,10 +144,9 @@ test("each other kind of fault is added, selected and removed", async (t) => {
     assert.doesNotMatch(await drawing(), label);
   }
 
-  await place(page, "shutdown", "B", 6);
-  assert.match(await drawing(), /shuts down/);
+  await place(page, "crash", "B", 6);
   await press(page, "fault-clean");
-  assert.match(await drawing(), /crashes/);
+  assert.match(await drawing(), /shuts down/);
 });
 
 test("pins a pause to a step and unpins it", async (t) => {

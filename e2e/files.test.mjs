@@ -98,12 +98,6 @@ test("times from a log can be typed in", async (t) => {
   await fill(page, "pause-start", "E1201 23:59:50.300000 1 leaderelection.go:330] error");
   await fill(page, "pause-end", "00:00:20.3");
   assert.equal(await page.getByTestId("pause-length").inputValue(), "30");
-  await select(page, "name-controller-2");
-  await fill(page, "client-takeover", "00:00:07");
-  assert.match(await page.getByTestId("changed").innerText(), /take over at 00:00:07,/);
-  await select(page, "head-controller-1.write#1");
-  await fill(page, "message-sent", "00:00:20.5");
-  assert.equal(await page.getByTestId("message-arrives").inputValue(), "00:00:20.505");
 });
 
 test("an embedded page ignores drop and paste", async (t) => {

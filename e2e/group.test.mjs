@@ -1,8 +1,8 @@
 // Replica groups: pauses, clock drift, partitions and read modes.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { idle, PHONE, useBrowser } from "./support/browser.mjs";
-import { mouse, touch } from "./support/input.mjs";
+import { idle, useBrowser } from "./support/browser.mjs";
+import { mouse } from "./support/input.mjs";
 import {
   deselect,
   drag,
@@ -41,20 +41,6 @@ test("a shorter leader pause, a quorum read or an earlier read prevents the stal
   await press(page, "undo");
   await drag(page, page.getByTestId("hold-reader-1"), { x: -0.4 * scale.x, y: 0 });
   assert.equal(await verdict(page), "safe", "sent at 1.1 s; confirmed at 1.24 s");
-});
-
-test("in the Detailed view on a phone, time runs down, and the leader's pause is dragged by touch", async (t) => {
-  const page = await openGroup(t, "leader-paused", {
-    view: "detailed",
-    viewport: PHONE,
-    hasTouch: true,
-    isMobile: true,
-  });
-  assert.equal(await verdict(page), "violated");
-  const scale = await pixelsPerSecond(page, "pause-A-1", 1.3975);
-  assert.ok(scale.y > 100 && Math.abs(scale.x) < 1, `a second is ${scale.x}, ${scale.y}`);
-  await touch.shift(page, page.getByTestId("pause-A-1-end"), -0.5);
-  assert.equal(await verdict(page), "safe");
 });
 
 test("a faster follower clock makes the read stale", async (t) => {
@@ -148,11 +134,11 @@ test("adds, drags and removes a leader transfer", async (t) => {
   assert.equal(await mark.count(), 0);
 });
 
-test("a partition is dragged in the Detailed view, whose legend explains the marks", async (t) => {
+test("a partition is dragged with Messages on, and the legend explains the marks", async (t) => {
   const page = await openGroup(t, "fast-follower-clock", { view: "detailed" });
   assert.equal(await verdict(page), "violated");
   await mouse.shift(page, page.getByTestId("fault-2").locator("[data-grip=body]"), 0.5);
   assert.equal(await verdict(page), "safe");
   await press(page, "key");
-  assert.match(await page.getByTestId("legend").innerText(), /votes for nobody else/);
+  assert.match(await page.getByTestId("legend").innerText(), /lease or promise/);
 });

@@ -55,8 +55,8 @@ test("a layout change cancels a drag", async (t) => {
   await page.mouse.move(at.x - 120, at.y);
   await idle(page);
   await page.setViewportSize({ width: 600, height: 900 });
-  await page.waitForFunction(() =>
-    document.querySelector('[data-testid="timeline"]').matches(".is-down"),
+  await page.waitForFunction(
+    () => document.querySelector('[data-testid="timeline"]').width.baseVal.value <= 600,
   );
   // The drag is canceled in an effect, which can run later than the render.
   await idle(page);
@@ -142,16 +142,6 @@ test("a fault added at the playhead starts at a rounded time", async (t) => {
   const shown = await page.getByTestId("fault-start").inputValue();
   assert.match(shown, /^\d+(\.\d)?$/);
   assert.ok(Math.abs(shown - playhead) <= 0.05, shown);
-});
-
-test("delaying one message does not change the lane's latency label", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder&view=detailed" });
-  const latencyLabel = async () =>
-    (await page.getByTestId("lane-B").textContent()).match(/[\d.]+\s\w+ one way/)?.[0];
-  const before = await latencyLabel();
-  assert.ok(before);
-  await drag(page, page.getByTestId("head-B.acquire#1"), { x: 60, y: 0 });
-  assert.equal(await latencyLabel(), before);
 });
 
 test("an out-of-range number shows the range and reverts partial input", async (t) => {

@@ -10,7 +10,7 @@ const open = useBrowser();
 
 test("no label overlaps or is clipped in each kind of drawing", async (t) => {
   const page = await open(t, { viewport: LAPTOP, reducedMotion: "reduce" });
-  const scenarios = ["paused-holder", "billing-twice", "leader-paused"];
+  const scenarios = ["paused-holder", "one-invoice", "leader-paused"];
   assert.deepEqual(await galleryDefects(page, scenarios), [], "on a laptop");
   await page.setViewportSize(PHONE);
   assert.deepEqual(await galleryDefects(page, scenarios), [], "on a phone");

@@ -15,7 +15,7 @@ async function fitViewport(page) {
 
 // Others rely on these names, so they must not change; docs/development/decisions.md lists them.
 const TEST_IDS = `timeline lane-A lane-service lane-storage pause-A-1 pause-A-1-start pause-A-1-end step-A-3
-  message-A.write#1 grant-1 grant-2 write-A-1 control-service-ttl verdict answer findings fencing service ttl gallery
+  message-A.write#1 grant-1 grant-2 write-A-1 control-service-ttl verdict answer fencing service ttl gallery
   check-design variant event-table storage-data reset undo redo share embed export`;
 
 test("each public test id appears exactly once", async (t) => {
@@ -29,7 +29,7 @@ test("each public test id appears exactly once", async (t) => {
   await assertUnique("playhead");
   await press(page, "fencing");
   await assertUnique(TEST_IDS);
-  await press(page, "view-detailed");
+  await press(page, "messages");
   await select(page, "name-storage");
   await assertUnique(`${TEST_IDS} message-A.acquire#1.reply resource-check`);
   assert.equal(await page.getByTestId("grant-2").getAttribute("data-token"), "34");
@@ -106,7 +106,7 @@ test("axe reports no violations in any panel", async (t) => {
 test("axe reports no violations in any tab on a phone", async (t) => {
   const page = await open(t, { viewport: PHONE });
   await press(page, "open-story");
-  for (const tab of ["Code", "State", "Events", "Findings"]) {
+  for (const tab of ["Code", "State", "Events"]) {
     await page.getByRole("tab", { name: tab }).click();
     await fitViewport(page);
     assert.deepEqual(await axeViolationsInBothThemes(page), [], tab);

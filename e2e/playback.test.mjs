@@ -31,7 +31,7 @@ test("playback hides the ending, announces each event, and ends on the whole run
   assert.match(await nextCaption(), /A gets the lock/);
   await press(page, "play");
   assert.deepEqual(await page.getByTestId("play").boundingBox(), before, "the button stays put");
-  assert.match(await drawing(page), /s left/);
+  assert.match(await drawing(page), /until \d/);
   assert.doesNotMatch(await page.locator("main").innerText(), /rejected|Protected/);
 
   await press(page, "play");

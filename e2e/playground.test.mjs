@@ -4,7 +4,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { PHONE, currentUrl, idle, ready, useBrowser } from "./support/browser.mjs";
-import { holdFinger, keyboard, mouse, swipe, touch } from "./support/input.mjs";
+import { keyboard, mouse, swipe, touch } from "./support/input.mjs";
 import {
   center,
   deselect,
@@ -133,14 +133,8 @@ for (const [method, input, screen] of POINTERS) {
   });
 
   for (const view of ["simple", "detailed"]) {
-    // A phone's Detailed view runs downward, and has its own test.
-    const options = {
-      ...screen,
-      ...(view === "detailed" && { viewport: { width: 1180, height: 820 } }),
-    };
-
     test(`pause B, and delay its write, ${method} in the ${view} view`, async (t) => {
-      const page = await open(t, { query: `${OPENING}&view=${view}`, ...options });
+      const page = await open(t, { query: `${OPENING}&view=${view}`, ...screen });
       await input.draw(page, "B", 6, 18, async () => {
         assert.equal(
           await outcome(page, "A"),
@@ -252,20 +246,6 @@ test("a vertical swipe over a lane or a pause scrolls the page", async (t) => {
   });
   await assertSwipeScrolls(page, await pointAt(page, "B", 6));
   await assertSwipeScrolls(page, await center(page.getByTestId("pause-A-1-body")));
-});
-
-test("where time runs downward, a swipe scrolls and a long press draws", async (t) => {
-  const page = await open(t, { query: `${OPENING}&view=detailed`, ...TOUCH_PHONE });
-  const [from, to] = [await pointAt(page, "B", 3.5), await pointAt(page, "B", 9.5)];
-  assert.ok(to.y > from.y + 50, "time runs downward");
-  const finger = await holdFinger(page, from);
-  await page.getByTestId("ghost").waitFor();
-  for (const y of [from.y + 20, to.y - 20, to.y]) await finger.move({ x: from.x, y });
-  await finger.release();
-  await idle(page);
-  await assertPeriod(page, "pause-B-1", [3.5, 9.5]);
-  await touch.press(page, page.getByTestId("undo"));
-  await assertSwipeScrolls(page, await pointAt(page, "B", 3.5));
 });
 
 test("every gesture has a keyboard equivalent, and its result is announced", async (t) => {

@@ -62,10 +62,6 @@ test("a new visitor gets both answers for their own settings, and the schedule b
   assert.equal(await figures.textContent(), before);
   assert.match(await page.getByLabel("LeaseDuration").inputValue(), /^137/);
 
-  await press(page, "compare-ttls");
-  const current = page.getByTestId("ttl-chart").locator("[aria-current] td").first();
-  assert.ok(before.includes(await current.textContent()), "the chart agrees with the figure");
-
   await press(page, "show-design");
   await page.locator("[data-testid=timeline] .pause").first().waitFor();
 });

@@ -90,7 +90,7 @@ test("Back returns to the previous scenario with its edits", async (t) => {
   await openExample(page, "tokens-33-34");
   const second = await title();
   await press(page, "fencing");
-  await openExample(page, "external-api");
+  await openExample(page, "one-invoice");
   const third = await title();
   const navigate = async (method) => {
     await page[method]();

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { test } from "node:test";
 import { idle, PHONE, useBrowser } from "./support/browser.mjs";
-import { choose, outcome, period, press, select, verdict } from "./support/leaseline.mjs";
+import { choose, outcome, period, press, select } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const cards = readdirSync("www/cards").map((file) => file.replace(".json", ""));
@@ -74,7 +74,7 @@ test("the card describes the token, marks untested code and fits a phone", async
   assert.equal(await card.count(), 0);
 });
 
-test("every lock service has a card, and shows the run in a comparison that can open it", async (t) => {
+test("every lock service has a card", async (t) => {
   const page = await open(t);
   const tokens = await page.evaluate(
     async (cards) =>
@@ -92,19 +92,4 @@ test("every lock service has a card, and shows the run in a comparison that can 
     .locator("option")
     .evaluateAll((all) => all.map((item) => item.value));
   assert.deepEqual([...offered].sort(), [...cards].sort());
-
-  await select(page, "name-service");
-  await press(page, "about-system");
-  await press(page, "every-system");
-  await page.locator("[data-testid=replays][data-left='0']").waitFor();
-  assert.equal(await page.locator("[data-testid^=replay-]").count(), cards.length);
-  const chosen = page.getByTestId("replay-dynamodb");
-  const expected = await chosen.getAttribute("data-verdict");
-  await chosen.getByRole("button").click();
-  await idle(page);
-  assert.equal(await page.getByTestId("systems").count(), 0);
-  assert.equal(await verdict(page), expected);
-  assert.equal(await page.getByTestId("service").inputValue(), "dynamodb");
-  await press(page, "undo");
-  assert.equal(await page.getByTestId("service").inputValue(), "generic");
 });

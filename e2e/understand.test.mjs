@@ -9,19 +9,14 @@ const highlighted = (page, role) => page.locator(`.stage [data-light="${role}"]`
 
 test("a click expands grouped requests, and Escape collapses them", async (t) => {
   const page = await open(t, { query: "?scenario=stop-before-expiry&view=detailed" });
-  const shown = async () => {
-    const names = await page
-      .locator(".fold")
-      .evaluateAll((folds) => folds.map((element) => element.dataset.testid));
-    return names.sort().join(" ");
-  };
-  assert.equal(await shown(), "fold-A fold-B fold-storage");
-  await press(page, "fold-storage");
-  assert.equal(await shown(), "fold-A fold-B");
-  assert.equal(await page.locator("[data-testid^=write-A-]").count(), 11);
+  const arrows = () => page.locator("[data-testid^=message-]").count();
+  const folded = await arrows();
+  await page.getByTestId("fold").first().click();
+  await idle(page);
+  assert.ok((await arrows()) > folded);
   await page.keyboard.press("Escape");
   await idle(page);
-  assert.equal(await shown(), "fold-A fold-B fold-storage");
+  assert.equal(await arrows(), folded);
 });
 
 test("clicking a sentence of the story describes its event and highlights its causes", async (t) => {

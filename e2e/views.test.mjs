@@ -1,39 +1,39 @@
-// The Simple and Detailed views.
+// The Messages switch.
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { currentUrl, ready, useBrowser } from "./support/browser.mjs";
 import { press } from "./support/leaseline.mjs";
 
 const open = useBrowser();
-const isSimple = (scope) =>
+const hidesMessages = (scope) =>
   scope
     .getByTestId("timeline")
     .first()
-    .evaluate((svg) => svg.classList.contains("is-simple"));
+    .evaluate((svg) => !svg.querySelector(".hair"));
 
 test("the view survives a reload and carries over to links, images and embeds", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder" });
-  assert.equal(await isSimple(page), true, "the default");
-  await press(page, "view-detailed");
+  assert.equal(await hidesMessages(page), true, "the default");
+  await press(page, "messages");
   await page.reload();
   await ready(page);
-  assert.equal(await isSimple(page), false);
+  assert.equal(await hidesMessages(page), false);
 
   await press(page, "share");
   assert.match(await page.getByTestId("share-link").inputValue(), /\?view=detailed#1\./);
   await page.keyboard.press("Escape");
   await press(page, "export");
-  assert.equal(await isSimple(page.locator("[data-export]")), false);
+  assert.equal(await hidesMessages(page.locator("[data-export]")), false);
   assert.match(await page.getByTestId("picture-summary").last().textContent(), /1 rejected/);
   await page.keyboard.press("Escape");
   await press(page, "embed");
   assert.equal(
-    await isSimple(page.getByTestId("embed-preview").contentFrame().locator("#app")),
+    await hidesMessages(page.getByTestId("embed-preview").contentFrame().locator("#app")),
     false,
   );
   await page.keyboard.press("Escape");
 
-  await press(page, "view-simple");
+  await press(page, "messages");
   assert.equal((await currentUrl(page)).search, "?scenario=paused-holder");
 });
 
@@ -42,7 +42,7 @@ test("an embed switches views, and its link to the full page follows", async (t)
     query: "?scenario=paused-holder&ui=min",
     viewport: { width: 640, height: 600 },
   });
-  await press(page, "view-detailed");
-  assert.equal(await isSimple(page), false);
+  await press(page, "messages");
+  assert.equal(await hidesMessages(page), false);
   assert.match(await page.getByTestId("open").getAttribute("href"), /view=detailed/);
 });

@@ -56,9 +56,7 @@ async function findDefects() {
       if (Math.min(width, height) > TOLERANCE) defects.push(`“${name}” overlaps “${other.name}”`);
     }
   });
-  return defects.map(
-    (defect) => `${defect} (${svg.matches(".is-simple") ? "Simple" : "Detailed"})`,
-  );
+  return defects;
 }
 
 /** Returns a line for each label that is clipped, covered or overlaps another, starting with `where`. */
@@ -77,14 +75,14 @@ export const overflow = (page) =>
 export const click = (page, selector) =>
   page.evaluate((selector) => document.querySelector(selector).click(), selector);
 
-/** Opens each of the gallery's `scenarios` in both views, and returns the defects of their labels. */
+/** Opens each of the gallery's `scenarios` with Messages off and on, and returns the defects of their labels. */
 export async function galleryDefects(page, scenarios) {
   const defects = [];
   for (const scenario of scenarios) {
     await click(page, "[data-testid=gallery]");
     await click(page, `[data-testid=example-${scenario}]`);
     defects.push(...(await labelDefects(page, scenario)));
-    await click(page, ".view-switch [aria-pressed=false]");
+    await click(page, "[data-testid=messages]");
     defects.push(...(await labelDefects(page, scenario)));
   }
   return defects;

@@ -4,7 +4,6 @@ use crate::app::document::draft::Draft;
 use crate::app::edit::Edit;
 use crate::app::lesson::{LessonCommand, TaskCommand};
 use crate::app::panels::PanelState;
-use crate::app::playback::Speed;
 use crate::app::playground::selection::Selection;
 use crate::app::route::Theme;
 use crate::app::state::ExerciseCommand;
@@ -81,8 +80,6 @@ pub(crate) enum Command {
     Skip,
     /// Plays to the next beat and stops there, or jumps back to the previous one.
     GoToBeat(Direction),
-    /// Sets the playback speed.
-    SetSpeed(Speed),
     /// Sets what a drag on a lane draws.
     SetTool(Tool),
     /// Makes the strip below the time axis follow a handle.
@@ -105,7 +102,7 @@ pub(crate) enum Command {
     SetPanels(PanelState),
     /// Sets the color theme.
     SetTheme(Theme),
-    /// Switches between the Simple and the Detailed view.
+    /// Turns the Messages switch on or off.
     SetView(ViewMode),
     /// Opens, navigates or leaves a lesson.
     Lesson(LessonCommand),

@@ -7,6 +7,29 @@ use leaseline::scenario::{Document, Scenario};
 use serde_json::Value;
 use std::rc::Rc;
 
+/// The gallery's scenarios that only links open. Each is a lesson's question, or has nearly the
+/// picture of one that is listed.
+const UNLISTED: &[&str] = &[
+    "any-ttl",
+    "billing-twice",
+    "check-then-write",
+    "crashed-holder",
+    "data-outside-etcd",
+    "external-api",
+    "forgotten-counter",
+    "job-delivered-twice",
+    "old-commit",
+    "old-leader",
+    "pause-causes",
+    "plain-file",
+    "renew-every-third",
+    "stop-before-expiry",
+    "two-holders",
+    "two-holders-fenced",
+    "where-to-check",
+    "write-in-flight",
+];
+
 /// A scenario that can be opened.
 #[derive(Debug, PartialEq)]
 pub(crate) struct Example {
@@ -24,11 +47,12 @@ pub(crate) struct Example {
 }
 
 impl Example {
-    /// Returns the gallery's scenarios in their order.
+    /// Returns the gallery's listed scenarios in their order.
     ///
     /// Panics if one is invalid. They are compiled into the program, and a test parses them all.
     pub(crate) fn gallery() -> Vec<Rc<Self>> {
-        gallery().iter().map(|entry| Rc::new(Self::from_gallery(entry))).collect()
+        let listed = gallery().iter().filter(|entry| !UNLISTED.contains(&entry.name));
+        listed.map(|entry| Rc::new(Self::from_gallery(entry))).collect()
     }
 
     fn from_gallery(entry: &Entry) -> Self {
@@ -96,10 +120,20 @@ mod tests {
     #[test]
     fn a_search_needs_every_word_in_any_case() {
         let examples = Example::gallery();
-        assert_eq!(examples.len(), gallery().len());
-        let billing = examples.iter().find(|example| example.id == "billing-twice").unwrap();
-        assert!(billing.matches("") && billing.matches(" CUSTOMER  billing"));
+
+        let billing = examples.iter().find(|example| example.id == "one-invoice").unwrap();
+        assert!(billing.matches("") && billing.matches(" REDIS  billing"));
         assert!(!billing.matches("billing elephant"));
+    }
+
+    #[test]
+    fn the_page_lists_at_most_fifty_examples() {
+        let groups: Value =
+            serde_json::from_str(include_str!("../../scripts/incidents.json")).unwrap();
+        let incidents = groups.as_object().unwrap().values().flat_map(|it| it.as_array().unwrap());
+        let examples = Example::gallery();
+        assert_eq!(examples.len() + UNLISTED.len(), gallery().len(), "an unlisted name is unknown");
+        assert!(examples.len() + incidents.count() <= 50);
     }
 
     #[test]

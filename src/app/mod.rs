@@ -48,7 +48,7 @@ pub(crate) use panels::{
     Card, Compare, CopyAttempt, Detail, Embed, FieldError, Filter, PanelState,
 };
 pub(crate) use place::Place;
-pub(crate) use playback::{Playback, Speed};
+pub(crate) use playback::Playback;
 pub(crate) use playground::compare::{ComparedRun, differing_writes};
 pub(crate) use playground::group::{
     PPM_PER_PERCENT, RateSetting, ReadSummary, describe_read_cost, describe_read_mode,
@@ -61,7 +61,6 @@ pub(crate) use playground::selection::{
 };
 pub(crate) use playground::source::{Problem, SourceText};
 pub(crate) use playground::strip::{item_parameter, slider_parameter};
-pub(crate) use playground::systems::SystemRun;
 pub(crate) use playground::tool::Tool;
 pub(crate) use playground::writes::{WriteEntry, write_entries};
 pub(crate) use report::checklist::Advice;

@@ -128,8 +128,6 @@ pub(crate) struct PanelState {
     pub story: bool,
     /// Whether a long list of writes is unfolded.
     pub all_writes: bool,
-    /// Whether the TTL chart is open.
-    pub ttl_chart: bool,
     /// The selected detail tab.
     pub detail: Detail,
     /// Whether the clock readings are expanded.
@@ -207,8 +205,6 @@ pub(crate) enum Card {
     Standalone,
     /// The timeline's legend.
     Legend,
-    /// A comparison of the scenario across all lock services.
-    Systems,
     /// The form that turns the scenario into an exercise.
     NewExercise,
     /// A link to the exercise without its answers.
@@ -247,8 +243,6 @@ keyword_enums! {
         State = "State",
         /// The event table.
         Events = "Events",
-        /// The monitors' findings.
-        Findings = "Findings",
     }
 }
 
@@ -261,7 +255,6 @@ impl Default for PanelState {
             settings: None,
             story: false,
             all_writes: false,
-            ttl_chart: false,
             detail: Detail::Code,
             clocks: false,
             search: String::new(),

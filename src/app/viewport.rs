@@ -5,7 +5,7 @@
 
 use crate::app::command::Direction;
 use crate::app::explanation::event::Events;
-use crate::app::playback::{Playback, Speed};
+use crate::app::playback::Playback;
 use crate::app::playground::selection::Selection;
 use crate::app::playground::tool::Tool;
 use crate::app::run::{Run, ShownScenario};
@@ -52,13 +52,13 @@ pub(crate) struct Viewport {
 
 impl Viewport {
     /// Shows the whole run.
-    pub(super) fn new(shown: &ShownScenario, speed: Speed) -> Self {
+    pub(super) fn new(shown: &ShownScenario) -> Self {
         Self {
             end: shown.plan().until(),
             axis_end: shown.axis_end(),
             tool: Tool::Pause,
             playhead: shown.run().report.initial_instant(),
-            playback: Playback { speed, ..Playback::default() },
+            playback: Playback::default(),
             highlighted: None,
             collapses_gaps: false,
             folding: Folding::Repeats,

@@ -9,7 +9,7 @@ use crate::ui::widgets::input_text;
 use crate::web;
 use js_sys::Array;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{Layout, Scene, ViewMode};
+use leaseline_draw::view::{Layout, Scene};
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::spawn_local;
@@ -20,7 +20,7 @@ use yew::prelude::*;
 const INCIDENTS_URL: &str = "incidents.json";
 
 /// The layout of a card's picture.
-const PICTURE: Layout = Layout::minimal(420).with_view(ViewMode::Simple);
+const PICTURE: Layout = Layout::minimal(420);
 
 /// The state of the download of the incidents.
 enum Incidents {

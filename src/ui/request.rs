@@ -68,7 +68,6 @@ fn reply_to(id: RequestId, message: Option<&str>) -> Option<Reply> {
     let answered_id = match &response {
         WorkerResponse::Problems(id, _)
         | WorkerResponse::Grades(id, _)
-        | WorkerResponse::TtlSeries(id, _)
         | WorkerResponse::Schedule(id, _) => *id,
         // The other responses are for `use_explorer`, which shares the worker.
         _ => return None,

@@ -23,11 +23,11 @@ pub(crate) struct Arguments {
     /// The color scheme: `auto` follows the viewer's system setting, `print` is black and white.
     #[arg(long, value_parser = keyword::<Theme>(), default_value = "light")]
     theme: Theme,
-    /// How much to draw: `simple` omits replies and the messages of the lock service.
+    /// With `detailed`, also draw the lock's messages, or Raft's.
     #[arg(long, value_parser = keyword::<ViewMode>(), default_value = "simple")]
     view: ViewMode,
     /// The width on paper (12cm, 120mm, 4.8in, 345pt) or in pixels. Labels are at least 8 pt at
-    /// this width. In a narrow figure, time runs from top to bottom in the detailed view.
+    /// this width.
     /// `slide` draws a 16:9 image that fills a slide.
     #[arg(long, default_value = "1034")]
     width: Width,
@@ -160,12 +160,6 @@ fn draw(input: &Input<'_>, style: Style, at: Option<Playhead>) -> Result<Output>
     let Style { width, view, theme, has_heading, has_strip } = style;
     let scenario = &input.document.scenario;
     let run = input.run(scenario)?;
-    // The picture of a Raft group compares its read modes.
-    let mut read_mode_runs = Vec::new();
-    for (_, with_mode) in scenario.with_each_read_mode() {
-        read_mode_runs.push(input.run(&with_mode)?);
-    }
-
     let playhead = at.map(|at| at.resolve(scenario, &run)).transpose()?;
     if has_strip && run.report.history.pauses.is_empty() {
         return Err(Error("--strip: the run has no pause whose end could move".to_owned()));
@@ -173,7 +167,7 @@ fn draw(input: &Input<'_>, style: Style, at: Option<Playhead>) -> Result<Output>
     let strip = has_strip.then(|| Strip::of_first_pause(scenario, &run));
     let options = SceneOptions {
         strip: strip.as_ref(),
-        read_modes: &read_mode_runs,
+
         shows_summary: has_heading,
         ..SceneOptions::default()
     };

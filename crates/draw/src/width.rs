@@ -11,9 +11,7 @@ use std::str::FromStr;
 use leaseline::Run;
 use leaseline::sim::time::Instant;
 
-use crate::view::{
-    Font, Layout, Orientation, Scene, SceneOptions, Slide, ViewMode, Widescreen, slides,
-};
+use crate::view::{Font, Layout, Scene, SceneOptions, Slide, ViewMode, Widescreen, slides};
 
 const PIXELS_PER_INCH: f64 = 96.0;
 const POINTS_PER_INCH: f64 = 72.0;
@@ -24,10 +22,6 @@ const PIXEL_RANGE: RangeInclusive<u32> = 240..=8000;
 const MIN_LABEL_POINTS: f64 = 8.0;
 /// The corresponding size on a slide.
 const MIN_SLIDE_LABEL_POINTS: f64 = 10.0;
-/// The least width on paper at which the Detailed view is horizontal, in pixels (14 cm).
-const MIN_HORIZONTAL_WIDTH: u32 = 529;
-/// The length of a vertical time axis on paper, in pixels. The figure and a caption fit on a page.
-const PAPER_AXIS_LENGTH: u32 = 520;
 
 /// The width of a figure, parsed from a length such as `12cm`, a number of pixels, or `slide`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -50,9 +44,9 @@ impl Width {
     pub const SLIDE: Self = Self { pixels: Widescreen::WIDTH, medium: Medium::Slide };
 
     /// Lays out a whole run and its summary. The scene is wider than requested only if its lanes
-    /// fit in neither orientation. For `read_modes`, see [`SceneOptions::read_modes`].
-    pub fn lay_out(self, run: &Run, read_modes: &[Run], view: ViewMode) -> Scene {
-        let options = SceneOptions { read_modes, shows_summary: true, ..SceneOptions::default() };
+    /// do not fit.
+    pub fn lay_out(self, run: &Run, view: ViewMode) -> Scene {
+        let options = SceneOptions { shows_summary: true, ..SceneOptions::default() };
         self.lay_out_at(run, run.plan.until(), view, options)
     }
 
@@ -95,28 +89,11 @@ impl Width {
         story
     }
 
-    /// Lays out a run for a screen or for paper. Tries the other orientation if the lanes make the
-    /// drawing so wide that its labels would be too small.
+    /// Lays out a run for a screen or for paper.
     fn fit(self, run: &Run, now: Instant, view: ViewMode, options: SceneOptions<'_>) -> Scene {
         let mut layout = Layout::full(self.pixels).with_view(view);
         layout.layers.tokens = run.plan.run_info.uses_tokens();
-        if self.medium == Medium::Paper {
-            layout.axis_length = Some(PAPER_AXIS_LENGTH);
-            if self.pixels >= MIN_HORIZONTAL_WIDTH {
-                layout.orientation = Orientation::Horizontal;
-            }
-        }
-
-        let preferred = Scene::at(run, now, &layout, options);
-        if layout.is_simple() || self.label_points(&preferred) >= MIN_LABEL_POINTS {
-            return preferred;
-        }
-        layout.orientation = match layout.orientation {
-            Orientation::Horizontal => Orientation::Vertical,
-            Orientation::Vertical => Orientation::Horizontal,
-        };
-        let rotated = Scene::at(run, now, &layout, options);
-        if rotated.frame.size.x < preferred.frame.size.x { rotated } else { preferred }
+        Scene::at(run, now, &layout, options)
     }
 
     /// Returns the size of the smallest labels, in points, when `scene` is shown at this width.
@@ -209,7 +186,7 @@ mod tests {
         for (name, run) in gallery_runs() {
             for (text, width_points) in [("12cm", 340.0), ("16cm", 453.0)] {
                 for view in [ViewMode::Simple, ViewMode::Detailed] {
-                    let scene = text.parse::<Width>().unwrap().lay_out(&run, &[], view);
+                    let scene = text.parse::<Width>().unwrap().lay_out(&run, view);
                     let size = scene.frame.size;
                     let font = scene.labels().map(|label| label.tone.font().size).min().unwrap();
                     let case = format!("{name}, {view:?}, {text}: {size:?}");
@@ -254,7 +231,7 @@ mod tests {
             let run = if is_fenced { paused_holder() } else { unfenced_paused_holder() };
             for width in [Width::SCREEN, Width::SLIDE] {
                 for view in [ViewMode::Simple, ViewMode::Detailed] {
-                    let scene = width.lay_out(&run, &[], view);
+                    let scene = width.lay_out(&run, view);
                     let has_token = scene.labels().any(|label| label.text.contains("33"));
                     assert_eq!(has_token, is_fenced, "{width:?}, {view:?}");
                 }
@@ -268,8 +245,7 @@ mod tests {
     fn a_figure_that_does_not_fit_gets_a_warning() {
         let run = gallery_run("leader-paused");
         let width = "6.5cm".parse::<Width>().unwrap();
-        let warning = |view| width.warning(&width.lay_out(&run, &[], view));
-        assert!(warning(ViewMode::Detailed).is_some());
-        assert_eq!(warning(ViewMode::Simple), None);
+        assert_eq!(width.warning(&width.lay_out(&run, ViewMode::Simple)), None);
+        assert!(width.warning(&Scene::new(&run, &Layout::full(600))).is_some());
     }
 }

@@ -98,13 +98,12 @@ impl<'a> Picture<'a> {
             }
         }
 
-        let orientation = scene.frame.orientation;
         for pause in scene.lanes.iter().flat_map(|lane| lane.pauses()) {
-            let along = orientation.span_along(pause.area);
-            let across = orientation.across(pause.area.middle());
-            symbols.extend([along.start, along.end].map(|edge| Symbol {
+            let x_span = pause.area.x_span();
+            let y = pause.area.middle().y;
+            symbols.extend([x_span.start, x_span.end].map(|edge| Symbol {
                 glyph: Glyph::Grip,
-                center: orientation.point(edge, across),
+                center: Point::new(edge, y),
                 radius: px(4),
             }));
         }
@@ -167,7 +166,7 @@ impl<'a> Picture<'a> {
         let writes = &run.report.history.writes;
         // A run that is too long to draw is cut short.
         for write in writes.iter().filter(|write| self.is_visible(write.decided_at)) {
-            if self.scene.frame.view == ViewMode::Simple && self.position(write.record).is_none() {
+            if self.position(write.record).is_none() {
                 defects.push(format!("the write of record {} has no mark", write.record));
             }
         }

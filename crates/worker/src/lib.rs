@@ -6,7 +6,6 @@
 //! Each request becomes a job. [`Worker::step`] does a little work at a time, so that the caller
 //! can deliver newer requests in between, which replace the jobs of the same kind.
 
-mod availability;
 mod exercise;
 mod message;
 mod report;
@@ -18,7 +17,6 @@ use leaseline::analysis::questionnaire::most_instructive;
 use leaseline::analysis::sweep::Sweeper;
 use leaseline::{Answer, Conclusion, Options, Scenario};
 
-use availability::TtlSeriesJob;
 use exercise::Grading;
 use report::ReportJob;
 
@@ -35,7 +33,6 @@ pub struct Worker {
     // The jobs that stop while the worker is paused.
     exploration: Option<Exploration>,
     report: Option<ReportJob>,
-    ttl_series: Option<TtlSeriesJob>,
     is_paused: bool,
 
     // The jobs that run even then.
@@ -75,9 +72,6 @@ impl Worker {
             WorkerRequest::Report(id, scenario) => {
                 self.report = ReportJob::new(id, &scenario, self.options, self.report.take());
             }
-            WorkerRequest::TtlSeries(id, scenario) => {
-                self.ttl_series = TtlSeriesJob::new(id, &scenario)
-            }
             WorkerRequest::Sweep(id, sweep) => {
                 self.sweep = Some(Pending { id, input: Sweeper::new(Rc::unwrap_or_clone(sweep)) });
             }
@@ -99,9 +93,7 @@ impl Worker {
             || self.design_to_schedule.is_some()
             || self.exercise_to_verify.is_some()
             || self.grading.is_some();
-        let has_pausable_job = self.exploration.is_some()
-            || self.unfinished_report_id().is_some()
-            || self.ttl_series.is_some();
+        let has_pausable_job = self.exploration.is_some() || self.unfinished_report_id().is_some();
         has_urgent_job || (has_pausable_job && !self.is_paused)
     }
 
@@ -152,10 +144,7 @@ impl Worker {
             return response;
         }
 
-        // A series responds only once, when it is done.
-        let response = self.ttl_series.as_mut()?.step()?;
-        self.ttl_series = None;
-        Some(response)
+        None
     }
 }
 

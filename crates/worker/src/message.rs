@@ -3,7 +3,6 @@
 use std::rc::Rc;
 
 use leaseline::analysis::assessment::DesignReport;
-use leaseline::analysis::availability::TtlPoint;
 use leaseline::analysis::explore::TestedAssumption;
 use leaseline::analysis::sweep::{Stretch, Sweep};
 use leaseline::course::judge::Grade;
@@ -21,8 +20,6 @@ pub enum WorkerRequest {
     Design(RequestId, Rc<Scenario>),
     /// Builds the report on a scenario's design.
     Report(RequestId, Rc<Scenario>),
-    /// Measures a scenario's design at several TTLs.
-    TtlSeries(RequestId, Rc<Scenario>),
     /// Finds the most instructive schedule for a new design, even while paused. `None` only cancels
     /// the previous request.
     Schedule(RequestId, Option<Rc<Scenario>>),
@@ -50,8 +47,6 @@ pub enum WorkerResponse {
     Design(RequestId, DesignState),
     /// The report so far, which has at least both answers. Updates follow until it is complete.
     Report(RequestId, Rc<DesignReport>),
-    /// The availability at several TTLs, shortest first.
-    TtlSeries(RequestId, Vec<TtlPoint>),
     /// A new design at its most instructive schedule.
     Schedule(RequestId, Rc<Scenario>),
     /// The result of a sweep.

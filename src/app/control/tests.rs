@@ -5,7 +5,7 @@ use leaseline::course::gallery::gallery;
 use leaseline::scenario::{Document, print};
 use leaseline::sim::time::Instant;
 use leaseline_draw::view::control::{Emphasis, Knob, KnobDrag};
-use leaseline_draw::view::{Layout, Scene, SceneOptions, SwitchSlot, ViewMode, px};
+use leaseline_draw::view::{Layout, Scene, SceneOptions, SwitchSlot, px};
 use serde_json::json;
 use std::rc::Rc;
 
@@ -63,7 +63,7 @@ fn edited(shown: &ShownScenario, edit: &Edit) -> ShownScenario {
 /// Drags the first knob by a signed number of seconds.
 fn drag(shown: &ShownScenario, controls: &[Control], seconds: f64) -> ShownScenario {
     let frame = scene(shown, &[], Emphasis::Quiet).frame;
-    let pixels_per_second = frame.along(Instant::from_micros(1_000_000)) - frame.scale.start();
+    let pixels_per_second = frame.x(Instant::from_micros(1_000_000)) - frame.scale.start();
     let mut drag = KnobDrag::new(knob(shown, controls), 0.0);
     let pixels = seconds * pixels_per_second.get();
     let slider = drag.move_to(pixels, Precision::Normal, &frame.scale).unwrap();
@@ -211,7 +211,7 @@ fn a_switch_finds_room_on_each_lane_except_on_a_phone() {
         let switch = Some(SwitchSlot { lane, width: px(200) });
         let options = SceneOptions { switch, ..SceneOptions::default() };
         let scene_at = |width| {
-            let layout = Layout::full(width).with_view(ViewMode::Simple);
+            let layout = Layout::full(width);
             Scene::with_options(shown.run(), &layout, options)
         };
         let laptop = scene_at(868);
@@ -228,7 +228,7 @@ fn a_knob_that_avoids_text_stays_inside_the_drawing() {
     let shown = show(Document::parse(entry.json).unwrap().scenario);
     let sliders = &playground_sliders(&shown, Some(Selection::Process(0)));
     let options = SceneOptions { sliders, emphasis: Emphasis::Quiet, ..SceneOptions::default() };
-    let layout = Layout::full(1000).with_view(ViewMode::Simple);
+    let layout = Layout::full(1000);
     for knob in Scene::with_options(shown.run(), &layout, options).knobs {
         assert!(knob.center.y >= px(9), "{}", knob.slider.pointer);
     }

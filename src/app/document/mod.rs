@@ -9,8 +9,9 @@ pub(super) mod version;
 
 use crate::app::document::history::History;
 use crate::app::document::version::Version;
-use crate::app::edit::{Edit, Moment, fencing, takeover_notice};
+use crate::app::edit::{Edit, fencing};
 use crate::app::run::ShownScenario;
+use crate::app::{PauseRef, Selection};
 use leaseline::scenario::{Errors, Scenario};
 use leaseline_draw::Shared;
 use std::rc::Rc;
@@ -189,6 +190,25 @@ impl OpenDocument {
         Ok(())
     }
 
+    /// Merges the pause that is being drawn or dragged with those that it overlaps. Returns the merged
+    /// pause, or `None` if nothing changed.
+    pub(in crate::app) fn merge_drawn_pause(&mut self) -> Option<PauseRef> {
+        let preview = self.preview.as_ref()?;
+        let pause = match &preview.edit {
+            Edit::Pause(pause, _) if preview.gesture == Gesture::Drag => *pause,
+            Edit::Insert(insertion)
+                if let Some(Selection::Pause(pause)) = insertion.selection(&self.shown) =>
+            {
+                pause
+            }
+            _ => return None,
+        };
+        let mut scenario = Scenario::clone(&self.shown.scenario);
+        let merged = pause.merge(&mut scenario, self.shown.run())?;
+        self.shown = Shared::new(ShownScenario::new(Rc::new(scenario)).ok()?);
+        Some(merged)
+    }
+
     /// Commits the edit in progress as one undo step. Returns the edit, or `None` if the scenario
     /// did not change.
     pub(in crate::app) fn commit(&mut self) -> Option<Edit> {
@@ -200,9 +220,6 @@ impl OpenDocument {
 
         let description = edit.describe(&scenario);
         let side_effect = match edit {
-            Edit::Moment(Moment::Takeover(client), _) => {
-                takeover_notice(&self.version.scenario, &scenario, self.shown.run(), client)
-            }
             Edit::Insert(ref insertion) => insertion.displacement(&self.shown),
             Edit::Fencing(true) | Edit::Check { .. } => {
                 fencing::side_effects(&self.version.scenario, &scenario)

@@ -82,7 +82,6 @@ impl Insertion {
             Tool::Transfer => return add_transfer(scenario, process, self.stroke.to),
 
             Tool::Crash => Fault::Crash { process: name, restart_after, at, label: None },
-            Tool::Shutdown => Fault::Shutdown { process: name, restart_after, at, label: None },
             Tool::Partition => {
                 let cut = match scenario.group {
                     Some(_) => Cut::All(name),

@@ -13,7 +13,6 @@ mod operation;
 mod pause;
 pub(crate) mod program;
 mod rename;
-mod step;
 pub(super) mod system;
 mod value;
 
@@ -21,9 +20,8 @@ pub(crate) use client::new_client;
 pub(crate) use fault::FaultEdit;
 pub(crate) use insertion::Insertion;
 pub(crate) use message::{MessageEdit, is_same_message, message_fault_indexes, message_faults};
-pub(crate) use moment::{Moment, Period, TypedTime, takeover_notice};
+pub(crate) use moment::{Moment, Period, TypedTime};
 pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef};
-pub(crate) use step::{WorkBefore, moved_step, work_before};
 pub(crate) use system::issues_tokens;
 pub(crate) use value::{Path, ValueEdit};
 

@@ -3,7 +3,8 @@
 //! A pause either starts at a fixed instant, or is *pinned* to a step and starts when that step
 //! ends.
 
-use crate::app::edit::{EditError, not_found};
+use crate::app::edit::{EditError, Moment, Period, not_found};
+use leaseline::Run;
 use leaseline::scenario::{Pause, PauseCause, PauseStart, Scenario};
 use leaseline::sim::kernel::Thread;
 use leaseline::sim::time::{Duration, HORIZON, Instant, TimeRange};
@@ -52,6 +53,50 @@ impl PauseRef {
         Ok(())
     }
 
+    /// Joins the pause with those that overlap it in `run` and differ only in their times. Returns
+    /// the joined pause, or `None` if there are no others.
+    pub(crate) fn merge(self, scenario: &mut Scenario, run: &Run) -> Option<Self> {
+        let own = self.get(scenario)?;
+        let is_alike = |other: &Pause| {
+            let timeless = |pause: &Pause| Pause {
+                start: PauseStart::default(),
+                duration: Duration::ZERO,
+                cause: pause.cause.or(Some(PauseCause::Gc)),
+                ..pause.clone()
+            };
+            timeless(own) == timeless(other)
+        };
+        let own_range = self.range(scenario, run)?;
+        let mut joined = own_range;
+        let mut members = Vec::new();
+        let mut earliest = self.index;
+        for (index, other) in scenario.pauses(self.process).iter().enumerate() {
+            let Some(range) = Self { index, ..self }.range(scenario, run) else { continue };
+            if is_alike(other) && range.from < own_range.to && own_range.from < range.to {
+                if range.from < joined.from {
+                    earliest = index;
+                }
+                joined = TimeRange::new(joined.from.min(range.from), joined.to.max(range.to));
+                members.push(index);
+            }
+        }
+
+        let (&index, absorbed) = members.split_first().filter(|_| members.len() > 1)?;
+        let pauses = scenario.pauses_mut(self.process)?;
+        // If the earliest pause is pinned to a step, so is the joined one.
+        pauses[index] = Pause { duration: joined.duration(), ..pauses[earliest].clone() };
+        for other in absorbed.iter().rev() {
+            pauses.remove(*other);
+        }
+        Some(Self { index, ..self })
+    }
+
+    /// Returns the time that the pause covers, or `None` if it never starts.
+    fn range(self, scenario: &Scenario, run: &Run) -> Option<TimeRange> {
+        let start = Moment::Start(Period::Pause(self)).time(scenario, run)?;
+        Some(TimeRange::new(start, start + self.get(scenario)?.duration))
+    }
+
     /// Returns the pause, if it exists.
     pub(crate) fn get(self, scenario: &Scenario) -> Option<&Pause> {
         scenario.pauses(self.process).get(self.index)
@@ -92,6 +137,8 @@ pub(super) fn clamp_duration(duration: Duration) -> Duration {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::app::{App, Command, Edit, Selection, Tool, page};
+    use serde_json::{Value, json};
 
     const fn seconds(n: u64) -> Instant {
         Instant::from_micros(n * 1_000_000)
@@ -148,5 +195,44 @@ mod tests {
         assert_eq!(pause.scope, Some(Thread::Worker));
         PauseEdit::Scope(Thread::Any).apply(&mut pause);
         assert_eq!(pause.scope, None);
+    }
+
+    const SECOND_PAUSE: PauseRef = PauseRef { process: 0, index: 1 };
+
+    /// Opens a client that has `first` and a pause of 4 s, and drags the latter to 3 s.
+    fn drag_across(first: Value) -> App {
+        let pauses = json!([first, { "at": "10s", "for": "4s" }]);
+        let client = json!({ "name": "A", "steps": [{ "work": "1s" }], "pauses": pauses });
+        let mut app = page("two-deposits");
+        app.apply(Command::Load(json!({ "leaseline": 1, "clients": [client] }).to_string()));
+        let edit = PauseEdit::Move(Instant::from_micros(3_000_000));
+        app.apply(Command::Drag(Edit::Pause(SECOND_PAUSE, edit)));
+        assert_eq!(app.scenario().pauses(0).len(), 2, "nothing merges before the release");
+        app.apply(Command::Commit);
+        app
+    }
+
+    #[test]
+    fn pauses_merge_in_the_undo_step_of_the_drag() {
+        let mut app = drag_across(json!({ "after": "work", "for": "4s" }));
+        let [merged] = app.scenario().pauses(0) else { panic!("expected one pause") };
+        assert_eq!(merged.start, PauseStart::After("work".to_owned()));
+        assert_eq!(merged.duration, Duration::from_seconds(6));
+        app.apply(Command::Undo);
+        assert_eq!(app.scenario().pauses(0)[1].start.at(), Some(Instant::from_micros(10_000_000)));
+    }
+
+    #[test]
+    fn pauses_that_differ_in_more_than_their_times_stay_apart() {
+        let app = drag_across(json!({ "at": "1s", "for": "4s", "cause": "vm-migration" }));
+        assert_eq!(app.scenario().pauses(0).len(), 2);
+    }
+
+    #[test]
+    fn choosing_a_tool_closes_the_popover_of_a_pause() {
+        let mut app = page("two-deposits");
+        app.apply(Command::Select(Some(Selection::Pause(PauseRef { process: 0, index: 0 }))));
+        app.apply(Command::SetTool(Tool::Write));
+        assert_eq!(app.selection(), None);
     }
 }

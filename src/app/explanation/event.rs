@@ -17,7 +17,7 @@ use leaseline::sim::setting::keyword_enums;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::EventFormatter;
 use leaseline::trace::{Record, RecordKind, RunInfo, Trace};
-use leaseline_draw::view::{Fold, FoldKind, FoldMatch, Folding, Folds};
+use leaseline_draw::view::{Fold, FoldKind, FoldMatch, Folds};
 use std::collections::BTreeSet;
 use std::ops::Range;
 
@@ -129,7 +129,7 @@ impl Events {
 
     /// Returns a copy in which repeated requests are folded into one row, as in the timeline.
     pub(crate) fn folded(&self, run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
-        let folds = Folds::new(trace, report, Folding::Repeats);
+        let folds = Folds::new(trace, report);
         let mut listed_folds = BTreeSet::new();
         let mut rows = Vec::new();
         for row in &self.rows {
@@ -425,6 +425,7 @@ mod tests {
     use super::*;
     use crate::app::{App, Command, Direction, Filter, Run, page};
     use leaseline::scenario::Document;
+    use leaseline_draw::view::Folding;
 
     fn matching_rows(app: &App, filter: &Filter) -> Vec<String> {
         let rows = app.shown().run().events().rows.iter();

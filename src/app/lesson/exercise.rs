@@ -7,7 +7,7 @@
 use crate::app::control::sliders;
 use crate::app::edit::fencing::is_fenced;
 use crate::app::{Edit, ShownScenario};
-use leaseline::scenario::{Changes, Control, Scenario, ViewMode, print};
+use leaseline::scenario::{Changes, Control, Scenario, print};
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::setting::keyword_enums;
 use leaseline::sim::sort::SortCompact as _;
@@ -306,7 +306,7 @@ fn is_drawn(pointer: &str, shown: &ShownScenario) -> bool {
     let control = Control { path: Some(pointer.to_owned()), ..Control::default() };
     let sliders = &sliders(&[control], shown);
     let options = SceneOptions { sliders, emphasis: Emphasis::Strong, ..SceneOptions::default() };
-    let layout = Layout::full(1000).with_view(ViewMode::Simple);
+    let layout = Layout::full(1000);
     !Scene::with_options(shown.run(), &layout, options).knobs.is_empty()
 }
 

@@ -333,7 +333,7 @@ fn handles(app: &App) -> Vec<Handle> {
     let shown = app.shown();
     let sliders = control::playground_sliders(shown, None);
     let options = SceneOptions { sliders: &sliders, ..SceneOptions::default() };
-    let layout = Layout::full(1200).with_view(ViewMode::Simple);
+    let layout = Layout::full(1200);
     let scene = Scene::with_options(shown.run(), &layout, options);
 
     let mut parts = Vec::new();

@@ -5,9 +5,7 @@
 //!
 //! A *process index* counts the clients first, and then the replicas of a Raft group.
 
-use crate::app::edit::{
-    self, Edit, FaultEdit, MessageEdit, Moment, Path, PauseEdit, PauseRef, ValueEdit,
-};
+use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
 use crate::app::{ShownScenario, move_transfer, remove_transfer};
 use leaseline::scenario::{Fault, Scenario, Transfer};
 use leaseline::sim::id::{ProcessId, StepId};
@@ -221,9 +219,7 @@ impl Selection {
         let TimelineItem::Step { process, step } = item else { return item.into() };
         let messages = shown.run().report.history.messages.iter().map(|message| message.name);
         let mut requests = messages.filter(|name| name.client == process);
-        let request = requests.find(|name| {
-            Moment::sending(*name, shown.run()) == Some(Moment::Step(process.index(), step))
-        });
+        let request = requests.find(|name| sending_step(&shown.scenario, *name) == Some(step));
         request.map_or(Self::Process(process.index()), Self::Message)
     }
 

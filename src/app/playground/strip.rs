@@ -163,10 +163,8 @@ fn inserted_parameter(insertion: &Insertion, scenario: &Scenario) -> Option<Para
             Some(Parameter::Pause { process, index: scenario.pauses(process).len(), edge })
         }
         // A process that is only clicked stays down, so its fault has no end.
-        Tool::Crash | Tool::Shutdown if from == to => {
-            Some(Parameter::Fault { index, edge: Edge::Both })
-        }
-        Tool::Crash | Tool::Shutdown | Tool::Partition | Tool::CutFromLeader | Tool::SlowLink => {
+        Tool::Crash if from == to => Some(Parameter::Fault { index, edge: Edge::Both }),
+        Tool::Crash | Tool::Partition | Tool::CutFromLeader | Tool::SlowLink => {
             Some(Parameter::Fault { index, edge })
         }
         Tool::ServiceFault(keyword) => {

@@ -1,38 +1,11 @@
-//! Runs the current scenario with other lock services and describes the differences.
+//! Describes what else changes when the scenario gets another lock service.
 
 use crate::app::describe;
 use crate::app::document::OpenDocument;
-use crate::app::edit::{self, fencing, issues_tokens};
+use crate::app::edit::{fencing, issues_tokens};
 use crate::app::run::Run;
-use leaseline::model::service::System;
 use leaseline::scenario::{Fault, Scenario};
 use leaseline::sim::protocol::LeaseOverrides;
-use leaseline_draw::Shared;
-use std::rc::Rc;
-
-/// A scenario rerun with a given lock service.
-#[derive(Clone, Debug, PartialEq)]
-pub(crate) struct SystemRun {
-    /// The lock service.
-    pub system: System,
-    /// The scenario, adapted to the lock service.
-    pub scenario: Rc<Scenario>,
-    /// The run, or an error message.
-    pub run: Result<Shared<Run>, String>,
-}
-
-impl SystemRun {
-    /// Runs `scenario` with `system` as its lock service.
-    pub(crate) fn new(scenario: &Scenario, system: System) -> Self {
-        let mut scenario = scenario.clone();
-        if scenario.service.system != system {
-            edit::system::set(&mut scenario, system);
-        }
-        let run =
-            Run::from_scenario(&scenario).map(Shared::new).map_err(|errors| errors.to_string());
-        Self { system, scenario: Rc::new(scenario), run }
-    }
-}
 
 impl OpenDocument {
     /// Restores token checks that were removed because the previous lock service issued no tokens.
@@ -199,20 +172,28 @@ fn dropped_settings(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::app::edit;
     use crate::app::{Command, Edit, page};
     use leaseline::course::gallery::gallery;
     use leaseline::model::resource::Check;
+    use leaseline::model::service::System;
     use leaseline::scenario::Document;
     use leaseline::sim::setting::SettingValue;
-    use leaseline_draw::view::{Layout, Scene};
     use serde_json::{Value, json};
+
+    fn run_with(scenario: &Scenario, system: System) -> Result<Run, String> {
+        let mut changed = scenario.clone();
+        crate::app::edit::system::set(&mut changed, system);
+        Run::from_scenario(&changed).map_err(|errors| errors.to_string())
+    }
 
     /// Returns the first lock service after the default whose run of `paused-holder` matches.
     fn find_system(predicate: impl Fn(&Run) -> bool) -> System {
         let scenario = page("paused-holder").scenario().clone();
-        let first_match = System::ALL.iter().skip(1).find(|system| {
-            SystemRun::new(&scenario, **system).run.is_ok_and(|run| predicate(&run))
-        });
+        let first_match = System::ALL
+            .iter()
+            .skip(1)
+            .find(|system| run_with(&scenario, **system).is_ok_and(|run| predicate(&run)));
         *first_match.expect("a matching lock service")
     }
 
@@ -268,8 +249,8 @@ mod tests {
         for check in [Check::Token, Check::TokenOneWriter, Check::TokenEqual] {
             let mut after = Scenario::clone(page("paused-holder").scenario());
             after.resources[0].check = Some(check.into());
-            let old = SystemRun::new(&after, tokenless).run.unwrap();
-            let new = SystemRun::new(&after, after.service.system).run.unwrap();
+            let old = run_with(&after, tokenless).unwrap();
+            let new = run_with(&after, after.service.system).unwrap();
             let sentence = describe_token_change(&after, &old, &new).unwrap();
             assert!(sentence.ends_with("and storage checks them."), "{check:?}: {sentence}");
         }
@@ -330,8 +311,7 @@ mod tests {
     #[test]
     fn reports_explain_late_writes_and_leases_that_outlive_their_ttl() {
         let scenario = page("paused-holder").scenario().clone();
-        let reports =
-            System::ALL.iter().filter_map(|system| SystemRun::new(&scenario, *system).run.ok());
+        let reports = System::ALL.iter().filter_map(|system| run_with(&scenario, *system).ok());
         let reports: Vec<_> = reports.map(|run| run.report.clone()).collect();
         let accepted = |sentence: &str| sentence.contains("A's late write. No newer write");
         assert!(reports.iter().any(|report| accepted(&report.headline.to_string())));
@@ -339,22 +319,6 @@ mod tests {
         assert!(
             reports.iter().any(|report| report.chain.iter().any(|link| outlives(&link.sentence)))
         );
-    }
-
-    #[test]
-    fn thumbnail_labels_are_not_overlapping_or_truncated() {
-        let scenario = page("paused-holder").scenario().clone();
-        for run in
-            System::ALL.iter().filter_map(|system| SystemRun::new(&scenario, *system).run.ok())
-        {
-            let scene = Scene::new(&run, &Layout::minimal(520));
-            for lane in &scene.lanes {
-                let areas: Vec<_> = lane.labels().map(|label| label.area()).collect();
-                assert!(areas.windows(2).all(|pair| !pair[0].overlaps(pair[1])), "{}", lane.name);
-            }
-            let storage = scene.lanes.last().and_then(|lane| lane.labels().next());
-            assert_eq!(storage.map(|label| label.text.as_str()), Some("Storage"));
-        }
     }
 
     #[test]
@@ -366,8 +330,7 @@ mod tests {
                 continue;
             }
             for system in System::ALL {
-                let system_run = SystemRun::new(&scenario, *system);
-                let run = system_run.run.map(|_| ());
+                let run = run_with(&scenario, *system).map(|_| ());
                 assert_eq!(run, Ok(()), "{} with {}", entry.name, system.name);
             }
         }

@@ -1,7 +1,9 @@
 //! The tools that place something on a lane, which is the line of one process in the timeline.
 
 use leaseline::model::service::FaultEffect;
+use leaseline::scenario::{Fault, Scenario};
 use leaseline::trace::describe::{capitalized, lower_first};
+use leaseline_draw::view::gesture::TimelineItem;
 
 use crate::app::ShownScenario;
 
@@ -11,8 +13,6 @@ pub(crate) enum Tool {
     #[default]
     Pause,
     Crash,
-    /// Shuts a client down cleanly.
-    Shutdown,
     /// Cuts a client off from the lock service, or a member of a Raft group from everyone.
     Partition,
     Write,
@@ -31,6 +31,19 @@ pub(crate) enum Tool {
 }
 
 impl Tool {
+    /// Returns whether a drag that starts inside `item` draws with this tool instead of moving the
+    /// item. The default tool moves everything, and each tool moves what it draws.
+    pub(crate) fn draws_over(self, item: TimelineItem, scenario: &Scenario) -> bool {
+        match item {
+            TimelineItem::Pause { .. } => self != Self::Pause,
+            TimelineItem::Fault(index) => {
+                matches!(scenario.faults.get(index), Some(Fault::Partition { .. }))
+                    && !matches!(self, Self::Pause | Self::Partition)
+            }
+            _ => false,
+        }
+    }
+
     /// The tools that have their own buttons.
     pub(crate) const MAIN: [Self; 3] = [Self::Pause, Self::Crash, Self::Partition];
 
@@ -45,7 +58,7 @@ impl Tool {
             }
             Some(_) => {}
             None => {
-                tools.extend([Self::Shutdown, Self::ClockJump]);
+                tools.push(Self::ClockJump);
                 let faults = scenario.service.system.faults();
                 tools.extend(faults.map(|fault| Self::ServiceFault(fault.keyword)));
             }
@@ -61,7 +74,6 @@ impl Tool {
         match self {
             Self::Pause => "pause",
             Self::Crash => "crash",
-            Self::Shutdown => "shutdown",
             Self::Partition => "partition",
             Self::Write => "write",
             Self::Read => "read",
@@ -77,7 +89,6 @@ impl Tool {
     /// Returns the label of the tool's button.
     pub(crate) fn label(self, shown: &ShownScenario) -> String {
         capitalized(match self {
-            Self::Shutdown => "clean shutdown",
             Self::SlowLink => "slow link",
             Self::ClockJump => "clock jump",
             Self::ForgetFence => "restart that erases the fence",
@@ -126,7 +137,6 @@ impl Tool {
         match self {
             Self::Pause => format!("Drag to pause {name}"),
             Self::Crash => format!("Drag to crash {name}"),
-            Self::Shutdown => format!("Drag to shut {name} down"),
             Self::Partition | Self::CutFromLeader => format!("Drag to partition {name}"),
             Self::Write => "Click to write here".to_owned(),
             Self::Read => "Click to read here".to_owned(),

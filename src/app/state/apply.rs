@@ -17,6 +17,7 @@ use crate::app::viewport::Viewport;
 use crate::app::{PanelState, Place, Playback, Run};
 use leaseline::course::gallery::DEFAULT_SCENARIO;
 use leaseline::scenario::{self, Document, Errors, Scenario};
+use leaseline_draw::view::Folding;
 use std::rc::Rc;
 
 impl App {
@@ -82,8 +83,11 @@ impl App {
                 self.change_playback(|playback, story| playback.advance(story, elapsed))
             }
             Command::Skip => self.change_playback(Playback::skip),
-            Command::SetTool(tool) => viewport.tool = tool,
-            Command::SetSpeed(speed) => viewport.playback.speed = speed,
+            Command::SetTool(tool) => {
+                viewport.tool = tool;
+                // Otherwise the first click with the tool would only close the popover.
+                self.select(None);
+            }
             Command::Follow(parameter) => viewport.followed = Some(parameter),
             Command::Select(selection) => self.select(selection),
             Command::Highlight(record) => {
@@ -107,7 +111,10 @@ impl App {
             Command::ShowNotice(message) => panels.notify(message),
             Command::DismissNotice => panels.clear_errors(),
             Command::SetTheme(theme) => self.settings.theme = theme,
-            Command::SetView(view) => self.settings.view = view,
+            Command::SetView(view) => {
+                viewport.folding = Folding::Repeats;
+                self.settings.view = view;
+            }
         }
         self.finish_command(&before);
     }
@@ -294,9 +301,14 @@ impl App {
     /// Makes the edit in progress, if there is one, an undo step.
     fn commit_edit(&mut self) {
         let before = self.document.version().scenario.clone();
+        // A lesson or a figure refers to its pauses by position, so it keeps them apart.
+        let can_merge =
+            self.document.version().lesson_value().is_none() && !self.settings.is_embedded();
+        let merged = if can_merge { self.document.merge_drawn_pause() } else { None };
         let Some(edit) = self.document.commit() else { return };
-        self.viewport.selection =
+        let selection =
             Selection::after_edit(self.viewport.selection, &edit, &before, self.document.shown());
+        self.viewport.selection = selection.map(|item| merged.map_or(item, Selection::Pause));
         self.viewport.track_verdict(self.document.shown().run());
 
         // The edit may have removed something that the document's lesson refers to.
@@ -345,7 +357,7 @@ impl App {
 
     /// Discards the view state that belonged to the previous scenario.
     pub(super) fn reset_view(&mut self) {
-        self.viewport = Viewport::new(self.shown(), self.viewport.playback.speed);
+        self.viewport = Viewport::new(self.shown());
         self.panels.clear_errors();
     }
 }

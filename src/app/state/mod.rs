@@ -22,7 +22,6 @@ use crate::app::lesson::course_progress::CourseProgress;
 use crate::app::lesson::{LessonCommand, OpenLesson};
 use crate::app::panels::Panels;
 use crate::app::place::Place;
-use crate::app::playback::Speed;
 use crate::app::playground::selection::Selection;
 use crate::app::route::{FigureControls, Route, Settings};
 use crate::app::run::ShownScenario;
@@ -80,7 +79,7 @@ impl App {
         }
 
         let document = OpenDocument::new(version).expect("gallery scenarios compile");
-        let viewport = Viewport::new(document.shown(), Speed::default());
+        let viewport = Viewport::new(document.shown());
         let mut app = Self {
             document,
             viewport,

@@ -20,6 +20,13 @@ impl App {
         }
     }
 
+    /// Returns the time of the event at which a clicker has stopped. The drawing goes on a little
+    /// further, so that the event has something to show.
+    pub(crate) fn stopped_event(&self) -> Option<Instant> {
+        let now = self.now().filter(|_| self.panels.layout.presenting)?;
+        self.story().beats().iter().find(|beat| beat.stop == now).map(|beat| beat.at)
+    }
+
     /// Returns the sentence that says what is happening, or `None` if the whole run is visible.
     pub(crate) fn caption(&self) -> Option<String> {
         let now = self.now()?;

@@ -40,7 +40,7 @@ pub(crate) fn share_dialog(app: &App, base_url: &str, dispatch: &Callback<Comman
             { children }
             <p class="row other-formats">
                 { button("share-embed", "Embed in course notes", Card::Embed) }
-                { button("share-images", "Images and slides", Card::Export) }
+                { button("share-images", "Export", Card::Export) }
             </p>
         </>
     };

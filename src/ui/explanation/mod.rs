@@ -1,13 +1,11 @@
-//! The explanation of a run: its verdict, causal chain, findings, events and code.
+//! The explanation of a run: its verdict, causal chain, events and code.
 
 mod code;
 mod events;
-mod findings;
 mod state;
 mod verdict;
 
 pub(crate) use code::{CodeCardsProps, code_cards};
 pub(crate) use events::{EventTableProps, event_table};
-pub(crate) use findings::{FindingsProps, findings};
 pub(crate) use state::{StateCardProps, state_card};
 pub(crate) use verdict::{CausalChainProps, causal_chain, headline, verdict};

@@ -15,9 +15,6 @@ use leaseline::trace::RunInfo;
 use leaseline_draw::Shared;
 use leaseline_draw::view::{Folding, Layers, Layout, LeaseBars, Scene, SceneOptions};
 
-/// The length of a vertical time axis in pixels. It leaves room for a question below the drawing.
-const VERTICAL_AXIS_LENGTH: u32 = 300;
-
 /// The name by which a lesson refers to the lock service, whatever its nodes are called.
 const SERVICE_NAME: &str = "service";
 
@@ -47,7 +44,6 @@ pub(crate) struct LessonDrawing {
     pub(super) targets: Vec<AnswerTarget>,
     /// The message whose outcome the step's question is about.
     pub(super) question_message: Option<MessageName>,
-    view: ViewMode,
     /// The range of the time axis.
     window: TimeRange,
     layers: Layers,
@@ -77,6 +73,8 @@ impl LessonDrawing {
 
         let answer_texts = lesson.answers().iter().map(|answer| &answer.answer);
         let marks = marks_in(step.say.iter().chain(answer_texts).flatten());
+        let ends_with_beliefs =
+            lesson.is_solved() && marks_in(step.done.iter().flatten()).contains(&Mark::Beliefs);
         let messages = run.report.history.messages.iter().map(|message| message.name);
         let handles = lesson.controls().iter().filter(|control| !control.is_switch());
 
@@ -90,14 +88,14 @@ impl LessonDrawing {
             highlighted: lesson.highlighted.clone(),
             targets: AnswerTarget::all(lesson),
             question_message: question_message(lesson, run),
-            view: lesson.view(),
             window: TimeRange::new(from, to),
             layers: Layers {
                 tokens: lesson.shows_tokens(),
                 versions: !step.hides("versions"),
-                beliefs: marks.contains(&Mark::Beliefs),
+                beliefs: marks.contains(&Mark::Beliefs) || ends_with_beliefs,
+                messages: lesson.view() == ViewMode::Detailed,
                 remarks: false,
-                folds: Folding::Denials,
+                folds: Folding::Repeats,
             },
             marks,
             headings: step.rows.clone(),
@@ -117,12 +115,8 @@ impl LessonDrawing {
         layout: &Layout,
         options: SceneOptions<'_>,
     ) -> Scene {
-        let layout = Layout {
-            range: layout.range.or(Some(self.window)),
-            axis_length: Some(VERTICAL_AXIS_LENGTH),
-            layers: self.layers,
-            ..*layout
-        };
+        let layout =
+            Layout { range: layout.range.or(Some(self.window)), layers: self.layers, ..*layout };
         let marked_messages: Vec<_> = self.marks.iter().filter_map(marked_message).collect();
         let token_name = self.headings.iter().find(|(key, _)| key == TOKENS_KEY);
         let options = SceneOptions {
@@ -137,7 +131,7 @@ impl LessonDrawing {
             extra_lanes: &self.extra_lanes,
             ..options
         };
-        Scene::at(run, now, &layout.with_view(self.view), options)
+        Scene::at(run, now, &layout, options)
     }
 }
 

@@ -52,22 +52,22 @@ fn marked_area(mark: &Mark, subject: &Subject) -> Option<Area> {
         (Mark::Grant(marked_number), Subject::Grant { number, area, .. }) => {
             (number.index() + 1 == *marked_number).then_some(*area)
         }
-        (Mark::Beliefs, Subject::Belief(area) | Subject::Overlap(area))
-        | (Mark::Tokens, Subject::Token(area)) => Some(*area),
+        (Mark::Beliefs, Subject::Overlap(area)) | (Mark::Tokens, Subject::Token(area)) => {
+            Some(*area)
+        }
         _ => None,
     }
 }
 
 /// Returns the strip around the main line of a named lane, including the lane's heading.
 pub(super) fn lane_band(scene: &Scene, name: &str, run_info: &RunInfo) -> Option<Area> {
-    let orientation = scene.frame.orientation;
     // An extra lane belongs to no process. It exists only as the answer to a question.
-    let across = match scene.extra_lanes.iter().find(|lane| lane.name == name) {
-        Some(lane) => Span::around(orientation.across(lane.area.middle()), EXTRA_BAND_HALF_WIDTH),
+    let y_span = match scene.extra_lanes.iter().find(|lane| lane.name == name) {
+        Some(lane) => Span::around(lane.area.middle().y, EXTRA_BAND_HALF_WIDTH),
         None => Span::around(scene.lane(find_process(run_info, name)?)?.line, BAND_HALF_WIDTH),
     };
-    let along = Span::new(BAND_INSET, orientation.along(scene.frame.size) - BAND_INSET);
-    Some(orientation.area(along, across))
+    let x_span = Span::new(BAND_INSET, scene.frame.size.x - BAND_INSET);
+    Some(Area::from_spans(x_span, y_span))
 }
 
 fn outline(Area { x, y, w, h }: Area) -> Html {

@@ -1,7 +1,6 @@
 //! A lesson's timeline overlay: highlights, answers, marked instants and the question mark.
 //!
-//! The overlay is a second SVG with the same coordinates as the drawing. Positions are measured
-//! *along* and *across* the time axis, which runs to the right, or downward on a phone.
+//! The overlay is a second SVG with the same coordinates as the drawing.
 
 use crate::app::{Command, Run};
 use crate::ui::lesson::LessonDrawing;
@@ -9,7 +8,7 @@ use crate::ui::lesson::marks::highlight;
 use leaseline::scenario::Mark;
 use leaseline::trace::describe;
 use leaseline_draw::render::plain;
-use leaseline_draw::view::{Px, Scene, Shape, px};
+use leaseline_draw::view::{Point, Px, Scene, Shape, px};
 use yew::prelude::*;
 
 /// How far after the end of the visible run the question mark sits.
@@ -32,7 +31,7 @@ impl LessonDrawing {
             .iter()
             .filter_map(|target| target.view(&self.targets, scene, run_info, dispatch));
         html! {
-            <svg class={classes!(scene.frame.svg_class(), "lesson-marks")}
+            <svg class="ll lesson-marks"
                 viewBox={format!("0 0 {} {}", size.x, size.y)} role="none">
                 <g aria-hidden="true">
                     { instant_lines(self, scene) }
@@ -54,17 +53,15 @@ impl LessonDrawing {
 
         // The line runs along the time axis, and then turns toward the recipient's lane. It starts
         // at the message's current position if the message is in flight.
-        let orientation = scene.frame.orientation;
-        let start_across = match scene.message(name) {
-            Some(arrow) => orientation.across(arrow.to),
+        let start_y = match scene.message(name) {
+            Some(arrow) => arrow.to.y,
             None => scene.lane(message.from)?.line,
         };
-        let start_along = scene.frame.along(now);
-        let end_along =
-            (start_along + QUESTION_OFFSET).min(scene.frame.scale.end() - QUESTION_RADIUS);
-        let start = orientation.point(start_along, start_across);
-        let corner = orientation.point(end_along, start_across);
-        let end = orientation.point(end_along, scene.lane(message.to)?.line);
+        let start_x = scene.frame.x(now);
+        let end_x = (start_x + QUESTION_OFFSET).min(scene.frame.scale.end() - QUESTION_RADIUS);
+        let start = Point::new(start_x, start_y);
+        let corner = Point::new(end_x, start_y);
+        let end = Point::new(end_x, scene.lane(message.to)?.line);
 
         // Stop the line short of the circle, but never before the corner.
         let tip = end.lerp(corner, LINE_GAP / end.distance(corner).max(LINE_GAP));

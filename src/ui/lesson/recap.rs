@@ -12,7 +12,7 @@ use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{Layout, Scene, SceneOptions, Strip, ViewMode};
+use leaseline_draw::view::{Layout, Scene, SceneOptions, Strip};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -69,7 +69,7 @@ fn strips(scenario: &Rc<Scenario>) -> Html {
             let hidden_lanes: &Vec<_> =
                 &info.clients().chain(info.nodes()).chain(info.resources()).collect();
             let options = SceneOptions { hidden_lanes, strip: Some(&strip), ..Default::default() };
-            let layout = Layout::full(width).with_view(ViewMode::Simple);
+            let layout = Layout::full(width);
             let scene = Rc::new(Scene::with_options(shown.run(), &layout, options));
             timeline(&TimelineProps::picture(scene, format!("fencing-{state}-{width}")))
         };

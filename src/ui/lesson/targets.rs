@@ -24,7 +24,7 @@ use yew::prelude::*;
 const SHIELD_PATH: &str = "M0-9 7.5-6.5V0C7.5 5 3.5 8 0 9.5-3.5 8-7.5 5-7.5 0V-6.5Z";
 /// The minimum distance between the centers of two pins' heads.
 const PIN_SPACING: Px = px(20);
-/// The extent of a pin's neck across the time axis.
+/// The vertical extent of a pin's neck.
 const NECK_LENGTH: Px = px(10);
 /// The distance from the end of a lane to the center of the shield on it.
 const SLOT_INSET: Px = px(11);
@@ -92,13 +92,13 @@ impl AnswerTarget {
         let mut pins: Vec<&Self> = all.iter().filter(|pin| pin.answer.at.is_some()).collect();
         pins.sort_compact_by_key(|pin| pin.answer.at);
         let instants = pins.iter().filter_map(|pin| pin.answer.at);
-        let positions: Vec<_> = instants.map(|at| frame.along(at)).collect();
+        let positions: Vec<_> = instants.map(|at| frame.x(at)).collect();
         let rank = pins.iter().position(|pin| pin.index == self.index)?;
 
         // The needle crosses the lanes, and its neck bends toward the head.
         let lanes = frame.lanes;
         let (tip, bend) = frame.line_at(at, Span::new(lanes.start, lanes.end - NECK_LENGTH));
-        let head = frame.orientation.point(head_position(&positions, rank), lanes.end);
+        let head = Point::new(head_position(&positions, rank), lanes.end);
         Some(html! {
             <g class={classes!("pin", self.correctness())} aria-hidden="true">
                 <line x1={tip.x} y1={tip.y} x2={bend.x} y2={bend.y} />
@@ -119,10 +119,9 @@ impl AnswerTarget {
         run_info: &RunInfo,
         dispatch: &Callback<Command>,
     ) -> Option<Html> {
-        let orientation = scene.frame.orientation;
         let area = lane_band(scene, self.answer.lane.as_ref()?, run_info)?;
-        let lane_end = orientation.span_along(area).end;
-        let slot = orientation.point(lane_end - SLOT_INSET, orientation.across(area.middle()));
+        let lane_end = area.x_span().end;
+        let slot = Point::new(lane_end - SLOT_INSET, area.middle().y);
         let shield =
             self.is_chosen.then(|| html! { <Shield {slot} dispatch={dispatch.clone()} /> });
 

@@ -87,6 +87,7 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
                 shown={app.shown().clone()}
                 playhead={viewport.visible_playhead()}
                 now={app.now()}
+                stopped_event={app.stopped_event()}
                 selection={app.selection()}
                 tool={viewport.tool}
                 strip={context.explorer.strip.clone()}

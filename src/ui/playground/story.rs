@@ -7,8 +7,8 @@ use super::AppProps;
 use crate::app::describe::typeset;
 use crate::app::{App, Detail};
 use crate::ui::explanation::{
-    CausalChainProps, CodeCardsProps, EventTableProps, FindingsProps, StateCardProps, causal_chain,
-    code_cards, event_table, findings, state_card,
+    CausalChainProps, CodeCardsProps, EventTableProps, StateCardProps, causal_chain, code_cards,
+    event_table, state_card,
 };
 use crate::ui::widgets::{CurrentEventProps, click, current_event, on_toggle, step_buttons};
 use leaseline_draw::part::part;
@@ -79,9 +79,8 @@ fn details(props: &AppProps) -> Html {
     let AppProps { app, dispatch } = props;
     // A Raft group has no lock service, so it has no Code or State tab.
     let is_group = app.scenario().group.is_some();
-    let is_available =
-        |detail: &Detail| !is_group || matches!(detail, Detail::Events | Detail::Findings);
-    let active = Some(app.panels.layout.detail).filter(is_available).unwrap_or(Detail::Findings);
+    let is_available = |detail: &Detail| !is_group || *detail == Detail::Events;
+    let active = Some(app.panels.layout.detail).filter(is_available).unwrap_or(Detail::Events);
 
     let tabs = Detail::ALL.into_iter().filter(is_available).map(|detail| {
         let label = detail.keyword();
@@ -119,7 +118,7 @@ fn details(props: &AppProps) -> Html {
     }
 }
 
-/// Renders the content of a tab. Events and Findings stay in the DOM while hidden, so that they can
+/// Renders the content of a tab. The events stay in the DOM while hidden, so that they can
 /// be looked up by id.
 fn tab_content(AppProps { app, dispatch }: &AppProps, detail: Detail, is_active: bool) -> Html {
     let run = app.shown().run().clone();
@@ -132,7 +131,6 @@ fn tab_content(AppProps { app, dispatch }: &AppProps, detail: Detail, is_active:
         Detail::State if is_active => {
             part(StateCardProps { run, at, panels, dispatch }, state_card)
         }
-        Detail::Findings if !playing => part(FindingsProps { run, dispatch }, findings),
         Detail::Events => {
             let unfolded = app.viewport.is_unfolded();
             let reached_count = run.visible_events(unfolded).steps_until(at);

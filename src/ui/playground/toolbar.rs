@@ -5,7 +5,7 @@ use super::inspector::{group, service};
 use crate::app::describe::typeset;
 use crate::app::edit::fencing::{Refusal, is_fenced};
 use crate::app::{App, Command, Edit, FieldError};
-use crate::ui::widgets::{click, close_button, fencing_switch, view_switch};
+use crate::ui::widgets::{click, close_button, fencing_switch, messages_switch};
 use yew::prelude::*;
 
 pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
@@ -31,7 +31,7 @@ pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
             }
             { fencing_control(app, dispatch) }
             <span class="grow" />
-            { view_switch(app.settings.view, dispatch) }
+            { messages_switch(app.settings.view, dispatch) }
         </>
     }
 }

@@ -17,7 +17,7 @@ use leaseline::analysis::explore::{Answer, Rating, TestedAssumption};
 use leaseline::scenario::Scenario;
 use leaseline_draw::Shared;
 use leaseline_draw::render::{self, TimelineProps, timeline};
-use leaseline_draw::view::{Layout, Scene, ViewMode};
+use leaseline_draw::view::{Layout, Scene};
 use std::rc::Rc;
 use yew::prelude::*;
 
@@ -176,7 +176,7 @@ struct CounterexampleProps {
 #[component]
 fn Counterexample(CounterexampleProps { scenario, onopen }: &CounterexampleProps) -> Html {
     let node = use_node_ref();
-    let layout = Layout::full(use_width(&node)).with_view(ViewMode::Simple);
+    let layout = Layout::full(use_width(&node));
     // The search has produced this scenario, so it is not expected to fail here.
     let run =
         use_memo(scenario.clone(), |scenario| Run::from_scenario(scenario).ok().map(Shared::new));

@@ -12,7 +12,6 @@ mod code;
 mod fixes;
 mod form;
 mod read_modes;
-mod ttl_chart;
 
 use crate::app::{App, Command, ShownScenario};
 use crate::ui::dialogs::with_code;
@@ -98,7 +97,6 @@ fn sections(app: &App, context: &PageContext, shown: &ShownReport) -> Html {
             </p>
             <div class="appendix">
                 { method(report) }
-                <div>{ ttl_chart::ttl_chart(settled, dispatch) }</div>
                 if has_lock_and_data {
                     { checklist::checklist(settled.shown(), dispatch) }
                 }

@@ -6,7 +6,7 @@ use crate::app::{App, Card, Command, OpenLesson, Place, Ui};
 use crate::ui::NO_PLAYGROUND_QUERY;
 use crate::ui::dialogs::{
     ci_dialog, embed_dialog, export_dialog, help, share_dialog, standalone_dialog,
-    student_link_dialog, system_comparison, system_dialog,
+    student_link_dialog, system_dialog,
 };
 use crate::ui::explanation::verdict;
 use crate::ui::navigation::{HeaderProps, header};
@@ -17,8 +17,8 @@ use crate::ui::shell::files::open_selected_file;
 use crate::ui::teacher::{exercise_dialog, grade_dialog};
 use crate::ui::timeline::DRAWING_ID;
 use crate::ui::widgets::{
-    Icon, caption, click, close_dialog, dialog, icon_button, logo, notice_bar, play_button,
-    playback_controls, view_switch,
+    Icon, caption, click, close_dialog, dialog, icon_button, logo, messages_switch, notice_bar,
+    play_button, playback_controls,
 };
 use crate::web;
 use leaseline_draw::part::part;
@@ -72,7 +72,7 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
         return html! { <main class="app frame bare">{ editor(app, context) }</main> };
     }
 
-    let has_view_switch = app.controls.as_ref().is_none_or(|controls| controls.view);
+    let has_messages_switch = app.controls.as_ref().is_none_or(|controls| controls.view);
     let has_fencing_switch = app.controls.as_ref().is_none_or(|controls| controls.fencing);
     let reset_label = "Reset the figure";
     let onreset = click(&context.dispatch, Command::Reset);
@@ -84,7 +84,7 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
                 if app.document.is_edited() {
                     { icon_button("reset", reset_label, reset_label, Icon::RESET, onreset) }
                 }
-                if has_view_switch { { view_switch(app.settings.view, &context.dispatch) } }
+                if has_messages_switch { { messages_switch(app.settings.view, &context.dispatch) } }
                 if has_fencing_switch { { fencing_control(app, &context.dispatch) } }
             </header>
             { notice(app, context) }
@@ -115,7 +115,7 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
             <footer>
                 { playback_controls(app.viewport.playback.playing, &context.dispatch) }
                 { summary(app.shown().run(), app.now(), shows_cost) }
-                { view_switch(app.settings.view, &context.dispatch) }
+                { messages_switch(app.settings.view, &context.dispatch) }
                 { fencing_control(app, &context.dispatch) }
                 <button type="button" class="button" data-testid="leave"
                     onclick={click(&context.dispatch, leave)}>{ "Exit" }</button>
@@ -173,11 +173,10 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
         }
         Some(Card::Legend) => {
             // The legend reuses the hatch patterns that the timeline defines.
-            let marks = legend(&app.shown().plan().run_info, app.settings.view, DRAWING_ID);
+            let marks = legend(&app.shown().plan().run_info, DRAWING_ID);
             dialog("Legend", "legend", dispatch, close_dialog(app), marks)
         }
         Some(Card::SystemInfo) => system_dialog(app, dispatch),
-        Some(Card::Systems) => system_comparison(app, &context.system_runs, dispatch),
         None => Html::default(),
     };
     html! { <>if panels.help { { help(panels, dispatch) } }{ open_dialog }</> }

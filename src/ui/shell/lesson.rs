@@ -37,7 +37,7 @@ pub(super) fn lesson(app: &App, lesson: &OpenLesson, context: &PageContext) -> H
     let can_edit = settings.edit && lesson.task().is_some();
     let timeline = html! {
         <Stage shown={shown.clone()} playhead={app.viewport.playhead} now={app.now()} {previewing}
-            magnified={app.panels.layout.presenting}
+            magnified={app.panels.layout.presenting} stopped_event={app.stopped_event()}
             {can_edit} embedded={settings.is_embedded()}
             strip={context.explorer.strip.clone()} lesson={Rc::new(drawing)} {dispatch} />
     };

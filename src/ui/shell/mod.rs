@@ -13,9 +13,8 @@ mod lesson;
 mod playback;
 mod regions;
 mod store;
-mod systems;
 
-use crate::app::{App, Command, ComparedRun, Place, SystemRun};
+use crate::app::{App, Command, ComparedRun, Place};
 use crate::ui::dialogs::ScenarioFile;
 use crate::ui::examples::Examples;
 use crate::ui::lesson::{use_clicker, use_lesson_focus};
@@ -37,7 +36,6 @@ use playback::use_playback;
 use regions::use_region_keys;
 use std::rc::Rc;
 use store::{Store, use_store};
-use systems::use_system_runs;
 use yew::prelude::*;
 
 pub(super) use effects::use_window_event;
@@ -55,8 +53,6 @@ pub(super) struct PageContext {
     pub base_url: AttrValue,
     /// The results of exploring other schedules.
     pub explorer: ExplorerResults,
-    /// The runs completed so far for the lock service comparison.
-    pub system_runs: Vec<SystemRun>,
     /// Whether to use the phone layout.
     pub phone: bool,
     /// Whether the header has no room for the buttons of a place.
@@ -100,7 +96,6 @@ pub fn Page() -> Html {
         phone: use_media_query(PHONE),
         is_narrow: use_media_query(NARROW),
         explorer: use_explorer(&app),
-        system_runs: use_system_runs(&app),
         dispatch,
     };
 

@@ -70,7 +70,7 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
         (Reply::Ready(_), Some(document)) => (CheckState::Valid, success(document)),
         (Reply::Failed, _) => (
             CheckState::Failed,
-            "The check could not run. Download the exercise and reload the page.",
+            "The check could not run. Export the exercise and reload the page.",
         ),
         _ => (CheckState::Busy, "Checking…"),
     };
@@ -110,7 +110,7 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
                 { button("exercise-try", "Try it", ExerciseCommand::Try) }
                 { dialog_button("exercise-link", "Link for students", Card::StudentLink) }
                 { dialog_button("exercise-embed", "Embed", Card::Embed) }
-                { dialog_button("exercise-export", "Download", Card::Export) }
+                { dialog_button("exercise-export", "Export", Card::Export) }
                 { dialog_button("exercise-grade", "Grade solutions", Card::Grade) }
             </p>
         </section>

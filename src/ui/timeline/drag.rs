@@ -7,9 +7,8 @@
 //! A keyboard drag is a series of *nudges*: key presses that each preview a small edit, and that
 //! are committed as one undo step when they stop.
 //!
-//! Positions are measured *along* and *across* the time axis, which runs to the right, or downward
-//! on a phone. The functions that set timers take `this`, the shared cell, because their callbacks
-//! need the state later.
+//! The functions that set timers take `this`, the shared cell, because their callbacks need the
+//! state later.
 
 use crate::app::edit::Insertion;
 use crate::app::{Command, Edit, gesture_edit};
@@ -20,16 +19,13 @@ use gloo_timers::callback::Timeout;
 use leaseline::sim::time::Instant;
 use leaseline_draw::view::control::KnobDrag;
 use leaseline_draw::view::gesture::{Gesture, GestureOutcome, Precision};
-use leaseline_draw::view::{Orientation, Point, Px, StrokeDrag, TimeScale, snap, tick_for_range};
+use leaseline_draw::view::{Point, Px, StrokeDrag, TimeScale, snap, tick_for_range};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::Callback;
 
 /// The interval within which key presses count as one gesture.
 const DEBOUNCE_MS: u32 = 300;
-
-/// The time that a finger must rest before it draws on a timeline that runs downward.
-const LONG_PRESS_MS: u32 = 350;
 
 /// The distance in screen pixels beyond which a press is no longer a click.
 const CLICK_RADIUS: f64 = 10.0;
@@ -46,14 +42,12 @@ pub(super) struct Drag {
     frame: Option<Scheduled<AnimationFrame>>,
     /// The timer that commits a series of nudges. It exists while they are uncommitted.
     nudge_timer: Option<Scheduled<Timeout>>,
-    /// The timer that recognizes a long press.
-    long_press: Option<Timeout>,
 }
 
 /// A position to move the subject of a drag to.
 struct PointerPosition {
-    /// The position along the time axis, in drawing pixels.
-    along: f64,
+    /// The horizontal position, in drawing pixels.
+    x: f64,
     precision: Precision,
 }
 
@@ -95,8 +89,6 @@ pub(super) enum Threshold {
     Passed,
     /// The pointer must move this many pixels, mostly in the direction of time.
     Distance(f64),
-    /// A finger must rest, because a swipe scrolls the page.
-    LongPress,
 }
 
 /// A mapping from screen to drawing coordinates. It is fixed for the duration of a drag, even if
@@ -104,7 +96,6 @@ pub(super) enum Threshold {
 #[derive(Clone, Copy)]
 pub(super) struct ScreenMap {
     pub(super) scale: TimeScale,
-    pub(super) orientation: Orientation,
     /// The drawing's origin on the screen.
     pub(super) origin: ScreenPoint,
     /// Drawing pixels per screen pixel.
@@ -112,10 +103,9 @@ pub(super) struct ScreenMap {
 }
 
 impl ScreenMap {
-    /// Returns a screen point's position along the time axis, in drawing pixels.
-    pub(super) fn along(&self, ScreenPoint { x, y }: ScreenPoint) -> f64 {
-        let (along, _) = self.orientation.transform(x - self.origin.x, y - self.origin.y);
-        along * self.zoom
+    /// Returns the x of a screen point, in drawing pixels.
+    pub(super) fn x(&self, point: ScreenPoint) -> f64 {
+        (point.x - self.origin.x) * self.zoom
     }
 
     /// Converts a screen point to drawing coordinates.
@@ -128,14 +118,14 @@ impl ScreenMap {
 impl Press {
     /// Updates the press for a new pointer position. Returns whether the subject should follow.
     fn track(&mut self, ScreenPoint { x, y }: ScreenPoint) -> bool {
-        let (along, across) =
-            self.screen_map.orientation.transform(x - self.origin.x, y - self.origin.y);
-        if along.hypot(across) > CLICK_RADIUS {
+        let dx = x - self.origin.x;
+        let dy = y - self.origin.y;
+        if dx.hypot(dy) > CLICK_RADIUS {
             self.on_click = None;
         }
         if let Threshold::Distance(distance) = self.threshold
-            && along.abs() >= distance
-            && along.abs() >= across.abs()
+            && dx.abs() >= distance
+            && dx.abs() >= dy.abs()
         {
             self.threshold = Threshold::Passed;
         }
@@ -145,16 +135,16 @@ impl Press {
 
 impl Subject {
     /// Moves the subject to a position along the time axis, and returns the resulting command.
-    fn move_to(&mut self, along: f64, precision: Precision, scale: &TimeScale) -> Option<Command> {
+    fn move_to(&mut self, x: f64, precision: Precision, scale: &TimeScale) -> Option<Command> {
         let edit = match self {
             Self::Nothing => return None,
             Self::Playhead => {
                 let tick = tick_for_range(scale.range().duration());
-                return Some(Command::SetPlayhead(snap(scale.instant_from_x(along), tick)));
+                return Some(Command::SetPlayhead(snap(scale.instant_from_x(x), tick)));
             }
-            Self::Knob(knob) => Edit::Sliders(vec![knob.move_to(along, precision, scale)?]),
+            Self::Knob(knob) => Edit::Sliders(vec![knob.move_to(x, precision, scale)?]),
             Self::Item { gesture, snap_points } => {
-                let change = gesture.move_to(along, precision, scale)?;
+                let change = gesture.move_to(x, precision, scale)?;
                 let part = gesture.grip()?.part;
                 // Fine precision disables snapping, so that an item can go close to a snap point.
                 let snap_points =
@@ -162,7 +152,7 @@ impl Subject {
                 gesture_edit(part, change.snapped_to(part, snap_points))
             }
             Self::Stroke { drag, insertion } => {
-                insertion.stroke = drag.move_to(along, precision, scale)?;
+                insertion.stroke = drag.move_to(x, precision, scale)?;
                 Edit::Insert(insertion.clone())
             }
         };
@@ -202,29 +192,15 @@ impl Drag {
         })
     }
 
-    /// Starts tracking a press. `on_long_press` runs once a finger has rested long enough to draw.
-    pub(super) fn start(
-        this: &Rc<RefCell<Self>>,
-        press: Press,
-        on_long_press: impl FnOnce() + 'static,
-    ) {
-        let mut drag = this.borrow_mut();
+    /// Starts tracking a press.
+    pub(super) fn start(&mut self, press: Press) {
         // A click on the axis moves the playhead, so leave a position for `release` to apply.
         if matches!(press.subject, Subject::Playhead) {
-            let along = press.screen_map.along(press.origin);
-            drag.pending_position = Some(PointerPosition { along, precision: Precision::Normal });
+            let x = press.screen_map.x(press.origin);
+            self.pending_position = Some(PointerPosition { x, precision: Precision::Normal });
         }
 
-        let shared = this.clone();
-        drag.long_press = (press.threshold == Threshold::LongPress).then(|| {
-            Timeout::new(LONG_PRESS_MS, move || {
-                if let Some(press) = &mut shared.borrow_mut().press {
-                    press.threshold = Threshold::Passed;
-                }
-                on_long_press();
-            })
-        });
-        drag.press = Some(press);
+        self.press = Some(press);
     }
 
     /// Handles a pointer move. The first move in a frame is applied immediately, because browsers
@@ -244,8 +220,8 @@ impl Drag {
             return;
         }
 
-        let along = press.screen_map.along(position);
-        drag.pending_position = Some(PointerPosition { along, precision });
+        let x = press.screen_map.x(position);
+        drag.pending_position = Some(PointerPosition { x, precision });
         let has_moved_in_this_frame = drag.frame.is_some();
         if has_moved_in_this_frame {
             return;
@@ -277,9 +253,9 @@ impl Drag {
 
     /// Consumes the latest position and returns the resulting command, if any.
     fn flush(&mut self) -> Option<Command> {
-        let PointerPosition { along, precision } = self.pending_position.take()?;
+        let PointerPosition { x, precision } = self.pending_position.take()?;
         let press = self.press.as_mut()?;
-        let command = press.subject.move_to(along, precision, &press.screen_map.scale)?;
+        let command = press.subject.move_to(x, precision, &press.screen_map.scale)?;
         self.has_edited |= matches!(command, Command::Drag(_));
         Some(command)
     }
@@ -338,7 +314,7 @@ impl Drag {
     fn end_press(&mut self) -> Option<Press> {
         self.pending_position = None;
         self.frame = None;
-        self.long_press = None;
+
         self.has_edited = false;
         self.press.take()
     }

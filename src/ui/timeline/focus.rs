@@ -38,7 +38,7 @@ fn is_focus_lost() -> bool {
     document.active_element().is_none_or(|active| Some(active) == body)
 }
 
-/// Cancels a drag when the timeline unmounts or changes orientation, because the drag's screen
+/// Cancels a drag when the timeline unmounts or changes its width, because the drag's screen
 /// coordinates no longer apply.
 #[hook]
 pub(super) fn use_gesture_cleanup(stage: &Rc<StageState>) {
@@ -53,8 +53,8 @@ pub(super) fn use_gesture_cleanup(stage: &Rc<StageState>) {
     let drag = stage.drag.clone();
     let dispatch = stage.props.dispatch.clone();
     let pinned_range = stage.pinned_range.setter();
-    use_effect_with(stage.scene.frame.orientation, move |_| {
-        // The effect is only a cleanup, which runs on a new orientation and on unmount.
+    use_effect_with(stage.scene.frame.size.x, move |_| {
+        // The effect is only a cleanup, which runs on a new width and on unmount.
         move || {
             if drag.borrow_mut().cancel(&dispatch) {
                 pinned_range.set(None);

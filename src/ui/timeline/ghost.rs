@@ -10,15 +10,15 @@ use yew::prelude::*;
 #[derive(Clone, Copy, PartialEq)]
 pub(super) struct Hover {
     pub process: ProcessId,
-    /// The position along the time axis.
-    pub along: Px,
+    /// The horizontal position.
+    pub x: Px,
 }
 
 /// Renders the preview in an overlay, so that moving it does not repaint the drawing.
 pub(super) fn ghost(scene: &Scene, hover: Hover, props: &StageProps) -> Option<Html> {
     let lane = scene.lane(hover.process)?;
     let hint = props.tool.hint(&props.shown, &lane.name);
-    let shapes = scene.ghost(lane, hover.along, props.tool.has_length(&props.shown), &hint);
+    let shapes = scene.ghost(lane, hover.x, props.tool.has_length(&props.shown), &hint);
     let size = scene.frame.size;
     let pixels = scene.frame.pixel_size();
     Some(html! {

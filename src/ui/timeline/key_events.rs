@@ -42,8 +42,7 @@ impl StageState {
     /// Moves the focused knob, item or playhead. Returns whether the key does that.
     fn adjust(&self, key: &Key, target: &Element) -> bool {
         let edit = match (self.knob(target), hit_test(target)) {
-            (Some(knob), _) => knob_key(key, knob, self.scene.frame.orientation)
-                .map(|slider| Edit::Sliders(vec![slider])),
+            (Some(knob), _) => knob_key(key, knob).map(|slider| Edit::Sliders(vec![slider])),
             (None, Some(Hit::TimelineItem(item, part))) if self.can_edit_items() => {
                 let change =
                     self.grip(item, part).and_then(|grip| item_key(key, grip, self.until()));

@@ -8,7 +8,6 @@ use crate::app::{Command, Direction};
 use crate::ui::widgets::{PAN_EARLIER, PAN_LATER, ZOOM_IN, ZOOM_OUT};
 use crate::web;
 use leaseline::sim::time::{Duration, Instant};
-use leaseline_draw::view::Orientation;
 use leaseline_draw::view::control::{Knob, Slider};
 use leaseline_draw::view::gesture::{Change, Grip, Part, Precision};
 use yew::prelude::KeyboardEvent;
@@ -39,19 +38,15 @@ pub(super) fn item_key(key: &Key, grip: Grip, until: Instant) -> Option<Change> 
 
 /// Maps a key to the new value of the focused knob. The arrows along the time axis move the knob in
 /// their direction, even if that lowers the value. The other arrows raise and lower the value.
-pub(super) fn knob_key(key: &Key, knob: &Knob, orientation: Orientation) -> Option<Slider> {
+pub(super) fn knob_key(key: &Key, knob: &Knob) -> Option<Slider> {
     let step_count = if key.shift { LARGE_STEP_COUNT } else { 1 };
-    // The change of the value for Right and for Up. `direction` is 1 if a later time raises the
-    // value, and -1 if it lowers it. On a vertical axis, Up is earlier.
-    let (steps_right, steps_up) = match orientation {
-        Orientation::Horizontal => (step_count * knob.direction(), step_count),
-        Orientation::Vertical => (step_count, -step_count * knob.direction()),
-    };
+    // `direction` is 1 if a later time raises the value, and -1 if it lowers it.
+    let steps_right = step_count * knob.direction();
     let steps = match key.name.as_str() {
         "ArrowLeft" => -steps_right,
         "ArrowRight" => steps_right,
-        "ArrowDown" => -steps_up,
-        "ArrowUp" => steps_up,
+        "ArrowDown" => -step_count,
+        "ArrowUp" => step_count,
         "PageDown" => -LARGE_STEP_COUNT,
         "PageUp" => LARGE_STEP_COUNT,
         // The value is clamped to the knob's range.

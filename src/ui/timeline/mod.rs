@@ -69,6 +69,9 @@ pub(crate) struct StageProps {
     pub playhead: Option<Instant>,
     /// The instant after which playback hides the run.
     pub now: Option<Instant>,
+    /// The time of the event at which a presentation has stopped, which is just before `now`.
+    #[prop_or_default]
+    pub stopped_event: Option<Instant>,
     /// The part of the scenario whose settings are open.
     #[prop_or_default]
     pub selection: Option<Selection>,
@@ -87,7 +90,7 @@ pub(crate) struct StageProps {
     /// Whether long idle periods are compressed.
     #[prop_or_default]
     pub collapses_gaps: bool,
-    /// The folding of repeated requests into brackets.
+    /// The folding of repeated requests.
     #[prop_or_default]
     pub folding: Folding,
     /// The strip below the time axis.
@@ -115,8 +118,8 @@ pub(crate) struct StageProps {
     /// Whether the drawing is enlarged for a presentation.
     #[prop_or_default]
     pub magnified: bool,
-    /// The level of detail. A lesson step overrides it.
-    #[prop_or(ViewMode::Detailed)]
+    /// Whether messages are drawn. A lesson step overrides it.
+    #[prop_or(ViewMode::Simple)]
     pub view: ViewMode,
     /// The current lesson step's timeline options.
     #[prop_or_default]
@@ -152,7 +155,7 @@ impl StageProps {
     /// at the playhead, or where a lesson step without a playhead stops the run.
     fn playhead_line(&self) -> Option<Instant> {
         let at_rest = || if self.can_scrub() { self.playhead } else { self.lesson.as_ref()?.now };
-        self.now.or_else(at_rest)
+        self.stopped_event.or(self.now).or_else(at_rest)
     }
 
     /// Returns the width at which to lay out the drawing. A presentation or a wide lesson page uses
@@ -179,7 +182,7 @@ impl StageProps {
         let width = self.layout_width(available_width);
         let base = if self.embedded { Layout::minimal(width) } else { Layout::full(width) };
 
-        // In a simple embedded timeline, tokens that nothing checks would only distract.
+        // In an embedded timeline, tokens that nothing checks would only distract.
         let uses_tokens = self.shown.plan().run_info.uses_tokens();
         let shows_tokens = uses_tokens || !self.embedded || self.view == ViewMode::Detailed;
 
@@ -187,7 +190,7 @@ impl StageProps {
             range: pinned_range.or(self.window).or_else(|| self.common_range()),
             collapse: self.collapses_gaps,
             steady: self.lesson.is_none(),
-            layers: Layers { tokens: shows_tokens, folds: self.folding, ..Layers::ALL },
+            layers: Layers { tokens: shows_tokens, folds: self.folding, ..Layers::DEFAULT },
             ..base
         };
         layout.with_view(self.view)

@@ -5,7 +5,6 @@
 //!
 //! A *knob* is the handle of one value, such as a TTL. An *item* is a pause, a message, a step or a
 //! fault, and a *grip* is the part of an item that was grabbed: its start, its body or its end.
-//! `along` is a position along the time axis, in drawing pixels.
 
 use crate::app::edit::Insertion;
 use crate::app::{
@@ -22,7 +21,7 @@ use gloo_events::{EventListener, EventListenerOptions};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::control::{Knob, KnobDrag};
 use leaseline_draw::view::gesture::{Gesture, Grip, Part, Precision, TimelineItem, default_tick};
-use leaseline_draw::view::{Bracket, Folding, Orientation, Point, Scene, StrokeDrag};
+use leaseline_draw::view::{Folding, Point, Scene, StrokeDrag};
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast as _;
@@ -92,7 +91,6 @@ impl StageState {
         let margin = (area.width() - size.x.get() / zoom) / 2.0;
         Some(ScreenMap {
             scale: self.scene.frame.scale,
-            orientation: self.scene.frame.orientation,
             origin: ScreenPoint { x: area.left() + margin, y: area.top() },
             zoom,
         })
@@ -164,10 +162,7 @@ impl StageState {
             self.pinned_range.set(Some(press.screen_map.scale.range()));
         }
 
-        // A finger does not hover, so it gets the preview after a long press.
-        let hover = self.drawable_at(press.screen_map.point(press.origin));
-        let set_hover = self.hover.clone();
-        Drag::start(&self.drag, press, move || set_hover.set(hover));
+        self.drag.borrow_mut().start(press);
 
         // Prevent text selection. That also stops the browser from moving focus, so move it here.
         event.prevent_default();
@@ -199,7 +194,7 @@ impl StageState {
             return None;
         }
         let threshold = if may_scroll {
-            touch_threshold(screen_map.orientation)
+            Threshold::Distance(TOUCH_SLOP)
         } else if matches!(subject, Subject::Stroke { .. }) {
             Threshold::Distance(MOUSE_SLOP)
         } else {
@@ -218,37 +213,42 @@ impl StageState {
         position: ScreenPoint,
     ) -> Option<Intent> {
         let shown = &self.props.shown;
-        let along = screen_map.along(position);
+        let x = screen_map.x(position);
         let select = |selection| self.can_edit_items().then_some(Command::Select(Some(selection)));
 
         if let Some(unfold) = self.unfold(target) {
             return Some(Intent::click(unfold));
         }
         if let Some(knob) = self.knob(target) {
-            let subject = Subject::Knob(Box::new(KnobDrag::new(knob.clone(), along)));
+            let subject = Subject::Knob(Box::new(KnobDrag::new(knob.clone(), x)));
             return Some(Intent { subject, on_click: select(Selection::from_knob(shown, knob)) });
         }
         // Without items to drag, a press anywhere past the lanes' headings moves the playhead.
         if !self.can_edit_items() {
-            let is_past_headings = along >= screen_map.scale.start().get();
+            let is_past_headings = x >= screen_map.scale.start().get();
             let grabs_playhead = is_past_headings || hit_test(target) == Some(Hit::Playhead);
             return (self.props.can_scrub() && grabs_playhead).then_some(Intent::SCRUB);
         }
 
         match hit_test(target) {
             Some(Hit::Playhead) => Some(Intent::SCRUB),
+            Some(Hit::TimelineItem(item, Part::Body))
+                if self.props.tool.draws_over(item, &shown.scenario) =>
+            {
+                Some(self.lane_intent(target, screen_map.point(position), x))
+            }
             Some(Hit::TimelineItem(item, part)) if let Some(grip) = self.grip(item, part) => {
                 let mut gesture = Gesture::default();
-                gesture.press(grip, along);
+                gesture.press(grip, x);
                 let subject = Subject::Item { gesture, snap_points: self.snap_points(item) };
                 Some(Intent { subject, on_click: select(Selection::from_click(shown, item)) })
             }
-            _ => Some(self.lane_intent(target, screen_map.point(position), along)),
+            _ => Some(self.lane_intent(target, screen_map.point(position), x)),
         }
     }
 
     /// Returns what dragging and clicking do where there is no handle.
-    fn lane_intent(&self, target: &Element, point: Point, along: f64) -> Intent {
+    fn lane_intent(&self, target: &Element, point: Point, x: f64) -> Intent {
         let StageProps { shown, tool, selection, embedded, .. } = &self.props;
         let select =
             |process| Intent::click(Command::Select(Some(Selection::from_lane(shown, process))));
@@ -259,11 +259,17 @@ impl StageState {
         // A click that closes a popover does nothing else. In an embed, a click may be meant only
         // to focus the frame.
         let click_can_act = selection.is_none() && !embedded;
+        let message = self.scene.message_at(point).filter(|name| name.is_addressable());
+        let open = message.map(|name| Command::Select(Some(Selection::Message(name))));
         if let Some(Hover { process, .. }) = self.drawable_at(point) {
-            let drag = StrokeDrag::new(along, self.tick(), &self.scene.frame.scale);
+            let drag = StrokeDrag::new(x, self.tick(), &self.scene.frame.scale);
             let insertion = Insertion::new(shown, *tool, process, drag.stroke());
-            let on_click = click_can_act.then(|| Command::Edit(Edit::Insert(insertion.clone())));
+            let insert = click_can_act.then(|| Command::Edit(Edit::Insert(insertion.clone())));
+            let on_click = open.or(insert);
             return Intent { subject: Subject::Stroke { drag, insertion }, on_click };
+        }
+        if let Some(open) = open {
+            return Intent::click(open);
         }
         match self.scene.lane_at(point) {
             Some(lane) if click_can_act => select(lane.process),
@@ -275,12 +281,12 @@ impl StageState {
     /// Returns the position on a lane at `point`, if the current tool can draw there.
     fn drawable_at(&self, point: Point) -> Option<Hover> {
         let frame = &self.scene.frame;
-        let along = frame.orientation.along(point);
+        let x = point.x;
         let lane = self.scene.lane_at(point)?;
-        let is_on_axis = (frame.scale.start()..=frame.scale.end()).contains(&along);
+        let is_on_axis = (frame.scale.start()..=frame.scale.end()).contains(&x);
         let accepts_tool = lane.can_pause || self.props.tool.works_on_any_lane();
         (self.can_edit_items() && is_on_axis && accepts_tool)
-            .then_some(Hover { process: lane.process, along })
+            .then_some(Hover { process: lane.process, x })
     }
 
     /// Returns whether a press is on something other than the selection. Some knobs exist only
@@ -292,11 +298,10 @@ impl StageState {
             && press.on_click != Some(Command::Select(selection))
     }
 
-    /// Returns the command that expands the bracket of repeated requests at `target`.
+    /// Returns the command that unfolds the repeated requests at `target`.
     pub(super) fn unfold(&self, target: &Element) -> Option<Command> {
-        let fold = web::closest(target, "[data-fold]")?;
-        let bracket = Bracket::parse(&fold.get_attribute("data-fold")?)?;
-        self.props.lesson.is_none().then_some(Command::Fold(Folding::Except(bracket)))
+        web::closest(target, "[data-fold]")?;
+        self.props.lesson.is_none().then_some(Command::Fold(Folding::Nothing))
     }
 
     pub(super) fn pointer_move(&self, event: &PointerEvent) {
@@ -325,8 +330,11 @@ impl StageState {
         let target = event.target_dyn_into::<Element>()?;
         let screen_map = self.screen_map()?;
         let position = ScreenPoint::of(event);
-        match self.intent(&target, &screen_map, position)?.subject {
-            Subject::Stroke { .. } => self.drawable_at(screen_map.point(position)),
+        match self.intent(&target, &screen_map, position)? {
+            Intent { on_click: Some(Command::Select(_)), .. } => None,
+            Intent { subject: Subject::Stroke { .. }, .. } => {
+                self.drawable_at(screen_map.point(position))
+            }
             _ => None,
         }
     }
@@ -373,7 +381,7 @@ impl StageState {
             return;
         }
         let Some(screen_map) = self.screen_map() else { return };
-        let along = screen_map.along(ScreenPoint::of(event));
+        let x = screen_map.x(ScreenPoint::of(event));
         let full_range = TimeRange::new(Instant::ZERO, self.props.shown.axis_end());
 
         // Browsers report a pinch as a wheel event with Ctrl held.
@@ -381,7 +389,7 @@ impl StageState {
             event.prevent_default();
             let factor = (-event.delta_y() / WHEEL_ZOOM_DISTANCE).exp();
             let factor = factor.clamp(1.0 / MAX_WHEEL_ZOOM, MAX_WHEEL_ZOOM);
-            let range = screen_map.scale.zoomed(along, factor, full_range);
+            let range = screen_map.scale.zoomed(x, factor, full_range);
             self.props.dispatch.emit(Command::SetWindow(Some(range)));
             return;
         }
@@ -398,15 +406,6 @@ impl StageState {
             let range = screen_map.scale.panned(pan_delta * screen_map.zoom, full_range);
             self.props.dispatch.emit(Command::SetWindow(Some(range)));
         }
-    }
-}
-
-/// Returns the condition that tells a finger's drag from a scroll of the page.
-const fn touch_threshold(orientation: Orientation) -> Threshold {
-    match orientation {
-        // Dragging and scrolling have the same direction.
-        Orientation::Vertical => Threshold::LongPress,
-        Orientation::Horizontal => Threshold::Distance(TOUCH_SLOP),
     }
 }
 

@@ -1,6 +1,6 @@
 //! Decides whether a touch drags something or scrolls the page.
 //!
-//! The style sheet lets a vertical swipe scroll, which suffices while time runs to the right.
+//! The style sheet lets a vertical swipe scroll.
 //! Browsers ignore `touch-action` inside an SVG, and Yew's own touch listeners are passive, so the
 //! exceptions need listeners of their own.
 
@@ -14,8 +14,7 @@ use yew::prelude::*;
 
 /// Returns whether a touch on `target` never scrolls, whatever its direction.
 pub(super) fn blocks_scrolling(target: &Element) -> bool {
-    // These are the grips in a lesson, and those on a timeline whose time runs downward.
-    is_inside(target, ":is(.lesson, .is-down) [data-grip]")
+    is_inside(target, ".lesson [data-grip]")
 }
 
 /// Keeps the browser from acting on the touches that the timeline uses.

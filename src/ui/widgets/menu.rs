@@ -68,14 +68,15 @@ pub(crate) fn filtered_keyword_menu<T: Keyword>(
     menu(label, testid, value.as_keyword(), choices, onchoose)
 }
 
-/// Renders the menu that chooses between the Simple and the Detailed view.
+/// Renders the menu that shows or hides the messages.
 pub(crate) fn view_menu(
     testid: &'static str,
     current: ViewMode,
     dispatch: &Callback<Command>,
 ) -> Html {
     let onchoose = dispatch.reform(Command::SetView);
-    keyword_menu("View", testid, current, |view| view.keyword().into(), onchoose)
+    let name = |view| if view == ViewMode::Detailed { "shown" } else { "hidden" }.into();
+    keyword_menu("Messages", testid, current, name, onchoose)
 }
 
 /// Renders a menu whose label is exposed only to screen readers.

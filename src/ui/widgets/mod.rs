@@ -24,5 +24,5 @@ pub(crate) use playback::{
     CurrentEventProps, PAN_EARLIER, PAN_LATER, ZOOM_IN, ZOOM_OUT, caption, current_event,
     play_button, playback_controls, step_buttons, view_controls,
 };
-pub(crate) use switch::{fencing_switch, option_switch, view_switch};
+pub(crate) use switch::{fencing_switch, messages_switch, option_switch};
 pub(crate) use table::table_head;

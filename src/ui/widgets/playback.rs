@@ -1,7 +1,7 @@
 //! Playback controls, and the event at the playhead.
 
-use crate::app::{App, Command, Direction, Run, Speed, describe};
-use crate::ui::widgets::{Choice, Icon, click, icon, icon_button, menu};
+use crate::app::{App, Command, Direction, Run, describe};
+use crate::ui::widgets::{Icon, click, icon, icon_button};
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
@@ -101,7 +101,7 @@ pub(crate) fn current_event(props: &CurrentEventProps) -> Html {
     }
 }
 
-/// Renders the controls for zoom, pan and playback speed.
+/// Renders the controls for zoom and pan.
 pub(crate) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
     let button =
         |testid: &'static str, label: &'static str, sign: &'static str, command: Command| {
@@ -113,13 +113,6 @@ pub(crate) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
             }
         };
 
-    let speed = app.viewport.playback.speed;
-    let speeds: Vec<_> =
-        Speed::ALL.into_iter().map(|speed| Choice::new(speed.label(), speed.label())).collect();
-    let choose_speed = dispatch.reform(|label: String| {
-        let speed = Speed::ALL.into_iter().find(|speed| speed.label() == label);
-        Command::SetSpeed(speed.unwrap_or_default())
-    });
     let collapses_gaps = app.viewport.collapses_gaps;
     let fold_repeats = Command::Fold(Folding::Repeats);
 
@@ -144,7 +137,6 @@ pub(crate) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
             if app.viewport.is_unfolded() {
                 { button("fold", "Fold repeated requests", "Fold requests", fold_repeats) }
             }
-            { menu("Speed", "speed", speed.label(), speeds, choose_speed) }
         </div>
     }
 }

@@ -17,20 +17,15 @@ pub(crate) fn fencing_switch(is_on: bool, dispatch: &Callback<Command>) -> Html 
     }
 }
 
-/// Renders the switch between the Simple and the Detailed view.
-pub(crate) fn view_switch(current: ViewMode, dispatch: &Callback<Command>) -> Html {
-    let button = |view: ViewMode, label: &str| {
-        html! {
-            <button type="button" class="button" data-testid={format!("view-{}", view.keyword())}
-                aria-pressed={(view == current).to_string()}
-                onclick={click(dispatch, Command::SetView(view))}>{ label }</button>
-        }
-    };
-    let buttons = [button(ViewMode::Simple, "Simple"), button(ViewMode::Detailed, "Detailed")];
+/// Renders the switch that adds the lock's messages, or Raft's, to the drawing.
+pub(crate) fn messages_switch(current: ViewMode, dispatch: &Callback<Command>) -> Html {
+    let is_on = current == ViewMode::Detailed;
+    let other = if is_on { ViewMode::Simple } else { ViewMode::Detailed };
     html! {
-        <div class="segments view-switch" role="group" aria-label="Level of detail">
-            { for buttons }
-        </div>
+        <button type="button" class="button view-switch" data-testid="messages"
+            aria-pressed={is_on.to_string()} onclick={click(dispatch, Command::SetView(other))}>
+            { "Messages" }
+        </button>
     }
 }
 

@@ -63,6 +63,8 @@ pub struct RunInfo {
     pub(crate) additions: BTreeMap<WriteStep, AdditionInfo>,
     /// The lock service's display name; `None` for a generic service.
     pub service: Option<&'static str>,
+    /// Whether the lock service deliberately lets a lease last for twice its TTL.
+    pub doubles_ttl: bool,
     /// Whether the `lock-key` check accepts any member of a group, and not only the holder.
     pub(crate) checks_membership: bool,
     /// Whether a lock request compares the expiry with the requesting client's wall clock.

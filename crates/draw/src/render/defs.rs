@@ -12,10 +12,7 @@ impl Hatch {
         match self {
             Self::Pause => "pause",
             Self::Throttle => "throttle",
-            Self::Late => "late",
-            Self::Overtime => "overtime",
             Self::Fence => "fence",
-            Self::FenceDown => "fence-down",
         }
     }
 
@@ -36,13 +33,10 @@ struct Stripes {
     angle: f32,
 }
 
-const STRIPES: [Stripes; 6] = [
+const STRIPES: [Stripes; 3] = [
     Stripes { hatch: Hatch::Pause, period: 8.0, bands: &[0.6..1.4], angle: 45.0 },
     Stripes { hatch: Hatch::Throttle, period: 6.0, bands: &[0.5..1.5, 2.5..3.5], angle: 0.0 },
-    Stripes { hatch: Hatch::Late, period: 5.0, bands: &[0.6..1.4], angle: 45.0 },
-    Stripes { hatch: Hatch::Overtime, period: 7.0, bands: &[0.7..1.3], angle: 45.0 },
     Stripes { hatch: Hatch::Fence, period: 6.0, bands: &[2.4..3.6], angle: 0.0 },
-    Stripes { hatch: Hatch::FenceDown, period: 6.0, bands: &[2.4..3.6], angle: 90.0 },
 ];
 
 /// The blur on each side of a stripe's edge, in pixels. Gradients are not antialiased.

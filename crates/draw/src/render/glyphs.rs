@@ -68,7 +68,6 @@ pub(super) fn sign(sign: Sign, at: Point, radius: Px) -> [Shape; 2] {
         }
         Sign::Rejected => [disc(100, "no"), Shape::cross(at, scaled(38), "no-line")],
         Sign::Deduplicated => [disc(100, "same"), Shape::lines([dash(-22), dash(22)], "same-line")],
-        Sign::Concurrent => [disc(90, "same"), Shape::lines([dash(0)], "same-line")],
         Sign::Read => [disc(75, "same"), disc(27, "dot")],
         Sign::Harmful => {
             let triangle = vec![point(0, -108), point(112, 88), point(-112, 88), point(0, -108)];

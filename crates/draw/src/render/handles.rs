@@ -40,8 +40,8 @@ pub(super) fn lane(props: &LaneProps) -> Html {
     let LaneProps { name, frame, .. } = props;
     let process = props.process.0.to_string();
     let line_area = props.line.map(|line| {
-        let along = frame.axis_span();
-        frame.orientation.area(along, Span::around(line, MIN_TARGET.half()))
+        let x_span = frame.axis_span();
+        Area::from_spans(x_span, Span::around(line, MIN_TARGET.half()))
     });
     let others = props.handles.iter().filter(|handle| !handle.is_pause());
     html! {
@@ -76,7 +76,20 @@ pub(super) fn markers(handle: &Handle) -> Vec<Shape> {
         radius: RING_RADIUS,
         class: appearance.stroke().with("start"),
     });
-    Vec::from_iter(ring)
+    let mut shapes = Vec::from_iter(ring);
+    if let Some(center) = handle.grip {
+        shapes.extend(grip_shapes(Area::centered(center, size::GAP_S * 2, size::PILL)));
+    }
+    shapes
+}
+
+/// Returns a pill with two grooves.
+fn grip_shapes(pill: Area) -> [Shape; 2] {
+    let center = pill.middle();
+    let offset = Px::from_tenths(12);
+    let y_span = Span::around(center.y, size::GAP_L.half());
+    let grooves = [center.x - offset, center.x + offset].map(|x| y_span.vertical_at(x));
+    [Shape::rounded(pill, px(3), "pill"), Shape::lines(grooves, "pill-lines")]
 }
 
 /// Renders the handle of a step, a message, a fault or a leader transfer.
@@ -97,42 +110,43 @@ fn non_pause_handle(handle: &Handle, frame: &Frame) -> Html {
 
     // Only faults and leader transfers have a name.
     if handle.name.is_some() {
-        group.add_child(fault_grips(handle, frame));
+        group.add_child(fault_grips(handle));
     } else {
         group.add_attribute("data-grip", "end");
         group.add_child(rect(handle.area, POINT_HANDLE_RADIUS, ""));
+        let grip = handle.grip.map(|center| Area::around(center, MIN_TARGET.half()));
+        group.add_children(grip.map(|grip| rect(grip, POINT_HANDLE_RADIUS, "")));
         group.add_children(handle.stem.map(|stem| rect(stem, Px::ZERO, "stem")));
     }
     group.into()
 }
 
 /// Renders the targets that move a fault and, if it is long enough, those that resize it.
-fn fault_grips(handle: &Handle, frame: &Frame) -> Html {
+fn fault_grips(handle: &Handle) -> Html {
     /// A finger needs more than the few pixels of a thin bar.
     const MIN_THICKNESS: Px = px(18);
 
-    let orientation = frame.orientation;
     let area = handle.area.grown(px(4));
-    let along = orientation.span_along(area);
-    let bar = orientation.span_across(area);
-    let across = Span::around(bar.center(), bar.length().max(MIN_THICKNESS).half());
-    let grip = |part: &'static str, class: Option<&'static str>, along, across| {
-        let Area { x, y, w, h } = orientation.area(along, across);
+    let x_span = area.x_span();
+    let bar = area.y_span();
+    let y_span = Span::around(bar.center(), bar.length().max(MIN_THICKNESS).half());
+    let grip = |part: &'static str, class: Option<&'static str>, x_span, y_span| {
+        let Area { x, y, w, h } = Area::from_spans(x_span, y_span);
         html! { <rect {class} data-grip={part} {x} {y} width={w} height={h} rx="3" /> }
     };
 
     // A leader transfer is only a line, so it needs a visible grip.
     let is_line = handle.area.w.min(handle.area.h) == Px::ZERO;
-    let edge = |part, start: Px| grip(part, None, Span::with_length(start, size::GAP_L), across);
-    let pill = Span::around(across.center(), MIN_THICKNESS.half());
+    let edge = |part, start: Px| grip(part, None, Span::with_length(start, size::GAP_L), y_span);
+    let pill = Span::around(y_span.center(), MIN_THICKNESS.half());
     html! {
         <>
-            { grip("body", None, along, across) }
-            if handle.duration.is_some() && along.length() > MIN_TARGET {
-                { edge("start", along.start) }
-                { edge("end", along.end - size::GAP_L) }
+            { grip("body", None, x_span, y_span) }
+            if handle.duration.is_some() && x_span.length() > MIN_TARGET {
+                { edge("start", x_span.start) }
+                { edge("end", x_span.end - size::GAP_L) }
             } else if is_line {
-                { grip("body", Some("pill"), along, pill) }
+                { grip("body", Some("pill"), x_span, pill) }
             }
         </>
     }
@@ -166,7 +180,7 @@ pub(super) fn pause(props: &PauseProps) -> Html {
     let PauseProps { pause, frame, .. } = props;
     let name = pause.name.as_deref().unwrap_or_default();
     // A thin pause lies close to other shapes, so its selection ring gets no margin.
-    let is_thin = frame.orientation.span_across(pause.area).length() < size::TWO_LINES;
+    let is_thin = pause.area.y_span().length() < size::TWO_LINES;
     let ring_area = if is_thin { pause.area } else { pause.area.grown(size::GAP_S) };
     let ring = rect(ring_area, RING_RADIUS, "ring ring-body");
     let hit = rect(pause.area, Px::ZERO, "hit");
@@ -201,9 +215,6 @@ pub(super) fn pause(props: &PauseProps) -> Html {
 
 /// Renders the slider at the start or the end of a pause.
 fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
-    const GROOVE_OFFSET: Px = Px::from_tenths(12);
-
-    let orientation = frame.orientation;
     let range = pause.range;
     let is_start = part == Part::Start;
     let edge = if is_start { "start" } else { "end" };
@@ -217,25 +228,24 @@ fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
     let at = frame.scale.x_from_instant(values.now);
 
     // On a short pause the target extends outward, so that the body can still be grabbed.
-    let inward = MIN_TARGET.half().min(orientation.span_along(pause.area).length() / 4);
+    let inward = MIN_TARGET.half().min(pause.area.x_span().length() / 4);
     let outward = MIN_TARGET - inward;
     let target = Span::with_length(at - if is_start { outward } else { inward }, MIN_TARGET);
 
-    let block = orientation.span_across(pause.area);
+    let block = pause.area.y_span();
     let centered = |thickness: Px| Span::around(block.center(), thickness.half());
-    let hit = orientation.area(target, centered(block.length().max(MIN_TARGET)));
+    let hit = Area::from_spans(target, centered(block.length().max(MIN_TARGET)));
     let pill =
-        orientation.area(Span::around(at, size::GAP_S), centered(block.length().min(size::PILL)));
-    let grooves = [at - GROOVE_OFFSET, at + GROOVE_OFFSET]
-        .map(|at| orientation.line_across(at, centered(size::GAP_L)));
+        Area::from_spans(Span::around(at, size::GAP_S), centered(block.length().min(size::PILL)));
+    let [body, grooves] = grip_shapes(pill);
 
     let mut group = item_group(pause.item, "grip grip-edge", format!("{}-{edge}", pause.test_id));
     make_time_slider(&mut group, frame, &format!("{name} {edge}"), values);
     group.add_attribute("data-grip", edge);
     group.add_child(plain(&[
         Shape::rect(hit, "hit"),
-        Shape::rounded(pill, px(3), "pill"),
-        Shape::lines(grooves, "pill-lines"),
+        body,
+        grooves,
         Shape::rounded(pill.grown(px(3)), px(5), "ring"),
     ]));
     group.into()
@@ -272,11 +282,10 @@ pub(super) struct KnobProps {
     pub is_repeat: bool,
     /// The name of the lane that the knob sits on.
     pub lane: String,
-    pub frame: Frame,
 }
 
 /// Renders the knob of a slider.
-pub(super) fn knob(KnobProps { knob, index, is_repeat, lane, frame }: &KnobProps) -> Html {
+pub(super) fn knob(KnobProps { knob, index, is_repeat, lane }: &KnobProps) -> Html {
     let slider = &knob.slider;
     let mut group = VTag::new("g");
     let edge = if matches!(slider.target, Target::Start(_)) { "body" } else { "end" };
@@ -299,7 +308,7 @@ pub(super) fn knob(KnobProps { knob, index, is_repeat, lane, frame }: &KnobProps
     group.add_attribute("data-control", slider.pointer.clone());
     group.add_attribute("data-value", slider.file_value().unwrap_or_default());
     group.add_attribute("data-direction", knob.direction().to_string());
-    add_slider_attributes(&mut group, frame, &slider.name, knob.aria_values(), slider.text());
+    add_slider_attributes(&mut group, &slider.name, knob.aria_values(), slider.text());
     group.add_child(plain(&knob.shapes));
     html! {
         <g>
@@ -324,13 +333,12 @@ pub(super) fn make_time_slider(
     let micros = |at: Instant| at.micros() as i64;
     let values =
         SliderValues { min: micros(min.min(now)), now: micros(now), max: micros(max.max(now)) };
-    add_slider_attributes(group, frame, name, values, frame.time(now));
+    add_slider_attributes(group, name, values, frame.time(now));
 }
 
 /// Adds the ARIA attributes of a slider. The numbers are in millionths.
 fn add_slider_attributes(
     group: &mut VTag,
-    frame: &Frame,
     name: &str,
     SliderValues { min, now, max }: SliderValues<i64>,
     text: String,
@@ -338,7 +346,7 @@ fn add_slider_attributes(
     group.add_attribute("role", "slider");
     group.add_attribute("tabindex", "0");
     group.add_attribute("aria-label", name.to_owned());
-    group.add_attribute("aria-orientation", frame.orientation.aria());
+
     group.add_attribute("aria-valuemin", format_millionths(min));
     group.add_attribute("aria-valuemax", format_millionths(max));
     group.add_attribute("aria-valuenow", format_millionths(now));

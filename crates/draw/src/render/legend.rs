@@ -1,14 +1,14 @@
 //! The key to a drawing's symbols.
 //!
-//! Each view has a table of entries. A swatch uses the same CSS classes as the drawing, so it
-//! follows the theme; `h0` and `h1` are the colors of the first two clients or replicas.
+//! Locks and Raft groups each have a table of entries. A swatch uses the same CSS classes as the
+//! drawing, so it follows the theme; `h0` and `h1` are the colors of the first two clients.
 
 use leaseline::trace::RunInfo;
 use yew::{Html, html};
 
 use super::glyphs;
 use super::shape::plain;
-use crate::view::{Hatch, Point, Sign, ViewMode, px};
+use crate::view::{Hatch, Point, Sign, px};
 
 /// One layer of a 26 × 14 px swatch.
 enum Layer {
@@ -24,40 +24,24 @@ use Layer::{Hatched, Path, Symbol};
 /// The meaning of a symbol, and the layers of its swatch from back to front.
 type Entry = (&'static str, &'static [Layer]);
 
-// SVG path data: a thin rectangle, a thick one, and a vertical line at their right end.
+// SVG path data: a thin rectangle and a thick one.
 const BAND: &str = "M.5 3h25v8h-25z";
 const BAR: &str = "M.5 2h25v10h-25z";
-const END_MARK: &str = "M24.5 1v12";
 const PAUSE: Entry = ("pause", &[Hatched(Hatch::Pause, "pause", BAR)]);
 const FAULT: Entry = ("partition or other fault", &[Path("fault", BAR)]);
 const START: Entry =
     ("the client's start", &[Path("start h0-line", "M8 7a5 5 0 0 0 10 0A5 5 0 0 0 8 7")]);
-const OVERLAP: &[Layer] = &[Path("wash", BAR), Path("wash-edge", "M.5 1v12M25.5 1v12")];
+const MESSAGES: Entry = (
+    "request and response, with Messages on",
+    &[
+        Path("m plain-line", "M0 4h20"),
+        Path("m plain-line reply", "M26 11h-20"),
+        Path("dot", "m26 4-6 2.4v-4.8zM0 11l6 2.4v-4.8z"),
+    ],
+);
 const FENCE: &[Layer] = &[Hatched(Hatch::Fence, "", "M0 3h26v11H0z"), Path("step", "M0 3h26")];
 
 const LOCK: &[Entry] = &[
-    ("who really holds the lease", &[Path("h0", "M.5 2h11v10H.5z"), Path("h1", "M14 2h11v10H14z")]),
-    (
-        "still held after its TTL",
-        &[Path("h0-tint overtime", BAR), Hatched(Hatch::Overtime, "", BAR)],
-    ),
-    START,
-    ("client believes", &[Path("h0-tint", BAND)]),
-    ("believes after expiry", &[Hatched(Hatch::Late, "late", BAND)]),
-    ("both believe", OVERLAP),
-    PAUSE,
-    (
-        "request, response",
-        &[
-            Path("m plain-line", "M0 4h20"),
-            Path("m plain-line reply", "M26 11h-20"),
-            Path("dot", "m26 4-6 2.4v-4.8zM0 11l6 2.4v-4.8z"),
-        ],
-    ),
-    ("request denied", &[Path("refusal", "M8 7a5 5 0 0 0 10 0A5 5 0 0 0 8 7m1.7 3.3 6.6-6.6")]),
-];
-
-const SIMPLE_LOCK: &[Entry] = &[
     ("who holds the lock", &[Path("h0", "M.5 2h11v10H.5z"), Path("h1", "M14 2h11v10H14z")]),
     ("renewal", &[Path("h0", BAR), Path("notch", "M9 1l4 7 4-7")]),
     START,
@@ -76,27 +60,11 @@ const SIMPLE_LOCK: &[Entry] = &[
     FAULT,
     ("crash or lost message", &[Path("lost", "M8 2l10 10M18 2 8 12")]),
     ("clean shutdown", &[Path("shutdown", "M8 2h10v10H8z")]),
+    ("two clients think they hold the lock", &[Path("wash", BAR)]),
+    ("lower tokens are rejected", FENCE),
 ];
 
 const RAFT: &[Entry] = &[
-    (
-        "the leader's lease, on its own clock",
-        &[Path("h0-tint", BAND), Path("post h0-line", END_MARK)],
-    ),
-    ("votes for nobody else, on its own clock", &[Path("promise", BAND), Path("post", END_MARK)]),
-    ("the lease is relied on for too long", &[Hatched(Hatch::Late, "bare", BAND)]),
-    ("nobody else can lead", &[Path("alone", BAR), Path("wall", END_MARK)]),
-    ("two leaders would answer", OVERLAP),
-    (
-        "heartbeats; the lease counts from the thick one",
-        &[Path("beat h0-line", "M4 1l1 12M12 1l1 12"), Path("beat counted h0-line", "M20 1l1 12")],
-    ),
-    ("lost heartbeats", &[Path("beat unheard", "M6 1v12M19 1v12")]),
-    FAULT,
-    PAUSE,
-];
-
-const SIMPLE_RAFT: &[Entry] = &[
     ("leader, follower", &[Path("h0", "M.5 2h11v10H.5z"), Path("follower", "M14 2h11v10H14z")]),
     ("lease or promise, on its owner's clock", &[Path("h0-tint", BAND)]),
     ("the lease is relied on for too long", &[Path("cell-wrong", BAND)]),
@@ -112,33 +80,9 @@ const SIMPLE_RAFT: &[Entry] = &[
     ("lower terms are rejected", FENCE),
 ];
 
-const RESOURCE: &[Entry] = &[
-    ("write accepted", &[Symbol(Sign::Accepted)]),
-    ("write accepted, but late", &[Symbol(Sign::Late)]),
-    ("write rejected", &[Symbol(Sign::Rejected)]),
-    ("write accepted, and it does harm", &[Symbol(Sign::Harmful)]),
-];
-
-const REGISTER: &[Entry] = &[
-    ("fresh read, or a write", &[Symbol(Sign::Accepted)]),
-    ("stale read, or a lost update", &[Symbol(Sign::Harmful)]),
-    (
-        "old but allowed: the read was sent before the newer value was known",
-        &[Symbol(Sign::Concurrent)],
-    ),
-];
-
 /// Renders the legend for a run. It reuses the hatches of the drawing whose id prefix is `id`.
-pub fn legend(info: &RunInfo, view: ViewMode, id: &str) -> Html {
-    let sections: &[&[Entry]] = match &info.group {
-        None if view == ViewMode::Simple => &[SIMPLE_LOCK, &[("lower tokens are rejected", FENCE)]],
-        None => &[LOCK, RESOURCE, &[("tokens rejected from here on", FENCE)]],
-        Some(_) if view == ViewMode::Simple => &[SIMPLE_RAFT],
-        Some(group) if group.writes_externally => {
-            &[RAFT, RESOURCE, &[("lower terms are rejected", FENCE)]]
-        }
-        Some(_) => &[RAFT, REGISTER],
-    };
+pub fn legend(info: &RunInfo, id: &str) -> Html {
+    let sections = [if info.group.is_some() { RAFT } else { LOCK }, &[MESSAGES]];
     let layer = |layer: &Layer| match *layer {
         Path(class, d) => html! { <path {class} {d} /> },
         Hatched(hatch, class, d) => html! { <path {class} {d} fill={hatch.fill(id)} /> },

@@ -105,7 +105,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
     let chip = playhead.map(|at| ChipProps { frame: *frame, at, editable: *editable });
 
     html! {
-        <svg class={frame.svg_class()} data-testid="timeline" width={size.x} height={size.y}
+        <svg class="ll" data-testid="timeline" width={size.x} height={size.y}
             viewBox={view_box} role={if *editable { "group" } else { "img" }}
             aria-label={scene.summary.clone()}>
             { part(renderer.clone(), defs::hatches) }
@@ -221,7 +221,7 @@ fn knob(scene: &Scene, index: usize) -> Option<Html> {
     let is_repeat = scene.knobs[..index].iter().any(|other| other.slider.pointer == *pointer);
     let key = if is_repeat { format!("{pointer}#{index}") } else { pointer.clone() };
     let lane = scene.lane(knob.process)?.name.clone();
-    let props = KnobProps { knob: knob.clone(), index, is_repeat, lane, frame: scene.frame };
+    let props = KnobProps { knob: knob.clone(), index, is_repeat, lane };
     Some(keyed(key, props, handles::knob))
 }
 

@@ -9,7 +9,7 @@ use yew::{Html, html};
 use super::handles::{make_time_slider, within_run};
 use super::shape::{plain, rect, text};
 use crate::view::control::SliderValues;
-use crate::view::{Area, Frame, Label, Px, Shape, Span, ViewMode, px, size};
+use crate::view::{Area, Frame, Label, Px, Shape, Span, px, size};
 
 #[derive(PartialEq)]
 pub(super) struct TickLabelProps {
@@ -33,8 +33,8 @@ pub(super) struct ChipProps {
 
 /// Renders the playhead's line, which extends slightly past the lanes.
 pub(super) fn line(frame: &Frame, at: Instant) -> Html {
-    let across = Span::new(frame.lanes.start, frame.lanes.end + size::GAP_M);
-    plain(&[Shape::lines([frame.line_at(at, across)], "ph")])
+    let y_span = Span::new(frame.lanes.start, frame.lanes.end + size::GAP_M);
+    plain(&[Shape::lines([frame.line_at(at, y_span)], "ph")])
 }
 
 /// Renders the tick labels that the playhead's chip does not cover.
@@ -68,7 +68,7 @@ pub(super) fn chip(ChipProps { frame, at, editable }: &ChipProps) -> Html {
     }
     group.add_child(plain(&shapes));
 
-    if *editable && frame.view == ViewMode::Simple {
+    if *editable {
         // Arrows on both sides show that the chip can be dragged.
         let left = area.x - px(3);
         let right = area.right() + px(3);

@@ -80,10 +80,10 @@ impl Renderer {
                 attributes.role = Some("group");
                 attributes.name = Some(summary.clone());
             }
-            Subject::Fold(bracket) if self.editable => {
+            Subject::Fold if self.editable => {
                 attributes.role = Some("button");
-                attributes.name.clone_from(&figure.title);
-                attributes.fold = Some(bracket.encode());
+                attributes.name = Some("Show every repeated message".to_owned());
+                attributes.fold = Some(String::new());
             }
             Subject::Grant { token, .. } => attributes.token = token,
             Subject::Operation { outcome, stale, late, .. } => {
@@ -184,8 +184,7 @@ pub(super) fn text(label: &Label, class: &dyn Display) -> Html {
     };
     let Point { x, y } = label.at;
     html! {
-        <text class={format!("{tone} {class}")} {x} {y} text-anchor={anchor}
-            transform={label.rotated.then(|| format!("rotate(90 {x} {y})"))}>
+        <text class={format!("{tone} {class}")} {x} {y} text-anchor={anchor}>
             { typeset(&label.text) }
             if let Some(full) = &label.full { <title>{ typeset(full) }</title> }
         </text>

@@ -22,7 +22,7 @@ pub fn summary(run: &Run, at: Option<Instant>, shows_cost: bool) -> Html {
             }) }
             if let Some(cost) = cost {
                 <strong data-testid="data-cost">
-                    <svg class="ll is-simple" width="18" height="18" aria-hidden="true">{ plain(&[warning]) }</svg>
+                    <svg class="ll" width="18" height="18" aria-hidden="true">{ plain(&[warning]) }</svg>
                     { cost }
                 </strong>
             }

@@ -31,7 +31,7 @@ fn render_picture(layout: Layout) -> String {
 #[test]
 fn test_ids_are_present_and_unique() {
     for layout in [Layout::full(1034), Layout::full(390), Layout::minimal(760)] {
-        let svg = render_editable(layout);
+        let svg = render_editable(layout.with_view(crate::view::ViewMode::Detailed));
         for id in [
             "timeline",
             "lane-A",
@@ -44,8 +44,7 @@ fn test_ids_are_present_and_unique() {
             "step-A-3",
             "step-B-1",
             "message-A.write#1",
-            "message-A.write#1.reply",
-            "message-B.acquire#1.try2",
+            "message-A.acquire#1.reply",
             "grant-1",
             "grant-2",
             "write-A-1",
@@ -89,16 +88,16 @@ fn dragging_a_pause_keeps_the_other_handles() {
         let picture = TimelineProps::picture(scene("paused-holder"), "ll");
         render_to_string(TimelineProps { before_drag, editable: true, ..picture }, timeline)
     };
-    // Returns the tooltip of the handle on the response to A's write.
+    // Returns the tooltip of the handle on A's write.
     let title = |svg: &str| {
-        let (_, handle) = svg.split_once("data-testid=\"head-A.write#1.reply\"").unwrap();
+        let (_, handle) = svg.split_once("data-testid=\"head-A.write#1\"").unwrap();
         let (_, title) = handle.split_once("<title>").unwrap();
         title.split_once("</title>").unwrap().0.to_owned()
     };
 
-    assert!(title(&draw(None)).contains("arrives at 15.4"));
+    assert!(title(&draw(None)).contains("arrives at 15.3"));
     let svg = draw(Some(scene("paused-holder, no pause")));
-    assert!(title(&svg).contains("arrives at 9.2"), "expected the old title: {}", title(&svg));
+    assert!(title(&svg).contains("arrives at 9.1"), "expected the old title: {}", title(&svg));
     assert!(svg.contains("data-testid=\"write-A-1\" data-outcome=\"rejected\""), "shapes update");
 }
 
@@ -124,9 +123,9 @@ fn strip_classes(svg: &str) -> String {
 
 #[test]
 fn marks_differ_without_their_colors() {
-    use Sign::{Accepted, Concurrent, Deduplicated, Harmful, Read, Rejected};
+    use Sign::{Accepted, Deduplicated, Harmful, Read, Rejected};
     let at = Point::default();
-    let signs = [Accepted, Concurrent, Deduplicated, Read, Rejected, Harmful];
+    let signs = [Accepted, Deduplicated, Read, Rejected, Harmful];
     let signs = signs.map(|sign| Shape::Sign { at, radius: size::SIGN, sign });
     let badges = (0..6).map(|badge| glyphs::badge(Appearance { hue: 0, badge }, at, "h0".into()));
     let mut seen = BTreeSet::new();
@@ -151,12 +150,4 @@ fn fill_references_resolve() {
     for name in names {
         assert!(svg.contains(&format!(" id=\"{name}\"")), "no element has the id {name}");
     }
-}
-
-#[test]
-fn belief_after_expiry_is_hatched_and_not_only_colored() {
-    let svg = render_picture(Layout::full(1034));
-    let late =
-        svg.split("<rect").find(|rect| rect.contains("class=\"late\"")).expect("it is drawn");
-    assert!(late.contains("fill=\"url(#ll-late)\""), "{late}");
 }

@@ -1,33 +1,28 @@
-//! The time axis, the grid, and the playhead's chip.
+//! The time axis and the playhead's chip.
 
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
 
+use super::Font;
 use super::frame::AXIS_TO_BASELINE;
-use super::ticks::{ticks, without_unit};
+use super::ticks::ticks;
 use super::{Anchor, Area, Canvas, Depth, Frame, Label, Point, Px, Shape, Span, Tone, px};
 
-/// Draws the axis and the grid, and returns the tick labels.
+/// Draws the axis, and returns the tick labels.
 pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
-    let Canvas { frame, metrics, strategy, .. } = *canvas;
-    let grid_span = Span::new(frame.lanes.start, frame.lanes.end.max(frame.axis));
+    let Canvas { frame, metrics, .. } = *canvas;
     let mut axis = vec![frame.full_line(frame.axis)];
-    let mut grid = Vec::new();
     let mut labels = Vec::new();
     for tick in ticks(&frame.scale, frame.time_format, metrics.tick_spacing) {
-        let length = if tick.text.is_some() { metrics.major_tick } else { metrics.minor_tick };
+        let length = if tick.text.is_some() { px(5) } else { Px::ZERO };
         axis.push(frame.line_at(tick.at, Span::with_length(frame.axis, length)));
         if let Some(text) = &tick.text {
-            let text = if metrics.terse { without_unit(text) } else { text };
-            grid.push(frame.line_at(tick.at, grid_span));
-            labels.push(strategy.tick_label(frame, frame.along(tick.at), text));
+            labels.push(tick_label(frame, frame.x(tick.at), text));
         }
     }
 
-    // The Simple view has no grid. It names its axis instead, unless that shows the time of day.
-    if !canvas.is_simple() {
-        canvas.add(Depth::Grid, Shape::lines(grid, "grid"));
-    } else if frame.time_format.start.is_none() {
+    // An axis that shows the time of day needs no name.
+    if frame.time_format.start.is_none() {
         let at = Point::new(frame.margin(), frame.axis + AXIS_TO_BASELINE);
         labels.push(Label::new("time →", at, Anchor::Start, Tone::Number).with_class("axis-name"));
     }
@@ -38,9 +33,15 @@ pub(super) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
         let Some(area) = frame.area(gap, frame.lanes) else { continue };
         canvas.add(Depth::Grid, Shape::rect(area, "break"));
         let duration = describe::duration(gap.duration());
-        labels.push(strategy.tick_label(frame, frame.span(gap).center(), &duration));
+        labels.push(tick_label(frame, frame.span(gap).center(), &duration));
     }
     labels
+}
+
+fn tick_label(frame: &Frame, x: Px, text: &str) -> Label {
+    let max_x = frame.size.x - px(2) - Font::SMALL.width(text).half();
+    let at = Point::new(x.min(max_x), frame.axis + AXIS_TO_BASELINE);
+    Label::new(text, at, Anchor::Middle, Tone::Number)
 }
 
 impl Frame {
@@ -50,23 +51,20 @@ impl Frame {
         /// The distance by which the notch reaches into the chip.
         const NOTCH_OVERLAP: Px = Px::from_tenths(5);
 
-        let orientation = self.orientation;
-        let along = self.along(at);
+        let x = self.x(at);
         let time = self.time(at);
-        let (area, text) = orientation.strategy().playhead_chip(self, along, &time);
+        let w = Font::SMALL_BOLD.width(&time).max(px(34)) + px(14);
+        let left = (x - w.half()).min(self.size.x - w);
+        let area = Area { x: left, y: self.axis + NOTCH_SIZE, w, h: px(20) };
 
         // The notch points at the lanes.
-        let across = orientation.span_across(area);
-        let (base, tip) = if across.start > self.axis {
-            (across.start + NOTCH_OVERLAP, across.start - NOTCH_SIZE)
-        } else {
-            (across.end - NOTCH_OVERLAP, across.end + NOTCH_SIZE)
-        };
-        let (left, right) = orientation.line_along(Span::around(along, NOTCH_SIZE), base);
+        let base = area.y + NOTCH_OVERLAP;
+        let tip = area.y - NOTCH_SIZE;
+        let (left, right) = Span::around(x, NOTCH_SIZE).horizontal_at(base);
         // A triangle, from one end of its base to the tip and on to the other end.
-        let notch = Shape::polyline(vec![left, orientation.point(along, tip), right], "chip");
+        let notch = Shape::polyline(vec![left, Point::new(x, tip), right], "chip");
         let label =
-            Label::centered(text, area.middle(), Tone::Number).with_class("chip-text quiet");
+            Label::centered(&time, area.middle(), Tone::Number).with_class("chip-text quiet");
         (area, [Shape::rounded(area, px(3), "chip"), notch, label.into()])
     }
 }

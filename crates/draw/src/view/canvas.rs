@@ -5,6 +5,8 @@
 //! [`Site`] that they annotate. They are placed later, when the obstacles are known, and dropped if
 //! there is no room.
 
+use crate::view::Folding;
+use crate::view::scene::MessageCaption;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -20,13 +22,12 @@ use super::control::{Rail, RateBar, Target};
 use super::gesture::TimelineItem;
 use super::labels::Owner;
 use super::mark::Symbols;
-use super::orientation::Strategy;
 use super::scene::Stack;
 use super::series::Series;
 use super::{
-    Anchor, Appearance, Area, Class, Density, Depth, Figure, Folds, Font, Frame, Handle, Heading,
-    LabelRequest, Lane, Layout, Mark, MarkKind, Metrics, Moment, Orientation, Outline, Placer,
-    Point, Px, Room, SceneOptions, Shape, Site, Span, Subject, Tone, px, size,
+    Anchor, Appearance, Area, Class, Depth, Figure, Font, Frame, Handle, Heading, LabelRequest,
+    Lane, Layout, Mark, MarkKind, Metrics, Moment, Outline, Placer, Point, Px, Room, SceneOptions,
+    Shape, Site, Span, Subject, Tone, px, size,
 };
 
 /// The maximum number of labels placed in one pass. This bounds the work, and more would not fit.
@@ -82,6 +83,20 @@ struct ShadedArea {
     text_class: &'static str,
 }
 
+/// What a click on a label does.
+#[derive(Clone, Copy)]
+pub(super) enum LabelAction {
+    /// Opens a message, as a click on its arrow does.
+    Open(MessageName),
+    /// Draws each of the messages that the label counts.
+    Unfold,
+}
+
+struct ActiveMark {
+    mark: Mark,
+    action: LabelAction,
+}
+
 struct QueuedLabel {
     priority: Priority,
     /// The index of the lane that gets the label, or `None` for the background.
@@ -102,25 +117,23 @@ pub(super) struct Canvas<'a> {
     pub options: &'a SceneOptions<'a>,
     pub frame: &'a Frame,
     pub metrics: &'a Metrics,
-    /// The rules for text in the drawing's orientation.
-    pub strategy: &'static dyn Strategy,
-    /// The repeated requests that are hidden behind brackets.
-    pub folds: Folds,
-    /// The requests that the Simple view draws as bands.
+    /// The requests that the timeline draws as bands.
     pub series: Series,
     pub symbols: Symbols,
     /// The space that labels must avoid.
     pub placer: Placer,
-    /// The extent of the lock service's bars across the time axis, once its lane is drawn.
+    /// The vertical extent of the lock service's bars, once its lane is drawn.
     pub lease_bar: Option<Span>,
     /// Reads and writes, sorted by the record of their request.
     operations: Vec<&'a Operation>,
     shaded_areas: Vec<ShadedArea>,
     queued_labels: Vec<QueuedLabel>,
+    /// The marks whose labels respond to a click.
+    active_marks: Vec<ActiveMark>,
     /// The lines along which knobs slide, as far as the lanes have set any.
     rails: Vec<Rail>,
-    /// The centers of the marks drawn so far, by the record of their operation.
-    marks: BTreeMap<RecordId, Point>,
+    /// The centers of the signs drawn so far, by the record of their operation.
+    signs: BTreeMap<RecordId, Point>,
     background: Stack,
     lanes: Vec<Lane>,
     /// An index into `lanes`, or `None` for the background.
@@ -134,7 +147,6 @@ impl<'a> Canvas<'a> {
         options: &'a SceneOptions<'a>,
         frame: &'a Frame,
         metrics: &'a Metrics,
-        folds: Folds,
     ) -> Self {
         let history = &run.report.history;
         let mut operations: Vec<_> = history.writes.iter().chain(&history.reads).collect();
@@ -147,8 +159,6 @@ impl<'a> Canvas<'a> {
             options,
             frame,
             metrics,
-            strategy: frame.orientation.strategy(),
-            folds,
             series: Series::default(),
             symbols: Symbols::default(),
             placer: Placer::new(frame.bounds()),
@@ -156,8 +166,9 @@ impl<'a> Canvas<'a> {
             operations,
             shaded_areas: Vec::new(),
             queued_labels: Vec::new(),
+            active_marks: Vec::new(),
             rails: Vec::new(),
-            marks: BTreeMap::new(),
+            signs: BTreeMap::new(),
             background: Stack::default(),
             lanes: Vec::new(),
             current_lane: None,
@@ -186,19 +197,19 @@ impl<'a> Canvas<'a> {
         self.operations.get(index).copied().filter(|op| op.sent_record == Some(request))
     }
 
-    /// Notes where an operation's mark is, so that a handle can be attached to it later.
-    pub(super) fn register_mark(&mut self, operation: RecordId, at: Point) {
-        self.marks.insert(operation, at);
+    /// Notes where an operation's sign is, so that a handle can be attached to it later.
+    pub(super) fn register_sign(&mut self, operation: RecordId, at: Point) {
+        self.signs.insert(operation, at);
     }
 
-    /// Returns the center of the mark in which a request ends, if it has been drawn.
-    pub(super) fn mark_of(&self, request: RecordId) -> Option<Point> {
-        self.marks.get(&self.operation(request)?.record).copied()
+    /// Returns the center of the sign in which a request ends, if it has been drawn.
+    pub(super) fn sign_of_request(&self, request: RecordId) -> Option<Point> {
+        self.signs.get(&self.operation(request)?.record).copied()
     }
 
     /// Returns the center of an operation's sign, if it has been drawn.
     pub(super) fn sign_of(&self, op: &Operation) -> Option<Point> {
-        self.marks.get(&op.record).copied()
+        self.signs.get(&op.record).copied()
     }
 
     /// Returns the scenario's fault of a message, if it has one.
@@ -220,6 +231,18 @@ impl<'a> Canvas<'a> {
         mark
     }
 
+    /// Makes the labels of a mark respond to a click.
+    pub(super) fn set_label_action(&mut self, mark: Mark, action: LabelAction) {
+        self.active_marks.push(ActiveMark { mark, action });
+    }
+
+    /// Makes a click on `area` open a message.
+    pub(super) fn add_caption(&mut self, area: Area, message: MessageName) {
+        if let Some(index) = self.current_lane {
+            self.lanes[index].captions.push(MessageCaption { area, message });
+        }
+    }
+
     /// Returns the priority of the label of the pause or fault that starts with `record`.
     pub(super) fn fault_priority(&self, record: RecordId) -> Priority {
         if self.run.report.blames(record) { Priority::Headline } else { Priority::Fault }
@@ -234,10 +257,6 @@ impl<'a> Canvas<'a> {
         texts
     }
 
-    pub(super) const fn is_simple(&self) -> bool {
-        self.layout.is_simple()
-    }
-
     /// Returns whether the tokens that `process` receives are drawn.
     pub(super) fn shows_tokens(&self, process: ProcessId) -> bool {
         self.layout.layers.tokens && self.info.sees_tokens(process)
@@ -248,20 +267,12 @@ impl<'a> Canvas<'a> {
         self.options.token_name.unwrap_or("token")
     }
 
-    /// Returns the default heading of a process. `notes` appear only in detailed drawings.
-    pub(super) fn heading(
-        &self,
-        process: ProcessId,
-        lane: Span,
-        baseline: Px,
-        notes: Vec<String>,
-    ) -> Heading {
+    /// Returns the default heading of a process.
+    pub(super) fn heading(&self, process: ProcessId, lane: Span, baseline: Px) -> Heading {
         let name = self.info.name(process);
         let mut names = vec![describe::heading(self.info, process), name.to_owned()];
         names.extend(distinctive_ending(name, &self.info.names).map(str::to_owned));
-        let is_detailed = self.layout.density == Density::Full && self.layout.layers.remarks;
-        let notes = if is_detailed && !self.is_simple() { notes } else { Vec::new() };
-        Heading { lane, baseline, names, notes, ..Heading::default() }
+        Heading { lane, baseline, names, ..Heading::default() }
     }
 
     /// Writes the first of `texts` that fits below the name of a lane, whose line is at `line`.
@@ -280,8 +291,8 @@ impl<'a> Canvas<'a> {
         }
     }
 
-    /// Adds a lane and makes it current. `line` is the position of its main line across the time
-    /// axis, and `summary` describes the lane for screen readers.
+    /// Adds a lane and makes it current. `line` is the y of its main line, and
+    /// `summary` describes the lane for screen readers.
     pub(super) fn begin_lane(
         &mut self,
         process: ProcessId,
@@ -291,8 +302,8 @@ impl<'a> Canvas<'a> {
         summary: String,
     ) {
         self.apply_custom_title(name, &mut heading);
-        let area = self.frame.orientation.area(self.frame.edge_to_edge(), heading.lane);
-        let name_shapes = self.strategy.heading(self.frame, &heading);
+        let area = Area::from_spans(self.frame.edge_to_edge(), heading.lane);
+        let name_shapes = heading.shapes(self.frame);
         let name_area = self.name_area(&heading, &name_shapes);
         let is_replica = self.info.group.is_some() && self.info.role(process) == Role::Service;
 
@@ -306,6 +317,7 @@ impl<'a> Canvas<'a> {
             can_pause: is_replica || self.info.role(process) == Role::Client,
             stack: Stack::default(),
             handles: Rc::default(),
+            captions: Vec::new(),
         });
 
         let mut shapes = vec![Shape::rect(area, "ground")];
@@ -319,12 +331,9 @@ impl<'a> Canvas<'a> {
         let custom = self.options.headings.iter().find(|(lane, _)| lane == name);
         let Some((_, title)) = custom else { return };
         let title = describe::capitalized(title);
-        // In a vertical layout, a long title gives up its indent to fit the lane.
-        let spare_width = heading.lane.length() - size::GAP_M - Tone::Name.font().width(&title);
-        heading.indent = heading.indent.min(spare_width);
 
         // A title such as "Program A" can be shortened to the name that it ends with.
-        let can_shorten = self.is_simple() && title.ends_with(name) && heading.appearance.is_some();
+        let can_shorten = title.ends_with(name) && heading.appearance.is_some();
         heading.names = if can_shorten { vec![title, name.to_owned()] } else { vec![title] };
     }
 
@@ -343,12 +352,10 @@ impl<'a> Canvas<'a> {
         let height = (content.h + size::OVERHANG * 2).max(Handle::MIN_TARGET);
         let mut area = Area::centered(content.middle(), width, height);
 
-        if self.frame.orientation == Orientation::Horizontal {
-            // Text widths are estimates, so only a button that fills the gutter looks aligned.
-            let gutter_end = self.frame.scale.start() - heading.reserved_width.max(Px::ZERO);
-            area.x = self.frame.margin() - OVERHANG;
-            area.w = (gutter_end - size::GAP_S).max(content.right()) - area.x;
-        }
+        // Text widths are estimates, so only a button that fills the gutter looks aligned.
+        let gutter_end = self.frame.scale.start() - heading.reserved_width.max(Px::ZERO);
+        area.x = self.frame.margin() - OVERHANG;
+        area.w = (gutter_end - size::GAP_S).max(content.right()) - area.x;
         Some(Area { x: area.x.max(Px::ZERO), y: area.y.max(Px::ZERO), ..area })
     }
 
@@ -357,27 +364,17 @@ impl<'a> Canvas<'a> {
         self.current_lane = self.lanes.iter().position(|lane| Some(lane.process) == process);
     }
 
-    /// Returns the extent of the current lane across the time axis.
+    /// Returns the vertical extent of the current lane.
     pub(super) fn lane_span(&self) -> Span {
         match self.current_lane {
-            Some(index) => self.frame.orientation.span_across(self.lanes[index].area),
+            Some(index) => self.lanes[index].area.y_span(),
             None => self.frame.lanes,
         }
     }
 
-    /// Draws a line between the current lane and the previous one, unless labels may span lanes.
-    pub(super) fn draw_separator(&mut self) {
-        let frame = self.frame;
-        let edge = self.lane_span().start;
-        if self.metrics.confines_labels && !self.is_simple() && edge > frame.lanes.start {
-            let line = frame.orientation.line_along(frame.edge_to_edge(), edge);
-            self.add(Depth::Grid, Shape::lines([line], "sep"));
-        }
-    }
-
     /// Draws a faint line along the whole time axis.
-    pub(super) fn draw_baseline(&mut self, across: Px) {
-        let line = self.frame.full_line(across);
+    pub(super) fn draw_baseline(&mut self, y: Px) {
+        let line = self.frame.full_line(y);
         self.add(Depth::Grid, Shape::lines([line], "sep"));
     }
 
@@ -413,9 +410,9 @@ impl<'a> Canvas<'a> {
         })
     }
 
-    /// Puts the knob of `target` at `across` instead of on its lane's line. The first call wins.
-    pub(super) fn set_rail(&mut self, target: Target, across: Px) {
-        self.rails.push(Rail { target, across, bar: None });
+    /// Puts the knob of `target` at `y` instead of on its lane's line. The first call wins.
+    pub(super) fn set_rail(&mut self, target: Target, y: Px) {
+        self.rails.push(Rail { target, y, bar: None });
     }
 
     /// Puts the knob of a clock rate or the drift allowance at the end of a process's bar.
@@ -426,8 +423,8 @@ impl<'a> Canvas<'a> {
         range: TimeRange,
         bar: Span,
     ) {
-        let across = bar.center();
-        self.rails.push(Rail { target, across, bar: Some(RateBar { process, range }) });
+        let y = bar.center();
+        self.rails.push(Rail { target, y, bar: Some(RateBar { process, range }) });
     }
 
     pub(super) fn find_rail(&self, target: Target) -> Option<Rail> {
@@ -435,14 +432,8 @@ impl<'a> Canvas<'a> {
     }
 
     /// Returns the visible part of a bar and keeps labels off it.
-    pub(super) fn reserve(&mut self, range: TimeRange, across: Span) -> Option<Area> {
-        self.frame.area(range, across).inspect(|area| self.placer.block(*area))
-    }
-
-    /// Draws the visible part of a bar and keeps labels off it.
-    pub(super) fn draw_bar(&mut self, range: TimeRange, across: Span, class: impl Into<Class>) {
-        let area = self.reserve(range, across);
-        self.extend(Depth::Bars, area.map(|area| Shape::rect(area, class)));
+    pub(super) fn reserve(&mut self, range: TimeRange, y_span: Span) -> Option<Area> {
+        self.frame.area(range, y_span).inspect(|area| self.placer.block(*area))
     }
 
     /// Writes the first of `texts` that fits at the start of a bar.
@@ -450,12 +441,12 @@ impl<'a> Canvas<'a> {
         &mut self,
         texts: &[String],
         range: TimeRange,
-        across: Span,
+        y_span: Span,
         tone: Tone,
         class: impl Into<Class>,
     ) {
-        let along = self.frame.span(range).inset(BAR_TEXT_INDENT, size::GAP_S);
-        let label = self.frame.fit(texts, along, across.center(), Anchor::Start, tone);
+        let x_span = self.frame.span(range).inset(BAR_TEXT_INDENT, size::GAP_S);
+        let label = self.frame.fit(texts, x_span, y_span.center(), Anchor::Start, tone);
         self.extend(Depth::BarText, label.map(|label| label.with_class(class)));
     }
 
@@ -464,12 +455,12 @@ impl<'a> Canvas<'a> {
         &mut self,
         text: &str,
         range: TimeRange,
-        across: Span,
+        y_span: Span,
         tone: Tone,
     ) -> bool {
-        let along = self.frame.span(range).shrunk(size::GAP_XS);
+        let x_span = self.frame.span(range).shrunk(size::GAP_XS);
         let label =
-            self.frame.fit(&[text.to_owned()], along, across.center(), Anchor::Middle, tone);
+            self.frame.fit(&[text.to_owned()], x_span, y_span.center(), Anchor::Middle, tone);
         let fits = label.is_some();
         self.extend(Depth::BarText, label);
         fits
@@ -477,8 +468,8 @@ impl<'a> Canvas<'a> {
 
     /// Returns whether [`Self::draw_bar_text`] has room for `text` on the bar of `range`.
     pub(super) fn fits_on_bar(&self, text: &str, range: TimeRange, tone: Tone) -> bool {
-        let along = self.frame.span(range).inset(BAR_TEXT_INDENT, size::GAP_S);
-        tone.font().width(text) <= along.length()
+        let x_span = self.frame.span(range).inset(BAR_TEXT_INDENT, size::GAP_S);
+        tone.font().width(text) <= x_span.length()
     }
 
     /// Returns the keyword of a client's step, such as "write".
@@ -495,8 +486,6 @@ impl<'a> Canvas<'a> {
         range: TimeRange,
         line: Px,
     ) {
-        const REQUEST_DOT_RADIUS: Px = Px::from_tenths(25);
-
         let frame = self.frame;
         let Some(info) = self.info.steps[client.index()].get(step.step.index()) else { return };
         if !frame.shows(step.at) {
@@ -515,18 +504,7 @@ impl<'a> Canvas<'a> {
         }
 
         let hover_area = frame.area(range, Span::around(line, size::HOVER)).unwrap_or(around_start);
-        let mut shapes = vec![Shape::rect(hover_area, "reach")];
-        if !self.is_simple() {
-            let sends_request = matches!(
-                info.kind,
-                "acquire" | "try_acquire" | "check" | "read" | "write" | "release" | "fence_out"
-            );
-            shapes.push(if sends_request {
-                Shape::circle(at, REQUEST_DOT_RADIUS, "dot")
-            } else {
-                Shape::circle(at, size::GAP_XS, "turn")
-            });
-        }
+        let shapes = vec![Shape::rect(hover_area, "reach")];
 
         let title = step_title(frame, name, step, info);
         let figure = Figure::new(shapes).test_id(format!("step-{name}-{number}"));
@@ -547,7 +525,7 @@ impl<'a> Canvas<'a> {
     }
 
     /// Adds the handle that changes when a client sends a read or write. It lies on the arrow
-    /// from `tail` to the mark at `head`, or around `tail` if both are the same.
+    /// from `tail` to the sign at `head`, or around `tail` if both are the same.
     pub(super) fn add_tail_handle(&mut self, request: &Message, tail: Point, head: Point) {
         let client = request.name.client;
         let Some(step) = self.movable_step(request) else { return };
@@ -557,12 +535,11 @@ impl<'a> Canvas<'a> {
         let sent = self.frame.time(step.at);
         let title = format!("{name} sends its {kind} at {sent}. Drag to change when");
 
-        let orientation = self.frame.orientation;
-        let target = tail_target(orientation, tail, head);
+        let target = tail_target(tail, head);
         // The target keeps its distance from the client's line. A thin stem bridges that gap.
         let stem = target.map(|target| {
-            let across = orientation.across(target.middle());
-            let stem_end = orientation.point(orientation.along(tail), across);
+            let y = target.middle().y;
+            let stem_end = Point::new(tail.x, y);
             Area::between(tail, stem_end).grown(size::OVERHANG)
         });
         let area = target.unwrap_or(Area::centered(tail, Handle::MIN_TARGET, size::TAG));
@@ -602,11 +579,25 @@ impl<'a> Canvas<'a> {
         let test_id = format!("head-{}", name.format(client));
         let item = TimelineItem::Message(name);
         let area = Area::around(at, radius);
-        self.add_handle(Handle::point(item, test_id, title, message.record, time, area));
+        let grip = self.delay_grip(message, at);
+        self.add_handle(Handle {
+            grip,
+            ..Handle::point(item, test_id, title, message.record, time, area)
+        });
+    }
+
+    /// Returns the place for a grip on the arrow to `head`, if the arrow is a visibly delayed request.
+    fn delay_grip(&self, message: &Message, head: Point) -> Option<Point> {
+        let line = self.lanes[self.current_lane?].line;
+        let tail = self.frame.point(message.sent_at, line);
+        let is_delayed = !message.name.reply && head.x - tail.x > size::SHORT_LABEL;
+        // The arrow ends at the rim of the sign, and the grip stays behind the arrowhead.
+        let rim = head.toward(Point::new(head.x, line), size::SIGN.get());
+        (is_delayed && self.frame.shows(message.arrival?.at)).then(|| rim.toward(tail, 22.0))
     }
 
     /// Registers a shaded area, so that labels on it are outlined with `class`.
-    pub(super) fn mark_shaded(&mut self, area: Area, class: &'static str) {
+    pub(super) fn register_shading(&mut self, area: Area, class: &'static str) {
         self.shaded_areas.push(ShadedArea { area, text_class: class });
     }
 
@@ -658,13 +649,9 @@ impl<'a> Canvas<'a> {
         tone: Tone,
         texts: Vec<String>,
     ) -> LabelRequest {
-        let placements = self.strategy.placements(self.frame, site);
-        let within = self.strategy.label_bounds(self.frame, self.lane_span());
-        let max_crossings = if self.is_simple() {
-            priority.strict_crossing_limit()
-        } else {
-            self.strategy.max_crossings(priority)
-        };
+        let placements = site.placements();
+        let within = self.frame.label_bounds(self.lane_span());
+        let max_crossings = priority.strict_crossing_limit();
         LabelRequest { texts, tone, placements, within, max_crossings }
     }
 
@@ -679,10 +666,9 @@ impl<'a> Canvas<'a> {
 
         let selected_lane = self.current_lane;
         let frame = self.frame;
-        // In a horizontal layout, a label may use the margin after the axis.
-        let end = frame.orientation.along(frame.size) - size::GAP_XS;
-        let leader_bounds =
-            frame.orientation.area(Span::new(frame.scale.start(), end), frame.lanes);
+        // A label may use the margin after the axis.
+        let end = frame.size.x - size::GAP_XS;
+        let leader_bounds = Area::from_spans(Span::new(frame.scale.start(), end), frame.lanes);
         for QueuedLabel { priority, lane, request, mark } in labels {
             self.current_lane = lane;
             let leader_rows = priority.leader_rows();
@@ -704,11 +690,25 @@ impl<'a> Canvas<'a> {
         let touches_shading = self.shaded_areas.iter().any(|shaded| shaded.area.overlaps(area));
         let outline_class = match self.shaded_areas.iter().find(|shaded| shaded.area.covers(area)) {
             Some(shaded) => shaded.text_class,
-            None if touches_shading && self.metrics.confines_labels => "",
+            None if touches_shading => "",
             None => "halo",
         };
         self.extend(Depth::Guides, placement.connector.map(|line| Shape::lines([line], "lead")));
-        self.extend(Depth::Text, label.with_class(outline_class).lines());
+        let lines: Vec<_> = label.with_class(outline_class).lines().map(Shape::Text).collect();
+        let active =
+            owner.and_then(|owner| self.active_marks.iter().find(|it| it.mark == owner.mark));
+        match active.map(|active| active.action) {
+            Some(LabelAction::Unfold) if self.layout.layers.folds == Folding::Repeats => {
+                let title = "One arrow stands for these messages".to_owned();
+                let figure = Figure::new(lines).subject(Subject::Fold).test_id("fold");
+                self.add(Depth::Folds, figure.title(title));
+            }
+            Some(LabelAction::Open(message)) => {
+                self.add_caption(area, message);
+                self.extend(Depth::Text, lines);
+            }
+            _ => self.extend(Depth::Text, lines),
+        }
         Some(area)
     }
 }
@@ -731,12 +731,12 @@ fn step_title(frame: &Frame, name: &str, step: &StepStart, info: &StepInfo) -> S
 
 /// Returns the part of an arrow that moves its request, or `None` if the arrow is too short. The
 /// part stays off the client's line, where a drag draws a pause, and off the handle at `head`.
-fn tail_target(orientation: Orientation, tail: Point, head: Point) -> Option<Area> {
+fn tail_target(tail: Point, head: Point) -> Option<Area> {
     const MAX_REACH: Px = px(36);
 
-    let rise = orientation.across(head) - orientation.across(tail);
+    let rise = head.y - tail.y;
     let distance = rise.max(-rise);
-    let reach = (distance - Handle::MARK_REACH).min(MAX_REACH);
+    let reach = (distance - Handle::SIGN_REACH).min(MAX_REACH);
     if reach <= size::GAP_L {
         return None;
     }
@@ -745,10 +745,10 @@ fn tail_target(orientation: Orientation, tail: Point, head: Point) -> Option<Are
     let near_end = on_arrow(size::GAP_L);
     let middle = on_arrow((size::GAP_L + reach).half());
     let far_end = on_arrow(reach);
-    let across = Span::new(orientation.across(near_end), orientation.across(far_end));
+    let y_span = Span::new(near_end.y, far_end.y);
     // On a slanted arrow, the target runs from below the tail to the token in its middle.
-    let along = Span::at(orientation.along(tail)).union(Span::at(orientation.along(middle)));
-    Some(orientation.area(along.grown(Handle::MIN_TARGET.half()), across))
+    let x_span = Span::at(tail.x).union(Span::at(middle.x));
+    Some(Area::from_spans(x_span.grown(Handle::MIN_TARGET.half()), y_span))
 }
 
 /// Returns a name without the leading words that it shares with another name, such as "oslo" for

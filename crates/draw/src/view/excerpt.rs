@@ -48,16 +48,15 @@ pub(super) fn first_excess(run: &Run, layout: &Layout, from: Instant) -> Option<
         return None;
     }
 
-    // The Simple view has no brackets, but it thins out the lock service's messages.
-    let folding = if layout.is_simple() { Folding::Repeats } else { layout.layers.folds };
-    let folds = Folds::new(&run.trace, &run.report, folding);
+    let is_unfolded = layout.layers.messages && layout.layers.folds == Folding::Nothing;
+    let folds = Folds::new(&run.trace, &run.report);
     let is_folded = |sent: &Record| {
         let message = run.report.history.message(sent.number);
         // A response is folded together with its request.
         let request = message.and_then(|message| message.in_reply_to).unwrap_or(sent.number);
         let Some(found) = folds.find(run.trace.get(request)) else { return false };
-        // The Simple view draws every write.
-        !(layout.is_simple() && found.fold.bracket.result == FoldKind::Written)
+        // Every write keeps its handles.
+        !is_unfolded && found.fold.bracket.result != FoldKind::Written
     };
 
     // Count in fractions of an event. One that is skipped, because it lies before the visible

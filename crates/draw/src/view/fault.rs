@@ -27,7 +27,7 @@ pub(super) struct Fault<'a> {
     record: RecordId,
 }
 
-/// The place of a process's faults in the current lane, across the time axis.
+/// The place of a process's faults in the current lane.
 #[derive(Clone, Copy)]
 pub(super) struct Slot {
     pub process: ProcessId,
@@ -225,8 +225,8 @@ impl Fault<'_> {
 
             // If the process restarts, the handle covers the whole downtime.
             let symbol = Area::around(at, size::SIGN + size::GAP_XS);
-            let across = frame.orientation.span_across(symbol);
-            let downtime = self.info.duration.and_then(|_| frame.area(self.range, across));
+            let y_span = symbol.y_span();
+            let downtime = self.info.duration.and_then(|_| frame.area(self.range, y_span));
             self.add(canvas, shape, downtime.unwrap_or(symbol));
             let mark = canvas.add_mark(MarkKind::Event, Outline::Box(symbol));
             let priority = canvas.fault_priority(self.record);
@@ -266,16 +266,16 @@ impl Fault<'_> {
     /// Labels the box of a lasting fault on the inside if there is room, or else next to it.
     fn label_box(&self, canvas: &mut Canvas<'_>, area: Area, texts: Vec<String>) {
         let frame = canvas.frame;
-        let along = frame.orientation.span_along(area).inset(size::GAP_XL, size::GAP_XS);
-        let across = frame.orientation.span_across(area);
+        let x_span = area.x_span().inset(size::GAP_XL, size::GAP_XS);
+        let y_span = area.y_span();
         // Between replicas, a label that says who is cut off is better than one that fits inside.
         let needs_names = canvas.info.group.is_some() && !self.info.cuts.is_empty();
         let inner = if needs_names && texts.len() > 1 { &texts[..texts.len() - 1] } else { &texts };
         let label = [Anchor::Start, Anchor::Middle, Anchor::End]
             .into_iter()
-            .filter_map(|anchor| frame.fit(inner, along, across.center(), anchor, Tone::Bad))
+            .filter_map(|anchor| frame.fit(inner, x_span, y_span.center(), anchor, Tone::Bad))
             .filter(|label| {
-                across.length() >= size::TEXT_BOX
+                y_span.length() >= size::TEXT_BOX
                     && !label.text.contains('\n')
                     && canvas.placer.is_free(label.area())
             })
@@ -324,6 +324,7 @@ impl Fault<'_> {
             title: format!("{title}. Drag to move or resize it"),
             ring: None,
             stem: None,
+            grip: None,
         });
     }
 }

@@ -1,6 +1,5 @@
-//! Folds consecutive requests of the same kind and result into one bracket.
-//!
-//! A bracket is a line that spans the hidden requests, with a button that expands them.
+//! Finds series of requests of the same kind and result. The list of events shows each as one row,
+//! and they do not count toward the size of a drawing.
 
 use std::collections::BTreeMap;
 
@@ -13,10 +12,7 @@ use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::{History, Message, Operation};
 use leaseline::trace::{Record, Trace};
 
-use super::{
-    Appearance, Area, Canvas, Depth, Figure, Folding, Font, Frame, Label, Px, Shape, Sign, Span,
-    Subject, Tone, px, size,
-};
+use super::Sign;
 
 /// The shortest series that is folded.
 const MIN_SERIES_LEN: usize = 4;
@@ -34,7 +30,7 @@ pub enum FoldKind {
     Written,
 }
 
-/// The key that identifies a bracket's requests.
+/// The key that identifies a fold's requests.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub struct Bracket {
     /// The sender.
@@ -45,7 +41,7 @@ pub struct Bracket {
     pub result: FoldKind,
 }
 
-/// A series of requests drawn as one bracket.
+/// A series of requests that count as one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Fold {
     /// The sender, recipient and result.
@@ -54,8 +50,6 @@ pub struct Fold {
     pub(crate) range: TimeRange,
     /// The number of hidden requests.
     pub hidden_count: usize,
-    /// The record of the first hidden request.
-    pub(super) first_request: RecordId,
 }
 
 /// The result of [`Folds::find`].
@@ -73,8 +67,6 @@ pub struct Folds {
     /// The hidden requests, sorted by record.
     hidden: Vec<HiddenRequest>,
     folds: Vec<Fold>,
-    /// The bracket that the user has expanded.
-    expanded: Option<Bracket>,
 }
 
 #[derive(Debug)]
@@ -111,11 +103,10 @@ struct Classifier<'a> {
     min_latency: BTreeMap<(ProcessId, ProcessId), Duration>,
     /// Requests that the verdict's explanation refers to. These are never folded.
     cited_requests: Vec<RecordId>,
-    folding: Folding,
 }
 
 impl<'a> Classifier<'a> {
-    fn new(trace: &Trace, report: &'a Report, folding: Folding) -> Self {
+    fn new(trace: &Trace, report: &'a Report) -> Self {
         let history = &report.history;
         let mut responses: Vec<_> = history
             .messages
@@ -143,7 +134,7 @@ impl<'a> Classifier<'a> {
                 writes.entry(request).or_insert(write);
             }
         }
-        Self { history, report, responses, writes, min_latency, cited_requests, folding }
+        Self { history, report, responses, writes, min_latency, cited_requests }
     }
 
     /// Returns whether a message was as fast as the fastest one on its link.
@@ -194,11 +185,10 @@ impl<'a> Classifier<'a> {
         if !request.duplicates.is_empty() || self.cited_requests.contains(&request.record) {
             return None;
         }
-        let folds_all_kinds = self.folding != Folding::Denials;
         let arrival = request.arrival?;
         if let Some(cause) = arrival.loss {
             // Only renewals lost in a partition are folded. Any other lost request stays visible.
-            let is_cut = cause == LossCause::Partition && folds_all_kinds;
+            let is_cut = cause == LossCause::Partition;
             let is_renewal = request.name.kind == RequestKind::Renew;
             let lost =
                 Exchange { request, result: FoldKind::RenewalLost, completed_at: arrival.at };
@@ -212,9 +202,9 @@ impl<'a> Classifier<'a> {
             (Payload::Denied { .. }, RequestKind::Acquire) => FoldKind::Denied,
             // Any other refusal, such as that of a renewal, stays visible.
             (Payload::Denied { .. } | Payload::Vote { grant: None }, _) => return None,
-            (_, RequestKind::Renew) if folds_all_kinds => FoldKind::Renewed,
+            (_, RequestKind::Renew) => FoldKind::Renewed,
             (Payload::WriteResponse { outcome: Outcome::Accepted, .. }, _)
-                if folds_all_kinds && self.is_uneventful_write(request) =>
+                if self.is_uneventful_write(request) =>
             {
                 FoldKind::Written
             }
@@ -229,40 +219,13 @@ fn latency(message: &Message) -> Option<Duration> {
     Some(message.arrives_at?.since(message.sent_at))
 }
 
-impl FoldKind {
-    const ALL: [Self; 4] = [Self::Denied, Self::Renewed, Self::RenewalLost, Self::Written];
-}
-
-impl Bracket {
-    /// Serializes the key for the `data-fold` attribute.
-    pub(crate) fn encode(&self) -> String {
-        let result = FoldKind::ALL.iter().position(|kind| *kind == self.result);
-        format!("{} {} {}", self.client.0, self.to.0, result.unwrap_or_default())
-    }
-
-    /// Parses a bracket from its attribute in the rendered SVG.
-    pub fn parse(text: &str) -> Option<Self> {
-        let mut parts = text.split(' ').map(|part| part.parse::<u8>().ok());
-        let mut next = || parts.next().flatten();
-        let client = ProcessId(next()?);
-        let to = ProcessId(next()?);
-        let result = *FoldKind::ALL.get(usize::from(next()?))?;
-        Some(Self { client, to, result })
-    }
-}
-
 impl Folds {
     /// Finds series of requests with the same result. The first request of a series stays visible,
     /// as do the last write and any request that the verdict's explanation refers to. A pause, a
     /// crash or a failure ends a series.
-    pub fn new(trace: &Trace, report: &Report, folding: Folding) -> Self {
-        let expanded = if let Folding::Except(bracket) = folding { Some(bracket) } else { None };
-        let mut folds = Self { expanded, ..Self::default() };
-        if folding == Folding::Nothing {
-            return folds;
-        }
-
-        let classifier = Classifier::new(trace, report, folding);
+    pub fn new(trace: &Trace, report: &Report) -> Self {
+        let mut folds = Self::default();
+        let classifier = Classifier::new(trace, report);
         for client in 0..report.history.clients.len() {
             folds.add_client(&classifier, ProcessId(client as u8));
         }
@@ -303,7 +266,7 @@ impl Folds {
         }
     }
 
-    /// Folds a finished series, unless it is too short or the user has expanded it.
+    /// Folds a finished series, unless it is too short.
     fn add_series(&mut self, exchanges: &[Exchange<'_>]) {
         let [Exchange { request, result, .. }, rest @ ..] = exchanges else { return };
         let bracket = Bracket { client: request.from, to: request.to, result: *result };
@@ -313,7 +276,7 @@ impl Folds {
             _ => rest,
         };
         // The first request counts toward the length.
-        if self.expanded == Some(bracket) || hidden.len() + 1 < MIN_SERIES_LEN {
+        if hidden.len() + 1 < MIN_SERIES_LEN {
             return;
         }
         let [first, .., last] = hidden else { return };
@@ -326,7 +289,6 @@ impl Folds {
             bracket,
             range: TimeRange::new(first.request.sent_at, last.completed_at),
             hidden_count: hidden.len(),
-            first_request: first.request.record,
         });
     }
 
@@ -336,136 +298,8 @@ impl Folds {
         Some(FoldMatch { index, fold: self.folds[index] })
     }
 
-    /// Iterates over all folds, client by client.
-    pub(super) fn iter(&self) -> impl Iterator<Item = &Fold> {
-        self.folds.iter()
-    }
-
-    /// Returns whether a request is folded, given its send record.
-    pub(super) fn hides(&self, request: RecordId) -> bool {
-        self.fold_index(request).is_some()
-    }
-
     fn fold_index(&self, request: RecordId) -> Option<usize> {
         let position = self.hidden.binary_search_by_key(&request, |hidden| hidden.sent_record);
         position.ok().map(|position| self.hidden[position].fold_index)
-    }
-
-    /// Returns whether a client has a bracket of denied requests.
-    pub(super) fn has_denials(&self, client: ProcessId) -> bool {
-        self.folds
-            .iter()
-            .any(|fold| fold.bracket.client == client && fold.bracket.result == FoldKind::Denied)
-    }
-}
-
-/// A fold and the position of its bracket across the time axis.
-pub(super) struct PlacedFold {
-    pub fold: Fold,
-    pub across: Px,
-}
-
-/// Draws the brackets of the current lane, whose `name` becomes part of their test id.
-pub(super) fn draw(canvas: &mut Canvas<'_>, name: &str, folds: &[PlacedFold]) {
-    let frame = canvas.frame;
-    let lay_out = |wording| -> Vec<BracketLayout> {
-        let bracket =
-            |placed: &PlacedFold| BracketLayout::new(frame, &placed.fold, placed.across, wording);
-        folds.iter().filter_map(bracket).collect()
-    };
-    let mut brackets = lay_out(if canvas.metrics.terse { Wording::Terse } else { Wording::Full });
-    // If any two neighboring buttons collide, all of them get the short text.
-    if brackets.windows(2).any(|pair| pair[0].button.overlaps(pair[1].button)) {
-        brackets = lay_out(Wording::Terse);
-    }
-
-    let mut buttons = Vec::new();
-    for BracketLayout { button, mut figure } in brackets {
-        // Requests to several nodes yield coinciding brackets, which need only one button. The
-        // others keep just their line.
-        if buttons.iter().any(|other| button.overlaps(*other)) {
-            figure.shapes.truncate(1);
-        }
-        buttons.push(button);
-        canvas.placer.block(button);
-        canvas.add(Depth::Folds, figure.test_id(format!("fold-{name}")));
-    }
-}
-
-/// The text on a bracket's button.
-#[derive(Clone, Copy, PartialEq)]
-enum Wording {
-    /// "4 more renewals", if that fits into the drawing.
-    Full,
-    /// "+4".
-    Terse,
-}
-
-struct BracketLayout {
-    button: Area,
-    /// The line, followed by the button and its text.
-    figure: Figure,
-}
-
-impl BracketLayout {
-    /// Lays out the bracket of a fold, or returns `None` if the fold is out of view.
-    fn new(frame: &Frame, fold: &Fold, across: Px, wording: Wording) -> Option<Self> {
-        const BUTTON_HEIGHT: Px = px(20);
-
-        let middle = frame.area(fold.range, Span::at(across))?.middle();
-        let noun = match fold.bracket.result {
-            FoldKind::Denied => "requests denied",
-            FoldKind::Renewed => "renewals",
-            FoldKind::RenewalLost => "renewals lost",
-            FoldKind::Written => "writes accepted",
-        };
-        let long = format!("{} more {noun}", fold.hidden_count);
-        let short = format!("+{}", fold.hidden_count);
-        let extent = Span::around(middle.x, Font::LABEL.width(&long).half());
-        let fits = frame.plot().x <= extent.start && extent.end + size::GAP_L <= frame.size.x;
-        let text = if wording == Wording::Full && fits { &long } else { &short };
-
-        let appearance = Appearance::for_client(fold.bracket.client);
-        let button =
-            Area::centered(middle, Font::LABEL.width(text) + size::GAP_L * 2, BUTTON_HEIGHT);
-        let shapes = vec![
-            Shape::lines([frame.line(fold.range, across)], appearance.stroke().with("m")),
-            Shape::rounded(button, BUTTON_HEIGHT.half(), appearance.stroke()),
-            Label::centered(text, middle, Tone::Holder(appearance.hue)).into(),
-        ];
-        let figure = Figure::new(shapes)
-            .class("fold")
-            .subject(Subject::Fold(fold.bracket))
-            .title(format!("{long} in a row. Click to expand."));
-        Some(Self { button, figure })
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::view::tests::{run_json, tenths};
-
-    /// Returns the folds of a client that renews every second and pauses at 8.5 s.
-    fn folds(pause: &str) -> Vec<Fold> {
-        let run = run_json(&format!(
-            r#"{{"leaseline":1,"until":"30s","service":{{"ttl":"10s"}},"clients":[{{"name":"A",
-            "lease":{{"renew_every":"1s","loss_detection":"never"}},
-            "steps":[{{"acquire":{{}}}},{{"work":"30s"}}],
-            "pauses":[{{"at":"8.5s","for":"{pause}"}}]}}]}}"#
-        ));
-        Folds::new(&run.trace, &run.report, Folding::Repeats).folds
-    }
-
-    #[test]
-    fn a_pause_splits_a_bracket() {
-        let [before, after] = folds("3s")[..] else { panic!("expected two brackets") };
-        assert!(before.range.to <= tenths(85) && tenths(115) <= after.range.from);
-    }
-
-    #[test]
-    fn denied_renewals_are_not_folded() {
-        let results: Vec<_> = folds("12s").iter().map(|fold| fold.bracket.result).collect();
-        assert_eq!(results, [FoldKind::Renewed]);
     }
 }

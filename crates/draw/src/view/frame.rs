@@ -3,36 +3,31 @@
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::TimeFormat;
 
-use super::{
-    Anchor, Area, Label, Orientation, Point, Px, Span, TimeScale, Tone, ViewMode, px, size,
-};
+use super::CENTER_TO_BASELINE;
+use super::{Anchor, Area, Label, Point, Px, Span, TimeScale, Tone, px, size};
 
-/// The width below which a horizontal drawing has small margins and short headings.
+/// The width below which the drawing has small margins and short headings.
 pub(super) const NARROW_WIDTH: Px = px(520);
 
-/// The thickness of a horizontal time axis with its labels.
+/// The thickness of the time axis with its labels.
 pub(super) const AXIS_HEIGHT: Px = px(30);
-/// The distance from a horizontal axis line down to the baseline of its labels.
+/// The distance from the axis line down to the baseline of its labels.
 pub(super) const AXIS_TO_BASELINE: Px = px(20);
 
-/// Maps an instant, together with a position across the time axis, to screen coordinates.
+/// Maps an instant and a y to screen coordinates.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Frame {
-    /// The view that is drawn.
-    pub view: ViewMode,
     /// The magnification of the whole drawing, in percent.
     pub(crate) zoom: i32,
     /// The size on the screen, if it does not follow from `zoom`.
     pub(crate) fixed_size: Option<Point>,
-    /// The direction of the time axis.
-    pub orientation: Orientation,
     /// The mapping from time to positions along the axis.
     pub scale: TimeScale,
     /// The width and height of the drawing, before magnification.
     pub size: Point,
-    /// The extent of all lanes across the time axis.
+    /// The vertical extent of all lanes.
     pub lanes: Span,
-    /// The position of the axis line across the time axis.
+    /// The vertical position of the axis line.
     pub(crate) axis: Px,
     /// The end of the run, which may lie outside the visible range.
     pub(crate) until: Instant,
@@ -53,26 +48,18 @@ impl Frame {
         )
     }
 
-    /// Returns the CSS classes of the `<svg>` element.
-    pub const fn svg_class(&self) -> &'static str {
-        match self.view {
-            ViewMode::Simple => "ll is-simple",
-            ViewMode::Detailed => self.orientation.svg_class(),
-        }
-    }
-
     /// Returns whether the drawing is about as narrow as a phone.
     pub fn is_narrow(&self) -> bool {
         self.size.x < NARROW_WIDTH
     }
 
-    /// Returns the space to the left of the headings in a horizontal layout.
+    /// Returns the space to the left of the headings.
     pub fn margin(&self) -> Px {
-        px(if self.view == ViewMode::Simple && self.is_narrow() { 8 } else { 20 })
+        px(if self.is_narrow() { 8 } else { 20 })
     }
 
-    /// Returns the position of an instant along the time axis, clamped to the visible range.
-    pub fn along(&self, at: Instant) -> Px {
+    /// Returns the horizontal position of an instant, clamped to the visible range.
+    pub fn x(&self, at: Instant) -> Px {
         self.scale.x_clamped(at)
     }
 
@@ -81,31 +68,31 @@ impl Frame {
         Area::between(Point::default(), self.size)
     }
 
-    /// Returns a line across the time axis.
-    pub fn line_at(&self, at: Instant, across: Span) -> (Point, Point) {
-        self.orientation.line_across(self.along(at), across)
+    /// Returns a vertical line.
+    pub fn line_at(&self, at: Instant, y_span: Span) -> (Point, Point) {
+        y_span.vertical_at(self.x(at))
     }
 
-    /// Returns the first of `texts` that fits into `along`, written parallel to the time axis and
-    /// centered on `across`.
+    /// Returns the first of `texts` that fits into `x_span`, written parallel to the time axis and
+    /// centered on `y`.
     pub fn fit(
         &self,
         texts: &[String],
-        along: Span,
-        across: Px,
+        x_span: Span,
+        y: Px,
         anchor: Anchor,
         tone: Tone,
     ) -> Option<Label> {
-        let index = texts.iter().position(|text| tone.font().width(text) <= along.length())?;
+        let index = texts.iter().position(|text| tone.font().width(text) <= x_span.length())?;
         let position = match anchor {
-            Anchor::Start => along.start,
-            Anchor::Middle => along.center(),
-            Anchor::End => along.end,
+            Anchor::Start => x_span.start,
+            Anchor::Middle => x_span.center(),
+            Anchor::End => x_span.end,
         };
-        let at = self.orientation.point(position, across);
+        let at = Point::new(position, y + CENTER_TO_BASELINE);
         let label = Label::new(&texts[index], at, anchor, tone);
         let full = (index > 0).then(|| texts[0].clone());
-        Some(self.orientation.strategy().align_with_axis(Label { full, ..label }))
+        Some(Label { full, ..label })
     }
 
     /// Formats an instant.
@@ -140,10 +127,10 @@ impl Frame {
         range.from <= at && at <= range.to
     }
 
-    /// Returns the extent of the visible part of `range` along the time axis.
+    /// Returns the horizontal extent of the visible part of `range`.
     pub(crate) fn span(&self, range: TimeRange) -> Span {
         let end = self.visible_range().to;
-        Span::new(self.along(range.from.min(end)), self.along(range.to.min(end)))
+        Span::new(self.x(range.from.min(end)), self.x(range.to.min(end)))
     }
 
     /// Returns the extent of the whole time axis.
@@ -151,7 +138,7 @@ impl Frame {
         Span::new(self.scale.start(), self.scale.end())
     }
 
-    /// Returns the space for headings, to the left of a horizontal time axis.
+    /// Returns the space for headings, to the left of the time axis.
     pub(crate) fn gutter(&self) -> Span {
         Span::new(self.margin(), self.scale.start())
     }
@@ -159,57 +146,52 @@ impl Frame {
     /// Returns the distance from one instant to another on the axis, even if the run has not
     /// reached them. The distance is negative if `to` is earlier.
     pub(crate) fn distance(&self, from: Instant, to: Instant) -> Px {
-        self.along(to) - self.along(from)
+        self.x(to) - self.x(from)
     }
 
     /// Returns a line along the whole time axis.
-    pub(crate) fn full_line(&self, across: Px) -> (Point, Point) {
+    pub(crate) fn full_line(&self, y: Px) -> (Point, Point) {
         let axis = self.scale.range();
-        self.orientation.line_along(Span::new(self.along(axis.from), self.along(axis.to)), across)
+        Span::new(self.x(axis.from), self.x(axis.to)).horizontal_at(y)
     }
 
     /// Returns the point of an instant, which may lie outside the plot.
-    pub(crate) fn point(&self, at: Instant, across: Px) -> Point {
-        self.orientation.point(self.scale.x_from_instant(at), across)
+    pub(crate) fn point(&self, at: Instant, y: Px) -> Point {
+        Point::new(self.scale.x_from_instant(at), y)
     }
 
     /// Returns a line along the visible part of `range`.
-    pub(crate) fn line(&self, range: TimeRange, across: Px) -> (Point, Point) {
-        self.orientation.line_along(self.span(range), across)
+    pub(crate) fn line(&self, range: TimeRange, y: Px) -> (Point, Point) {
+        self.span(range).horizontal_at(y)
     }
 
     /// Returns the visible part of a bar, if any.
-    pub(crate) fn area(&self, range: TimeRange, across: Span) -> Option<Area> {
+    pub(crate) fn area(&self, range: TimeRange, y_span: Span) -> Option<Area> {
         let visible = self.visible_range();
         let is_visible = range.from.max(visible.from) < range.to.min(visible.to);
-        is_visible.then(|| self.orientation.area(self.span(range), across))
+        is_visible.then(|| Area::from_spans(self.span(range), y_span))
     }
 
     /// Like [`Self::area`], but widens a bar that would be too short to see.
-    pub(crate) fn visible_bar(&self, range: TimeRange, across: Span) -> Option<Area> {
-        let along = self.orientation.span_along(self.area(range, across)?);
-        let widened = along.union(Span::around(along.center(), size::MIN_BAR.half()));
-        Some(self.orientation.area(widened, across))
+    pub(crate) fn visible_bar(&self, range: TimeRange, y_span: Span) -> Option<Area> {
+        let x_span = self.area(range, y_span)?.x_span();
+        let widened = x_span.union(Span::around(x_span.center(), size::MIN_BAR.half()));
+        Some(Area::from_spans(widened, y_span))
     }
 
     /// Returns the area of all lanes without their headings.
     pub(crate) fn plot(&self) -> Area {
-        self.orientation.area(self.axis_span(), self.lanes)
+        Area::from_spans(self.axis_span(), self.lanes)
     }
 
     /// Returns the area of the time axis and its labels.
     pub(crate) fn axis_area(&self) -> Area {
-        let is_before_lanes = self.axis <= self.lanes.start;
-        let across = if is_before_lanes {
-            Span::new(Px::ZERO, self.axis)
-        } else {
-            Span::with_length(self.axis, AXIS_HEIGHT)
-        };
-        self.orientation.area(self.axis_span(), across)
+        let y_span = Span::with_length(self.axis, AXIS_HEIGHT);
+        Area::from_spans(self.axis_span(), y_span)
     }
 
-    /// Returns the extent of the whole drawing along the time axis.
+    /// Returns the horizontal extent of the whole drawing.
     pub(crate) const fn edge_to_edge(&self) -> Span {
-        Span::new(Px::ZERO, self.orientation.along(self.size))
+        Span::new(Px::ZERO, self.size.x)
     }
 }

@@ -71,8 +71,6 @@ pub struct Label {
     pub(crate) tone: Tone,
     /// Additional CSS classes.
     pub(crate) class: Class,
-    /// Whether the text is rotated clockwise by 90° around its anchor.
-    pub(crate) rotated: bool,
     /// The complete text, if `text` is abbreviated.
     pub(crate) full: Option<String>,
     /// The text of all lines together, if `text` is one line of a wrapped label.
@@ -127,7 +125,7 @@ impl Label {
     pub(super) fn new(text: &str, at: Point, anchor: Anchor, tone: Tone) -> Self {
         let text = text.to_owned();
         let class = Class::default();
-        Self { text, at, anchor, tone, class, rotated: false, full: None, unwrapped: None }
+        Self { text, at, anchor, tone, class, full: None, unwrapped: None }
     }
 
     pub(super) fn centered(text: &str, middle: Point, tone: Tone) -> Self {
@@ -161,13 +159,7 @@ impl Label {
 
     /// Returns the bounding box.
     pub fn area(&self) -> Area {
-        let Point { x, y } = self.at;
-        let area = anchored(measure(&self.text, self.tone.font()), self.at, self.anchor);
-        if !self.rotated {
-            return area;
-        }
-        // Rotate the box clockwise around the anchor.
-        Area { x: x + y - area.bottom(), y: y + area.x - x, w: area.h, h: area.w }
+        anchored(measure(&self.text, self.tone.font()), self.at, self.anchor)
     }
 }
 
@@ -194,10 +186,6 @@ impl Placement {
     /// Returns the position `dx` pixels to the right of `at` and `dy` pixels below it.
     pub(super) fn near(at: Point, dx: i32, dy: i32, anchor: Anchor) -> Self {
         Self { at: at.shifted(px(dx), px(dy)), anchor, connector: None }
-    }
-
-    pub(super) const fn with_connector(self, from: Point, to: Point) -> Self {
-        Self { connector: Some((from, to)), ..self }
     }
 
     /// Returns the positions `dx` pixels to the right and left of `at`, and `dy` pixels below it.

@@ -12,6 +12,8 @@ pub(super) enum MarkKind {
     Outcome,
     /// The arrow of a request.
     Request,
+    /// The labeled end of one of the lock's messages, or of Raft's.
+    Traffic,
     /// A check's diamond.
     Check,
     /// Something that happens to a process at one instant.
@@ -138,16 +140,15 @@ impl Symbols {
     ) -> Option<Point> {
         let reach = radius + px(1);
         let Some(first) = self.obstacle(Area::around(at, reach)) else { return Some(at) };
-        let orientation = frame.orientation;
         let limits = frame.axis_span().grown(size::SIGN);
         let slide = |is_forward: bool| {
             let mut spot = at;
             while let Some(other) = self.obstacle(Area::around(spot, reach)) {
-                let taken = orientation.span_along(other.area).grown(reach);
-                let along = if is_forward { taken.end } else { taken.start };
-                spot = orientation.point(along, orientation.across(at));
+                let taken = other.area.x_span().grown(reach);
+                let x = if is_forward { taken.end } else { taken.start };
+                spot = Point::new(x, at.y);
             }
-            (limits.start..=limits.end).contains(&orientation.along(spot)).then_some(spot)
+            (limits.start..=limits.end).contains(&spot.x).then_some(spot)
         };
         let is_later = moment > first.moment;
         slide(is_later).or_else(|| slide(!is_later))

@@ -4,14 +4,13 @@
 //! back to times. Coordinates are whole tenths of a pixel ([`Px`]), so scenes can be compared and
 //! are identical natively and in WebAssembly.
 //!
-//! Layout code works in coordinates *along* and *across* the time axis. Only [`Orientation`] knows
-//! which way time runs.
+//! Time runs to the right, along x. The lanes are stacked from the top down, along y.
 //!
 //! # Vocabulary
 //!
 //! - A *lane* is the strip of the drawing that belongs to one process. A *track* holds a lane's
-//!   positions across the axis, which are computed before anything is drawn.
-//! - The *gutter* is the column of headings to the left of a horizontal axis.
+//!   vertical positions, which are computed before anything is drawn.
+//! - The *gutter* is the column of headings to the left of the axis.
 //! - A *sign* is the symbol for the result of a read or write. A *mark* is anything that a label
 //!   describes, such as a sign, an arrow or a pause.
 //! - A *handle* drags an item such as a pause. A *knob* edits a value such as the TTL, and slides
@@ -38,12 +37,13 @@ mod fold;
 mod frame;
 mod gaps;
 pub mod gesture;
+mod heading;
 mod labels;
 mod layout;
 mod lock;
 mod mark;
+mod metrics;
 mod motion;
-mod orientation;
 mod original;
 mod pause;
 mod px;
@@ -53,6 +53,7 @@ mod scale;
 mod scene;
 mod series;
 mod shape;
+mod site;
 pub(crate) mod size;
 mod slides;
 mod story;
@@ -76,7 +77,6 @@ pub use gaps::Gaps;
 pub use labels::{Anchor, Label, Tone};
 pub use layout::{Density, Folding, Layers, Layout};
 pub use leaseline::scenario::ViewMode;
-pub use orientation::Orientation;
 pub use original::OriginalOverlay;
 pub use px::{Area, Point, Px, Span, px};
 pub use scale::{TimeScale, snap, tick_for_range};
@@ -94,7 +94,9 @@ pub(crate) use shape::Depth;
 pub(crate) use text::Font;
 pub(crate) use widescreen::Widescreen;
 
-use canvas::{Canvas, Priority};
+use canvas::{Canvas, LabelAction, Priority};
+use heading::Heading;
 use labels::{CENTER_TO_BASELINE, LabelRequest, Placement, Placer};
 use mark::{Mark, MarkKind, Moment, Outline};
-use orientation::{Heading, Metrics, Room, Site};
+use metrics::{Metrics, Room};
+use site::Site;

@@ -43,15 +43,16 @@ pub(super) fn draw_countdown(
 ) {
     let frame = canvas.frame;
     let Some(now) = frame.now().filter(|now| *now < expiry) else { return };
-    let along = Span::new(frame.along(now), frame.along(expiry));
-    if along.is_empty() {
+    let x_span = Span::new(frame.x(now), frame.x(expiry));
+    if x_span.is_empty() {
         return;
     }
-    let area = frame.orientation.area(along, bar);
+    let area = Area::from_spans(x_span, bar);
     canvas.placer.block(area);
 
-    let texts = [format!("{} left", describe::duration(expiry.since(now)))];
-    let room = along.inset(size::GAP_S, size::GAP_L);
+    let time = frame.time(expiry);
+    let texts = texts!["until {time}", "to {time}"];
+    let room = x_span.inset(size::GAP_S, size::GAP_L);
     let label = frame.fit(&texts, room, bar.center(), Anchor::End, Tone::Holder(appearance.hue));
     let mut shapes = vec![Shape::rounded(area, size::CORNER, appearance.tint().with("time-left"))];
     shapes.extend(label.map(Shape::Text));
@@ -66,7 +67,7 @@ fn draw_bounces(canvas: &mut Canvas<'_>) {
         let Some(request) = response.in_reply_to.and_then(|record| history.message(record)) else {
             continue;
         };
-        let Some(mark) = canvas.mark_of(request.record) else { continue };
+        let Some(mark) = canvas.sign_of_request(request.record) else { continue };
         let Some(line) = line_of(canvas, request.from) else { continue };
         let client = frame.point(frame.until, line);
         canvas.select_lane(Some(request.from));
@@ -103,8 +104,8 @@ pub(super) fn advance(
     to: Point,
 ) -> Option<Point> {
     let frame = canvas.frame;
-    let across = frame.orientation.across(from.lerp(to, progress(frame, message)?));
-    let position = frame.point(frame.until, across);
+    let y = from.lerp(to, progress(frame, message)?).y;
+    let position = frame.point(frame.until, y);
     if matches!(message.payload, Payload::Write(_)) && frame.shows(frame.until) {
         draw_packet(canvas, message, position);
     }

@@ -1,5 +1,6 @@
 //! Outlines of the original run, drawn over an edited one.
 
+use super::Point;
 use leaseline::sim::id::RecordId;
 
 use super::{Px, Scene, Shape, Span, Subject, px, size};
@@ -18,7 +19,6 @@ impl OriginalOverlay {
     /// operations whose outcome changed.
     pub fn new(edited: &Scene, original: &Scene, differing: &[RecordId]) -> Self {
         let frame = &edited.frame;
-        let orientation = frame.orientation;
         let mut overlay = Self::default();
         for lane in &edited.lanes {
             let Some(old) = original.lanes.iter().find(|old| old.name == lane.name) else {
@@ -26,10 +26,10 @@ impl OriginalOverlay {
             };
 
             // The lane may have moved or changed size.
-            let old_span = orientation.span_across(old.area);
-            let new_span = orientation.span_across(lane.area);
-            let project = |across: Px| {
-                let fraction = (across - old_span.start).get() / old_span.length().get();
+            let old_span = old.area.y_span();
+            let new_span = lane.area.y_span();
+            let project = |y: Px| {
+                let fraction = (y - old_span.start).get() / old_span.length().get();
                 new_span.start.lerp(new_span.end, fraction)
             };
 
@@ -38,9 +38,9 @@ impl OriginalOverlay {
                 if lane.pauses().any(|new| new.range == pause.range) {
                     continue;
                 }
-                let across = orientation.span_across(pause.area);
+                let y_span = pause.area.y_span();
                 let area =
-                    frame.area(pause.range, Span::new(project(across.start), project(across.end)));
+                    frame.area(pause.range, Span::new(project(y_span.start), project(y_span.end)));
                 overlay.pauses.extend(area.map(|area| Shape::rounded(area, px(2), "")));
             }
 
@@ -49,8 +49,7 @@ impl OriginalOverlay {
                 if let Subject::Operation { at, decided_at, sign, .. } = figure.subject
                     && figure.record.is_some_and(|record| differing.contains(&record))
                 {
-                    let at =
-                        orientation.point(frame.along(decided_at), project(orientation.across(at)));
+                    let at = Point::new(frame.x(decided_at), project(at.y));
                     overlay.signs.push(Shape::Sign { at, radius: size::SMALL_SIGN, sign });
                 }
             }

@@ -101,8 +101,8 @@ fn edits_of(name: &str, original: &Run) -> Vec<Run> {
 fn lanes_stay_in_place_when_pauses_or_fencing_change() {
     let geometry = |run: &Run, layout: &Layout| {
         let scene = Scene::new(run, layout);
-        let across = |lane: &Lane| scene.frame.orientation.span_across(lane.area);
-        (scene.frame.lanes, scene.lanes.iter().map(across).collect::<Vec<_>>())
+        let y_span = |lane: &Lane| lane.area.y_span();
+        (scene.frame.lanes, scene.lanes.iter().map(y_span).collect::<Vec<_>>())
     };
     let mut moved = Vec::new();
     for entry in gallery() {
@@ -112,7 +112,10 @@ fn lanes_stay_in_place_when_pauses_or_fencing_change() {
             let expected = geometry(&original, &layout);
             for (index, run) in edits.iter().enumerate() {
                 if geometry(run, &layout) != expected {
-                    moved.push(format!("{}, edit {index}, {:?}", entry.name, layout.view));
+                    moved.push(format!(
+                        "{}, edit {index}, {:?}",
+                        entry.name, layout.layers.messages
+                    ));
                 }
             }
         }
@@ -132,7 +135,7 @@ fn the_axis_covers_the_story_and_never_outlasts_the_run() {
 
 #[test]
 fn labels_are_neither_clipped_nor_overlapping() {
-    let thumbnail = Layout::minimal(420).with_view(ViewMode::Simple);
+    let thumbnail = Layout::minimal(420);
     let mut defects = Vec::new();
     for (name, run) in gallery_runs() {
         for layout in [LAPTOP, PHONE, thumbnail] {

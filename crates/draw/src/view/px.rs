@@ -32,7 +32,7 @@ pub struct Area {
     pub h: Px,
 }
 
-/// An interval along or across the time axis.
+/// An interval of x or of y.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Span {
     /// The left or top edge, unless the span gives the direction of a line.
@@ -87,6 +87,16 @@ impl Px {
 }
 
 impl Span {
+    /// Returns the ends of the horizontal line that covers this range of x.
+    pub(crate) const fn horizontal_at(self, y: Px) -> (Point, Point) {
+        (Point::new(self.start, y), Point::new(self.end, y))
+    }
+
+    /// Returns the ends of the vertical line that covers this range of y.
+    pub(crate) const fn vertical_at(self, x: Px) -> (Point, Point) {
+        (Point::new(x, self.start), Point::new(x, self.end))
+    }
+
     /// Creates a span from its edges.
     pub const fn new(start: Px, end: Px) -> Self {
         Self { start, end }
@@ -186,6 +196,21 @@ impl Point {
 }
 
 impl Area {
+    /// Creates the rectangle that covers a range of x and a range of y.
+    pub fn from_spans(x: Span, y: Span) -> Self {
+        Self::between(Point::new(x.start, y.start), Point::new(x.end, y.end))
+    }
+
+    /// Returns the extent from the left edge to the right edge.
+    pub fn x_span(self) -> Span {
+        Span::new(self.x, self.right())
+    }
+
+    /// Returns the extent from the top to the bottom.
+    pub fn y_span(self) -> Span {
+        Span::new(self.y, self.bottom())
+    }
+
     /// Creates a rectangle from two opposite corners, in any order.
     pub(crate) fn between(a: Point, b: Point) -> Self {
         let x = a.x.min(b.x);

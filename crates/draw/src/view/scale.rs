@@ -1,6 +1,6 @@
 //! Converts between instants and coordinates.
 //!
-//! `x` stands for the position along the time axis, even if that axis is vertical.
+//! `x` stands for the horizontal position.
 
 use crate::view::{Gaps, Px};
 use leaseline::sim::time::{Duration, Instant, TimeRange};

@@ -1,7 +1,7 @@
 //! The finished layout of a run.
 //!
 //! [`Scene::with_options`] first cuts a run that is too long to draw down to its beginning. It then
-//! measures the content, stacks the lanes across the time axis, and lets each lane draw itself onto
+//! measures the content, stacks the lanes, and lets each lane draw itself onto
 //! a [`Canvas`]. The *coordinator* is the lock service or the Raft group.
 
 use std::rc::Rc;
@@ -16,13 +16,14 @@ use leaseline::trace::{RunInfo, Trace, describe};
 use super::canvas::distinctive_ending;
 use super::control::{self, Emphasis, Knob, Slider};
 use super::excerpt::Notice;
+use super::frame::AXIS_HEIGHT;
 use super::gesture::TimelineItem;
-use super::orientation::Content;
+use super::metrics::Content;
 use super::resource::ResourceTrack;
 use super::{
-    Appearance, Area, Arrow, Canvas, Depth, Figure, Folding, Folds, Font, Frame, Gaps, Heading,
-    Label, Layout, Metrics, Orientation, Point, Px, Shape, Span, Strip, Subject, Summary, axis,
-    excerpt, lock, motion, px, raft, size, story_range, strip, summary,
+    Appearance, Area, Arrow, Canvas, Depth, Figure, Font, Frame, Gaps, Heading, Label, Layout,
+    Metrics, Point, Px, Shape, Span, Strip, Subject, Summary, axis, excerpt, lock, motion, px,
+    raft, size, story_range, strip, summary,
 };
 
 /// Everything that is drawn for one run.
@@ -58,8 +59,8 @@ pub struct ExtraLane {
 /// The space that the layout sets aside for an [`ExtraLane`].
 pub(super) struct ExtraTrack {
     pub name: String,
-    /// The extent across the time axis.
-    pub across: Span,
+    /// The vertical extent.
+    pub y_span: Span,
 }
 
 /// The part of a scene that belongs to one process.
@@ -73,12 +74,20 @@ pub struct Lane {
     pub(crate) area: Area,
     /// The button around the lane's name and badge, unless there was no room for it.
     pub(crate) name_area: Option<Area>,
-    /// The position of the lane's main line across the time axis.
+    /// The vertical position of the lane's main line.
     pub line: Px,
     /// Whether the lane belongs to a client or a replica, on which a drag draws a pause.
     pub can_pause: bool,
     pub(crate) stack: Stack,
     pub(crate) handles: Rc<Vec<Handle>>,
+    pub(super) captions: Vec<MessageCaption>,
+}
+
+/// A label or tag that describes a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct MessageCaption {
+    pub area: Area,
+    pub message: MessageName,
 }
 
 /// A target for dragging an item along the time axis.
@@ -101,9 +110,11 @@ pub struct Handle {
     pub(crate) ring: Option<Appearance>,
     /// A thin extension of the target, which joins it to the client's line.
     pub(crate) stem: Option<Area>,
+    /// The center of the grip that shows that a delayed message can be dragged.
+    pub(crate) grip: Option<Point>,
 }
 
-/// The bars that the Simple view of a Raft group draws to explain a read.
+/// The bars that the timeline of a Raft group draws to explain a read.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum LeaseBars {
     /// The leader's lease and the followers' promises.
@@ -120,8 +131,6 @@ pub enum LeaseBars {
 pub struct SceneOptions<'a> {
     /// The complete run, if only its beginning is drawn. Lanes are sized for the complete run.
     pub complete_run: Option<&'a Run>,
-    /// The same scenario run in each Raft read mode, for comparison below the lanes.
-    pub read_modes: &'a [Run],
     /// The values that get a knob.
     pub sliders: &'a [Slider],
     /// The prominence of the knobs.
@@ -132,7 +141,7 @@ pub struct SceneOptions<'a> {
     pub headings: &'a [(String, String)],
     /// Whether to write the [`Summary`] into the drawing, as in a standalone picture.
     pub shows_summary: bool,
-    /// Blank space above a horizontal drawing.
+    /// Blank space above the drawing.
     pub top_margin: Px,
     /// A replacement for the word "token".
     pub token_name: Option<&'a str>,
@@ -140,13 +149,13 @@ pub struct SceneOptions<'a> {
     pub fade_before: Option<Instant>,
     /// Messages that are never faded.
     pub highlighted: &'a [MessageName],
-    /// The processes that the Simple view omits.
+    /// The processes that the timeline omits.
     pub hidden_lanes: &'a [ProcessId],
-    /// The requests whose arrows the Simple view omits.
+    /// The requests whose arrows the timeline omits.
     pub hidden_messages: &'a [MessageName],
-    /// The leases and promises that the Simple view of a Raft group draws.
+    /// The leases and promises that the timeline of a Raft group draws.
     pub lease_bars: LeaseBars,
-    /// The headings of thin, empty lanes that the Simple view of a lock adds before the resources.
+    /// The headings of thin, empty lanes that the timeline of a lock adds before the resources.
     pub extra_lanes: &'a [String],
     /// The strip below the time axis.
     pub strip: Option<&'a Strip>,
@@ -168,7 +177,7 @@ pub(crate) struct Stack([Option<Rc<Vec<Shape>>>; Depth::Folds as usize + 1]);
 
 /// The lanes of a lock service or a Raft group, including those of its clients.
 pub(super) trait CoordinatorLanes {
-    /// Returns the position across the time axis at which the resources start.
+    /// Returns the vertical position at which the resources start.
     fn end(&self) -> Px;
 
     /// Positions the lanes that follow the resources, and returns the end of all lanes.
@@ -253,12 +262,8 @@ impl Scene {
         let layout = Layout { range: Some(range), ..*layout };
         let summaries =
             if options.shows_summary { Summary::all(run, Some(now)) } else { Vec::new() };
-        let read_modes: Vec<_> = options.read_modes.iter().map(|run| run.so_far(now)).collect();
-        let options = SceneOptions {
-            complete_run: options.complete_run.or(Some(complete)),
-            read_modes: &read_modes,
-            ..options
-        };
+        let options =
+            SceneOptions { complete_run: options.complete_run.or(Some(complete)), ..options };
         Self::lay_out(&complete.so_far(now), &layout, options, &summaries, notice.as_ref())
     }
 
@@ -277,42 +282,31 @@ impl Scene {
     ) -> Self {
         let info = &run.plan.run_info;
         let complete = options.complete_run.unwrap_or(run);
-        let orientation = layout.orientation;
         let mut resources = resource_tracks(run, complete, layout, &options);
         let mut metrics = metrics(run, complete, layout, &resources);
-        // The summary goes at the top of a horizontal layout and at the bottom of a vertical one.
-        let (header, footer) = match orientation {
-            Orientation::Horizontal => (summary::height(summaries), Px::ZERO),
-            Orientation::Vertical => (Px::ZERO, summary::height(summaries)),
-        };
-        metrics.origin += options.top_margin + header;
+        metrics.origin += options.top_margin + summary::height(summaries);
 
         // The tokens of a Raft group are its terms.
         if info.group.is_some() {
             options.token_name.get_or_insert("term");
-            if !metrics.terse {
-                resources.iter_mut().for_each(|track| track.levels.prefix = "term ");
-            }
+            resources.iter_mut().for_each(|track| track.levels.prefix = "term ");
         }
 
-        // Stack the lanes across the time axis. Some clients may follow the resources.
-        let mut coordinator = coordinator_lanes(complete, layout, &metrics, &options);
-        let resources_end = arrange_resources(&mut resources, coordinator.end(), layout, &metrics);
+        // Stack the lanes. Some clients may follow the resources.
+        let mut coordinator = coordinator_lanes(complete, &metrics, &options);
+        let resources_end = arrange_resources(&mut resources, coordinator.end(), &metrics);
         let lanes = Span::new(metrics.origin, coordinator.arrange_after_resources(resources_end));
 
         let scale = metrics.scale;
-        // The drawing grows downward to make room for a footer and the notice.
-        let (timeline_size, axis) = orientation.strategy().size_and_axis(layout, &scale, lanes);
-        let strip_height = options.strip.map_or(Px::ZERO, |_| strip::height(orientation, &scale));
-        let summary_top =
-            if footer > Px::ZERO { timeline_size.y + strip_height } else { options.top_margin };
+        let axis = lanes.end + size::GAP_S;
+        let timeline_size = Point::new(metrics.width, axis + AXIS_HEIGHT);
+        // The drawing grows downward to make room for the strip and the notice.
+        let strip_height = options.strip.map_or(Px::ZERO, |_| strip::height(&scale));
         let notice_height = notice.map_or(Px::ZERO, |_| excerpt::NOTICE_HEIGHT);
-        let size = timeline_size.shifted(Px::ZERO, strip_height + footer + notice_height);
+        let size = timeline_size.shifted(Px::ZERO, strip_height + notice_height);
         let frame = Frame {
-            view: layout.view,
             zoom: layout.zoom(),
             fixed_size: None,
-            orientation,
             scale,
             size,
             lanes,
@@ -322,18 +316,14 @@ impl Scene {
             time_format: info.time,
         };
 
-        // Only the Detailed view of a lock has brackets.
-        let has_brackets = info.group.is_none() && !layout.is_simple();
-        let folding = if has_brackets { layout.layers.folds } else { Folding::Nothing };
-        let folds = Folds::new(&run.trace, &run.report, folding);
-        let mut canvas = Canvas::new(run, layout, &options, &frame, &metrics, folds);
+        let mut canvas = Canvas::new(run, layout, &options, &frame, &metrics);
         let tick_labels = Rc::new(axis::draw(&mut canvas));
-        summary::draw(&mut canvas, summaries, summary_top);
+        summary::draw(&mut canvas, summaries, options.top_margin);
         if let Some(notice) = notice {
             excerpt::draw_notice(&mut canvas, notice);
         }
 
-        // Resources come first, because the handles of writes attach to their marks.
+        // Resources come first, because the handles of writes attach to their signs.
         for resource in &resources {
             resource.draw(&mut canvas, |client| coordinator.follows_resources(client));
         }
@@ -355,7 +345,7 @@ impl Scene {
             .iter()
             .map(|track| ExtraLane {
                 name: track.name.clone(),
-                area: orientation.area(frame.edge_to_edge(), track.across),
+                area: Area::from_spans(frame.edge_to_edge(), track.y_span),
             })
             .collect();
         Self { frame, lanes, knobs, switch_area, extra_lanes, background, tick_labels, summary }
@@ -395,6 +385,23 @@ impl Scene {
             Subject::Message(arrow) if arrow.name == name => Some(arrow),
             _ => None,
         })
+    }
+
+    /// Returns the message whose label, tag or arrow is at a point.
+    pub fn message_at(&self, at: Point) -> Option<MessageName> {
+        let mut captions = self.lanes.iter().flat_map(|lane| &lane.captions);
+        if let Some(caption) = captions.find(|it| it.area.overlaps(Area::around(at, size::GAP_XS)))
+        {
+            return Some(caption.message);
+        }
+
+        let reach = Area::around(at, size::GAP_M);
+        let arrows = self.figures().filter_map(|figure| match figure.subject {
+            Subject::Message(arrow) if reach.intersects_line(arrow.from, arrow.to) => Some(arrow),
+            _ => None,
+        });
+        let distance = |arrow: &Arrow| Px::nearest(at.distance(at.projected(arrow.from, arrow.to)));
+        arrows.min_by_key(distance).map(|arrow| arrow.name)
     }
 
     /// Iterates over all figures, starting with those of the background.
@@ -437,8 +444,8 @@ impl Lane {
 impl Handle {
     /// The minimum size of a pointer target.
     pub(crate) const MIN_TARGET: Px = px(24);
-    /// The distance from the center of an operation's mark to the edge of its handle.
-    pub(super) const MARK_REACH: Px = px(13);
+    /// The distance from the center of an operation's sign to the edge of its handle.
+    pub(super) const SIGN_REACH: Px = px(13);
 
     /// Creates a handle for a point in time.
     pub(super) fn point(
@@ -462,6 +469,7 @@ impl Handle {
             title,
             ring: None,
             stem: None,
+            grip: None,
         }
     }
 
@@ -520,7 +528,7 @@ fn resource_tracks(
     // The clients of a Raft group can also write to a resource themselves.
     let uses_resources = info.group.as_ref().is_none_or(|group| group.writes_externally)
         || !complete.report.history.writes.is_empty();
-    let is_hidden = |id: &ProcessId| layout.is_simple() && options.hidden_lanes.contains(id);
+    let is_hidden = |id: &ProcessId| options.hidden_lanes.contains(id);
     info.resources()
         .filter(|resource| uses_resources && !is_hidden(resource))
         .map(|resource| ResourceTrack::new(run, complete, resource, layout))
@@ -528,42 +536,32 @@ fn resource_tracks(
 }
 
 /// Positions the resources one after another from `start`, and returns the end of the last.
-fn arrange_resources(
-    tracks: &mut [ResourceTrack],
-    start: Px,
-    layout: &Layout,
-    metrics: &Metrics,
-) -> Px {
+fn arrange_resources(tracks: &mut [ResourceTrack], start: Px, metrics: &Metrics) -> Px {
     let mut end = start;
     let mut follows_cells = false;
     for (index, track) in tracks.iter_mut().enumerate() {
-        if layout.is_simple() && index > 0 {
+        if index > 0 {
             // A band of cells needs a row for its signs, and so does the top of a fence.
             let has_signs = follows_cells || track.has_cells() || track.is_fenced();
             end += if has_signs { size::SIGN * 2 + size::GAP_S } else { size::GAP_M };
         }
         follows_cells = track.has_cells();
-        track.arrange(end, metrics, layout.orientation);
+        track.arrange(end, metrics);
         end = track.lane.end;
     }
     end
 }
 
-/// Positions the lanes of the lock service or the Raft group for the layout's view.
+/// Positions the lanes of the lock service or the Raft group.
 fn coordinator_lanes<'a>(
     run: &Run,
-    layout: &Layout,
     metrics: &Metrics,
     options: &SceneOptions<'a>,
 ) -> Box<dyn CoordinatorLanes + 'a> {
     let info = &run.plan.run_info;
     match &info.group {
-        None if layout.is_simple() => Box::new(lock::simple::Tracks::new(run, metrics, options)),
-        None => Box::new(lock::Tracks::new(run, metrics)),
-        Some(group) if layout.is_simple() => {
-            Box::new(raft::simple::Tracks::new(run, group, metrics, options))
-        }
-        Some(group) => Box::new(raft::Tracks::new(run, group, metrics, options.read_modes)),
+        None => Box::new(lock::Tracks::new(run, metrics, options)),
+        Some(group) => Box::new(raft::Tracks::new(run, group, metrics, options)),
     }
 }
 
@@ -575,25 +573,19 @@ fn metrics(run: &Run, complete: &Run, layout: &Layout, tracks: &[ResourceTrack])
     } else {
         Gaps::default()
     };
-    let max_waiters = match complete.report.history.max_queue_len() {
-        // A steady queue has room for every client but the holder, however many really wait.
-        1.. if layout.steady => info.client_count.max(2) as i32 - 1,
-        count => count as i32,
-    };
     let trailing_widths = tracks.iter().map(|track| track.trailing_width(layout));
     let content = Content {
         range: layout.range.unwrap_or_else(|| story_range(run)),
         gaps,
         time_format: info.time,
         client_count: info.client_count as i32,
-        replica_count: if info.group.is_some() { info.node_count as i32 } else { 0 },
-        resource_count: tracks.len() as i32,
-        max_waiters,
+        is_raft: info.group.is_some(),
+
         heading_width: heading_width(info, complete, tracks),
         min_heading_width: min_heading_width(info, tracks),
         trailing_width: trailing_widths.max().unwrap_or_default(),
     };
-    layout.orientation.strategy().metrics(layout, &content)
+    Metrics::new(layout, &content)
 }
 
 /// Returns the width that the widest heading needs on one line.

@@ -1,4 +1,4 @@
-//! Series of like requests, each of which the Simple view draws as one band with a count.
+//! Series of like requests, each of which the timeline draws as one band with a count.
 //!
 //! One request in the middle of a series keeps its arrow and its sign. Whether requests are close
 //! enough to fold depends on the scale, so zooming in unfolds them.
@@ -71,7 +71,7 @@ impl Series {
         let mut series = Self::default();
         let info = canvas.info;
         let folds = canvas.layout.layers.folds != Folding::Nothing;
-        if !folds || !canvas.is_simple() || info.group.is_some() {
+        if !folds || info.group.is_some() {
             return series;
         }
 

@@ -11,7 +11,7 @@ use leaseline::sim::protocol::{MessageName, Outcome};
 use leaseline::sim::time::Instant;
 use leaseline::trace::history::Operation;
 
-use super::{Area, Bracket, Label, Point, Px};
+use super::{Area, Label, Point, Px};
 
 /// One element of the drawing, in screen coordinates.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -129,10 +129,8 @@ pub enum Subject {
         /// Whether the client's grant had already ended.
         late: bool,
     },
-    /// A bracket of folded requests.
-    Fold(Bracket),
-    /// An interval in which a client believes it holds the lease.
-    Belief(Area),
+    /// The label of a series of requests, which unfolds them.
+    Fold,
     /// An interval in which several clients believe they hold the lease.
     Overlap(Area),
     /// The rest of a lease in a run that is in progress.
@@ -180,8 +178,6 @@ pub enum Sign {
     Deduplicated,
     /// A stale read, or a write that damaged the data.
     Harmful,
-    /// A read that may return the old value because it overlaps the write.
-    Concurrent,
     /// An uneventful read of a resource.
     Read,
 }
@@ -193,14 +189,8 @@ pub enum Hatch {
     Pause,
     /// CPU throttling.
     Throttle,
-    /// Reliance on a lease that is no longer valid.
-    Late,
-    /// A lease that is held past its TTL.
-    Overtime,
-    /// The tokens that a fence rejects, in a horizontal layout.
+    /// The tokens that a fence rejects.
     Fence,
-    /// The tokens that a fence rejects, in a vertical layout.
-    FenceDown,
 }
 
 /// The stacking order, from back to front.
@@ -235,7 +225,7 @@ pub(crate) enum Depth {
     Guides,
     /// Labels.
     Text,
-    /// Brackets and tallies. `Stack` relies on this being the last variant.
+    /// The buttons of folds, and tallies. `Stack` relies on this being the last variant.
     Folds,
 }
 

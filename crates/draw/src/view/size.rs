@@ -59,9 +59,5 @@ pub(crate) const QUOTE: Px = px(140);
 pub(crate) const OVERHANG: Px = px(3);
 /// From a bar to the middle of a label next to it.
 pub(crate) const LABEL_ROW: Px = px(12);
-/// From the start of a bar to the center of its badge.
-pub(crate) const BADGE_OFFSET: Px = px(14);
-/// From the start of a bar to the text after its badge.
-pub(crate) const AFTER_BADGE: Px = px(25);
 /// The space below the caption of an exported image.
 pub(crate) const BELOW_CAPTION: Px = px(14);

@@ -46,7 +46,7 @@ pub(crate) fn slides(
 
     let beats = story.beats().iter();
     let mut drafts: Vec<_> = beats
-        .map(|beat| Draft::new(run, lay_out(beat.stop), Some(beat.stop), beat.caption.clone()))
+        .map(|beat| Draft::new(run, lay_out(beat.stop), Some(beat.at), beat.caption.clone()))
         .collect();
     let outcome = format!("{}: {}", run.report.title(), run.report.headline);
     drafts.push(Draft::new(run, complete, None, outcome));

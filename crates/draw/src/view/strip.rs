@@ -16,8 +16,8 @@ use super::control::lease_countdown_start;
 use super::gesture::{Precision, default_tick};
 use super::labels::LINE_HEIGHT;
 use super::{
-    Anchor, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Hatch, Label, Orientation, Point, Px,
-    Shape, Span, TimeScale, Tone, px, size, story_range,
+    Anchor, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Hatch, Label, Point, Px, Shape, Span,
+    TimeScale, Tone, px, size, story_range,
 };
 
 /// The space between the labels of the time axis and the bar, in which the pointer sits.
@@ -208,33 +208,27 @@ fn stretch_clause(stretch: &Stretch, time: TimeFormat) -> String {
 }
 
 /// Returns the height of a strip. Without a gutter that is wide enough, the heading gets a line.
-pub(super) fn height(orientation: Orientation, scale: &TimeScale) -> Px {
-    heading_height(orientation, scale) + TOP_MARGIN + BAR_HEIGHT + BOTTOM_MARGIN
+pub(super) fn height(scale: &TimeScale) -> Px {
+    heading_height(scale) + TOP_MARGIN + BAR_HEIGHT + BOTTOM_MARGIN
 }
 
-fn heading_height(orientation: Orientation, scale: &TimeScale) -> Px {
-    if has_gutter(orientation, scale) { Px::ZERO } else { LINE_HEIGHT + px(2) }
+fn heading_height(scale: &TimeScale) -> Px {
+    if has_gutter(scale) { Px::ZERO } else { LINE_HEIGHT + px(2) }
 }
 
-fn has_gutter(orientation: Orientation, scale: &TimeScale) -> bool {
-    orientation == Orientation::Horizontal && scale.start() >= px(100)
+fn has_gutter(scale: &TimeScale) -> bool {
+    scale.start() >= px(100)
 }
 
 /// Draws a strip whose space starts at `top`.
 pub(super) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) {
     let frame = canvas.frame;
-    let bar_top = top + heading_height(frame.orientation, &frame.scale) + TOP_MARGIN;
+    let bar_top = top + heading_height(&frame.scale) + TOP_MARGIN;
     let bar = Span::with_length(bar_top, BAR_HEIGHT);
-    // Text must run across the page, so below a vertical axis the strip has a scale of its own.
-    let scale = match frame.orientation {
-        Orientation::Horizontal => frame.scale,
-        Orientation::Vertical => {
-            TimeScale::new(frame.scale.range(), frame.margin(), frame.size.x - frame.margin() * 2)
-        }
-    };
+    let scale = frame.scale;
     let area = |range: TimeRange| {
-        let along = Span::new(scale.x_clamped(range.from), scale.x_clamped(range.to));
-        Orientation::Horizontal.area(along, bar)
+        let x_span = Span::new(scale.x_clamped(range.from), scale.x_clamped(range.to));
+        Area::from_spans(x_span, bar)
     };
     canvas.select_lane(None);
     canvas
@@ -273,19 +267,8 @@ fn heading_labels(canvas: &Canvas<'_>, strip: &Strip, bar: Span) -> Vec<Shape> {
     if strip.heading.is_empty() {
         return Vec::new();
     }
-    if !has_gutter(frame.orientation, &frame.scale) {
-        let range = frame.scale.range();
-        let text = match frame.orientation {
-            Orientation::Horizontal => strip.heading.clone(),
-            Orientation::Vertical => {
-                format!(
-                    "{} ({} to {})",
-                    strip.heading,
-                    frame.time(range.from),
-                    frame.time(range.to)
-                )
-            }
-        };
+    if !has_gutter(&frame.scale) {
+        let text = strip.heading.clone();
         // The pointer passes between the heading and the bar.
         let at = Point::new(x, bar.start - px(8));
         return vec![Label::truncated(&text, at, Tone::Strong, frame.size.x - x * 2).into()];
@@ -369,7 +352,7 @@ fn draw_pointer(canvas: &mut Canvas<'_>, strip: &Strip, tip: Point) {
     canvas.add(Depth::Marks, figure.test_id("strip-pointer"));
 
     let lane = canvas.lanes().iter().find(|lane| Some(lane.process) == strip.process);
-    if let Some(lane) = lane.filter(|_| canvas.frame.orientation == Orientation::Horizontal) {
+    if let Some(lane) = lane {
         // The line stops at the axis, because it would cross the axis's labels.
         let line = (Point::new(tip.x, lane.line), Point::new(tip.x, canvas.frame.axis));
         canvas.add(Depth::BackLines, Shape::lines([line], "plumb"));

@@ -1,5 +1,6 @@
 //! A drag along an empty stretch of a lane, which draws something new there.
 
+use super::Area;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 
 use super::gesture::{DRAG_THRESHOLD, Precision};
@@ -72,16 +73,16 @@ impl StrokeDrag {
 }
 
 impl Scene {
-    /// Returns the preview of a stroke that starts at `along` on a lane, with a `hint` next to it.
+    /// Returns the preview of a stroke that starts at `x` on a lane, with a `hint` next to it.
     /// The preview is a block if `has_length` is true, and otherwise a thin mark for an instant.
-    pub fn ghost(&self, lane: &Lane, along: Px, has_length: bool, hint: &str) -> Vec<Shape> {
+    pub fn ghost(&self, lane: &Lane, x: Px, has_length: bool, hint: &str) -> Vec<Shape> {
         const INTERVAL_LENGTH: Px = px(44);
         const INSTANT_LENGTH: Px = px(3);
 
         let frame = &self.frame;
         let length = if has_length { INTERVAL_LENGTH } else { INSTANT_LENGTH };
-        let across = Span::around(lane.line, size::HOVER);
-        let outline = frame.orientation.area(Span::with_length(along, length), across);
+        let y_span = Span::around(lane.line, size::HOVER);
+        let outline = Area::from_spans(Span::with_length(x, length), y_span);
 
         let baseline = outline.middle().y + CENTER_TO_BASELINE;
         let after = Point::new(outline.right() + size::GAP_XL, baseline);

@@ -38,14 +38,17 @@ pub struct Summary {
 }
 
 impl Summary {
-    /// Returns the heading of a picture that is `width` wide: the run's outcome, and then its data.
+    /// Returns the heading of a picture that is `width` wide: the run's headline, and then its data.
     pub(super) fn heading(run: &Run, width: Px) -> Vec<Self> {
         let outcome = describe::typeset(&run.report.headline.outcome);
         let lines = Tone::Value.font().wrap(&outcome, width - size::WORD);
         // An empty cost colors the line, and adds no words.
         let cost = (run.report.verdict == Verdict::Violated).then(String::new);
         let line = |value| Self { value, cost: cost.clone(), ..Self::default() };
-        lines.into_iter().map(line).chain(Self::all(run, None)).collect()
+        let cause = describe::typeset(run.report.headline.reason.as_deref().unwrap_or_default());
+        let cause_lines = Tone::Plain.font().wrap(&cause, width - size::WORD).into_iter();
+        let cause_lines = cause_lines.map(|note| Self { note, ..Self::default() });
+        lines.into_iter().map(line).chain(cause_lines).chain(Self::all(run, None)).collect()
     }
 
     /// Summarizes the data at an instant, or at the end of the run for `None`. Balances and effects

@@ -7,7 +7,7 @@ use leaseline::course::gallery::{gallery, gallery_entry};
 use leaseline::scenario::Document;
 use leaseline::sim::time::Instant;
 
-use super::{Area, Class, Depth, Lane, Layout, Point, Scene, Shape, ViewMode, px};
+use super::{Area, Class, Depth, Lane, Layout, Point, Scene, Shape, px};
 
 /// Creates an instant from tenths of a second.
 pub(crate) const fn tenths(tenths: u64) -> Instant {
@@ -175,8 +175,8 @@ fn labels_are_neither_clipped_nor_overlapping() {
         Layout { steady: true, ..Layout::full(1026) },
         Layout::minimal(760),
         Layout::minimal(600),
-        Layout::full(868).with_view(ViewMode::Simple),
-        Layout::full(390).with_view(ViewMode::Simple),
+        Layout::full(868),
+        Layout::full(390),
     ]);
     let mut defects = Vec::new();
     for (name, run) in gallery_runs().into_iter().chain(stress_runs()) {

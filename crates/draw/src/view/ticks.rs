@@ -67,11 +67,6 @@ pub(super) fn ticks(scale: &TimeScale, time: TimeFormat, min_spacing: f64) -> Ve
     ticks
 }
 
-/// Removes the unit from a tick's text.
-pub(super) fn without_unit(text: &str) -> &str {
-    text.split_once('\u{a0}').map_or(text, |(number, _)| number)
-}
-
 /// Rounds `micros` up to the next tick interval, or down to the longest one.
 fn round_step(micros: f64) -> u64 {
     let mut decade = 1;

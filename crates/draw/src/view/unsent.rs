@@ -29,10 +29,10 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
     let Some(lane) = find_lane(writes.client).filter(|_| frame.shows(writes.at)) else { return };
 
     // The stub points to where the write would have gone, and stays within the client's lane.
-    let across = frame.orientation.span_across(lane.area).shrunk(size::DOT);
+    let y_span = lane.area.y_span().shrunk(size::DOT);
     let is_before_target = find_lane(writes.resource).is_none_or(|target| target.line > lane.line);
-    let after = (lane.line + REACH).min(across.end);
-    let before = (lane.line - REACH).max(across.start);
+    let after = (lane.line + REACH).min(y_span.end);
+    let before = (lane.line - REACH).max(y_span.start);
     let sides = if is_before_target { [after, before] } else { [before, after] };
     // Next to another write's arrow or token, the mark would seem to describe that write.
     let is_clear = |side: &Px| {
@@ -58,9 +58,9 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
         count => texts!["{count} writes never sent", "{count} never sent", "×{count}"],
     };
     // Before its mark, the label would be among the writes that were sent.
-    let mut placements = canvas.strategy.placements(frame, Site::Beside(area));
+    let mut placements = Site::Beside(area).placements();
     placements.sort_compact_by_key(|placement| placement.anchor != Anchor::Start);
-    let within = canvas.strategy.label_bounds(frame, canvas.lane_span());
+    let within = frame.label_bounds(canvas.lane_span());
     // An arrow across the label would seem to be the write that was never sent.
     let request = LabelRequest::new(texts, Tone::Faint, placements, within).uncrossed();
     canvas.queue(Priority::Fault, request, Some(mark));

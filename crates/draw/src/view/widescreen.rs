@@ -3,7 +3,7 @@
 //! The lanes determine the height of a drawing, but its time axis can have any length. So the axis
 //! is stretched until the drawing has the shape of the slide, and the result is magnified.
 
-use super::{Layout, Orientation, Point, Px, Scene, ViewMode, px};
+use super::{Layout, Point, Px, Scene, ViewMode, px};
 
 /// The least space above and below the drawing, together.
 const VERTICAL_MARGINS: Px = px(12);
@@ -35,11 +35,7 @@ impl Widescreen {
 
     /// Returns the layout that fills the area's width. Its lanes are the playground's.
     pub(crate) fn layout(self, view: ViewMode) -> Layout {
-        let layout = Layout {
-            orientation: Orientation::Horizontal,
-            steady: true,
-            ..Layout::full(Self::WIDTH).with_view(view)
-        };
+        let layout = Layout { steady: true, ..Layout::full(Self::WIDTH).with_view(view) };
         Layout { width: (16 * self.unit * layout.zoom() / 100) as u32, ..layout }
     }
 

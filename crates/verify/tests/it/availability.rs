@@ -469,29 +469,6 @@ fn the_schedule_is_not_part_of_the_design() {
     }
 }
 
-#[test]
-fn a_shorter_ttl_leaves_time_to_retry_before_the_deadline() {
-    let series = design(&lock(&json!({ "preset": "client-go" }), &json!({}))).ttl_series();
-    // The series starts with the shortest TTL.
-    let tolerance = series[0].outage_tolerance.duration();
-    assert!(tolerance > Some(Duration::from_seconds(1)), "{tolerance:?}");
-}
-
-#[test]
-fn a_longer_ttl_trades_failover_time_for_tolerance() {
-    for file in [lock(&json!({ "system": "kubernetes" }), &json!({})), group()] {
-        let design = design(&file);
-        // The design's own TTL is in the middle, between two shorter and two longer ones.
-        let series = design.ttl_series();
-        assert_eq!(series.len(), 5);
-        assert_eq!(series[2].failover, design.figure(AvailabilityMetric::Failover).value);
-        for pair in series.windows(2) {
-            assert!(pair[0].failover.duration() < pair[1].failover.duration());
-            assert!(pair[0].pause_tolerance.duration() < pair[1].pause_tolerance.duration());
-        }
-    }
-}
-
 /// Returns a Kubernetes preset with the leader election settings that OpenShift uses.
 pub(crate) fn openshift(preset: &str) -> Value {
     json!({ "name": preset, "LeaseDuration": 137, "RenewDeadline": 107, "RetryPeriod": 26 })

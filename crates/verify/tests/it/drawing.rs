@@ -12,9 +12,9 @@ use serde_json::{Value, json};
 fn all_defects(name: &str, scenario: &Scenario) -> Vec<String> {
     let run = scenario.explain().expect("the scenario is valid");
     let mut found = Vec::new();
-    for layout in layouts(ViewMode::Simple) {
+    for layout in [ViewMode::Simple, ViewMode::Detailed].into_iter().flat_map(layouts) {
         let scene = Scene::new(&run, &layout);
-        let place = format!("{name} at {}", layout.width);
+        let place = format!("{name} at {}, messages: {}", layout.width, layout.layers.messages);
         found.extend(defects(&run, &scene).iter().map(|defect| format!("{place}: {defect}")));
     }
     found

@@ -65,7 +65,7 @@ fn a_long_run_is_drawn_in_full_while_its_renewals_are_folded() {
         assert!(!has_notice(&Scene::new(&run, &Layout::full(WIDE).with_view(view))), "{view:?}");
     }
 
-    let mut unfolded = Layout::full(WIDE);
+    let mut unfolded = Layout::full(WIDE).with_view(ViewMode::Detailed);
     unfolded.layers.folds = Folding::Nothing;
     assert!(has_notice(&Scene::new(&run, &unfolded)));
 

@@ -1,22 +1,11 @@
 //! Edits that set the time of an event, typically to a time from a log.
-//!
-//! Some times, such as the start of a pause, are written in the scenario and are simply set. Others
-//! are results of the simulation. A message's arrival is moved by delaying the message. For a step
-//! or a takeover, [`solve`] searches for a scenario in which it happens at the given time.
 
-mod solve;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use solve::takeover_notice;
-
-use crate::app::edit::{
-    EditError, FaultEdit, MessageEdit, PauseEdit, PauseRef, message_faults, not_found,
-};
+use crate::app::edit::{EditError, FaultEdit, PauseEdit, PauseRef, not_found};
 use crate::app::{Selection, describe, move_transfer, process_name};
 use leaseline::scenario::{FirstClient, Timestamp};
-use leaseline::sim::id::StepId;
-use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::{Duration, HORIZON, Instant, TimeRange};
 use leaseline::{Run, Scenario};
 
@@ -50,12 +39,6 @@ pub(crate) enum Moment {
     ClientStart(usize),
     /// The start of a leader transfer.
     Transfer(usize),
-    /// The start of a client's step.
-    Step(usize, StepId),
-    /// The arrival of a message.
-    Arrival(MessageName),
-    /// The first grant to a client that follows a grant to another client.
-    Takeover(usize),
 }
 
 /// A part of a scenario that has a start and an end.
@@ -66,26 +49,8 @@ pub(crate) enum Period {
 }
 
 impl Moment {
-    /// Returns the step that sent a read or write. Returns `None` for retries and other messages.
-    pub(crate) fn sending(name: MessageName, run: &Run) -> Option<Self> {
-        let is_operation = matches!(name.kind, RequestKind::Read | RequestKind::Write);
-        if !is_operation || name.reply || name.attempt > 1 {
-            return None;
-        }
-        let history = &run.report.history;
-        let client = name.client.index();
-        let sent = history.messages.iter().find(|message| message.name == name)?;
-        let starts = &history.clients.get(client)?.steps;
-        // The sender is the last step that started before the request was sent.
-        let sender = starts.iter().rfind(|start| start.record < sent.record)?;
-        // A restarted program repeats its steps, and only their first execution can be moved.
-        let first_execution = starts.iter().find(|start| start.step == sender.step)?;
-        (first_execution == sender).then_some(Self::Step(client, sender.step))
-    }
-
     /// Returns the time of the event in the scenario's run, or `None` if it never happens.
     pub(crate) fn time(self, scenario: &Scenario, run: &Run) -> Option<Instant> {
-        let history = &run.report.history;
         match self {
             Self::Start(period) => period.start(scenario, run),
             Self::End(period) => Some(period.start(scenario, run)? + period.duration(scenario)?),
@@ -93,20 +58,7 @@ impl Moment {
                 Some(scenario.clients.get(client)?.starts.unwrap_or_default())
             }
             Self::Transfer(index) => Some(Selection::Transfer(index).transfer(scenario)?.at),
-            Self::Step(client, step) => {
-                let starts = &history.clients.get(client)?.steps;
-                starts.iter().find(|start| start.step == step).map(|start| start.at)
-            }
-            Self::Arrival(name) => {
-                history.messages.iter().find(|message| message.name == name)?.arrives_at
-            }
-            Self::Takeover(client) => solve::handover(run, client).map(|handover| handover.new.at),
         }
-    }
-
-    /// Returns `true` if the time is an input of the simulation, so that any value is possible.
-    pub(crate) const fn is_input(self) -> bool {
-        !matches!(self, Self::Step(..) | Self::Arrival(_) | Self::Takeover(_))
     }
 
     /// Moves the event to `time`, or explains why it cannot happen then.
@@ -153,12 +105,6 @@ impl Moment {
                 client.starts = Some(at);
             }
             Self::Transfer(index) => move_transfer(index, at).apply(scenario)?,
-            Self::Step(client, step) => solve::step(scenario, client, step, at)?,
-            Self::Takeover(client) => solve::takeover(scenario, client, at)?,
-            Self::Arrival(name) => {
-                let arrival = current.ok_or_else(|| not_found("message"))?;
-                move_arrival(scenario, name, arrival, at)?;
-            }
         }
         Ok(())
     }
@@ -175,32 +121,12 @@ impl Moment {
             Self::End(period) => format!("{} ends", noun(period)),
             Self::ClientStart(client) => format!("{} starts", name(client)),
             Self::Transfer(_) => "The transfer starts".to_owned(),
-            Self::Step(client, _) => format!("{}'s step starts", name(client)),
-            Self::Arrival(_) => "The message arrives".to_owned(),
-            Self::Takeover(client) => format!("{} takes over", name(client)),
         };
         match time {
             TypedTime::Elapsed(at) => format!("{event} at {}.", scenario.time_format().instant(at)),
             TypedTime::Timestamp(timestamp) => format!("{event} at {timestamp}."),
         }
     }
-}
-
-/// Changes a message's delay, so that it arrives at `new` instead of `old`.
-fn move_arrival(
-    scenario: &mut Scenario,
-    name: MessageName,
-    old: Instant,
-    new: Instant,
-) -> Result<(), EditError> {
-    let undelayed = old - message_faults(scenario, name).delay;
-    if new < undelayed {
-        let earliest = scenario.time_format().exact(undelayed);
-        return Err(EditError(format!(
-            "The message cannot arrive before {earliest}, unless it is sent earlier."
-        )));
-    }
-    MessageEdit::Delay(new.since(undelayed)).apply(scenario, name)
 }
 
 /// Keeps the consequences of an event in the run when the event moves from `old` to `new`. If the

@@ -3,14 +3,11 @@
 
 use super::*;
 use crate::app::{App, Command, Edit, Path, ValueEdit, page};
-use leaseline::model::service::System;
+use leaseline::sim::id::StepId;
 
 const PAUSE: Period = Period::Pause(PauseRef { process: 0, index: 0 });
 const START: Moment = Moment::Start(PAUSE);
 const END: Moment = Moment::End(PAUSE);
-const TAKEOVER: Moment = Moment::Takeover(1);
-/// The write of the paused client.
-const WRITE: Moment = Moment::Step(0, StepId(2));
 
 /// Types a time and returns the notice, which is empty if there is none.
 fn enter(app: &mut App, moment: Moment, text: &str) -> String {
@@ -37,7 +34,7 @@ fn incident(times: &[(Moment, &str)]) -> App {
 
 #[test]
 fn the_first_timestamp_only_sets_the_start_of_the_run() {
-    for moment in [START, END, TAKEOVER, WRITE, Moment::ClientStart(1)] {
+    for moment in [START, END, Moment::ClientStart(1)] {
         let app = incident(&[(moment, "22:29:34.3")]);
         let rest = Scenario { start_time: None, ..Scenario::clone(app.scenario()) };
         assert_eq!(rest, **page("kubernetes-split-brain").scenario());
@@ -48,57 +45,14 @@ fn the_first_timestamp_only_sets_the_start_of_the_run() {
 fn an_incident_may_cross_midnight_and_outlast_the_run() {
     let start = (START, "23:59:50");
     let end = (END, "00:01:00");
-    let takeover = (TAKEOVER, "00:00:07.25");
-    let write = (WRITE, "00:01:00.4");
-    incident(&[start, end, takeover, write]);
+    incident(&[start, end]);
     // The start of the pause now precedes the start of the run.
-    incident(&[end, start, takeover, write]);
+    incident(&[end, start]);
 }
 
 #[test]
 fn a_client_may_start_before_the_run() {
     incident(&[(Moment::ClientStart(0), "03:00:00"), (Moment::ClientStart(1), "02:59:00")]);
-}
-
-#[test]
-fn an_impossible_time_is_explained_and_changes_nothing() {
-    let mut app = incident(&[(START, "03:00:00")]);
-    let before = app.scenario().clone();
-    for (moment, text, reason) in [
-        (TAKEOVER, "03:00:05", "the TTL keeps it valid until 03:00:14"),
-        (WRITE, "03:00:05", "paused from 03:00:00 to 03:00:25"),
-        (Moment::Step(1, StepId(2)), "03:00:05", "earlier steps have not finished"),
-    ] {
-        let notice = enter(&mut app, moment, text);
-        assert!(notice.contains(reason) && notice.contains("nearest time"), "{notice}");
-        assert_eq!(*app.scenario(), before);
-    }
-}
-
-#[test]
-fn a_takeover_can_be_postponed_on_every_system() {
-    for system in System::ALL {
-        let mut app = page("kubernetes-split-brain");
-        app.apply(Command::Edit(Edit::System(*system)));
-        enter(&mut app, END, "200");
-        let time = |app: &App| TAKEOVER.time(app.scenario(), app.shown().run());
-        // Some locks outlast the pause.
-        let Some(old) = time(&app) else { continue };
-        let new = old + Duration::from_millis(1234);
-        let notice = enter(&mut app, TAKEOVER, &new.to_string());
-        assert_eq!(time(&app), Some(new), "{}: {notice}", system.name);
-        assert!(app.document.side_effect().unwrap().contains("now starts at"));
-    }
-}
-
-#[test]
-fn moving_a_write_leaves_a_pinned_pause_in_place() {
-    let mut app = page("kubernetes-split-brain");
-    let pause = PauseRef { process: 0, index: 0 };
-    app.apply(Command::Edit(Edit::Pause(pause, PauseEdit::Pin("work".to_owned()))));
-    enter(&mut app, START, "03:00:00");
-    enter(&mut app, WRITE, "03:00:25.5");
-    assert_eq!([shown(&app, START), shown(&app, WRITE)], ["03:00:00", "03:00:25.5"]);
 }
 
 #[test]
@@ -113,4 +67,10 @@ fn the_setup_form_accepts_timestamps_and_end_times() {
         app.apply(Command::Edit(Edit::Value(path, ValueEdit::Put(text.into()))));
         assert_eq!(shown(&app, END), end);
     }
+}
+
+#[test]
+fn moving_the_first_step_is_described_as_a_start_time() {
+    let edit = Edit::MoveStep { client: 0, step: StepId(0), to: Instant::from_micros(1_000_000) };
+    assert_eq!(edit.describe(page("two-deposits").scenario()), "A starts at 1.0\u{a0}s.");
 }

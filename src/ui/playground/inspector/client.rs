@@ -43,15 +43,9 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, client: usize) -> 
         </>
     };
 
-    // Any client but the first holder can take over the lock.
-    let first_grant = shown.run().report.history.grants.first();
-    let can_take_over = first_grant.is_some_and(|grant| grant.client.index() != client);
     let switches = || control::client_switches(shown, client);
     let more = html! {
         if has_lease {
-            if can_take_over {
-                { moment_field("Takes over at", "client-takeover", Moment::Takeover(client)) }
-            }
             { lease.field("retry_every", "Retries every", "client-retries", MIN_INTERVAL) }
             { lease.field("safety_margin", "Safety margin", "client-margin", Duration::ZERO) }
             { for switches().iter().map(|switch| option_switch(switch, dispatch)) }

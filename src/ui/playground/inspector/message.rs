@@ -1,8 +1,8 @@
 //! The settings of a write, a read or another message.
 
-use super::{Fields, amount_field, moment, text_field, toggle};
+use super::{Fields, amount_field, text_field, toggle};
+use crate::app::edit::message_faults;
 use crate::app::edit::program::{json_path, step_at};
-use crate::app::edit::{Moment, message_faults};
 use crate::app::{App, Command, Edit, MessageEdit, sending_step};
 use crate::ui::widgets::{TimeField, click, time_field};
 use leaseline::scenario::{Action, step_path};
@@ -40,18 +40,7 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
         </>
     };
 
-    let arrival = Moment::Arrival(message);
-    let more = html! {
-        <>
-            if let Some(sending) = Moment::sending(message, shown.run()) {
-                { moment::field(shown, dispatch, "Sent at", "message-sent", sending) }
-            }
-            if !faults.lost {
-                { moment::field(shown, dispatch, "Arrives at", "message-arrives", arrival) }
-            }
-        </>
-    };
-    Fields { usual, more }
+    Fields { usual, ..Fields::default() }
 }
 
 /// Renders the input for what a write stores, or adds to a number. Other messages have none.

@@ -1,6 +1,6 @@
 //! The input for the time of an event.
 //!
-//! A `Moment` names the event, such as the start of a pause or the arrival of a message.
+//! A `Moment` names the event, such as the start of a pause.
 
 use crate::app::edit::{Moment, TypedTime};
 use crate::app::{Command, Edit, ShownScenario, describe};
@@ -51,9 +51,7 @@ pub(super) fn field(
         step_to.emit(TypedTime::Elapsed(new));
     });
 
-    // Preview only plain seconds, and only if the scenario sets this time directly. A time that
-    // results from the run, such as an arrival, cannot take every value that is typed on the way.
-    let can_preview = start.is_none() && moment.is_input();
+    let can_preview = start.is_none();
     let oninput = dispatch.reform(move |event: InputEvent| {
         let input = event.target_unchecked_into::<HtmlInputElement>();
         web::remove_attribute(&input, "aria-invalid");

@@ -307,16 +307,3 @@ impl Availability {
         self.figures.iter().filter_map(|figure| figure.shortfall(limits)).collect()
     }
 }
-
-/// The trade-off between failover time and tolerance at one TTL.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct TtlPoint {
-    /// The TTL, or the election timeout of a Raft group.
-    pub ttl: Duration,
-    /// The value of [`AvailabilityMetric::Failover`].
-    pub failover: FigureValue,
-    /// The value of [`AvailabilityMetric::OutageTolerance`].
-    pub outage_tolerance: FigureValue,
-    /// The value of [`AvailabilityMetric::PauseTolerance`].
-    pub pause_tolerance: FigureValue,
-}

@@ -14,7 +14,7 @@ mod switch;
 mod tune;
 mod watch;
 
-pub use figure::{Availability, AvailabilityMetric, Figure, FigureValue, TtlPoint};
+pub use figure::{Availability, AvailabilityMetric, Figure, FigureValue};
 pub use tune::{Proposal, Tuning};
 
 use crate::run::compile;
@@ -162,43 +162,6 @@ impl Design {
     /// Returns whether every holder of a lock releases it.
     fn releases(&self) -> bool {
         matches!(&self.kind, Kind::Lock(design) if design.releases())
-    }
-
-    /// Returns the TTLs to compare, in ascending order and including the design's own TTL.
-    pub fn ttl_choices(&self) -> Vec<Duration> {
-        /// From a third of the design's TTL to three times that TTL.
-        const SIXTHS: [u64; 5] = [2, 4, 6, 12, 18];
-
-        let Some(own_ttl) = self.ttl() else { return Vec::new() };
-        let choice = |sixths| {
-            let ttl = own_ttl.times(sixths).divided_by(6);
-            // Some lock services accept only whole seconds.
-            let seconds = ttl.micros() / MICROS_PER_SECOND;
-            if seconds >= 2 && ttl != own_ttl { Duration::from_seconds(seconds) } else { ttl }
-        };
-        SIXTHS.map(choice).to_vec()
-    }
-
-    /// Measures the design with another TTL. Renewal intervals and deadlines scale with the TTL.
-    ///
-    /// Returns `None` if the design has no TTL or the system rejects the resulting settings.
-    pub fn at_ttl(&self, ttl: Duration) -> Option<TtlPoint> {
-        let kind = match &self.kind {
-            Kind::Lock(design) => Kind::Lock(Box::new(design.with_ttl(ttl)?)),
-            Kind::Raft(design) => Kind::Raft(Box::new(design.with_election_timeout(ttl)?)),
-        };
-        let design = Self { kind };
-        Some(TtlPoint {
-            ttl,
-            failover: design.figure(AvailabilityMetric::Failover).value,
-            outage_tolerance: design.figure(AvailabilityMetric::OutageTolerance).value,
-            pause_tolerance: design.figure(AvailabilityMetric::PauseTolerance).value,
-        })
-    }
-
-    /// Measures the design at each valid TTL among [`Self::ttl_choices`].
-    pub fn ttl_series(&self) -> Vec<TtlPoint> {
-        self.ttl_choices().into_iter().filter_map(|ttl| self.at_ttl(ttl)).collect()
     }
 }
 

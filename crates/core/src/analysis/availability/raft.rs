@@ -13,7 +13,6 @@ use crate::analysis::availability::{
     AvailabilityMetric, Figure, FigureValue, MICROS_PER_SECOND, clear_faults, scaled,
 };
 use crate::model::raft::GroupSettings;
-use crate::run::compile;
 use crate::scenario::{
     Client, Cut, Fault, FollowerStart, Group, GroupStart, Network, Pause, PauseStart, ProcessName,
     SERVICE, Scenario, Transfer,
@@ -76,14 +75,6 @@ impl RaftDesign {
             election_timeout: settings.election_timeout,
             heartbeat: settings.heartbeat,
         }
-    }
-
-    /// Scales the election timeout and the heartbeat. Returns `None` if the result is invalid.
-    pub(super) fn with_election_timeout(&self, election_timeout: Duration) -> Option<Self> {
-        let heartbeat = scaled(self.heartbeat, self.election_timeout, election_timeout);
-        let design = Self { election_timeout, heartbeat, ..self.clone() };
-        let experiment = Leadership { design: &design, leader: 0 }.early_election(FIRST_FOLLOWER);
-        compile(&experiment).is_ok().then_some(design)
     }
 
     /// Measures `metric` with each replica as the leader, skipping interchangeable replicas.

@@ -4,7 +4,7 @@
 //! time axis to a window.
 
 use crate::run::Run;
-use crate::scenario::{Control, LessonStep, Scenario, Task, ViewMode, print};
+use crate::scenario::{Control, LessonStep, Scenario, Task, print};
 use crate::sim::time::Instant;
 
 /// A part of a task that a student could not see or reach.
@@ -34,7 +34,7 @@ pub(super) fn unreachable_parts(
     }
 
     let hidden_lane_reason = |lane: &str| format!("is on the lane {lane:?}, which the step hides");
-    let has_extra_lanes = start.group.is_none() && step.view != Some(ViewMode::Detailed);
+    let has_extra_lanes = start.group.is_none();
     for (i, answer) in task.ask.iter().enumerate() {
         if answer.at.is_some_and(|at| at < from || at > to) {
             report(format!("ask[{i}].at"), off_axis_reason.clone());

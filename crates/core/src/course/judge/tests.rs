@@ -332,7 +332,6 @@ fn a_task_that_students_cannot_play_is_reported() {
         (json!({ "window": ["40s", "50s"] }), "window: must start before the run ends"),
         (json!({ "hide": ["A"], "task": pause_task }), "controls[0]: is on the lane"),
         (json!({ "hide": ["A"], "task": ask("lane", "A") }), "ask[0]: is on the lane"),
-        (json!({ "view": "detailed", "task": ask("lane", "Proxy") }), "ask[0].lane: must name"),
         (json!({ "task": ask("at", "40s") }), "ask[0].at: must be on"),
         (
             json!({ "window": ["0s", "5s"], "task": { "playhead": { "min": "6s" } } }),

@@ -265,7 +265,7 @@ fn faults_at(
         Candidate { kind: Kind::Pause(process), schedule }
     };
 
-    // Inject only faults that the student can see. The Simple view draws the way of a write to a
+    // Inject only faults that the student can see. The timeline draws the way of a write to a
     // resource, or that of a read to a replica.
     let is_group = design.group.is_some();
     let drawn_kind = if is_group { RequestKind::Read } else { RequestKind::Write };

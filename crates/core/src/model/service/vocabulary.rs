@@ -29,6 +29,8 @@ pub(crate) struct Vocabulary {
     pub(crate) version: &'static str,
     /// A sentence that qualifies an unlimited tolerance with limits the experiments do not reach.
     pub(crate) tolerance_limits: Option<&'static str>,
+    /// Whether the service deliberately lets a lease last for twice its TTL.
+    pub(crate) doubles_ttl: bool,
 }
 
 /// The most reliable source of fencing tokens in a lock service.
@@ -72,6 +74,7 @@ impl Vocabulary {
         server_clock_settings: &[],
         version: "version",
         tolerance_limits: None,
+        doubles_ttl: false,
     };
 
     /// Returns the name of the TTL in Markdown, without an article.

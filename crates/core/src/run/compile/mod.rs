@@ -110,6 +110,7 @@ impl<'a> Compiler<'a> {
                 client_count: scenario.clients.len(),
                 node_count,
                 service: scenario.service.system.server,
+                doubles_ttl: scenario.service.system.vocabulary.doubles_ttl,
                 checks_membership: matches!(promises.lock_key, ComparedValue::Membership { .. }),
                 compares_client_clocks: scenario.service.features().compares_client_clocks,
                 checks_epoch: promises.checks_epoch,

@@ -39,7 +39,7 @@ pub struct Lesson<Text: Default = Vec<Paragraph>, Line: Default = Paragraph> {
     #[serde(default, deserialize_with = "pairs::deserialize")]
     #[schemars(with = "BTreeMap<String, String>", extend("x-kind" = "json"))]
     pub rows: Vec<(String, String)>,
-    /// The style of the drawing (default `simple`).
+    /// `detailed` also draws the lock's messages, or Raft's (default `simple`).
     pub view: Option<ViewMode>,
     /// The first and last instant on the time axis (default: the whole run).
     #[schemars(extend("x-kind" = "json"))]

@@ -20,8 +20,8 @@ use crate::view::{Area, Canvas, Px};
 #[derive(Clone, Copy)]
 pub(in crate::view) struct Rail {
     pub target: Target,
-    /// The position across the time axis.
-    pub across: Px,
+    /// The vertical position.
+    pub y: Px,
     /// For a clock rate, the bar at whose end the knob sits.
     pub bar: Option<RateBar>,
 }
@@ -147,11 +147,8 @@ fn first_renewal(canvas: &Canvas<'_>, client: ProcessId, interval: i64) -> Optio
     let history = canvas.history;
     let belief = history.clients.get(client.index())?.beliefs.first()?;
     let learned_at = belief.range.from;
-    if !canvas.is_simple() {
-        return Some(Event::after(client, learned_at, interval));
-    }
 
-    // The Simple view marks the arrival of a renewal, with a notch on the lock's bar. Assume that
+    // The timeline marks the arrival of a renewal, with a notch on the lock's bar. Assume that
     // the renewal travels as long as the grant did.
     let grant = history.grants.iter().find(|grant| grant.id == belief.grant)?;
     let latency = learned_at.since(grant.at);
@@ -164,10 +161,7 @@ fn lease_end(canvas: &Canvas<'_>, client: ProcessId, ttl: i64) -> Option<Event> 
     let duration = (ttl != ENDLESS).then(|| Duration::from_micros(ttl as u64));
     let start = lease_countdown_start(canvas.run, client, duration)?;
     let grant = canvas.history.grants.iter().find(|grant| grant.client == client)?;
-    if has_unused_ttl(canvas.history, grant)
-        && canvas.is_simple()
-        && canvas.options.emphasis == Emphasis::Quiet
-    {
+    if has_unused_ttl(canvas.history, grant) && canvas.options.emphasis == Emphasis::Quiet {
         return None;
     }
     // If the server's clock is ahead, the countdown seems to have started before the run did.

@@ -10,28 +10,28 @@ use super::anchor::{self, Event};
 use super::{ENDLESS, Emphasis, Knob, Slider, SliderValues, Target};
 use crate::view::gesture::TimelineItem;
 use crate::view::{
-    Anchor, Area, Canvas, Frame, Label, LabelRequest, Lane, Orientation, Placement, Point,
-    Priority, Px, Shape, SwitchSlot, Tone, px, size,
+    Anchor, Area, Canvas, Frame, Label, LabelRequest, Lane, Placement, Point, Priority, Px, Shape,
+    SwitchSlot, Tone, px, size,
 };
 
 /// A size in pixels.
 #[derive(Clone, Copy)]
 struct Size {
-    along: i32,
-    across: i32,
+    width: i32,
+    height: i32,
 }
 
-const SMALL_BODY: Size = Size { along: 8, across: 18 };
-const SMALL_TARGET: Size = Size { along: 16, across: 24 };
-const LARGE_BODY: Size = Size { along: 14, across: 27 };
+const SMALL_BODY: Size = Size { width: 8, height: 18 };
+const SMALL_TARGET: Size = Size { width: 16, height: 24 };
+const LARGE_BODY: Size = Size { width: 14, height: 27 };
 /// The space that labels leave free around a large solid knob.
-const LARGE_CLEARANCE: Size = Size { along: 16, across: 27 };
+const LARGE_CLEARANCE: Size = Size { width: 16, height: 27 };
 /// The part of a ring and its arrows that must not cover text.
-const RING_BODY: Size = Size { along: 40, across: 22 };
+const RING_BODY: Size = Size { width: 40, height: 22 };
 /// The space that labels leave free around a ring.
-const RING_CLEARANCE: Size = Size { along: 42, across: 27 };
+const RING_CLEARANCE: Size = Size { width: 42, height: 27 };
 /// The outline of a ring that has the keyboard focus.
-const RING_FOCUS: Size = Size { along: 48, across: 32 };
+const RING_FOCUS: Size = Size { width: 48, height: 32 };
 const RING_RADIUS: Px = px(12);
 
 /// Creates the knobs of the scene's sliders and labels them.
@@ -56,7 +56,6 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     const DISTANCE_FROM_BLOCK_END: Px = px(16);
 
     let frame = canvas.frame;
-    let orientation = frame.orientation;
     let Event { process, at, motion, area } = anchor::find(canvas, slider)?;
     let emphasis = match canvas.options.emphasis {
         // An endless value has its knob at the end of the axis.
@@ -69,41 +68,41 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     // The knob sits on the line that its lane chose for it (its rail), or else on its event's
     // handle, or else on the lane's main line.
     let line = canvas.lanes().iter().find(|lane| lane.process == process)?.line;
-    let rail = canvas.find_rail(slider.target).map(|rail| rail.across);
-    let across = rail.or(area.map(|area| orientation.across(area.middle()))).unwrap_or(line);
+    let rail = canvas.find_rail(slider.target).map(|rail| rail.y);
+    let y = rail.or(area.map(|area| area.middle().y)).unwrap_or(line);
 
-    let mut along = frame.along(at);
+    let mut x = frame.x(at);
     let mut shapes = Vec::new();
     if let Target::Start(item) = slider.target
         && let Some(block) = area
         && has_duration(canvas, item)
     {
         // The caption is at the start of the block, so the knob sits near the block's end.
-        let span = orientation.span_along(block);
-        along = (span.end - DISTANCE_FROM_BLOCK_END).max(span.center());
+        let span = block.x_span();
+        x = (span.end - DISTANCE_FROM_BLOCK_END).max(span.center());
         shapes.push(Shape::rect(block, "knob-target"));
     }
 
     // The knob may move away from this point to keep text readable.
-    let symbol = orientation.point(along, across);
+    let symbol = Point::new(x, y);
     let center = match Look::of(slider.target, emphasis) {
         Look::Quiet => {
             let center = move_off_text(canvas, symbol, SMALL_BODY);
-            shapes.extend(small_shapes(orientation, center));
+            shapes.extend(small_shapes(center));
             center
         }
         Look::Ring => {
             let center = move_off_text(canvas, symbol, RING_BODY);
-            canvas.placer.block(area_around(orientation, center, RING_CLEARANCE));
+            canvas.placer.block(area_around(center, RING_CLEARANCE));
             shapes.extend(tether(center, symbol));
             shapes.extend(large_backdrop(center, emphasis));
-            shapes.extend(ring_shapes(orientation, center));
+            shapes.extend(ring_shapes(center));
             center
         }
         Look::Solid => {
-            canvas.placer.block(area_around(orientation, symbol, LARGE_CLEARANCE));
+            canvas.placer.block(area_around(symbol, LARGE_CLEARANCE));
             shapes.extend(large_backdrop(symbol, emphasis));
-            shapes.extend(solid_shapes(orientation, symbol));
+            shapes.extend(solid_shapes(symbol));
             symbol
         }
     };
@@ -152,39 +151,37 @@ impl Look {
     }
 }
 
-/// Moves a knob across the time axis by the shortest distance that uncovers all text and symbols and
+/// Moves a knob up or down by the shortest distance that uncovers all text and symbols and
 /// keeps the knob inside the drawing. If there is no room, moves it along the axis.
 fn move_off_text(canvas: &Canvas<'_>, center: Point, size: Size) -> Point {
     /// The longest move, in pixels.
     const MAX_SHIFT: i32 = 24;
 
-    let orientation = canvas.frame.orientation;
     // Measuring text is slow, so skip the lanes that are out of reach.
-    let reach = area_around(orientation, center, Size { across: 3 * MAX_SHIFT, ..size });
+    let reach = area_around(center, Size { height: 3 * MAX_SHIFT, ..size });
     let lanes = canvas.lanes().iter().filter(|lane| lane.area.overlaps(reach));
     let texts: Vec<_> = lanes.flat_map(Lane::labels).map(Label::area).collect();
     let is_clear = |at: &Point| {
-        let knob = area_around(orientation, *at, size);
-        let is_inside = orientation.span_across(knob).start >= Px::ZERO;
+        let knob = area_around(*at, size);
+        let is_inside = knob.y_span().start >= Px::ZERO;
         // A large knob is a ring around its symbol.
-        let hides_symbol = size.along < RING_BODY.along && canvas.symbols.overlaps(knob);
+        let hides_symbol = size.width < RING_BODY.width && canvas.symbols.overlaps(knob);
         is_inside && !hides_symbol && !texts.iter().any(|text| text.overlaps(knob))
     };
 
     // Try ever longer moves, each in both directions.
     let offsets = (0..=MAX_SHIFT).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
-    let moved_across = offsets.clone().map(|offset| orientation.shift(center, Px::ZERO, offset));
-    let moved_along = offsets.map(|offset| orientation.shift(center, offset, Px::ZERO));
-    moved_across.chain(moved_along).find(is_clear).unwrap_or(center)
+    let moved_vertically = offsets.clone().map(|offset| center.shifted(Px::ZERO, offset));
+    let moved_sideways = offsets.map(|offset| center.shifted(offset, Px::ZERO));
+    moved_vertically.chain(moved_sideways).find(is_clear).unwrap_or(center)
 }
 
 fn has_duration(canvas: &Canvas<'_>, item: TimelineItem) -> bool {
     canvas.find_handle(item).is_some_and(|(_, handle)| handle.duration.is_some())
 }
 
-fn area_around(orientation: Orientation, center: Point, size: Size) -> Area {
-    let (width, height) = orientation.transform(px(size.along), px(size.across));
-    Area::centered(center, width, height)
+fn area_around(center: Point, size: Size) -> Area {
+    Area::centered(center, px(size.width), px(size.height))
 }
 
 /// Returns the line from a ring to its symbol, if the ring has moved off the symbol.
@@ -207,24 +204,23 @@ fn large_backdrop(center: Point, emphasis: Emphasis) -> Vec<Shape> {
 }
 
 /// Returns a circle with an arrowhead on each side, and its focus outline.
-fn ring_shapes(orientation: Orientation, center: Point) -> [Shape; 4] {
+fn ring_shapes(center: Point) -> [Shape; 4] {
     let arrowhead = |direction: i32| {
-        let corner = |along, across| orientation.shift(center, px(along) * direction, px(across));
+        let corner = |dx, dy| center.shifted(px(dx) * direction, px(dy));
         Shape::polyline(vec![corner(16, -4), corner(21, 0), corner(16, 4)], "knob-arrow")
     };
     [
         arrowhead(-1),
         arrowhead(1),
         Shape::circle(center, RING_RADIUS, "knob-loop"),
-        Shape::rounded(area_around(orientation, center, RING_FOCUS), px(16), "ring"),
+        Shape::rounded(area_around(center, RING_FOCUS), px(16), "ring"),
     ]
 }
 
 /// Returns a pill with two grooves, and its focus outline.
-fn solid_shapes(orientation: Orientation, center: Point) -> [Shape; 3] {
-    let body = area_around(orientation, center, LARGE_BODY);
-    let groove =
-        |along| (orientation.shift(center, along, px(-5)), orientation.shift(center, along, px(5)));
+fn solid_shapes(center: Point) -> [Shape; 3] {
+    let body = area_around(center, LARGE_BODY);
+    let groove = |x| (center.shifted(x, px(-5)), center.shifted(x, px(5)));
     [
         Shape::rounded(body, px(6), "knob-body"),
         Shape::lines([groove(px(-2)), groove(px(2))], "knob-grooves"),
@@ -233,10 +229,10 @@ fn solid_shapes(orientation: Orientation, center: Point) -> [Shape; 3] {
 }
 
 /// Returns the pointer target, the body and the focus outline of a quiet knob.
-fn small_shapes(orientation: Orientation, center: Point) -> [Shape; 3] {
-    let body = area_around(orientation, center, SMALL_BODY);
+fn small_shapes(center: Point) -> [Shape; 3] {
+    let body = area_around(center, SMALL_BODY);
     [
-        Shape::rect(area_around(orientation, center, SMALL_TARGET), "knob-target"),
+        Shape::rect(area_around(center, SMALL_TARGET), "knob-target"),
         Shape::rounded(body, px(4), "knob-body"),
         Shape::rounded(body.grown(px(2)), px(6), "ring"),
     ]
@@ -261,12 +257,8 @@ fn label_knob(canvas: &mut Canvas<'_>, knob: &Knob) {
     if knob.direction() < 0 {
         std::mem::swap(&mut can_move_back, &mut can_move_forward);
     }
-    let (back, forward) = match canvas.frame.orientation {
-        Orientation::Horizontal => ("← ", " →"),
-        Orientation::Vertical => ("↑ ", " ↓"),
-    };
-    let back_arrow = if can_move_back { back } else { "" };
-    let forward_arrow = if can_move_forward { forward } else { "" };
+    let back_arrow = if can_move_back { "← " } else { "" };
+    let forward_arrow = if can_move_forward { " →" } else { "" };
 
     let texts = match (knob.slider.target, knob.emphasis) {
         (Target::Ttl(_), _) if knob.slider.value == ENDLESS => texts!["{back_arrow}Drag me"],
@@ -275,13 +267,13 @@ fn label_knob(canvas: &mut Canvas<'_>, knob: &Knob) {
             Emphasis::Inviting,
         ) => texts!["{back_arrow}Drag me{forward_arrow}", "Drag"],
         // The drawing already shows these values.
-        (Target::ClockStep(..), _) if canvas.is_simple() && knob.slider.value != 0 => return,
+        (Target::ClockStep(..), _) if knob.slider.value != 0 => return,
         (Target::Start(_) | Target::Length(_) | Target::WorkBefore(..), _) => return,
         _ => texts!["{back_arrow}{text}{forward_arrow}", "{text}"],
     };
 
     let frame = canvas.frame;
-    let within = frame.orientation.area(frame.edge_to_edge(), frame.lanes);
+    let within = Area::from_spans(frame.edge_to_edge(), frame.lanes);
     let request =
         || LabelRequest::new(texts.clone(), Tone::Strong, label_placements(knob.center), within);
     // The label lies across a line only if no spot is clear.
@@ -318,10 +310,7 @@ pub(in crate::view) fn reserve_switch_area(canvas: &mut Canvas<'_>) -> Option<Ar
     let frame = canvas.frame;
     let SwitchSlot { lane: name, width } = canvas.options.switch?;
     let lane = canvas.lanes().iter().find(|lane| lane.name == name)?;
-    if frame.orientation == Orientation::Vertical
-        || frame.is_narrow()
-        || width > frame.size.x.half()
-    {
+    if frame.is_narrow() || width > frame.size.x.half() {
         return None;
     }
 

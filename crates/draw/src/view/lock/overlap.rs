@@ -1,135 +1,69 @@
-//! Intervals in which several clients believe they hold the lease.
-//!
-//! Each overlap is shaded from the first of those clients' bands to the last, and labeled with its
-//! duration like a dimension in a technical drawing.
+//! The band in which several clients think that they hold the lock.
 
-use leaseline::trace::describe;
-
-use super::ClientTrack;
+use super::ProgramTrack;
 use crate::view::{
     Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Px, Shape, Span,
     Subject, Tone, size,
 };
+use leaseline::trace::describe;
 
-/// Draws every overlap of the run. `tracks` is indexed by client.
-pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &[ClientTrack]) {
-    let Canvas { frame, info, run, .. } = *canvas;
-    canvas.select_lane(None);
+/// Shades each overlap between the lines of its clients.
+pub(super) fn draw(canvas: &mut Canvas<'_>, programs: &[ProgramTrack]) {
+    let Canvas { run, frame, info, .. } = *canvas;
     for overlap in &run.report.overlaps {
-        let bands = overlap.clients.iter().map(|client| tracks[client.index()].belief);
-        let Some(across) = bands.reduce(Span::union) else { continue };
-        let Some(area) = frame.area(overlap.range, across) else { continue };
+        let tracks = programs.iter().filter(|track| overlap.clients.contains(&track.client));
+        let lines = tracks.map(|track| Span::at(track.line)).reduce(Span::union);
+        let Some(lines) = lines.filter(|lines| !lines.is_empty()) else { continue };
+        let Some(area) = frame.area(overlap.range, lines) else { continue };
 
-        let ends = [overlap.range.from, overlap.range.to];
         let names: Vec<_> = overlap.clients.iter().map(|client| info.name(*client)).collect();
-        let [from, to] = ends.map(|at| frame.time(at));
-        let time = describe::duration(overlap.range.duration());
-        let clients = names.join(" and ");
-        let title = format!("{clients} believe they hold the lease, from {from} to {to}: {time}");
+        let names = describe::list(&names);
+        let from = frame.time(overlap.range.from);
+        let to = frame.time(overlap.range.to);
+        let figure = Figure::new(vec![Shape::rect(area, "wash")])
+            .subject(Subject::Overlap(area))
+            .test_id("overlap")
+            .title(format!("From {from} to {to}, {names} each think that they hold the lock"));
+        canvas.add(Depth::Backdrop, figure);
+        canvas.register_shading(area, "on-wash");
 
-        let edges = Shape::lines(ends.map(|at| frame.line_at(at, across)), "wash-edge");
-        let figure = Figure::new(vec![Shape::rect(area, "wash"), edges]).title(title);
-        canvas.add(Depth::Shading, figure.subject(Subject::Overlap(area)));
-        canvas.mark_shaded(area, "on-wash");
-        label(canvas, area, if names.len() > 2 { "several" } else { "both" }, &time);
-    }
-}
+        let who = if info.client_count == 2 { "both" } else { &names };
+        let mut texts = texts![
+            "{who} think they\nhold the lock",
+            "{who} think\nthey hold\nthe lock",
+            "{who}\nthink they\nhold it"
+        ];
 
-/// Labels an overlap on the inside if possible, or else beside it. `subject` is "both" or
-/// "several".
-fn label(canvas: &mut Canvas<'_>, area: Area, subject: &str, time: &str) {
-    let texts = texts![
-        "{subject} believe: {time}",
-        "{subject} believe\n{time}",
-        "{subject}\nbelieve\n{time}",
-        "{subject}: {time}",
-        "{time}"
-    ];
-
-    // Any text on the inside is better than one that more lines cross.
-    let inside = placements_inside(area);
-    let fewest_crossings = canvas.strategy.max_crossings(Priority::State);
-    for max_crossings in fewest_crossings..=LabelRequest::DEFAULT_MAX_CROSSINGS {
-        for text in &texts {
-            let request = LabelRequest::new(vec![text.clone()], Tone::Strong, inside.clone(), area);
-            if let Some(label) = canvas.place(LabelRequest { max_crossings, ..request }) {
-                return draw_dimension_arrows(canvas, area, label);
-            }
+        // The length of an overlap that outlasts the run is unknown.
+        if overlap.range.to < frame.until {
+            let time = describe::short_duration(overlap.range.duration());
+            texts.insert(0, format!("{who} think they hold\nthe lock, for {time}"));
         }
+        let request = if area.w > Tone::Strong.font().width("think they") + size::GAP_XL {
+            LabelRequest::new(texts, Tone::Strong, placements(area), area)
+        } else if run.report.overlaps.first() == Some(overlap) {
+            // Outside a narrow band, the label points at it.
+            let texts = texts!["{who} think they hold the lock →", "{who} think they hold it →"];
+            let placements = column(area, area.x - size::GAP_L, Anchor::End).collect();
+            LabelRequest::new(texts, Tone::Plain, placements, frame.plot())
+        } else {
+            continue;
+        };
+        canvas.queue_label_request(Priority::Remark, request.uncrossed());
     }
-    canvas.place(LabelRequest::new(
-        texts,
-        Tone::Strong,
-        placements_beside(area),
-        canvas.frame.plot(),
-    ));
 }
 
-/// Returns a grid of positions inside an overlap, best first. Distances are in pixels.
-fn placements_inside(area: Area) -> Vec<Placement> {
-    const ROW_ZERO_BASELINE: i32 = 20;
-    const ROW_PITCH: i32 = 8;
-    const VERTICAL_MARGINS: i32 = 30;
-    /// Fractions of the overlap's width, from the middle outward.
-    const COLUMNS: [f64; 5] = [0.5, 0.33, 0.67, 0.2, 0.8];
-    /// The best rows lie between the labels of the first two clients.
-    const BEST_ROWS: [i32; 5] = [3, 4, 2, 5, 1];
-    const FIRST_LOWER_ROW: i32 = 6;
-    /// The rows at the top edge are the last resort.
-    const TOP_ROWS: [i32; 2] = [0, -1];
-
-    let row_count = (area.h.whole_pixels() - VERTICAL_MARGINS) / ROW_PITCH;
-    let rows = BEST_ROWS.into_iter().chain(FIRST_LOWER_ROW..row_count).chain(TOP_ROWS);
-    let mut placements = Vec::new();
-    for row in rows {
-        let dy = ROW_ZERO_BASELINE + ROW_PITCH * row;
-        for column in COLUMNS {
-            let top = Point::new(area.x.lerp(area.right(), column), area.y);
-            placements.push(Placement::near(top, 0, dy, Anchor::Middle));
-        }
-    }
-    placements
+/// Returns positions in the band: first down its middle, then along its sides.
+fn placements(band: Area) -> Vec<Placement> {
+    column(band, band.middle().x, Anchor::Middle)
+        .chain(column(band, band.x + size::GAP_M, Anchor::Start))
+        .chain(column(band, band.right() - size::GAP_M, Anchor::End))
+        .collect()
 }
 
-/// Returns positions to the right and left of an overlap, from the top down. Distances are in
-/// pixels.
-fn placements_beside(area: Area) -> Vec<Placement> {
-    const FIRST_BASELINE: i32 = 30;
-    const ROW_PITCH: i32 = 10;
-    const GAP: i32 = 8;
-
-    let row_count = (area.h.whole_pixels() / ROW_PITCH).max(1);
-    let mut placements = Vec::new();
-    for row in 0..row_count {
-        let dy = FIRST_BASELINE + ROW_PITCH * row;
-        placements.push(Placement::near(Point::new(area.right(), area.y), GAP, dy, Anchor::Start));
-        placements.push(Placement::near(Point::new(area.x, area.y), -GAP, dy, Anchor::End));
-    }
-    placements
-}
-
-/// Draws arrows from a label to both ends of its overlap, unless something is in their way.
-fn draw_dimension_arrows(canvas: &mut Canvas<'_>, overlap: Area, label: Area) {
-    let orientation = canvas.frame.orientation;
-    let tips = orientation.span_along(overlap).shrunk(size::OVERHANG);
-    let tails = orientation.span_along(label).grown(size::GAP_XL);
-    let across = orientation.span_across(label).center();
-    let backward = orientation.line_along(Span::new(tails.start, tips.start), across);
-    let forward = orientation.line_along(Span::new(tails.end, tips.end), across);
-
-    let has_room = (tails.start - tips.start).min(tips.end - tails.end) >= size::GAP_XL;
-    let areas =
-        [backward, forward].map(|(tail, tip)| Area::between(tail, tip).grown(size::OVERHANG));
-    if !has_room || !areas.iter().all(|area| canvas.placer.is_free(*area)) {
-        return;
-    }
-
-    for area in areas {
-        canvas.placer.block(area);
-    }
-    let arrow = |(tail, tip): (Point, Point), toward_tail: Px| {
-        let barb = |side| (orientation.shift(tip, toward_tail, side), tip);
-        Shape::lines([(tail, tip), barb(-size::OVERHANG), barb(size::OVERHANG)], "dim")
-    };
-    canvas.extend(Depth::Guides, [arrow(backward, size::DOT), arrow(forward, -size::DOT)]);
+/// Returns positions at `x`, from the top of the band to its bottom.
+fn column(band: Area, x: Px, anchor: Anchor) -> impl Iterator<Item = Placement> {
+    // The row right below a pause is the last resort.
+    let baselines = (42..band.h.whole_pixels()).step_by(12).chain([28]);
+    baselines.map(move |dy| Placement::near(Point::new(x, band.y), 0, dy, anchor))
 }

@@ -1,23 +1,53 @@
-//! The geometry of lock scenarios.
+//! The timeline of lock scenarios.
 
 use leaseline::Run;
-use leaseline::course::gallery::gallery_entry;
-use leaseline::model::resource::{Check, ResourceKind};
+use leaseline::model::resource::Check;
 use leaseline::model::service::System;
 use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::TimeRange;
 use leaseline::trace::describe::service_heading;
 
+use crate::view::gesture::TimelineItem;
 use crate::view::tests::{
     gallery_run, has_text, label_defects, paused_holder, points, rects, run_json, tenths,
-    unfenced_paused_holder,
 };
 use crate::view::{
-    Appearance, Area, Bracket, Figure, FoldKind, Folding, Lane, Layers, Layout, Point, Px, Scene,
-    SceneOptions, Sign, Subject, px,
+    Appearance, Area, Arrow, Delivery, Figure, Folding, Layout, Point, Scene, SceneOptions, Shape,
+    Sign, Span, Subject, ViewMode, px,
 };
 
-// The lanes of the textbook scenario, `paused_holder`, whose doc comment gives its times.
+/// Additions to the scenario of [`bank_run`], as fragments of JSON.
+#[derive(Clone, Copy)]
+struct Extras<'a> {
+    /// Further keys of client A, each with a trailing comma.
+    settings: &'a str,
+    /// A step before A's write, with a trailing comma.
+    step: &'a str,
+    faults: &'a str,
+}
+
+const PLAIN: Extras<'static> = Extras { settings: "", step: "", faults: "" };
+/// A pauses until its lease has expired and B has made its deposit.
+const PAUSED: Extras<'static> =
+    Extras { settings: r#""pauses":[{"at":"2s","for":"13s"}],"#, ..PLAIN };
+
+/// Runs a scenario in which A deposits $50 and B deposits $20 into a balance of $100.
+fn bank_run(Extras { settings, step, faults }: Extras<'_>) -> Run {
+    run_json(&format!(
+        r#"{{"leaseline":1,"until":"20s","service":{{"ttl":"10s"}},"network":{{"one_way":"100ms"}},
+        "resources":[{{"name":"balance","check":"none","initial":100,"unit":"$"}}],
+        "clients":[{{"name":"A",{settings}"steps":[{{"acquire":{{}}}},{{"read":{{}}}},
+            {{"work":"3.5s"}},{step}{{"write":{{"add":50}}}},{{"release":{{}}}}]}},
+          {{"name":"B","starts":"2s","steps":[{{"acquire":{{}}}},{{"read":{{}}}},{{"work":"3s"}},
+            {{"write":{{"add":20}}}},{{"release":{{}}}}]}}],
+        "faults":[{faults}]}}"#
+    ))
+}
+
+const LAYOUT: Layout = Layout::full(868);
+
+// The lanes of a scenario with two clients.
 const LANE_A: usize = 0;
 const LANE_B: usize = 1;
 const LANE_SERVICE: usize = 2;
@@ -35,66 +65,145 @@ fn signs(scene: &Scene) -> Vec<(Point, Sign)> {
     scene.figures().filter_map(sign).collect()
 }
 
-fn count_labels(lane: &Lane, text: &str) -> usize {
-    lane.labels().filter(|label| label.text == text).count()
+fn arrows(scene: &Scene) -> Vec<Arrow> {
+    let arrow =
+        |subject: &_| if let Subject::Message(arrow) = subject { Some(*arrow) } else { None };
+    scene.figures().filter_map(|figure| arrow(&figure.subject)).collect()
+}
+
+#[track_caller]
+fn assert_has_labels(run: &Run, texts: &[&str]) {
+    let scene = Scene::new(run, &LAYOUT);
+    for text in texts {
+        assert!(has_text(&scene, text), "{text}");
+    }
 }
 
 #[test]
-fn pause_is_positioned_by_its_times() {
-    let scene = wide_scene(&paused_holder());
-    let pause = scene.lanes[LANE_A].pauses().next().unwrap();
-    assert_eq!(pause.range, TimeRange::new(tenths(42), tenths(152)));
-    // The axis starts at 132 px and maps 22 s to 878 px.
-    let along = |seconds: f64| Px::nearest(132.0 + seconds / 22.0 * 878.0);
-    assert_eq!((pause.area.x, pause.area.right()), (along(4.2), along(15.2)));
-    // A's write falls due during the pause.
-    assert_eq!(points(&scene, "due")[0].x, along(9.0));
+fn the_data_lies_between_the_clients_at_every_width() {
+    for width in [868, 390] {
+        let layout = Layout::full(width);
+        let mut scene = Scene::new(&bank_run(PAUSED), &layout);
+        assert_eq!(scene.frame.pixel_size().x, px(width as i32));
+        let points_down: Vec<_> =
+            arrows(&scene).iter().map(|arrow| arrow.to.y > arrow.from.y).collect();
+        // A reads and writes from above the data, and B from below.
+        assert_eq!(points_down, [false, true, true, false]);
+
+        scene.lanes.sort_by_key(|lane| lane.area.y);
+        let names: Vec<_> = scene.lanes.iter().map(|lane| &lane.name).collect();
+        assert_eq!(names, ["service", "A", "balance", "B"]);
+    }
 }
 
 #[test]
-fn belief_is_split_at_the_true_expiry() {
-    let scene = wide_scene(&paused_holder());
-    let appearance = Appearance::nth(0);
-    // A learns of its grant at 0.6 s, and of its loss at 15.4 s.
-    let start = scene.frame.along(tenths(6));
-    let expiry = scene.frame.along(tenths(105));
-    let end = scene.frame.along(tenths(154));
-    let correct = rects(&scene.lanes[LANE_A], appearance.tint())[0];
-    let late = rects(&scene.lanes[LANE_A], "late")[0];
-    assert_eq!([correct.x, correct.right(), late.x, late.right()], [start, expiry, expiry, end]);
-    assert_eq!(points(&scene, "guide")[0].x, expiry);
-    assert_eq!(rects(&scene.lanes[LANE_SERVICE], appearance.solid())[0].right(), expiry);
-}
+fn key_events_are_labeled() {
+    assert_has_labels(&bank_run(PLAIN), &["reads $150", "writes $170", "10-second limit"]);
+    assert_has_labels(&bank_run(PAUSED), &["expires", "A has no idea", "writes $100 + $50"]);
 
-#[test]
-fn overlap_spans_both_beliefs() {
-    let scene = wide_scene(&paused_holder());
-    let belief_a = rects(&scene.lanes[LANE_A], "late")[0];
-    let belief_b = rects(&scene.lanes[LANE_B], Appearance::nth(1).tint())[0];
-    let top_left = Point::new(belief_b.x, belief_a.y);
-    let area = Area::between(top_left, Point::new(belief_a.right(), belief_b.bottom()));
-    assert!(scene.figures().any(|figure| figure.subject == Subject::Overlap(area)));
-    assert!(!points(&scene, "dim").is_empty(), "arrows mark the overlap's length");
-}
+    let check = r#"{"check":"service"},"#;
+    assert_has_labels(&bank_run(Extras { step: check, ..PLAIN }), &["still mine? yes"]);
+    assert_has_labels(&bank_run(Extras { step: check, ..PAUSED }), &["still mine? no", "quits"]);
 
-#[test]
-fn late_write_lands_below_the_raised_fence() {
-    let scene = wide_scene(&paused_holder());
-    // The fence's line has the class `step`. It rises with B's write at 12 s.
-    let [_, low, high, _] = points(&scene, "step")[..] else { panic!("expected one rise") };
-    let [(accepted, Sign::Accepted), (rejected, Sign::Rejected)] = signs(&scene)[..] else {
-        panic!("expected an accepted write and then a rejected one")
-    };
-    assert_eq!([low.x, high.x], [scene.frame.along(tenths(120)); 2]);
-    assert_eq!(rejected.x, scene.frame.along(tenths(153)));
-    assert_eq!(accepted, high);
-    assert!(high.y < low.y && high.y < rejected.y);
-    assert_eq!(points(&scene, "tip barred").len(), 3, "the rejection has the fence's color");
-    assert_eq!(
-        count_labels(&scene.lanes[LANE_B], "34"),
-        2,
-        "the grant and the write carry the token"
+    let crash = r#"{"at":"3s","crash":{"process":"A"}}"#;
+    assert_has_labels(
+        &bank_run(Extras { faults: crash, ..PLAIN }),
+        &["crashes", "write never sent"],
     );
+}
+
+#[test]
+fn a_delayed_write_slants() {
+    let delay = r#"{"delay":{"message":"A.write#1","by":"2s"}}"#;
+    let run = bank_run(Extras { faults: delay, ..PLAIN });
+    let scene = Scene::new(&run, &LAYOUT);
+    let [read, write, ..] = arrows(&scene)[..] else { panic!("arrows are missing") };
+    assert_eq!(read.from.x, read.to.x);
+    // The write leaves at 3.9 s, and takes 2 s longer than the usual 100 ms.
+    assert_eq!([write.from.x, write.to.x], [39, 60].map(|at| scene.frame.x(tenths(at))));
+}
+
+#[test]
+fn lost_messages_stay_visible() {
+    for message in ["A.read#1", "A.read#1.reply", "A.write#1", "A.write#1.reply"] {
+        let fault = format!(r#"{{"drop":{{"message":"{message}"}}}}"#);
+        let run = bank_run(Extras { faults: &fault, ..PLAIN });
+        let arrows = arrows(&Scene::new(&run, &LAYOUT));
+        assert!(arrows.iter().any(|arrow| arrow.delivery == Delivery::Lost), "{message}");
+    }
+}
+
+#[test]
+fn renewals_are_notches() {
+    let renews = r#""lease":{"renew_every":"3s"},"#;
+    let scene = Scene::new(&bank_run(Extras { settings: renews, ..PLAIN }), &LAYOUT);
+    assert_eq!(points(&scene, "notch").len(), 3, "one notch, which has three corners");
+    assert_eq!(arrows(&scene).len(), 4, "only the reads and writes have arrows");
+
+    let outage = r#"{"at":"2s","for":"5s","partition":{"between":["A","service"]}}"#;
+    assert_has_labels(
+        &bank_run(Extras { settings: renews, faults: outage, ..PLAIN }),
+        &["partition", "renewal lost"],
+    );
+}
+
+#[test]
+fn lanes_and_messages_can_be_hidden() {
+    let run = bank_run(PLAIN);
+    let all = arrows(&Scene::new(&run, &LAYOUT));
+    let options = SceneOptions {
+        hidden_lanes: &[ProcessId(1)],
+        hidden_messages: &[all[0].name],
+        ..SceneOptions::default()
+    };
+    let scene = Scene::with_options(&run, &LAYOUT, options);
+    assert_eq!(scene.lanes.len(), 3);
+    assert_eq!(arrows(&scene), [all[1]], "only A's write is left");
+}
+
+#[test]
+fn a_delayed_lock_request_is_drawn() {
+    let delay = r#"{"delay":{"message":"A.acquire#1","by":"4s"}}"#;
+    assert_has_labels(&bank_run(Extras { faults: delay, ..PLAIN }), &["lock request delayed by 4"]);
+}
+
+#[test]
+fn a_client_that_gives_up_on_its_write_is_seen_to_release() {
+    let settings = r#""lease":{"request_timeout":"3s","retries":0},"#;
+    let faults = r#"{"delay":{"message":"A.write#1","by":"12s"}}"#;
+    assert_has_labels(&bank_run(Extras { settings, faults, ..PLAIN }), &["gives up", "released"]);
+}
+
+#[test]
+fn a_series_of_writes_is_a_band_that_leaves_out_the_first_harm() {
+    let run = run_json(
+        r#"{"leaseline":1,"until":"20s","service":{"ttl":"10s"},"network":{"one_way":"1ms"},
+        "resources":[{"name":"storage","check":"none"}],
+        "clients":[{"name":"A","lease":{"loss_detection":"never"},"steps":[{"acquire":{}},
+            {"repeat":{"times":36,"steps":[{"work":"500ms"},{"write":"a"}]}}]},
+          {"name":"B","starts":"10.2s","steps":[{"acquire":{}},{"write":"b"}]}]}"#,
+    );
+    let harm_count = |scene: &Scene| {
+        let is_harm = |shape: &&Shape| matches!(shape, Shape::Sign { sign: Sign::Harmful, .. });
+        scene.shapes().filter(is_harm).count()
+    };
+    let wide = Scene::new(&run, &Layout { width: 1284, ..LAYOUT });
+    assert_eq!(harm_count(&wide), 2);
+    assert!(has_text(&wide, "15 writes") && arrows(&wide).len() <= 5);
+
+    // A short band shares the arrow and the labels of the first harm.
+    let narrow = Scene::new(&run, &Layout { width: 700, ..LAYOUT });
+    assert_eq!(harm_count(&narrow), 1);
+    assert!(has_text(&narrow, "then 15 more"));
+}
+
+#[test]
+fn clients_read_in_order_and_the_first_stays_in_place() {
+    let run = crate::view::tests::gallery_run("release-without-owner-check");
+    let mut scene = Scene::new(&run, &Layout { steady: true, ..LAYOUT });
+    scene.lanes.sort_by_key(|lane| lane.area.y);
+    let names: Vec<_> = scene.lanes.iter().map(|lane| &lane.name).collect();
+    assert_eq!(names, ["service", "A", "storage", "B", "C"]);
 }
 
 #[test]
@@ -102,14 +211,6 @@ fn any_token_check_makes_a_fence() {
     let mut run = paused_holder();
     run.plan.run_info.checks[0].insert(0, Check::IdempotencyKey);
     assert!(!points(&wide_scene(&run), "step").is_empty());
-}
-
-#[test]
-fn unfenced_stale_write_is_marked() {
-    let scene = wide_scene(&unfenced_paused_holder());
-    assert!(points(&scene, "step").is_empty() && has_text(&scene, "no fence"));
-    let (_, late_write) = signs(&scene)[1];
-    assert_eq!(late_write, Sign::Harmful);
 }
 
 /// Returns a run in which A deposits $50 between B's read and B's deposit of $20.
@@ -128,8 +229,7 @@ fn interleaved_deposits(fence_on: &str, faults: &str) -> Run {
 #[test]
 fn lost_update_is_marked_with_its_cost() {
     let scene = wide_scene(&interleaved_deposits("writes", ""));
-    let writes = signs(&scene).into_iter().map(|(_, sign)| sign).filter(|sign| *sign != Sign::Read);
-    assert_eq!(Vec::from_iter(writes), [Sign::Late, Sign::Harmful]);
+    assert!(matches!(signs(&scene)[..], [.., (_, Sign::Late), (_, Sign::Harmful)]));
     assert!(has_text(&scene, "$50 lost"));
 }
 
@@ -140,35 +240,8 @@ fn fence_rises_with_a_fenced_read_and_drops_with_a_restart() {
     let fence = points(&scene, "step");
     // The y axis points down.
     let drop = fence.windows(2).find(|pair| pair[0].y < pair[1].y).expect("the fence drops");
-    assert_eq!(drop[0].x, scene.frame.along(tenths(125)));
+    assert_eq!(drop[0].x, scene.frame.x(tenths(125)));
     assert_eq!(points(&scene, "lost crash")[0].x, drop[0].x);
-}
-
-#[test]
-fn every_double_charge_is_marked_and_none_is_folded() {
-    let run = gallery_run("billing-twice");
-    let warnings = signs(&wide_scene(&run)).into_iter().filter(|(_, sign)| *sign == Sign::Harmful);
-    assert!(run.report.metrics.duplicate_effects > 0);
-    assert_eq!(warnings.count(), run.report.metrics.duplicate_effects as usize);
-}
-
-#[test]
-fn vertical_layout_swaps_the_coordinates() {
-    let scene = Scene::new(&paused_holder(), &Layout::full(390));
-    let pause = scene.lanes[LANE_A].pauses().next().unwrap().area;
-    assert_eq!((scene.frame.size.x, pause.y), (px(390), scene.frame.along(tenths(42))));
-    assert!(has_text(&scene, "GC pause"));
-    assert!(pause.h > pause.w && scene.lanes[LANE_A].area.x < scene.lanes[LANE_B].area.x);
-}
-
-#[test]
-fn key_labels_appear_at_every_width() {
-    for layout in [Layout::full(1034), Layout::full(980), Layout::minimal(760), Layout::full(390)] {
-        let scene = Scene::new(&paused_holder(), &layout);
-        for text in ["33 < 34: rejected", "both", "4.1\u{a0}s", "#33", "#34"] {
-            assert!(has_text(&scene, text), "{text} at {}", layout.width);
-        }
-    }
 }
 
 #[test]
@@ -198,12 +271,6 @@ fn zooming_clips_to_the_visible_range() {
     }
 }
 
-#[test]
-fn external_api_has_no_token_chart() {
-    let scene = wide_scene(&gallery_run("billing-twice, never asks"));
-    assert!(["step", "no-fence", "level"].iter().all(|class| points(&scene, *class).is_empty()));
-}
-
 /// Runs a scenario in which A pauses while holding the lock, and B and C wait for the lock.
 /// B's round trip is longer than the retry interval of a polling client.
 fn three_clients(system: System) -> Run {
@@ -220,49 +287,6 @@ fn three_clients(system: System) -> Run {
 }
 
 #[test]
-fn waiters_are_drawn_in_the_queue_without_timeout_labels() {
-    let mut queues = 0;
-    for system in System::ALL {
-        let run = three_clients(*system);
-        let scene = wide_scene(&run);
-        let waiters = &run.report.history.waiters;
-        let has_queue = waiters.iter().any(|waiter| waiter.in_queue);
-        for text in ["next: B", "then: C"] {
-            assert_eq!(has_text(&scene, text), has_queue, "{}", system.keyword);
-        }
-        queues += usize::from(has_queue);
-
-        // B's slow responses must not be labeled as timeouts while it waits.
-        if let Some(waiter) = waiters.iter().find(|waiter| waiter.client == ProcessId(1)) {
-            let until = scene.frame.along(waiter.range.to);
-            let mut earlier = scene.lanes[LANE_B].labels().filter(|label| label.at.x < until);
-            assert!(!earlier.any(|label| label.text.contains("no response")), "{}", system.keyword);
-        }
-    }
-    assert!(queues > 1, "several lock services have a queue");
-}
-
-#[test]
-fn overtime_and_lock_delay_are_distinct() {
-    let mut overtimes = 0;
-    let mut delays = 0;
-    for system in System::ALL {
-        let run = three_clients(*system);
-        let scene = wide_scene(&run);
-        let history = &run.report.history;
-        let service = scene.lane(run.plan.run_info.service()).unwrap();
-        let drawn = rects(service, Appearance::nth(0).tint().with("overtime"));
-        let drawn_span = drawn.first().map(|area| scene.frame.orientation.span_along(*area));
-        let expected = history.grants[0].overtime().map(|range| scene.frame.span(range));
-        assert_eq!(drawn_span, expected, "{}", system.keyword);
-        assert_eq!(rects(service, "delay").len(), history.lock_delays.len());
-        overtimes += drawn.len();
-        delays += history.lock_delays.len();
-    }
-    assert!(overtimes > 1 && delays > 0, "{overtimes}, {delays}");
-}
-
-#[test]
 fn labels_do_not_overlap_with_any_lock_service() {
     for system in System::ALL {
         let run = three_clients(*system);
@@ -273,37 +297,12 @@ fn labels_do_not_overlap_with_any_lock_service() {
 }
 
 #[test]
-fn adjacent_writes_share_a_label() {
-    let mut run = gallery_run("billing-twice, never asks");
-    run.plan.run_info.kinds[0] = ResourceKind::Log;
-    let scene = wide_scene(&run);
-    for text in ["“charge customer 1” to “charge customer 3”", "same values"] {
-        assert_eq!(count_labels(scene.lanes.last().unwrap(), text), 1, "{text}");
-    }
-}
-
-#[test]
 fn narrow_headings_drop_the_words_that_names_share() {
     let mut run = paused_holder();
     run.plan.run_info.names.splice(..2, texts!["warehouse-worker-oslo", "warehouse-worker-rio"]);
     let lanes = Scene::new(&run, &Layout::full(390)).lanes;
     let heading = |lane: usize| lanes[lane].labels().next().unwrap().text.clone();
     assert_eq!([LANE_A, LANE_B].map(heading), ["oslo", "rio"]);
-}
-
-#[test]
-fn truncated_names_stay_distinct() {
-    let mut run = paused_holder();
-    run.plan.run_info.service = Some("Some service");
-    run.plan.run_info.names.splice(..2, texts!["controller-1", "controller-2"]);
-    let headings = |width| -> Vec<_> {
-        let lanes = Scene::new(&run, &Layout::full(width)).lanes;
-        lanes.iter().map(|lane| lane.labels().next().unwrap().text.clone()).collect()
-    };
-    assert_eq!(headings(1034)[..3], ["controller-1", "controller-2", "Some service"]);
-    let narrow = headings(390);
-    assert!(narrow[LANE_A].ends_with("…1") && narrow[LANE_B].ends_with("…2"), "{narrow:?}");
-    assert_eq!(narrow[LANE_SERVICE], "Lock");
 }
 
 #[test]
@@ -318,32 +317,78 @@ fn service_lane_is_not_named_after_its_first_node() {
     assert_eq!(heading.text, service_heading(info));
 }
 
-/// The first write stays visible because the verdict's explanation refers to it.
 #[test]
-fn only_uneventful_repeats_are_folded() {
-    let entry = gallery_entry("stop-before-expiry").expect("the gallery has it");
-    let folded = |text: &str, folds: Folding| {
-        let layout = Layout::full(1034);
-        let layout = Layout { layers: Layers { folds, ..layout.layers }, ..layout };
-        let scene = Scene::new(&run_json(text), &layout);
-        let folds = scene.labels().filter(|label| label.text.contains(" more "));
-        folds.map(|label| label.text.clone()).collect::<Vec<_>>()
+fn the_band_covers_the_time_in_which_both_think_they_hold_the_lock() {
+    let run = bank_run(PAUSED);
+    let scene = wide_scene(&run);
+    let belief_b = run.report.history.clients[LANE_B].beliefs[0].range;
+    let lines = Span::new(scene.lanes[LANE_A].line, scene.lanes[LANE_B].line);
+    let band = Subject::Overlap(scene.frame.area(belief_b, lines).unwrap());
+    assert!(scene.figures().any(|figure| figure.subject == band));
+    assert!(has_text(&scene, "both think"));
+    assert!(!has_text(&wide_scene(&bank_run(PLAIN)), "both"));
+}
+
+#[test]
+fn repeated_denials_are_one_arrow_until_they_are_unfolded() {
+    let run = bank_run(PAUSED);
+    let is_request_of_b = |name: MessageName| {
+        name.client == ProcessId(1) && name.kind == RequestKind::Acquire && !name.reply
     };
-    let renewals = "4 more renewals lost";
-    let denials = "37 more requests denied";
-    let writes = "8 more writes accepted";
-    assert_eq!(folded(entry.json, Folding::Repeats), [renewals, denials, writes]);
-    assert_eq!(folded(entry.json, Folding::Denials), [denials]);
-    assert!(folded(entry.json, Folding::Nothing).is_empty());
+    let sent = run.report.history.messages.iter().filter(|it| is_request_of_b(it.name)).count();
+    let drawn = |scene| arrows(scene).iter().filter(|arrow| is_request_of_b(arrow.name)).count();
 
-    let waiting_client = ProcessId(1);
-    let service = ProcessId(2);
-    let expanded = Bracket { client: waiting_client, to: service, result: FoldKind::Denied };
-    assert_eq!(Bracket::parse(&expanded.encode()), Some(expanded));
-    assert_eq!(folded(entry.json, Folding::Except(expanded)), [renewals, writes]);
+    let mut layout = LAYOUT.with_view(ViewMode::Detailed);
+    let folded = Scene::new(&run, &layout);
+    assert_eq!(drawn(&folded), 2, "the first denial, and the grant");
+    assert!(has_text(&folded, &format!("B: denied, {} times", sent - 1)));
 
-    // A delayed write breaks the series.
-    let delay = r#""faults": [ { "delay": { "message": "A.write#6", "by": "1s" } },"#;
-    let late = folded(&entry.json.replacen("\"faults\": [", delay, 1), Folding::Repeats);
-    assert!(!late.iter().any(|text| text == writes), "{late:?}");
+    layout.layers.folds = Folding::Nothing;
+    let unfolded = Scene::new(&run, &layout);
+    assert_eq!(drawn(&unfolded), sent);
+}
+
+#[test]
+fn messages_move_no_lane_and_each_has_a_handle() {
+    for system in System::ALL {
+        let run = three_clients(*system);
+        let scene = Scene::new(&run, &LAYOUT.with_view(ViewMode::Detailed));
+        assert_eq!(scene.frame, Scene::new(&run, &LAYOUT).frame);
+        assert!(!arrows(&scene).is_empty(), "{}", system.keyword);
+        for Arrow { name, delivery, .. } in arrows(&scene) {
+            if name.is_addressable() && delivery == Delivery::Arrived {
+                assert!(scene.handle(TimelineItem::Message(name)).is_some(), "{name:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn the_arrow_and_the_labels_of_a_write_stand_for_it() {
+    let scene = wide_scene(&bank_run(PAUSED));
+    let write = arrows(&scene)[1];
+    assert_eq!(write.name.kind, RequestKind::Write);
+    assert_eq!(scene.message_at(write.from.lerp(write.to, 0.7)), Some(write.name));
+    for text in ["$100 + $50", "$20 lost"] {
+        let label = scene.labels().find(|label| label.text.contains(text)).unwrap();
+        assert_eq!(scene.message_at(label.area().middle()), Some(write.name), "{text}");
+    }
+    assert_eq!(scene.message_at(scene.frame.point(tenths(60), scene.lanes[LANE_B].line)), None);
+}
+
+#[test]
+fn a_lease_that_outlasts_its_ttl_says_why() {
+    let range = Some(TimeRange::new(tenths(0), tenths(400)));
+    let explains = |system: &System| {
+        let scene = Scene::new(&three_clients(*system), &Layout { range, ..Layout::full(1300) });
+        has_text(&scene, "twice the TTL")
+    };
+    assert_eq!(System::ALL.iter().filter(|system| explains(system)).count(), 1);
+}
+
+#[test]
+fn remarks_name_what_was_checked() {
+    let scene = wide_scene(&gallery_run("ddia-lease-loop"));
+    assert!(has_text(&scene, "says its clock") && has_text(&scene, "s margin"));
+    assert!(has_text(&wide_scene(&gallery_run("one-invoice")), "cannot check"));
 }

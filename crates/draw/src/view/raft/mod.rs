@@ -1,134 +1,129 @@
-//! The lanes of a Raft group and its clients.
+//! The lanes of a Raft group.
 //!
-//! The leader's lease is drawn next to its followers' promises not to vote for anyone else. The
-//! background is green while a majority is bound by a promise, and yellow while two leaders would
-//! serve reads.
-//!
-//! A drawing explains one change of leader ([`LeaderChange`]). *The leader* is the outgoing one,
-//! even if it never loses its role. This module is the Detailed view; [`simple`] is the other.
+//! If a visible client reads, the drawing explains the answer with the leader's lease, the
+//! followers' promises and the stored value. Otherwise the drawing explains terms, with heartbeats,
+//! votes and the fence that each replica keeps.
 
-mod backdrop;
 mod client;
+mod clocks;
 mod faults;
-mod lease;
-mod link;
+mod group;
 mod replica;
-pub(super) mod simple;
+mod requests;
+mod roles;
+mod terms;
 
 #[cfg(test)]
 mod tests;
+mod traffic;
 
 use leaseline::Run;
-use leaseline::report::LeaderChange;
 use leaseline::sim::id::ProcessId;
-use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::GroupInfo;
-use leaseline::trace::history::{GroupHistory, Promise, RoleSpan};
 
-use super::orientation::RaftMetrics;
-use super::resource::ResourceTrack;
-use super::scene::CoordinatorLanes;
-use super::{Appearance, Canvas, Metrics, Px, Span, size, unsent};
+use crate::view::resource::ResourceTrack;
+use crate::view::scene::CoordinatorLanes;
+use crate::view::{
+    CENTER_TO_BASELINE, Canvas, Class, Depth, Heading, LabelRequest, LeaseBars, Mark, Metrics,
+    Placement, Point, Priority, Px, SceneOptions, Shape, Span, Tone, px, size, unsent,
+};
+use group::{ConfirmedValue, Group, Replica, Row, drawing_order};
 
-/// The denominator of a rate in parts per million.
-const MILLION: u64 = 1_000_000;
+const ROLE_BAR_HEIGHT: Px = px(26);
+/// The length below which labels that would sit side by side need rows of their own.
+const SHORT_AXIS: Px = px(400);
+/// The distance in pixels from a point to a label that [`label_beside`] puts next to it.
+const LABEL_GAP: i32 = 7;
 
-/// The positions of the clients' and replicas' lanes across the time axis.
-pub(super) struct Tracks<'a> {
-    /// The strip of confirmed values, unless the group writes to an external resource.
-    strip: Option<Span>,
-    clients: Vec<Row>,
-    /// The replicas in drawing order, starting with the leader whose lease is drawn.
+/// The vertical positions of the visible lanes.
+pub(in crate::view) struct Tracks {
+    clients: Vec<ClientRow>,
+    /// The replicas in drawing order. A replica without a lease or promise has an empty
+    /// `lease_bar`.
     replicas: Vec<Replica>,
-    /// The lanes of all replicas.
-    group: Span,
-    read_modes: Vec<ReadModeRow<'a>>,
+    /// The row of the group's register.
+    value: Option<Span>,
+    /// Whether the drawing explains reads rather than terms. See the module's documentation.
+    explains_reads: bool,
+    end: Px,
 }
 
-/// A row in the comparison of read modes.
-struct ReadModeRow<'a> {
+#[derive(Clone, Copy)]
+struct ClientRow {
+    client: ProcessId,
     row: Row,
-    /// The scenario's run in this read mode.
-    run: &'a Run,
 }
 
-/// A row of requests.
-#[derive(Clone, Copy)]
-struct Row {
-    lane: Span,
-    line: Px,
-}
-
-/// A replica and the positions of its bars across the time axis.
-struct Replica {
-    process: ProcessId,
-    /// The replica's index in the scenario.
-    index: usize,
-    /// The drift of the replica's clock, in parts per million. A fast clock has a positive drift.
-    rate_ppm: i32,
-    lane: Span,
-    /// The bar that shows whether the replica leads, follows or is a candidate.
-    role_bar: Span,
-    /// The leader's lease or a follower's promise.
-    lease_bar: Span,
-    /// The gap between the previous replica and this one, which holds the messages between them.
-    link: Span,
-}
-
-/// The Raft-specific results of a run in which a leader was elected.
-#[derive(Clone, Copy)]
-struct Group<'a> {
-    info: &'a GroupInfo,
-    history: &'a GroupHistory,
-    /// The change of leader that the drawing explains.
-    change: &'a LeaderChange,
-}
-
-/// A value of the register that the group confirmed to a writer, or the initial value.
-struct ConfirmedValue<'a> {
-    value: &'a str,
-    /// The log index of the write, or 0 for the initial value.
-    version: u32,
-    /// The period in which this was the newest confirmed value.
-    range: TimeRange,
-    /// The leader that confirmed the value, or that led at the start of the run.
-    leader: Option<ProcessId>,
-}
-
-impl<'a> Tracks<'a> {
-    /// Stacks the strip of confirmed values, the clients, the replicas and the read modes.
-    pub(super) fn new(
+impl Tracks {
+    /// Stacks the clients, the replicas and the register's value.
+    pub(in crate::view) fn new(
         run: &Run,
         settings: &GroupInfo,
         metrics: &Metrics,
-        read_modes: &'a [Run],
+        options: &SceneOptions<'_>,
     ) -> Self {
-        let sizes = &metrics.raft;
-        let strip_start = metrics.origin + sizes.strip.before;
-        let strip = (!settings.writes_externally)
-            .then(|| Span::with_length(strip_start, sizes.strip.thickness));
+        let info = &run.plan.run_info;
+        let is_visible = |process: &ProcessId| !options.hidden_lanes.contains(process);
 
-        let client_count = run.plan.run_info.client_count;
-        let clients_start = strip.map_or(strip_start, |strip| strip.end) + sizes.strip.after;
-        let clients =
-            (0..client_count).map(|index| Row::nth(index, clients_start, sizes)).collect();
-        let clients_end = clients_start + sizes.client_thickness * client_count as i32;
+        let mut clients = Vec::new();
+        let mut end = metrics.origin + size::GAP_L;
+        for client in info.clients().filter(is_visible) {
+            let lane = Span::with_length(end, size::ROW);
+            clients.push(ClientRow { client, row: Row { lane, line: lane.center() } });
+            end = lane.end;
+        }
+        let has_value = !clients.is_empty() && !settings.writes_externally;
+        let mut steps = clients.iter().flat_map(|row| &info.steps[row.client.index()]);
+        let explains_reads = has_value && steps.any(|step| step.kind == "read");
 
-        let group_start = clients_end + sizes.after_clients;
-        let replicas = arrange_replicas(run, settings, group_start, sizes);
-        let group_end =
-            replicas.last().map_or(group_start + sizes.after_replicas, |last| last.lane.end);
+        let group = Group::from_run(run);
+        let is_short = metrics.scale.end() - metrics.scale.start() < SHORT_AXIS;
 
-        let shown_modes = if metrics.shows_extras { read_modes } else { &[] };
-        let modes_start = group_end + size::GAP_S;
-        let read_modes = shown_modes
-            .iter()
-            .enumerate()
-            .map(|(index, run)| ReadModeRow { row: Row::nth(index, modes_start, sizes), run })
-            .collect();
+        // The gap above a replica holds arrows and labels. Row 0 is the old leader's.
+        let gap_above = |row: usize| match row {
+            0 if clients.is_empty() => px(44),
+            0 if is_short && explains_reads => px(40),
+            0 => px(32),
+            _ if settings.writes_externally => px(46),
+            // Votes, fences and rejected messages need the most room.
+            _ if !explains_reads => px(78),
+            1 if is_short => px(62),
+            // A knob on the lease needs a row for its label.
+            1 if !metrics.steady && options.lease_bars == LeaseBars::All => px(58),
+            1 => px(44),
+            _ => px(34),
+        };
 
-        Self { strip, clients, replicas, group: Span::new(group_start, group_end), read_modes }
+        let mut replicas = Vec::<Replica>::new();
+        for (index, process) in drawing_order(run).into_iter().filter(|(_, id)| is_visible(id)) {
+            let link = Span::with_length(end, gap_above(replicas.len()));
+            let role_bar = Span::with_length(link.end, ROLE_BAR_HEIGHT);
+            let shows_lease = explains_reads
+                && group.is_some_and(|group| has_lease_bar(group, process, metrics, options));
+            let lease_bar = if shows_lease {
+                Span::with_length(role_bar.end + size::GAP_S, size::PILL)
+            } else {
+                Span::at(role_bar.end)
+            };
+            end = lease_bar.end;
+
+            let lane = Span::new(link.start, end);
+            let rate_ppm = settings.rates_ppm[index];
+            replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
+        }
+
+        // A knob on the last promise needs a row for its label.
+        let has_knob_row =
+            !metrics.steady && replicas.last().is_some_and(|last| !last.lease_bar.is_empty());
+        let value_gap = if has_knob_row { px(30) } else { px(12) };
+        let value = has_value.then(|| Span::with_length(end + value_gap, size::TWO_LINES));
+        end = match value {
+            Some(value) => value.end + px(2),
+            // The label of a write to a resource goes below the last replica.
+            None => end + px(36),
+        };
+        Self { clients, replicas, value, explains_reads, end }
     }
 
     fn replica(&self, process: ProcessId) -> Option<&Replica> {
@@ -136,191 +131,140 @@ impl<'a> Tracks<'a> {
     }
 }
 
-impl CoordinatorLanes for Tracks<'_> {
+impl CoordinatorLanes for Tracks {
     fn end(&self) -> Px {
-        self.read_modes.last().map_or(self.group.end, |last| last.row.lane.end)
+        self.end
     }
 
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]) {
+        for &ClientRow { client, row } in &self.clients {
+            client::begin_lane(canvas, client, row);
+            canvas.draw_baseline(row.line);
+        }
+
         let group = Group::from_run(canvas.run);
-        for (client, row) in canvas.info.clients().zip(&self.clients) {
-            client::begin_lane(canvas, client, *row);
-            if let Some(group) = group {
-                client::draw_requests(canvas, group, self, client, resources);
-            }
-        }
-
         for replica in &self.replicas {
-            let exceeds_allowance =
-                group.is_some_and(|group| replica.exceeds_allowance(group, &self.replicas));
-            replica::begin_lane(canvas, replica, exceeds_allowance);
-            let Some(group) = group else { continue };
-            replica::draw_roles(canvas, group, replica);
-            link::draw_heartbeats(canvas, group, replica, &self.replicas);
-            if replica.process == group.change.old.replica {
-                lease::draw_lease(canvas, group, replica);
+            begin_replica_lane(canvas, replica);
+            let Some(group) = group else {
+                canvas.draw_baseline(replica.role_bar.center());
+                continue;
+            };
+            roles::draw(canvas, group, replica);
+            if self.explains_reads {
+                clocks::draw(canvas, group, replica);
             } else {
-                lease::draw_promise(canvas, group, replica);
+                roles::draw_heartbeats(canvas, group, replica);
             }
         }
 
-        let clients = canvas.info.clients().zip(&self.clients);
-        let slots: Vec<_> = clients.map(|(client, row)| row.fault_slot(client)).collect();
-        faults::draw(canvas, &slots, &self.replicas, |_| Px::ZERO);
+        if let Some(group) = group {
+            requests::draw(canvas, group, self, resources);
+            if !self.explains_reads {
+                terms::draw(canvas, group, self);
+            } else if canvas.options.lease_bars == LeaseBars::All {
+                clocks::draw_last_heartbeat(canvas, group, self);
+                clocks::draw_overlap(canvas, group, self);
+                clocks::draw_safety_gap(canvas, group, self);
+                clocks::draw_reused_check(canvas, group, self);
+            }
+        } else if let Some(first) = self.replicas.first() {
+            let at = Point::new(canvas.frame.scale.start(), first.link.center());
+            let texts = texts!["Nobody is elected in this run."];
+            label_beside(canvas, Priority::Outcome, &[at], Tone::Strong, texts);
+        }
+        let slots: Vec<_> = self.clients.iter().map(|it| it.row.fault_slot(it.client)).collect();
+        // A drawing that explains terms has a fence or a labeled bracket on top of each follower.
+        // Otherwise the successor needs a row for the signs of its writes and for labels.
+        let lift = |row| match row {
+            _ if !self.explains_reads => px(27),
+            1 => px(22),
+            _ => Px::ZERO,
+        };
+        faults::draw(canvas, &slots, &self.replicas, lift);
+        if canvas.layout.layers.messages {
+            traffic::draw(canvas, self);
+        }
         unsent::draw(canvas);
-
-        canvas.select_lane(None);
-        backdrop::draw(canvas, group, self.group);
-        let Some(group) = group else { return };
-        client::draw_confirmed_values(canvas, group, self);
-        for ReadModeRow { row, run } in &self.read_modes {
-            client::draw_read_mode(canvas, group, run, *row);
-        }
     }
 }
 
-impl Row {
-    /// Returns a row of a stack that begins at `start`.
-    fn nth(index: usize, start: Px, sizes: &RaftMetrics) -> Self {
-        let row_start = start + sizes.client_thickness * index as i32;
-        let lane = Span::with_length(row_start, sizes.client_thickness);
-        Self { lane, line: row_start + sizes.client_line }
+/// Begins a replica's lane, with its pauses and crashes.
+fn begin_replica_lane(canvas: &mut Canvas<'_>, replica: &Replica) {
+    let name = canvas.info.name(replica.process);
+    let line = replica.role_bar.center();
+    let heading = Heading {
+        appearance: Some(replica.appearance()),
+        ..canvas.heading(replica.process, replica.lane, line + CENTER_TO_BASELINE)
+    };
+    canvas.begin_lane(replica.process, name, line, heading, name.to_owned());
+    replica::draw_interruptions(canvas, replica, Px::ZERO);
+}
+
+/// Returns whether a replica gets a row for its lease or promise in a drawing that explains reads.
+fn has_lease_bar(
+    group: Group<'_>,
+    replica: ProcessId,
+    metrics: &Metrics,
+    options: &SceneOptions<'_>,
+) -> bool {
+    let is_leader = replica == group.change.old.replica;
+    match options.lease_bars {
+        // A steady drawing keeps every row, so that an edit moves nothing.
+        LeaseBars::All if metrics.steady || is_leader => true,
+        // Otherwise a follower needs a row only if it makes a promise during the run.
+        LeaseBars::All => group.promises(replica).any(|promise| promise.range.from > Instant::ZERO),
+        LeaseBars::Leader => is_leader,
+        LeaseBars::None => false,
     }
 }
 
-/// Positions the replicas from `start` on. The leader's lease follows its role bar, and a
-/// follower's promise precedes its role bar, so that the lease lies next to the first promise.
-fn arrange_replicas(
-    run: &Run,
-    settings: &GroupInfo,
-    start: Px,
-    sizes: &RaftMetrics,
-) -> Vec<Replica> {
-    let mut replicas = Vec::<Replica>::new();
-    // The end of the previous replica's bars.
-    let mut bars_end = start;
-    for (index, process) in drawing_order(run) {
-        let slot_start =
-            start + sizes.before_replicas + sizes.replica_pitch * replicas.len() as i32;
-        let link = Span::new(bars_end, slot_start + sizes.promise_gap);
-
-        let lane_start;
-        let role_bar;
-        let lease_bar;
-        if let Some(previous) = replicas.last_mut() {
-            // Neighboring lanes meet in the middle of the gap between their bars.
-            lane_start = link.center();
-            previous.lane.end = lane_start;
-            lease_bar = Span::with_length(link.end, sizes.lease_thickness);
-            role_bar = Span::with_length(lease_bar.end + sizes.promise_gap, sizes.role_thickness);
-        } else {
-            lane_start = start;
-            role_bar = Span::with_length(slot_start, sizes.role_thickness);
-            lease_bar = Span::with_length(role_bar.end + sizes.lease_gap, sizes.lease_thickness);
-        }
-        bars_end = role_bar.end.max(lease_bar.end);
-
-        let lane = Span::new(lane_start, bars_end + sizes.after_replicas);
-        let rate_ppm = settings.rates_ppm[index];
-        replicas.push(Replica { process, index, rate_ppm, lane, role_bar, lease_bar, link });
-    }
-    replicas
+/// Draws a bar with rounded corners.
+fn draw_bar(canvas: &mut Canvas<'_>, range: TimeRange, y_span: Span, class: impl Into<Class>) {
+    let area = canvas.reserve(range, y_span);
+    canvas.extend(Depth::Bars, area.map(|area| Shape::rounded(area, px(3), class)));
 }
 
-/// Returns the index and process of each replica, starting with the leader whose lease is drawn.
-fn drawing_order(run: &Run) -> Vec<(usize, ProcessId)> {
-    let leader = Group::from_run(run).map(|group| group.change.old.replica);
-    let mut order: Vec<_> = run.plan.run_info.nodes().enumerate().collect();
-    // `false` sorts first, and the stable sort keeps the followers in order.
-    order.sort_compact_by_key(|(_, process)| Some(*process) != leader);
-    order
+/// Returns the edge of a bar that faces `other`.
+fn facing_edge(bar: Span, other: Px) -> Px {
+    if other < bar.start { bar.start } else { bar.end }
 }
 
-impl<'a> Group<'a> {
-    /// Returns `None` if the run has no Raft group, or if nobody was elected.
-    fn from_run(run: &'a Run) -> Option<Self> {
-        Some(Self {
-            info: run.plan.run_info.group.as_ref()?,
-            history: run.report.history.group.as_ref()?,
-            change: run.report.leader_change.as_ref()?,
-        })
-    }
-
-    /// Iterates over a replica's roles, in order.
-    fn roles(self, replica: ProcessId) -> impl DoubleEndedIterator<Item = &'a RoleSpan> + Clone {
-        self.history.roles.iter().filter(move |span| span.replica == replica)
-    }
-
-    /// Iterates over a follower's promises to the old leader.
-    fn promises(self, follower: ProcessId) -> impl DoubleEndedIterator<Item = &'a Promise> {
-        let leader = self.change.old.replica;
-        let promises = self.history.promises.iter();
-        promises.filter(move |promise| promise.replica == follower && promise.leader == leader)
-    }
-
-    /// Returns a follower's last promise before the change of leader.
-    fn last_promise(self, follower: ProcessId) -> Option<&'a Promise> {
-        let until = self.change.until.unwrap_or(Instant::MAX);
-        self.promises(follower).rfind(|promise| promise.range.from <= until)
-    }
-
-    /// Returns the values that were in turn the newest confirmed one, starting with the initial
-    /// value. The last one lasts `until` the end of the run.
-    fn confirmed_values(self, until: Instant) -> Vec<ConfirmedValue<'a>> {
-        let first_leader = self.history.leaders().rfind(|span| span.range.from == Instant::ZERO);
-        let mut values = vec![ConfirmedValue {
-            value: &self.info.value,
-            version: 0,
-            range: TimeRange::new(Instant::ZERO, until),
-            leader: first_leader.map(|span| span.replica),
-        }];
-
-        let mut writes: Vec<_> = self.history.operations.iter().filter(|op| op.is_write).collect();
-        writes.sort_compact_by_key(|write| write.completed_at);
-        for write in writes {
-            let Some(confirmed_at) = write.completed_at else { continue };
-            let Some(version) = write.version else { continue };
-            // A late confirmation may be for a version that has already been replaced.
-            if let Some(newest) = values.last_mut()
-                && version > newest.version
-            {
-                newest.range.to = confirmed_at;
-                values.push(ConfirmedValue {
-                    value: &write.value,
-                    version,
-                    range: TimeRange::new(confirmed_at, until),
-                    leader: write.responder,
-                });
-            }
-        }
-        values
-    }
+/// Returns the shapes of an arrow in a replica's color, and keeps labels off the arrow.
+fn arrow(canvas: &mut Canvas<'_>, from: Point, to: Point, sender: &Replica) -> [Shape; 2] {
+    canvas.placer.avoid_line(from, to);
+    Shape::arrow(from, to, sender.appearance().stroke().with("m"), sender.appearance().arrowhead())
 }
 
-impl Replica {
-    const fn appearance(&self) -> Appearance {
-        Appearance::nth(self.index as u8)
-    }
+/// Queues a label to the right or left of one of `points`. The label may leave the current lane.
+fn label_beside(
+    canvas: &mut Canvas<'_>,
+    priority: Priority,
+    points: &[Point],
+    tone: Tone,
+    texts: Vec<String>,
+) {
+    label_mark_beside(canvas, None, priority, points, tone, texts);
+}
 
-    /// Returns the microseconds that the replica's clock counts per true second.
-    fn clock_speed(&self) -> u64 {
-        MILLION.saturating_add_signed(self.rate_ppm.into()).max(1)
-    }
+/// Like [`label_beside`], for a label that may describe a mark.
+fn label_mark_beside(
+    canvas: &mut Canvas<'_>,
+    mark: Option<Mark>,
+    priority: Priority,
+    points: &[Point],
+    tone: Tone,
+    texts: Vec<String>,
+) {
+    const WIDE_GAP: i32 = 16;
 
-    /// Returns whether this replica's clock causes more drift than the lease allows for.
-    ///
-    /// If a follower's clock runs too fast relative to the leader's, its promise can expire before
-    /// the lease. Whichever of the two clocks has the larger error counts as the cause.
-    fn exceeds_allowance(&self, group: Group<'_>, replicas: &[Self]) -> bool {
-        let [leader, followers @ ..] = replicas else { return false };
-        // A follower is too fast if its speed exceeds the leader's times (1 + allowance). Both
-        // sides are multiplied by a million to stay in integers.
-        let limit = leader.clock_speed() * (MILLION + u64::from(group.info.drift_allowance_ppm));
-        followers.iter().any(|follower| {
-            let is_too_fast = follower.clock_speed() * MILLION > limit;
-            let cause =
-                if leader.rate_ppm.abs() > follower.rate_ppm.abs() { leader } else { follower };
-            is_too_fast && cause.process == self.process
-        })
+    let dy = CENTER_TO_BASELINE.whole_pixels();
+    let mut placements = Vec::new();
+    for &at in points {
+        placements.extend(Placement::either_side(at, LABEL_GAP, dy));
+        placements.extend(Placement::either_side(at, WIDE_GAP, dy));
     }
+    let within = canvas.frame.label_bounds(canvas.frame.lanes);
+    let max_crossings = priority.strict_crossing_limit();
+    let request = LabelRequest { texts, tone, placements, within, max_crossings };
+    canvas.queue(priority, request, mark);
 }

@@ -14,7 +14,7 @@ use crate::view::labels::LINE_HEIGHT;
 use crate::view::series::MAX_SPACING;
 use crate::view::{
     Anchor, Appearance, Area, CENTER_TO_BASELINE, Canvas, Class, Depth, Figure, Font, Label, Mark,
-    MarkKind, Orientation, Outline, Point, Priority, Px, Shape, Site, Span, Tone, px, size,
+    MarkKind, Outline, Point, Priority, Px, Shape, Site, Span, Tone, px, size,
 };
 
 /// The space between a cell's edge and its text.
@@ -129,12 +129,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, resource: ProcessId, band: Span) {
         // A value that is overwritten at the same instant has no length.
         let is_instant =
             cell.range.is_empty() && cell.writer.is_some() && frame.shows(cell.range.from);
-        let sliver = is_instant.then(|| frame.orientation.area(frame.span(cell.range), band));
+        let sliver = is_instant.then(|| Area::from_spans(frame.span(cell.range), band));
         if let Some(area) = frame.area(cell.range, band).or(sliver) {
             let is_short_number = cell.value.chars().count() <= MAX_LARGE_CHARS
                 && cell.value.contains(char::is_numeric)
                 && canvas.info.keeps_one_value(resource);
-            let is_large = is_short_number && canvas.is_simple() && !frame.is_narrow();
+            let is_large = is_short_number && !frame.is_narrow();
             let tone = if is_large { Tone::Value } else { Tone::Strong };
             spare_width = cell.draw(canvas, area, tone, spare_width);
         }
@@ -205,10 +205,7 @@ impl Cell {
             Some(writer) => (writer.tint(), writer.ink()),
             None => ("cell".into(), "".into()),
         };
-        let mut labels = match canvas.frame.orientation {
-            Orientation::Horizontal => self.horizontal_labels(area, tone),
-            Orientation::Vertical => self.vertical_labels(area),
-        };
+        let mut labels = self.labels(area, tone);
 
         // A small gap separates neighboring cells.
         let outline =
@@ -216,20 +213,17 @@ impl Cell {
         let figure = Figure::new(vec![Shape::rounded(outline, px(3), fill)]);
         // Arrows to other resources pass in front of the cell, so that they can be followed.
         canvas.add(Depth::Bars, figure.title(self.title.clone()));
-        if canvas.metrics.confines_labels {
-            let mark = canvas.add_mark(MarkKind::Value, Outline::Box(area));
-            if labels.is_empty() && !self.value.is_empty() {
-                self.label_outside(canvas, mark, spare_width);
-                labels.extend(self.writer_label(area));
-            }
+        let mark = canvas.add_mark(MarkKind::Value, Outline::Box(area));
+        if labels.is_empty() && !self.value.is_empty() {
+            self.label_outside(canvas, mark, spare_width);
+            labels.extend(self.writer_label(area));
         }
         let text_end = labels.iter().map(|label| label.area().right()).fold(area.x, Px::max);
         for label in labels {
             canvas.placer.block(label.area());
             canvas.extend(Depth::Text, label.with_class(ink).lines());
         }
-        let is_horizontal = canvas.frame.orientation == Orientation::Horizontal;
-        if is_horizontal { area.right() - text_end } else { Px::ZERO }
+        area.right() - text_end
     }
 
     /// Shows a value that matters, but does not fit its cell. `spare_width` is that of the previous
@@ -262,7 +256,7 @@ impl Cell {
     }
 
     /// Lays out the value with a note after it or, if the cell is too short, below it.
-    fn horizontal_labels(&self, area: Area, preferred_tone: Tone) -> Vec<Label> {
+    fn labels(&self, area: Area, preferred_tone: Tone) -> Vec<Label> {
         /// The fewest characters, including the ellipsis, to which a value may be truncated.
         const MIN_TRUNCATED_CHARS: usize = 7;
 
@@ -325,27 +319,5 @@ impl Cell {
         let at = area.middle().shifted(Px::ZERO, CENTER_TO_BASELINE - rise);
         let label = Label::new(&lines.join("\n"), at, Anchor::Middle, Tone::Plain);
         inner.covers(label.area()).then_some(label)
-    }
-
-    /// Wraps the value and a note to fit a narrow column.
-    fn vertical_labels(&self, area: Area) -> Vec<Label> {
-        const FIRST_BASELINE: Px = px(14);
-        /// The fewest characters, including the ellipsis, that are worth showing.
-        const MIN_TRUNCATED_CHARS: usize = 4;
-
-        let at = Point::new(area.x + size::GAP_S, area.y + FIRST_BASELINE);
-        let width = area.w - size::GAP_M;
-        let wrap = |text: &str| Font::LABEL.wrap(text.trim(), width).join("\n");
-
-        // Try the value with each note, then on its own, and then truncated.
-        let mut texts: Vec<_> =
-            self.notes.iter().map(|note| wrap(&format!("{} {note}", self.value))).collect();
-        texts.push(wrap(&self.value));
-        let truncated = Font::LABEL.truncate(&self.value, width);
-        if truncated.chars().count() >= MIN_TRUNCATED_CHARS {
-            texts.push(truncated);
-        }
-        let mut labels = texts.iter().map(|text| Label::new(text, at, Anchor::Start, Tone::Plain));
-        Vec::from_iter(labels.find(|label| area.covers(label.area())))
     }
 }

@@ -15,11 +15,11 @@ use leaseline::trace::describe::{self, capitalized};
 use leaseline::trace::history::Operation;
 
 use super::writes;
-use crate::view::Anchor::{End, Middle, Start};
+use crate::view::Anchor::{End, Start};
 use crate::view::control::Target;
 use crate::view::{
-    Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Font, Frame, Label, LabelRequest, Orientation,
-    Placement, Point, Priority, Px, Shape, Sign, Span, Tone, px, size,
+    Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, Font, Frame, Label, LabelRequest, Placement,
+    Point, Priority, Px, Shape, Sign, Span, Tone, px, size,
 };
 
 /// An action that should happen once.
@@ -76,15 +76,12 @@ pub(super) struct Rows {
 
 impl Rows {
     /// Returns `None` if the resource has no effects.
-    pub(super) fn new(run: &Run, resource: ProcessId, orientation: Orientation) -> Option<Self> {
+    pub(super) fn new(run: &Run, resource: ProcessId) -> Option<Self> {
         if !run.plan.run_info.has_effects(resource) {
             return None;
         }
         let effects = Effect::all(run, resource, run.report.history.end);
-        let max_rows = match orientation {
-            Orientation::Horizontal => 6,
-            Orientation::Vertical => 3,
-        };
+        let max_rows = 6;
         let len = effects.len().min(max_rows);
         (len > 0).then_some(Self { effects, len })
     }
@@ -95,7 +92,7 @@ impl Rows {
     }
 
     /// Returns the line of a write's row, or the edge of the band for a read.
-    pub(super) fn across(&self, band: Span, op: &Operation) -> Px {
+    pub(super) fn y(&self, band: Span, op: &Operation) -> Px {
         if !op.is_write {
             return band.start;
         }
@@ -104,7 +101,7 @@ impl Rows {
         self.line(band, own_row.unwrap_or(last_row))
     }
 
-    /// Returns the position of the middle of a row across the time axis.
+    /// Returns the vertical position of the middle of a row.
     pub(super) fn line(&self, band: Span, row: usize) -> Px {
         band.start.lerp(band.end, (row as f64 + 0.5) / self.len as f64)
     }
@@ -126,30 +123,24 @@ impl Rows {
         const MAX_TITLE_WIDTH: Px = px(70);
 
         let frame = canvas.frame;
-        if frame.orientation == Orientation::Horizontal {
-            let background = frame.orientation.area(frame.edge_to_edge(), band);
-            canvas.add(Depth::Backdrop, Shape::rect(background, "shelf"));
-            canvas.mark_shaded(background, "on-shelf");
+        let background = Area::from_spans(frame.edge_to_edge(), band);
+        canvas.add(Depth::Backdrop, Shape::rect(background, "shelf"));
+        canvas.register_shading(background, "on-shelf");
 
-            // The verb heads the column of tallies.
-            let verb = capitalized(canvas.info.effect_verb(resource));
-            let at = Point::new(tallies_right_edge(frame), band.start - size::GAP_M);
-            let title =
-                Label { anchor: End, ..Label::truncated(&verb, at, Tone::Strong, MAX_TITLE_WIDTH) };
-            canvas.placer.block(title.area());
-            canvas.add(Depth::Text, title);
-        }
+        // The verb heads the column of tallies.
+        let verb = capitalized(canvas.info.effect_verb(resource));
+        let at = Point::new(tallies_right_edge(frame), band.start - size::GAP_M);
+        let title =
+            Label { anchor: End, ..Label::truncated(&verb, at, Tone::Strong, MAX_TITLE_WIDTH) };
+        canvas.placer.block(title.area());
+        canvas.add(Depth::Text, title);
 
         let row_height = band.length() / self.len as i32;
         for row in 0..self.len {
             let line = self.line(band, row);
             canvas.add(Depth::Shading, Shape::lines([frame.full_line(line)], "row"));
             self.draw_tally(canvas, resource, row, line);
-            if frame.orientation == Orientation::Horizontal {
-                name_row_in_gutter(canvas, &self.name(row), line, row_height);
-            } else {
-                name_row_on_line(canvas, &self.name(row), line);
-            }
+            name_row_in_gutter(canvas, &self.name(row), line, row_height);
         }
 
         if canvas.info.checks_keys(resource) {
@@ -160,7 +151,6 @@ impl Rows {
     /// Writes how often a row's effect has happened, after the end of the axis.
     fn draw_tally(&self, canvas: &mut Canvas<'_>, resource: ProcessId, row: usize, line: Px) {
         const NUMBER_INSET: Px = px(18);
-        const BELOW_AXIS_END: Px = px(9);
 
         let Canvas { frame, info, .. } = *canvas;
         let effects = self.effects(row);
@@ -170,22 +160,14 @@ impl Rows {
         let text = format!("{}×", worst.count);
 
         let mut shapes = Vec::new();
-        let tally = if frame.orientation == Orientation::Horizontal {
-            // The number leaves room for a warning sign to its right.
-            let right = tallies_right_edge(frame);
-            if worst.is_wrong() {
-                let at = Point::new(right - size::SIGN, line);
-                shapes.push(Shape::Sign { at, radius: size::SMALL_SIGN, sign: Sign::Harmful });
-            }
-            Label::new(&text, Point::new(right - NUMBER_INSET, line + px(5)), End, Tone::Name)
-        } else {
-            Label::new(
-                &text,
-                Point::new(line, frame.scale.end() + BELOW_AXIS_END),
-                Middle,
-                Tone::Strong,
-            )
-        };
+        // The number leaves room for a warning sign to its right.
+        let right = tallies_right_edge(frame);
+        if worst.is_wrong() {
+            let at = Point::new(right - size::SIGN, line);
+            shapes.push(Shape::Sign { at, radius: size::SMALL_SIGN, sign: Sign::Harmful });
+        }
+        let tally =
+            Label::new(&text, Point::new(right - NUMBER_INSET, line + px(5)), End, Tone::Name);
         if canvas.placer.place_area([tally.area()].into_iter()).is_some() {
             let class = if worst.is_wrong() { "t-bad" } else { "" };
             shapes.push(tally.with_class(class).into());
@@ -213,7 +195,7 @@ impl Rows {
         let accepted = writes(history, resource).filter(|op| op.outcome == Outcome::Accepted);
         let keyed_writes = accepted.filter_map(|write| Some((write, write.key?)));
         for (index, (write, key)) in keyed_writes.enumerate() {
-            let line = self.across(band, write);
+            let line = self.y(band, write);
             // The first tail carries the knob for the retention period, and the only label.
             if index == 0 {
                 canvas.set_rail(Target::Retention(resource), line);
@@ -234,7 +216,7 @@ impl Rows {
             canvas.placer.block(area);
             let tail = Figure::new(vec![Shape::rounded(area, px(2), class)]);
             canvas.add(Depth::Activity, tail.title(title));
-            if index == 0 && frame.orientation == Orientation::Horizontal {
+            if index == 0 {
                 label_key_tail(canvas, area);
             }
         }
@@ -266,7 +248,7 @@ pub(in crate::view) fn short_name(name: &str) -> &str {
     name.split(" · ").next().unwrap_or(name)
 }
 
-/// Names a row of a horizontal layout. The name takes two lines if the row is high enough.
+/// Names a row. The name takes two lines if the row is high enough.
 fn name_row_in_gutter(canvas: &mut Canvas<'_>, name: &str, line: Px, row_height: Px) {
     let gutter = canvas.frame.gutter();
     let width = gutter.length() - px(4);
@@ -283,23 +265,5 @@ fn name_row_in_gutter(canvas: &mut Canvas<'_>, name: &str, line: Px, row_height:
             write(second, baseline + px(6));
         }
         _ => write(text, baseline),
-    }
-}
-
-/// Names a row of a vertical layout beside the last free stretch of its line.
-fn name_row_on_line(canvas: &mut Canvas<'_>, name: &str, line: Px) {
-    const MAX_WIDTH: Px = px(110);
-    const SEARCH_STEP: Px = px(20);
-    const MAX_ATTEMPTS: i32 = 40;
-
-    let frame = canvas.frame;
-    let texts = [Font::LABEL.truncate(short_name(name), MAX_WIDTH)];
-    let label = (0..MAX_ATTEMPTS)
-        .map(|attempt| frame.axis_span().inset(Px::ZERO, size::GAP_L + SEARCH_STEP * attempt))
-        .filter_map(|along| frame.fit(&texts, along, line - size::GAP_XL, End, Tone::Faint))
-        .find(|label| canvas.placer.is_free(label.area()));
-    if let Some(label) = label {
-        canvas.placer.block(label.area());
-        canvas.add(Depth::Text, label.with_class("halo"));
     }
 }

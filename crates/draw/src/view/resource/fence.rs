@@ -5,15 +5,14 @@
 //! token. The area between that line and the *floor* of the chart is hatched.
 
 use leaseline::sim::id::FencingToken;
-use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::history::History;
 
-use super::{ResourceTrack, writes};
+use super::ResourceTrack;
+use crate::view::Hatch;
 use crate::view::control::Target;
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Label, LabelRequest, Placement, Point, Priority, Shape, Site,
-    Span, Tone, px,
+    Anchor, Area, Canvas, Depth, Label, LabelRequest, Placement, Point, Priority, Shape, Span,
+    Tone, px,
 };
 
 /// A step in the chart's line, which lasts until the next one.
@@ -24,12 +23,11 @@ struct Step {
 }
 
 impl ResourceTrack {
-    /// Draws the highest token seen or, without a fence, the highest token accepted.
+    /// Draws the highest token seen.
     pub(super) fn draw_chart(&self, canvas: &mut Canvas<'_>) {
-        let Canvas { frame, history, metrics, strategy, .. } = *canvas;
+        let frame = canvas.frame;
         let visible = frame.visible_range();
-        let steps =
-            if self.is_fenced { self.fence_steps(canvas) } else { self.accepted_steps(history) };
+        let steps = self.fence_steps(canvas);
         let chart = Span::new(self.levels.top(), self.floor);
         canvas.set_rail(Target::Fence(self.process), chart.center());
 
@@ -37,35 +35,19 @@ impl ResourceTrack {
         let mut line = Vec::new();
         for (index, step) in steps.iter().enumerate() {
             let end = steps.get(index + 1).map_or(visible.to, |next| next.at);
-            let level = self.levels.across(step.token);
-            line.extend([step.at, end].map(|at| frame.orientation.point(frame.along(at), level)));
+            let level = self.levels.y(step.token);
+            line.extend([step.at, end].map(|at| Point::new(frame.x(at), level)));
         }
         // Keep labels off the line.
-        if metrics.confines_labels {
-            let clearance = if self.is_simple { px(1) } else { px(2) };
-            for &[from, to] in line.array_windows() {
-                canvas.placer.block(Area::between(from, to).grown(clearance));
-            }
+        for &[from, to] in line.array_windows() {
+            canvas.placer.block(Area::between(from, to).grown(px(1)));
         }
 
-        if self.is_fenced && !steps.is_empty() {
+        if !steps.is_empty() {
             self.shade_fence(canvas, &steps, &line);
-            if self.is_simple {
-                self.label_each_step(canvas, &steps);
-            } else {
-                self.explain_fence(canvas, &steps, line[0]);
-            }
+            self.label_each_step(canvas, &steps);
         }
-        let class = if self.is_fenced { "step" } else { "no-fence" };
-        canvas.add(Depth::Bars, Shape::polyline(line, class));
-
-        if !self.is_simple {
-            for (token, across) in self.levels.ticks() {
-                canvas.add(Depth::Shading, Shape::lines([frame.line(visible, across)], "level"));
-                let label = strategy.level_label(frame, across, &self.levels.text(token));
-                canvas.add(Depth::Text, label);
-            }
-        }
+        canvas.add(Depth::Bars, Shape::polyline(line, "step"));
     }
 
     /// Returns the changes of the fence so far.
@@ -79,63 +61,22 @@ impl ResourceTrack {
             .collect()
     }
 
-    /// Returns a step for each accepted write whose token is the highest so far.
-    fn accepted_steps(&self, history: &History) -> Vec<Step> {
-        let mut steps = Vec::<Step>::new();
-        for write in writes(history, self.process).filter(|op| op.outcome == Outcome::Accepted) {
-            let token = self.levels.token_of(history, write);
-            if steps.last().is_none_or(|highest| highest.token < token) {
-                steps.push(Step { at: write.decided_at, token });
-            }
-        }
-        steps
-    }
-
     /// Hatches the area between the fence's `line` and the floor.
     fn shade_fence(&self, canvas: &mut Canvas<'_>, steps: &[Step], line: &[Point]) {
         let frame = canvas.frame;
         for (index, step) in steps.iter().enumerate() {
             // The fence stays at least this high until the resource forgets it.
             let decrease = steps[index..].iter().find(|later| later.token < step.token);
-            let end = decrease.map_or(frame.scale.end(), |lower| frame.along(lower.at));
-            let along = Span::new(frame.along(step.at), end);
-            let across = Span::new(self.levels.across(step.token), self.floor);
-            canvas.mark_shaded(frame.orientation.area(along, across), "on-fence");
+            let end = decrease.map_or(frame.scale.end(), |lower| frame.x(lower.at));
+            let x_span = Span::new(frame.x(step.at), end);
+            let y_span = Span::new(self.levels.y(step.token), self.floor);
+            canvas.register_shading(Area::from_spans(x_span, y_span), "on-fence");
         }
 
         let (floor_start, floor_end) = frame.line(frame.visible_range(), self.floor);
         let points = [line, &[floor_end, floor_start]].concat();
-        let hatch = Some(canvas.metrics.fence_hatch);
+        let hatch = Some(Hatch::Fence);
         canvas.add(Depth::Shading, Shape::Polyline { points, class: "".into(), hatch });
-    }
-
-    /// Labels the start of the fence and its most important change.
-    fn explain_fence(&self, canvas: &mut Canvas<'_>, steps: &[Step], start: Point) {
-        let frame = canvas.frame;
-        let noun = canvas.token_name();
-        let texts = texts!["highest {noun} seen"];
-        canvas.queue_label(Priority::State, Site::FenceStart(start), Tone::Fence, texts);
-
-        // Label the last restart that lowered the fence, or else the last rise.
-        let last_drop = steps.array_windows().rfind(|[before, after]| after.token < before.token);
-        let last_change = steps.last_chunk::<2>();
-        let Some(&[before, after]) = last_drop.or(last_change) else { return };
-        let Step { at, token } = after;
-        if !frame.shows(at) {
-            return;
-        }
-        let texts = if token < before.token {
-            let forgotten = before.token;
-            texts!["a restart: the fence forgets {forgotten}", "fence lost"]
-        } else {
-            texts![
-                "the fence rises to {token}: lower {noun}s are now rejected",
-                "the fence rises to {token}",
-                "fence: {token}",
-            ]
-        };
-        let site = Site::FenceRise(frame.point(at, self.levels.across(token)));
-        canvas.queue_label(Priority::Outcome, site, Tone::FenceStrong, texts);
     }
 
     /// Names the fence in the gutter, and writes the token on each of its steps.
@@ -149,7 +90,11 @@ impl ResourceTrack {
         let chart = Span::new(self.lane.start, self.floor);
         for (index, &Step { at, token }) in steps.iter().enumerate() {
             let end = steps.get(index + 1).map_or(frame.until, |next| next.at);
-            let Some(within) = frame.area(TimeRange::new(at, end), chart) else { continue };
+            let Some(mut within) = frame.area(TimeRange::new(at, end), chart) else { continue };
+            // A step that has only just begun has no room for its number yet.
+            if frame.now() == Some(end) {
+                within.w = frame.scale.end() - within.x;
+            }
 
             // A fence at zero rejects nothing.
             let is_raised = token != FencingToken(0);
@@ -165,7 +110,7 @@ impl ResourceTrack {
             };
 
             // Try two rows below the step's line, and then one above it. Offsets are in pixels.
-            let start = Point::new(within.x, self.levels.across(token));
+            let start = Point::new(within.x, self.levels.y(token));
             let row = |dy| [14, 5, 40, 80].map(|dx| Placement::near(start, dx, dy, Anchor::Start));
             let request = LabelRequest::new(texts, tone, [17, 12, -5].map(row).concat(), within);
             canvas.queue_label_request(Priority::Outcome, request);

@@ -6,15 +6,12 @@
 use leaseline::Run;
 use leaseline::sim::id::{FencingToken, ProcessId};
 use leaseline::sim::sort::SortCompact as _;
-use leaseline::trace::history::{Grant, History, Operation};
 
 use super::writes;
-use crate::view::{Font, Layout, Px};
+use crate::view::{Layout, Px};
 
 /// The length of the longest token that is shown in full.
 const MAX_DIGITS: usize = 7;
-/// The maximum number of labeled levels.
-const MAX_TICKS: usize = 6;
 
 /// The tokens of a run in ascending order, evenly spaced regardless of their values.
 #[derive(Default)]
@@ -23,10 +20,6 @@ pub(in crate::view) struct Levels {
     /// The positions of the lowest and the highest token.
     low: Px,
     high: Px,
-    /// The minimum distance between ticks.
-    spacing: Px,
-    /// Whether the levels are grant numbers, because the lock service issues no tokens.
-    pub uses_ordinals: bool,
     /// The text before each number on the axis.
     pub prefix: &'static str,
 }
@@ -43,8 +36,7 @@ impl Levels {
         let mut tokens: Vec<_> = history.grants.iter().filter_map(|grant| grant.token).collect();
         tokens.extend(writes(history, resource).filter_map(|write| write.token));
         if tokens.is_empty() {
-            let ordinals = history.grants.iter().map(|grant| ordinal(grant).0).collect();
-            return Self { uses_ordinals: true, prefix: "grant ", ..Self::new(ordinals) };
+            return Self::default();
         }
         if info.compares_tokens(resource) {
             tokens.extend(history.fences(resource).iter().map(|fence| fence.highest));
@@ -62,25 +54,14 @@ impl Levels {
         self.tokens.len()
     }
 
-    /// Sets the positions of the lowest and the highest level, and the least distance between
-    /// labels.
-    pub(super) fn arrange(&mut self, low: Px, high: Px, spacing: Px) {
+    /// Sets the positions of the lowest and the highest level.
+    pub(super) fn arrange(&mut self, low: Px, high: Px) {
         self.low = low;
         self.high = high;
-        self.spacing = spacing;
-    }
-
-    /// Returns the token at which an operation is plotted: its own, or else its grant's. If the
-    /// levels are ordinals, returns the grant's number instead.
-    pub(super) fn token_of(&self, history: &History, op: &Operation) -> FencingToken {
-        match op.grant.and_then(|grant| history.grants.get(grant.index())) {
-            Some(grant) if self.uses_ordinals => ordinal(grant),
-            grant => op.token.or_else(|| grant?.token).unwrap_or_default(),
-        }
     }
 
     /// Returns the position of a token, rounding down if it is not on the axis.
-    pub(super) fn across(&self, token: FencingToken) -> Px {
+    pub(super) fn y(&self, token: FencingToken) -> Px {
         let count_up_to_token = self.tokens.partition_point(|&known| known <= token.0);
         self.position(count_up_to_token.saturating_sub(1))
     }
@@ -105,27 +86,6 @@ impl Levels {
             excess => format!("…{}", &digits[excess + 1..]),
         }
     }
-
-    /// Returns the width of the widest label.
-    pub(in crate::view) fn width(&self) -> Px {
-        self.tokens.last().map_or(Px::ZERO, |token| Font::SMALL.width(&self.text(*token)))
-    }
-
-    /// Returns the labeled tokens and their positions.
-    pub(super) fn ticks(&self) -> impl Iterator<Item = (u64, Px)> {
-        // Label every `step`th level, so that the labels neither touch nor exceed `MAX_TICKS`.
-        let fitting_count =
-            (self.low - self.high).tenths().abs() / self.spacing.tenths().max(1) + 1;
-        let step = self.len().div_ceil(MAX_TICKS.min(fitting_count as usize)).max(1);
-        // Count down from the top, so that the highest token always gets a label.
-        let ranks = (0..self.len()).rev().step_by(step).rev();
-        ranks.map(|rank| (self.tokens[rank], self.position(rank)))
-    }
-}
-
-/// Returns a grant's number, which stands in for a token if the lock service issues none.
-fn ordinal(grant: &Grant) -> FencingToken {
-    FencingToken(grant.id.0.get().into())
 }
 
 #[cfg(test)]
@@ -136,17 +96,9 @@ mod tests {
     #[test]
     fn tokens_are_evenly_spaced_by_rank() {
         let mut levels = Levels::new(vec![4821, 33, 4821, 32]);
-        levels.arrange(px(100), px(48), px(14));
-        let positions = [32, 33, 4821].map(|token| levels.across(FencingToken(token)));
+        levels.arrange(px(100), px(48));
+        let positions = [32, 33, 4821].map(|token| levels.y(FencingToken(token)));
         assert_eq!(positions, [100, 74, 48].map(px));
-        assert_eq!(levels.across(FencingToken(40)), px(74), "unknown tokens round down");
-    }
-
-    #[test]
-    fn ticks_are_limited_and_include_the_highest_token() {
-        let mut levels = Levels::new((1..=50).collect());
-        levels.arrange(px(100), Px::ZERO, px(14));
-        let numbers: Vec<_> = levels.ticks().map(|(token, _)| token).collect();
-        assert!(numbers.len() <= MAX_TICKS && numbers.last() == Some(&50), "{numbers:?}");
+        assert_eq!(levels.y(FencingToken(40)), px(74), "unknown tokens round down");
     }
 }

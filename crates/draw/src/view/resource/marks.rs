@@ -1,7 +1,7 @@
 //! The marks that show the outcome of each read and write.
 //!
-//! In the Simple view, a sign stands where its arrow meets the resource's lane, and has a short
-//! label beside it. The Detailed view chooses other positions. In both, [`Signs`] keeps signs from
+//! A sign stands where its arrow meets the resource's lane, and has a short label beside it.
+//! [`Signs`] keeps signs from
 //! covering each other.
 
 use leaseline::check::FindingId;
@@ -15,7 +15,7 @@ use crate::view::Anchor::Middle;
 use crate::view::labels::LINE_HEIGHT;
 use crate::view::series::Member;
 use crate::view::{
-    Appearance, Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, LabelRequest, Mark, MarkKind,
+    Area, CENTER_TO_BASELINE, Canvas, Depth, Figure, LabelAction, LabelRequest, Mark, MarkKind,
     Moment, Outline, Placement, Point, Priority, Px, Shape, Sign, Site, Span, Subject, Tone, px,
     size,
 };
@@ -29,9 +29,9 @@ pub(super) fn has_mark(op: &Operation) -> bool {
 }
 
 impl ResourceTrack {
-    /// Marks operations in the Simple view. `is_below` returns whether a client's lane is below the
+    /// Marks operations. `is_below` returns whether a client's lane is below the
     /// resource's.
-    pub(super) fn draw_simple_marks(
+    pub(super) fn draw_marks(
         &self,
         canvas: &mut Canvas<'_>,
         ops: Vec<&Operation>,
@@ -100,7 +100,7 @@ impl ResourceTrack {
             }
         }
 
-        let within = frame.orientation.area(to_right_edge, frame.lanes);
+        let within = Area::from_spans(to_right_edge, frame.lanes);
         let request = LabelRequest { texts, tone, placements, within, max_crossings: 0 };
         canvas.queue(label_priority(canvas, op, priority), request, Some(mark));
     }
@@ -200,14 +200,14 @@ impl ResourceTrack {
         op.is_write && matches!(self.data, DataDisplay::Effects(_) | DataDisplay::Dots)
     }
 
-    /// Returns the position at which an operation's arrow ends in the Simple view.
+    /// Returns the position at which an operation's arrow ends.
     pub(super) fn mark_position(&self, op: &Operation, is_below: bool) -> Px {
         let gap = if has_mark(op) { size::SIGN + px(1) } else { Px::ZERO };
         match &self.data {
-            DataDisplay::Effects(rows) if op.is_write => rows.across(self.band, op),
+            DataDisplay::Effects(rows) if op.is_write => rows.y(self.band, op),
             // A write with a stale token stops at the top of the fence.
-            _ if !is_below && self.has_chart && op.reason == Some(Reason::StaleToken) => {
-                self.levels.across(op.highest_before).min(self.band.start - gap)
+            _ if !is_below && self.is_fenced && op.reason == Some(Reason::StaleToken) => {
+                self.levels.y(op.highest_before).min(self.band.start - gap)
             }
             DataDisplay::Dots => self.band.center(),
             _ if is_below => self.band.end + gap,
@@ -255,11 +255,6 @@ fn rejection_texts(canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
 
 fn has_several_resources(canvas: &Canvas<'_>) -> bool {
     canvas.info.resources().nth(1).is_some()
-}
-
-/// Returns a dot in the color of an operation's client.
-pub(super) const fn dot(op: &Operation, at: Point, radius: Px) -> Shape {
-    Shape::Circle { at, radius, class: Appearance::for_client(op.client).solid() }
 }
 
 /// Returns the part that an operation's request plays in a series.
@@ -326,11 +321,14 @@ impl<'a> Signs<'a> {
         }
 
         // A full row leaves only the one next to it.
-        let beside = frame.orientation.shift(at, Px::ZERO, -(size::SIGN * 2 + size::GAP_XS));
+        let beside = at.shifted(Px::ZERO, -(size::SIGN * 2 + size::GAP_XS));
         let at = canvas.place_symbol(spot.unwrap_or(beside), radius, moment);
         add_mark(canvas, op, at, sign, Shape::Sign { at, radius, sign });
         let mark = canvas
             .add_mark(MarkKind::Outcome, Outline::Disc { center: at, radius: radius + px(1) });
+        if let Some(request) = op.sent_record.and_then(|record| canvas.history.message(record)) {
+            canvas.set_label_action(mark, LabelAction::Open(request.name));
+        }
         self.0.push(CountedSign { placed: PlacedSign { op, at, mark }, sign, count: 1 });
     }
 
@@ -374,7 +372,7 @@ fn add_mark(canvas: &mut Canvas<'_>, op: &Operation, at: Point, sign: Sign, mark
         .subject(Subject::Operation { at, decided_at, outcome, sign, stale, late })
         .test_id(format!("{kind}-{client}-{}", operation_id(canvas, op)));
     canvas.add(Depth::Marks, figure.title(title).record(op.record));
-    canvas.register_mark(op.record, at);
+    canvas.register_sign(op.record, at);
 }
 
 /// Identifies an operation among its client's reads or writes.

@@ -3,11 +3,10 @@
 use leaseline::Run;
 
 use crate::view::tests::{gallery_run, has_text, label_defects, points, rects, run_json, tenths};
-use crate::view::{Layout, Scene, SceneOptions, Sign, Subject, Summary, ViewMode};
+use crate::view::{Layout, Scene, SceneOptions, Sign, Subject, Summary};
 
-const SIMPLE: Layout = Layout::full(868).with_view(ViewMode::Simple);
-const LAYOUTS: [Layout; 4] =
-    [SIMPLE, Layout::full(390).with_view(ViewMode::Simple), Layout::full(1034), Layout::full(390)];
+const SIMPLE: Layout = Layout::full(868);
+const LAYOUTS: [Layout; 4] = [SIMPLE, Layout::full(390), Layout::full(1034), Layout::full(390)];
 
 /// Returns a run in which A deposits $50 after a pause, and B deposits $20 at 13 s. `check` is the
 /// account's check, `pause` the length of A's pause, and `lease` holds A's lease settings.
@@ -118,7 +117,7 @@ fn key_tail_ends_with_the_retention_period() {
     let run = billing_run("a", "5s");
     let scene = Scene::new(&run, &SIMPLE);
     let end = run.report.history.writes[0].decided_at + run.plan.resources[0].retention.unwrap();
-    assert_eq!(rects(scene.lanes.last().unwrap(), "key-tail")[0].right(), scene.frame.along(end));
+    assert_eq!(rects(scene.lanes.last().unwrap(), "key-tail")[0].right(), scene.frame.x(end));
 }
 
 #[test]

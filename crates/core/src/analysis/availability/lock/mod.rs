@@ -11,12 +11,12 @@ mod terms;
 mod tolerance;
 
 use crate::analysis::availability::search::{Result, Runner};
-use crate::analysis::availability::{AvailabilityMetric, Figure, clear_faults, scaled};
-use crate::run::{Plan, compile};
+use crate::analysis::availability::{AvailabilityMetric, Figure, clear_faults};
+use crate::run::Plan;
 use crate::scenario::defaults::lease_settings;
-use crate::scenario::{Client, Network, Scenario};
-use crate::sim::protocol::{LeaseSettings, Ttl};
-use crate::sim::time::{Duration, Instant};
+use crate::scenario::{Network, Scenario};
+use crate::sim::protocol::LeaseSettings;
+use crate::sim::time::Duration;
 
 use contender::{Contender, SlowedHolder};
 use pair::Pair;
@@ -173,45 +173,5 @@ impl LockDesign {
             return None;
         }
         self.leases().filter_map(|lease| lease.ttl.duration()).max()
-    }
-
-    /// Scales every TTL so that the longest is `ttl`. Returns `None` if the result is invalid.
-    pub(super) fn with_ttl(&self, ttl: Duration) -> Option<Self> {
-        let longest = self.ttl()?;
-        let granted = |ttl| self.base.service.granted_ttl(Ttl::After(ttl)).duration();
-        let mut design = self.clone();
-        for Contender { client, .. } in &mut design.contenders {
-            let old = lease_settings(&self.base, &client.lease);
-            let Some(old_ttl) = old.ttl.duration() else { continue };
-            let new_ttl = scaled(old_ttl, longest, ttl);
-            // The other durations follow the TTL that the service grants, which may be capped.
-            let old_granted = granted(old_ttl)?;
-            let new_granted = granted(new_ttl)?;
-            let scale = |duration| scaled(duration, old_granted, new_granted);
-
-            // Make each setting explicit, so that it overrides the preset and the defaults.
-            let lease = &mut client.lease;
-            lease.ttl = Some(Ttl::After(new_ttl));
-            lease.renew_every = Some(old.renew_every.map(scale));
-            lease.renewal_window = Some(old.retry.renewal_window.map(scale));
-            lease.renew_deadline = Some(old.deadline.renew_deadline.map(scale));
-            lease.safety_margin = Some(scale(old.deadline.safety_margin));
-            lease.doubt_timeout = Some(old.deadline.doubt_timeout.map(scale));
-            // As many attempts as before must fit in the renew deadline.
-            if old.deadline.renew_deadline.is_some() {
-                lease.request_timeout = Some(old.retry.request_timeout.map(scale));
-                lease.retry_every = Some(scale(old.retry.retry_every));
-                lease.retry_jitter = Some(scale(old.retry.retry_jitter));
-            }
-            lease.keep_detection(&old);
-
-            // Compiling a scenario with only this client validates its new settings.
-            let clients = vec![Client { name: pair::HOLDER.into(), ..client.clone() }];
-            let until = Some(Instant::ZERO + ttl);
-            if compile(&Scenario { clients, until, ..self.base.clone() }).is_err() {
-                return None;
-            }
-        }
-        Some(design)
     }
 }

@@ -44,7 +44,6 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     let old = &group.change.old;
     let followers = tracks.replicas.iter().filter(|replica| replica.process != old.replica);
 
-    let mut append_count = 0;
     for (index, follower) in followers.enumerate() {
         canvas.select_lane(Some(follower.process));
         let new_term_role = group.roles(follower.process).find(|span| span.term > old.term);
@@ -59,8 +58,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
             && let Some(role) = new_term_role
             && let Some(append) = first_stale_append(canvas.history, group, role)
         {
-            draw_stale_append(canvas, group, leader, follower, &append, append_count);
-            append_count += 1;
+            draw_stale_append(canvas, group, leader, follower, &append);
         }
     }
     draw_election(canvas, group, tracks);
@@ -81,16 +79,16 @@ fn draw_silence(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     }
 
     let frame = canvas.frame;
-    let across = follower.role_bar.start - size::LABEL_ROW;
-    let ends = Span::with_length(across, size::GAP_S);
+    let y = follower.role_bar.start - size::LABEL_ROW;
+    let ends = Span::with_length(y, size::GAP_S);
     if canvas.reserve(range, ends).is_none() {
         return;
     }
     let lines =
-        [frame.line(range, across), frame.line_at(range.from, ends), frame.line_at(range.to, ends)];
+        [frame.line(range, y), frame.line_at(range.from, ends), frame.line_at(range.to, ends)];
     canvas.add(Depth::Lines, Shape::lines(lines, "lead"));
 
-    let at = Point::new(frame.along(range.from), across - LABEL_RISE);
+    let at = Point::new(frame.x(range.from), y - LABEL_RISE);
     let time = duration(range.duration());
     label_beside(canvas, Priority::State, &[at], Tone::Plain, texts!["{time} of silence"]);
 }
@@ -153,18 +151,14 @@ fn first_stale_append<'a>(
     })
 }
 
-/// Draws the old leader's first message to a follower that had moved on to a newer term. `position`
-/// counts the followers above this one that got such a message.
+/// Draws the old leader's first message to a follower that had moved on to a newer term.
 fn draw_stale_append(
     canvas: &mut Canvas<'_>,
     group: Group<'_>,
     leader: &Replica,
     follower: &Replica,
     append: &StaleAppend<'_>,
-    position: i32,
 ) {
-    /// Simultaneous arrows fan out, so that none seems to pass through another follower's sign.
-    const FAN_OUT: Px = px(30);
     const SIGN_LABEL_RISE: Px = px(14);
     /// The distance in pixels from the tail of the arrow to its label.
     const LABEL_DISTANCE: f64 = 18.0;
@@ -175,9 +169,12 @@ fn draw_stale_append(
         return;
     }
     let old_term = group.change.old.term;
-    let from = Point::new(frame.along(message.sent_at), leader.role_bar.end);
-    let x = (frame.along(arrived_at) + FAN_OUT * position).min(frame.scale.end());
-    let mut to = Point::new(x, follower.role_bar.start);
+    // The arrow starts in the follower's own lane. From further up, it would seem to pass through the
+    // partitions and fences of the followers in between.
+    let is_adjacent = follower.lane.start == leader.lane.end;
+    let top = if is_adjacent { leader.role_bar.end } else { follower.lane.start + size::GAP_XL };
+    let from = Point::new(frame.x(message.sent_at), top);
+    let mut to = Point::new(frame.x(arrived_at), follower.role_bar.start);
 
     // If there is a fence, the arrow ends at a sign on top of it.
     if canvas.layout.layers.tokens {
@@ -202,15 +199,17 @@ fn draw_stale_append(
         to = at.toward(from, size::SIGN.get());
     }
 
-    let shapes = arrow(canvas, from, to, leader);
-    canvas.add(Depth::BackLines, Figure::new(shapes.into()).record(message.record));
-    // Only the first arrow is labeled.
-    if position == 0 {
-        let near_tail = from.toward(to, LABEL_DISTANCE);
-        let tone = Tone::Holder(leader.appearance().hue);
-        let texts = texts!["orders, term {old_term}", "term {old_term}"];
-        label_beside(canvas, Priority::Event, &[near_tail], tone, texts);
+    let mut shapes = Vec::from(arrow(canvas, from, to, leader));
+    let appearance = leader.appearance();
+    if !is_adjacent {
+        shapes.push(Shape::Badge { at: from, appearance, class: appearance.solid() });
     }
+    canvas.add(Depth::BackLines, Figure::new(shapes).record(message.record));
+
+    let name = canvas.info.name(leader.process);
+    let near_tail = from.toward(to, if is_adjacent { LABEL_DISTANCE } else { 0.0 });
+    let texts = texts!["{name}'s orders, term {old_term}", "{name}'s orders", "term {old_term}"];
+    label_beside(canvas, Priority::Event, &[near_tail], Tone::Holder(appearance.hue), texts);
 }
 
 /// Draws the votes that gave the new leader its majority.
@@ -230,7 +229,7 @@ fn draw_election(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     let voters: Vec<_> =
         votes(canvas.history, next.term).filter(is_counted).map(|vote| vote.from).collect();
 
-    let x = canvas.frame.along(next.range.from);
+    let x = canvas.frame.x(next.range.from);
     let mut label_points = Vec::new();
     canvas.select_lane(Some(next.replica));
     for voter in voters.iter().filter_map(|voter| tracks.replica(*voter)) {

@@ -14,8 +14,9 @@ use super::{ClientRow, Tracks, arrow, draw_bar, facing_edge, label_beside, label
 use crate::view::raft::{ConfirmedValue, Group, Replica, Row, client};
 use crate::view::resource::ResourceTrack;
 use crate::view::{
-    Area, Arrow, CENTER_TO_BASELINE, Canvas, Delivery, Depth, Figure, Heading, Mark, MarkKind,
-    Moment, Outline, Point, Priority, Px, Shape, Sign, Site, Span, Subject, Tone, px, size,
+    Area, Arrow, CENTER_TO_BASELINE, Canvas, Delivery, Depth, Figure, Heading, LabelAction, Mark,
+    MarkKind, Moment, Outline, Point, Priority, Px, Shape, Sign, Site, Span, Subject, Tone, px,
+    size,
 };
 
 pub(super) fn draw(
@@ -37,8 +38,8 @@ pub(super) fn draw(
             draw_forwarded_write(canvas, tracks, track, write);
         }
     }
-    if let Some(across) = tracks.value {
-        draw_values(canvas, group, tracks, across);
+    if let Some(y) = tracks.value {
+        draw_values(canvas, group, tracks, y);
     }
 }
 
@@ -109,6 +110,7 @@ fn draw_request(
     };
     canvas.placer.block(Area::around(frame.point(op.sent_at, row.line), size::DOT));
     let points = label_points(tracks, row, on_client.x);
+    canvas.set_label_action(mark, LabelAction::Open(message.name));
     label_mark_beside(canvas, Some(mark), priority, &points, caption.tone, caption.texts);
 
     if op.quorum_confirmed {
@@ -444,9 +446,8 @@ fn draw_forwarded_write(
 
     if frame.shows(write.decided_at) {
         canvas.select_lane(Some(leader.process));
-        let from = Point::new(frame.along(message.sent_at), leader.role_bar.end);
-        let mut to =
-            frame.point(write.decided_at, track.arrow_endpoint(history, Some(write), from.y));
+        let from = Point::new(frame.x(message.sent_at), leader.role_bar.end);
+        let mut to = frame.point(write.decided_at, track.arrow_endpoint(Some(write), from.y));
         to.x = canvas.sign_of(write).map_or(to.x, |sign| sign.x);
         // Behind another replica's bar, the arrow would seem to start there.
         let mut shapes = vec![Shape::lines([(from, to)], "m-halo")];
@@ -473,8 +474,8 @@ fn draw_direct_write(
 ) {
     let Some(sender) = tracks.clients.iter().find(|row| row.client == write.sender) else { return };
     let Some(sign) = canvas.sign_of(write) else { return };
-    let from = Point::new(canvas.frame.along(write.sent_at), sender.row.line);
-    let to = Point::new(sign.x, track.arrow_endpoint(canvas.history, Some(write), from.y));
+    let from = Point::new(canvas.frame.x(write.sent_at), sender.row.line);
+    let to = Point::new(sign.x, track.arrow_endpoint(Some(write), from.y));
     canvas.select_lane(Some(sender.client));
     canvas.placer.avoid_line(from, to);
     canvas.extend(Depth::BackLines, Shape::arrow(from, to, "asks".into(), "dot".into()));
@@ -508,7 +509,7 @@ fn draw_request_to_forward(
 }
 
 /// Draws the newest value that any writer knows to be committed.
-fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, across: Span) {
+fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, y_span: Span) {
     /// The number of values that are always shown: the old one, and the one that a read may miss.
     const MAX_CALLOUTS: usize = 2;
 
@@ -517,13 +518,13 @@ fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, acros
     let title = canvas.options.headings.iter().find(|(row, _)| row == "value");
     let names = vec![capitalized(title.map_or("value", |(_, title)| title))];
     let heading = Heading {
-        lane: across,
-        baseline: across.center() + CENTER_TO_BASELINE,
+        lane: y_span,
+        baseline: y_span.center() + CENTER_TO_BASELINE,
         names,
         ..Heading::default()
     };
     canvas.select_lane(None);
-    canvas.extend(Depth::Heading, canvas.strategy.heading(frame, &heading));
+    canvas.extend(Depth::Heading, heading.shapes(frame));
 
     for (index, confirmed) in group.confirmed_values(frame.until).into_iter().enumerate() {
         let ConfirmedValue { value, range, leader, .. } = confirmed;
@@ -531,8 +532,8 @@ fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, acros
         let is_initial = index == 0;
         // A value that has no room in its cell is written next to it.
         if !canvas.fits_on_bar(&value, range, Tone::Name)
-            && !canvas.squeeze_bar_text(&value, range, across, Tone::Strong)
-            && let Some(area) = frame.area(range, across)
+            && !canvas.squeeze_bar_text(&value, range, y_span, Tone::Strong)
+            && let Some(area) = frame.area(range, y_span)
         {
             let mark = canvas.add_mark(MarkKind::Value, Outline::Box(area));
             let priority = if index < MAX_CALLOUTS { Priority::Headline } else { Priority::Fault };
@@ -541,12 +542,12 @@ fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, acros
         if !is_initial && let Some(leader) = leader.and_then(|leader| tracks.replica(leader)) {
             let name = canvas.info.name(leader.process);
             let appearance = leader.appearance();
-            draw_bar(canvas, range, across, appearance.tint());
+            draw_bar(canvas, range, y_span, appearance.tint());
             let texts = texts!["{value}, written by {name}", "{value}"];
-            canvas.draw_bar_text(&texts, range, across, Tone::Name, appearance.ink());
+            canvas.draw_bar_text(&texts, range, y_span, Tone::Name, appearance.ink());
         } else {
-            draw_bar(canvas, range, across, "cell");
-            canvas.draw_bar_text(&[value], range, across, Tone::Name, "");
+            draw_bar(canvas, range, y_span, "cell");
+            canvas.draw_bar_text(&[value], range, y_span, Tone::Name, "");
         }
     }
 }

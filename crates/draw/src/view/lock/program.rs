@@ -45,11 +45,27 @@ struct Stretch {
     range: TimeRange,
 }
 
+/// The answer to a check of the lease.
+#[derive(Clone, Copy, PartialEq)]
+struct Answer {
+    holds: bool,
+    source: Source,
+}
+
+/// What a check consults.
+#[derive(Clone, Copy, PartialEq)]
+enum Source {
+    Service,
+    Clock,
+    /// A flag or a hold count.
+    Memory,
+}
+
 /// Draws a client's lane, except for its faults and arrows.
 pub(super) fn draw(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
     let info = canvas.info;
     let ProgramTrack { client, lane, line, .. } = *track;
-    let heading = canvas.heading(client, lane, line + CENTER_TO_BASELINE, Vec::new());
+    let heading = canvas.heading(client, lane, line + CENTER_TO_BASELINE);
     let heading = Heading { appearance: Some(Appearance::for_client(client)), ..heading };
     canvas.begin_lane(client, info.name(client), line, heading, describe::heading(info, client));
     canvas.draw_baseline(line);
@@ -125,6 +141,11 @@ fn draw_steps(canvas: &mut Canvas<'_>, track: &ProgramTrack) -> Vec<Stretch> {
                     if is_news {
                         label_check(canvas, track, mark, answer);
                     }
+                }
+                if main_check == Some(step.record)
+                    && answer.is_some_and(|it| it.source == Source::Clock)
+                {
+                    draw_checked_margin(canvas, client, step.at);
                 }
                 last_answer = answer;
                 Phase::Working
@@ -221,15 +242,24 @@ fn is_long_job(canvas: &Canvas<'_>, track: &ProgramTrack, range: TimeRange) -> b
     layout.layers.remarks && !is_interrupted && !has_marks && is_whole && is_long
 }
 
-/// Returns whether a check found the lease valid, or `None` if the check never completed.
-fn check_result(canvas: &Canvas<'_>, step: &StepStart, next: Option<&StepStart>) -> Option<bool> {
+/// Returns the answer to a check, or `None` if the check never completed.
+fn check_result(canvas: &Canvas<'_>, step: &StepStart, next: Option<&StepStart>) -> Option<Answer> {
     let trace = &canvas.run.trace;
     let client = trace.get(step.record).process;
     // The answer is a note among the records between this step and the next.
     let end = next.map_or(trace.records.len(), |next| next.record.index());
     trace.records[step.record.index()..end].iter().find_map(|record| match record.kind {
-        RecordKind::Note { note: Note::Checked { holds, .. }, .. } if record.process == client => {
-            Some(holds)
+        RecordKind::Note { note: Note::Checked { holds, at_service }, .. }
+            if record.process == client =>
+        {
+            let source = if at_service {
+                Source::Service
+            } else if canvas.info.checks_clock(client) {
+                Source::Clock
+            } else {
+                Source::Memory
+            };
+            Some(Answer { holds, source })
         }
         _ => None,
     })
@@ -240,12 +270,12 @@ fn draw_check(
     canvas: &mut Canvas<'_>,
     track: &ProgramTrack,
     step: &StepStart,
-    holds: Option<bool>,
+    answer: Option<Answer>,
 ) -> Mark {
     let moment = Moment::new(step.at, step.record);
     let at = canvas.place_symbol(canvas.frame.point(step.at, track.line), size::SIGN, moment);
     let appearance = Appearance::for_client(track.client);
-    let answer = answer_text(holds);
+    let answer = answer_texts(answer).swap_remove(0);
     let time = canvas.frame.time(step.at);
     let name = canvas.info.name(track.client);
     let figure = Figure::new(vec![Shape::diamond(at, appearance.stroke())])
@@ -254,25 +284,55 @@ fn draw_check(
     canvas.add_mark(MarkKind::Check, Outline::Disc { center: at, radius: size::SIGN })
 }
 
+/// Measures the safety margin at the end of the lease that a client has checked by its clock.
+fn draw_checked_margin(canvas: &mut Canvas<'_>, client: ProcessId, checked_at: Instant) {
+    let Canvas { run, frame, history, layout, .. } = *canvas;
+    let Some(bar) = canvas.lease_bar.filter(|_| layout.layers.remarks) else { return };
+    let Some(grant) = history.holder_at(checked_at).filter(|it| it.client == client) else {
+        return;
+    };
+    let Some(end) = grant.ended.filter(|end| end.cause == GrantEnd::Expiry) else { return };
+
+    let margin = run.plan.clients[client.index()].lease.deadline.safety_margin;
+    let range = TimeRange::new(end.at - margin, end.at);
+    // Without a pause, the client reaches its deadline, and the margin is measured from there.
+    let is_paused = history.pauses_of(client).next().is_some();
+    if is_paused && frame.shows(range.from) && frame.shows(range.to) {
+        let length = describe::short_duration(margin);
+        let y = bar.start - size::LABEL_ROW;
+        if !draw_measure(canvas, frame.span(range), y, &format!("{length} margin")) {
+            draw_measure(canvas, frame.span(range), y, &length);
+        }
+    }
+}
+
 /// Writes the answer of a check above or below its diamond.
-fn label_check(canvas: &mut Canvas<'_>, track: &ProgramTrack, mark: Mark, holds: Option<bool>) {
+fn label_check(canvas: &mut Canvas<'_>, track: &ProgramTrack, mark: Mark, answer: Option<Answer>) {
     // If the client has pauses, the label stays clear of their blocks.
     let has_pauses = canvas.history.pauses_of(track.client).next().is_some();
     let clearance = if has_pauses { track.pause.end - track.line } else { size::DOT };
     let site = Site::Around(Area::around(mark.outline.bounds().middle(), clearance));
 
-    let answer = answer_text(holds);
-    let texts = texts!["still mine? {answer}"];
+    let mut texts: Vec<_> =
+        answer_texts(answer).iter().map(|text| format!("still mine? {text}")).collect();
+    // On a short axis, the source of the answer would crowd out labels that matter more.
+    if canvas.frame.plot().w < px(450) {
+        texts.drain(..texts.len() - 1);
+    }
     let tone = Tone::Holder(Appearance::for_client(track.client).hue);
     canvas.label_mark(mark, Priority::Fault, site, tone, texts);
 }
 
-const fn answer_text(holds: Option<bool>) -> &'static str {
-    match holds {
-        Some(true) => "yes",
-        Some(false) => "no",
-        None => "no answer",
-    }
+/// Returns an answer with its source, and then without.
+fn answer_texts(answer: Option<Answer>) -> Vec<String> {
+    let Some(Answer { holds, source }) = answer else { return texts!["no answer"] };
+    let word = if holds { "yes" } else { "no" };
+    let source = match source {
+        Source::Service => "the service",
+        Source::Clock => "its clock",
+        Source::Memory => "its memory",
+    };
+    texts!["{word}, says {source}", "{word}"]
 }
 
 /// Marks the moments at which the client gives up, carries on regardless or starts over.
@@ -342,7 +402,7 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         last_texts.clone_from(&texts);
         let mark = canvas.add_mark(MarkKind::Event, Outline::Box(area));
         // Before its mark, a label would seem to describe earlier work.
-        let mut placements = canvas.strategy.placements(frame, Site::Beside(area));
+        let mut placements = Site::Beside(area).placements();
         placements.sort_compact_by_key(|placement| placement.anchor != Anchor::Start);
         if !last.is_deadline && ![QUITS, GIVES_UP].contains(&outcome) {
             placements.retain(|placement| placement.anchor == Anchor::Start);
@@ -364,7 +424,7 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
             draw_work_after_release(canvas, track, first.at);
             placements.push(Placement::near(at, 0, 18, Anchor::Middle));
         }
-        let within = canvas.strategy.label_bounds(frame, track.lane);
+        let within = frame.label_bounds(track.lane);
         // Working on after a release is the mistake itself.
         let tone = if outcome == RELEASING { Tone::Bad } else { Tone::Holder(appearance.hue) };
         let request = LabelRequest {
@@ -428,14 +488,15 @@ impl DeadlineOffset {
         if !self.is_late() {
             // A client that has quit leaves room on its own line.
             let rows = [track.line, track.line - size::LABEL_ROW];
-            let along = frame.span(self.range());
+            let x_span = frame.span(self.range());
             let text = self.text();
             // A text that hides most of its line would not show where the margin starts.
-            let has_room = Tone::Plain.font().width(&text) + size::WORD <= along.length();
-            return has_room && rows.into_iter().any(|row| draw_measure(canvas, along, row, &text));
+            let has_room = Tone::Plain.font().width(&text) + size::WORD <= x_span.length();
+            return has_room
+                && rows.into_iter().any(|row| draw_measure(canvas, x_span, row, &text));
         }
         if let Some(area) = frame.area(self.range(), Span::new(track.lane.start, track.line)) {
-            canvas.mark_shaded(area, "");
+            canvas.register_shading(area, "");
             canvas.add(Depth::Backdrop, Shape::rect(area, "band harmful"));
         }
         false
@@ -474,6 +535,16 @@ impl Event {
         let has_missing_writes =
             || canvas.run.report.missing_writes.iter().any(|it| it.client == track.client);
         let was_paused = || history.pauses_of(track.client).any(|it| it.range.to == at);
+        // The evidence from which the client concluded that its latest lease was lost.
+        let latest_signal = || {
+            let client = &history.clients[track.client.index()];
+            let lease = client.beliefs.iter().rfind(|belief| belief.range.from <= at)?.grant;
+            client.notes.iter().take_while(|it| it.at <= at).find_map(|it| match it.note {
+                Note::LossDetected { grant, signal } if grant == lease => Some(signal),
+                _ => None,
+            })
+        };
+
         let texts = match entry.note {
             // The deadline passed when the release began, which has its own mark.
             _ if is_deadline
@@ -518,11 +589,28 @@ impl Event {
             // Above the write's own labels, the exit would be read first. It matters only if it
             // leaves work undone.
             Note::Exited { .. } if has_just_written() && !has_missing_writes() => return None,
+            Note::Exited { reason: ExitCause::Loss }
+                if has_just_written() && latest_signal() == Some(LossSignal::RenewalDenied) =>
+            {
+                vec!["renewal denied, so it quits", "then quits", QUITS]
+            }
             Note::Exited { reason: ExitCause::Loss } if has_just_written() => {
                 vec!["notices the loss and quits", "then quits", QUITS]
             }
             Note::Exited { .. } if has_just_written() => vec!["then quits", QUITS],
+            Note::Exited { reason: ExitCause::Loss } => match latest_signal() {
+                Some(LossSignal::RenewalDenied) => {
+                    vec!["renewal denied, so it quits", "denied, quits", QUITS]
+                }
+                Some(LossSignal::Event) => vec!["told of the loss, so it quits", QUITS],
+                Some(LossSignal::Silence) => vec!["no response, so it quits", QUITS],
+                Some(LossSignal::Disconnected) => vec!["disconnected, so it quits", QUITS],
+                _ => vec![QUITS],
+            },
             Note::Exited { .. } => vec![QUITS],
+            Note::ProgramRestarted if latest_signal() == Some(LossSignal::RenewalDenied) => {
+                vec!["renewal denied, so it starts over", "starts over"]
+            }
             Note::ProgramRestarted => vec!["starts over"],
             _ => return None,
         };
@@ -610,8 +698,7 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
 
         let above_pauses = Span::new(track.lane.start, track.pause.start);
         let (top, bottom) = frame.line_at(range.from, above_pauses);
-        let mut placements =
-            canvas.strategy.placements(frame, Site::Beside(Area::between(top, bottom)));
+        let mut placements = Site::Beside(Area::between(top, bottom)).placements();
         // Below a later fault of the lock service, the label would seem to be about that fault.
         let precedes_fault = history.faults.iter().any(|span| {
             let at = canvas.run.trace.get(span.start_record).at;
@@ -648,7 +735,7 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
         let texts = texts!["{name} has no idea", "unaware"];
         // The headline's cause is often that this client did not notice.
         let priority = if is_main_client { Priority::Fault } else { Priority::Event };
-        let within = canvas.strategy.label_bounds(frame, track.lane);
+        let within = frame.label_bounds(track.lane);
         let request = LabelRequest::new(texts, Tone::Holder(appearance.hue), placements, within);
         canvas.queue(priority, request.uncrossed(), Some(mark));
     }

@@ -18,9 +18,9 @@ use crate::view::lock::message::{self, ArrowClasses};
 use crate::view::resource::ResourceTrack;
 use crate::view::series::{Band, Member};
 use crate::view::{
-    Anchor, Appearance, Area, Arrow, Canvas, Delivery, Depth, Figure, Font, Label, LabelRequest,
-    Lane, Mark, MarkKind, Outline, Placement, Point, Priority, Px, Room, Shape, Sign, Site, Span,
-    Subject, Tone, motion, px, size,
+    Anchor, Appearance, Area, Arrow, Canvas, Delivery, Depth, Figure, Font, Label, LabelAction,
+    LabelRequest, Lane, Mark, MarkKind, Outline, Placement, Point, Priority, Px, Room, Shape, Sign,
+    Site, Span, Subject, Tone, motion, px, size,
 };
 
 /// The traffic between one client and one resource.
@@ -47,6 +47,16 @@ struct Exchange<'a> {
     is_retry: bool,
 }
 
+/// An exchange that has an arrow.
+struct DrawnExchange<'a> {
+    exchange: Exchange<'a>,
+    arrow: Arrow,
+    /// The series for which the arrow stands.
+    band: Option<Band>,
+    /// The series that follows the arrow.
+    sequel: Option<Band>,
+}
+
 /// Everything that the label of a request says, for recognizing a repeated request.
 #[derive(Clone, PartialEq)]
 struct Caption<'a> {
@@ -58,26 +68,26 @@ struct Caption<'a> {
 
 /// One arrow to draw for a message.
 #[derive(Clone, Copy)]
-struct ArrowSpec<'a> {
+pub(super) struct ArrowSpec<'a> {
     message: &'a Message,
     /// The message for which the arrow stands.
     name: MessageName,
     /// The delivery to draw: 0 for the original, and higher for a duplicate.
     flight_index: usize,
-    /// The positions of the tail and the head across the time axis.
-    across: Span,
+    /// The vertical positions of the tail and the head.
+    y_span: Span,
     classes: ArrowClasses,
-    /// The position of the head's sign along the time axis, which may have made room for another.
+    /// The horizontal position of the head's sign, which may have made room for another.
     sign_x: Option<Px>,
 }
 
 /// Draws the requests of one client to one resource.
 pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &ResourceTrack) {
-    let Canvas { frame, history, options, .. } = *canvas;
+    let Canvas { history, options, .. } = *canvas;
     let link = Link { program, resource, balances: history.balances(resource.process) };
-    let mut last_caption = None;
+    let mut drawn = Vec::new();
     for exchange in link.exchanges(history) {
-        let Exchange { request, response, .. } = exchange;
+        let request = exchange.request;
         if options.hidden_messages.contains(&request.name) {
             continue;
         }
@@ -95,15 +105,21 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
             link.draw_band(canvas, request, band, arrow);
         }
 
-        // A moving write carries its token, and gets its label once it comes to rest.
-        let is_moving = motion::progress(frame, request).is_some()
-            || response.is_some_and(|response| motion::bounce(frame, response).is_some())
-            || (request.name.kind == RequestKind::Read
-                && response.is_some_and(|response| motion::progress(frame, response).is_some()));
-        if canvas.metrics.room == Room::Tight || is_moving {
-            continue;
-        }
+        drawn.push(DrawnExchange { exchange, arrow, band, sequel });
+    }
 
+    // A tag can keep off the other arrows only once they are all drawn.
+    if canvas.metrics.room > Room::Tight {
+        label_exchanges(canvas, &link, drawn);
+    }
+}
+
+/// Adds the tags and labels of the arrows between one client and one resource.
+fn label_exchanges(canvas: &mut Canvas<'_>, link: &Link<'_>, drawn: Vec<DrawnExchange<'_>>) {
+    let frame = canvas.frame;
+    let mut last_caption = None;
+    for DrawnExchange { exchange, arrow, band, sequel } in drawn {
+        let Exchange { request, response, .. } = exchange;
         let op = canvas.operation(request.record);
         let style = Style::new(canvas, request, op);
         let mut caption = Caption {
@@ -119,8 +135,22 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
             tone: style.tone,
             value: op.map(|op| op.value.as_str()),
         };
+        // A moving write carries its token, and its label travels with it.
+        if motion::progress(frame, request).is_some() {
+            let kind = describe::request(request.name.kind);
+            caption.texts.push(format!("{kind} in flight"));
+            let placements = Site::Beside(Area::around(arrow.to, size::PILL.half())).placements();
+            let within = frame.label_bounds(frame.lanes);
+            let label = LabelRequest::new(caption.texts, caption.tone, placements, within);
+            canvas.queue_label_request(Priority::Outcome, label);
+            continue;
+        }
+        if response.is_some_and(|response| motion::bounce(frame, response).is_some()) {
+            continue;
+        }
+
         let is_main_read = op.is_some_and(|op| precedes_main_write(canvas, op));
-        if is_main_read && is_fence_blamed(canvas, resource) {
+        if is_main_read && is_fence_blamed(canvas, link.resource) {
             let read = &caption.texts[0];
             caption.texts = texts!["{read}, but the fence stays low", "{read}, no fence", "{read}"];
             caption.tone = Tone::Strong;
@@ -146,6 +176,8 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
                     let on_arrow = tag.middle().projected(arrow.from, arrow.to);
                     let tag = tag.union(Area::around(on_arrow, px(1)));
                     let mark = Mark { kind: MarkKind::Request, outline: Outline::Box(tag) };
+                    canvas.add_caption(tag, request.name);
+                    canvas.set_label_action(mark, LabelAction::Open(request.name));
                     canvas.label_mark(mark, priority, site(tag), caption.tone, caption.texts);
                 }
                 // The lane of an outer client may be too thin for a label that matters.
@@ -213,9 +245,9 @@ pub(super) fn draw_lock_messages(canvas: &mut Canvas<'_>, program: &ProgramTrack
         }
 
         let outbound = Span::new(program.line, lock_edge);
-        let across = if name.reply { outbound.reversed() } else { outbound };
+        let y_span = if name.reply { outbound.reversed() } else { outbound };
         let flight_index = usize::from(matches!(fault.fault, MessageFault::Duplicate(_)));
-        let spec = ArrowSpec { flight_index, ..ArrowSpec::new(message, across, classes) };
+        let spec = ArrowSpec { flight_index, ..ArrowSpec::new(message, y_span, classes) };
         let Some(arrow) = spec.draw(canvas) else { continue };
 
         let subject = match name.kind {
@@ -367,7 +399,7 @@ impl Link<'_> {
         let op = canvas.operation(request.record);
         let outbound = self.request_arrow(canvas, request, op);
         // A response stops just short of the client's line.
-        let endpoint = outbound.across.end;
+        let endpoint = outbound.y_span.end;
         let landing = if endpoint > line { line + px(2) } else { line - px(2) };
         let inbound = response.map(|response| {
             ArrowSpec::new(response, Span::new(endpoint, landing), outbound.classes)
@@ -404,9 +436,9 @@ impl Link<'_> {
     /// Adds the handles of a request that has no arrow.
     fn add_handles(&self, canvas: &mut Canvas<'_>, request: &Message) {
         let frame = canvas.frame;
-        let across = self.request_arrow(canvas, request, canvas.operation(request.record)).across;
-        let from = frame.point(request.sent_at, across.start);
-        let to = frame.point(request.arrives_at.unwrap_or(request.sent_at), across.end);
+        let y = self.request_arrow(canvas, request, canvas.operation(request.record)).y_span;
+        let from = frame.point(request.sent_at, y.start);
+        let to = frame.point(request.arrives_at.unwrap_or(request.sent_at), y.end);
         let delivery = Delivery::Arrived;
         if request.name.is_addressable() {
             let arrow = Arrow { name: request.name, from, to, delivery, involves_resource: true };
@@ -438,7 +470,7 @@ impl Link<'_> {
             Some(_) => Appearance::for_client(self.program.client).tint().with("band"),
             None => "band missing".into(),
         };
-        canvas.mark_shaded(Area::between(corners[0], corners[2]), "");
+        canvas.register_shading(Area::between(corners[0], corners[2]), "");
         let figure = Figure::new(vec![Shape::polyline(corners, class)]).test_id("series");
         canvas.add(Depth::Backdrop, figure.title(band_texts(request, band).swap_remove(0)));
     }
@@ -451,11 +483,11 @@ impl Link<'_> {
         op: Option<&Operation>,
     ) -> ArrowSpec<'m> {
         let line = self.program.line;
-        let across = Span::new(line, self.resource.arrow_endpoint(canvas.history, op, line));
+        let y_span = Span::new(line, self.resource.arrow_endpoint(op, line));
         let sign_x = op.and_then(|op| canvas.sign_of(op)).map(|at| at.x);
         ArrowSpec {
             sign_x,
-            ..ArrowSpec::new(request, across, Style::new(canvas, request, op).arrow)
+            ..ArrowSpec::new(request, y_span, Style::new(canvas, request, op).arrow)
         }
     }
 
@@ -491,7 +523,7 @@ impl Link<'_> {
     }
 
     /// Puts the key, version or token of a request on its arrow, and returns the tag's area. The tag
-    /// stands beside an arrow that it would mostly hide.
+    /// stands beside its arrow if it would hide most of it, or cover another.
     fn draw_tag(
         &self,
         canvas: &mut Canvas<'_>,
@@ -514,9 +546,12 @@ impl Link<'_> {
         // Next to another arrow, the tag would seem to belong to that one.
         let is_clear = |area: &Area| {
             let outward = if area.x > on_arrow[0].x { size::GAP_XL } else { -size::GAP_XL };
+            let foot = Area::around(area.middle().projected(arrow.from, arrow.to), Px::ZERO);
             canvas.placer.crossings(area.union(Area { x: area.x + outward, ..*area })) == 0
+                && canvas.placer.crossings(area.union(foot)) <= 1
         };
-        let beside: Vec<_> = beside.filter(|area| is_short && is_clear(area)).collect();
+        let must_move = is_short || canvas.placer.crossings(on_arrow[0]) > 1;
+        let beside: Vec<_> = beside.filter(|area| must_move && is_clear(area)).collect();
         // The headings leave only a little room before the axis.
         let min_x = canvas.frame.scale.start() - size::GAP_XS;
         let choices =
@@ -731,26 +766,29 @@ fn tag_text(canvas: &Canvas<'_>, request: &Message) -> Option<String> {
 }
 
 /// Returns whether the first delivery of a message failed.
-fn is_lost(message: &Message) -> bool {
+pub(super) fn is_lost(message: &Message) -> bool {
     message.arrival.is_some_and(|arrival| arrival.loss.is_some())
 }
 
 impl<'a> ArrowSpec<'a> {
     /// Describes the arrow of a message's first delivery.
-    const fn new(message: &'a Message, across: Span, classes: ArrowClasses) -> Self {
-        Self { message, name: message.name, flight_index: 0, across, classes, sign_x: None }
+    pub(super) const fn new(message: &'a Message, y_span: Span, classes: ArrowClasses) -> Self {
+        Self { message, name: message.name, flight_index: 0, y_span, classes, sign_x: None }
     }
 
     /// Draws the arrow and returns its visible part, if any.
-    fn draw(self, canvas: &mut Canvas<'_>) -> Option<Arrow> {
+    pub(super) fn draw(self, canvas: &mut Canvas<'_>) -> Option<Arrow> {
         /// The share of its way that a lost message covers.
         const LOSS_FRACTION: f64 = 0.6;
 
-        let Self { message, name, flight_index, across, classes, sign_x } = self;
+        let Self { message, name, flight_index, y_span, classes, sign_x } = self;
         let frame = canvas.frame;
         let flight = message::flights(frame, message).nth(flight_index)?;
-        let mut from = frame.point(message.sent_at, across.start);
-        let mut to = frame.point(flight.end, across.end);
+        let involves_resource = [message.from, message.to]
+            .iter()
+            .any(|it| matches!(canvas.info.role(*it), Role::Resource(_)));
+        let mut from = frame.point(message.sent_at, y_span.start);
+        let mut to = frame.point(flight.end, y_span.end);
         to.x = sign_x.unwrap_or(to.x);
         if flight.delivery == Delivery::Lost {
             to = from.lerp(to, LOSS_FRACTION);
@@ -759,6 +797,11 @@ impl<'a> ArrowSpec<'a> {
         } else if let Some(position) = motion::advance(canvas, message, from, to) {
             // During playback, the arrow ends where the message is now.
             to = position;
+        } else if !involves_resource && canvas.layout.layers.messages {
+            // A request and its response spread apart at the client's end, or they would coincide.
+            if canvas.info.role(message.to) == Role::Client {
+                to.x = to.x.max((from.x + size::GAP_M).min(frame.scale.end()));
+            }
         } else if to.x - from.x < size::MIN_SLANT {
             // Move only the client's end of the arrow. The other end must line up with the data.
             if message.name.reply {
@@ -768,16 +811,20 @@ impl<'a> ArrowSpec<'a> {
             }
         }
 
-        let involves_resource = [message.from, message.to]
-            .iter()
-            .any(|it| matches!(canvas.info.role(*it), Role::Resource(_)));
         let arrow = Arrow { name, from, to, delivery: flight.delivery, involves_resource };
         // A sign that has moved aside may stand just outside the plot.
         let is_in_view = sign_x.is_some() && frame.shows(message.sent_at);
         let arrow = if is_in_view { arrow } else { message::clip(frame, arrow, flight.end)? };
         let figure = message::figure(canvas, message, arrow, flight, classes);
-        canvas.add(Depth::Lines, figure);
-        canvas.placer.add_mark(arrow_mark(arrow));
+        if involves_resource {
+            canvas.add(Depth::Lines, figure);
+            canvas.placer.add_mark(arrow_mark(arrow));
+        } else {
+            // Behind another client's pause, the arrow would seem to end there.
+            canvas.add(Depth::Marks, figure);
+            canvas.placer.avoid_line(arrow.from, arrow.to);
+        }
+        canvas.set_label_action(arrow_mark(arrow), LabelAction::Open(name));
         Some(arrow)
     }
 }

@@ -6,7 +6,7 @@
 use leaseline::Run;
 use leaseline::sim::protocol::{GrantEnd, RequestKind};
 use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Duration, TimeRange};
+use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe::{self, short_duration};
 use leaseline::trace::history::{Grant, GrantEnding, GrantRenewal, Message};
 
@@ -25,8 +25,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
     let process = info.service();
     let line = bar.center();
     let names = service::names(info);
-    let heading =
-        Heading { names, ..canvas.heading(process, lane, line + CENTER_TO_BASELINE, Vec::new()) };
+    let heading = Heading { names, ..canvas.heading(process, lane, line + CENTER_TO_BASELINE) };
     canvas.begin_lane(process, "service", line, heading, service::SUMMARY.to_owned());
     canvas.draw_baseline(line);
     service::draw_lock_delays(canvas, bar);
@@ -78,7 +77,7 @@ fn draw_lease(
     let mut room = Span::new(area.x + size::GAP_L, area.right() - size::GAP_S);
     // If the lock service grants the lock twice, the later bar covers the end of this bar.
     if let Some(next) = next.filter(|next| held.contains(next.at)) {
-        room.end = frame.along(next.at) - size::GAP_S;
+        room.end = frame.x(next.at) - size::GAP_S;
         ending = None;
         // A strip of this bar stays in front.
         let strip = frame
@@ -124,7 +123,17 @@ fn draw_lease(
     if let Some(label) = &ending_label {
         room.end = label.area().x - size::GAP_M;
     }
-    let holder_label = frame.fit(&holder, room, bar.center(), Anchor::Start, Tone::Plain);
+    if let Some(overtime) = grant.overtime().filter(|it| held.contains(it.from))
+        && let Some(note) = overtime_shapes(canvas, grant, overtime.from, room, bar)
+    {
+        room.end = frame.x(overtime.from) - size::GAP_S;
+        shapes.extend(note);
+    }
+
+    // A bar that is still growing is labeled above, until it has room for the whole text.
+    let is_growing = frame.now() == Some(range.to);
+    let on_bar = if is_growing { &holder[..1] } else { &holder };
+    let holder_label = frame.fit(on_bar, room, bar.center(), Anchor::Start, Tone::Plain);
 
     let tone = Tone::Holder(appearance.hue);
     if ending == Some(RELEASED) && ending_label.is_none() {
@@ -137,6 +146,8 @@ fn draw_lease(
             tone,
             texts!["{name} releases"],
         );
+    } else if holder_label.is_none() && is_growing {
+        canvas.label_mark(mark, Priority::Outcome, Site::Around(area), tone, holder);
     } else if holder_label.is_none() {
         canvas.label_mark(mark, Priority::Remark, Site::Around(area), tone, texts!["{name}"]);
     }
@@ -145,6 +156,31 @@ fn draw_lease(
     shapes.extend(labels.map(|label| Shape::Text(label.with_class(appearance.on_solid()))));
     let title = service::title(canvas, grant, held);
     canvas.add(Depth::Bars, service::figure(grant, area, shapes).title(title));
+}
+
+/// Returns a line at which the TTL of a grant runs out, and the words that explain the rest of its
+/// bar. Returns `None` if they do not fit into `room`.
+fn overtime_shapes(
+    canvas: &Canvas<'_>,
+    grant: &Grant,
+    ttl_end: Instant,
+    room: Span,
+    bar: Span,
+) -> Option<[Shape; 2]> {
+    let Canvas { frame, info, .. } = *canvas;
+    let texts = if info.doubles_ttl {
+        let service = describe::service_heading(info);
+        texts!["{service} waits up to twice the TTL", "waits twice the TTL", "2 × TTL"]
+    } else {
+        texts!["past its TTL"]
+    };
+    let x = frame.x(ttl_end);
+    let rest = Span::new(x + size::GAP_L, room.end);
+    let label = frame.fit(&texts, rest, bar.center(), Anchor::Start, Tone::Plain)?;
+    let appearance = Appearance::for_client(grant.client);
+    let line = Shape::lines([bar.vertical_at(x)], "clock-step");
+    // The holder's name comes first.
+    (x > room.start + size::WORD).then(|| [line, label.with_class(appearance.on_solid()).into()])
 }
 
 /// Returns the words at the end of a bar. A release is the normal end, so it gets none unless a
@@ -217,7 +253,7 @@ fn draw_notches(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span) -> Vec<Point>
 fn label_notches(canvas: &mut Canvas<'_>, grant: &Grant, notches: &[Point]) {
     let Canvas { frame, history, .. } = *canvas;
     let tone = Tone::Holder(Appearance::for_client(grant.client).hue);
-    let within = canvas.strategy.label_bounds(frame, canvas.lane_span());
+    let within = frame.label_bounds(canvas.lane_span());
     // The spot above a notch is left free for the knob of the renewal interval.
     let sides = |at: &Point| Placement::either_side(*at, 8, -5);
 
@@ -334,15 +370,16 @@ fn draw_ttl_bracket(canvas: &mut Canvas<'_>, grant: &Grant, bar: Span, crosses: 
     } else {
         placements.reverse();
     }
-    let is_followed =
-        canvas.history.grants.iter().any(|next| {
-            next.at > grant.at && frame.along(next.at) < area.right() + size::SHORT_LABEL
-        });
+    let is_followed = canvas
+        .history
+        .grants
+        .iter()
+        .any(|next| next.at > grant.at && frame.x(next.at) < area.right() + size::SHORT_LABEL);
     if is_followed {
         placements.retain(|placement| *placement != beside);
     }
     placements.push(Placement::near(Point::new(room.center(), area.y), 0, -5, Anchor::Middle));
-    let within = canvas.strategy.label_bounds(frame, canvas.lane_span());
+    let within = frame.label_bounds(canvas.lane_span());
     let request = LabelRequest::new(texts, Tone::Holder(appearance.hue), placements, within);
     canvas.queue_label_request(Priority::State, request.uncrossed());
 }
@@ -370,10 +407,10 @@ fn duration_adjective(duration: Duration) -> String {
 }
 
 /// Draws a cross for each of the holder's requests that was lost on its way to the lock service.
-/// Returns the positions of the crosses along the time axis.
-fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, across: Px) -> Vec<Px> {
+/// Returns the horizontal positions of the crosses.
+fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, y: Px) -> Vec<Px> {
     let Canvas { frame, info, history, options, .. } = *canvas;
-    let position = |message: &Message| frame.point(message.sent_at, across);
+    let position = |message: &Message| frame.point(message.sent_at, y);
     let is_from_holder = |message: &Message| {
         history.holder_at(message.sent_at).is_some_and(|grant| grant.client == message.from)
     };

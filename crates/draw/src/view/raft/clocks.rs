@@ -13,7 +13,6 @@ use leaseline::trace::history::{LeaseSpan, Promise};
 use super::{Tracks, arrow, draw_bar, label_beside};
 use crate::view::canvas::BAR_TEXT_INDENT;
 use crate::view::control::Target;
-use crate::view::raft::lease::{has_full_duration, misuse_range, true_duration};
 use crate::view::raft::{Group, Replica};
 use crate::view::{
     Anchor, CENTER_TO_BASELINE, Canvas, Depth, LabelRequest, MarkKind, Outline, Placement, Point,
@@ -22,6 +21,8 @@ use crate::view::{
 
 /// The number of equal parts into which ticks divide a promise.
 const RULER_PARTS: u64 = 10;
+/// The speed of a correct clock, in parts per million.
+pub(super) const MILLION: u64 = 1_000_000;
 
 /// Draws the row below a replica's role bar, if the replica has such a row.
 pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica) {
@@ -60,7 +61,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
 fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     let Some(lease) = group.change.lease else { return };
     let range = lease.range;
-    let across = leader.lease_bar;
+    let y_span = leader.lease_bar;
     let name = canvas.info.name(leader.process);
 
     let leases_of_term = group.history.leases.iter().filter(|other| {
@@ -69,8 +70,8 @@ fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
     let texts = texts!["{name}'s lease, renewed by each heartbeat", "{name}'s lease"];
     draw_renewals(canvas, leader, leases_of_term.map(|lease| lease.range), range, &texts);
 
-    motion::draw_countdown(canvas, range.to, across, leader.appearance());
-    draw_bar(canvas, range, across, leader.appearance().tint());
+    motion::draw_countdown(canvas, range.to, y_span, leader.appearance());
+    draw_bar(canvas, range, y_span, leader.appearance().tint());
     let true_end = range.from + group.info.lease;
     let handover = group.history.transfers.iter().map(|it| it.at).find(|at| range.contains(*at));
     if leader.rate_ppm < 0 && true_end < range.to && !group.change.stale_reads.is_empty() {
@@ -93,7 +94,7 @@ fn draw_lease(canvas: &mut Canvas<'_>, group: Group<'_>, leader: &Replica) {
         draw_overrun(canvas, leader, TimeRange::new(range.to, misuse.to));
     }
     if has_full_duration(leader, range, group.info.lease) {
-        canvas.set_rate_rail(Target::Allowance, leader.process, range, across);
+        canvas.set_rate_rail(Target::Allowance, leader.process, range, y_span);
     }
 }
 
@@ -105,26 +106,30 @@ fn lease_texts(
     lease: LeaseSpan,
 ) -> Vec<String> {
     let name = canvas.info.name(leader.process);
+    // The length is in true time, like the axis.
+    let subject = format!("{name}'s lease of {}", duration(lease.range.duration()));
     let is_backer = |node: &ProcessId| {
         *node == leader.process || acknowledged_at(group, lease, *node).is_some()
     };
     let backers: Vec<_> = canvas.info.nodes().filter(is_backer).collect();
     // A name without a lane would puzzle the reader.
     if backers.iter().any(|node| canvas.options.hidden_lanes.contains(node)) {
-        return texts!["{name}'s lease, backed by a majority", "{name}'s lease"];
+        return texts!["{subject}, backed by a majority", "{subject}", "{name}'s lease"];
     }
 
     let names: Vec<_> = backers.iter().map(|node| canvas.info.name(*node)).collect();
     let names = list(&names);
     let mut texts = texts![
-        "{name}'s lease, backed by a majority: {names}",
+        "{subject}, backed by a majority: {names}",
+        "{subject}, backed by {names}",
         "{name}'s lease, backed by {names}",
+        "{subject}",
         "{name}'s lease"
     ];
     // The allowance decides whether a wrong clock does harm. A lesson has a control for it.
     if canvas.layout.layers.remarks && group.info.rates_ppm.iter().any(|rate| *rate != 0) {
         let drift = percent(group.info.drift_allowance_ppm);
-        texts.insert(0, format!("{name}'s lease, backed by {names}. It allows for {drift}% drift"));
+        texts.insert(0, format!("{subject}, backed by {names}. It allows for {drift}% drift"));
     }
     texts
 }
@@ -135,26 +140,26 @@ fn draw_excess(canvas: &mut Canvas<'_>, leader: &Replica, excess: TimeRange, tex
 
     // The successor's first write tends to cross the start of the bar, and a knob is at its end.
     let room = canvas.frame.span(excess).inset(size::GAP_L, size::GAP_XL);
-    let across = leader.lease_bar.center();
-    let label = canvas.frame.fit(texts, room, across, Anchor::End, Tone::BadStrong);
+    let y = leader.lease_bar.center();
+    let label = canvas.frame.fit(texts, room, y, Anchor::End, Tone::BadStrong);
     canvas.extend(Depth::BarText, label);
 }
 
 /// Draws the time in which the leader relies on a lease that has expired.
 fn draw_overrun(canvas: &mut Canvas<'_>, leader: &Replica, overrun: TimeRange) {
-    let across = leader.lease_bar;
-    draw_bar(canvas, overrun, across, "cell-wrong");
+    let y_span = leader.lease_bar;
+    draw_bar(canvas, overrun, y_span, "cell-wrong");
 
     let name = canvas.info.name(leader.process);
     let texts = texts!["{name} still trusts it", "trusted"];
-    let along = canvas.frame.span(overrun);
+    let x_span = canvas.frame.span(overrun);
     if canvas.fits_on_bar(&texts[0], overrun, Tone::BadStrong) {
         // The successor's first write tends to cross the start of the bar.
-        let room = along.shrunk(size::GAP_L);
-        let label = canvas.frame.fit(&texts, room, across.center(), Anchor::End, Tone::BadStrong);
+        let room = x_span.shrunk(size::GAP_L);
+        let label = canvas.frame.fit(&texts, room, y_span.center(), Anchor::End, Tone::BadStrong);
         canvas.extend(Depth::BarText, label);
-    } else if !along.is_empty() {
-        let at = Point::new(along.end, across.center());
+    } else if !x_span.is_empty() {
+        let at = Point::new(x_span.end, y_span.center());
         label_beside(canvas, Priority::Outcome, &[at], Tone::BadStrong, texts);
     }
 }
@@ -170,7 +175,7 @@ fn acknowledged_at(group: Group<'_>, lease: LeaseSpan, follower: ProcessId) -> O
 fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     let Some(&Promise { range, .. }) = group.last_promise(follower.process) else { return };
     let frame = canvas.frame;
-    let across = follower.lease_bar;
+    let y_span = follower.lease_bar;
     let timeout = group.info.election_timeout;
     let name = canvas.info.name(follower.process);
     let appearance = follower.appearance();
@@ -193,7 +198,7 @@ fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     if is_full_length && range.to < true_end {
         let missing = TimeRange::new(range.to, true_end);
         let is_blamed = !group.change.stale_reads.is_empty();
-        draw_bar(canvas, missing, across, if is_blamed { "cell-wrong" } else { "doubt" });
+        draw_bar(canvas, missing, y_span, if is_blamed { "cell-wrong" } else { "doubt" });
 
         let tone = if is_blamed { Tone::BadStrong } else { Tone::Faint };
         // Below a leader's bar, a label without its subject would seem to be about the term.
@@ -203,39 +208,45 @@ fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
             texts.insert(1, format!("cut short by {name}'s clock"));
         }
         let room = frame.span(missing).inset(size::GAP_L, size::GAP_XS);
-        match frame.fit(&texts, room, across.center(), Anchor::Start, tone) {
+        match frame.fit(&texts, room, y_span.center(), Anchor::Start, tone) {
             Some(label) => canvas.add(Depth::BarText, label),
             None => {
-                let at = Point::new(frame.along(true_end), across.center());
+                let at = Point::new(frame.x(true_end), y_span.center());
                 label_beside(canvas, Priority::State, &[at], tone, texts);
             }
         }
     }
 
-    draw_bar(canvas, range, across, appearance.tint());
+    draw_bar(canvas, range, y_span, appearance.tint());
+    let length = duration(range.duration());
     if !is_full_length {
         // A promise that was cut short says nothing about the clock.
-        return draw_caption(canvas, follower, range, &[format!("{name}'s promise")]);
+        let texts = texts!["{name}'s promise of {length}", "{name}'s promise"];
+        return draw_caption(canvas, follower, range, &texts);
     }
-    let texts = texts![
+    let mut texts = texts![
         "{name}'s promise: “{timeout_text}” by its own clock",
         "{name}'s promise: “{timeout_text}”",
         "{name}'s promise"
     ];
+    if length != duration(timeout) {
+        let longest = format!("{}, really {length}", texts[0]);
+        texts.insert(0, longest);
+    }
     draw_caption(canvas, follower, range, &texts);
     draw_ruler(canvas, follower, range.from, timeout);
-    canvas.set_rate_rail(Target::ClockRate(follower.process), follower.process, range, across);
+    canvas.set_rate_rail(Target::ClockRate(follower.process), follower.process, range, y_span);
 }
 
 /// Draws ticks that divide a promise into equal parts. It lasts `timeout` on the follower's clock.
 fn draw_ruler(canvas: &mut Canvas<'_>, follower: &Replica, start: Instant, timeout: Duration) {
     let frame = canvas.frame;
-    let across = Span::new(follower.lease_bar.end - size::GAP_S, follower.lease_bar.end);
+    let y_span = Span::new(follower.lease_bar.end - size::GAP_S, follower.lease_bar.end);
     let interval_micros = true_duration(follower, timeout).micros() / RULER_PARTS;
     let ticks: Vec<_> = (1..RULER_PARTS)
         .map(|n| start + Duration::from_micros(interval_micros * n))
         .filter(|at| frame.shows(*at))
-        .map(|at| frame.line_at(at, across))
+        .map(|at| frame.line_at(at, y_span))
         .collect();
     canvas.add(Depth::Lines, Shape::lines(ticks, follower.appearance().stroke()));
 }
@@ -272,9 +283,9 @@ fn draw_renewals(
 /// Writes a caption on the bar of a lease or promise, leaving room for a knob at its end.
 fn draw_caption(canvas: &mut Canvas<'_>, replica: &Replica, range: TimeRange, texts: &[String]) {
     let tone = Tone::Holder(replica.appearance().hue);
-    let along = canvas.frame.span(range).inset(BAR_TEXT_INDENT, size::GAP_XL);
-    let across = replica.lease_bar.center() - px(1);
-    canvas.extend(Depth::BarText, canvas.frame.fit(texts, along, across, Anchor::Start, tone));
+    let x_span = canvas.frame.span(range).inset(BAR_TEXT_INDENT, size::GAP_XL);
+    let y = replica.lease_bar.center() - px(1);
+    canvas.extend(Depth::BarText, canvas.frame.fit(texts, x_span, y, Anchor::Start, tone));
 }
 
 /// Draws the heartbeat that started the last lease, unless the leader keeps renewing its lease.
@@ -295,8 +306,7 @@ pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tra
     let from = frame.point(lease.range.from, leader.role_bar.end);
     for follower in &tracks.replicas {
         let Some(at) = acknowledged_at(group, lease, follower.process) else { continue };
-        let shapes =
-            arrow(canvas, from, Point::new(frame.along(at), follower.role_bar.start), leader);
+        let shapes = arrow(canvas, from, Point::new(frame.x(at), follower.role_bar.start), leader);
         canvas.extend(Depth::BackLines, shapes);
     }
 
@@ -335,10 +345,10 @@ pub(super) fn draw_safety_gap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks:
     }
 
     // The line runs from the end of the lease to that of the promise, and the margin is shaded.
-    let across = Span::new(old.lease_bar.start, new.lease_bar.end);
-    let (from, to) = frame.line_at(at, Span::new(across.start, across.end + size::LABEL_ROW));
+    let y_span = Span::new(old.lease_bar.start, new.lease_bar.end);
+    let (from, to) = frame.line_at(at, Span::new(y_span.start, y_span.end + size::LABEL_ROW));
     let margin =
-        change.lease.and_then(|lease| frame.area(TimeRange::new(lease.range.to, at), across));
+        change.lease.and_then(|lease| frame.area(TimeRange::new(lease.range.to, at), y_span));
     canvas.select_lane(None);
     canvas.extend(Depth::Backdrop, margin.map(|area| Shape::rect(area, "alone")));
     canvas.add(Depth::Lines, Shape::lines([(from, to)], "wall"));
@@ -397,7 +407,7 @@ pub(super) fn draw_overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &T
     let Some(area) = canvas.frame.area(range, between_leaders) else { return };
     canvas.select_lane(None);
     canvas.add(Depth::Backdrop, Shape::rect(area, "wash"));
-    canvas.mark_shaded(area, "on-wash");
+    canvas.register_shading(area, "on-wash");
 
     let old_name = canvas.info.name(old.process);
     let new_name = canvas.info.name(new.process);
@@ -428,7 +438,33 @@ pub(super) fn draw_overlap(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &T
         |text: &String| if has_room_after { format!("← {text}") } else { format!("{text} →") };
     let placements = rows.map(beside).into();
     let texts = texts.iter().map(pointing).collect();
-    let within = canvas.strategy.label_bounds(canvas.frame, canvas.frame.lanes);
+    let within = canvas.frame.label_bounds(canvas.frame.lanes);
     let request = LabelRequest::new(texts, Tone::Plain, placements, within);
     canvas.queue_label_request(Priority::State, request.uncrossed());
+}
+
+/// Returns the time in which the leader relied on a lease that had expired or lost its majority.
+fn misuse_range(group: Group<'_>, lease: TimeRange) -> Option<TimeRange> {
+    // `relied_until` is when the leader stopped serving reads without asking a quorum.
+    let mut end = group.change.relied_until.unwrap_or(lease.to);
+    // Without a successor, the leader may get a new lease after its late response. Relying on the
+    // new lease is not misuse, so end the range at the response.
+    if let (None, Some(response)) = (group.change.next, group.change.until) {
+        end = end.min(response);
+    }
+    let misuse = TimeRange::new(group.change.exclusive_until().min(lease.to), end);
+    (!misuse.is_empty()).then_some(misuse)
+}
+
+/// Converts a duration on a replica's clock to true time.
+fn true_duration(replica: &Replica, local: Duration) -> Duration {
+    Duration::from_micros(local.micros() * MILLION / replica.clock_speed())
+}
+
+/// Returns whether `range` lasts for `local` on the replica's clock, to within 1 ms. If a lease or
+/// promise was cut short, its end does not depend on a clock rate and cannot be dragged.
+fn has_full_duration(replica: &Replica, range: TimeRange, local: Duration) -> bool {
+    const TOLERANCE_MICROS: u64 = 1000;
+
+    range.duration().micros().abs_diff(true_duration(replica, local).micros()) < TOLERANCE_MICROS
 }

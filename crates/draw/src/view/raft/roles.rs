@@ -3,16 +3,20 @@
 //! A leader's bar is solid, a candidate's is pale, and a follower's is neutral. Small notches below
 //! the bar mark the rounds of heartbeats that the replica sends.
 
+use crate::view::Px;
 use leaseline::sim::protocol::{Payload, RaftMessage, ReplicaRole};
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::history::RoleSpan;
 
 use super::{LABEL_GAP, draw_bar, label_beside, size, terms};
-use crate::view::raft::link::{MIN_SPACING, are_heartbeats_too_dense};
+use crate::view::Frame;
 use crate::view::raft::{Group, Replica, replica};
 use crate::view::{
     Canvas, Class, Depth, MarkKind, Outline, Point, Priority, Shape, Site, Span, Tone, px,
 };
+
+/// Heartbeats that are closer than this would merge into a gray band.
+const MIN_SPACING: Px = px(5);
 
 /// The colors and the label of one role's bar.
 struct RoleStyle {
@@ -42,8 +46,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, group: Group<'_>, replica: &Replica)
         let is_first_leader = span.record == group.change.old.record;
         if is_first_leader && !canvas.fits_on_bar(&texts[0], text_range, tone) {
             // `label_beside` adds `LABEL_GAP` again, so the text lines up with the bar.
-            let above_bar =
-                Point::new(frame.along(start) - px(LABEL_GAP), bar.start - size::LABEL_ROW);
+            let above_bar = Point::new(frame.x(start) - px(LABEL_GAP), bar.start - size::LABEL_ROW);
             let tone = Tone::Holder(replica.appearance().hue);
             // Off the bar, a bare number would mean nothing.
             let texts = texts[..texts.len() - 1].to_vec();
@@ -144,8 +147,8 @@ pub(super) fn draw_heartbeats(canvas: &mut Canvas<'_>, group: Group<'_>, replica
         heartbeats.map(|message| message.sent_at).filter(|at| frame.shows(*at)).collect();
     rounds.dedup_by(|at, previous| frame.distance(*previous, *at) < MIN_SPACING);
 
-    let across = Span::with_length(replica.role_bar.end, size::GAP_M);
-    let notches: Vec<_> = rounds.iter().map(|at| frame.line_at(*at, across)).collect();
+    let y_span = Span::with_length(replica.role_bar.end, size::GAP_M);
+    let notches: Vec<_> = rounds.iter().map(|at| frame.line_at(*at, y_span)).collect();
     let Some(&(_, first_tip)) = notches.first() else { return };
     canvas.add(Depth::Lines, Shape::lines(notches, replica.appearance().stroke().with("m")));
 
@@ -154,4 +157,10 @@ pub(super) fn draw_heartbeats(canvas: &mut Canvas<'_>, group: Group<'_>, replica
         let tone = Tone::Holder(replica.appearance().hue);
         label_beside(canvas, Priority::Event, &[below_first], tone, texts!["heartbeats"]);
     }
+}
+
+/// Returns whether consecutive rounds of heartbeats are less than [`MIN_SPACING`] apart.
+fn are_heartbeats_too_dense(frame: &Frame, group: Group<'_>) -> bool {
+    let second_round = frame.scale.range().from + group.info.heartbeat;
+    frame.x(second_round) - frame.scale.start() < MIN_SPACING
 }
