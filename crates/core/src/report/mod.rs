@@ -24,7 +24,7 @@ pub use expectation::{
     AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
     ExpectedRead, ExpectedWrite, Mismatch, Protection, compare,
 };
-pub use explain::{LeaderChange, OutdatedRead};
+pub use explain::LeaderChange;
 pub use harm::Harm;
 pub(crate) use headline::Lead;
 pub use headline::{Focus, Headline};

@@ -169,7 +169,6 @@ pub(super) fn text(label: &Label, class: &dyn Display) -> Html {
         Tone::Holder(hue) => &format!("h{hue}-ink"),
         Tone::Bad => "t-bad",
         Tone::BadStrong => "t-bad t-em",
-        Tone::Outcome => "t-outcome",
         Tone::Fence => "t-fence",
         Tone::FenceStrong => "t-fence-strong",
         Tone::Value => "t-value",

@@ -102,6 +102,8 @@ struct QueuedLabel {
     /// The index of the lane that gets the label, or `None` for the background.
     lane: Option<usize>,
     request: LabelRequest,
+    /// The label to place if there is no room for `request`.
+    fallback: Option<LabelRequest>,
     mark: Option<Mark>,
 }
 
@@ -617,6 +619,13 @@ impl<'a> Canvas<'a> {
         self.queue(priority, request, None);
     }
 
+    /// Queues a remark, and another that takes its place if it does not fit.
+    pub(super) fn queue_remark(&mut self, request: LabelRequest, fallback: Option<LabelRequest>) {
+        let priority = Priority::Remark;
+        let lane = self.current_lane;
+        self.queued_labels.push(QueuedLabel { priority, lane, request, fallback, mark: None });
+    }
+
     /// Queues the label of a mark.
     pub(super) fn label_mark(
         &mut self,
@@ -637,6 +646,7 @@ impl<'a> Canvas<'a> {
                 priority,
                 lane: self.current_lane,
                 request,
+                fallback: None,
                 mark,
             });
         }
@@ -669,10 +679,15 @@ impl<'a> Canvas<'a> {
         // A label may use the margin after the axis.
         let end = frame.size.x - size::GAP_XS;
         let leader_bounds = Area::from_spans(Span::new(frame.scale.start(), end), frame.lanes);
-        for QueuedLabel { priority, lane, request, mark } in labels {
+        for QueuedLabel { priority, lane, request, fallback, mark } in labels {
             self.current_lane = lane;
             let leader_rows = priority.leader_rows();
-            self.place_for(request, mark.map(|mark| Owner { mark, leader_rows, leader_bounds }));
+            let owner = mark.map(|mark| Owner { mark, leader_rows, leader_bounds });
+            if self.place_for(request, owner).is_none()
+                && let Some(fallback) = fallback
+            {
+                self.place(fallback);
+            }
         }
         self.current_lane = selected_lane;
     }

@@ -43,7 +43,7 @@ pub(super) fn clamp(range: TimeRange, beginning: &Run) -> TimeRange {
 }
 
 /// Returns the first record that does not fit into a drawing that starts at `from`.
-pub(super) fn first_excess(run: &Run, layout: &Layout, from: Instant) -> Option<RecordId> {
+fn first_excess(run: &Run, layout: &Layout, from: Instant) -> Option<RecordId> {
     if run.trace.records.len() <= MAX_EVENTS {
         return None;
     }

@@ -46,8 +46,6 @@ pub struct Bracket {
 pub struct Fold {
     /// The sender, recipient and result.
     pub bracket: Bracket,
-    /// The time from the first hidden request until the last one completes.
-    pub(crate) range: TimeRange,
     /// The number of hidden requests.
     pub hidden_count: usize,
 }
@@ -279,17 +277,12 @@ impl Folds {
         if hidden.len() + 1 < MIN_SERIES_LEN {
             return;
         }
-        let [first, .., last] = hidden else { return };
 
         let fold_index = self.folds.len();
         for exchange in hidden {
             self.hidden.push(HiddenRequest { sent_record: exchange.request.record, fold_index });
         }
-        self.folds.push(Fold {
-            bracket,
-            range: TimeRange::new(first.request.sent_at, last.completed_at),
-            hidden_count: hidden.len(),
-        });
+        self.folds.push(Fold { bracket, hidden_count: hidden.len() });
     }
 
     /// Returns the fold that hides a request, given its send record.

@@ -30,8 +30,6 @@ pub enum Tone {
     Bad,
     /// An emphasized fault or problem.
     BadStrong,
-    /// A stale or rejected operation.
-    Outcome,
     /// A label on the fence.
     Fence,
     /// An emphasized label on the fence.
@@ -111,7 +109,6 @@ impl Tone {
     pub(crate) const fn font(self) -> Font {
         match self {
             Self::Strong | Self::BadStrong | Self::FenceStrong => Font::STRONG,
-            Self::Outcome => Font::OUTCOME,
             Self::Value => Font::VALUE,
             Self::Name => Font::NAME,
             Self::Number => Font::SMALL,

@@ -165,6 +165,10 @@ fn pause_texts(canvas: &Canvas<'_>, block: &Block<'_>) -> Vec<String> {
     } else {
         texts!["{thread}{verb} for {time}", "{thread}{verb} {time}", "{verb}"]
     };
+    // During playback, a pause gets its length when it ends.
+    if block.is_endless && canvas.frame.is_in_progress {
+        texts.retain(|text| !text.contains(&time));
+    }
     // A GC pause is the usual example, and "throttled" already gives the cause.
     let is_notable = !matches!(info.cause, "gc" | "cpu-throttle");
     if canvas.layout.layers.remarks && is_notable {

@@ -267,11 +267,6 @@ impl Scene {
         Self::lay_out(&complete.so_far(now), &layout, options, &summaries, notice.as_ref())
     }
 
-    /// Returns whether a run has few enough events to be drawn in full.
-    pub fn is_complete(run: &Run, layout: &Layout) -> bool {
-        excerpt::first_excess(run, layout, Instant::ZERO).is_none()
-    }
-
     /// Positions the lanes and draws them. `run` must be short enough to draw in full.
     fn lay_out(
         run: &Run,

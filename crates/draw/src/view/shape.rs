@@ -150,8 +150,6 @@ pub struct Arrow {
     pub to: Point,
     /// The state of the message at the head.
     pub delivery: Delivery,
-    /// Whether a resource sends or receives the message.
-    pub involves_resource: bool,
 }
 
 /// The state of a message at the end of its arrow.

@@ -33,8 +33,6 @@ impl Font {
     pub(crate) const LABEL: Self = Self { size: Px::from_tenths(115), bold: false };
     /// Emphasized labels.
     pub(crate) const STRONG: Self = Self { size: Px::from_tenths(115), bold: true };
-    /// Outcomes of reads and writes.
-    pub(crate) const OUTCOME: Self = Self { size: Px::from_tenths(130), bold: true };
     /// Lane names and tokens on lease bars.
     pub(crate) const NAME: Self = Self { size: Px::from_tenths(130), bold: true };
     /// Prominent values.

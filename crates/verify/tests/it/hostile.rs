@@ -78,7 +78,7 @@ fn a_long_run_is_drawn_in_full_while_its_renewals_are_folded() {
 
 #[test]
 fn no_shipped_scenario_is_too_long_to_draw() {
-    let mut layout = Layout::full(WIDE);
+    let mut layout = Layout::full(WIDE).with_view(ViewMode::Detailed);
     layout.layers.folds = Folding::Nothing;
     for path in files::walk("scenarios").into_iter().filter(|path| path.ends_with(".json")) {
         let document = Document::parse(&files::read(&path)).expect(&path);
@@ -86,7 +86,7 @@ fn no_shipped_scenario_is_too_long_to_draw() {
         let steps = document.lesson.iter().flat_map(|lesson| &lesson.steps);
         for scenario in variants.chain(steps.map(|step| &step.scenario)).chain([&document.scenario])
         {
-            assert!(Scene::is_complete(&scenario.run().expect(&path), &layout), "{path}");
+            assert!(!has_notice(&Scene::new(&scenario.run().expect(&path), &layout)), "{path}");
         }
     }
 }

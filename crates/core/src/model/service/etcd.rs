@@ -43,7 +43,7 @@ pub(super) const DESCRIPTION: Description = Description {
         held: "ErrLocked",
         lost: "requested lease not found",
         write: "",
-        session: SessionNames { in_doubt: "", reconnected: "", lost: "Session.Done()" },
+        session: SessionNames { in_doubt: "", lost: "Session.Done()" },
     },
     client_defaults,
     validate: |_| None,

@@ -66,7 +66,7 @@ pub(super) const DESCRIPTION: Description = Description {
         held: "",
         lost: "SessionExpired",
         write: "NoNode",
-        session: SessionNames { in_doubt: "SUSPENDED", reconnected: "RECONNECTED", lost: "LOST" },
+        session: SessionNames { in_doubt: "SUSPENDED", lost: "LOST" },
     },
     client_defaults,
     validate: |_| None,

@@ -18,5 +18,5 @@ mod raft;
 mod verdict;
 
 pub(super) use facts::Facts;
-pub use raft::{LeaderChange, OutdatedRead};
+pub use raft::LeaderChange;
 pub(super) use verdict::Explanation;

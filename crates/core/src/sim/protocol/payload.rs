@@ -384,21 +384,15 @@ pub struct ErrorNames {
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct SessionNames {
     /// The service has been silent for too long.
-    pub in_doubt: &'static str,
-    /// Contact has been restored.
-    pub reconnected: &'static str,
+    pub(crate) in_doubt: &'static str,
     /// The session has ended and the lock is lost.
     pub lost: &'static str,
 }
 
 impl ErrorNames {
     /// No specific errors.
-    pub(crate) const NONE: Self = Self {
-        held: "",
-        lost: "",
-        write: "",
-        session: SessionNames { in_doubt: "", reconnected: "", lost: "" },
-    };
+    pub(crate) const NONE: Self =
+        Self { held: "", lost: "", write: "", session: SessionNames { in_doubt: "", lost: "" } };
 
     /// Returns the error reported for a denial.
     pub(crate) const fn for_denial(&self, reason: DenialReason) -> &'static str {

@@ -243,7 +243,7 @@ pub fn pause_cause(cause: &str) -> &str {
 }
 
 /// Returns a pause's label, or else the display name of its cause.
-pub fn pause_reason(pause: &PauseInfo) -> &str {
+pub(crate) fn pause_reason(pause: &PauseInfo) -> &str {
     pause.label.as_deref().unwrap_or(pause_cause(pause.cause))
 }
 
@@ -291,7 +291,7 @@ pub(crate) const fn loss(cause: LossCause) -> &'static str {
 }
 
 /// Describes why a program exited early.
-pub const fn exit_cause(cause: ExitCause) -> &'static str {
+pub(crate) const fn exit_cause(cause: ExitCause) -> &'static str {
     match cause {
         ExitCause::Step => "it reached an exit step",
         ExitCause::CheckFailed => "its check failed",
@@ -332,7 +332,7 @@ pub const fn session(names: &SessionNames, state: SessionState) -> &'static str 
 }
 
 /// Describes why the lock service denied a request. `holder` is the lease holder at the time.
-pub fn denial(errors: &ErrorNames, reason: DenialReason, holder: Option<&str>) -> String {
+pub(crate) fn denial(errors: &ErrorNames, reason: DenialReason, holder: Option<&str>) -> String {
     let clause = match reason {
         DenialReason::Held => format!("{} holds it", holder.unwrap_or("somebody else")),
         DenialReason::Expired => "its lease has expired".to_owned(),

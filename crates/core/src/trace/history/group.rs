@@ -177,7 +177,7 @@ impl GroupHistory {
     }
 
     /// Returns the times at which a leader gave up its lease for a transfer.
-    pub fn lease_releases(&self, leader: ProcessId) -> impl Iterator<Item = Instant> {
+    pub(crate) fn lease_releases(&self, leader: ProcessId) -> impl Iterator<Item = Instant> {
         let is_release =
             move |transfer: &&LeaderTransfer| transfer.leader == leader && !transfer.keeps_lease;
         self.transfers.iter().filter(is_release).map(|transfer| transfer.at)

@@ -129,7 +129,7 @@ impl History {
     }
 
     /// Returns the state changes of a client's session, in order.
-    pub fn session_changes(&self, client: ProcessId) -> Vec<SessionChange> {
+    pub(crate) fn session_changes(&self, client: ProcessId) -> Vec<SessionChange> {
         let notes = self.clients.get(client.index()).map_or(&[][..], |client| &client.notes);
         let mut changes: Vec<SessionChange> = Vec::new();
         for &ClientNote { at, note, record } in notes {

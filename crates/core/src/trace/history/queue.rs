@@ -41,12 +41,12 @@ impl History {
     }
 
     /// Returns the maximum length of the queue.
-    pub fn max_queue_len(&self) -> usize {
+    pub(crate) fn max_queue_len(&self) -> usize {
         self.queue_states().iter().map(|state| state.waiters.len()).max().unwrap_or(0)
     }
 
     /// Returns the first `max_slots` positions over time. The last one holds all remaining waiters.
-    pub fn queue_slots(&self, max_slots: usize) -> Vec<QueueSlot<'_>> {
+    pub(crate) fn queue_slots(&self, max_slots: usize) -> Vec<QueueSlot<'_>> {
         let mut slots: Vec<QueueSlot<'_>> = Vec::new();
         for QueueState { range, waiters: queue } in self.queue_states() {
             for position in 0..queue.len().min(max_slots) {

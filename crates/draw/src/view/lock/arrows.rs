@@ -441,7 +441,7 @@ impl Link<'_> {
         let to = frame.point(request.arrives_at.unwrap_or(request.sent_at), y.end);
         let delivery = Delivery::Arrived;
         if request.name.is_addressable() {
-            let arrow = Arrow { name: request.name, from, to, delivery, involves_resource: true };
+            let arrow = Arrow { name: request.name, from, to, delivery };
             message::add_handles(canvas, request, arrow);
         }
     }
@@ -811,7 +811,7 @@ impl<'a> ArrowSpec<'a> {
             }
         }
 
-        let arrow = Arrow { name, from, to, delivery: flight.delivery, involves_resource };
+        let arrow = Arrow { name, from, to, delivery: flight.delivery };
         // A sign that has moved aside may stand just outside the plot.
         let is_in_view = sign_x.is_some() && frame.shows(message.sent_at);
         let arrow = if is_in_view { arrow } else { message::clip(frame, arrow, flight.end)? };

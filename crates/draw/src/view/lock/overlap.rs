@@ -2,8 +2,8 @@
 
 use super::ProgramTrack;
 use crate::view::{
-    Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Priority, Px, Shape, Span,
-    Subject, Tone, size,
+    Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Px, Shape, Span, Subject,
+    Tone, size,
 };
 use leaseline::trace::describe;
 
@@ -39,17 +39,14 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, programs: &[ProgramTrack]) {
             let time = describe::short_duration(overlap.range.duration());
             texts.insert(0, format!("{who} think they hold\nthe lock, for {time}"));
         }
-        let request = if area.w > Tone::Strong.font().width("think they") + size::GAP_XL {
-            LabelRequest::new(texts, Tone::Strong, placements(area), area)
-        } else if run.report.overlaps.first() == Some(overlap) {
-            // Outside a narrow band, the label points at it.
+        let inside = LabelRequest::new(texts, Tone::Strong, placements(area), area).uncrossed();
+        // If there is no room in the first band, its label points at it.
+        let outside = (run.report.overlaps.first() == Some(overlap)).then(|| {
             let texts = texts!["{who} think they hold the lock →", "{who} think they hold it →"];
             let placements = column(area, area.x - size::GAP_L, Anchor::End).collect();
-            LabelRequest::new(texts, Tone::Plain, placements, frame.plot())
-        } else {
-            continue;
-        };
-        canvas.queue_label_request(Priority::Remark, request.uncrossed());
+            LabelRequest::new(texts, Tone::Plain, placements, frame.plot()).uncrossed()
+        });
+        canvas.queue_remark(inside, outside);
     }
 }
 

@@ -379,7 +379,7 @@ pub(super) fn draw_reused_check(canvas: &mut Canvas<'_>, group: Group<'_>, track
     let frame = canvas.frame;
     let Some(leader) = tracks.replica(group.change.old.replica) else { return };
     let Some(stale) = group.change.stale_reads.first() else { return };
-    let read = group.history.operations.iter().find(|op| op.sent_record == stale.request);
+    let read = group.history.operations.iter().find(|op| op.sent_record == *stale);
     let Some(answered_at) = read.and_then(|read| read.completed_at) else { return };
     let mut checks = group.history.lease_checks.iter();
     let check = checks.rfind(|it| it.replica == leader.process && it.at <= answered_at);

@@ -122,9 +122,7 @@ fn draw_request(
 
 /// Returns whether a stale read was answered at a time that looks the same as `at`.
 fn coincides_with_stale_read(canvas: &Canvas<'_>, group: Group<'_>, at: Instant) -> bool {
-    let is_stale = |op: &&RegisterOperation| {
-        group.change.stale_reads.iter().any(|read| read.request == op.sent_record)
-    };
+    let is_stale = |op: &&RegisterOperation| group.change.stale_reads.contains(&op.sent_record);
     let mut times =
         group.history.operations.iter().filter(is_stale).filter_map(|op| op.completed_at);
     times.any(|other| canvas.frame.distance(at.min(other), at.max(other)) < size::MIN_SLANT)
@@ -261,7 +259,7 @@ impl Caption {
                 }
             };
         }
-        if group.change.stale_reads.iter().any(|read| read.request == op.sent_record) {
+        if group.change.stale_reads.contains(&op.sent_record) {
             return Self::harmful(texts!["reads {value}: stale", "{value}: stale", "stale"]);
         }
 
@@ -401,13 +399,7 @@ fn gap_between(leader: &Replica, follower: &Replica) -> Span {
 }
 
 const fn message_subject(name: MessageName, from: Point, to: Point) -> Subject {
-    Subject::Message(Arrow {
-        name,
-        from,
-        to,
-        delivery: Delivery::Arrived,
-        involves_resource: false,
-    })
+    Subject::Message(Arrow { name, from, to, delivery: Delivery::Arrived })
 }
 
 /// Draws a write that a leader forwarded to a resource, and the client's request for that write.

@@ -34,24 +34,15 @@ pub struct LeaderChange {
     pub relied_until: Option<Instant>,
     /// The periods in which no other replica could be elected. Gaps occur when the followers hear
     /// nothing from the leader for so long that their promises expire.
-    pub exclusive_ranges: Vec<TimeRange>,
+    pub(crate) exclusive_ranges: Vec<TimeRange>,
     /// The period in which both leaders would have served reads without a quorum.
     pub overlap: Option<TimeRange>,
     /// The request record of the read that determines the verdict.
-    pub key_read: Option<RecordId>,
-    /// The reads that returned an outdated value.
-    pub stale_reads: Vec<OutdatedRead>,
+    pub(crate) key_read: Option<RecordId>,
+    /// The request record of each read that returned an outdated value.
+    pub stale_reads: Vec<RecordId>,
     /// The request record of each read that went unanswered because its leader reached no quorum.
     pub reads_without_quorum: Vec<RecordId>,
-}
-
-/// A stale read, as a drawing needs it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct OutdatedRead {
-    /// The record of the read's request.
-    pub request: RecordId,
-    /// The time at which a client first saw the newer value.
-    pub stale_since: Instant,
 }
 
 impl LeaderChange {
@@ -324,9 +315,7 @@ impl<'a> RaftFacts<'a> {
             Evidence { earlier: Some(old.record), offending: next.map(|next| next.record) };
         let overlap =
             self.facts.monitors.findings().iter().find(|finding| finding.evidence == elections);
-        let stale_reads = self.stale_reads().filter_map(|StaleRead { read, missed }| {
-            Some(OutdatedRead { request: read.sent_record, stale_since: missed.completed_at? })
-        });
+        let stale_reads = self.stale_reads().filter(|stale| stale.missed.completed_at.is_some());
         let reads_without_quorum = self.group.reads().filter(|read| {
             read.completed_at.is_none()
                 && self.was_delivered(read)
@@ -344,7 +333,7 @@ impl<'a> RaftFacts<'a> {
             exclusive_ranges: self.exclusive_ranges(old, elected_at.unwrap_or(end)),
             overlap: overlap.map(RawFinding::range),
             key_read: self.key_read().map(|read| read.sent_record),
-            stale_reads: stale_reads.collect(),
+            stale_reads: stale_reads.map(|stale| stale.read.sent_record).collect(),
             reads_without_quorum: reads_without_quorum.map(|read| read.sent_record).collect(),
         })
     }
