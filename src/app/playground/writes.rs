@@ -97,6 +97,9 @@ fn decided(run: &Run, write: &Operation) -> Option<WriteEntry> {
         (Outcome::Accepted, None, None) => "Accepted".to_owned(),
         (Outcome::Rejected, Some(timing), _) => format!("Rejected, {timing}"),
         (Outcome::Rejected, None, _) => "Rejected".to_owned(),
+        (Outcome::Deduplicated, ..) if run.report.is_key_collision(write.record) => {
+            "Mistaken for a repeat".to_owned()
+        }
         (Outcome::Deduplicated, ..) => "Skipped as a repeat".to_owned(),
     };
     let mut sender = info.name(write.client).to_owned();

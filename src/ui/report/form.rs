@@ -368,10 +368,10 @@ impl Fields {
                 { compact_menu("Check", "design-guard", selected, choices.collect(), choose) }
                 <small>{ hint }</small>
                 if let Some(checked) = self.form.adds_key() {
-                    <label class="field check">
-                        <span class="label">{ "And an idempotency key" }</span>
+                    <label class="check">
                         <input type="checkbox" data-testid="design-key" {checked}
                             onchange={toggle_key.reform(|_| String::new())} />
+                        { "And an idempotency key" }
                     </label>
                 }
             </fieldset>

@@ -152,6 +152,12 @@ pub struct Report {
 }
 
 impl Report {
+    /// Returns whether a resource skipped a write because a different write had used its key.
+    pub fn is_key_collision(&self, write: RecordId) -> bool {
+        let mut collisions = self.findings.iter().filter(|it| it.id == FindingId::KeyCollision);
+        collisions.any(|finding| finding.records.last() == Some(&write))
+    }
+
     /// Checks and explains a stored run that may go on after its last record.
     #[doc(hidden)]
     pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {

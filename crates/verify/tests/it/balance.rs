@@ -231,3 +231,23 @@ fn the_headline_is_about_the_deposit_that_never_landed() {
     file["clients"][1]["pauses"] = json!([{ "at": "12s", "for": "11s" }]);
     assert_eq!(run(&file).report.headline.outcome, "Storage rejected B's late write.");
 }
+
+#[test]
+fn a_harmless_late_write_does_not_hide_a_deposit_that_never_landed() {
+    let mut file = json!(example("rejected-then-redone"));
+    file["clients"][0]["pauses"] = json!([{ "at": "2s", "until": "8.5s" }]);
+    file["faults"] = json!([{ "drop": { "message": "B.write#1" } }]);
+    let outcome = run(&file).report.headline.outcome;
+    assert!(outcome.starts_with("B's"), "{outcome}");
+}
+
+#[test]
+fn a_deposit_that_is_skipped_for_another_deposits_key_is_not_fine() {
+    let mut file = json!(example("rejected-then-redone"));
+    file["resources"][0]["check"] = json!(["idempotency-key", "token"]);
+    for client in 0..2 {
+        file["clients"][client]["steps"][4]["write"]["idempotency_key"] = json!("shared");
+    }
+    let outcome = RunOutcome::of(&run(&file)).unwrap();
+    assert_eq!(outcome.label, "A's write is wrongly skipped");
+}

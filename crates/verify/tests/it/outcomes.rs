@@ -141,7 +141,7 @@ fn a_stop_is_not_blamed_on_the_pause_of_another_client() {
     file["faults"] = json!([{ "at": "12.5s", "crash": { "process": "B" } }]);
     assert_eq!(
         headline(&explain(&parse(&file))),
-        "Storage accepted A's late write. B crashed and nobody took over."
+        "B crashed and never made its deposit. Nobody took over."
     );
 }
 

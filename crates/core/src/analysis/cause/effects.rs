@@ -263,6 +263,15 @@ impl Consequence {
             Self::Write {
                 actual: WriteStatus::Harmful, otherwise: WriteStatus::InTime, ..
             } => format!("there is harm even without {fault}"),
+            // An earlier attempt may have landed in time in this run too.
+            Self::Write {
+                write,
+                actual: WriteStatus::Deduplicated,
+                otherwise: WriteStatus::InTime,
+            } => without(&format!(
+                "no attempt at {} would have been skipped",
+                name_write(run_info, write)
+            )),
             Self::Write { write, otherwise, .. } => {
                 let predicate = match otherwise {
                     WriteStatus::InTime => "have landed in time",

@@ -61,6 +61,10 @@ impl RunOutcome {
             return None;
         }
 
+        let mut skipped = writes.iter().filter(|write| write.outcome == Outcome::Deduplicated);
+        if let Some(write) = skipped.find(|write| report.is_key_collision(write.record)) {
+            return stopped(write.client, "wrongly skipped");
+        }
         let mut failed = ClientSet::EMPTY;
         report.history.failed_writes().for_each(|write| failed.insert(write.client));
         match Vec::from_iter(failed.iter())[..] {

@@ -304,7 +304,15 @@ impl Facts<'_> {
         };
 
         let reason = if self.history.was_redone(write) && self.raft().is_none() {
-            format!("{sender} tried again and succeeded")
+            let mut earlier = self.history.writes.iter().take_while(|it| it.record < write.record);
+            let is_overtaken = earlier.any(|it| {
+                it.client == write.client && it.n == write.n && it.outcome == Outcome::Accepted
+            });
+            if is_overtaken {
+                "another attempt had already succeeded".to_owned()
+            } else {
+                format!("{sender} tried again and succeeded")
+            }
         } else {
             self.short_rejection_reason(write)
         };

@@ -230,6 +230,13 @@ impl<'a> Facts<'a> {
                 .or(first_failure.map(about_missing))
         };
 
+        // So does a harmless write, if an amount is missing from the balance.
+        let missing_amount = failures().find(|writes| {
+            writes.numbers.iter().any(|n| self.run_info.addition(writes.client, *n).is_some())
+        });
+        let harmless_write =
+            || write(Outcome::Deduplicated).or_else(|| finding(&[FindingId::LateWriteAccepted]));
+
         self.main_harm()
             .map(Subject::Finding)
             .or_else(|| finding(&[FindingId::KeyCollision, FindingId::ValidWriteRejected]))
@@ -238,8 +245,7 @@ impl<'a> Facts<'a> {
             .or_else(|| finding(&[FindingId::StaleWriteRejected]))
             .or_else(|| write(Outcome::Rejected))
             .or_else(|| finding(&[FindingId::OwnWritesReordered]))
-            .or_else(|| write(Outcome::Deduplicated))
-            .or_else(|| finding(&[FindingId::LateWriteAccepted]))
+            .or_else(|| harmless_write().map(|write| missing_amount.map_or(write, about_missing)))
             .or_else(|| has_skipped_runs.then_some(Subject::SkippedRuns))
             .or(first_failure.map(about_missing))
             .or(hindrance.map(Subject::Finding))
