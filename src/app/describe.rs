@@ -6,14 +6,14 @@ use leaseline::model::resource::Check;
 use leaseline::scenario::{PauseCause, parse_duration};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::{MessageName, RequestKind};
+use leaseline::sim::protocol::MessageName;
 use leaseline::sim::setting::SettingValue;
 use leaseline::sim::time::{Duration, Instant, LocalTime};
-use leaseline::trace::describe::pause_cause;
 pub(crate) use leaseline::trace::describe::{
     TimeFormat, activity, capitalized, duration, heading, leading_name, list, process,
     sentence_case, service_heading, session, time_of_day, token_of, typeset,
 };
+use leaseline::trace::describe::{pause_cause, request};
 
 const MICROS_PER_SECOND: u64 = 1_000_000;
 
@@ -100,11 +100,8 @@ pub(crate) fn cause(cause: PauseCause) -> &'static str {
 
 /// Returns the display name of a message of the client called `client`.
 pub(crate) fn message(client: &str, name: MessageName) -> String {
-    match name.kind {
-        RequestKind::Write if !name.reply => format!("{client}’s write"),
-        RequestKind::Read if !name.reply => format!("{client}’s read"),
-        _ => name.format(client),
-    }
+    let message = format!("{client}’s {}", request(name.kind));
+    if name.reply { format!("The response to {message}") } else { message }
 }
 
 /// Describes a message edit in one sentence.

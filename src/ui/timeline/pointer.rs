@@ -33,6 +33,9 @@ const TOUCH_SLOP: f64 = 8.0;
 /// The distance in pixels that a mouse must move before it draws. Less is an unsteady click.
 const MOUSE_SLOP: f64 = 5.0;
 
+/// The distance in drawing pixels from a line within which a click adds something to it.
+const LINE_REACH: f64 = 18.0;
+
 /// The wheel distance that zooms by a factor of e, in pixels.
 const WHEEL_ZOOM_DISTANCE: f64 = 200.0;
 /// The most that one wheel event zooms in or out.
@@ -264,7 +267,12 @@ impl StageState {
         if let Some(Hover { process, .. }) = self.drawable_at(point) {
             let drag = StrokeDrag::new(x, self.tick(), &self.scene.frame.scale);
             let insertion = Insertion::new(shown, *tool, process, drag.stroke());
-            let insert = click_can_act.then(|| Command::Edit(Edit::Insert(insertion.clone())));
+            // Far from a client's line, a click is more likely meant for the band or a label.
+            let is_aimed = self.scene.lane(process).is_some_and(|lane| {
+                !lane.can_pause || (point.y - lane.line).get().abs() <= LINE_REACH
+            });
+            let insert =
+                (click_can_act && is_aimed).then(|| Command::Edit(Edit::Insert(insertion.clone())));
             let on_click = open.or(insert);
             return Intent { subject: Subject::Stroke { drag, insertion }, on_click };
         }

@@ -49,7 +49,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, process: ProcessId, y_span: Span) {
     for (index, block) in blocks.iter().enumerate() {
         let others = blocks.iter().enumerate().filter(|(other, _)| *other != index);
         let cover = others.filter(|(other, it)| *other > index || !it.area.covers(block.area));
-        let room = uncovered_part(block.area, cover.map(|(_, other)| other.area));
+        let outages =
+            history.outages_of(process).filter_map(|it| canvas.frame.area(it.range, y_span));
+        let room = uncovered_part(block.area, cover.map(|(_, other)| other.area).chain(outages));
         label_block(canvas, block, room);
     }
 }
@@ -89,8 +91,10 @@ fn draw_block<'a>(
 ) -> Option<Block<'a>> {
     let frame = canvas.frame;
     let process = info.process;
-    // A crash ends the pause.
-    let crashes = canvas.history.outages_of(process).map(|outage| outage.range.from);
+    // A crash hides the rest of the pause, unless the process restarts in time to be held up by it.
+    let outages = canvas.history.outages_of(process);
+    let crashes =
+        outages.filter(|outage| outage.range.to >= pause.range.to).map(|outage| outage.range.from);
     let end = crashes.filter(|at| *at > pause.range.from).fold(pause.range.to, Instant::min);
     let range = TimeRange::new(pause.range.from, end);
     let area = frame.area(range, y_span)?;
@@ -110,7 +114,7 @@ fn draw_block<'a>(
     let rect = Shape::Rect { area, radius: px(2), class: "pause".into(), hatch };
     canvas.add(Depth::Pauses, Figure::new(vec![rect]).record(pause.start_record));
 
-    // While the pause is going on, its label counts up instead of revealing its length.
+    // While the pause is going on, its tooltip counts up instead of revealing its length.
     let final_end = if range.to < pause.range.to { range.to } else { pause.ends_at };
     let ends_at = frame.now().map_or(final_end, |now| final_end.min(now));
     let duration = ends_at.since(range.from);

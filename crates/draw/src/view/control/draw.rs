@@ -157,10 +157,12 @@ fn move_off_text(canvas: &Canvas<'_>, center: Point, size: Size) -> Point {
     /// The longest move, in pixels.
     const MAX_SHIFT: i32 = 24;
 
-    // Measuring text is slow, so skip the lanes that are out of reach.
-    let reach = area_around(center, Size { height: 3 * MAX_SHIFT, ..size });
-    let lanes = canvas.lanes().iter().filter(|lane| lane.area.overlaps(reach));
-    let texts: Vec<_> = lanes.flat_map(Lane::labels).map(Label::area).collect();
+    // Measuring text is slow, so skip the labels that are out of reach. A label may lie outside its
+    // own lane.
+    let reach = center.y - px(3 * MAX_SHIFT)..center.y + px(3 * MAX_SHIFT);
+    let is_in_reach = |label: &&Label| reach.contains(&label.at.y);
+    let labels = canvas.lanes().iter().flat_map(Lane::labels).filter(is_in_reach);
+    let texts: Vec<_> = labels.map(Label::area).collect();
     let is_clear = |at: &Point| {
         let knob = area_around(*at, size);
         let is_inside = knob.y_span().start >= Px::ZERO;

@@ -791,7 +791,14 @@ impl<'a> ArrowSpec<'a> {
         let mut to = frame.point(flight.end, y_span.end);
         to.x = sign_x.unwrap_or(to.x);
         if flight.delivery == Delivery::Lost {
-            to = from.lerp(to, LOSS_FRACTION);
+            to = if involves_resource || (to.y - from.y).get().abs() < size::SHORT_LABEL.get() {
+                from.lerp(to, LOSS_FRACTION)
+            } else if from.y < to.y {
+                // A long arrow is lost near the lock. Halfway, the storage would seem to block it.
+                from.toward(to, size::TEXT_BOX.get())
+            } else {
+                to.toward(from, size::GAP_L.get())
+            };
             let min_slant = if name.reply { size::GAP_XL } else { Px::ZERO };
             to.x = to.x.max(from.x + min_slant);
         } else if let Some(position) = motion::advance(canvas, message, from, to) {
@@ -822,7 +829,11 @@ impl<'a> ArrowSpec<'a> {
         } else {
             // Behind another client's pause, the arrow would seem to end there.
             canvas.add(Depth::Marks, figure);
-            canvas.placer.avoid_line(arrow.from, arrow.to);
+            // Only labels near the lock give way, so that the data keeps its own.
+            let [top, bottom] =
+                if from.y < to.y { [arrow.from, arrow.to] } else { [arrow.to, arrow.from] };
+            let length = top.distance(bottom).min(size::ROW.get());
+            canvas.placer.avoid_line(top, top.toward(bottom, length));
         }
         canvas.set_label_action(arrow_mark(arrow), LabelAction::Open(name));
         Some(arrow)

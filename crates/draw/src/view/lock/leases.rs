@@ -46,8 +46,11 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
     }
 
     let mut crosses = Vec::new();
-    for kind in [RequestKind::Renew, RequestKind::Release] {
-        crosses.extend(draw_lost_requests(canvas, kind, bar.start));
+    // With messages, the crosses are on the arrows.
+    if !canvas.layout.layers.messages {
+        for kind in [RequestKind::Renew, RequestKind::Release] {
+            crosses.extend(draw_lost_requests(canvas, kind, bar.start));
+        }
     }
     if let Some(first) = history.grants.first() {
         draw_ttl_bracket(canvas, first, bar, &crosses);
@@ -123,10 +126,10 @@ fn draw_lease(
     if let Some(label) = &ending_label {
         room.end = label.area().x - size::GAP_M;
     }
-    if let Some(overtime) = grant.overtime().filter(|it| held.contains(it.from))
-        && let Some(note) = overtime_shapes(canvas, grant, overtime.from, room, bar)
+    if let Some(ttl_end) = outlived_ttl(canvas, grant).filter(|at| range.contains(*at))
+        && let Some(note) = overtime_shapes(canvas, grant, ttl_end, room, bar)
     {
-        room.end = frame.x(overtime.from) - size::GAP_S;
+        room.end = frame.x(ttl_end) - size::GAP_S;
         shapes.extend(note);
     }
 
@@ -156,6 +159,20 @@ fn draw_lease(
     shapes.extend(labels.map(|label| Shape::Text(label.with_class(appearance.on_solid()))));
     let title = service::title(canvas, grant, held);
     canvas.add(Depth::Bars, service::figure(grant, area, shapes).title(title));
+}
+
+/// Returns an instant at which the TTL of a grant ran out without ending it.
+fn outlived_ttl(canvas: &Canvas<'_>, grant: &Grant) -> Option<Instant> {
+    let ttl = canvas.run.plan.clients[grant.client.index()].lease.ttl.duration()?;
+    let mut ttl_end = grant.first_expiry?;
+    // A service that doubles the TTL still accepts a renewal after it.
+    for renewal in grant.renewals.iter().filter(|_| canvas.info.doubles_ttl) {
+        if renewal.at > ttl_end {
+            return Some(ttl_end);
+        }
+        ttl_end = renewal.at + ttl;
+    }
+    grant.overtime().map(|overtime| overtime.from)
 }
 
 /// Returns a line at which the TTL of a grant runs out, and the words that explain the rest of its

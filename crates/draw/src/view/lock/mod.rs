@@ -232,11 +232,6 @@ impl CoordinatorLanes for Tracks {
             fault::draw_own(canvas, track.fault_slot(is_above_data));
             clock::draw_client_jumps(canvas, track.client, track.line);
             clock::draw_error(canvas, track.client, track.line);
-        }
-
-        // Tags come last, so that they can keep off the arrows to the lock.
-        for track in &self.programs {
-            canvas.select_lane(Some(track.client));
             for resource in resources {
                 arrows::draw(canvas, track, resource);
             }

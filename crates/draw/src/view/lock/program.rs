@@ -535,16 +535,6 @@ impl Event {
         let has_missing_writes =
             || canvas.run.report.missing_writes.iter().any(|it| it.client == track.client);
         let was_paused = || history.pauses_of(track.client).any(|it| it.range.to == at);
-        // The evidence from which the client concluded that its latest lease was lost.
-        let latest_signal = || {
-            let client = &history.clients[track.client.index()];
-            let lease = client.beliefs.iter().rfind(|belief| belief.range.from <= at)?.grant;
-            client.notes.iter().take_while(|it| it.at <= at).find_map(|it| match it.note {
-                Note::LossDetected { grant, signal } if grant == lease => Some(signal),
-                _ => None,
-            })
-        };
-
         let texts = match entry.note {
             // The deadline passed when the release began, which has its own mark.
             _ if is_deadline
@@ -568,6 +558,19 @@ impl Event {
             Note::LossDetected { grant, .. } if carries_on(grant) => {
                 vec!["learns its lease is gone, but carries on", CARRIES_ON]
             }
+            // These explain why the client quits or starts over. With messages, their arrows do.
+            Note::LossDetected { signal, .. }
+                if !canvas.layout.layers.messages
+                    && !is_releasing(canvas, track, at)
+                    && (has_missing_writes() || !has_just_written()) =>
+            {
+                match signal {
+                    LossSignal::RenewalDenied => vec!["renewal denied"],
+                    LossSignal::Event => vec!["told of the loss"],
+                    LossSignal::Disconnected => vec!["disconnected"],
+                    _ => return None,
+                }
+            }
             Note::RequestFailed { request, is_final: true, .. }
                 if matches!(request.kind, RequestKind::Read | RequestKind::Write)
                     || (request.kind == RequestKind::Acquire
@@ -589,28 +592,11 @@ impl Event {
             // Above the write's own labels, the exit would be read first. It matters only if it
             // leaves work undone.
             Note::Exited { .. } if has_just_written() && !has_missing_writes() => return None,
-            Note::Exited { reason: ExitCause::Loss }
-                if has_just_written() && latest_signal() == Some(LossSignal::RenewalDenied) =>
-            {
-                vec!["renewal denied, so it quits", "then quits", QUITS]
-            }
             Note::Exited { reason: ExitCause::Loss } if has_just_written() => {
                 vec!["notices the loss and quits", "then quits", QUITS]
             }
             Note::Exited { .. } if has_just_written() => vec!["then quits", QUITS],
-            Note::Exited { reason: ExitCause::Loss } => match latest_signal() {
-                Some(LossSignal::RenewalDenied) => {
-                    vec!["renewal denied, so it quits", "denied, quits", QUITS]
-                }
-                Some(LossSignal::Event) => vec!["told of the loss, so it quits", QUITS],
-                Some(LossSignal::Silence) => vec!["no response, so it quits", QUITS],
-                Some(LossSignal::Disconnected) => vec!["disconnected, so it quits", QUITS],
-                _ => vec![QUITS],
-            },
             Note::Exited { .. } => vec![QUITS],
-            Note::ProgramRestarted if latest_signal() == Some(LossSignal::RenewalDenied) => {
-                vec!["renewal denied, so it starts over", "starts over"]
-            }
             Note::ProgramRestarted => vec!["starts over"],
             _ => return None,
         };

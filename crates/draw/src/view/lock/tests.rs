@@ -392,3 +392,18 @@ fn remarks_name_what_was_checked() {
     assert!(has_text(&scene, "says its clock") && has_text(&scene, "s margin"));
     assert!(has_text(&wide_scene(&gallery_run("one-invoice")), "cannot check"));
 }
+
+#[test]
+fn a_denied_renewal_is_marked_when_it_arrives() {
+    let settings = &format!(r#"{}"lease":{{"renew_every":"3s"}},"#, PAUSED.settings);
+    let scene = wide_scene(&bank_run(Extras { settings, ..PLAIN }));
+    let label = scene.labels().find(|label| label.text == "renewal denied").unwrap();
+    assert!(label.area().x < scene.frame.x(tenths(165)));
+}
+
+#[test]
+fn a_pause_that_outlasts_a_restart_is_drawn_to_its_end() {
+    let faults = r#"{"at":"5s","crash":{"process":"A","restart_after":"3s"}}"#;
+    let scene = wide_scene(&bank_run(Extras { faults, ..PAUSED }));
+    assert_eq!(scene.lanes[LANE_A].pauses().next().unwrap().range.to, tenths(150));
+}

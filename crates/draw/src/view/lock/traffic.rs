@@ -8,7 +8,7 @@ use super::ProgramTrack;
 use super::arrows::{ArrowSpec, is_lost};
 use super::message::ArrowClasses;
 use crate::view::{
-    Appearance, Area, Arrow, Canvas, Folding, LabelAction, LabelRequest, MarkKind, Outline,
+    Anchor, Appearance, Area, Arrow, Canvas, Folding, LabelAction, LabelRequest, MarkKind, Outline,
     Placement, Priority, Px, Span, Subject, Tone, px, size,
 };
 use leaseline::sim::kernel::MessageFault;
@@ -49,7 +49,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, lock_edge: P
                 appearance.stroke().with(if is_request { "m hair" } else { "m hair reply" });
             let classes = ArrowClasses { shaft, head: appearance.arrowhead() };
             let arrow = ArrowSpec::new(message, y_span, classes).draw(canvas);
-            labeled_arrow = labeled_arrow.or(arrow);
+            labeled_arrow = arrow.or(labeled_arrow);
         }
         if let Some(arrow) = labeled_arrow {
             label(canvas, program, &fold, arrow, lock_edge);
@@ -102,17 +102,17 @@ fn exchanges<'a>(canvas: &Canvas<'a>, program: &ProgramTrack) -> Vec<Exchange<'a
     exchanges
 }
 
-/// Folds the exchanges that repeat during one lease or one wait, or too fast to tell apart.
+/// Folds the exchanges that repeat during one lease or one wait.
 fn folds<'a>(canvas: &Canvas<'_>, exchanges: Vec<Exchange<'a>>) -> Vec<Fold<'a>> {
     let can_fold = |exchange: Exchange<'_>| {
         canvas.layout.layers.folds == Folding::Repeats
+            && !exchange.starts_lease(canvas)
             && exchange.messages().all(|message| canvas.message_fault(message.name).is_none())
     };
     let continues = |earlier: &Message, later: &Message| {
         let beliefs = &canvas.history.clients[later.name.client.index()].beliefs;
         let leases_before = |at| beliefs.partition_point(|belief| belief.range.from <= at);
         leases_before(earlier.sent_at) == leases_before(later.sent_at)
-            || canvas.frame.distance(earlier.sent_at, later.sent_at) < size::MIN_LABELED
     };
 
     let mut folds = Vec::<Fold<'a>>::new();
@@ -151,7 +151,7 @@ fn label(
     // In another client's lane, the label says whose message it is.
     if program.lane.start > lock_edge {
         let name = canvas.info.name(program.client);
-        texts.insert(0, format!("{name}: {}", texts[0]));
+        texts = texts.iter().map(|text| format!("{name}: {text}")).collect();
     }
 
     let top = if arrow.from.y < arrow.to.y { arrow.from } else { arrow.to };
@@ -161,7 +161,9 @@ fn label(
     canvas.set_label_action(mark, action);
 
     let row = |dy| [8, 14].map(|dx| Placement::either_side(top, dx, dy)).concat();
-    let placements = [16, 12, 30, 38].map(row).concat();
+    let mut placements = [16, 12, 30, 38].map(row).concat();
+    // The repeats follow the arrow, and so does their count.
+    placements.retain(|placement| *count == 1 || placement.anchor == Anchor::Start);
     let tone = Tone::Holder(Appearance::for_client(program.client).hue);
     let within = canvas.frame.label_bounds(canvas.frame.lanes);
     let request = LabelRequest::new(texts, tone, placements, within);
@@ -173,6 +175,15 @@ fn label(
 impl<'a> Exchange<'a> {
     fn messages(self) -> impl Iterator<Item = &'a Message> {
         [self.opening].into_iter().chain(self.response)
+    }
+
+    /// Returns whether the client is granted the lock during this exchange.
+    fn starts_lease(self, canvas: &Canvas<'_>) -> bool {
+        let Message { name, sent_at, .. } = *self.opening;
+        let end = self.response.and_then(|response| response.arrives_at).unwrap_or(sent_at);
+        let grants = &canvas.history.grants;
+        let later = &grants[grants.partition_point(|grant| grant.at < sent_at)..];
+        later.iter().take_while(|grant| grant.at <= end).any(|grant| grant.client == name.client)
     }
 
     /// Returns whether `message` takes the same request to another node.
@@ -211,7 +222,7 @@ impl<'a> Exchange<'a> {
 
         let answer = match response.unwrap_or(opening).payload {
             Payload::Granted { .. } => "granted",
-            Payload::Queued => "queued",
+            Payload::Queued => "in the queue",
             Payload::Renewed { .. } => "renewed",
             Payload::Released { .. } => "released",
             Payload::Denied { .. } | Payload::HeldFor { .. } if kind == RequestKind::Acquire => {

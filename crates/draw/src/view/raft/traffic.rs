@@ -11,6 +11,7 @@ use leaseline::trace::history::Message;
 /// Messages between two replicas that say the same, of which only the first is drawn.
 struct Fold<'a> {
     first: &'a Message,
+    last: &'a Message,
     content: Content,
     is_lost: bool,
     count: usize,
@@ -33,7 +34,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
 
 /// Groups the messages whose whole flight is visible.
 fn folds<'a>(canvas: &Canvas<'a>) -> Vec<Fold<'a>> {
-    let Canvas { frame, history, layout, .. } = *canvas;
+    let Canvas { frame, info, history, layout, .. } = *canvas;
     let mut folds = Vec::<Fold<'a>>::new();
     for message in history.messages.iter().filter(|message| frame.shows(message.sent_at)) {
         let Payload::Raft(payload) = message.payload else { continue };
@@ -49,11 +50,19 @@ fn folds<'a>(canvas: &Canvas<'a>) -> Vec<Fold<'a>> {
         let open = latest.filter(|fold| {
             // Even unfolded, arrows that would run into each other stay one.
             let is_crowded = frame.distance(fold.first.sent_at, message.sent_at) < size::GAP_XL;
-            fold.is_lost == is_lost && (layout.layers.folds == Folding::Repeats || is_crowded)
+            let silence = message.sent_at.since(fold.last.sent_at);
+            let is_steady =
+                info.group.as_ref().is_some_and(|it| silence.divided_by(2) < it.heartbeat);
+            is_steady
+                && fold.is_lost == is_lost
+                && (layout.layers.folds == Folding::Repeats || is_crowded)
         });
         match open {
-            Some(fold) => fold.count += 1,
-            None => folds.push(Fold { first: message, content, is_lost, count: 1 }),
+            Some(fold) => {
+                fold.last = message;
+                fold.count += 1;
+            }
+            None => folds.push(Fold { first: message, last: message, content, is_lost, count: 1 }),
         }
     }
     folds
@@ -61,7 +70,7 @@ fn folds<'a>(canvas: &Canvas<'a>) -> Vec<Fold<'a>> {
 
 fn draw_fold(canvas: &mut Canvas<'_>, tracks: &Tracks, fold: &Fold<'_>) {
     let Canvas { frame, info, .. } = *canvas;
-    let Fold { first, content, is_lost, count } = *fold;
+    let Fold { first, content, is_lost, count, .. } = *fold;
     let Content { noun, term, is_response } = content;
     let Some(sender) = tracks.replica(first.from) else { return };
     let Some(recipient) = tracks.replica(first.to) else { return };
