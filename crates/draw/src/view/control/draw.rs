@@ -174,8 +174,10 @@ fn move_off_text(canvas: &Canvas<'_>, center: Point, size: Size) -> Point {
     // Try ever longer moves, each in both directions.
     let offsets = (0..=MAX_SHIFT).step_by(4).flat_map(|distance| [px(-distance), px(distance)]);
     let moved_vertically = offsets.clone().map(|offset| center.shifted(Px::ZERO, offset));
-    let moved_sideways = offsets.map(|offset| center.shifted(offset, Px::ZERO));
-    moved_vertically.chain(moved_sideways).find(is_clear).unwrap_or(center)
+    let moved_sideways = offsets.clone().map(|offset| center.shifted(offset, Px::ZERO));
+    let moved_diagonally =
+        offsets.clone().flat_map(|dx| offsets.clone().map(move |dy| center.shifted(dx, dy)));
+    moved_vertically.chain(moved_sideways).chain(moved_diagonally).find(is_clear).unwrap_or(center)
 }
 
 fn has_duration(canvas: &Canvas<'_>, item: TimelineItem) -> bool {
