@@ -252,7 +252,7 @@ pub(super) fn draw_lock_messages(canvas: &mut Canvas<'_>, program: &ProgramTrack
 
         let subject = match name.kind {
             RequestKind::Acquire if name.reply => "reply to its lock request".to_owned(),
-            RequestKind::Acquire => "lock request".to_owned(),
+            RequestKind::Acquire => format!("{}’s lock request", canvas.info.name(name.client)),
             kind if name.reply => format!("reply to its {}", describe::request(kind)),
             kind => describe::request(kind).to_owned(),
         };

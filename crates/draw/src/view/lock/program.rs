@@ -571,13 +571,16 @@ impl Event {
                     _ => return None,
                 }
             }
-            Note::RequestFailed { request, is_final: true, .. }
-                if matches!(request.kind, RequestKind::Read | RequestKind::Write)
-                    || (request.kind == RequestKind::Acquire
-                        && canvas.message_fault(request).is_some()) =>
-            {
-                vec!["no response, so it gives up", GIVES_UP]
-            }
+            Note::RequestFailed { request, is_final: true, .. } => match request.kind {
+                RequestKind::Read | RequestKind::Write => {
+                    vec!["no response, so it gives up", GIVES_UP]
+                }
+                // An acquire step may go on to ask again.
+                RequestKind::Acquire if canvas.message_fault(request).is_some() => {
+                    vec!["no response"]
+                }
+                _ => return None,
+            },
             // Only an exit that cuts the work short gets a mark. A shutdown is drawn as a fault.
             Note::Exited { reason: ExitCause::Step | ExitCause::Shutdown } => return None,
             Note::Exited { .. } if is_releasing(canvas, track, at) => return None,

@@ -51,8 +51,9 @@ fn folds<'a>(canvas: &Canvas<'a>) -> Vec<Fold<'a>> {
             // Even unfolded, arrows that would run into each other stay one.
             let is_crowded = frame.distance(fold.first.sent_at, message.sent_at) < size::GAP_XL;
             let silence = message.sent_at.since(fold.last.sent_at);
+            // A slow clock can double the interval between heartbeats.
             let is_steady =
-                info.group.as_ref().is_some_and(|it| silence.divided_by(2) < it.heartbeat);
+                info.group.as_ref().is_some_and(|it| silence.divided_by(3) < it.heartbeat);
             is_steady
                 && fold.is_lost == is_lost
                 && (layout.layers.folds == Folding::Repeats || is_crowded)
