@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
 import { swipe } from "./support/input.mjs";
-import { center, drag, period, pixelsPerSecond, press, select } from "./support/leaseline.mjs";
+import { center, drag, period, pixelsPerSecond, press } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 
@@ -44,14 +44,4 @@ test("the lease's end sets the TTL", async (t) => {
     await idle(page);
     assert.equal(await ttl(), value, key);
   }
-});
-
-test("a client's switch changes its setting", async (t) => {
-  const page = await open(t, { query: "?scenario=two-holders" });
-  await select(page, "name-A");
-  await press(page, "more-settings");
-  const options = page.getByRole("group", { name: "after a loss" });
-  await options.getByRole("button", { name: "start over" }).click();
-  await idle(page);
-  assert.equal(await options.getByRole("button", { pressed: true }).textContent(), "start over");
 });

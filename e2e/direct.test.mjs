@@ -47,7 +47,7 @@ test("shortening the pause gets the late write accepted during the drag", async 
   assert.equal(await outcome(page, "A"), "accepted");
 });
 
-test("a write is delayed by a drag, and delayed, dropped or duplicated in its popover", async (t) => {
+test("a write is delayed by a drag, and delayed, dropped or duplicated in its code", async (t) => {
   const page = await open(t);
   const scale = await pixelsPerSecond(page, "pause-A-1", 11);
   const before = await decisionTime(page, "B");
@@ -72,14 +72,14 @@ test("a client's start and steps are dragged, and changed or removed in its popo
   const before = await decisionTime(page, "B");
   await drag(page, page.getByTestId("hold-B-3"), { x: 3 * scale.x, y: 0 });
   await select(page, "name-B");
-  assert.equal(await page.getByTestId("step-2-length").inputValue(), "3.4", "the work grows");
-  await fill(page, "step-2-length", "1.4");
+  assert.equal(await page.getByTestId("step-2-value").inputValue(), "3.4", "the work grows");
+  await fill(page, "step-2-value", "1.4");
   assert.equal(await decisionTime(page, "B"), before + 1);
-  await page.getByTestId("step-remove").nth(1).click();
-  await idle(page);
+  await page.getByTestId("step-2").getByRole("button").click();
+  await press(page, "step-remove");
   assert.equal(await decisionTime(page, "B"), before - 0.4);
 
-  await deselect(page);
+  await press(page, "close-code");
   await drag(page, page.getByTestId("hold-B-1"), { x: 2 * scale.x, y: 0 });
   await select(page, "name-B");
   assert.equal(await page.getByTestId("client-starts").inputValue(), "3.7");

@@ -113,13 +113,11 @@ test("the playhead appears on the time axis, is dragged and stepped, and the sto
   await drag(page, page.getByTestId("time-axis"), { x: 100, y: 0 });
   const dragged = await sliderValue(playhead);
   assert.ok(dragged > 12 && dragged < 15, `${dragged}`);
-  await press(page, "open-state");
   await press(page, "previous-event");
   assert.ok((await sliderValue(playhead)) < dragged);
   await page.locator(".chain button").first().click();
   await idle(page);
   assert.equal(await sliderValue(playhead), 0.5);
-  assert.match(await page.getByTestId("state").innerText(), /State at 0\.5/);
   await playhead.focus();
   await page.keyboard.press("Home");
   await page.keyboard.press(".");
@@ -234,21 +232,4 @@ test("shortcuts are scoped to the timeline and can be listed and disabled", asyn
   assert.notEqual(await focused(), first);
   await page.keyboard.press("Alt+ArrowUp");
   assert.equal(await focused(), first);
-});
-
-test("All settings opens at the selected item and leaves the timeline visible", async (t) => {
-  const page = await open(t);
-  await select(page, "pause-A-1-body");
-  await press(page, "item-settings");
-  const length = page.locator('[data-place="clients[0].pauses[0].for"]');
-  await length.fill("3");
-  await length.press("Enter");
-  await idle(page);
-  assert.equal(await outcome(page, "A"), "accepted");
-  const [drawing, sheet] = await Promise.all(
-    ["timeline", "all-settings"].map((id) => page.getByTestId(id).boundingBox()),
-  );
-  assert.ok(drawing.x + drawing.width <= sheet.x, "the sheet covers the timeline");
-  await press(page, "close-settings");
-  assert.equal(await page.getByTestId("all-settings").count(), 0);
 });

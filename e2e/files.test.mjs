@@ -3,8 +3,7 @@ import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
-import { keyboard, touch } from "./support/input.mjs";
-import { fill, outcome, press, reveal, select, verdict } from "./support/leaseline.mjs";
+import { fill, press, reveal, select, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const TOKENS = readFileSync("scenarios/tokens-33-34.json", "utf8");
@@ -133,82 +132,3 @@ test("an invalid file opens in the editor with its errors, and the drawing is un
   assert.equal(await title(page), JSON.parse(TOKENS).title);
   assert.equal(await page.getByTestId("text").count(), 0);
 });
-
-test("a form edit is one undo step, and invalid input stays next to its error", async (t) => {
-  const page = await open(t);
-  await press(page, "open-setup");
-  const setup = page.getByTestId("setup");
-  await setup.getByTestId("fold-clients").locator("> summary").click();
-  await setup.getByTestId("fold-clients[0]").locator("> summary").click();
-  await setup.getByTestId("fold-clients[0].lease").locator("> summary").click();
-  const renew = setup.locator('[data-place="clients[0].lease.renew_every"]');
-  await renew.fill("3");
-  await renew.press("Enter");
-  await idle(page);
-  assert.equal(await renew.inputValue(), "3s");
-  await press(page, "undo");
-  assert.equal(await renew.inputValue(), "");
-  await renew.fill("soon");
-  await renew.press("Enter");
-  await idle(page);
-  assert.equal(await renew.inputValue(), "soon", "nothing is lost");
-  assert.equal(await renew.getAttribute("aria-invalid"), "true");
-  assert.match(await setup.locator(".error").innerText(), /^Renew every must be a duration/);
-  assert.ok(await page.getByTestId("undo").isDisabled(), "and nothing changed");
-});
-
-test("clients, steps and resources are added, copied, moved and removed", async (t) => {
-  const page = await open(t);
-  await press(page, "open-setup");
-  const setup = page.getByTestId("setup");
-  await setup.getByTestId("fold-clients").locator("> summary").click();
-  await press(page, "add-clients");
-  assert.equal(await page.getByTestId("lane-C").count(), 1);
-  await setup.getByRole("button", { name: "Copy clients[1]" }).click();
-  await idle(page);
-  assert.equal(await page.getByTestId("lane-D").count(), 1);
-  await setup.getByRole("button", { name: "Remove clients[2]" }).click();
-  await idle(page);
-  assert.equal(await page.getByTestId("lane-D").count(), 0);
-  await setup.getByTestId("fold-resources").locator("> summary").click();
-  await press(page, "add-resources");
-  assert.equal(await page.getByTestId("lane-storage2").count(), 1);
-  for (let n = 0; n < 4; n++) await press(page, "undo");
-  assert.ok(await page.getByTestId("undo").isDisabled());
-});
-
-for (const [method, input, options] of [
-  ["keyboard", keyboard, {}],
-  ["touch", touch, { hasTouch: true }],
-]) {
-  test(`builds the flagship violation in the form by ${method}`, async (t) => {
-    const page = await open(t, options);
-    // Tabbing through the whole form would only be slow.
-    const activate = async (locator) => {
-      if (input === keyboard) await locator.focus();
-      await input.press(page, locator);
-    };
-    const unfold = (path) => activate(page.getByTestId(`fold-${path}`).locator("> summary"));
-    const field = (path) => page.getByTestId("setup").locator(`[data-place="${path}"]`);
-    for (const id of ["more", "new", "more", "open-setup"]) await activate(page.getByTestId(id));
-    for (const path of ["clients", "clients[0]", "clients[0].steps"]) await unfold(path);
-    await activate(page.getByTestId("add-clients[0].steps"));
-    await unfold("clients[0].steps[6]");
-    await field("clients[0].steps[6]").selectOption("write");
-    await idle(page);
-    assert.notEqual(await outcome(page, "A", 2), null, "the new step is a write");
-
-    await unfold("clients[0].pauses");
-    await activate(page.getByTestId("add-clients[0].pauses"));
-    await unfold("clients[0].pauses[0]");
-    for (const [key, value] of [
-      ["at", "2"],
-      ["for", "14"],
-    ]) {
-      await field(`clients[0].pauses[0].${key}`).fill(value);
-      await page.keyboard.press("Enter");
-      await idle(page);
-    }
-    assert.equal(await verdict(page), "violated");
-  });
-}

@@ -47,8 +47,7 @@ test("a faster follower clock makes the read stale", async (t) => {
   const page = await openGroup(t, "drift-within-allowance", { searches: true });
   assert.equal(await verdict(page), "safe");
   await select(page, "name-B");
-  await page.getByTestId("selected").getByRole("slider", { name: "Clock rate" }).fill("30");
-  await idle(page);
+  await fill(page, "clock-speed", "130");
   assert.equal(await verdict(page), "violated");
   await press(page, "check-design");
   await page.getByTestId("ways").waitFor();
@@ -80,19 +79,20 @@ test("dragging a promise's end changes the clock rate, and dragging the lease's 
   const page = await openGroup(t, "drift-within-allowance");
   assert.equal(await verdict(page), "safe");
   const scale = (await pointAt(page, "A", 1)).x - (await pointAt(page, "A", 0)).x;
-  const value = async (name) => {
-    await select(page, "name-B");
-    const percent = await page.getByTestId("selected").getByRole("slider", { name }).inputValue();
-    await deselect(page);
+  const value = async (tab, field) => {
+    await press(page, "code");
+    await press(page, tab);
+    const percent = await page.getByTestId(field).inputValue();
+    await press(page, "code");
     return percent;
   };
   await drag(page, page.getByTestId("scale-end-B"), { x: -0.18 * scale, y: 0 }, async () => {
     assert.equal(await verdict(page), "violated", "while dragging");
   });
-  const faster = Number(await value("Clock rate"));
+  const faster = Number(await value("tab-B", "clock-speed")) - 100;
   assert.ok(faster > 25 && faster < 35, `${faster} %`);
   await drag(page, page.getByTestId("scale-end-A"), { x: -0.2 * scale, y: 0 });
-  assert.ok(Number(await value("Drift allowance")) > 30);
+  assert.ok(Number(await value("tab-Group", "allowance")) > 30);
   assert.equal(await verdict(page), "safe", "a lease that allows for the drift expires in time");
 });
 

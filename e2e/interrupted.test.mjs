@@ -112,7 +112,7 @@ test("focus moves to the drawing when zooming hides the focused item", async (t)
 test("the current event's time and number match the event table", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&t=15.3s" });
   const line = async () => (await page.locator(".now").innerText()).replace(/\s+/g, " ");
-  await press(page, "open-events");
+  await press(page, "open-story");
   const rows = await page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
   const times = [...new Set(rows.map((row) => row.split("\t")[0].trim()))];
   const assertConsistent = async () => {

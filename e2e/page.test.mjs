@@ -68,23 +68,17 @@ test("axe reports no violations in any panel", async (t) => {
   const page = await open(t);
   const assertAccessible = async (where) =>
     assert.deepEqual(await axeViolationsInBothThemes(page), [], where);
-  await press(page, "open-setup");
-  await page.locator("details.fold").evaluateAll((folds) => {
-    for (const fold of folds) fold.open = true;
-  });
-  await assertAccessible("setup");
-  await press(page, "close-settings");
   await press(page, "more");
   await assertAccessible("more");
   await press(page, "open-text");
   await page.getByTestId("text").getByRole("textbox").fill("{");
   await assertAccessible("text");
-  await press(page, "close-settings");
+  await press(page, "close-text");
   await place(page, "slow", "B", 6);
   await assertAccessible("a fault is selected");
   for (const item of ["pause-A-1-body", "name-B", "head-B.write#1"]) {
     await select(page, item);
-    await press(page, "more-settings");
+    if (!item.startsWith("head")) await press(page, "more-settings");
     await assertAccessible(`${item} is selected`);
   }
   for (const card of ["share", "embed"]) {
@@ -106,8 +100,9 @@ test("axe reports no violations in any panel", async (t) => {
 test("axe reports no violations in any tab on a phone", async (t) => {
   const page = await open(t, { viewport: PHONE });
   await press(page, "open-story");
-  for (const tab of ["Code", "State", "Events"]) {
-    await page.getByRole("tab", { name: tab }).click();
+  await press(page, "code");
+  for (const tab of ["A", "Storage", "Lock"]) {
+    await press(page, `tab-${tab}`);
     await fitViewport(page);
     assert.deepEqual(await axeViolationsInBothThemes(page), [], tab);
   }
@@ -129,18 +124,14 @@ test("nothing is wider than the window", async (t) => {
   await assertFits("as opened");
   await press(page, "open-story");
   await assertFits("the story");
-  const tabs = await page.locator(".tabs button").all();
+  await press(page, "code");
+  await assertFits("the code");
+  const tabs = await page.locator(".code-panel .card-head [role=tab]").all();
   assert.ok(tabs.length > 0, "a phone has tabs");
   for (const tab of tabs) {
     await tab.click();
     await assertFits(await tab.innerText(), [390, 320]);
   }
-  await press(page, "open-setup");
-  await page.locator("details.fold").evaluateAll((folds) => {
-    for (const fold of folds) fold.open = true;
-  });
-  await assertFits("the whole setup");
-  await press(page, "close-settings");
   await press(page, "check-design");
   await page.locator("[data-testid=results][aria-busy=false]").waitFor();
   await assertFits("the report");

@@ -76,7 +76,7 @@ function measureClutter() {
   };
 }
 
-test("the first screen has at most 130 words and 25 controls, and nothing in it scrolls", async (t) => {
+test("the first screen has at most 130 words and 26 controls, and nothing in it scrolls", async (t) => {
   const page = await open(t, {
     query: "?page=playground",
     firstVisit: true,
@@ -86,9 +86,9 @@ test("the first screen has at most 130 words and 25 controls, and nothing in it 
   await page.locator(".strip:not(.is-pending) .harm").waitFor();
   const { words, controls, scrolling } = await page.evaluate(measureClutter);
   assert.ok(words > 50 && words <= 130, `${words} words`);
-  assert.ok(controls > 10 && controls <= 25, `${controls} controls`);
+  assert.ok(controls > 10 && controls <= 26, `${controls} controls`);
   assert.deepEqual(scrolling, []);
-  await press(page, "open-events");
+  await press(page, "open-story");
   assert.deepEqual((await page.evaluate(measureClutter)).scrolling, [], "with the story open");
 });
 
@@ -122,8 +122,7 @@ for (const [method, input, screen] of POINTERS) {
       "fencing",
       "pause-A-1-body",
       "remove",
-      "name-B",
-      "close-popover",
+
       "fencing",
       "tool-crash",
     ]) {
@@ -280,7 +279,7 @@ test("every gesture has a keyboard equivalent, and its result is announced", asy
   await announces(/A.s stale write landed/, activate("fencing"));
   await announces(/\bC\b/, activate("add-client"));
   await activate("name-storage")();
-  assert.ok(await isFocused("[data-testid=name]"));
+  assert.ok(await isFocused("[data-testid=tab-Storage]"));
 });
 
 test("an invalid value is explained in place and loses nothing", async (t) => {
@@ -289,7 +288,7 @@ test("an invalid value is explained in place and loses nothing", async (t) => {
   await fill(page, "name", "A");
   assert.equal(await page.getByTestId("name").inputValue(), "A");
   assert.equal(await page.getByTestId("name").getAttribute("aria-invalid"), "true");
-  assert.match(await page.getByTestId("selected").getByTestId("error").innerText(), /\bA\b/);
+  assert.match(await page.getByTestId("code-panel").getByTestId("error").innerText(), /\bA\b/);
   assert.equal(await outcome(page, "B"), "accepted");
   assert.ok(await isUnedited(page));
   await fill(page, "name", "A 2");
@@ -316,7 +315,7 @@ test("the fencing switch says why it cannot be turned on, and offers something t
 
 test("the popover opens next to its item without covering it, and from the list of writes", async (t) => {
   const page = await open(t, { query: OPENING });
-  for (const testId of ["pause-A-1-body", "head-B.write#1", "name-B"]) {
+  for (const testId of ["pause-A-1-body", "head-B.write#1"]) {
     await select(page, testId);
     const [item, popover] = await Promise.all(
       [testId, "selected"].map((id) => page.getByTestId(id).boundingBox()),

@@ -2,13 +2,13 @@
 import assert from "node:assert/strict";
 import { readdirSync } from "node:fs";
 import { test } from "node:test";
-import { idle, PHONE, useBrowser } from "./support/browser.mjs";
+import { PHONE, useBrowser } from "./support/browser.mjs";
 import { choose, outcome, period, press, select } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const cards = readdirSync("www/cards").map((file) => file.replace(".json", ""));
 
-/** Chooses a lock service in its popover, and opens its card. */
+/** Chooses a lock service in its tab, and opens its card. */
 async function openCard(page, system) {
   await select(page, "name-service");
   await choose(page, "lock-system", system);
@@ -36,24 +36,13 @@ test("an unset field shows its default", async (t) => {
   assert.equal(await page.getByTestId("ttl").getAttribute("placeholder"), "default 15 s");
   await select(page, "name-service");
   assert.equal(await page.getByTestId("all-renew").getAttribute("placeholder"), "default 2 s");
-  await page.getByTestId("all-renew").press("Escape");
-  assert.equal(await page.getByTestId("all-renew").isVisible(), false);
-  assert.equal(
-    await page.evaluate(() => document.activeElement.dataset.testid),
-    "name-service",
-    "focus returns to the lane's name",
-  );
 });
 
 test("the card describes the token, marks untested code and fits a phone", async (t) => {
   const page = await open(t, { viewport: PHONE });
   await openCard(page, "kubernetes");
   const card = page.getByTestId("system");
-  const close = () =>
-    card
-      .getByRole("button", { name: "Close" })
-      .click()
-      .then(() => idle(page));
+  const close = () => press(page, "close-code");
   await card.getByText("or its leaseTransitions").waitFor();
   await card.getByRole("heading", { name: /^Checked against kube-apiserver \d/ }).waitFor();
   await close();

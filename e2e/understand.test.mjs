@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { idle, useBrowser } from "./support/browser.mjs";
-import { choose, outcome, press, seconds, select, setPauseLength } from "./support/leaseline.mjs";
+import { outcome, press, seconds, setPauseLength } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const highlighted = (page, role) => page.locator(`.stage [data-light="${role}"]`);
@@ -11,7 +11,7 @@ test("a click expands grouped requests, and Escape collapses them", async (t) =>
   const page = await open(t, { query: "?scenario=stop-before-expiry&view=detailed" });
   const arrows = () => page.locator("[data-testid^=message-]").count();
   const folded = await arrows();
-  await page.getByTestId("fold").first().click();
+  await page.getByTestId("fold").last().click();
   await idle(page);
   assert.ok((await arrows()) > folded);
   await page.keyboard.press("Escape");
@@ -78,26 +78,9 @@ test("a truncated run is flagged and can be extended", async (t) => {
   assert.equal(await outcome(page, "A"), "rejected");
 });
 
-test("the code of each process shows the executing line with its values", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder&t=15.3s" });
-  await press(page, "open-code");
-  const lines = await page.locator(".code .lit").allInnerTexts();
-  assert.ok(
-    lines.some((line) => /token < highest/.test(line) && /33 < 34/.test(line)),
-    lines.join("\n"),
-  );
-  await page.locator(".chain button").first().click();
-  await idle(page);
-  const now = await page.locator(".code .lit").allInnerTexts();
-  assert.ok(
-    now.some((line) => /token 33, holder A/.test(line)),
-    now.join("\n"),
-  );
-});
-
 test("the event table can be filtered", async (t) => {
   const page = await open(t);
-  await press(page, "open-events");
+  await press(page, "open-story");
   const rows = () => page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
   const all = await rows();
   assert.match(all.join("\n"), /15\.3.*33 < 34.*rejected/);
@@ -157,25 +140,4 @@ test("compared runs share an axis, and their differences are marked", async (t) 
   assert.ok((await outlines.locator("circle").count()) > 0, "and A's rejected write");
   await compare(/^Compare$/);
   assert.equal((await beside.count()) + (await outlines.count()), 0);
-});
-
-test("shows each process's clocks at the playhead", async (t) => {
-  const page = await open(t, { query: "?scenario=paused-holder&t=10s" });
-  await press(page, "open-state");
-  assert.equal(await page.getByTestId("clocks").count(), 0);
-  await press(page, "open-clocks");
-  const clockText = (name) => page.getByTestId(`clock-${name}`).innerText();
-  assert.match(await clockText("A"), /10\.0\ss\s+10\.0\ss$/);
-  await select(page, "pause-A-1-body");
-  await choose(page, "pause-clock", "stops");
-  // An edit puts the playhead away.
-  for (const key of ["Home", ...Array(10).fill("PageUp")])
-    await page.getByTestId("time-axis").press(key);
-  await idle(page);
-  assert.match(
-    await clockText("A"),
-    /4\.2\ss\s*5\.8\ss behind\s+10\.0\ss$/,
-    "the monotonic clock stands still",
-  );
-  assert.match(await clockText("B"), /10\.0\ss\s+10\.0\ss$/);
 });

@@ -27,6 +27,8 @@ export interface LeaseTimelineAttributes {
   view?: "detailed" | "simple";
   /** `1` adds the strip that shows the outcome for every position of a handle. */
   strip?: "1";
+  /** `1` starts with the code panel open. */
+  code?: "1";
   /** `0` makes the scenario read-only. */
   edit?: "0";
   /** `0` keeps students in the lesson. */

@@ -14,6 +14,7 @@
     "edit",
     "view",
     "strip",
+    "code",
     "controls",
     "t",
     "workbench",

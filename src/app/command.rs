@@ -88,6 +88,8 @@ pub(crate) enum Command {
     Select(Option<Selection>),
     /// Highlights a record with its causes and effects, or clears the highlight.
     Highlight(Option<RecordId>),
+    /// Highlights what the line of code at an index did, or clears that highlight.
+    PointAt(Option<usize>),
     /// Sets the visible time range. `None` shows the whole run.
     SetWindow(Option<TimeRange>),
     /// Zooms around the playhead. A factor above 1 zooms in.

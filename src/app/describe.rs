@@ -1,45 +1,22 @@
 //! Formats numbers, names and edits for display, and parses the durations that the user types.
 
+use crate::app::PPM_PER_PERCENT;
 use crate::app::edit::{MessageEdit, PauseEdit};
 use leaseline::Run;
-use leaseline::model::resource::Check;
 use leaseline::scenario::{PauseCause, parse_duration};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
 use leaseline::sim::protocol::MessageName;
 use leaseline::sim::setting::SettingValue;
-use leaseline::sim::time::{Duration, Instant, LocalTime};
+use leaseline::sim::time::{Duration, Instant};
 pub(crate) use leaseline::trace::describe::{
-    TimeFormat, activity, capitalized, duration, heading, leading_name, list, process,
-    sentence_case, service_heading, session, time_of_day, token_of, typeset,
+    TimeFormat, capitalized, duration, heading, leading_name, list, process, sentence_case,
+    time_of_day, token_of, typeset,
 };
 use leaseline::trace::describe::{pause_cause, request};
+use std::ops::RangeInclusive;
 
 const MICROS_PER_SECOND: u64 = 1_000_000;
-
-/// A formatted clock reading.
-pub(crate) struct ClockText {
-    /// The time that the clock shows.
-    pub time: String,
-    /// The difference from true time, such as "0.25 s ahead"; `None` if the clock is right.
-    pub offset: Option<String>,
-}
-
-/// Formats a clock reading and its offset from true time, if any.
-pub(crate) fn clock_reading(local: LocalTime, at: Instant) -> ClockText {
-    let micros = local.micros();
-    let sign = if micros < 0 { "−" } else { "" };
-    let time = format!("{sign}{}", duration(Duration::from_micros(micros.unsigned_abs())));
-
-    let ahead = micros - at.micros() as i64;
-    let distance = duration(Duration::from_micros(ahead.unsigned_abs()));
-    let offset = match ahead {
-        0 => None,
-        1.. => Some(format!("{distance} ahead")),
-        ..0 => Some(format!("{distance} behind")),
-    };
-    ClockText { time, offset }
-}
 
 /// Formats a duration in seconds without a unit, for input fields.
 pub(crate) fn format_seconds(duration: Duration) -> String {
@@ -93,6 +70,29 @@ pub(crate) fn parse_seconds(text: &str) -> Option<Duration> {
     Some(Duration::from_micros(seconds * MICROS_PER_SECOND + micros))
 }
 
+/// Formats parts per million as a percentage without its sign, for input fields.
+pub(crate) fn format_percent(ppm: i32) -> String {
+    (f64::from(ppm) / f64::from(PPM_PER_PERCENT)).to_string()
+}
+
+/// Parses a percentage within `allowed`, such as "99.5" or "90 %", into parts per million.
+pub(crate) fn parse_percent(text: &str, allowed: RangeInclusive<u8>) -> Option<i32> {
+    let percent: f64 = text.trim_end_matches(['%', ' ']).replace(',', ".").parse().ok()?;
+    let is_allowed = (f64::from(*allowed.start())..=f64::from(*allowed.end())).contains(&percent);
+    is_allowed.then(|| (percent * f64::from(PPM_PER_PERCENT)).round() as i32)
+}
+
+/// Words an error or a warning for someone who has not seen the file. Only the last key of its
+/// `path` remains: "Renew every: must be positive".
+pub(crate) fn problem(path: &str, message: &str) -> String {
+    let last = path.rsplit('.').next().unwrap_or_default();
+    match last.split('[').next().unwrap_or_default() {
+        "" => capitalized(message),
+        "ttl" => format!("TTL: {message}"),
+        key => format!("{}: {message}", capitalized(&key.replace('_', " "))),
+    }
+}
+
 /// Returns the display name of a pause's cause.
 pub(crate) fn cause(cause: PauseCause) -> &'static str {
     pause_cause(cause.keyword())
@@ -125,12 +125,6 @@ pub(crate) const fn scope(scope: Thread) -> &'static str {
         Thread::Worker => "worker only",
         Thread::Renewer => "renewal only",
     }
-}
-
-/// Lists a resource's checks in prose.
-pub(crate) fn checks(checks: &[Check]) -> String {
-    let names: Vec<&str> = checks.iter().map(|kind| kind.label()).collect();
-    list(&names)
 }
 
 /// Formats a resource's contents: its number if it holds one, and otherwise a list literal. A
@@ -198,21 +192,5 @@ mod tests {
             let text = format_seconds(Duration::from_micros(micros));
             assert_eq!(parse_seconds(&text), Some(Duration::from_micros(micros)));
         }
-    }
-
-    #[test]
-    fn clock_reading_includes_the_offset() {
-        let at = Instant::from_micros(2_000_000);
-        let reading = |micros| clock_reading(LocalTime::from_micros(micros), at);
-
-        let exact = reading(2_000_000);
-        assert_eq!(exact.time, "2.0\u{a0}s");
-        assert_eq!(exact.offset, None);
-
-        assert_eq!(reading(2_250_000).offset.as_deref(), Some("0.25\u{a0}s ahead"));
-
-        let behind = reading(-1_000_000);
-        assert_eq!(behind.time, "−1.0\u{a0}s");
-        assert_eq!(behind.offset.as_deref(), Some("3.0\u{a0}s behind"));
     }
 }

@@ -6,6 +6,7 @@
 //! `state` defines [`App`] and applies the commands. `lesson`, `playground`, `examples` and
 //! `report` support the four places, whose components have the same names in `ui`.
 
+pub(crate) mod code;
 mod command;
 pub(crate) mod control;
 pub(crate) mod describe;
@@ -13,7 +14,6 @@ mod document;
 pub(crate) mod edit;
 mod examples;
 pub(crate) mod explanation;
-pub(crate) mod form;
 mod lesson;
 mod panels;
 mod place;
@@ -27,6 +27,7 @@ mod state;
 mod status;
 mod viewport;
 
+pub(crate) use code::Tab;
 pub(crate) use command::{Command, Direction};
 pub(crate) use control::{Switch, SwitchButton};
 pub(crate) use document::draft::{Draft, Navigation};
@@ -44,15 +45,14 @@ pub(crate) use lesson::{
     COURSE_LENGTH, LESSONS, LessonCommand, LessonPosition, OpenLesson, TaskCommand, marks_in,
     plain_text,
 };
-pub(crate) use panels::{
-    Card, Compare, CopyAttempt, Detail, Embed, FieldError, Filter, PanelState,
-};
+pub(crate) use panels::{Card, Compare, CopyAttempt, Embed, FieldError, Filter, PanelState};
 pub(crate) use place::Place;
 pub(crate) use playback::Playback;
+pub(crate) use playground::attack::attack;
 pub(crate) use playground::compare::{ComparedRun, differing_writes};
 pub(crate) use playground::group::{
     PPM_PER_PERCENT, RateSetting, ReadSummary, describe_read_cost, describe_read_mode,
-    lease_check_instants, move_transfer, read_mode_runs, remove_transfer, set_rate, set_read_mode,
+    lease_check_instants, move_transfer, read_mode_runs, remove_transfer, set_read_mode,
     summarize_reads, with_election_timeout,
 };
 pub(crate) use playground::placement::{Obstacles, Rect};

@@ -1,6 +1,7 @@
 //! The state of the panels around the timeline. It is not part of the scenario.
 
 use crate::app::DesignForm;
+use crate::app::Tab;
 use crate::app::command::Command;
 use crate::app::document::version::Version;
 use crate::app::edit::fencing::Refusal;
@@ -12,7 +13,7 @@ use crate::app::share::snippet::Tool;
 use crate::app::share::standalone::FileContents;
 use leaseline::Scenario;
 use leaseline::sim::id::ProcessId;
-use leaseline::sim::setting::{SettingType as _, keyword_enums};
+use leaseline::sim::setting::SettingType as _;
 use std::rc::Rc;
 
 /// The state of everything around the timeline.
@@ -122,16 +123,14 @@ pub(crate) struct PanelState {
     pub shortcuts: bool,
     /// The open card, if any.
     pub card: Option<Card>,
-    /// The part of the scenario at which "All settings" was opened, while that sheet is open.
-    pub settings: Option<Path>,
+    /// The selected tab of the code panel, while it is open.
+    pub code: Option<Tab>,
+    /// Whether a change to a client also applies to those that run the same program.
+    pub shares_edits: bool,
     /// Whether the step-by-step account of the run is open.
     pub story: bool,
     /// Whether a long list of writes is unfolded.
     pub all_writes: bool,
-    /// The selected detail tab.
-    pub detail: Detail,
-    /// Whether the clock readings are expanded.
-    pub clocks: bool,
     /// The search on the Examples page.
     pub search: String,
     /// The event table's filter.
@@ -211,8 +210,6 @@ pub(crate) enum Card {
     StudentLink,
     /// The grades of students' solutions.
     Grade,
-    /// The description of the lock service.
-    SystemInfo,
     /// The download of a check for continuous integration.
     CiCheck,
     /// The report as Markdown, for when it cannot be copied to the clipboard.
@@ -234,29 +231,16 @@ pub(crate) struct Embed {
     pub answers: bool,
 }
 
-keyword_enums! {
-    /// A tab of the detail panel.
-    pub enum Detail {
-        /// Each process's pseudocode, with the current line highlighted.
-        Code = "Code",
-        /// Each process's state at the playhead.
-        State = "State",
-        /// The event table.
-        Events = "Events",
-    }
-}
-
 impl Default for PanelState {
     fn default() -> Self {
         Self {
             help: false,
             shortcuts: true,
             card: None,
-            settings: None,
+            code: None,
+            shares_edits: true,
             story: false,
             all_writes: false,
-            detail: Detail::Code,
-            clocks: false,
             search: String::new(),
             filter: Filter::default(),
             compare: Compare::Nothing,

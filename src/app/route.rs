@@ -51,6 +51,8 @@ pub struct Settings {
     pub view: ViewMode,
     /// Whether an embedded timeline has the strip of outcomes. The playground always has it.
     pub strip: bool,
+    /// Whether the code panel is open at first.
+    pub code: bool,
 }
 
 /// The controls of an embedded figure whose author has listed them.
@@ -110,6 +112,7 @@ impl Default for Settings {
             playground: true,
             view: ViewMode::Simple,
             strip: false,
+            code: false,
         }
     }
 }
@@ -200,6 +203,7 @@ impl Route {
                     .and_then(|text| ViewMode::from_keyword(&text))
                     .unwrap_or(Settings::default().view),
                 strip: query("strip").as_deref() == Some("1"),
+                code: query("code").as_deref() == Some("1"),
             },
         }
     }
@@ -251,6 +255,7 @@ mod tests {
                     handles: vec!["/service/ttl".to_owned()],
                 }),
                 settings: Settings {
+                    code: false,
                     theme: Theme::Dark,
                     ui: Ui::Minimal,
                     edit: false,

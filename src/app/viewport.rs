@@ -31,6 +31,8 @@ pub(crate) struct Viewport {
     pub playback: Playback,
     /// The record that is highlighted along with its causes and effects.
     pub highlighted: Option<RecordId>,
+    /// The index of the line of code under the pointer.
+    pub(super) pointed_line: Option<usize>,
     /// Whether long idle periods are shortened.
     pub collapses_gaps: bool,
     /// The kinds of repeated requests that are drawn as one bracket.
@@ -60,6 +62,7 @@ impl Viewport {
             playhead: shown.run().report.initial_instant(),
             playback: Playback::default(),
             highlighted: None,
+            pointed_line: None,
             collapses_gaps: false,
             folding: Folding::Repeats,
             followed: None,

@@ -18,7 +18,6 @@ mod playground;
 mod report;
 mod request;
 mod screen;
-pub(crate) mod setup;
 mod shell;
 mod teacher;
 mod timeline;

@@ -169,8 +169,9 @@ impl Exploration {
 
 impl From<&Explorer> for DesignState {
     fn from(explorer: &Explorer) -> Self {
-        let Conclusion { answer, sentence, assumes, counterexample, coverage, .. } =
-            explorer.conclusion();
+        let Conclusion {
+            answer, sentence, assumes, counterexample, illustration, coverage, ..
+        } = explorer.conclusion();
         let is_searching = explorer.phase() == Phase::Search;
         // Protected comes from the analysis, so it is shown early, although the search can still
         // overturn it. Any other answer depends on the search, so the page gets an empty state.
@@ -183,6 +184,7 @@ impl From<&Explorer> for DesignState {
             assumes,
             is_searched: !is_searching,
             counterexample: counterexample.map(Rc::new),
+            illustration: illustration.map(Rc::new),
             survived: coverage.schedules - coverage.harmful,
         }
     }

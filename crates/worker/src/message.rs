@@ -73,6 +73,8 @@ pub struct DesignState {
     pub is_searched: bool,
     /// The harmful schedule closest to the scenario.
     pub counterexample: Option<Rc<Scenario>>,
+    /// A harmful schedule that is easy to read.
+    pub illustration: Option<Rc<Scenario>>,
     /// The number of schedules that the search has found harmless.
     pub survived: u64,
 }

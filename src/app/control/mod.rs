@@ -11,10 +11,10 @@ mod slider;
 mod tests;
 
 use crate::app::edit::EditError;
-use crate::app::{Command, Edit, Path, Selection, ShownScenario, ValueEdit};
+use crate::app::{Command, Edit, ShownScenario, Tab};
 use leaseline::model::resource::Check;
-use leaseline::scenario::{Changes, Control, Keyword, Scenario, parse_duration};
-use leaseline::sim::protocol::{ClockKind, GrantEnd, InFlight, Note, OnLoss};
+use leaseline::scenario::{Changes, Control, Scenario, parse_duration};
+use leaseline::sim::protocol::{GrantEnd, Note};
 use leaseline::sim::time::{HORIZON, Offset};
 use leaseline_draw::view::control::{Complement, ENDLESS, Slider, Target};
 use leaseline_draw::view::gesture::Precision;
@@ -118,10 +118,7 @@ fn parse_limit(value: &Value) -> Option<i64> {
 
 /// Returns the playground's sliders: the ends of leases and clock jumps, and the settings of the
 /// `selected` lane. Pauses, faults, messages and steps have handles of their own.
-pub(crate) fn playground_sliders(
-    shown: &ShownScenario,
-    selected: Option<Selection>,
-) -> Vec<Slider> {
+pub(crate) fn playground_sliders(shown: &ShownScenario, selected: Option<Tab>) -> Vec<Slider> {
     // A pointer that does not apply to this scenario yields no slider.
     let pointers = playground_pointers(shown, selected);
     let mut sliders: Vec<_> =
@@ -133,7 +130,7 @@ pub(crate) fn playground_sliders(
 }
 
 /// Returns the JSON Pointers of the values that can have a slider.
-fn playground_pointers(shown: &ShownScenario, selected: Option<Selection>) -> Vec<String> {
+fn playground_pointers(shown: &ShownScenario, selected: Option<Tab>) -> Vec<String> {
     let scenario = &shown.scenario;
     let mut pointers = Vec::new();
     if shows_ttl(shown) {
@@ -150,7 +147,7 @@ fn playground_pointers(shown: &ShownScenario, selected: Option<Selection>) -> Ve
         if client.lease.ttl.is_some() {
             pointers.push(format!("/clients/{index}/lease/ttl"));
         }
-        if selected == Some(Selection::Process(index)) {
+        if selected == Some(Tab::Process(index)) {
             for key in lease_keys_in_use(shown, index) {
                 pointers.push(format!("/clients/{index}/lease/{key}"));
             }
@@ -161,7 +158,7 @@ fn playground_pointers(shown: &ShownScenario, selected: Option<Selection>) -> Ve
     }
 
     for (index, resource) in shown.plan().resources.iter().enumerate() {
-        let is_selected = selected == Some(Selection::Resource(index));
+        let is_selected = selected == Some(Tab::Resource(index));
         if is_selected {
             pointers.push(format!("/resources/{index}/fence_on"));
         }
@@ -281,49 +278,4 @@ fn set_value(scenario: &mut Scenario, pointer: &str, value: Value) -> Result<(),
     changed.fold_into_preset(scenario);
     *scenario = changed;
     Ok(())
-}
-
-/// Returns the playground's switches for the way a client handles the end of its lease.
-pub(crate) fn client_switches(shown: &ShownScenario, client: usize) -> Vec<Switch> {
-    // The clients of a Raft group hold no lease.
-    if shown.scenario.group.is_some() {
-        return Vec::new();
-    }
-    let Some(settings) = shown.plan().clients.get(client) else { return Vec::new() };
-    let lease = settings.lease;
-
-    let path = Path::default().key("clients").item(client).key("lease");
-    let clocks = [("time of day", ClockKind::Wall), ("monotonic", ClockKind::Monotonic)];
-    let reactions =
-        [("carry on", OnLoss::Ignore), ("quit", OnLoss::Stop), ("start over", OnLoss::Restart)];
-    let work = [("finish", InFlight::Finish), ("cancel", InFlight::Cancel)];
-    vec![
-        keyword_switch(
-            "clock",
-            &path.key("deadline_clock"),
-            lease.deadline.deadline_clock,
-            &clocks,
-        ),
-        keyword_switch("after a loss", &path.key("on_loss"), lease.loss.on_loss, &reactions),
-        keyword_switch("unfinished work", &path.key("in_flight"), lease.loss.in_flight, &work),
-    ]
-}
-
-/// Creates a switch for the keyword at `path`. Each option is a label and the keyword that it sets.
-fn keyword_switch<K: Keyword + PartialEq>(
-    label: &str,
-    path: &Path,
-    current: K,
-    options: &[(&str, K)],
-) -> Switch {
-    let option = |&(label, value): &(&str, K)| {
-        let edit = Edit::Value(path.clone(), ValueEdit::Put(value.as_keyword().into()));
-        SwitchButton { label: label.to_owned(), command: Command::Edit(edit) }
-    };
-    Switch {
-        label: label.to_owned(),
-        lane: None,
-        options: options.iter().map(option).collect(),
-        selected: options.iter().position(|(_, value)| *value == current),
-    }
 }

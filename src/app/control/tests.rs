@@ -188,8 +188,8 @@ fn other_values_have_no_handle() {
 fn every_playground_knob_of_the_gallery_edits_its_value() {
     for entry in gallery() {
         let shown = show(Document::parse(entry.json).unwrap().scenario);
-        let clients = (0..shown.scenario.clients.len()).map(Selection::Process);
-        let selections = clients.chain([Selection::Resource(0)]);
+        let clients = (0..shown.scenario.clients.len()).map(Tab::Process);
+        let selections = clients.chain([Tab::Resource(0)]);
         let sliders: Vec<_> =
             selections.flat_map(|selection| playground_sliders(&shown, Some(selection))).collect();
         for knob in scene(&shown, &sliders, Emphasis::Quiet).knobs {
@@ -226,7 +226,7 @@ fn a_switch_finds_room_on_each_lane_except_on_a_phone() {
 fn a_knob_that_avoids_text_stays_inside_the_drawing() {
     let entry = leaseline::course::gallery::gallery_entry("kubernetes-split-brain").unwrap();
     let shown = show(Document::parse(entry.json).unwrap().scenario);
-    let sliders = &playground_sliders(&shown, Some(Selection::Process(0)));
+    let sliders = &playground_sliders(&shown, Some(Tab::Process(0)));
     let options = SceneOptions { sliders, emphasis: Emphasis::Quiet, ..SceneOptions::default() };
     let layout = Layout::full(1000);
     for knob in Scene::with_options(shown.run(), &layout, options).knobs {
@@ -242,7 +242,7 @@ fn only_a_client_that_loses_its_lease_gets_a_deadline_knob() {
             ("/faults", json!([])),
             ("/clients/0/pauses/0/for", json!(pause)),
         ]);
-        let sliders = playground_sliders(&shown, Some(Selection::Process(0)));
+        let sliders = playground_sliders(&shown, Some(Tab::Process(0)));
         sliders.iter().any(|slider| slider.pointer == "/clients/0/lease/safety_margin")
     };
     assert!(!has_knob("1s"));

@@ -9,6 +9,7 @@ pub(super) mod version;
 
 use crate::app::document::history::History;
 use crate::app::document::version::Version;
+use crate::app::edit::program::fault_count;
 use crate::app::edit::{Edit, fencing};
 use crate::app::run::ShownScenario;
 use crate::app::{PauseRef, Selection};
@@ -221,6 +222,10 @@ impl OpenDocument {
         let description = edit.describe(&scenario);
         let side_effect = match edit {
             Edit::Insert(ref insertion) => insertion.displacement(&self.shown),
+            Edit::Attack(_, ref explanation) => Some(explanation.clone()),
+            Edit::Client { .. } if fault_count(&scenario) < fault_count(&self.version.scenario) => {
+                Some("A pause or fault was tied to that step, so it was removed too.".to_owned())
+            }
             Edit::Fencing(true) | Edit::Check { .. } => {
                 fencing::side_effects(&self.version.scenario, &scenario)
             }

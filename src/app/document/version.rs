@@ -3,7 +3,6 @@
 //! A document is a whole file: a scenario, its variants and possibly a lesson. It comes from the
 //! built-in gallery, or else it is *custom*: the user loaded it from a file, a link or the editor.
 
-use crate::app::edit::{Path, ValueEdit};
 use crate::app::report::WorstCase;
 use leaseline::course::gallery::{self, Entry};
 use leaseline::scenario::json::pretty_print;
@@ -119,21 +118,6 @@ impl Version {
     /// Returns the scenario's lesson as JSON.
     pub(crate) fn lesson_value(&self) -> Option<Value> {
         self.lesson_document().get("lesson").cloned()
-    }
-
-    /// Returns a copy with an edited lesson. The copy no longer belongs to the gallery.
-    pub(in crate::app) fn with_lesson_edit(
-        &self,
-        path: &Path,
-        edit: &ValueEdit,
-    ) -> Result<Self, String> {
-        let mut value = self.lesson_document();
-        edit.apply_unchecked(path, &mut value).map_err(|error| error.to_string())?;
-        // An edited version becomes the new document's base scenario, so it is no longer a variant.
-        let variant = self.variant.clone().filter(|_| !self.edited);
-        Document::from_value(value)
-            .and_then(|document| Self::new(Source::new(None, document), variant))
-            .map_err(|errors| errors.to_string())
     }
 
     /// Returns the JSON document that holds the lesson. For an unedited version, even a variant,

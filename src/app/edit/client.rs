@@ -9,7 +9,6 @@ use leaseline::sim::time::{Duration, Instant};
 
 use crate::app::edit::operation::{for_each_write, neutral_amount, neutral_value, writes};
 use crate::app::edit::{EditError, not_found};
-use crate::app::form::process_names;
 
 /// The time between the start of the last client and that of a new one, with a lock service.
 const LOCK_START_GAP: Duration = Duration::from_seconds(1);
@@ -17,7 +16,7 @@ const LOCK_START_GAP: Duration = Duration::from_seconds(1);
 const RAFT_START_GAP: Duration = Duration::from_millis(100);
 
 /// Returns a client that does the same kind of work as the scenario's last writer, a little later.
-pub(crate) fn new_client(scenario: &Scenario) -> Client {
+fn new_client(scenario: &Scenario) -> Client {
     let name = next_name(scenario);
     let Some(model) = model(scenario) else {
         return Client { name: name.into(), ..Client::default() };
@@ -100,6 +99,15 @@ fn copy_links(links: &[Link], old: &ProcessName, new: &ProcessName) -> Vec<Link>
         Link { between, ..*link }
     };
     links.iter().filter(|link| link.between.contains(old)).map(copy).collect()
+}
+
+/// Returns the names of all processes, which a new name must differ from.
+pub(super) fn process_names(scenario: &Scenario) -> Vec<String> {
+    let clients = scenario.clients.iter().map(|client| client.name.as_str());
+    let service = scenario.group.is_none().then_some("service");
+    let nodes = scenario.nodes().iter().map(|node| node.name.as_str());
+    let resources = scenario.resources.iter().map(|resource| resource.name.as_str());
+    clients.chain(service).chain(nodes).chain(resources).map(str::to_owned).collect()
 }
 
 /// Continues the clients' naming scheme: "worker-3" after "worker-2", and "C" for any third client.

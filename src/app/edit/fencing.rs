@@ -35,7 +35,7 @@ pub(crate) struct Alternative {
 }
 
 /// Returns a resource's checks. An omitted `check` counts as [`Check::None`].
-fn checks(resource: &Resource) -> &[Check] {
+pub(super) fn checks(resource: &Resource) -> &[Check] {
     resource.check.as_ref().map_or(&[Check::None], Checks::as_slice)
 }
 
@@ -224,7 +224,7 @@ fn replace_checks(scenario: &mut Scenario, index: usize, checks: Checks) {
     }
 }
 
-/// Makes `check` a resource's only check.
+/// Makes `check` a resource's only check, apart from any check of idempotency keys.
 pub(super) fn set_check(
     scenario: &mut Scenario,
     index: usize,
@@ -233,16 +233,47 @@ pub(super) fn set_check(
     if index >= scenario.resources.len() {
         return Err(not_found("resource"));
     }
+    let had_keys = checks(&scenario.resources[index]).contains(&Check::IdempotencyKey);
     replace_checks(scenario, index, check.into());
-    if check == Check::IdempotencyKey {
-        send_keys(scenario, index);
-    } else if check.compares_tokens() && scenario.group.is_none() && rejects_every_write(scenario) {
+    if !check.compares_tokens() {
+        scenario.resources[index].fence_on = None;
+    } else if scenario.group.is_none() && rejects_every_write(scenario) {
         // The clients have no usable tokens yet. `with_fences` sets them up, but also adds the
         // plain token check, which `check` must replace again.
         let mut fenced = with_fences(scenario, &[index]).map_err(EditError)?;
         replace_checks(&mut fenced, index, check.into());
         *scenario = fenced;
     }
+    if had_keys && check != Check::External {
+        add_check(scenario, index, Check::IdempotencyKey);
+    }
+    Ok(())
+}
+
+/// Makes the clients send idempotency keys and a resource check them, or removes that check.
+pub(super) fn set_keys(
+    scenario: &mut Scenario,
+    index: usize,
+    is_on: bool,
+) -> Result<(), EditError> {
+    let resource = scenario.resources.get(index).ok_or_else(|| not_found("resource"))?;
+    if !is_on {
+        let mut others = checks(resource).to_vec();
+        others.retain(|check| *check != Check::IdempotencyKey);
+        replace_checks(
+            scenario,
+            index,
+            if others.is_empty() { Checks::default() } else { others.into() },
+        );
+        return Ok(());
+    }
+
+    if resource.initial.is_some() {
+        let refusal = "The rounds of a periodic loop cannot have separate keys.";
+        *scenario = scenario.with_keyed_additions(index).ok_or(EditError(refusal.to_owned()))?;
+    }
+    add_check(scenario, index, Check::IdempotencyKey);
+    send_keys(scenario, index);
     Ok(())
 }
 

@@ -13,15 +13,19 @@ mod operation;
 mod pause;
 pub(crate) mod program;
 mod rename;
+mod resource;
+pub(crate) mod schema;
+mod step;
 pub(super) mod system;
 mod value;
 
-pub(crate) use client::new_client;
 pub(crate) use fault::FaultEdit;
 pub(crate) use insertion::Insertion;
 pub(crate) use message::{MessageEdit, is_same_message, message_fault_indexes, message_faults};
 pub(crate) use moment::{Moment, Period, TypedTime};
 pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef};
+pub(crate) use resource::Contents;
+pub(crate) use step::{ClientEdit, NewStep, StepEdit};
 pub(crate) use system::issues_tokens;
 pub(crate) use value::{Path, ValueEdit};
 
@@ -63,6 +67,15 @@ pub(crate) enum Edit {
         /// The step's index in the client's program, with loops unrolled.
         step: StepId,
     },
+    /// Changes a client's program or lease settings.
+    Client {
+        /// The client's index.
+        client: usize,
+        /// The other clients that get the same change. Their programs have the same shape.
+        peers: Vec<usize>,
+        /// The change.
+        edit: ClientEdit,
+    },
     /// Removes a pause.
     RemovePause(PauseRef),
     /// Changes the network faults of a message.
@@ -79,7 +92,13 @@ pub(crate) enum Edit {
     System(System),
     /// Switches to a client library with its default settings.
     Preset(&'static Preset),
-    /// Sets what a resource checks.
+    /// Sets what the resource at an index holds, and converts the writes to it.
+    Contents(usize, Contents),
+    /// Sets whether the resource at an index checks idempotency keys, besides any other check.
+    Keys(usize, bool),
+    /// Puts a harmful schedule on the timeline. The string tells the user what that changed.
+    Attack(Rc<Scenario>, String),
+    /// Sets what a resource checks, besides any idempotency keys.
     Check {
         /// The resource's index.
         resource: usize,
@@ -104,7 +123,9 @@ pub(crate) struct EditError(pub String);
 
 impl From<Errors> for EditError {
     fn from(errors: Errors) -> Self {
-        Self(errors.to_string())
+        // The user made one change, so the first error is enough.
+        let first = errors.0.first();
+        Self(first.map(|error| describe::problem(&error.path, &error.message)).unwrap_or_default())
     }
 }
 
@@ -120,6 +141,9 @@ impl Edit {
                 operation::move_step(scenario, *client, *step, *to)?
             }
             Self::RemoveStep { client, step } => program::remove(scenario, *client, *step)?,
+            Self::Client { client, peers, edit } => edit.apply(scenario, *client, peers)?,
+            Self::Contents(resource, contents) => contents.apply(scenario, *resource)?,
+            Self::Keys(resource, is_on) => fencing::set_keys(scenario, *resource, *is_on)?,
             Self::RemovePause(target) => target.remove(scenario)?,
             Self::Message(message, edit) => edit.apply(scenario, *message)?,
             Self::Fault(index, edit) => edit.apply(scenario, *index)?,
@@ -148,7 +172,7 @@ impl Edit {
             Self::Sliders(sliders) => {
                 sliders.iter().try_for_each(|slider| control::apply(slider, scenario))?;
             }
-            Self::Replace(new, _) => new.as_ref().clone_into(scenario),
+            Self::Replace(new, _) | Self::Attack(new, _) => new.as_ref().clone_into(scenario),
         }
         Ok(())
     }
@@ -175,6 +199,13 @@ impl Edit {
                     _ => format!("Moved {}'s step toward {at}.", name_of(*client)),
                 }
             }
+            Self::Client { client, edit, .. } => {
+                format!("{} {}.", edit.description(), name_of(*client))
+            }
+            Self::Contents(_, contents) => format!("The resource holds {}.", contents.label()),
+            Self::Keys(_, true) => "Idempotency keys are checked.".to_owned(),
+            Self::Keys(_, false) => "Idempotency keys are not checked.".to_owned(),
+            Self::Attack(..) => "Attacked the design.".to_owned(),
             Self::RemoveStep { client, .. } => format!("Removed a step from {}.", name_of(*client)),
             Self::RemovePause(target) => {
                 format!("Removed a pause from {}.", name_of(target.process))
@@ -218,6 +249,10 @@ impl Edit {
                 Self::MoveStep { client, step, .. },
                 Self::MoveStep { client: other_client, step: other_step, .. },
             ) => (client, step) == (other_client, other_step),
+            (
+                Self::Client { client, edit, .. },
+                Self::Client { client: other_client, edit: other, .. },
+            ) => client == other_client && edit.continues(other),
             (Self::Fault(one, _), Self::Fault(other, _)) => one == other,
             (Self::Moment(one, _), Self::Moment(other, _)) => one == other,
             (Self::Value(one, _), Self::Value(other, _)) => one == other,
@@ -233,7 +268,7 @@ impl Edit {
 
 /// Describes an edit by path. Only the settings of a Raft group have sentences of their own.
 fn describe_value_edit(scenario: &Scenario, path: &Path, edit: &ValueEdit) -> String {
-    if let ValueEdit::Put(value) | ValueEdit::Insert(value) = edit
+    if let ValueEdit::Put(value) = edit
         && let Some(sentence) = describe_group_edit(scenario, path, value)
     {
         return sentence;
@@ -246,9 +281,7 @@ fn describe_value_edit(scenario: &Scenario, path: &Path, edit: &ValueEdit) -> St
             let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
             format!("{}: {text}.", describe::capitalized(&label))
         }
-        ValueEdit::Insert(_) => format!("Added: {label}."),
         ValueEdit::Remove => format!("Removed: {label}."),
-        ValueEdit::SwapWithNext => format!("Moved down: {label}."),
     }
 }
 
@@ -286,8 +319,8 @@ mod tests {
     fn descriptions_use_names_instead_of_paths() {
         let scenario = Scenario::default();
         let first = Path::default().key("faults").item(0);
-        let added = Edit::Value(first, ValueEdit::Insert(serde_json::Value::Null));
-        assert_eq!(added.describe(&scenario), "Added: faults 1.");
+        let removed = Edit::Value(first, ValueEdit::Remove);
+        assert_eq!(removed.describe(&scenario), "Removed: faults 1.");
         let timeout = Path::default().key("group").key("election_timeout");
         let put = Edit::Value(timeout, ValueEdit::Put("2s".into()));
         assert_eq!(put.describe(&scenario), "Election timeout: 2s.");

@@ -34,9 +34,7 @@ pub(super) fn add(
     if client >= scenario.clients.len() {
         return Err(EditError("Only a client can read or write. Use a client's line.".to_owned()));
     }
-    if scenario.resources.is_empty() && scenario.group.is_none() {
-        scenario.resources.push(Resource { name: "storage".into(), ..Resource::default() });
-    }
+    ensure_resource(scenario);
 
     let run = scenario.run()?;
     let operation = new_operation(scenario, client, kind);
@@ -50,8 +48,15 @@ pub(super) fn add(
     make_up_for(scenario, client, &operation_start, &after_operation)
 }
 
+/// Adds a resource if the clients have nothing to read or write.
+pub(super) fn ensure_resource(scenario: &mut Scenario) {
+    if scenario.resources.is_empty() && scenario.group.is_none() {
+        scenario.resources.push(Resource { name: "storage".into(), ..Resource::default() });
+    }
+}
+
 /// Returns the path that is `offset` steps after `path` in the same list.
-fn later_sibling(path: &[usize], offset: usize) -> StepPath {
+pub(super) fn later_sibling(path: &[usize], offset: usize) -> StepPath {
     let mut sibling = path.to_vec();
     if let Some(index) = sibling.last_mut() {
         *index += offset;
@@ -187,7 +192,7 @@ fn shorten(duration: &mut Duration, wanted: Duration) -> Duration {
 }
 
 /// Returns the steps of a new operation that resembles the scenario's other writes.
-fn new_operation(scenario: &Scenario, client: usize, kind: RequestKind) -> Vec<Action> {
+pub(super) fn new_operation(scenario: &Scenario, client: usize, kind: RequestKind) -> Vec<Action> {
     let own_writes = writes(&scenario.clients[client].steps);
     let mut all_writes = scenario.clients.iter().flat_map(|client| writes(&client.steps));
     let model = own_writes.first().copied().or_else(|| all_writes.next());

@@ -1,17 +1,22 @@
-//! Inserts and removes the steps of a program.
+//! Inserts, moves and removes the steps of a program.
 //!
 //! Faults and pauses refer to steps by number, as in `A.write#2`. These references are renumbered,
 //! so that each stays with its step.
 
+use std::collections::BTreeMap;
+
 use leaseline::scenario::{
-    Action, Client, Fault, Pause, PauseStart, Scenario, ServedBy, Step, step_names, step_path,
+    Action, Client, Fault, MAX_STEPS, Pause, PauseStart, Scenario, Step, step_count, step_names,
+    step_path,
 };
 use leaseline::sim::id::StepId;
 
+use crate::app::Direction;
+use crate::app::edit::operation::later_sibling;
 use crate::app::edit::{EditError, Path, not_found};
 
 /// The position of a step as it is written: its top-level index, then its index in each repeat.
-pub(super) type StepPath = Vec<usize>;
+pub(crate) type StepPath = Vec<usize>;
 
 /// Returns the step at a path.
 pub(crate) fn step_at<'a>(client: &'a Client, path: &[usize]) -> Option<&'a Step> {
@@ -60,27 +65,31 @@ pub(super) fn insert(
 ) -> Result<(), EditError> {
     let before = scenario.clients.get(client).ok_or_else(|| not_found("client"))?.clone();
     let (steps, index) = siblings_mut(&mut scenario.clients[client], path)?;
-    let inserted = index..index + actions.len();
+    let count = actions.len();
     steps.splice(index..index, actions.into_iter().map(|action| Step { action, label: None }));
 
-    let parents = &path[..path.len() - 1];
-    let is_new = |other: &[usize]| match other.strip_prefix(parents) {
-        Some([index]) => inserted.contains(index),
-        _ => false,
-    };
-    let is_removed = |_: &[usize]| false;
-    renumber(scenario, client, &before, is_removed, is_new);
+    renumber(scenario, client, &before, |old| Some(after_insertion(old, path, count)));
     Ok(())
 }
 
-/// Removes a step, along with the faults of its messages and the pauses that follow it.
+/// Removes the step from which an unrolled step comes.
 pub(super) fn remove(
     scenario: &mut Scenario,
     client: usize,
     step: StepId,
 ) -> Result<(), EditError> {
-    let before = scenario.clients.get(client).ok_or_else(|| not_found("client"))?.clone();
-    let mut path = step_path(&before, step).ok_or_else(|| not_found("step"))?;
+    let path = scenario.clients.get(client).and_then(|client| step_path(client, step));
+    remove_at(scenario, client, path.ok_or_else(|| not_found("step"))?)
+}
+
+/// Removes a step, along with the faults of its messages and the pauses that follow it.
+pub(super) fn remove_at(
+    scenario: &mut Scenario,
+    client: usize,
+    mut path: StepPath,
+) -> Result<(), EditError> {
+    let before = scenario.clients[client].clone();
+    step_at(&before, &path).ok_or_else(|| not_found("step"))?;
     loop {
         let (steps, index) = siblings_mut(&mut scenario.clients[client], &path)?;
         steps.remove(index);
@@ -91,10 +100,139 @@ pub(super) fn remove(
         path.pop();
     }
 
-    let is_removed = |other: &[usize]| other.starts_with(&path);
-    let is_new = |_: &[usize]| false;
-    renumber(scenario, client, &before, is_removed, is_new);
+    renumber(scenario, client, &before, |old| after_removal(old, &path));
     Ok(())
+}
+
+/// Returns the path that a step has after it moves by one line, which may take it into or out of a
+/// loop. Returns `None` if it cannot move that way.
+pub(crate) fn destination(
+    client: &Client,
+    path: &[usize],
+    direction: Direction,
+) -> Option<StepPath> {
+    let (&index, parent) = path.split_last()?;
+    let body_length = |path: &[usize]| match &step_at(client, path)?.action {
+        Action::Repeat { steps, .. } => Some(steps.len()),
+        _ => None,
+    };
+    let is_forward = direction == Direction::Forward;
+    let neighbor = if is_forward { Some(index + 1) } else { index.checked_sub(1) };
+    let neighbor = neighbor.map(|index| [parent, &[index]].concat());
+
+    let Some(neighbor) = neighbor.filter(|path| step_at(client, path).is_some()) else {
+        // A loop cannot be left empty.
+        let can_leave = body_length(parent)? > 1;
+        return can_leave.then(|| later_sibling(parent, usize::from(is_forward)));
+    };
+    Some(match body_length(&neighbor) {
+        // The loop moves up to where the step was.
+        Some(_) if is_forward => [path, &[0]].concat(),
+        Some(length) => [&neighbor[..], &[length]].concat(),
+        None => neighbor,
+    })
+}
+
+/// Moves a step by one line. Its pauses and faults move with it.
+pub(super) fn shift(
+    scenario: &mut Scenario,
+    client: usize,
+    from: &[usize],
+    direction: Direction,
+) -> Result<(), EditError> {
+    let before = scenario.clients[client].clone();
+    step_at(&before, from).ok_or_else(|| not_found("step"))?;
+    let to = destination(&before, from, direction)
+        .ok_or_else(|| EditError("This step cannot move any further.".to_owned()))?;
+
+    let (steps, index) = siblings_mut(&mut scenario.clients[client], from)?;
+    let step = steps.remove(index);
+    let (steps, index) = siblings_mut(&mut scenario.clients[client], &to)?;
+    steps.insert(index, step);
+
+    check_size(&scenario.clients[client])?;
+    renumber(scenario, client, &before, |old| match old.strip_prefix(from) {
+        Some(inner) => Some([&to, inner].concat()),
+        None => Some(after_insertion(&after_removal(old, from)?, &to, 1)),
+    });
+    Ok(())
+}
+
+/// Changes a step in place.
+pub(super) fn update(
+    scenario: &mut Scenario,
+    client: usize,
+    path: &[usize],
+    change: impl FnOnce(&mut Action),
+) -> Result<(), EditError> {
+    let before = scenario.clients[client].clone();
+    let (steps, index) = siblings_mut(&mut scenario.clients[client], path)?;
+    change(&mut steps.get_mut(index).ok_or_else(|| not_found("step"))?.action);
+
+    // Another number of rounds renumbers the steps after the loop.
+    check_size(&scenario.clients[client])?;
+    renumber(scenario, client, &before, |old| Some(old.to_vec()));
+    Ok(())
+}
+
+/// Counts the faults and the clients' pauses, some of which may be removed along with a step.
+pub(crate) fn fault_count(scenario: &Scenario) -> usize {
+    scenario.faults.len() + scenario.clients.iter().map(|it| it.pauses.len()).sum::<usize>()
+}
+
+/// Fails if a program is too long to unroll.
+fn check_size(client: &Client) -> Result<(), EditError> {
+    if step_count(&client.steps) > MAX_STEPS {
+        return Err(EditError(format!("A program can run at most {MAX_STEPS} steps.")));
+    }
+    Ok(())
+}
+
+/// Returns whether `path` leads to or into the step at `start`, or a later step of the same list.
+fn is_at_or_after(path: &[usize], start: &[usize]) -> bool {
+    path.starts_with(&start[..start.len() - 1]) && path >= start
+}
+
+/// Returns the new path of a step after `count` steps were inserted at `inserted`.
+fn after_insertion(path: &[usize], inserted: &[usize], count: usize) -> StepPath {
+    let mut new = path.to_vec();
+    if is_at_or_after(path, inserted) {
+        new[inserted.len() - 1] += count;
+    }
+    new
+}
+
+/// Returns the new path of a step after the one at `removed` was removed, if it still exists.
+fn after_removal(path: &[usize], removed: &[usize]) -> Option<StepPath> {
+    if path.starts_with(removed) {
+        return None;
+    }
+    let mut new = path.to_vec();
+    if is_at_or_after(path, removed) {
+        new[removed.len() - 1] -= 1;
+    }
+    Some(new)
+}
+
+/// One step of a program as it is written.
+pub(crate) struct WrittenStep<'a> {
+    pub path: StepPath,
+    pub action: &'a Action,
+}
+
+/// Lists steps from top to bottom. A loop comes before its body.
+pub(crate) fn outline(steps: &[Step]) -> Vec<WrittenStep<'_>> {
+    let mut written = Vec::new();
+    for (index, Step { action, .. }) in steps.iter().enumerate() {
+        written.push(WrittenStep { path: vec![index], action });
+        if let Action::Repeat { steps, .. } = action {
+            for mut inner in outline(steps) {
+                inner.path.insert(0, index);
+                written.push(inner);
+            }
+        }
+    }
+    written
 }
 
 /// One step of a program whose repeats are unrolled.
@@ -103,30 +241,23 @@ pub(crate) struct UnrolledStep {
     pub path: StepPath,
     /// The name by which a pause refers to the step.
     name: Option<String>,
-    /// The name of the request that a read or write sends, such as `write#2`.
+    /// The name of the request that the step sends, such as `write#2`.
     pub request: Option<String>,
 }
 
 /// Lists a client's steps in the order in which they run.
 pub(crate) fn unroll(client: &Client) -> Vec<UnrolledStep> {
-    let mut write_count = 0;
-    let mut read_count = 0;
+    let mut request_counts = BTreeMap::new();
     let mut steps = Vec::new();
     for (name, id) in step_names(client).into_iter().zip((0..).map(StepId)) {
         // The wait between two rounds of a repeat has an id, but is not a step of the file.
         let Some(path) = step_path(client, id) else { continue };
-        let request = match step_at(client, &path).map(|step| &step.action) {
-            Some(Action::Write(_)) => {
-                write_count += 1;
-                Some(format!("write#{write_count}"))
-            }
-            // A read from the client's own cache sends no request.
-            Some(Action::Read { served_by: None | Some(ServedBy::Resource), .. }) => {
-                read_count += 1;
-                Some(format!("read#{read_count}"))
-            }
-            _ => None,
-        };
+        let kind = step_at(client, &path).and_then(|step| step.action.request());
+        let request = kind.map(|kind| {
+            let count = request_counts.entry(kind).or_insert(0);
+            *count += 1;
+            format!("{}#{count}", kind.keyword())
+        });
         steps.push(UnrolledStep { id, path, name, request });
     }
     steps
@@ -134,23 +265,21 @@ pub(crate) fn unroll(client: &Client) -> Vec<UnrolledStep> {
 
 /// Updates the references to a client's steps after its program was changed from `before`.
 ///
-/// `is_removed` takes a path in the old program, and `is_new` a path in the new one. A pause or
-/// fault that refers to a removed step is removed too.
+/// `new_path` maps the old path of a step to its new one. A pause or fault that refers to a removed
+/// step is removed too.
 fn renumber(
     scenario: &mut Scenario,
     client: usize,
     before: &Client,
-    is_removed: impl Fn(&[usize]) -> bool,
-    is_new: impl Fn(&[usize]) -> bool,
+    new_path: impl Fn(&[usize]) -> Option<StepPath>,
 ) {
-    let new_steps = unroll(&scenario.clients[client]);
-    let mut kept_steps = new_steps.into_iter().filter(|step| !is_new(&step.path));
-
-    // Without the removed and the new steps, both programs have the same steps in the same order.
+    let mut unmatched = unroll(&scenario.clients[client]);
     let mut changes = Vec::new();
     for old in unroll(before) {
-        let new = if is_removed(&old.path) { None } else { kept_steps.next() };
-        changes.push(StepChange { old, new });
+        // The rounds of a loop have the same path, and are matched in order.
+        let position = new_path(&old.path)
+            .and_then(|path| unmatched.iter().position(|step| step.path == path));
+        changes.push(StepChange { old, new: position.map(|index| unmatched.remove(index)) });
     }
 
     scenario.clients[client].pauses.retain_mut(|pause| update_pause(pause, &changes));

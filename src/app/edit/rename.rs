@@ -2,7 +2,7 @@
 
 use crate::app::edit::client::replace_name;
 use crate::app::edit::operation::for_each_write;
-use crate::app::form::{Field, FieldKind};
+use crate::app::edit::schema::{Field, FieldKind};
 use leaseline::scenario::{Scenario, message_client, print};
 use serde_json::Value;
 

@@ -3,9 +3,10 @@
 //! The scenario is serialized, modified and parsed again, so the parser validates the change and
 //! reports errors with their paths. New keys of the format need no code here.
 
+use crate::app::edit::client::process_names;
 use crate::app::edit::rename::rename;
-use crate::app::edit::{EditError, Moment, PauseRef, Period, TypedTime, not_found};
-use crate::app::form::{Field, FieldKind, process_names};
+use crate::app::edit::schema::{Field, FieldKind};
+use crate::app::edit::{EditError, not_found};
 use leaseline::scenario::{Document, FirstClient, Scenario, Timestamp, parse_duration, print};
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::capitalized;
@@ -32,10 +33,6 @@ pub(crate) enum ValueEdit {
     Put(Value),
     /// Removes the key or the item.
     Remove,
-    /// Inserts an item at the path's index, or appends it if the index is past the end.
-    Insert(Value),
-    /// Swaps the item with the next one.
-    SwapWithNext,
 }
 
 impl Path {
@@ -60,15 +57,6 @@ impl Path {
         parts.collect::<Vec<_>>().join(" ")
     }
 
-    /// Returns `true` if the path points into the lesson, which is not part of the scenario.
-    pub(crate) fn is_in_lesson(&self) -> bool {
-        self.starts_with_key("lesson")
-    }
-
-    fn starts_with_key(&self, key: &str) -> bool {
-        matches!(self.0.first(), Some(Key::Name(first)) if first == key)
-    }
-
     /// Returns the value at this path.
     pub(crate) fn get<'a>(&self, value: &'a Value) -> Option<&'a Value> {
         self.0.iter().try_fold(value, |value, key| match key {
@@ -88,24 +76,6 @@ impl Path {
             Some(Key::Name(key)) => key,
             _ => "",
         }
-    }
-
-    /// Returns the event whose time this path holds. The path must point to an instant.
-    fn moment(&self, scenario: &Scenario) -> Option<Moment> {
-        // The path has the form `<owner>.<list>[<index>].<key>`, as in `clients[0].pauses[1].at`.
-        let [owner @ .., Key::Name(list), Key::Item(index), _] = &self.0[..] else { return None };
-        let pause = |process| Period::Pause(PauseRef { process, index: *index });
-        let period = match (owner, list.as_str()) {
-            ([], "clients") => return Some(Moment::ClientStart(*index)),
-            ([], "faults") => Period::Fault(*index),
-            // The owner is `clients[client]`.
-            ([_, Key::Item(client)], "pauses") => pause(*client),
-            // The owner is `group.replicas[node]` or `service.nodes[node]`. Nodes are numbered
-            // after the clients.
-            ([_, _, Key::Item(node)], "pauses") => pause(scenario.clients.len() + node),
-            _ => return None,
-        };
-        Some(if self.last_key() == "until" { Moment::End(period) } else { Moment::Start(period) })
     }
 
     fn with(&self, key: Key) -> Self {
@@ -153,14 +123,8 @@ impl ValueEdit {
 
     /// Serializes the scenario with the other changes that this edit at `path` entails.
     fn prepared_json(&self, path: &Path, scenario: &Scenario) -> Result<Value, EditError> {
-        // `began` is the file's key for `start_time`. Without it, times are serialized as offsets
-        // instead of times of day, so the events shift along with the new start time.
-        if path.starts_with_key("began") {
-            return Ok(print(&Scenario { start_time: None, ..scenario.clone() }));
-        }
-
         // A new name for a process also changes every reference to it.
-        let mut value = print(scenario);
+        let value = print(scenario);
         if path.field().kind() == FieldKind::Name
             && let Self::Put(Value::String(new)) = self
             && let Some(Value::String(old)) = path.get(&value)
@@ -171,16 +135,11 @@ impl ValueEdit {
             return Ok(rename(scenario, old, new));
         }
 
-        // A preset belongs to one system, so it goes when the system changes.
-        let service = Path::default().key("service");
-        if *path == service.key("system") {
-            Self::Remove.apply_unchecked(&service.key("preset"), &mut value)?;
-        }
         Ok(value)
     }
 
     /// Applies the edit to JSON without validating the result.
-    pub(crate) fn apply_unchecked(&self, path: &Path, value: &mut Value) -> Result<(), EditError> {
+    fn apply_unchecked(&self, path: &Path, value: &mut Value) -> Result<(), EditError> {
         let (last, parents) = path.0.split_last().ok_or_else(|| not_found("value"))?;
 
         // Walk down the JSON and its schema together, to the parent of the edited value.
@@ -191,14 +150,6 @@ impl ValueEdit {
             field = child(field, key);
         }
 
-        // Some keys exclude each other, such as a pause's `at` and `after`.
-        if matches!(self, Self::Put(_))
-            && let Some(object) = node.as_object_mut()
-            && let Some(alternative) = alternative_key(field, path.last_key())
-        {
-            object.shift_remove(alternative);
-        }
-
         match (self, last) {
             (Self::Put(new), key) => *get_or_insert(node, key, field)? = new.clone(),
             (Self::Remove, Key::Name(key)) => {
@@ -206,20 +157,8 @@ impl ValueEdit {
                     object.shift_remove(key);
                 }
             }
-            // Inserting and swapping apply only to the items of a list.
-            (_, Key::Name(_)) => return Err(not_found("item")),
             (Self::Remove, Key::Item(index)) => {
                 list_with_index(node, *index)?.remove(*index);
-            }
-            (Self::Insert(new), Key::Item(index)) => {
-                if node.is_null() {
-                    *node = Value::Array(Vec::new());
-                }
-                let list = node.as_array_mut().ok_or_else(|| not_found("list"))?;
-                list.insert((*index).min(list.len()), new.clone());
-            }
-            (Self::SwapWithNext, Key::Item(index)) => {
-                list_with_index(node, *index + 1)?.swap(*index, *index + 1);
             }
         }
         Ok(())
@@ -232,30 +171,12 @@ fn put_timestamp(
     timestamp: Timestamp,
     scenario: &mut Scenario,
 ) -> Result<(), EditError> {
-    if let Some(moment) = path.moment(scenario) {
-        return moment.set(scenario, TypedTime::Timestamp(timestamp));
-    }
-
     // Without a start time, the instant is serialized as an offset from the start of the run.
     let value = print(&Scenario { start_time: None, ..scenario.clone() });
-    let offset = path.get(&value).and_then(Value::as_str);
-    let current = match offset.and_then(|text| parse_duration(text).ok()) {
-        Some(elapsed) => Instant::ZERO + elapsed,
-        // The only other instant that may be omitted is the end of the run.
-        None => scenario.run()?.plan.until(),
-    };
+    let offset = path.get(&value).and_then(Value::as_str).and_then(|it| parse_duration(it).ok());
+    let current = Instant::ZERO + offset.unwrap_or_default();
     let at = scenario.place_timestamp(timestamp, current, FirstClient::MovesWithStart)?;
     ValueEdit::Put(at.to_string().into()).apply(path, scenario)
-}
-
-/// Returns the key of an object that setting `key` replaces.
-fn alternative_key(object: Field, key: &str) -> Option<&'static str> {
-    match (object.type_name(), key) {
-        ("Pause" | "Fault", "until") => Some("for"),
-        ("Pause", "at") => Some("after"),
-        ("Pause", "after") => Some("at"),
-        _ => None,
-    }
 }
 
 /// Returns the schema of the value at `key` in `parent`.
@@ -342,7 +263,7 @@ mod tests {
     }
 
     #[test]
-    fn inserts_swaps_and_removes_items() {
+    fn removes_an_item() {
         let steps = client(1).key("steps");
         let kinds = |edit, index| {
             let value = edited_json(&steps.item(index), edit).expect("valid edit");
@@ -351,8 +272,6 @@ mod tests {
                 |step: &Value| step.as_object().and_then(|object| object.keys().next().cloned());
             list.iter().filter_map(key).collect::<Vec<_>>()
         };
-        assert_eq!(kinds(ValueEdit::Insert(json!({ "release": {} })), 3)[3], "release");
-        assert_eq!(kinds(ValueEdit::SwapWithNext, 0), ["work", "acquire", "write"]);
         assert_eq!(kinds(ValueEdit::Remove, 1), ["acquire", "write"]);
     }
 

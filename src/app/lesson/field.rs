@@ -2,7 +2,7 @@
 
 use crate::app::describe::capitalized;
 use crate::app::edit::Path;
-use crate::app::form::FieldKind;
+use crate::app::edit::schema::FieldKind;
 use leaseline::scenario::{Scenario, parse_duration, print};
 use leaseline::sim::time::Duration;
 use serde_json::Value;

@@ -1,11 +1,9 @@
 //! Tests of moving through a lesson, of editing a custom one, and of the progress in the course.
 
 use crate::app::control::sliders;
-use crate::app::form::{new_item, new_object};
 use crate::app::lesson::{COURSE_LENGTH, LESSONS, LessonCommand, OpenLesson};
 use crate::app::{
-    App, Command, Draft, Edit, LessonPosition, Path, PauseEdit, PauseRef, Route, TaskCommand,
-    ValueEdit, page, plain_text,
+    App, Command, Draft, Edit, LessonPosition, PauseEdit, PauseRef, Route, TaskCommand, plain_text,
 };
 use crate::ui::lesson::LessonDrawing;
 use leaseline::Verdict;
@@ -78,55 +76,6 @@ fn custom_lesson() -> App {
     let mut app = App::new(&Route::default());
     app.apply(Command::Load(EXERCISE.to_owned()));
     app
-}
-
-fn edit_lesson(app: &mut App, path: &Path, edit: ValueEdit) {
-    app.apply(Command::Edit(Edit::Value(path.clone(), edit)));
-}
-
-#[test]
-fn a_lesson_is_edited_key_by_key() {
-    let step = Path::default().key("lesson").key("steps").item(0);
-    let mut app = page("course/two-holders");
-    edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[A asks](A.acquire#1).".into()));
-    let lesson = app.document.version().source.document.lesson.clone().expect("has a lesson");
-    assert_eq!(plain_text(&lesson.steps[0].say[0]), "A asks.");
-    assert!(
-        !app.document.is_edited() && app.document.version().source.name.is_none(),
-        "the lesson is now custom"
-    );
-
-    let document = link::decode(&app.document.version().link().unwrap()).unwrap();
-    assert_eq!(document.lesson.as_ref(), Some(&lesson), "links include the lesson");
-
-    edit_lesson(&mut app, &step.key("say"), ValueEdit::Put("[Z asks](Z.acquire#1).".into()));
-    let error = app.panels.field_error.as_ref().expect("there is no client Z");
-    assert!(error.message.starts_with("lesson.steps[0].say: "), "{}", error.message);
-
-    app.apply(Command::Undo);
-    assert_eq!(
-        app.document.version().source.name.as_deref(),
-        Some("course/two-holders"),
-        "undone in one step"
-    );
-}
-
-#[test]
-fn adding_the_first_step_creates_a_lesson() {
-    let steps = Path::default().key("lesson").key("steps");
-    let mut app = page("paused-holder");
-    app.apply(Command::Edit(pause_for(5)));
-    edit_lesson(
-        &mut app,
-        &steps.item(0),
-        ValueEdit::Insert(new_item("LessonStep", &Default::default())),
-    );
-    assert_eq!(app.panels.notice, None);
-    let task = steps.item(0).key("task");
-    edit_lesson(&mut app, &task, ValueEdit::Put(new_object("Task").unwrap()));
-    assert_eq!(app.panels.notice, None);
-    send(&mut app, LessonCommand::START_OWN);
-    assert!(!app.lesson().unwrap().controls().is_empty(), "the pause can be dragged");
 }
 
 #[test]

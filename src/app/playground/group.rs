@@ -111,11 +111,6 @@ impl RateSetting {
 /// One percent, in parts per million.
 pub(crate) const PPM_PER_PERCENT: i32 = 10_000;
 
-/// Returns the edit that sets a clock's drift or the drift allowance.
-pub(crate) fn set_rate(setting: RateSetting, percent: i32) -> Edit {
-    Edit::Value(rate_path(setting), ValueEdit::Put((percent * PPM_PER_PERCENT).into()))
-}
-
 fn transfer_path(index: usize) -> Path {
     Path::default().key("group").key("transfers").item(index)
 }
@@ -270,7 +265,10 @@ mod tests {
             (RateSetting::Clock(1), -5, "B's clock is 5% slow."),
             (RateSetting::Allowance, 20, "The lease allows for clocks that differ by 20%."),
         ] {
-            app.apply(Command::Edit(set_rate(setting, percent)));
+            app.apply(Command::Edit(Edit::Value(
+                rate_path(setting),
+                ValueEdit::Put((percent * PPM_PER_PERCENT).into()),
+            )));
             assert_eq!(app.document.last_change(), sentence);
         }
     }

@@ -1,6 +1,7 @@
 //! The model behind the playground: the selection, the tools, the text editor, the list of writes,
 //! the strip of outcomes, edits to a Raft group, and comparisons with other runs and lock services.
 
+pub(super) mod attack;
 pub(super) mod compare;
 #[cfg(test)]
 mod drawn_tests;

@@ -5,13 +5,14 @@
 //!
 //! A *process index* counts the clients first, and then the replicas of a Raft group.
 
+use crate::app::Tab;
 use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
 use crate::app::{ShownScenario, move_transfer, remove_transfer};
 use leaseline::scenario::{Fault, Scenario, Transfer};
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::{Role, describe};
+use leaseline::trace::describe;
 use leaseline_draw::view::control::{Knob, Target};
 use leaseline_draw::view::gesture::{Change, Part, TimelineItem};
 use std::ops::Range;
@@ -34,12 +35,8 @@ pub(crate) enum Selection {
         /// The index among the clock's steps.
         index: usize,
     },
-    /// A client or a replica, by process index.
-    Process(usize),
-    /// The lock service.
-    Service,
-    /// A resource, by index.
-    Resource(usize),
+    /// A whole lane, whose settings are in the code panel instead of a popover.
+    Lane(Tab),
 }
 
 impl Selection {
@@ -54,9 +51,7 @@ impl Selection {
             Self::ClockJump { client, index } => {
                 scenario.clients.get(client).is_some_and(|client| index < client.clock.steps.len())
             }
-            Self::Process(process) => editable_processes(scenario).contains(&process),
-            Self::Service => scenario.group.is_none(),
-            Self::Resource(resource) => resource < scenario.resources.len(),
+            Self::Lane(tab) => Tab::all(scenario).contains(&tab),
         }
     }
 
@@ -82,13 +77,15 @@ impl Selection {
         match self {
             Self::Pause(pause) => Some(pause.process),
             Self::Message(name) => Some(name.client.index()),
-            Self::ClockJump { client: process, .. } | Self::Process(process) => Some(process),
+            Self::ClockJump { client: process, .. } | Self::Lane(Tab::Process(process)) => {
+                Some(process)
+            }
             Self::Fault(index) => match scenario.faults.get(index)? {
                 Fault::Crash { process, .. } | Fault::Shutdown { process, .. } => find(process),
                 _ => None,
             },
             Self::Transfer(_) => find(&self.transfer(scenario)?.from),
-            Self::Service | Self::Resource(_) => None,
+            Self::Lane(_) => None,
         }
     }
 
@@ -121,22 +118,19 @@ impl Selection {
                 step: sending_step(scenario, name)?,
             }),
             Self::ClockJump { .. } => Some(Edit::Value(self.path(scenario), ValueEdit::Remove)),
-            Self::Process(process) => {
+            Self::Lane(Tab::Process(process)) => {
                 let is_client = process < scenario.clients.len();
                 let has_other_clients = scenario.clients.len() > 1;
                 (is_client && has_other_clients).then_some(Edit::RemoveClient(process))
             }
-            Self::Service | Self::Resource(_) => None,
+            Self::Lane(_) => None,
         }
     }
 
     /// Returns the path of the item's settings in the scenario's JSON.
     pub(crate) fn path(self, scenario: &Scenario) -> Path {
         let root = Path::default();
-        let process_path = |process: usize| match process.checked_sub(scenario.clients.len()) {
-            None => root.key("clients").item(process),
-            Some(replica) => root.key("group").key("replicas").item(replica),
-        };
+        let process_path = |process| Tab::Process(process).path(scenario);
         let step_path = |client, step| edit::program::json_path(scenario, client, step);
         match self {
             Self::Pause(pause) => process_path(pause.process).key("pauses").item(pause.index),
@@ -149,9 +143,7 @@ impl Selection {
             Self::ClockJump { client, index } => {
                 process_path(client).key("clock").key("steps").item(index)
             }
-            Self::Process(process) => process_path(process),
-            Self::Service => root.key("service"),
-            Self::Resource(index) => root.key("resources").item(index),
+            Self::Lane(tab) => tab.path(scenario),
         }
     }
 
@@ -178,24 +170,13 @@ impl Selection {
             Self::Pause(_) | Self::Fault(_) | Self::Transfer(_) | Self::ClockJump { .. } => {
                 paths.push(self.path(scenario))
             }
-            Self::Process(_) | Self::Service | Self::Resource(_) => {}
+            Self::Lane(_) => {}
         }
 
         let paths: Vec<_> = paths.iter().map(Path::to_string).collect();
         let faults = run.report.fault_impacts.iter().filter(|fault| paths.contains(&fault.path));
         sentences.extend(faults.map(|fault| fault.effect.clone()));
         sentences
-    }
-
-    /// Returns the process whose name the popover points at, if the item has no shape of its own.
-    pub(crate) fn lane(self, shown: &ShownScenario) -> Option<ProcessId> {
-        let info = &shown.plan().run_info;
-        match self {
-            Self::Process(process) => Some(ProcessId(process as u8)),
-            Self::Service => Some(info.service()),
-            Self::Resource(index) => info.resources().nth(index),
-            _ => None,
-        }
     }
 
     /// Returns the timeline item, or `None` if a whole lane is selected.
@@ -207,7 +188,7 @@ impl Selection {
             Self::Message(name) => TimelineItem::Message(name),
             Self::Fault(index) => TimelineItem::Fault(index),
             Self::Transfer(index) => TimelineItem::Transfer(index),
-            Self::ClockJump { .. } | Self::Process(_) | Self::Service | Self::Resource(_) => {
+            Self::ClockJump { .. } | Self::Lane(_) => {
                 return None;
             }
         })
@@ -220,7 +201,7 @@ impl Selection {
         let messages = shown.run().report.history.messages.iter().map(|message| message.name);
         let mut requests = messages.filter(|name| name.client == process);
         let request = requests.find(|name| sending_step(&shown.scenario, *name) == Some(step));
-        request.map_or(Self::Process(process.index()), Self::Message)
+        request.map_or(Self::Lane(Tab::Process(process.index())), Self::Message)
     }
 
     /// Returns the owner of the value that a knob edits.
@@ -233,26 +214,22 @@ impl Selection {
                 let index = steps.iter().position(|step| step.at == at).unwrap_or_default();
                 Self::ClockJump { client, index }
             }
-            Target::Renewal(client) | Target::Margin(client) => Self::Process(client.index()),
+            Target::Renewal(client) | Target::Margin(client) => {
+                Self::Lane(Tab::Process(client.index()))
+            }
             _ => Self::from_lane(shown, knob.process),
         }
     }
 
     /// Returns the selection for a process's lane.
     pub(crate) fn from_lane(shown: &ShownScenario, process: ProcessId) -> Self {
-        match shown.plan().run_info.role(process) {
-            Role::Resource(resource) => Self::Resource(resource.index()),
-            _ if editable_processes(&shown.scenario).contains(&process.index()) => {
-                Self::Process(process.index())
-            }
-            _ => Self::Service,
-        }
+        Self::Lane(Tab::of_lane(shown, process))
     }
 }
 
 /// Returns the indices of the processes that can be selected and paused: clients, then replicas.
 ///
-/// The nodes of a lock service are edited together, as [`Selection::Service`].
+/// The nodes of a lock service are edited together, as [`Tab::Coordinator`].
 pub(crate) fn editable_processes(scenario: &Scenario) -> Range<usize> {
     0..scenario.clients.len() + scenario.group.as_ref().map_or(0, |group| group.replicas.len())
 }
@@ -284,7 +261,7 @@ impl From<TimelineItem> for Selection {
                 Self::Pause(PauseRef { process: process.index(), index })
             }
             TimelineItem::Message(name) => Self::Message(name),
-            TimelineItem::Step { process, .. } => Self::Process(process.index()),
+            TimelineItem::Step { process, .. } => Self::Lane(Tab::Process(process.index())),
             TimelineItem::Fault(index) => Self::Fault(index),
             TimelineItem::Transfer(index) => Self::Transfer(index),
         }
@@ -402,6 +379,6 @@ mod tests {
         };
         // A's program is: acquire, work, check, wait, write.
         assert_eq!(click(4), Selection::Message(WRITE));
-        assert_eq!(click(0), Selection::Process(0));
+        assert_eq!(click(0), Selection::Lane(Tab::FIRST));
     }
 }

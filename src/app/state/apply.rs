@@ -8,7 +8,8 @@ use crate::app::command::Command;
 use crate::app::document::history::MAX_UNDO;
 use crate::app::document::version::{Version, built_in};
 use crate::app::document::{Gesture, OpenDocument, RunEnd};
-use crate::app::edit::{Edit, Path, ValueEdit, fencing};
+use crate::app::edit::EditError;
+use crate::app::edit::{Edit, fencing};
 use crate::app::playground::selection::Selection;
 use crate::app::playground::source::SourceText;
 use crate::app::playground::strip::edited_parameter;
@@ -95,6 +96,7 @@ impl App {
                 let records = &document.shown().run().trace.records;
                 viewport.highlighted = record.filter(|record| record.index() < records.len());
             }
+            Command::PointAt(line) => viewport.pointed_line = line,
             Command::SetWindow(window) => viewport.set_window(window),
             Command::Zoom(factor) => viewport.zoom(factor),
             Command::Pan(fraction) => viewport.pan(fraction),
@@ -144,7 +146,13 @@ impl App {
             {
                 self.panels.fencing_refusal = Some(refusal);
             }
-            Edit::Value(path, edit) if path.is_in_lesson() => self.edit_lesson(path, edit),
+            Edit::Attack(..) => {
+                self.commit();
+                // The harm may lie outside the zoomed range, and the selected item may be gone.
+                self.reset_view();
+                self.preview(edit, Gesture::Other);
+                self.commit();
+            }
             edit => {
                 // End any unfinished gesture first, so that this edit is an undo step of its own.
                 self.commit();
@@ -163,7 +171,13 @@ impl App {
         // A field of the popover that closes may hold an unfinished edit or an error.
         self.commit();
         self.panels.clear_errors();
-        self.viewport.selection = selection;
+        self.viewport.pointed_line = None;
+        if let Some(Selection::Lane(tab)) = selection {
+            self.panels.layout.code = Some(tab);
+            self.viewport.selection = None;
+        } else {
+            self.viewport.selection = selection;
+        }
     }
 
     /// Moves the playhead. Outside a lesson, it disappears at the end of the time axis.
@@ -273,7 +287,7 @@ impl App {
             Err(Errors(errors)) if matches!(edit, Edit::Ttl(_)) && errors.len() == 1 => {
                 self.panels.reject(&edit, errors[0].message.clone());
             }
-            Err(errors) => self.panels.reject(&edit, errors.to_string()),
+            Err(errors) => self.panels.reject(&edit, EditError::from(errors).0),
         }
     }
 
@@ -320,22 +334,6 @@ impl App {
             self.panels.notify(format!(
                 "The lesson no longer fits the scenario, so it cannot be shared. {errors}"
             ));
-        }
-    }
-
-    /// Edits the document's lesson, which is not part of the scenario, as one undo step.
-    fn edit_lesson(&mut self, path: Path, edit: ValueEdit) {
-        self.commit();
-        let result = self.document.version().with_lesson_edit(&path, &edit).and_then(|version| {
-            let description = "The lesson was changed.".to_owned();
-            self.document.replace(version, description).map_err(|errors| errors.to_string())
-        });
-        match result {
-            Ok(()) => {
-                self.panels.clear_errors();
-                self.sync_viewport();
-            }
-            Err(error) => self.panels.reject(&Edit::Value(path, edit), error),
         }
     }
 

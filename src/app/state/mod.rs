@@ -16,6 +16,7 @@ mod task_tests;
 mod tests;
 
 use crate::app::LessonPosition;
+use crate::app::Tab;
 use crate::app::document::OpenDocument;
 use crate::app::document::version::{Version, built_in};
 use crate::app::lesson::course_progress::CourseProgress;
@@ -66,6 +67,7 @@ impl App {
     /// Opens the target of a URL. If it does not exist, opens the default scenario with a notice.
     pub(crate) fn new(route: &Route) -> Self {
         let mut panels = Panels::default();
+        panels.layout.code = route.settings.code.then_some(Tab::FIRST);
         let name = route.scenario.as_deref().unwrap_or(DEFAULT_SCENARIO);
         let mut version = Version::gallery(name).unwrap_or_else(|error| {
             panels.notify(error);

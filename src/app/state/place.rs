@@ -134,9 +134,9 @@ impl App {
             Command::GoTo(Place::Playground)
         } else if self.is_calm() {
             // There are no pauses or faults to lose, so the schedule can be an ordinary edit.
-            Command::ShowSchedule(harmful, "The nearest harmful schedule".to_owned())
+            Command::ShowSchedule(harmful, "A harmful schedule".to_owned())
         } else {
-            let caption = "This is the nearest schedule that does harm.".to_owned();
+            let caption = "This schedule does harm.".to_owned();
             Command::OpenWorstCase(harmful, caption)
         }
     }

@@ -5,12 +5,10 @@ mod figure;
 mod help;
 mod share;
 mod standalone;
-mod systems;
 mod text;
 
 pub(crate) use export::{ScenarioFile, blocked_download_notice, ci_dialog, export_dialog};
 pub(crate) use help::help;
 pub(crate) use share::{copy, embed_dialog, select_on_focus, share_dialog, student_link_dialog};
 pub(crate) use standalone::standalone_dialog;
-pub(crate) use systems::{preset_notes, system_dialog, with_code};
 pub(crate) use text::{TEXT_FIELD_ID, TextEditorProps, problem_item, text_editor};

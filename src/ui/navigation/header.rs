@@ -1,6 +1,6 @@
 //! The page header: the four places, undo and redo, Share, and the menu with everything else.
 
-use crate::app::{App, Card, Command, Path, Place};
+use crate::app::{App, Card, Command, Place};
 use crate::ui::navigation::places;
 use crate::ui::playground::compare_menu;
 use crate::ui::shell::open_selected_file;
@@ -75,7 +75,6 @@ fn document_items(props: &HeaderProps) -> Html {
     let dispatch = dispatch.clone();
     let onchange = Callback::from(move |event: Event| open_selected_file(&event, &dispatch));
     let new_exercise = open_dialog(app, Card::NewExercise);
-    let all_settings = app.panels.layout.update(|panels| panels.settings = Some(Path::default()));
     html! {
         <>
             { props.item("new", "New scenario", Icon::PLUS, Command::New) }
@@ -86,7 +85,6 @@ fn document_items(props: &HeaderProps) -> Html {
                     {onchange} />
             </label>
             if app.place() == Place::Playground {
-                { props.item("open-setup", "All settings", Icon::SETTINGS, all_settings) }
                 { props.item("open-text", "Edit as text", Icon::TEXT, Command::OpenText) }
             }
             if *phone && app.document.can_redo() {

@@ -3,15 +3,16 @@
 //! The headline describes this one run. The link shows the *answer* about the design, which comes
 //! from the worker's search of other schedules.
 
+use super::attack::{ASSUMPTIONS_ID, AttackProps, attacks};
 use super::compare_menu;
-use crate::app::describe::typeset;
+use super::editable::editable;
 use crate::app::{App, Command, Place, Version};
 use crate::ui::explanation::headline;
 use crate::ui::lesson::lesson_link;
 use crate::ui::navigation::follow;
 use crate::ui::report::answer_icon;
 use crate::ui::shell::{ExplorerResults, PageContext};
-use crate::ui::widgets::{Choice, caption, click, compact_menu};
+use crate::ui::widgets::{Choice, Icon, caption, click, compact_menu, icon};
 use leaseline::analysis::explore::Rating;
 use leaseline::{Answer, Verdict};
 use leaseline_draw::Shared;
@@ -69,13 +70,10 @@ struct TitleRowProps {
 }
 
 fn title_row(TitleRowProps { app, phone, dispatch }: &TitleRowProps) -> Html {
-    let title = match app.scenario().title.as_str() {
-        "" => "Untitled scenario",
-        title => title,
-    };
+    let title = editable(app, "title", &app.scenario().title, "Untitled scenario", dispatch);
     html! {
         <>
-            <h1 id="title" title={title.to_owned()}>{ typeset(title) }</h1>
+            <h1 id="title">{ title }</h1>
             { variant_menu(app.document.version(), dispatch) }
             if !phone { { compare_menu(app, dispatch) } }
             if !phone && app.document.is_edited() {
@@ -165,12 +163,30 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
         displayed.map(Answer::keyword),
         is_outdated.then_some("is-outdated")
     );
+    let content = html! {
+        <>{ answer_icon(displayed, 16) }<span><b>{ title }</b>{ qualifier }</span></>
+    };
+    let attack_props = design.map(|design| AttackProps {
+        scenario: app.document.version().scenario.clone().into(),
+        design: design.clone().into(),
+        dispatch: context.dispatch.clone(),
+    });
+    let attack_props = attack_props.filter(|_| app.settings.edit);
+    let opens_in_place =
+        displayed == Some(Answer::Protected) && has_assumptions && app.settings.edit;
     html! {
-        <a {class} href="?page=check" data-testid="answer" data-answer={keyword}
-            onclick={follow(&context.dispatch, Command::GoTo(Place::Check))}>
-            { answer_icon(displayed, 16) }
-            <span><b>{ title }</b>{ qualifier }</span>
-            <span aria-hidden="true">{ "→" }</span>
-        </a>
+        // The answer is about the scenario before the edit in progress.
+        <div class={classes!("answer-row", is_outdated.then_some("is-outdated"))}>
+            if let Some(props) = attack_props { { part(props, attacks) } }
+            if opens_in_place {
+                <button type="button" {class} popovertarget={ASSUMPTIONS_ID} data-testid="answer"
+                    data-answer={keyword}>{ content }{ icon(Icon::DOWN) }</button>
+            } else {
+                <a {class} href="?page=check" data-testid="answer" data-answer={keyword}
+                    onclick={follow(&context.dispatch, Command::GoTo(Place::Check))}>
+                    { content }<span aria-hidden="true">{ "→" }</span>
+                </a>
+            }
+        </div>
     }
 }

@@ -3,11 +3,15 @@
 //! Only the headline, the drawing and the list of writes follow a drag. Everything else renders
 //! from `settled`, the state before the drag, and catches up when it ends.
 
+mod attack;
+mod code;
 mod compare;
+mod editable;
+mod fields;
 mod inspector;
 mod intro;
 mod popover;
-mod settings;
+mod source;
 mod story;
 mod toolbar;
 mod tools;
@@ -27,6 +31,7 @@ use popover::Popover;
 use story::Story;
 use yew::prelude::*;
 
+pub(super) use code::{use_code_focus, with_code_panel};
 pub(super) use compare::compare_menu;
 pub(super) use toolbar::fencing_control;
 
@@ -44,16 +49,19 @@ pub(super) fn playground(app: &Shared<App>, context: &PageContext) -> Html {
     // Dragging the end of a lease changes the TTL in the toolbar.
     let is_same_lock = app.scenario().service == settled.scenario().service;
     let toolbar_app = if is_same_lock { settled } else { app };
+    let timeline = html! {
+        <section class="card timeline-card" id="timeline" aria-label="This run">
+            <div class="toolbar">{ part(props(toolbar_app), toolbar::toolbar) }</div>
+            { editor(app, context) }
+            <div class="tools">{ part(props(settled), tools::tools) }</div>
+        </section>
+    };
     html! {
-        <main class={classes!("playground", settings::is_open(app).then_some("has-settings"))}>
+        <main class={classes!("playground", app.panels.text.is_some().then_some("has-source"))}>
             { exercise_bar(settled, dispatch) }
             { worst_case_bar(settled, dispatch) }
             { intro::intro(app, context) }
-            <section class="card timeline-card" id="timeline" aria-label="This run">
-                <div class="toolbar">{ part(props(toolbar_app), toolbar::toolbar) }</div>
-                { editor(app, context) }
-                <div class="tools">{ part(props(settled), tools::tools) }</div>
-            </section>
+            { with_code_panel(app, context, timeline) }
             <div class="below">
                 { writes::writes(app, dispatch) }
                 if let Some(text) = settled.document.side_effect() {
@@ -67,10 +75,10 @@ pub(super) fn playground(app: &Shared<App>, context: &PageContext) -> Html {
                     </p>
                 }
                 { warnings(settled) }
-                { incident(settled) }
+                { incident(settled, dispatch) }
                 <Story ..props(settled) />
             </div>
-            if settings::is_open(app) { <settings::AllSettings ..props(settled) /> }
+            if let Some(text) = &app.panels.text { { source::source_sheet(text, dispatch) } }
         </main>
     }
 }
@@ -89,6 +97,8 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
                 now={app.now()}
                 stopped_event={app.stopped_event()}
                 selection={app.selection()}
+                tab={app.code_tab()}
+                spots={app.pointed_spots().unwrap_or_default()}
                 tool={viewport.tool}
                 strip={context.explorer.strip.clone()}
                 compared={context.compared.clone()}
@@ -114,21 +124,22 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
 }
 
 /// Renders the account and the source of a scenario that reproduces a real incident.
-fn incident(app: &App) -> Html {
+fn incident(app: &App, dispatch: &Callback<Command>) -> Html {
     let Some(source) = &app.scenario().source else { return Html::default() };
     // A scenario can come from anyone, so do not link to other schemes, such as `javascript:`.
     let url = source.url.clone().filter(|url| url.starts_with("http"));
     html! {
         <p class="incident" data-testid="incident">
-            { typeset(&app.scenario().summary) }{ " Source: " }
+            { editable::editable(app, "summary", &app.scenario().summary, "No summary.", dispatch) }
+            { " Source: " }
             <a href={url} target="_blank" rel="noopener">{ &source.label }</a>
         </p>
     }
 }
 
-/// Returns whether the latest notice is an error that the popover or the toolbar explains.
+/// Returns whether the latest notice is an error that is explained next to its field.
 pub(super) fn has_own_error(app: &App) -> bool {
-    app.selection().is_some() || toolbar::ttl_error(app).is_some()
+    app.selection().is_some() || toolbar::ttl_error(app).or(fields::name_error(app)).is_some()
 }
 
 /// Renders the scenario's warnings. They go below the timeline, which must not move.

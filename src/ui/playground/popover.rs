@@ -3,7 +3,7 @@
 use super::inspector::{inspector, title};
 use crate::app::describe::typeset;
 use crate::app::{App, Command, Obstacles, Rect, Selection};
-use crate::ui::shell::{matches_media, use_window_event};
+use crate::ui::shell::use_window_event;
 use crate::ui::widgets::{click, close_button};
 use crate::web;
 use gloo_events::{EventListener, EventListenerOptions, EventListenerPhase};
@@ -13,7 +13,7 @@ use web_sys::{Element, HtmlElement, HtmlInputElement};
 use yew::prelude::*;
 
 /// The CSS selector for the outline of the selected item.
-const ANCHOR: &str = ".stage :is(.selected, .is-selected)";
+const ANCHOR: &str = ".stage :is(.selected, .is-selected:not(.lane-name))";
 /// The space between the popover and its item, in pixels.
 const GAP: f64 = 8.0;
 
@@ -130,10 +130,7 @@ fn use_focus(node: &NodeRef, selection: Option<Selection>) {
     use_effect_with(selection, move |selection| {
         let opener = web::active_element();
         let by_keyboard = web::find(":root[data-input=keyboard]").is_some();
-        let has_name = matches!(selection, Some(Selection::Process(_) | Selection::Resource(_)));
-        // On a touch screen, the on-screen keyboard would cover the popover.
-        let wants_focus = by_keyboard || (has_name && matches_media("(pointer: fine)"));
-        if wants_focus && let Some(popover) = node.cast::<Element>() {
+        if by_keyboard && let Some(popover) = node.cast::<Element>() {
             focus_first_field(&popover);
         }
 
@@ -230,10 +227,6 @@ fn preferred_position(selection: Selection, item: Rect, popover: Rect, editor: R
             top: item.top - popover.height / 2.0,
             ..popover
         },
-        // The item is the heading of a lane, at the left edge.
-        Selection::Process(_) | Selection::Service | Selection::Resource(_) => {
-            Rect { left: right_of_item, top: item.top - GAP, ..popover }
-        }
         // Everything else gets the popover below it, ending a little before the item does.
         _ => Rect {
             left: item.left.min(item.right() - popover.width - 3.0 * GAP),

@@ -1,16 +1,12 @@
-//! "What happened, step by step": the causal chain, and the details of one instant.
+//! "What happened, step by step": the causal chain, and its details.
 //!
-//! The chain is the list of events that led to the verdict. The details are tabs that describe the
-//! run at the playhead.
+//! The chain is the list of events that led to the verdict. The details list every event.
 
 use super::AppProps;
-use crate::app::describe::typeset;
-use crate::app::{App, Detail};
-use crate::ui::explanation::{
-    CausalChainProps, CodeCardsProps, EventTableProps, StateCardProps, causal_chain, code_cards,
-    event_table, state_card,
-};
-use crate::ui::widgets::{CurrentEventProps, click, current_event, on_toggle, step_buttons};
+use super::editable::editable;
+use crate::app::App;
+use crate::ui::explanation::{CausalChainProps, EventTableProps, causal_chain, event_table};
+use crate::ui::widgets::{CurrentEventProps, current_event, on_toggle, step_buttons};
 use leaseline_draw::part::part;
 use leaseline_draw::render;
 use yew::prelude::*;
@@ -63,47 +59,32 @@ fn why(AppProps { app, dispatch }: &AppProps) -> Html {
         dispatch: dispatch.clone(),
     };
     // The summary of an incident already appears below the timeline.
-    let summary = summary(app).filter(|_| app.scenario().source.is_none());
+    let has_summary =
+        app.scenario().source.is_none() && (app.settings.edit || summary(app).is_some());
+    let summary =
+        editable(app, "summary", summary(app).unwrap_or_default(), "Add a summary", dispatch);
     let shows_cost = true;
     html! {
         <section class="card why" aria-label="Why">
-            if let Some(summary) = summary { <p class="summary">{ typeset(summary) }</p> }
+            if has_summary { <p class="summary">{ summary }</p> }
             { render::summary(run, playhead, shows_cost) }
             { part(chain, causal_chain) }
         </section>
     }
 }
 
-/// Renders the event at the playhead and the detail tabs.
-fn details(props: &AppProps) -> Html {
-    let AppProps { app, dispatch } = props;
-    // A Raft group has no lock service, so it has no Code or State tab.
-    let is_group = app.scenario().group.is_some();
-    let is_available = |detail: &Detail| !is_group || *detail == Detail::Events;
-    let active = Some(app.panels.layout.detail).filter(is_available).unwrap_or(Detail::Events);
-
-    let tabs = Detail::ALL.into_iter().filter(is_available).map(|detail| {
-        let label = detail.keyword();
-        let onclick = click(dispatch, app.panels.layout.update(|panels| panels.detail = detail));
-        html! {
-            <button key={label} type="button" role="tab" class="plain" {onclick}
-                aria-controls={format!("detail-{label}")}
-                aria-selected={(detail == active).to_string()}
-                data-testid={format!("open-{}", label.to_ascii_lowercase())}>
-                { label }
-            </button>
-        }
-    });
-    let tab_panels = Detail::ALL.into_iter().filter(is_available).map(|detail| {
-        let label = detail.keyword();
-        html! {
-            <div key={label} id={format!("detail-{label}")} role="tabpanel" aria-label={label}
-                hidden={detail != active}>
-                { tab_content(props, detail, detail == active) }
-            </div>
-        }
-    });
-
+/// Renders the event at the playhead and the table of events.
+fn details(AppProps { app, dispatch }: &AppProps) -> Html {
+    let run = app.shown().run();
+    let unfolded = app.viewport.is_unfolded();
+    let table = EventTableProps {
+        run: run.clone(),
+        unfolded,
+        reached_count: run.visible_events(unfolded).steps_until(app.viewport.playhead),
+        playing: app.is_in_playback(),
+        panels: app.panels.layout.clone(),
+        dispatch: dispatch.clone(),
+    };
     let event = CurrentEventProps {
         run: app.shown().run().clone(),
         playhead: app.viewport.playhead,
@@ -112,31 +93,7 @@ fn details(props: &AppProps) -> Html {
     html! {
         <section class="card details" aria-label="Details">
             <div class="row">{ step_buttons(dispatch) }{ part(event, current_event) }</div>
-            <div class="tabs" role="tablist" aria-label="Details">{ for tabs }</div>
-            { for tab_panels }
+            { part(table, event_table) }
         </section>
-    }
-}
-
-/// Renders the content of a tab. The events stay in the DOM while hidden, so that they can
-/// be looked up by id.
-fn tab_content(AppProps { app, dispatch }: &AppProps, detail: Detail, is_active: bool) -> Html {
-    let run = app.shown().run().clone();
-    let at = app.viewport.playhead;
-    let playing = app.is_in_playback();
-    let panels = app.panels.layout.clone();
-    let dispatch = dispatch.clone();
-    match detail {
-        Detail::Code if is_active => part(CodeCardsProps { run, at }, code_cards),
-        Detail::State if is_active => {
-            part(StateCardProps { run, at, panels, dispatch }, state_card)
-        }
-        Detail::Events => {
-            let unfolded = app.viewport.is_unfolded();
-            let reached_count = run.visible_events(unfolded).steps_until(at);
-            let props = EventTableProps { run, unfolded, reached_count, playing, panels, dispatch };
-            part(props, event_table)
-        }
-        _ => Html::default(),
     }
 }

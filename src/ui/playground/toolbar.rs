@@ -1,7 +1,8 @@
 //! The bar above the timeline: the lock, the fencing switch and the view.
 
 use super::AppProps;
-use super::inspector::{group, service};
+use super::code::{code_switch, group, service};
+use crate::app::Tab;
 use crate::app::describe::typeset;
 use crate::app::edit::fencing::{Refusal, is_fenced};
 use crate::app::{App, Command, Edit, FieldError};
@@ -31,7 +32,10 @@ pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
             }
             { fencing_control(app, dispatch) }
             <span class="grow" />
-            { messages_switch(app.settings.view, dispatch) }
+            <span class="row">
+                { messages_switch(app.settings.view, dispatch) }
+                { code_switch(app, dispatch) }
+            </span>
         </>
     }
 }
@@ -40,8 +44,8 @@ pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
 pub(super) fn ttl_error(app: &App) -> Option<&FieldError> {
     let panels = &app.panels.layout;
     let has_toolbar = !app.settings.is_embedded() && !panels.presenting;
-    // The popover and the setup form have TTL fields too, and show their own errors.
-    let has_other_form = app.selection().is_some() || panels.settings.is_some();
+    // The lock's tab has a TTL field too, and may be far from the toolbar.
+    let has_other_form = app.selection().is_some() || app.code_tab() == Some(Tab::Coordinator);
     if !has_toolbar || has_other_form {
         return None;
     }

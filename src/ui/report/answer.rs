@@ -6,11 +6,11 @@
 
 use crate::app::{App, Command, Place, Run, describe};
 use crate::ui::RELOAD_ADVICE;
-use crate::ui::dialogs::with_code;
 use crate::ui::explanation::headline;
 use crate::ui::shell::Reports;
 use crate::ui::timeline::use_width;
 use crate::ui::widgets::click;
+use crate::ui::widgets::with_code;
 use crate::web;
 use leaseline::analysis::assessment::{Card, DesignReport, Question};
 use leaseline::analysis::explore::{Answer, Rating, TestedAssumption};

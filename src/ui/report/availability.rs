@@ -7,8 +7,8 @@
 use super::code::{change_code, show_applied_change};
 use super::fixes::plain;
 use crate::app::{App, Command, Edit, describe};
-use crate::ui::dialogs::with_code;
 use crate::ui::shell::ShownReport;
+use crate::ui::widgets::with_code;
 use crate::ui::widgets::{TimeField, click, time_field};
 use leaseline::analysis::availability::{AvailabilityMetric, Figure, Proposal, Tuning};
 use leaseline::sim::time::Duration;

@@ -7,7 +7,7 @@
 use super::answer::answer_icon;
 use super::code::{change_code, show_applied_change};
 use crate::app::{App, Command, Edit, describe};
-use crate::ui::dialogs::with_code;
+use crate::ui::widgets::with_code;
 use leaseline::Answer;
 use leaseline::analysis::assessment::{DesignReport, Fix, READ_FIRST_ID};
 use leaseline::analysis::explore::Rating;

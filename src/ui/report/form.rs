@@ -6,9 +6,9 @@
 //! from which the app builds the scenario.
 
 use crate::app::{App, Basic, Command, DesignForm, Extras, Lock, Place, describe};
-use crate::ui::dialogs::{preset_notes, select_on_focus, with_code};
+use crate::ui::dialogs::select_on_focus;
 use crate::ui::request::{Reply, use_reply};
-use crate::ui::widgets::{Choice, click, compact_menu, input_text, menu};
+use crate::ui::widgets::{Choice, click, compact_menu, input_text, menu, preset_notes, with_code};
 use leaseline::Scenario;
 use leaseline::analysis::assessment::design_facts;
 use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};

@@ -14,8 +14,8 @@ mod form;
 mod read_modes;
 
 use crate::app::{App, Command, ShownScenario};
-use crate::ui::dialogs::with_code;
 use crate::ui::shell::{PageContext, ShownReport};
+use crate::ui::widgets::with_code;
 use leaseline::analysis::assessment::DesignReport;
 use leaseline::analysis::explore::Rating;
 use leaseline_draw::Shared;

@@ -6,11 +6,13 @@ use crate::app::{App, Card, Command, OpenLesson, Place, Ui};
 use crate::ui::NO_PLAYGROUND_QUERY;
 use crate::ui::dialogs::{
     ci_dialog, embed_dialog, export_dialog, help, share_dialog, standalone_dialog,
-    student_link_dialog, system_dialog,
+    student_link_dialog,
 };
 use crate::ui::explanation::verdict;
 use crate::ui::navigation::{HeaderProps, header};
-use crate::ui::playground::{cut_off_notice, editor, fencing_control, has_own_error, warnings};
+use crate::ui::playground::{
+    cut_off_notice, editor, fencing_control, has_own_error, warnings, with_code_panel,
+};
 use crate::ui::report::{actions, markdown_dialog};
 use crate::ui::shell::PageContext;
 use crate::ui::shell::files::open_selected_file;
@@ -66,10 +68,16 @@ fn verdict_row(app: &App, context: &PageContext) -> Html {
     }
 }
 
+fn workbench(app: &App, context: &PageContext) -> Html {
+    with_code_panel(app, context, editor(app, context))
+}
+
 /// Renders the embedded layout: timeline, verdict, fencing switch and play button.
 pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
     if app.settings.ui == Ui::Bare {
-        return html! { <main class="app frame bare">{ editor(app, context) }</main> };
+        return html! {
+            <main class="app frame bare">{ workbench(app, context) }{ notice(app, context) }</main>
+        };
     }
 
     let has_messages_switch = app.controls.as_ref().is_none_or(|controls| controls.view);
@@ -88,7 +96,7 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
                 if has_fencing_switch { { fencing_control(app, &context.dispatch) } }
             </header>
             { notice(app, context) }
-            { editor(app, context) }
+            { workbench(app, context) }
             { warnings(app) }
             <footer>
                 { verdict_row(app, context) }
@@ -111,7 +119,7 @@ pub(super) fn presentation(app: &App, context: &PageContext) -> Html {
             <h1 class="hidden">{ &app.scenario().title }</h1>
             { notice(app, context) }
             { verdict_row(app, context) }
-            { editor(app, context) }
+            { workbench(app, context) }
             <footer>
                 { playback_controls(app.viewport.playback.playing, &context.dispatch) }
                 { summary(app.shown().run(), app.now(), shows_cost) }
@@ -176,7 +184,6 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
             let marks = legend(&app.shown().plan().run_info, DRAWING_ID);
             dialog("Legend", "legend", dispatch, close_dialog(app), marks)
         }
-        Some(Card::SystemInfo) => system_dialog(app, dispatch),
         None => Html::default(),
     };
     html! { <>if panels.help { { help(panels, dispatch) } }{ open_dialog }</> }

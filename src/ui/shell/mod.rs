@@ -18,7 +18,7 @@ use crate::app::{App, Command, ComparedRun, Place};
 use crate::ui::dialogs::ScenarioFile;
 use crate::ui::examples::Examples;
 use crate::ui::lesson::{use_clicker, use_lesson_focus};
-use crate::ui::playground::playground;
+use crate::ui::playground::{playground, use_code_focus};
 use crate::ui::report::report;
 use crate::web;
 use effects::{
@@ -102,6 +102,7 @@ pub fn Page() -> Html {
     let announcement = use_announcement(&app);
     use_place_change(app.place());
     use_lesson_focus(&app);
+    use_code_focus(app.code_tab());
     use_animation(&app, &context.dispatch);
     use_attack_search(&app, &context.explorer, &context.dispatch);
     use_clicker(&app, &context.dispatch);

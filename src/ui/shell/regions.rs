@@ -8,15 +8,16 @@ use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
 /// The regions' CSS selectors, in reading order.
-const REGIONS: [&str; 10] = [
+const REGIONS: [&str; 11] = [
     ".top",
     ".intro",
     ".toolbar",
     ".stage",
     ".popover",
     ".tools",
+    ".code-panel",
     ".story",
-    ".all-settings",
+    ".source-sheet",
     ".design-form",
     ".findings-column",
 ];

@@ -47,6 +47,14 @@ fn Form(Props { shown, dispatch }: &Props) -> Html {
         dispatch.reform(move |_: MouseEvent| create.clone())
     });
 
+    let mut draft = leaseline::scenario::print(&shown.scenario);
+    draft["lesson"] = serde_json::json!({ "steps": [{ "say": "What happens here?" }] });
+    let text_dispatch = dispatch.clone();
+    let write_as_text = move |_| {
+        text_dispatch.emit(Command::Exercise(ExerciseCommand::Create(draft.to_string())));
+        text_dispatch.emit(Command::OpenText);
+    };
+
     let goals = Goal::ALL.iter().map(|&option| {
         let setter = goal.setter();
         html! {
@@ -91,6 +99,8 @@ fn Form(Props { shown, dispatch }: &Props) -> Html {
             <p class="row">
                 <button type="button" class="button primary" data-testid="create-exercise"
                     disabled={onclick.is_none()} {onclick}>{ "Create the exercise" }</button>
+                <button type="button" class="button" data-testid="write-exercise"
+                    onclick={write_as_text}>{ "Write it as text" }</button>
             </p>
             <p>{ "For questions, hints and more steps, edit it as text afterward." }</p>
         </div>

@@ -44,7 +44,7 @@ impl Controls {
                 }
             }
             None if props.can_edit => Self {
-                sliders: control::playground_sliders(&props.shown, props.selection),
+                sliders: control::playground_sliders(&props.shown, props.tab),
                 ..Self::default()
             },
             None => Self::default(),

@@ -19,10 +19,13 @@ mod keys;
 mod pointer;
 mod scene;
 mod size;
+mod spotlight;
 mod touch;
 
 pub(crate) use size::use_width;
 
+use crate::app::Tab;
+use crate::app::code::Spot;
 use crate::app::{Command, ComparedRun, FigureControls, Selection, ShownScenario, Tool};
 use crate::ui::lesson::LessonDrawing;
 use crate::web;
@@ -75,6 +78,12 @@ pub(crate) struct StageProps {
     /// The part of the scenario whose settings are open.
     #[prop_or_default]
     pub selection: Option<Selection>,
+    /// The selected tab of the code panel.
+    #[prop_or_default]
+    pub tab: Option<Tab>,
+    /// The parts of the drawing that belong to the line of code under the pointer.
+    #[prop_or_default]
+    pub spots: Vec<Spot>,
     /// The thing that a drag on a lane draws.
     #[prop_or(Tool::Pause)]
     pub tool: Tool,
@@ -204,13 +213,8 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let node = use_node_ref();
     let pinned_range = use_state_eq(|| None::<TimeRange>);
     let layout = props.layout(use_width(&node), *pinned_range);
-    let control_inputs = (
-        props.shown.clone(),
-        props.lesson.clone(),
-        props.can_edit,
-        props.is_edited,
-        props.selection,
-    );
+    let control_inputs =
+        (props.shown.clone(), props.lesson.clone(), props.can_edit, props.is_edited, props.tab);
     let controls = use_memo(control_inputs, |_| Controls::new(props));
     let scene = use_scene(props, &controls, layout);
     // Keys and fields preview edits too, but only a pointer pins the axis.
@@ -249,7 +253,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         before_drag,
         playhead: props.playhead_line(),
         selected: props.selection.and_then(Selection::item),
-        selected_lane: props.selection.and_then(|selection| selection.lane(&props.shown)),
+        selected_lane: props.tab.and_then(|tab| tab.lane(&props.shown)),
         // This describes the whole run, whose end is hidden during playback.
         original: if props.is_in_playback() { Rc::default() } else { outlines },
         differing: differing.unwrap_or_default(),
@@ -290,6 +294,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
             onfocusout={stage.callback(StageState::focus_out)}>
             { part(timeline_props, timeline) }
             { ghost.unwrap_or_default() }
+            { spotlight::spotlight(&scene, &props.spots) }
             { lesson_overlay.unwrap_or_default() }
             { lane_switch.unwrap_or_default() }
             { other_timeline.unwrap_or_default() }

@@ -34,7 +34,7 @@ const TOUCH_SLOP: f64 = 8.0;
 const MOUSE_SLOP: f64 = 5.0;
 
 /// The distance in drawing pixels from a line within which a click adds something to it.
-const LINE_REACH: f64 = 18.0;
+const LINE_REACH: f64 = 10.0;
 
 /// The wheel distance that zooms by a factor of e, in pixels.
 const WHEEL_ZOOM_DISTANCE: f64 = 200.0;
@@ -253,10 +253,8 @@ impl StageState {
     /// Returns what dragging and clicking do where there is no handle.
     fn lane_intent(&self, target: &Element, point: Point, x: f64) -> Intent {
         let StageProps { shown, tool, selection, embedded, .. } = &self.props;
-        let select =
-            |process| Intent::click(Command::Select(Some(Selection::from_lane(shown, process))));
         if let Some(process) = lane_name(target) {
-            return select(process);
+            return Intent::click(Command::Select(Some(Selection::from_lane(shown, process))));
         }
 
         // A click that closes a popover does nothing else. In an embed, a click may be meant only
@@ -279,11 +277,8 @@ impl StageState {
         if let Some(open) = open {
             return Intent::click(open);
         }
-        match self.scene.lane_at(point) {
-            Some(lane) if click_can_act => select(lane.process),
-            // `Rest` hides the playhead.
-            _ => Intent::click(Command::Rest),
-        }
+        // `Rest` hides the playhead.
+        Intent::click(Command::Rest)
     }
 
     /// Returns the position on a lane at `point`, if the current tool can draw there.

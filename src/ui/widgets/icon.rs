@@ -28,8 +28,6 @@ impl Icon {
     pub(crate) const PAUSE: Self = Self::solid("M4.5 3.5h2.6v9H4.5zM8.9 3.5h2.6v9H8.9z");
     pub(crate) const BACK: Self = Self { outline: "M4 4v8", solid: "M11 3.8v8.4L5.5 8z" };
     pub(crate) const FORWARD: Self = Self { outline: "M12 4v8", solid: "M5 3.8v8.4L10.5 8z" };
-    pub(crate) const COPY: Self = Self::outline("M6 6h7v7H6zM10 6V3H3v7h3");
-    pub(crate) const UP: Self = Self::outline("M8 13V3.5M4.5 7 8 3.5 11.5 7");
     pub(crate) const TEXT: Self = Self::outline("M4 2.5h8v11H4zM6 6h4M6 8.5h4M6 11h2.5");
     pub(crate) const PRESENT: Self =
         Self::outline("M2.5 6V2.5H6M10 2.5h3.5V6M13.5 10v3.5H10M6 13.5H2.5V10");
@@ -42,13 +40,9 @@ impl Icon {
         Self::outline("M5.6 6a2.4 2.4 0 1 1 3.6 2.1c-.8.5-1.2.9-1.2 1.9M8 12.4v.2");
     pub(crate) const MORE: Self =
         Self::solid("M3 6.8h2.4v2.4H3zM6.8 6.8h2.4v2.4H6.8zM10.6 6.8H13v2.4h-2.4z");
-    pub(crate) const SETTINGS: Self =
-        Self { outline: "M2.5 5h11M2.5 11h11", solid: "M4.5 3h3v4h-3zM9 9h3v4H9z" };
     pub(crate) const CLOSE: Self = Self::outline("m4 4 8 8M12 4l-8 8");
     pub(crate) const CHECK: Self = Self::outline("m3.5 8.5 3 3 6-7");
     pub(crate) const PLUS: Self = Self::outline("M8 3v10M3 8h10");
-    pub(crate) const TRASH: Self =
-        Self::outline("M3 4.5h10M6.5 4.5v-1h3v1M4.5 4.5l.6 8.5h5.8l.6-8.5M7 7v4M9 7v4");
     pub(crate) const RESET: Self = Self::outline("M3.5 3v3.5H7M3.7 6.3a5 5 0 1 1-.6 3");
 
     const fn outline(path: &'static str) -> Self {

@@ -46,20 +46,8 @@ pub(crate) fn keyword_menu<T: Keyword>(
     name: impl Fn(T) -> String,
     onchoose: Callback<T>,
 ) -> Html {
-    filtered_keyword_menu(label, testid, value, |_| true, name, onchoose)
-}
-
-/// Renders a [`keyword_menu`] with only the values that satisfy `is_available`.
-pub(crate) fn filtered_keyword_menu<T: Keyword>(
-    label: impl Into<AttrValue>,
-    testid: &'static str,
-    value: T,
-    is_available: impl Fn(T) -> bool,
-    name: impl Fn(T) -> String,
-    onchoose: Callback<T>,
-) -> Html {
-    let available = T::VALUES.iter().filter(|option| is_available(**option));
-    let choices = available.map(|option| Choice::new(option.as_keyword(), name(*option))).collect();
+    let choices =
+        T::VALUES.iter().map(|option| Choice::new(option.as_keyword(), name(*option))).collect();
     let onchoose = Callback::from(move |keyword: String| {
         if let Some(value) = T::from_keyword(&keyword) {
             onchoose.emit(value);
@@ -92,7 +80,7 @@ pub(crate) fn compact_menu(
 
 /// Returns a `change` handler that reports the selection and resets the menu to `value`, because
 /// the app may reject the change. If the app accepts it, the next render shows the new value.
-pub(crate) fn on_select(value: &str, onchoose: impl Fn(String) + 'static) -> Callback<Event> {
+fn on_select(value: &str, onchoose: impl Fn(String) + 'static) -> Callback<Event> {
     let value = value.to_owned();
     Callback::from(move |event: Event| {
         let select = event.target_unchecked_into::<HtmlSelectElement>();

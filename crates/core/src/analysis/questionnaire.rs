@@ -640,7 +640,8 @@ fn counterexample(design: &Scenario) -> Option<Scenario> {
     let mut explorer = Explorer::new(design, options).ok()?;
     while explorer.answer() != Answer::Lucky && explorer.step(STEP_RECORDS) {}
 
-    let example = explorer.conclusion().counterexample?;
+    let conclusion = explorer.conclusion();
+    let example = conclusion.illustration.or(conclusion.counterexample)?;
     // The form could not show a schedule that adds a client or moves a start.
     if bare_design(&example) != bare_design(design) && Questionnaire::describing(design).is_some() {
         return None;

@@ -149,6 +149,12 @@ impl Service {
         (self.system.machine)().features(&self.resolved())
     }
 
+    /// Returns whether the clients are workers that compete for one job.
+    #[doc(hidden)]
+    pub fn is_job_queue(&self) -> bool {
+        self.features().release_completes_job
+    }
+
     /// Returns the TTL that the service grants to a client that requests `ttl`.
     pub(crate) fn granted_ttl(&self, ttl: Ttl) -> Ttl {
         (self.system.machine)().granted_ttl(&self.resolved(), ttl)

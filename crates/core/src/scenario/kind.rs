@@ -64,7 +64,8 @@ impl Scenario {
 
     /// Returns the index of the resource that applies `write`. Returns `None` for a Raft group's
     /// own register and for an unknown resource.
-    pub(crate) fn resource_written_by(&self, write: &Write) -> Option<usize> {
+    #[doc(hidden)]
+    pub fn resource_written_by(&self, write: &Write) -> Option<usize> {
         let name = match (&write.to, &self.group) {
             (Some(name), _) => name,
             (None, Some(group)) => group.writes_to.as_ref()?,

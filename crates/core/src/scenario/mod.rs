@@ -71,7 +71,7 @@ pub use {
     },
     names::message_client,
     preset::{PresetCase, PresetRemedy, PresetRule, PresetSetting, Template},
-    program::{step_names, step_path},
+    program::{step_count, step_names, step_path},
     start_time::FirstClient,
     validate::{MAX_FAULTS, MAX_STEPS, SettingsError, settings_error},
 };

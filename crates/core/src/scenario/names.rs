@@ -27,7 +27,7 @@ const NAME_PATTERN: &str = r"^[^#\s\x00-\x1f]([^#\x00-\x1f]*[^#\s\x00-\x1f])?$";
 )]
 #[serde(transparent)]
 #[schemars(!transparent, extend(
-    "x-kind" = "process", "minLength" = 1, "maxLength" = MAX_NAME_CHARS, "pattern" = NAME_PATTERN,
+    "minLength" = 1, "maxLength" = MAX_NAME_CHARS, "pattern" = NAME_PATTERN,
 ))]
 pub struct ProcessName(String);
 

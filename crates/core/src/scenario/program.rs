@@ -4,6 +4,8 @@
 //! `every` also gets *timing operations*, one before each round. For example, two rounds of a read
 //! and a write become `RepeatStart, read#1, write#1, AwaitIteration, read#2, write#2`.
 
+use std::ops::ControlFlow;
+
 use crate::scenario::names::parse_ordinal;
 use crate::scenario::{Action, Client, Step};
 use crate::sim::id::StepId;
@@ -67,7 +69,8 @@ impl Action {
     }
 
     /// Returns the request kind under which the action's messages are numbered.
-    const fn request(&self) -> Option<RequestKind> {
+    #[doc(hidden)]
+    pub const fn request(&self) -> Option<RequestKind> {
         match self {
             Self::Acquire { .. } | Self::TryAcquire { .. } => Some(RequestKind::Acquire),
             Self::Check(_) => Some(RequestKind::Check),
@@ -82,8 +85,8 @@ impl Action {
 
 /// Counts the steps of a program with its repeats unrolled.
 ///
-/// An empty round counts as one step, so that the count also bounds the work of [`flatten`].
-pub(crate) fn step_count(steps: &[Step]) -> u64 {
+/// An empty round counts as one step, so that the count also bounds the work of unrolling.
+pub fn step_count(steps: &[Step]) -> u64 {
     steps.iter().fold(0, |sum: u64, step| {
         sum.saturating_add(match &step.action {
             Action::Repeat { times, steps, .. } => {
@@ -143,15 +146,15 @@ fn unroll_step<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16, slot
 /// repeat. Returns `None` if `step` is out of range or is a repeat's timing operation.
 pub fn step_path(client: &Client, step: StepId) -> Option<Vec<usize>> {
     let mut remaining = step.index();
-    find_path(&client.steps, &mut remaining)
+    find_path(&client.steps, &mut remaining).break_value()?
 }
 
-/// Skips `remaining` operations, counting it down, and returns the path of the next one.
-fn find_path(steps: &[Step], remaining: &mut usize) -> Option<Vec<usize>> {
+/// Skips `remaining` operations, counting it down, and breaks with the path of the next one.
+fn find_path(steps: &[Step], remaining: &mut usize) -> ControlFlow<Option<Vec<usize>>> {
     for (index, step) in steps.iter().enumerate() {
         let Action::Repeat { times, every, steps: round } = &step.action else {
             if *remaining == 0 {
-                return Some(vec![index]);
+                return ControlFlow::Break(Some(vec![index]));
             }
             *remaining -= 1;
             continue;
@@ -160,15 +163,13 @@ fn find_path(steps: &[Step], remaining: &mut usize) -> Option<Vec<usize>> {
             // With `every`, each round starts with a `RepeatStart` or `AwaitIteration` operation.
             // If that is the operation to find, it has no path.
             if every.is_some() {
-                *remaining = remaining.checked_sub(1)?;
+                let Some(rest) = remaining.checked_sub(1) else { return ControlFlow::Break(None) };
+                *remaining = rest;
             }
-            if let Some(mut inner) = find_path(round, remaining) {
-                inner.insert(0, index);
-                return Some(inner);
-            }
+            find_path(round, remaining).map_break(|inner| Some([vec![index], inner?].concat()))?;
         }
     }
-    None
+    ControlFlow::Continue(())
 }
 
 /// Returns the index of the step that `reference` names by label or kind, as in `write#2`. The

@@ -49,8 +49,7 @@ pub(super) fn lane(props: &LaneProps) -> Html {
             if let Some(area) = props.name_area {
                 <g class={classes!("lane-name", props.is_selected.then_some("is-selected"))}
                     data-lane={process.clone()} data-testid={format!("name-{name}")}
-                    role="button" tabindex="0" aria-haspopup="dialog"
-                    aria-label={format!("Settings of {name}")}>
+                    role="button" tabindex="0" aria-label={format!("Settings of {name}")}>
                     { rect(area, size::GAP_M, "") }
                 </g>
             }

@@ -129,7 +129,7 @@ impl Span {
     }
 
     /// Returns the span with a margin added at both edges.
-    pub(crate) fn grown(self, margin: Px) -> Self {
+    pub fn grown(self, margin: Px) -> Self {
         Self::new(self.start - margin, self.end + margin)
     }
 
@@ -212,7 +212,7 @@ impl Area {
     }
 
     /// Creates a rectangle from two opposite corners, in any order.
-    pub(crate) fn between(a: Point, b: Point) -> Self {
+    pub fn between(a: Point, b: Point) -> Self {
         let x = a.x.min(b.x);
         let y = a.y.min(b.y);
         Self { x, y, w: a.x.max(b.x) - x, h: a.y.max(b.y) - y }
@@ -229,7 +229,7 @@ impl Area {
     }
 
     /// Returns the rectangle with a margin added on every side.
-    pub(crate) fn grown(self, margin: Px) -> Self {
+    pub fn grown(self, margin: Px) -> Self {
         Self {
             x: self.x - margin,
             y: self.y - margin,

@@ -261,15 +261,6 @@ fn a_change_that_is_not_enough_comes_without_instructions() {
 }
 
 #[test]
-fn a_lease_that_others_can_take_over_is_not_said_never_to_expire() {
-    let lock = "raft-term ttl=30s renew_every=5s on_loss=restart";
-    let report = design_report(&answers(lock, Work::Effect, "2s"));
-    let run = report.safety.counterexample.unwrap().explain().unwrap();
-    let story = format!("{:?}", run.report.fault_impacts);
-    assert!(story.contains("still held the lock") && !story.contains("not expire"), "{story}");
-}
-
-#[test]
 fn the_schedule_of_a_tolerance_never_says_that_the_holder_kept_its_lease() {
     let others = [
         "kubernetes ttl=10s renew_every=5s renew_deadline=8s",

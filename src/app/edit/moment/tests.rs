@@ -56,17 +56,11 @@ fn a_client_may_start_before_the_run() {
 }
 
 #[test]
-fn the_setup_form_accepts_timestamps_and_end_times() {
+fn an_instant_at_any_path_accepts_a_timestamp() {
     let mut app = page("kubernetes-split-brain");
-    let pause = Path::default().key("clients").item(0).key("pauses").item(0);
-    for (path, text, end) in [
-        (Path::default().key("until"), "03:00:45", "03:00:28"),
-        (pause.key("until"), "03:00:30", "03:00:30"),
-        (pause.key("until"), "31s", "03:00:31"),
-    ] {
-        app.apply(Command::Edit(Edit::Value(path, ValueEdit::Put(text.into()))));
-        assert_eq!(shown(&app, END), end);
-    }
+    let edit = Edit::Value(Path::default().key("until"), ValueEdit::Put("03:00:45".into()));
+    app.apply(Command::Edit(edit));
+    assert_eq!(app.scenario().until, Some(Instant::from_micros(45_000_000)));
 }
 
 #[test]

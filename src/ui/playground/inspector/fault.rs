@@ -1,10 +1,14 @@
 //! The settings of a fault, a leader transfer and a clock jump.
 
-use super::{Fields, moment, text_field};
+use super::{Fields, moment, put_duration};
 use crate::app::edit::{Moment, Period};
-use crate::app::{App, Command, Edit, FaultEdit, Path, ShownScenario};
+use crate::app::{
+    App, Command, Edit, FaultEdit, Path, Selection, ShownScenario, ValueEdit, describe,
+};
+use crate::ui::playground::fields::{Input, text_field};
 use crate::ui::widgets::{TimeField, click, time_field};
 use leaseline::scenario::{Fault, print};
+use leaseline::sim::time::{Duration, Offset};
 use leaseline::trace::FaultInfo;
 use yew::prelude::*;
 
@@ -16,7 +20,8 @@ pub(super) fn info(shown: &ShownScenario, index: usize) -> Option<&FaultInfo> {
 }
 
 /// Returns the fields of the scenario's fault at `index`.
-pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index: usize) -> Fields {
+pub(super) fn fields(app: &App, dispatch: &Callback<Command>, index: usize) -> Fields {
+    let shown = app.shown();
     // A fault of a message has no time. It is edited through that message.
     let Some(time) = shown.scenario.faults.get(index).and_then(Fault::time) else {
         return Fields::default();
@@ -25,7 +30,8 @@ pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index:
     let start_field =
         |label| moment::field(shown, dispatch, label, "fault-start", Moment::Start(period));
     if info(shown, index).is_some_and(|info| info.is_instantaneous) {
-        return Fields { usual: start_field("at"), ..Fields::default() };
+        let usual = html! { <>{ start_field("at") }{ size_field(app, dispatch, index) }</> };
+        return Fields { usual, ..Fields::default() };
     }
 
     // A fault without a duration is permanent.
@@ -42,11 +48,39 @@ pub(super) fn fields(shown: &ShownScenario, dispatch: &Callback<Command>, index:
             <>
                 { start_field("from") }
                 { time_field(duration_field, preview, dispatch) }
+                { size_field(app, dispatch, index) }
                 { clean_switch(shown, dispatch, index) }
             </>
         },
         more: moment::field(shown, dispatch, "Ends at", "fault-end", Moment::End(period)),
     }
+}
+
+/// Renders the input for the size of a fault, if it has one besides its duration.
+fn size_field(app: &App, dispatch: &Callback<Command>, index: usize) -> Html {
+    let path = Selection::Fault(index).path(app.scenario());
+    match app.scenario().faults[index] {
+        Fault::Slow { one_way, .. } => {
+            let field = TimeField::new("messages take", "fault-size", Some(one_way));
+            time_field(field, put_duration(dispatch, path.key("slow").key("one_way")), dispatch)
+        }
+        Fault::Service { by: Some(by), .. } => jump_field(by, path.key("by"), dispatch),
+        _ => Html::default(),
+    }
+}
+
+/// Renders the input for the size of a clock jump, which is negative for a jump back.
+fn jump_field(by: Offset, path: Path, dispatch: &Callback<Command>) -> Html {
+    let sign = if by.micros() < 0 { "-" } else { "" };
+    let seconds = describe::format_seconds(Duration::from_micros(by.micros().unsigned_abs()));
+    let input =
+        Input { unit: Some("s"), ..Input::new("by", "jump-by", format!("{sign}{seconds}")) };
+    input.render(dispatch, move |text| {
+        let sign = if text.starts_with(['-', '−']) { "-" } else { "" };
+        let size = describe::parse_duration_input(text.trim_start_matches(['+', '-', '−']))
+            .or(Err("seconds, such as 5 or -5"))?;
+        Ok(Edit::Value(path.clone(), ValueEdit::Put(format!("{sign}{size}").into())))
+    })
 }
 
 /// Renders the choice between a crash and a clean shutdown, if the fault can be either.
@@ -80,16 +114,23 @@ pub(super) fn transfer_fields(
     Fields { usual, ..Fields::default() }
 }
 
-/// Returns the fields of the clock jump at `path`.
-pub(super) fn clock_jump_fields(app: &App, dispatch: &Callback<Command>, path: &Path) -> Fields {
-    let json = print(app.scenario());
-    let field = |key: &'static str, testid| {
-        let path = path.key(key);
-        let value = path.get(&json).and_then(|value| value.as_str()).unwrap_or_default();
-        text_field(app, dispatch, key, testid, path.clone(), value)
+/// Returns the fields of a client's clock jump at `index`.
+pub(super) fn clock_jump_fields(
+    app: &App,
+    dispatch: &Callback<Command>,
+    client: usize,
+    index: usize,
+) -> Fields {
+    let scenario = app.scenario();
+    let path = Selection::ClockJump { client, index }.path(scenario);
+    let json = print(scenario);
+    let at = path.key("at").get(&json).and_then(|value| value.as_str()).unwrap_or_default();
+    let by = scenario.clients[client].clock.steps[index].by;
+    let usual = html! {
+        <>
+            { text_field(app, dispatch, "at", "jump-at", path.key("at"), at) }
+            { jump_field(by, path.key("by"), dispatch) }
+        </>
     };
-    Fields {
-        usual: html! { <>{ field("at", "jump-at") }{ field("by", "jump-by") }</> },
-        ..Fields::default()
-    }
+    Fields { usual, ..Fields::default() }
 }

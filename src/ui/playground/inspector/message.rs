@@ -4,6 +4,7 @@ use super::{Fields, amount_field, text_field, toggle};
 use crate::app::edit::message_faults;
 use crate::app::edit::program::{json_path, step_at};
 use crate::app::{App, Command, Edit, MessageEdit, sending_step};
+use crate::ui::playground::fields::Input;
 use crate::ui::widgets::{TimeField, click, time_field};
 use leaseline::scenario::{Action, step_path};
 use leaseline::sim::protocol::MessageName;
@@ -30,6 +31,13 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
     let is_duplicated = faults.duplicate_after.is_some();
     let duplicate = MessageEdit::Duplicate((!is_duplicated).then_some(DUPLICATE_DELAY));
     let lose = MessageEdit::Lost(!faults.lost);
+    let repeat_delay = TimeField {
+        min: Duration::from_millis(1),
+        ..TimeField::new("again after", "message-again-after", faults.duplicate_after)
+    };
+    let preview_repeat = dispatch.reform(move |after| {
+        Command::Preview(Edit::Message(message, MessageEdit::Duplicate(Some(after))))
+    });
     let usual = html! {
         <>
             { value_field(app, dispatch, message) }
@@ -37,6 +45,7 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
             <span class="line-break" />
             { toggle("Lose it", "message-lost", faults.lost, onclick(lose)) }
             { toggle("Duplicate it", "message-again", is_duplicated, onclick(duplicate)) }
+            if is_duplicated { { time_field(repeat_delay, preview_repeat, dispatch) } }
         </>
     };
 
@@ -54,7 +63,9 @@ fn value_field(app: &App, dispatch: &Callback<Command>, message: MessageName) ->
 
     let path = json_path(scenario, index, step)?.key("write");
     Some(match write.add {
-        Some(_) => amount_field("adds", "step-add", path.key("add"), write.add, dispatch),
+        Some(amount) => {
+            amount_field(Input::new("adds", "step-add", amount), path.key("add"), dispatch)
+        }
         None => {
             text_field(app, dispatch, "writes", "message-value", path.key("value"), &write.value)
         }

@@ -22,7 +22,7 @@ const TRANSFER_STEP: Duration = Duration::from_millis(10);
 ///
 /// Half of a timestamp means nothing, so the text is checked only when the user confirms it. The
 /// field is empty if the event never happens.
-pub(super) fn field(
+pub(crate) fn field(
     shown: &ShownScenario,
     dispatch: &Callback<Command>,
     label: &'static str,

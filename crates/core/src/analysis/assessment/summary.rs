@@ -76,7 +76,7 @@ impl DesignReport {
         self.safety.counterexample.as_ref() == Some(&incident.scenario)
     }
 
-    /// Returns the exact timing of the smallest fault that does harm, as a sentence or two.
+    /// Returns the exact timing of the counterexample, as a sentence or two.
     pub(super) fn timing(&self) -> Option<String> {
         let timing = self.safety.timing.as_ref()?;
         let lead = if self.incident.is_some() { "Another run does harm too. " } else { "" };

@@ -29,6 +29,9 @@ pub struct Conclusion {
     pub coverage: Coverage,
     /// The harmful schedule closest to the scenario, as a scenario of its own.
     pub counterexample: Option<Scenario>,
+    /// A schedule that does the same harm, chosen to be read from a drawing: it has round numbers, and
+    /// its decisive events are apart where the design allows that. `None` until the search has ended.
+    pub illustration: Option<Scenario>,
 }
 
 /// The role that a scenario's own pauses and faults play in its harm.
@@ -97,6 +100,7 @@ impl Search {
             assumes,
             coverage: self.coverage(),
             counterexample: example.map(|example| example.scenario(self.harness_of(&example))),
+            illustration: self.illustration.as_ref().map(|it| it.scenario(self.harness_of(it))),
         }
     }
 

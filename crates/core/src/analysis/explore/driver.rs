@@ -203,8 +203,11 @@ impl Explorer {
     /// Moves on after every task has finished.
     fn start_next_tasks(&mut self) {
         if self.phase != Phase::Search {
+            self.illustrate_assumptions();
             self.phase = Phase::Done;
         } else if !self.continue_search() {
+            let nearest = self.search.stats.nearest.as_ref();
+            self.search.illustration = nearest.map(|it| self.search.illustrate(it, None));
             self.start_assumption_races();
             self.phase = Phase::Assumptions;
         }
@@ -235,6 +238,15 @@ impl Explorer {
 
         self.sampler = self.search.sampler(budget);
         self.sampler.is_some()
+    }
+
+    fn illustrate_assumptions(&mut self) {
+        let assumptions = &self.search.guarantee.assumptions;
+        for (assumption, races) in assumptions.iter().zip(&mut self.assumption_races) {
+            if let Some(example) = &mut races.counterexample {
+                *example = self.search.illustrate(example, Some(assumption.breach));
+            }
+        }
     }
 
     fn start_assumption_races(&mut self) {

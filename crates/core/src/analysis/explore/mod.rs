@@ -25,6 +25,7 @@ mod describe;
 mod driver;
 mod families;
 mod harness;
+mod illustration;
 mod moves;
 mod options;
 mod order;

@@ -61,7 +61,8 @@ pub struct Safety {
     /// The reason for the rating, in one or two sentences. For [`Rating::Lucky`], it names the
     /// smallest harmful fault that the search found.
     pub sentence: String,
-    /// A run that does harm, if one was found.
+    /// A run that does harm, if one was found. To be easy to read, its faults may be larger than the
+    /// smallest one.
     pub counterexample: Option<Scenario>,
     /// A run in which some client's write never takes effect, if that is the reason for
     /// [`Rating::Broken`].
@@ -113,14 +114,17 @@ impl Search {
             }
             (Rating::Lucky, Some(example), _) => {
                 safety.sentence = self.describe_luck(example);
-                safety.counterexample = Some(example.scenario(self.harness_of(example)));
+                let shown = self.illustration.as_ref().unwrap_or(example);
+                safety.counterexample = Some(shown.scenario(self.harness_of(shown)));
                 let describer = self.describer_for(example);
                 // The sentence falls back on the exact timing if the faults have no short
                 // description.
                 let omits_timing =
                     self.blames_entered_faults() || describer.short_weakness(example).is_some();
-                let adds_detail = omits_timing && !example.moves.is_empty();
-                safety.timing = adds_detail.then(|| describer.counterexample(example));
+                let adds_detail =
+                    (omits_timing || shown.moves != example.moves) && !example.moves.is_empty();
+                safety.timing =
+                    adds_detail.then(|| self.describer_for(shown).counterexample(shown));
             }
             (Rating::Protected, ..) => {
                 safety.sentence = self.describe_protection();

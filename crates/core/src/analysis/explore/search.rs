@@ -51,6 +51,8 @@ pub(super) struct Search {
     /// The clients that can never make progress. They are looked for only if neither baseline does
     /// harm.
     pub(super) blocked: Option<Blocked>,
+    /// A clearer version of the nearest counterexample, once the whole search has ended.
+    pub(super) illustration: Option<Counterexample>,
     /// The races, until they have ended.
     races: Option<Races>,
     /// Whether the first counterexample ends the search.
@@ -239,6 +241,7 @@ impl Search {
             runner: Runner::new(&guarantee, &[]),
             guarantee,
             blocked: None,
+            illustration: None,
             races: None,
             stops_at_harm: false,
             max_records,

@@ -7,9 +7,9 @@ use crate::model::service::connections::{
 use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Tokens};
 use crate::model::service::record::{ADMIN_RELEASE, FAILOVER};
 use crate::model::service::{
-    AUTOCOMMIT, ClusterSize, CodeLine, CodeValue, Description, Effects, FaultEffect, Features,
-    IDLE_TIMEOUT, KeywordSetting, Machine, Node, Owner, Requester, ServiceFault, ServiceSettings,
-    SystemSetting, Vocabulary, notify_about_grant,
+    AUTOCOMMIT, ClusterSize, Description, Effects, FaultEffect, Features, IDLE_TIMEOUT,
+    KeywordSetting, Machine, Node, Owner, Requester, ServiceFault, ServiceSettings, SystemSetting,
+    Vocabulary, notify_about_grant,
 };
 use crate::sim::id::{FencingToken, GrantId, IdentityId, ProcessId};
 use crate::sim::kernel::{Effect, Label, Readings, Thread, Wake, When};
@@ -93,12 +93,6 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     faults: &[ADMIN_RELEASE, CRASH, FAILOVER],
     nodes: ClusterSize { default: 1, max: 9 },
-    acquire_code: &[
-        CodeLine::showing("SELECT pg_advisory_lock(1);", CodeValue::Granted),
-        CodeLine::plain("-- or, without waiting:"),
-        CodeLine::showing("SELECT pg_try_advisory_lock(1);", CodeValue::HeldBy),
-    ],
-    renew_code: &[],
     machine: || Box::new(AdvisoryLock::default()),
     vocabulary: Vocabulary {
         ttl: Some("idle timeout"),

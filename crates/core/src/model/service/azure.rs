@@ -4,8 +4,8 @@
 use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Tokens};
 use crate::model::service::record::{AtExpiry, Hooks, Record, Rules};
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect, Node, Owner,
-    ServiceFault, SystemSetting, Vocabulary,
+    ClusterSize, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
+    SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{ErrorNames, LeaseSettings, RenewalMode, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -71,16 +71,6 @@ pub(super) const DESCRIPTION: Description = Description {
     }],
     faults: &[BREAK_LEASE],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::plain("PUT blob?comp=lease"),
-        CodeLine::showing("x-ms-lease-action: acquire", CodeValue::HeldBy),
-        CodeLine::showing("x-ms-proposed-lease-id: <id>", CodeValue::Granted),
-        CodeLine::showing("x-ms-lease-duration: <15 to 60, or -1>", CodeValue::Expires),
-    ],
-    renew_code: &[
-        CodeLine::showing("x-ms-lease-action: renew", CodeValue::Expires),
-        CodeLine::showing("x-ms-lease-id: <id>", CodeValue::RenewalDenied),
-    ],
     machine: || {
         Record::machine(|_| Rules {
             is_writable_when_free: true,

@@ -8,8 +8,8 @@ use crate::model::service::sessions::{
     ExpiredWaiter, Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource,
 };
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, KeywordSetting, Node,
-    Owner, Requester, ServiceSettings, SystemSetting, Vocabulary,
+    ClusterSize, ConfigError, Description, Effects, KeywordSetting, Node, Owner, Requester,
+    ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{ErrorNames, LeaseSettings, LossDetection, Payload, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -98,20 +98,6 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_RECORD],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::plain("fn acquire(key, session) {"),
-        CodeLine::showing("    if key.session != None { return false }", CodeValue::HeldBy),
-        CodeLine::plain("    if now < key.lock_delay_until { return false }"),
-        CodeLine::showing("    key.session = session; key.lock_index += 1;", CodeValue::Granted),
-        CodeLine::plain("    return true"),
-        CodeLine::plain("}"),
-    ],
-    renew_code: &[
-        CodeLine::plain("fn renew(session) {"),
-        CodeLine::showing("    if !exists(session) { return 404 }", CodeValue::RenewalDenied),
-        CodeLine::showing("    session.ends = now + 2 * ttl;", CodeValue::Expires),
-        CodeLine::plain("}"),
-    ],
     machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {
         ttl: Some("session TTL"),

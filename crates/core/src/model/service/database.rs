@@ -8,8 +8,7 @@ use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, NotR
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
 use crate::model::service::transactions::Transactions;
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, KeywordSetting, Owner, ServiceSettings,
-    SystemSetting, Vocabulary,
+    ClusterSize, Description, KeywordSetting, Owner, ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -46,28 +45,6 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[STAMPED_BY, COMPARED_BY, VERSION_COLUMN, REENTRANT, AUTOCOMMIT, MIN_HOLD],
     faults: &[ADMIN_RELEASE, DELETE_RECORD, FAILOVER],
     nodes: ClusterSize { default: 1, max: 5 },
-    acquire_code: &[
-        CodeLine::showing(
-            "UPDATE lease SET holder = :client, version = version + 1,",
-            CodeValue::Granted,
-        ),
-        CodeLine::showing("    expires = clock_timestamp() + :ttl", CodeValue::Expires),
-        CodeLine::showing(
-            "WHERE expires <= clock_timestamp() OR holder = :client",
-            CodeValue::HeldBy,
-        ),
-        CodeLine::plain("RETURNING version"),
-    ],
-    renew_code: &[
-        CodeLine::showing(
-            "UPDATE lease SET expires = clock_timestamp() + :ttl",
-            CodeValue::Expires,
-        ),
-        CodeLine::showing(
-            "WHERE version = :version AND expires > clock_timestamp()",
-            CodeValue::RenewalDenied,
-        ),
-    ],
     machine: || {
         Transactions::machine(|settings| {
             Rules {

@@ -47,10 +47,6 @@ pub struct Description {
     pub(crate) faults: &'static [ServiceFault],
     /// The default and maximum number of nodes.
     pub nodes: ClusterSize,
-    /// Pseudocode for handling a lock request.
-    pub acquire_code: &'static [CodeLine],
-    /// Pseudocode for handling a renewal.
-    pub renew_code: &'static [CodeLine],
     /// Creates the state machine of one node.
     pub(crate) machine: fn() -> Box<dyn Machine>,
     /// The wording that remedies use for this system.
@@ -106,38 +102,6 @@ pub(crate) struct ConfigError {
     pub(crate) settings: &'static [&'static str],
     /// The system's own message, with the offending values.
     pub(crate) message: String,
-}
-
-/// A line of pseudocode.
-#[derive(Clone, Copy, Debug)]
-pub struct CodeLine {
-    /// The code, with its indentation.
-    pub text: &'static str,
-    /// The value shown next to the line while it executes.
-    pub value: Option<CodeValue>,
-}
-
-impl CodeLine {
-    pub(super) const fn plain(text: &'static str) -> Self {
-        Self { text, value: None }
-    }
-
-    pub(super) const fn showing(text: &'static str, value: CodeValue) -> Self {
-        Self { text, value: Some(value) }
-    }
-}
-
-/// A value shown next to a line of pseudocode.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum CodeValue {
-    /// The current holder and its expiry, when a request is denied.
-    HeldBy,
-    /// The new holder and its token.
-    Granted,
-    /// The new expiry, after a grant or renewal.
-    Expires,
-    /// The client whose renewal was denied.
-    RenewalDenied,
 }
 
 /// A fault of the lock service itself.

@@ -4,8 +4,7 @@ use crate::model::service::cas_store::{CasStore, Rules};
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::DELETE_RECORD;
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, ConfigError, Description, KeywordSetting, Owner,
-    SystemSetting, Vocabulary,
+    ClusterSize, ConfigError, Description, KeywordSetting, Owner, SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{
     CountedFrom, ErrorNames, LeaseSettings, LocalCheck, LossDetection, OnDeniedRenewal,
@@ -64,17 +63,6 @@ pub(super) const DESCRIPTION: Description = Description {
     }],
     faults: &[DELETE_RECORD],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::plain("item = getItem(key)"),
-        CodeLine::plain("if (item.version != seen) { seen = item.version; since = now }"),
-        CodeLine::showing("if (now < since + item.lease) return", CodeValue::HeldBy),
-        CodeLine::showing("putItem(owner = me, version = random())", CodeValue::Granted),
-        CodeLine::showing("    // only if version = seen", CodeValue::Expires),
-    ],
-    renew_code: &[
-        CodeLine::showing("updateItem(version = random())", CodeValue::Expires),
-        CodeLine::showing("    // only if owner = me and version = mine", CodeValue::RenewalDenied),
-    ],
     machine: || {
         CasStore::machine(Rules {
             ttl_unit: Duration::from_millis(1),

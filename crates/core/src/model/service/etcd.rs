@@ -8,8 +8,7 @@ use crate::model::service::sessions::{
     ExpiredWaiter, Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, TokenSource,
 };
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, Effects, Owner, ServiceSettings, SystemSetting,
-    Vocabulary,
+    ClusterSize, Description, Effects, Owner, ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::kernel::Readings;
 use crate::sim::protocol::{
@@ -60,19 +59,6 @@ pub(super) const DESCRIPTION: Description = Description {
     }],
     faults: &[LEADER_CHANGE, OLD_LEADER, EVICT, ADMIN_RELEASE],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::plain("put(prefix + lease, lease);"),
-        CodeLine::showing("while let Some(older) = key_before(mine) {", CodeValue::HeldBy),
-        CodeLine::plain("    wait_until_deleted(older);"),
-        CodeLine::plain("}"),
-        CodeLine::showing("return mine.create_revision", CodeValue::Granted),
-    ],
-    renew_code: &[
-        CodeLine::plain("fn keep_alive(lease) {"),
-        CodeLine::showing("    if now >= lease.expiry { return ttl 0 }", CodeValue::RenewalDenied),
-        CodeLine::showing("    lease.expiry = now + ttl;", CodeValue::Expires),
-        CodeLine::plain("}"),
-    ],
     machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {
         own_store_snippet: Some("Check it in etcd itself"),

@@ -5,7 +5,7 @@ use crate::model::service::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, RESTART_WITHOUT_STATE, Record, Rules,
 };
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
-use crate::model::service::{ClusterSize, CodeLine, CodeValue, Description, Owner, Vocabulary};
+use crate::model::service::{ClusterSize, Description, Owner, Vocabulary};
 use crate::sim::protocol::{ErrorNames, LeaseSettings, Transport, Ttl};
 use crate::sim::time::Duration;
 
@@ -37,23 +37,6 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[STAMPED_BY, COMPARED_BY],
     faults: &[RESTART_WITHOUT_STATE, EVICT, ADMIN_RELEASE, DELETE_RECORD],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::plain("fn acquire(client) {"),
-        CodeLine::showing("    if held && now < expires { return Denied }", CodeValue::HeldBy),
-        CodeLine::showing("    token += 1; holder = client;", CodeValue::Granted),
-        CodeLine::showing("    expires = now + ttl;", CodeValue::Expires),
-        CodeLine::plain("    return Granted(token)"),
-        CodeLine::plain("}"),
-    ],
-    renew_code: &[
-        CodeLine::plain("fn renew(lease) {"),
-        CodeLine::showing(
-            "    if !held || lease != current { return Denied }",
-            CodeValue::RenewalDenied,
-        ),
-        CodeLine::showing("    expires = now + ttl; return Renewed", CodeValue::Expires),
-        CodeLine::plain("}"),
-    ],
     machine: || Record::machine(|settings| Rules::DEFAULT.with_timestamp(settings)),
     vocabulary: Vocabulary { server_clock_settings: SERVER_CLOCK_SETTINGS, ..Vocabulary::DEFAULT },
 };

@@ -4,8 +4,8 @@
 
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, Features, Machine, Node,
-    Owner, Requester, ServiceSettings, SystemSetting, Vocabulary, note_until,
+    ClusterSize, ConfigError, Description, Effects, Features, Machine, Node, Owner, Requester,
+    ServiceSettings, SystemSetting, Vocabulary, note_until,
 };
 use crate::sim::id::GrantId;
 use crate::sim::kernel::{Effect, Wake, When};
@@ -57,20 +57,6 @@ pub(super) const DESCRIPTION: Description = Description {
     }],
     faults: &[],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::plain("fn receive() {"),
-        CodeLine::showing("    if done || now < hidden_until { return Empty }", CodeValue::HeldBy),
-        CodeLine::showing("    receipt = random();", CodeValue::Granted),
-        CodeLine::showing("    hidden_until = now + timeout;", CodeValue::Expires),
-        CodeLine::plain("    return (job, receipt)"),
-        CodeLine::plain("}"),
-    ],
-    renew_code: &[
-        CodeLine::plain("fn extend(handle) {"),
-        CodeLine::showing("    if handle != receipt { return Denied }", CodeValue::RenewalDenied),
-        CodeLine::showing("    hidden_until = now + timeout", CodeValue::Expires),
-        CodeLine::plain("}"),
-    ],
     machine: || Box::new(Job::New),
     vocabulary: Vocabulary {
         ttl: Some("visibility timeout"),

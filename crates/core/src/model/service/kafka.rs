@@ -7,8 +7,8 @@ use crate::model::service::node::ID_EXPIRY_KEY;
 use crate::model::service::promises::{ComparedValue, Precondition, Promises, TokenReset, Tokens};
 use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, Effects, FaultEffect, Features, Machine, Node,
-    Owner, Requester, ServiceFault, ServiceSettings, SystemSetting, Vocabulary,
+    ClusterSize, Description, Effects, FaultEffect, Features, Machine, Node, Owner, Requester,
+    ServiceFault, ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::id::{FencingToken, GrantId};
 use crate::sim::kernel::{Effect, Readings, Wake};
@@ -98,14 +98,6 @@ pub(super) const DESCRIPTION: Description = Description {
     }],
     faults: &[ADMIN_RELEASE, EXPIRE_ID],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::plain("fn init_producer_id(transactional_id) {"),
-        CodeLine::plain("    if epoch == 32766 { producer_id = new_id(); epoch = 0 }"),
-        CodeLine::plain("    else { epoch += 1 }"),
-        CodeLine::showing("    return (producer_id, epoch)", CodeValue::Granted),
-        CodeLine::plain("}"),
-    ],
-    renew_code: &[],
     machine: || Box::new(Coordinator::default()),
     vocabulary: Vocabulary {
         ttl: None,

@@ -5,7 +5,7 @@ use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::sessions::{LEADER_CHANGE, Rules, Sessions, SharedIdentity};
 use crate::model::service::zookeeper;
-use crate::model::service::{ClusterSize, CodeLine, CodeValue, Description, Owner, Vocabulary};
+use crate::model::service::{ClusterSize, Description, Owner, Vocabulary};
 use crate::sim::protocol::{
     AfterLoss, ErrorNames, LocalCheck, LossDetection, OnDoubt, OnLoss, OnRejection, Ttl,
 };
@@ -60,13 +60,6 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[],
     faults: &[LEADER_CHANGE, ADMIN_RELEASE],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::showing("create(\"/controller\", EPHEMERAL)?;", CodeValue::HeldBy),
-        CodeLine::showing("epoch += 1;", CodeValue::Granted),
-        CodeLine::plain("// each broker:"),
-        CodeLine::plain("if request.epoch < epoch { return STALE_CONTROLLER_EPOCH }"),
-    ],
-    renew_code: &[],
     machine: || Sessions::machine(|_| RULES),
     vocabulary: Vocabulary {
         ttl: Some("session timeout"),

@@ -9,8 +9,8 @@ use crate::model::service::promises::{
 use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::sessions::{Hooks, LEADER_CHANGE, Rules, Sessions, SharedIdentity};
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, ConfigError, Description, Effects, FaultEffect,
-    KeywordSetting, Node, Owner, ServiceFault, ServiceSettings, SystemSetting, Vocabulary,
+    ClusterSize, ConfigError, Description, Effects, FaultEffect, KeywordSetting, Node, Owner,
+    ServiceFault, ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{ErrorNames, LeaseSettings, OnLoss, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -143,21 +143,6 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     faults: &[LEADER_CHANGE, ADMIN_RELEASE, DELETE_GROUP, REBALANCE],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::plain("fn rebalance(group) {"),
-        CodeLine::plain("    group.generation += 1;"),
-        CodeLine::showing("    assign(partition, group.members.first());", CodeValue::Granted),
-        CodeLine::plain("}"),
-    ],
-    renew_code: &[
-        CodeLine::plain("fn heartbeat(member) {"),
-        CodeLine::showing(
-            "    if !exists(member) { return UNKNOWN_MEMBER_ID }",
-            CodeValue::RenewalDenied,
-        ),
-        CodeLine::showing("    member.ends = now + session_timeout;", CodeValue::Expires),
-        CodeLine::plain("}"),
-    ],
     machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {
         ttl: Some("session.timeout.ms"),

@@ -4,8 +4,8 @@ use crate::model::service::cas_store::{CasStore, Counts, Rules};
 use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Tokens};
 use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, ConfigError, Description, KeywordSetting, Owner,
-    ServiceFault, ServiceSettings, SystemSetting, Vocabulary,
+    ClusterSize, ConfigError, Description, KeywordSetting, Owner, ServiceFault, ServiceSettings,
+    SystemSetting, Vocabulary,
 };
 use crate::sim::id::FencingToken;
 use crate::sim::protocol::{
@@ -65,17 +65,6 @@ pub(super) const DESCRIPTION: Description = Description {
         },
     ],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::plain("lease := get()"),
-        CodeLine::plain("if lease != seen { seen, since = lease, now }"),
-        CodeLine::showing("if now < since + lease.duration { return }", CodeValue::HeldBy),
-        CodeLine::showing("lease.holder = me; lease.transitions++", CodeValue::Granted),
-        CodeLine::showing("update(lease)  // 409 if it has changed", CodeValue::Expires),
-    ],
-    renew_code: &[
-        CodeLine::showing("lease.renewTime = now", CodeValue::Expires),
-        CodeLine::showing("update(lease)  // 409 if it has changed", CodeValue::RenewalDenied),
-    ],
     machine: || {
         CasStore::machine(Rules {
             ttl_unit: Duration::from_seconds(1),

@@ -28,8 +28,7 @@ use std::cell::{Cell, RefCell};
 pub(crate) use connections::{Connection, Keepalive, Probe};
 pub(crate) use description::ConfigError;
 pub use description::{
-    ClusterSize, CodeLine, CodeValue, Description, FaultEffect, Owner, ServiceFault, System,
-    SystemSetting,
+    ClusterSize, Description, FaultEffect, Owner, ServiceFault, System, SystemSetting,
 };
 pub(crate) use features::{CappedSetting, Features};
 pub(crate) use node::{AUTOCOMMIT, IDLE_TIMEOUT, MIN_HOLD, Prober};

@@ -8,8 +8,7 @@ use crate::model::service::record::{
 };
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, KeywordSetting, Owner, ServiceSettings,
-    SystemSetting, Vocabulary,
+    ClusterSize, Description, KeywordSetting, Owner, ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -51,16 +50,6 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[EPOCH, STAMPED_BY, COMPARED_BY],
     faults: &[ADMIN_RELEASE, DELETE_RECORD],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::showing("PUT lock { owner, nonce }", CodeValue::Granted),
-        CodeLine::showing("If-None-Match: *", CodeValue::HeldBy),
-        CodeLine::showing("# or, if the file is older than the TTL:", CodeValue::Expires),
-        CodeLine::plain("If-Match: <its ETag>"),
-    ],
-    renew_code: &[
-        CodeLine::showing("PUT lock { owner, new nonce }", CodeValue::Expires),
-        CodeLine::showing("If-Match: <my ETag>", CodeValue::RenewalDenied),
-    ],
     machine: || {
         Record::machine(|settings| {
             Rules {

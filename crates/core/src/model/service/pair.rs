@@ -51,8 +51,6 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     faults: &[],
     nodes: ClusterSize { default: 2, max: 2 },
-    acquire_code: &[],
-    renew_code: &[],
     machine: || Box::new(Pair::default()),
     vocabulary: Vocabulary::DEFAULT,
 };

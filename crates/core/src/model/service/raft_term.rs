@@ -3,7 +3,7 @@
 
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::{ADMIN_RELEASE, AtExpiry, Record, Rules};
-use crate::model::service::{ClusterSize, CodeLine, CodeValue, Description, Owner, Vocabulary};
+use crate::model::service::{ClusterSize, Description, Owner, Vocabulary};
 use crate::sim::protocol::{ErrorNames, LeaseSettings, LossDetection, ReadMode, Transport, Ttl};
 use crate::sim::time::Duration;
 
@@ -44,25 +44,6 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[],
     faults: &[ADMIN_RELEASE],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::plain("fn request_vote(candidate) {"),
-        CodeLine::showing(
-            "    if now < heard_from_leader + timeout { return No }",
-            CodeValue::HeldBy,
-        ),
-        CodeLine::showing("    term += 1; leader = candidate;", CodeValue::Granted),
-        CodeLine::plain("    return Yes(term)"),
-        CodeLine::plain("}"),
-    ],
-    renew_code: &[
-        CodeLine::plain("fn append_entries(leader_term) {"),
-        CodeLine::showing(
-            "    if leader_term < term { return No(term) }",
-            CodeValue::RenewalDenied,
-        ),
-        CodeLine::showing("    heard_from_leader = now; return Yes", CodeValue::Expires),
-        CodeLine::plain("}"),
-    ],
     machine: || Record::machine(|_| Rules { at_expiry: AtExpiry::Preemptible, ..Rules::DEFAULT }),
     vocabulary: Vocabulary {
         ttl: Some("election timeout"),

@@ -8,8 +8,7 @@ use crate::model::service::record::{
     Record, Rules,
 };
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, KeywordSetting, Owner, ServiceSettings,
-    SystemSetting, Vocabulary,
+    ClusterSize, Description, KeywordSetting, Owner, ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{ClockKind, ErrorNames, LeaseSettings, ReleaseChecks, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
@@ -53,16 +52,6 @@ pub(super) const DESCRIPTION: Description = Description {
         FAILOVER.into_ordinary(),
     ],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::showing("SET lock <random> NX PX <ttl>", CodeValue::Granted),
-        CodeLine::showing("    -- the key expires", CodeValue::Expires),
-        CodeLine::showing("    -- nil: the key exists", CodeValue::HeldBy),
-    ],
-    renew_code: &[
-        CodeLine::plain("if redis.call(\"GET\", \"lock\") == random then"),
-        CodeLine::showing("    return redis.call(\"PEXPIRE\", \"lock\", ttl)", CodeValue::Expires),
-        CodeLine::showing("else return 0 end", CodeValue::RenewalDenied),
-    ],
     machine: || {
         Record::machine(|settings| Rules {
             hooks: &NotReentrant,

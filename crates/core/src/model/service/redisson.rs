@@ -5,9 +5,7 @@ use crate::model::service::record::{
     ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record, Rules,
 };
 use crate::model::service::redis::{APPENDONLY, TOKEN, promises, rules};
-use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, KeywordSetting, Owner, Vocabulary,
-};
+use crate::model::service::{ClusterSize, Description, KeywordSetting, Owner, Vocabulary};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::Readings;
 use crate::sim::protocol::{
@@ -79,21 +77,6 @@ pub(super) const DESCRIPTION: Description = Description {
         FAILOVER.into_ordinary(),
     ],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::plain("if redis.call('exists', lock) == 0"),
-        CodeLine::plain("    or redis.call('hexists', lock, owner) == 1 then"),
-        CodeLine::showing("    redis.call('hincrby', lock, owner, 1)", CodeValue::Granted),
-        CodeLine::showing(
-            "    redis.call('pexpire', lock, ttl); return nil end",
-            CodeValue::Expires,
-        ),
-        CodeLine::showing("return redis.call('pttl', lock)", CodeValue::HeldBy),
-    ],
-    renew_code: &[
-        CodeLine::plain("if redis.call('hexists', lock, owner) == 1 then"),
-        CodeLine::showing("    redis.call('pexpire', lock, ttl); return 1 end", CodeValue::Expires),
-        CodeLine::showing("return 0", CodeValue::RenewalDenied),
-    ],
     machine: || Record::machine(|settings| Rules { hooks: &Redisson, ..rules(settings) }),
     vocabulary: Vocabulary {
         ttl: Some("lock timeout"),

@@ -10,8 +10,8 @@ use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::record::{EVICT, RESTART_WITHOUT_STATE};
 use crate::model::service::redis::APPENDONLY;
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, Effects, Features, Machine, Node, Owner,
-    Requester, ServiceSettings, Vocabulary,
+    ClusterSize, Description, Effects, Features, Machine, Node, Owner, Requester, ServiceSettings,
+    Vocabulary,
 };
 use crate::sim::id::GrantId;
 use crate::sim::kernel::{Effect, Label, Wake, When};
@@ -58,17 +58,6 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[APPENDONLY],
     faults: &[RESTART_WITHOUT_STATE.into_ordinary(), EVICT],
     nodes: ClusterSize { default: 5, max: 9 },
-    acquire_code: &[
-        CodeLine::plain("start = now()"),
-        CodeLine::showing("for each server: SET lock <random> NX PX <ttl>", CodeValue::HeldBy),
-        CodeLine::showing("valid = ttl - (now() - start) - ttl / 100", CodeValue::Expires),
-        CodeLine::showing("if yes > servers / 2 && valid > 0 { return valid }", CodeValue::Granted),
-        CodeLine::plain("for each server: unlock"),
-    ],
-    renew_code: &[
-        CodeLine::showing("for each server: if GET lock == <random>", CodeValue::RenewalDenied),
-        CodeLine::showing("    PEXPIRE lock <ttl>", CodeValue::Expires),
-    ],
     machine: || Box::new(Server::default()),
     vocabulary: Vocabulary { token: None, ..Vocabulary::DEFAULT },
 };

@@ -11,8 +11,8 @@ use crate::model::service::sessions::{
     Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource,
 };
 use crate::model::service::{
-    ClusterSize, CodeLine, CodeValue, Description, Effects, FaultEffect, KeywordSetting, Node,
-    Owner, Requester, ServiceFault, ServiceSettings, SystemSetting, Vocabulary,
+    ClusterSize, Description, Effects, FaultEffect, KeywordSetting, Node, Owner, Requester,
+    ServiceFault, ServiceSettings, SystemSetting, Vocabulary,
 };
 use crate::sim::protocol::{
     AfterLoss, ErrorNames, LeaseSettings, LocalCheck, LossDetection, MessageName, OnDoubt, Payload,
@@ -125,19 +125,6 @@ pub(super) const DESCRIPTION: Description = Description {
         },
     ],
     nodes: ClusterSize::ONE,
-    acquire_code: &[
-        CodeLine::plain("create(\"lock-\", EPHEMERAL_SEQUENTIAL);"),
-        CodeLine::showing("while let Some(before) = node_before(mine) {", CodeValue::HeldBy),
-        CodeLine::plain("    wait_until_deleted(before);"),
-        CodeLine::plain("}"),
-        CodeLine::showing("return mine.czxid", CodeValue::Granted),
-    ],
-    renew_code: &[
-        CodeLine::plain("fn ping(session) {"),
-        CodeLine::showing("    if session.is_closing { return Expired }", CodeValue::RenewalDenied),
-        CodeLine::showing("    session.ends = next_tick(now + timeout);", CodeValue::Expires),
-        CodeLine::plain("}"),
-    ],
     machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {
         ttl: Some("session timeout"),

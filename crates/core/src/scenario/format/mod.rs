@@ -55,21 +55,19 @@ const VERSION: u64 = 1;
 pub(super) struct File {
     /// The location of this schema, for editors. Leaseline ignores it.
     #[serde(rename = "$schema")]
-    #[schemars(extend("x-kind" = "hidden"))]
     _schema: Option<String>,
     /// The version of the file format.
     #[serde(rename = "leaseline")]
-    #[schemars(extend("const" = VERSION, "x-kind" = "hidden"))]
+    #[schemars(extend("const" = VERSION))]
     _version: u64,
     #[serde(rename = "$flatten", with = "ScenarioKeys")]
     pub(super) scenario: Scenario,
     /// Modified versions of the scenario, by name.
     #[schemars(with = "BTreeMap<String, VariantKeys>")]
     #[serde(default, deserialize_with = "pairs::deserialize")]
-    #[schemars(extend("maxProperties" = MAX_VARIANTS, "x-kind" = "hidden"))]
+    #[schemars(extend("maxProperties" = MAX_VARIANTS))]
     pub(super) variants: Vec<(String, VariantKeys)>,
     /// The expected outcome.
-    #[schemars(extend("x-kind" = "hidden"))]
     pub(super) expect: Option<Expectation>,
     /// A lesson that walks through the scenario.
     pub(super) lesson: Option<Lesson<String, String>>,

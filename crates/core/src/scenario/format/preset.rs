@@ -81,7 +81,6 @@ impl_schema!(Library, named: true, |_| json_schema!({
             "additionalProperties": { "type": ["string", "number", "boolean"] },
         },
     ],
-    "x-kind": "preset",
 }));
 
 /// Returns a copy of a file with the `system` that its preset implies, or `None` if the file needs

@@ -10,7 +10,7 @@ use crate::codec::FLATTEN;
 
 /// Returns the JSON Schema of scenario files.
 ///
-/// The `x-kind` annotation selects an editor in the setup form when the JSON type is not enough.
+/// The `x-kind` annotation marks the strings that hold a time, a name or a message.
 pub fn schema() -> Value {
     let settings = SchemaSettings::draft2020_12().with_transform(RecursiveTransform(adjust));
     json!(settings.into_generator().into_root_schema_for::<File>())

@@ -22,7 +22,7 @@ const MAX_PATCH_BYTES: usize = 8 * 1024;
 
 /// Edits to a scenario: new values by JSON Pointer, or a JSON Patch.
 #[derive(Clone, Debug, PartialEq, JsonSchema)]
-#[schemars(untagged, extend("x-kind" = "json"))]
+#[schemars(untagged)]
 pub enum Changes {
     /// New values by JSON Pointer. Missing parents are created, and `null` removes a value.
     Values(#[schemars(with = "BTreeMap<String, Value>")] Vec<(String, Value)>),

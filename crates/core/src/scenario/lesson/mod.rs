@@ -37,16 +37,14 @@ pub struct Lesson<Text: Default = Vec<Paragraph>, Line: Default = Paragraph> {
     pub show_me: Option<bool>,
     /// Labels for the rows of the drawing, by process name. The key `tokens` renames tokens.
     #[serde(default, deserialize_with = "pairs::deserialize")]
-    #[schemars(with = "BTreeMap<String, String>", extend("x-kind" = "json"))]
+    #[schemars(with = "BTreeMap<String, String>")]
     pub rows: Vec<(String, String)>,
     /// `detailed` also draws the lock's messages, or Raft's (default `simple`).
     pub view: Option<ViewMode>,
     /// The first and last instant on the time axis (default: the whole run).
-    #[schemars(extend("x-kind" = "json"))]
     pub window: Option<[Instant; 2]>,
     /// What to leave out: `tokens`, `versions`, `badge`, `leases`, `promises`, processes, messages
     /// and kinds of request.
-    #[schemars(extend("x-kind" = "json"))]
     pub hide: Option<Vec<String>>,
     /// The steps.
     #[schemars(length(min = 1))]
@@ -59,11 +57,9 @@ pub struct Lesson<Text: Default = Vec<Paragraph>, Line: Default = Paragraph> {
 pub struct LessonStep<Text: Default = Vec<Paragraph>, Line: Default = Paragraph> {
     /// Paragraphs separated by blank lines. `[label](A.write#1)` links to the drawing, `*term*`
     /// introduces a term, and `**text**` is the instruction.
-    #[schemars(extend("x-kind" = "prose"))]
     pub say: Text,
     /// The text shown once every task is solved, with the same markup.
     #[serde(default)]
-    #[schemars(extend("x-kind" = "prose"))]
     pub done: Text,
     /// Hides the events after this instant (default: shows the whole run).
     pub until: Option<Instant>,
@@ -74,7 +70,6 @@ pub struct LessonStep<Text: Default = Vec<Paragraph>, Line: Default = Paragraph>
     pub set: Option<Changes>,
     /// JSON Pointers to the values that carry over from the student's solution of the previous step.
     #[serde(default)]
-    #[schemars(extend("x-kind" = "json"))]
     pub keep: Vec<String>,
     /// The variant with the step's changes.
     #[serde(skip)]
@@ -83,16 +78,14 @@ pub struct LessonStep<Text: Default = Vec<Paragraph>, Line: Default = Paragraph>
     pub claim: Option<Claim>,
     /// Labels for rows, in addition to the lesson's.
     #[serde(default, deserialize_with = "pairs::deserialize")]
-    #[schemars(with = "BTreeMap<String, String>", extend("x-kind" = "json"))]
+    #[schemars(with = "BTreeMap<String, String>")]
     pub rows: Vec<(String, String)>,
     /// The style of the drawing (default: the lesson's).
     pub view: Option<ViewMode>,
     /// The first and last instant on the time axis (default: the lesson's).
-    #[schemars(extend("x-kind" = "json"))]
     pub window: Option<[Instant; 2]>,
     /// What to leave out: `tokens`, `versions`, `badge`, `leases`, `promises`, processes, messages
     /// and kinds of request (default: the lesson's list).
-    #[schemars(extend("x-kind" = "json"))]
     pub hide: Option<Vec<String>>,
     /// Whether to show the outcome for every position of the handle that the student holds, or else
     /// of the end of the first pause.
@@ -105,11 +98,9 @@ pub struct LessonStep<Text: Default = Vec<Paragraph>, Line: Default = Paragraph>
     pub task: Option<Task<Line>>,
     /// Further tasks, each of which starts where the previous task ended.
     #[serde(default)]
-    #[schemars(extend("x-kind" = "json"))]
     pub then: Vec<Task<Line>>,
     /// Takeaways that link to built-in lessons.
     #[serde(default)]
-    #[schemars(extend("x-kind" = "json"))]
     pub recap: Vec<Recap>,
 }
 

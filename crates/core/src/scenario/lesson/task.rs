@@ -15,23 +15,18 @@ use crate::sim::time::Instant;
 pub struct Task<Line: Default = Paragraph> {
     /// The goal for the student's run. With `protected`, the design must also survive an attack.
     #[serde(default, skip_serializing_if = "crate::codec::is_default")]
-    #[schemars(extend("x-kind" = "json"))]
     pub expect: Expectation,
     /// The text shown while `expect` is not met (default: the goal and what happened instead).
-    #[schemars(extend("x-kind" = "prose"))]
     pub feedback: Option<String>,
     /// Further goals, which are judged in order after `expect`.
     #[serde(default)]
-    #[schemars(extend("x-kind" = "json"))]
     pub goals: Vec<Goal>,
     /// Whether every client must be able to finish its work without faults (default: yes, if the
     /// design must be protected or the task's `answer` lets every client finish).
     pub progress: Option<bool>,
     /// The place to which the student must move the playhead.
-    #[schemars(extend("x-kind" = "json"))]
     pub playhead: Option<Bounds<Instant>>,
     /// The schedules that Attack tries on the student's attempt before it searches.
-    #[schemars(extend("x-kind" = "json"))]
     pub attack: Option<Vec<Changes>>,
     /// The possible answers to a question. Choosing a right answer solves the task.
     #[serde(default)]
@@ -42,18 +37,14 @@ pub struct Task<Line: Default = Paragraph> {
     pub answer: Option<Changes>,
     /// The handles and switches that the student may use.
     #[serde(default)]
-    #[schemars(extend("x-kind" = "json"))]
     pub controls: Vec<Control>,
     /// JSON Pointers to values that may be edited without limits (default: those that `answer`
     /// changes, unless there are `controls`).
     #[serde(default)]
-    #[schemars(extend("x-kind" = "json"))]
     pub change: Vec<String>,
     /// A hint.
-    #[schemars(extend("x-kind" = "prose"))]
     pub hint: Option<String>,
     /// The text shown when the task is solved. If another task follows, `**text**` is its instruction.
-    #[schemars(extend("x-kind" = "prose"))]
     pub done: Option<String>,
     /// The outcome after the answer and the attack.
     pub claim: Option<Claim>,
@@ -85,7 +76,6 @@ pub struct Goal {
 /// An outcome that a lesson's text claims. `leaseline check` verifies it.
 #[derive(Clone, Debug, Default, PartialEq, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[schemars(extend("x-kind" = "json"))]
 pub struct Claim {
     /// The outcome of the run.
     pub run: Option<Expectation>,
@@ -98,11 +88,9 @@ pub struct Claim {
 #[serde(deny_unknown_fields)]
 pub struct TaskAnswer<Line: Default = Paragraph> {
     /// The text of the answer.
-    #[schemars(extend("x-kind" = "prose"))]
     pub answer: Line,
     /// The feedback for choosing it.
     #[serde(default)]
-    #[schemars(extend("x-kind" = "prose"))]
     pub reply: Line,
     /// Whether the answer is correct (default `false`).
     #[serde(default)]

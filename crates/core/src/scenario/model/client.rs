@@ -90,7 +90,6 @@ pub enum Action {
     Read {
         /// The resource (default: the group's register, or else the first resource).
         #[serde(skip_serializing_if = "Option::is_none")]
-        #[schemars(extend("x-kind" = "resource"))]
         from: Option<ProcessName>,
         /// The source of the value (default `resource`).
         #[serde(skip_serializing_if = "Option::is_none")]
@@ -104,7 +103,6 @@ pub enum Action {
         client: ProcessName,
         /// The resource (default: all of them).
         #[serde(skip_serializing_if = "Option::is_none")]
-        #[schemars(extend("x-kind" = "resource"))]
         from: Option<ProcessName>,
     },
     /// Releases the lock.
@@ -151,7 +149,6 @@ pub struct Write {
     pub add: Option<i64>,
     /// The resource (default: the group's register, or else the first resource).
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("x-kind" = "resource"))]
     pub to: Option<ProcessName>,
     /// The key by which the resource detects duplicates.
     #[serde(skip_serializing_if = "Option::is_none")]

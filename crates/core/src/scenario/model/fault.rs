@@ -255,7 +255,6 @@ enum Kind {
     /// Restarts a resource, which keeps its data but forgets its fence.
     ForgetFence {
         /// The resource.
-        #[schemars(extend("x-kind" = "resource"))]
         resource: ProcessName,
     },
     /// Injects one of the lock service's own faults.
@@ -398,7 +397,7 @@ type CutKeys = ShortOrLong<ProcessName, Endpoints>;
 struct Endpoints {
     /// The endpoints of a link that is cut in both directions, or one process to isolate.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("x-kind" = "link"), length(min = 1, max = 2))]
+    #[schemars(length(min = 1, max = 2))]
     between: Option<Vec<ProcessName>>,
     /// The sender, if only one direction is cut.
     #[serde(skip_serializing_if = "Option::is_none")]

@@ -44,7 +44,6 @@ pub struct Group {
     pub disabled_rules: Vec<SafetyRule>,
     /// A resource that receives the writes, with the leader's term as the fencing token.
     #[serde(skip_serializing_if = "Option::is_none")]
-    #[schemars(extend("x-kind" = "resource"))]
     pub writes_to: Option<ProcessName>,
     /// The initial state.
     #[serde(default, skip_serializing_if = "is_default")]

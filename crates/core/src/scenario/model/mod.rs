@@ -1,6 +1,6 @@
 //! The scenario as its author wrote it. Each field is a key of the file format.
 //!
-//! The parser, the printer, the JSON Schema and the setup form all follow from these declarations,
+//! The parser, the printer and the JSON Schema all follow from these declarations,
 //! and the doc comments become the schema's descriptions. An omitted key stays `None` or empty, so
 //! it is also omitted when the scenario is printed. Defaults are filled in during compilation.
 
@@ -244,7 +244,6 @@ pub struct Service {
     pub clock: Clock,
     /// The nodes, or just their number (default: depends on the system).
     #[serde(default, skip_serializing_if = "is_default", with = "Shorthand::<Vec<Node>>")]
-    #[schemars(extend("x-kind" = "integer"))]
     pub nodes: Vec<Node>,
     /// The settings that are specific to the system.
     #[serde(rename = "$flatten", with = "SystemSettings")]
@@ -353,7 +352,6 @@ pub struct Network {
 #[serde(deny_unknown_fields)]
 pub struct Link {
     /// The two endpoints.
-    #[schemars(extend("x-kind" = "link"))]
     pub between: [ProcessName; 2],
     /// The one-way delay.
     pub one_way: Duration,

@@ -487,7 +487,7 @@ impl RequestKind {
         [Self::Acquire, Self::Renew, Self::Release, Self::Check, Self::Read, Self::Write];
 
     /// Returns the name used in scenario files.
-    pub(crate) const fn keyword(self) -> &'static str {
+    pub const fn keyword(self) -> &'static str {
         match self {
             Self::Acquire => "acquire",
             Self::Renew => "renew",

@@ -16,7 +16,7 @@ use crate::analysis::explore::remedy::editor::{
 use crate::model::client::{Else, TokenChoice};
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::Vocabulary;
-use crate::scenario::{Action, FenceOn, Resource, ServedBy, Step, Write};
+use crate::scenario::{Action, FenceOn, Resource, Scenario, ServedBy, Step, Write};
 use crate::trace::describe::leading_name;
 
 /// Describes what a check makes a resource do, or returns `None` if it offers no protection.
@@ -229,19 +229,11 @@ impl KeyUsage {
 
 /// Gives each deposit a key of its own.
 fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
-    let target = editor.target().filter(|_| editor.can_add_checks())?;
-    let is_queue = editor.scenario.service.features().release_completes_job;
-    for client in &mut editor.scenario.clients {
-        client.steps = unroll_writes(&client.steps, &target)?;
-        let is_worker = is_queue && any_step(&client.steps, &is_acquire);
-        let owner = if is_worker { "job" } else { &client.name };
-
-        let steps = client.steps.iter_mut().filter(|step| target.is_written_by(step));
-        let additions = steps.filter_map(as_write).filter(|write| write.add.is_some());
-        for (index, write) in additions.enumerate() {
-            write.idempotency_key = Some(format!("{owner} {}", index + 1));
-        }
+    if !editor.can_add_checks() {
+        return None;
     }
+    let is_queue = editor.scenario.service.is_job_queue();
+    *editor.scenario = editor.scenario.with_keyed_additions(editor.resource)?;
 
     // The key goes first, so that a retry gets the original result instead of a rejection.
     let resource = editor.resource()?;
@@ -259,6 +251,29 @@ fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
     editor.note =
         Some("Every attempt sends the same key, but each round of a loop has its own.".to_owned());
     Some(title)
+}
+
+impl Scenario {
+    /// Returns a copy in which each addition to the resource at `index` has an idempotency key.
+    /// Returns `None` if a periodic loop writes to it, because its rounds would share one key.
+    #[doc(hidden)]
+    pub fn with_keyed_additions(&self, index: usize) -> Option<Self> {
+        let target = Target::new(self, index)?;
+        let is_queue = self.service.is_job_queue();
+        let mut keyed = self.clone();
+        for client in &mut keyed.clients {
+            client.steps = unroll_writes(&client.steps, &target)?;
+            let is_worker = is_queue && any_step(&client.steps, &is_acquire);
+            let owner = if is_worker { "job" } else { &client.name };
+
+            let steps = client.steps.iter_mut().filter(|step| target.is_written_by(step));
+            let additions = steps.filter_map(as_write).filter(|write| write.add.is_some());
+            for (index, write) in additions.enumerate() {
+                write.idempotency_key = Some(format!("{owner} {}", index + 1));
+            }
+        }
+        Some(keyed)
+    }
 }
 
 /// Writes out the rounds of each loop that writes to `target`, so that each can have its own key.

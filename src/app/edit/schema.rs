@@ -8,7 +8,6 @@
 
 use std::sync::LazyLock;
 
-use serde::Deserialize;
 use serde_json::Value;
 
 /// The generated schema file, which a test keeps up to date. Embedding the file instead of
@@ -21,44 +20,21 @@ static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Field(&'static Value);
 
-/// The kind of input control for a value: its `x-kind` in the schema, or else its JSON type.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
-#[serde(rename_all = "lowercase")]
+/// The meaning of a value: its `x-kind` in the schema, or else its JSON type.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum FieldKind {
-    /// A line of text.
+    /// Text.
     String,
-    /// One or more paragraphs.
-    Prose,
-    /// Raw JSON.
-    Json,
     /// A duration or an instant.
     Time,
-    /// A whole number.
-    Integer,
-    /// `true` or `false`.
-    Boolean,
     /// One of the field's [choices](Field::choices).
     Choice,
-    /// A list of any number of the [choices](Field::choices) that its item schema allows.
-    Choices,
     /// The name that a process is given.
     Name,
-    /// A reference to a process.
-    Process,
-    /// A reference to a resource.
-    Resource,
     /// A reference to a message, which starts with a client's name.
     Message,
-    /// References to two processes.
-    Link,
-    /// A preset and its settings.
-    Preset,
-    /// An object.
-    Object,
-    /// A list of objects.
-    Array,
-    /// Not shown in the form.
-    Hidden,
+    /// A number, a list or an object.
+    Other,
 }
 
 impl Field {
@@ -107,7 +83,7 @@ impl Field {
         properties.map(|(key, schema)| (key.as_str(), Self(schema)))
     }
 
-    /// Returns the schema of a key. An unknown key is treated as a string.
+    /// Returns the schema of a key.
     pub(crate) fn property(self, key: &str) -> Self {
         Self(&self.long_form().get("properties")[key])
     }
@@ -122,28 +98,16 @@ impl Field {
         self.get("enum").as_array().into_iter().flatten().filter_map(Value::as_str).collect()
     }
 
-    /// Returns the keys of which an object must have exactly one, such as the actions of a step.
-    /// The schema lists them as `"oneOf": [{ "required": ["work"] }, …]`.
-    pub(crate) fn variants(self) -> Vec<&'static str> {
-        let variants = self.get("oneOf").as_array().into_iter().flatten();
-        variants.filter_map(|variant| variant["required"][0].as_str()).collect()
-    }
-
-    /// Returns the kind of input control for the value.
+    /// Returns the meaning of the value.
     pub(crate) fn kind(self) -> FieldKind {
-        // A missing keyword, or a JSON type that has no control of its own, names no kind.
-        let parse = |value: &Value| value.as_str().and_then(|_| FieldKind::deserialize(value).ok());
-        match parse(self.get("x-kind")) {
-            Some(kind) => kind,
-            None if self.get("enum").is_array() => FieldKind::Choice,
-            None if self.item().get("enum").is_array() => FieldKind::Choices,
-            None => parse(self.long_form().get("type")).unwrap_or(FieldKind::String),
+        match self.get("x-kind").as_str() {
+            Some("time") => FieldKind::Time,
+            Some("name") => FieldKind::Name,
+            Some("message") => FieldKind::Message,
+            _ if self.get("enum").is_array() => FieldKind::Choice,
+            _ if self.long_form().get("type") == "string" => FieldKind::String,
+            _ => FieldKind::Other,
         }
-    }
-
-    /// Returns `true` for an object or a list of objects, which is edited in a nested form.
-    pub(crate) fn is_nested(self) -> bool {
-        matches!(self.kind(), FieldKind::Object | FieldKind::Array)
     }
 }
 
@@ -155,29 +119,15 @@ mod tests {
     #[test]
     fn kinds_follow_from_the_schema() {
         for (path, kind) in [
-            ("$schema", Hidden),
-            ("expect", Hidden),
             ("began", String),
-            ("seed", Integer),
-            ("service.nodes", Integer),
             ("service.ttl", Time),
-            ("service.clock.rate_ppm", Integer),
-            ("group", Object),
-            ("group.without", Choices),
-            ("group.writes_to", Resource),
+            ("group", Other),
             ("group.replicas.0.name", Name),
-            ("resources.0.check", Choices),
             ("clients.0.lease.on_loss", Choice),
             ("clients.0.pauses.0.at", Time),
             ("clients.0.pauses.0.clock", Choice),
-            ("clients.0.steps.0.release", Object),
-            ("clients.0.steps.0.write.depends_on_read", Boolean),
-            ("clients.0.steps.0.repeat.steps", Array),
-            ("faults.0.partition.between", Link),
-            ("faults.0.node", Process),
+            ("clients.0.steps.0.release", Other),
             ("faults.0.drop.message", Message),
-            ("lesson.steps.0.ask.0.reply", Prose),
-            ("lesson.steps.0.task.expect", Json),
         ] {
             let enter =
                 |field: Field, key| if key == "0" { field.item() } else { field.property(key) };

@@ -1,28 +1,28 @@
-//! The dialog about one lock service.
+//! The card about one lock service.
 //!
 //! A lock service is called a *system* in the code. A *preset* describes a client library for one
 //! system, with the library's own settings.
 
-use crate::app::{App, Command, Edit, describe};
-use crate::ui::widgets::{click, close_dialog, dialog};
+use crate::app::{App, Command, Edit};
+use crate::ui::widgets::click;
+use crate::ui::widgets::preset_notes;
 use leaseline::model::service::System;
-use leaseline::scenario::{Preset, PresetSetting};
+use leaseline::scenario::Preset;
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
-/// Renders the dialog about the current lock service. `www/system-card.js` loads its text.
-pub(crate) fn system_dialog(app: &App, dispatch: &Callback<Command>) -> Html {
+/// Renders the card about the current lock service. `www/system-card.js` loads its text.
+pub(super) fn system_card(app: &App, dispatch: &Callback<Command>) -> Html {
     let system = app.scenario().service.system;
     let current = app.scenario().service.preset.as_ref().map(|library| library.preset);
     let presets_props = PresetsProps { system, current, dispatch: dispatch.clone() };
-    let close = close_dialog(app);
-    let content = html! {
-        <div class="system">
+    html! {
+        <details class="more system" data-testid="system">
+            <summary data-testid="about-system">{ "About this lock service" }</summary>
             { part(presets_props, presets) }
-            <system-card system={system.keyword}></system-card>
-        </div>
-    };
-    dialog(system.name, "system", dispatch, close, content)
+            <system-card key={system.keyword} system={system.keyword}></system-card>
+        </details>
+    }
 }
 
 #[derive(PartialEq)]
@@ -62,34 +62,4 @@ fn presets(PresetsProps { system, current, dispatch }: &PresetsProps) -> Html {
             </div>
         }
     }
-}
-
-/// Renders a preset's settings, the behavior that it leaves out, and the source of its defaults.
-pub(crate) fn preset_notes(preset: &Preset) -> Html {
-    let setting = |PresetSetting { name, default, description, .. }: &PresetSetting| {
-        html! { <li>{ with_code(&format!("`{name}` (default {default}): {description}.")) }</li> }
-    };
-    html! {
-        <div class="preset-notes">
-            <p>{ with_code(&preset.summary) }</p>
-            <ul>{ for preset.settings.iter().map(setting) }</ul>
-            <p><b>{ "Not modeled: " }</b>{ with_code(&preset.not_modeled) }</p>
-            <p>
-                <b>{ "Source: " }</b>
-                <a href={preset.source.url.clone()} target="_blank" rel="noopener">
-                    { &preset.source.label }
-                </a>
-                { format!(", version {}", preset.version) }
-            </p>
-        </div>
-    }
-}
-
-/// Renders the text between backticks as code.
-pub(crate) fn with_code(text: &str) -> Html {
-    let spans = text.split('`').enumerate().map(|(index, span)| {
-        let is_code = index % 2 == 1;
-        html! { if is_code { <code>{ span }</code> } else { { describe::typeset(span) } } }
-    });
-    spans.collect()
 }

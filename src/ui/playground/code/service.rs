@@ -4,9 +4,8 @@
 //! describes a client library in that library's own terms. The preset in turn overrides the
 //! defaults of the *system*, the kind of lock service.
 
-use super::client::put_duration;
-use super::{Fields, leave_for};
-use crate::app::{App, Card, Command, Edit, Path, ShownScenario, ValueEdit, describe};
+use crate::app::{App, Command, Edit, Path, ShownScenario, ValueEdit, describe};
+use crate::ui::playground::fields::{Fields, Input, amount_field, put_duration};
 use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
 use leaseline::model::service::{System, SystemSetting};
 use leaseline::scenario::{Scenario, Service};
@@ -19,17 +18,12 @@ use yew::prelude::*;
 pub(super) fn fields(app: &App, dispatch: &Callback<Command>) -> Fields {
     let shown = app.shown();
     let service = &shown.scenario.service;
-    let about = app.panels.layout.update(|panels| panels.card = Some(Card::SystemInfo));
     let preset_sets_renewal = service.preset_value("renew_every").is_some();
     let usual = html! {
         <>
             { system_menu(shown, "lock-system", dispatch) }
             { ttl_field(shown, "lock-ttl", dispatch) }
             if !preset_sets_renewal { { renewal_field(shown, dispatch) } }
-            if !app.settings.is_embedded() {
-                <button type="button" class="button" data-testid="about-system"
-                    onclick={leave_for(dispatch, about)}>{ "About this lock service" }</button>
-            }
         </>
     };
     let more =
@@ -210,7 +204,7 @@ struct SettingField {
 }
 
 impl SettingField {
-    /// Renders the kind of input that suits the default value. A number is only displayed.
+    /// Renders the kind of input that suits the default value.
     fn render(self, dispatch: &Callback<Command>) -> Html {
         let Self { key, label, path, keywords, configured, default } = self;
         let current = configured.unwrap_or(default).to_string();
@@ -238,7 +232,7 @@ impl SettingField {
                 time_field(field, put_duration(dispatch, path), dispatch)
             }
             SettingValue::Number(_) => {
-                html! { <span>{ label }{ " " }<span class="default">{ current }</span></span> }
+                amount_field(Input::new(label, key, current), path, dispatch)
             }
         }
     }

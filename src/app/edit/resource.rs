@@ -1,0 +1,143 @@
+//! Changes what a resource holds, and converts the reads and writes that go to it.
+
+use leaseline::scenario::{Action, Check, ResourceKind, Scenario};
+use leaseline::sim::setting::keyword_enums;
+
+use crate::app::edit::fencing::{checks, set_keys};
+use crate::app::edit::operation::{for_each_write, neutral_value};
+use crate::app::edit::program::{self, outline};
+use crate::app::edit::{EditError, not_found};
+
+keyword_enums! {
+/// The kind of data in a resource.
+pub enum Contents {
+/// A number to which each write adds.
+Balance = "balance",
+/// Values that are stored as they are.
+Text = "text",
+/// Effects that must happen only once.
+Charges = "charges",
+}
+}
+
+impl Contents {
+    /// Returns the contents of the resource at `index`.
+    pub(crate) fn of(scenario: &Scenario, index: usize) -> Self {
+        if scenario.resources[index].initial.is_some() {
+            Self::Balance
+        } else if scenario.resource_kind(index) == ResourceKind::Effects {
+            Self::Charges
+        } else {
+            Self::Text
+        }
+    }
+
+    /// Returns the words that follow "holds".
+    pub(crate) const fn label(self) -> &'static str {
+        match self {
+            Self::Balance => "a balance",
+            Self::Text => "text",
+            Self::Charges => "charges",
+        }
+    }
+
+    pub(super) fn apply(self, scenario: &mut Scenario, index: usize) -> Result<(), EditError> {
+        let resource = scenario.resources.get_mut(index).ok_or_else(|| not_found("resource"))?;
+        let was_balance = resource.initial.is_some();
+        let checks_keys = checks(resource).contains(&Check::IdempotencyKey);
+        let checks_version = checks(resource).contains(&Check::Version);
+
+        resource.initial = (self == Self::Balance).then_some(100);
+        resource.kind = match self {
+            Self::Balance => None,
+            Self::Text => Some(ResourceKind::Register),
+            Self::Charges => Some(ResourceKind::Effects),
+        };
+        resource.unit = match self {
+            Self::Balance => Some("$".to_owned()),
+            Self::Text => None,
+            Self::Charges => Some("charged".to_owned()),
+        };
+
+        for client in 0..scenario.clients.len() {
+            self.convert_writes(scenario, index, client);
+            if self == Self::Balance {
+                add_read(scenario, index, client)?;
+            } else if was_balance && !checks_version {
+                remove_reads(scenario, index, client)?;
+            }
+        }
+        if checks_keys {
+            set_keys(scenario, index, true)?;
+        }
+        Ok(())
+    }
+
+    fn convert_writes(self, scenario: &mut Scenario, resource: usize, client: usize) {
+        let unchanged = scenario.clone();
+        let name = &unchanged.clients[client].name;
+        // Different amounts show whose deposit is missing. The workers of a queue share one job.
+        let is_queue = unchanged.service.is_job_queue();
+        let amount = if is_queue { 50 } else { [50, 20, 10, 5][client % 4] };
+
+        let mut count = 0;
+        for_each_write(&mut scenario.clients[client].steps, &mut |write| {
+            if unchanged.resource_written_by(write) != Some(resource) {
+                return;
+            }
+            write.value = match self {
+                Self::Balance => String::new(),
+                Self::Text => neutral_value(&unchanged, write, name, count),
+                // The clients bill the same invoices.
+                Self::Charges => format!("invoice {}", count + 1),
+            };
+            write.add = (self == Self::Balance).then_some(amount);
+            write.depends_on_read = None;
+            write.idempotency_key = None;
+            count += 1;
+        });
+    }
+}
+
+fn reads(scenario: &Scenario, action: &Action, resource: usize) -> bool {
+    match action {
+        Action::Read { from: Some(name), .. } => *name == scenario.resources[resource].name,
+        Action::Read { from: None, .. } => resource == 0 && scenario.group.is_none(),
+        _ => false,
+    }
+}
+
+fn writes(scenario: &Scenario, action: &Action, resource: usize) -> bool {
+    matches!(action, Action::Write(write) if scenario.resource_written_by(write) == Some(resource))
+}
+
+/// Makes a client read before the work that leads to its first write, unless it already reads.
+fn add_read(scenario: &mut Scenario, resource: usize, client: usize) -> Result<(), EditError> {
+    let steps = outline(&scenario.clients[client].steps);
+    let mut unread = steps.iter().take_while(|step| !reads(scenario, step.action, resource));
+    let Some(write) = unread.position(|step| writes(scenario, step.action, resource)) else {
+        return Ok(());
+    };
+    let previous =
+        steps[..write].last().filter(|it| matches!(it.action, Action::Work(_) | Action::Check(_)));
+    let path = previous.unwrap_or(&steps[write]).path.clone();
+
+    let is_default = resource == 0 && scenario.group.is_none();
+    let from = (!is_default).then(|| scenario.resources[resource].name.clone());
+    program::insert(scenario, client, &path, vec![Action::Read { from, served_by: None }])
+}
+
+/// Removes the reads on which a client's additions were based, unless a fault refers to one.
+fn remove_reads(scenario: &mut Scenario, resource: usize, client: usize) -> Result<(), EditError> {
+    let mut trimmed = scenario.clone();
+    let backward = outline(&scenario.clients[client].steps).into_iter().rev();
+    for step in backward.skip_while(|step| !writes(scenario, step.action, resource)) {
+        if reads(scenario, step.action, resource) {
+            program::remove_at(&mut trimmed, client, step.path)?;
+        }
+    }
+    if program::fault_count(&trimmed) == program::fault_count(scenario) {
+        *scenario = trimmed;
+    }
+    Ok(())
+}

@@ -1,0 +1,231 @@
+//! The edits that the code panel makes to a client, and to the *peers* that run the same program.
+
+use leaseline::scenario::{Action, CheckMethod, CheckStep, Else, ProcessName, Scenario, WriteElse};
+use leaseline::sim::protocol::RequestKind;
+use leaseline::sim::setting::keyword_enums;
+use leaseline::sim::time::{Duration, Instant};
+
+use crate::app::edit::operation::{ensure_resource, later_sibling, new_operation};
+use crate::app::edit::program::{self, StepPath, WrittenStep, outline, step_at};
+use crate::app::edit::{EditError, ValueEdit, not_found};
+use crate::app::{Direction, Tab};
+
+/// A change to a client's program or lease settings.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum ClientEdit {
+    /// Adds a step where it usually belongs.
+    Add(NewStep),
+    /// Changes an argument of a step.
+    Change(StepPath, StepEdit),
+    /// Moves a step by one line.
+    Move(StepPath, Direction),
+    /// Removes a step, or a whole loop.
+    Remove(StepPath),
+    /// Changes the lease setting with this key.
+    Lease(&'static str, ValueEdit),
+}
+
+keyword_enums! {
+/// A kind of step that can be added.
+pub enum NewStep {
+/// Asks the lock service whether the lease is still held.
+Check = "check",
+/// Asks the client's own clock or state.
+LocalCheck = "local-check",
+/// Reads the resource.
+Read = "read",
+/// Works for a moment and writes, after a read if the write needs one.
+Write = "write",
+/// Computes.
+Work = "work",
+/// Sleeps.
+Sleep = "sleep",
+/// Takes the lock.
+Acquire = "acquire",
+/// Gives the lock back.
+Release = "release",
+}
+}
+
+/// A new argument for a step.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum StepEdit {
+    /// The length of work or a sleep, or the time from the start of the run to the end of a sleep.
+    Duration(Duration),
+    /// The amount that a write adds.
+    Amount(i64),
+    /// The text that a write stores.
+    Value(String),
+    /// A write's idempotency key. An empty one removes it.
+    Key(String),
+    /// The resource of a read or write.
+    Target(ProcessName),
+    /// The number of rounds of a loop.
+    Rounds(u32),
+    /// The way a check is made.
+    Method(CheckMethod),
+    /// The reaction to a failed check or lock request.
+    OnFailure(Else),
+    /// The reaction to a rejected write.
+    OnRejection(WriteElse),
+}
+
+impl ClientEdit {
+    pub(super) fn apply(
+        &self,
+        scenario: &mut Scenario,
+        client: usize,
+        peers: &[usize],
+    ) -> Result<(), EditError> {
+        let mut targets = [&[client], peers].concat();
+        if targets.iter().any(|index| *index >= scenario.clients.len()) {
+            return Err(not_found("client"));
+        }
+        if let Self::Change(path, edit) = self {
+            let action =
+                |index: usize| step_at(&scenario.clients[index], path).map(|it| &it.action);
+            targets
+                .retain(|&index| index == client || edit.is_shared(action(client), action(index)));
+        }
+        targets.into_iter().try_for_each(|index| self.apply_to(scenario, index))
+    }
+
+    fn apply_to(&self, scenario: &mut Scenario, client: usize) -> Result<(), EditError> {
+        match self {
+            Self::Add(step) => step.add(scenario, client),
+            Self::Change(path, edit) => {
+                program::update(scenario, client, path, |action| edit.apply(action))
+            }
+            Self::Move(path, direction) => program::shift(scenario, client, path, *direction),
+            Self::Remove(path) => program::remove_at(scenario, client, path.clone()),
+            Self::Lease(key, edit) => {
+                let path = Tab::Process(client).path(scenario).key("lease").key(key);
+                edit.apply(&path, scenario)
+            }
+        }
+    }
+
+    /// Returns the start of a sentence that ends with the client's name.
+    pub(super) const fn description(&self) -> &'static str {
+        match self {
+            Self::Add(_) => "Added a step to",
+            Self::Change(..) => "Changed a step of",
+            Self::Move(..) => "Moved a step of",
+            Self::Remove(_) => "Removed a step from",
+            Self::Lease(..) => "Changed a lease setting of",
+        }
+    }
+
+    /// Returns whether both edits come from typing in one field.
+    pub(super) fn continues(&self, other: &Self) -> bool {
+        match (self, other) {
+            (Self::Change(one, _), Self::Change(other, _)) => one == other,
+            (Self::Lease(one, _), Self::Lease(other, _)) => one == other,
+            _ => false,
+        }
+    }
+}
+
+impl StepEdit {
+    /// Returns whether a change to the step `own` also applies to a peer's step.
+    fn is_shared(&self, own: Option<&Action>, peers: Option<&Action>) -> bool {
+        match self {
+            // Work takes as long as it takes, but a common sleep is part of the design.
+            Self::Duration(_) => matches!(own, Some(Action::Wait(_))) && own == peers,
+            Self::Amount(_) | Self::Value(_) | Self::Key(_) => false,
+            _ => true,
+        }
+    }
+
+    /// Sets the argument, if the action has it.
+    fn apply(&self, action: &mut Action) {
+        match (self.clone(), action) {
+            (Self::Duration(new), Action::Work(duration) | Action::Wait(duration)) => {
+                *duration = new
+            }
+            (Self::Duration(new), Action::WaitUntil(at)) => *at = Instant::ZERO + new,
+            (Self::Amount(amount), Action::Write(write)) => write.add = Some(amount),
+            (Self::Value(value), Action::Write(write)) => write.value = value,
+            (Self::Key(key), Action::Write(write)) => {
+                write.idempotency_key = Some(key).filter(|key| !key.is_empty())
+            }
+            (Self::Target(name), Action::Write(write)) => write.to = Some(name),
+            (Self::Target(name), Action::Read { from, .. }) => *from = Some(name),
+            (Self::Rounds(rounds), Action::Repeat { times, .. }) => *times = rounds,
+            (Self::Method(method), Action::Check(check)) => check.method = method,
+            (Self::OnFailure(new), Action::Check(check)) => check.on_failure = Some(new),
+            (Self::OnFailure(new), Action::TryAcquire { on_failure }) => *on_failure = Some(new),
+            (Self::OnRejection(new), Action::Write(write)) => write.on_failure = Some(new),
+            _ => {}
+        }
+    }
+}
+
+impl NewStep {
+    /// Returns the step's name in the menu.
+    pub(crate) const fn label(self) -> &'static str {
+        match self {
+            Self::Check => "Check: ask the lock service",
+            Self::LocalCheck => "Check: without asking",
+            Self::Read => "Read",
+            Self::Write => "Work, then write",
+            Self::Work => "Work",
+            Self::Sleep => "Sleep",
+            Self::Acquire => "Acquire the lock",
+            Self::Release => "Release the lock",
+        }
+    }
+
+    /// Returns whether the step needs a lock service.
+    pub(crate) const fn needs_lock(self) -> bool {
+        matches!(self, Self::Check | Self::LocalCheck | Self::Acquire | Self::Release)
+    }
+
+    fn add(self, scenario: &mut Scenario, client: usize) -> Result<(), EditError> {
+        if matches!(self, Self::Read | Self::Write) {
+            ensure_resource(scenario);
+        }
+        // A Raft group's whole story takes a second or two.
+        let moment = Duration::from_millis(if scenario.group.is_some() { 100 } else { 1000 });
+        let check = |method| vec![Action::Check(CheckStep { method, on_failure: None })];
+        let actions = match self {
+            Self::Check => check(CheckMethod::Service),
+            Self::LocalCheck => check(CheckMethod::Local),
+            Self::Read => new_operation(scenario, client, RequestKind::Read),
+            // Without work in between, two writes would be drawn as one.
+            Self::Write => {
+                [vec![Action::Work(moment)], new_operation(scenario, client, RequestKind::Write)]
+                    .concat()
+            }
+            Self::Work => vec![Action::Work(moment)],
+            Self::Sleep => vec![Action::Wait(moment)],
+            Self::Acquire => vec![Action::Acquire { retry_every: None, give_up_after: None }],
+            Self::Release => vec![Action::Release],
+        };
+        let path = self.position(&outline(&scenario.clients[client].steps));
+        program::insert(scenario, client, &path, actions)
+    }
+
+    /// Returns the path that the new step gets among `steps`.
+    fn position(self, steps: &[WrittenStep<'_>]) -> StepPath {
+        let of_kind = |kind| steps.iter().filter(move |step| step.action.request() == Some(kind));
+        let before = |step: &WrittenStep<'_>| step.path.clone();
+        let after = |step: &WrittenStep<'_>| later_sibling(&step.path, 1);
+        let exit = steps.last().filter(|step| *step.action == Action::Exit);
+        let end = exit.map_or(vec![steps.last().map_or(0, |step| step.path[0] + 1)], before);
+
+        let mut writes = of_kind(RequestKind::Write);
+        let position = match self {
+            Self::Check | Self::LocalCheck => {
+                let checked: Vec<_> = of_kind(RequestKind::Check).map(after).collect();
+                writes.map(before).min_by_key(|path| checked.contains(path))
+            }
+            Self::Read | Self::Work => writes.next().map(before),
+            Self::Write => writes.next_back().map(after),
+            Self::Sleep => of_kind(RequestKind::Acquire).next().map(after),
+            Self::Acquire if of_kind(RequestKind::Acquire).next().is_none() => Some(vec![0]),
+            Self::Acquire | Self::Release => return end,
+        };
+        position.or_else(|| of_kind(RequestKind::Release).next_back().map(before)).unwrap_or(end)
+    }
+}

@@ -1,0 +1,199 @@
+//! The settings below a client's code.
+
+use crate::app::code::peers;
+use crate::app::edit::{ClientEdit, Moment, NewStep};
+use crate::app::{
+    App, Command, Edit, PPM_PER_PERCENT, Selection, Tab, ValueEdit, describe, process_name,
+};
+use crate::ui::playground::fields::{Fields, Input, name_field};
+use crate::ui::playground::inspector::moment;
+use crate::ui::widgets::{Icon, TimeField, click, icon, keyword_menu, time_field};
+use leaseline::scenario::Keyword;
+use leaseline::sim::protocol::{ClockKind, InFlight, OnLoss};
+use leaseline::sim::time::Duration;
+use yew::prelude::*;
+
+/// The shortest interval at which something can repeat.
+const MIN_INTERVAL: Duration = Duration::from_millis(1);
+
+/// Makes the edits of one client's tab.
+#[derive(Clone, PartialEq)]
+pub(super) struct ClientEditor {
+    pub client: usize,
+    /// The other clients to which the edits apply.
+    peers: Vec<usize>,
+    pub dispatch: Callback<Command>,
+}
+
+impl ClientEditor {
+    pub(super) fn new(app: &App, client: usize, dispatch: &Callback<Command>) -> Self {
+        let peers =
+            if app.panels.layout.shares_edits { peers(app.scenario(), client) } else { Vec::new() };
+        Self { client, peers, dispatch: dispatch.clone() }
+    }
+
+    pub(super) fn edit(&self, edit: ClientEdit) -> Edit {
+        Edit::Client { client: self.client, peers: self.peers.clone(), edit }
+    }
+
+    fn set(&self, key: &'static str, value: &str) -> Edit {
+        self.edit(ClientEdit::Lease(key, ValueEdit::Put(value.into())))
+    }
+
+    /// Renders the input for a lease setting. Unless `field` says otherwise, emptying it restores
+    /// the default.
+    fn duration(&self, key: &'static str, mut field: TimeField) -> Html {
+        field.on_clear.get_or_insert_with(|| self.edit(ClientEdit::Lease(key, ValueEdit::Remove)));
+        let editor = self.clone();
+        let preview = self
+            .dispatch
+            .reform(move |new: Duration| Command::Preview(editor.set(key, &new.to_string())));
+        time_field(field, preview, &self.dispatch)
+    }
+
+    /// Renders the menu for a lease setting, whose key is also its test id.
+    fn menu<T: Keyword>(
+        &self,
+        label: &'static str,
+        key: &'static str,
+        current: T,
+        name: fn(T) -> &'static str,
+    ) -> Html {
+        let editor = self.clone();
+        let choose =
+            self.dispatch.reform(move |new: T| Command::Edit(editor.set(key, new.as_keyword())));
+        keyword_menu(label, key, current, |option| name(option).to_owned(), choose)
+    }
+}
+
+/// Renders the menu of new steps, and the choice to change the client's peers too.
+pub(super) fn step_bar(app: &App, dispatch: &Callback<Command>, client: usize) -> Html {
+    let scenario = app.scenario();
+    let editor = ClientEditor::new(app, client, dispatch);
+    let steps =
+        NewStep::ALL.into_iter().filter(|step| scenario.group.is_none() || !step.needs_lock());
+    let item = |step: NewStep| {
+        let onclick = click(dispatch, Command::Edit(editor.edit(ClientEdit::Add(step))));
+        html! {
+            <button type="button" class="plain" popovertarget="new-steps" {onclick}
+                data-testid={format!("add-{}", step.keyword())}>{ step.label() }</button>
+        }
+    };
+
+    let names: Vec<_> =
+        peers(scenario, client).into_iter().map(|peer| process_name(scenario, peer)).collect();
+    let others = match names.len() {
+        ..=2 => describe::list(&names),
+        count => format!("{count} others"),
+    };
+    let checked = app.panels.layout.shares_edits;
+    let toggle = app.panels.layout.update(|panels| panels.shares_edits = !checked);
+    html! {
+        <div class="step-bar">
+            <button type="button" class="button" popovertarget="new-steps" data-testid="add-step">
+                { "+ Add a step" }{ icon(Icon::DOWN) }
+            </button>
+            <div id="new-steps" popover="auto" class="card drop-menu">{ for steps.map(item) }</div>
+            if !names.is_empty() {
+                <label class="check" title="Amounts, times, faults and clocks stay their own.">
+                    <input type="checkbox" data-testid="same-for" {checked}
+                        onchange={dispatch.reform(move |_| toggle.clone())} />
+                    { format!("Same for {others}") }
+                </label>
+            }
+        </div>
+    }
+}
+
+pub(super) fn fields(app: &App, dispatch: &Callback<Command>, client: usize) -> Fields {
+    let scenario = app.scenario();
+    let tab = Tab::Process(client);
+    // The clients of a Raft group hold no lease.
+    let lease = if scenario.group.is_none() {
+        lease_fields(app, dispatch, client)
+    } else {
+        Fields::default()
+    };
+    let start = Moment::ClientStart(client);
+    let usual = html! {
+        <>{ lease.usual }{ name_field(app, dispatch, tab, &scenario.clients[client].name) }</>
+    };
+    let more = html! {
+        <>
+            { moment::field(app.shown(), dispatch, "Starts at", "client-starts", start) }
+            { lease.more }
+            if let Some(edit) = Selection::Lane(tab).removal(scenario) {
+                <button type="button" class="button" data-testid="remove-client"
+                    onclick={click(dispatch, Command::Edit(edit))}>{ "Remove this client" }</button>
+            }
+        </>
+    };
+    Fields { usual, more }
+}
+
+fn lease_fields(app: &App, dispatch: &Callback<Command>, client: usize) -> Fields {
+    let editor = ClientEditor::new(app, client, dispatch);
+    let lease = app.shown().plan().clients[client].lease;
+
+    let renewal = TimeField {
+        placeholder: "never".to_owned(),
+        min: MIN_INTERVAL,
+        on_clear: Some(editor.set("renew_every", "never")),
+        ..TimeField::new("Renews every", "client-renews", lease.renew_every)
+    };
+    let margin =
+        TimeField::new("Stops early by", "client-margin", Some(lease.deadline.safety_margin));
+    let usual = [
+        editor.duration("renew_every", renewal),
+        editor.menu("If it loses the lease", "on_loss", lease.loss.on_loss, |reaction| {
+            match reaction {
+                OnLoss::Ignore => "carry on",
+                OnLoss::Stop => "quit",
+                OnLoss::Restart => "start over",
+            }
+        }),
+        editor.duration("safety_margin", margin),
+        speed_field(app, dispatch, client),
+    ];
+
+    let retry = TimeField {
+        min: MIN_INTERVAL,
+        ..TimeField::new("Retries every", "client-retries", Some(lease.retry.retry_every))
+    };
+    let more = [
+        editor.duration("retry_every", retry),
+        editor.menu(
+            "Times the lease by",
+            "deadline_clock",
+            lease.deadline.deadline_clock,
+            |clock| match clock {
+                ClockKind::Wall => "time of day",
+                ClockKind::Monotonic => "monotonic clock",
+            },
+        ),
+        editor.menu("Work after a loss", "in_flight", lease.loss.in_flight, |work| match work {
+            InFlight::Finish => "finish it",
+            InFlight::Cancel => "cancel it",
+        }),
+    ];
+    Fields { usual: Html::from_iter(usual), more: Html::from_iter(more) }
+}
+
+/// Renders the input for the speed of a client's or replica's clock, in percent of true time.
+pub(super) fn speed_field(app: &App, dispatch: &Callback<Command>, process: usize) -> Html {
+    let scenario = app.scenario();
+    let path = Tab::Process(process).path(scenario).key("clock").key("rate_ppm");
+    let clients = scenario.clients.iter().map(|client| &client.clock);
+    let clock = clients.chain(scenario.nodes().iter().map(|node| &node.clock)).nth(process);
+    let speed_ppm = 100 * PPM_PER_PERCENT + clock.and_then(|clock| clock.rate_ppm).unwrap_or(0);
+    let label = format!("{}’s clock runs at", process_name(scenario, process));
+    let input = Input {
+        unit: Some("%"),
+        ..Input::new(label, "clock-speed", describe::format_percent(speed_ppm))
+    };
+    input.render(dispatch, move |text| {
+        let speed_ppm =
+            describe::parse_percent(text, 50..=150).ok_or("a percentage from 50 to 150")?;
+        Ok(Edit::Value(path.clone(), ValueEdit::Put((speed_ppm - 100 * PPM_PER_PERCENT).into())))
+    })
+}

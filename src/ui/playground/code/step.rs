@@ -1,0 +1,180 @@
+//! The inputs of one step: its argument in the line of code, and the options below that line.
+
+use super::program::{LineProps, OpenLine};
+use crate::app::edit::program::{destination, step_at};
+use crate::app::edit::{ClientEdit, StepEdit};
+use crate::app::{Command, Direction, Edit};
+use crate::ui::playground::fields::Input;
+use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
+use leaseline::scenario::{Action, Check, CheckMethod, Else, ProcessName, Write, WriteElse};
+use yew::prelude::*;
+
+impl LineProps {
+    /// Returns a function that turns a new argument into the edit of this line.
+    fn change(&self) -> impl Fn(StepEdit) -> Edit + use<> {
+        let editor = self.editor.clone();
+        let path = self.statement.path.clone();
+        move |edit| editor.edit(ClientEdit::Change(path.clone(), edit))
+    }
+
+    fn on_choice<T: 'static>(&self, argument: fn(T) -> StepEdit) -> Callback<T> {
+        let change = self.change();
+        self.editor.dispatch.reform(move |choice| Command::Edit(change(argument(choice))))
+    }
+}
+
+/// Renders the input within a line of code.
+pub(super) fn argument(line: &LineProps) -> Html {
+    let dispatch = &line.editor.dispatch;
+    let change = line.change();
+    let number = line.index + 1;
+    let testid = format!("step-{number}-value");
+    let label = |noun| format!("{noun} in line {number}");
+    match &line.statement.argument {
+        Some(StepEdit::Duration(duration)) => {
+            let field = TimeField {
+                label: label("Seconds").into(),
+                testid: testid.into(),
+                value: Some(*duration),
+                ..TimeField::default()
+            };
+            let preview =
+                dispatch.reform(move |new| Command::Preview(change(StepEdit::Duration(new))));
+            time_field(field, preview, dispatch)
+        }
+        Some(StepEdit::Amount(amount)) => {
+            Input::new(label("Amount"), testid, amount).render(dispatch, move |text| {
+                let amount = text.parse().or(Err("a whole number"))?;
+                Ok(change(StepEdit::Amount(amount)))
+            })
+        }
+        Some(StepEdit::Rounds(rounds)) => {
+            Input::new(label("Rounds"), testid, rounds).render(dispatch, move |text| {
+                let rounds = text.parse().or(Err("a positive whole number"))?;
+                Ok(change(StepEdit::Rounds(rounds)))
+            })
+        }
+        Some(StepEdit::Value(value)) => Input::new(label("Text"), testid, value)
+            .render(dispatch, move |text| Ok(change(StepEdit::Value(text.to_owned())))),
+        _ => Html::default(),
+    }
+}
+
+/// Renders a step's other settings, and the buttons that move and remove it.
+pub(super) fn options(line: &LineProps) -> Html {
+    let path = &line.statement.path;
+    let client = &line.shown.scenario.clients[line.editor.client];
+    let settings = match step_at(client, path).map(|step| &step.action) {
+        Some(Action::Check(check)) => {
+            let name = |method| match method {
+                CheckMethod::Service => "the lock service".to_owned(),
+                CheckMethod::Local => "only itself".to_owned(),
+            };
+            let method = keyword_menu(
+                "Asks",
+                "step-method",
+                check.method,
+                name,
+                line.on_choice(StepEdit::Method),
+            );
+            html! { <>{ method }{ failure_menu(line, check.on_failure) }</> }
+        }
+        Some(Action::TryAcquire { on_failure }) => failure_menu(line, *on_failure),
+        Some(Action::Read { from, .. }) => resource_menu(line, from.as_ref()),
+        Some(Action::Write(write)) => write_options(line, write),
+        _ => Html::default(),
+    };
+
+    let on_click = |edit: ClientEdit, path, focused_testid: &str| {
+        let LineProps { editor, open, .. } = line;
+        let command = Command::Edit(editor.edit(edit));
+        let next = OpenLine { path, focus: Some(format!("[data-testid={focused_testid}]")) };
+        let open = open.clone();
+        editor.dispatch.reform(move |_: MouseEvent| {
+            open.set(next.clone());
+            command.clone()
+        })
+    };
+    let move_button = |label: &str, testid: &'static str, direction| {
+        let onclick = destination(client, path, direction)
+            .map(|to| on_click(ClientEdit::Move(path.clone(), direction), Some(to), testid));
+        // A disabled button would lose the focus when its line reaches an end.
+        html! {
+            <button type="button" class="button" data-testid={testid}
+                aria-disabled={onclick.is_none().then_some("true")} {onclick}>{ label }</button>
+        }
+    };
+    let remove = on_click(ClientEdit::Remove(path.clone()), None, "add-step");
+    html! {
+        <div class="fields is-list">
+            { settings }
+            <div class="row">
+                { move_button("Move up", "step-up", Direction::Back) }
+                { move_button("Move down", "step-down", Direction::Forward) }
+                <button type="button" class="button" data-testid="step-remove" onclick={remove}>
+                    { "Remove" }
+                </button>
+            </div>
+        </div>
+    }
+}
+
+fn failure_menu(line: &LineProps, current: Option<Else>) -> Html {
+    let name = |reaction| if reaction == Else::Exit { "quit" } else { "carry on" }.to_owned();
+    keyword_menu(
+        "If the answer is no",
+        "step-else",
+        current.unwrap_or(Else::Exit),
+        name,
+        line.on_choice(StepEdit::OnFailure),
+    )
+}
+
+fn resource_menu(line: &LineProps, current: Option<&ProcessName>) -> Html {
+    let scenario = &line.shown.scenario;
+    if scenario.resources.len() < 2 || scenario.group.is_some() {
+        return Html::default();
+    }
+    let choices =
+        scenario.resources.iter().map(|it| Choice::new(it.name.to_string(), it.name.to_string()));
+    let current = current.unwrap_or(&scenario.resources[0].name);
+    menu(
+        "Resource",
+        "step-resource",
+        current,
+        choices.collect(),
+        line.on_choice(|name: String| StepEdit::Target(name.into())),
+    )
+}
+
+fn write_options(line: &LineProps, write: &Write) -> Html {
+    let resource = line.shown.scenario.resource_written_by(write);
+    let checks =
+        resource.map_or(&[][..], |index| line.shown.plan().resources[index].checks.as_slice());
+
+    let reaction = write.on_failure.unwrap_or(WriteElse::Continue);
+    let name = |reaction| match reaction {
+        WriteElse::Continue => "carry on".to_owned(),
+        WriteElse::Exit => "quit".to_owned(),
+        WriteElse::Again => "retry, with the same lease".to_owned(),
+    };
+    let choose = line.on_choice(StepEdit::OnRejection);
+
+    let change = line.change();
+    let key = Input::new(
+        "Idempotency key",
+        "step-key",
+        write.idempotency_key.as_deref().unwrap_or_default(),
+    )
+    .render(&line.editor.dispatch, move |text| Ok(change(StepEdit::Key(text.to_owned()))));
+    html! {
+        <>
+            { resource_menu(line, write.to.as_ref()) }
+            { keyword_menu("If rejected", "step-else", reaction, name, choose) }
+            if checks.iter().any(|check| check.is_fence()) && line.shown.scenario.group.is_none() {
+                <p class="remarks">{ "To get a new token, choose “start over” below." }</p>
+            }
+            if write.idempotency_key.is_some() || checks.contains(&Check::IdempotencyKey) { { key } }
+        </>
+    }
+}
