@@ -13,9 +13,12 @@ use leaseline_verify::raft_schedules::{DroppedAssumptions, Totals, check_schedul
 /// The number of scenarios with a stale read that are shrunk to find a small one.
 const SHRUNK_SCENARIOS: usize = 40;
 
+/// The number of schedules per read mode.
+const DEFAULT_COUNT: u64 = 100_000;
+
 fn main() {
     let mut arguments = std::env::args().skip(1);
-    let count: u64 = arguments.next().and_then(|count| count.parse().ok()).unwrap_or(100_000);
+    let count: u64 = arguments.next().and_then(|count| count.parse().ok()).unwrap_or(DEFAULT_COUNT);
     if let Some(assumption) = arguments.next() {
         match counterexample(&assumption, count) {
             Some(smallest) => println!("{}", json::pretty_print(&print(&smallest), 0, 0)),
@@ -31,7 +34,14 @@ fn main() {
         // An unsafe mode must show a stale read, or else the schedules are too tame.
         let may_be_stale = matches!(read_mode, ReadMode::LeaseWithoutClock | ReadMode::Local);
         let has_stale_reads = stale_schedule_count > 0;
-        failed |= has_stale_reads != may_be_stale;
+        if has_stale_reads && !may_be_stale {
+            eprintln!("error: the safe mode {} served a stale read", read_mode.keyword());
+            failed = true;
+        } else if may_be_stale && !has_stale_reads {
+            eprintln!("no schedule exposed the unsafe mode {}; try more", read_mode.keyword());
+            // A small sample often misses the rare stale reads of a lease without a clock.
+            failed |= count >= DEFAULT_COUNT;
+        }
         println!(
             "{}: {count} schedules, {election_count} leaders, {response_count} responses, \
              {stale_schedule_count} schedules with a stale read",
