@@ -30,6 +30,7 @@ need_free_port() {
 serve() {
   need_free_port "$@"
   need_page_tools
+  case " $* " in *" --release "*) need_xz ;; esac
   start_step "Building and serving the page. It is ready when Trunk prints its address; stop with Ctrl-C" "See the output above."
   exec trunk serve --offline "$@"
 }

@@ -3,10 +3,12 @@
 (() => {
   const placeholder = document.getElementById("first-paint");
   const stages = [...(placeholder?.querySelectorAll("[data-previews]") ?? [])];
-  const stage = stages.find((element) => element.offsetWidth > 0);
-  if (!stage) return;
+  if (stages.length === 0) return;
 
+  /** The drawing for the window's width. */
+  let stage = null;
   let previews = [];
+  let shown = null;
   /** The pointer's latest event, while it holds the handle. */
   let held = null;
   /** The distance from the handle's center to the point at which it was grabbed. */
@@ -18,23 +20,33 @@
     if (wantedX === null || previews.length === 0) return;
     const distance = (preview) => Math.abs(preview.x - wantedX);
     const nearest = previews.reduce((a, b) => (distance(b) < distance(a) ? b : a));
-    if (placeholder.dataset.value === nearest.value) return;
+    if (shown === nearest) return;
+    shown = nearest;
     // The app starts from this value, so the handle stays where it is.
     placeholder.dataset.value = nearest.value;
     stage.innerHTML = nearest.drawing;
     placeholder.querySelector(".drawing-outcome").outerHTML = nearest.outcome;
   }
 
-  fetch(stage.dataset.previews)
-    .then((response) => response.json())
-    .then((list) => {
-      previews = list;
-      showNearest();
-    })
+  async function load() {
+    const visible = stages.find((element) => element.offsetWidth > 0);
+    if (!visible || visible === stage) return;
+    stage = visible;
+    previews = [];
+    wantedX = null;
     // Without pictures, the handle starts to move when the app is ready.
-    .catch(() => {});
+    const list = await fetch(visible.dataset.previews)
+      .then((response) => response.json())
+      .catch(() => []);
+    if (visible !== stage) return;
+    previews = list;
+    wantedX ??= list.find(({ value }) => value === placeholder.dataset.value)?.x ?? null;
+    showNearest();
+  }
+  load();
+  addEventListener("resize", load);
 
-  stage.addEventListener("pointerdown", (event) => {
+  placeholder.addEventListener("pointerdown", (event) => {
     const handle = event.target.closest(".knob")?.querySelector(".knob-target");
     if (!handle || event.button !== 0) return;
     event.preventDefault();
@@ -43,7 +55,7 @@
     held = event;
     stage.setPointerCapture(event.pointerId);
   });
-  stage.addEventListener("pointermove", (event) => {
+  placeholder.addEventListener("pointermove", (event) => {
     if (event.pointerId !== held?.pointerId) return;
     held = event;
     const toDrawing = stage.querySelector("svg").getScreenCTM().inverse();
@@ -51,7 +63,7 @@
     showNearest();
   });
   for (const type of ["pointerup", "pointercancel"]) {
-    stage.addEventListener(type, () => {
+    placeholder.addEventListener(type, () => {
       held = null;
     });
   }
@@ -60,7 +72,10 @@
   new MutationObserver(() => {
     const handle = document.querySelector("#app .knob-target");
     if (!held || !handle) return;
-    const { pointerId, pointerType, clientX, clientY } = held;
+    const { pointerId, pointerType, clientY } = held;
+    // The pointer may have gone past the handle's limit, so press where it grabbed the handle.
+    const { x, width } = handle.getBoundingClientRect();
+    const clientX = x + width / 2 + grabOffset;
     const press = {
       pointerId,
       pointerType,

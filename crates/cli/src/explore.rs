@@ -321,7 +321,7 @@ impl ReportJson {
             sentence: plain(&report.safety.sentence),
             nearest: report.safety.counterexample.clone(),
             remedies,
-            limits: advice.limits.iter().map(|limit| plain(limit)).collect(),
+            limits: advice.limits.iter().map(|limit| plain(&limit.text)).collect(),
             assumes: report.safety.assumes.iter().map(assumption_json).collect(),
             availability: report.figures.iter().map(figure_entry).collect(),
             needs: report.tuning.as_ref().map(|tuning| tuning_json(tuning, scenario)),

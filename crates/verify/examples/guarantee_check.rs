@@ -1,8 +1,8 @@
-//! Checks the answer "Protected" on random designs, and prints a scenario file for each failure.
+//! Checks the answer "Protected" and the reasons on random input, and prints a file for each failure.
 //!
 //! Usage: `./dev guarantee-check [DESIGNS [SCHEDULES [FIRST_SEED [CHECK...]]]]` (defaults: 2000
 //! 1000 0, and every check but `thorough`). Each check is a function in
-//! `leaseline_verify::guarantees`, except for `control`, which only prints a statistic.
+//! `leaseline_verify::guarantees` or `reasons`, except for `control`, which only prints a statistic.
 
 use std::num::ParseIntError;
 use std::ops::Range;
@@ -12,8 +12,10 @@ use leaseline_verify::guarantees::{
     check_monitors, check_soundness, check_stable_analysis, check_stable_answer,
     check_thorough_answer, harms_uncovered_design,
 };
+use leaseline_verify::reasons::{check_figures, check_run, random_lock_design, random_run};
 
-const DEFAULT_CHECKS: [&str; 5] = ["analysis", "soundness", "answer", "monitors", "control"];
+const DEFAULT_CHECKS: [&str; 7] =
+    ["analysis", "soundness", "answer", "monitors", "reasons", "figures", "control"];
 
 fn main() -> Result<ExitCode, ParseIntError> {
     let mut arguments = std::env::args().skip(1);
@@ -45,6 +47,14 @@ fn main() -> Result<ExitCode, ParseIntError> {
             "answer" => run("Stable answer", &check_stable_answer),
             "monitors" => run("Monitors agree with the oracle", &|seed| {
                 check_monitors(seed, schedules / 4).map(drop)
+            }),
+            "reasons" => run("The reasons in a run hold", &|seed| {
+                let scenario = random_run(seed);
+                check_run(&scenario, &scenario.explain().map_err(|errors| errors.to_string())?)
+            }),
+            "figures" => run("The reasons for the figures hold", &|seed| {
+                let availability = random_lock_design(seed).availability();
+                check_figures(&availability.map_err(|errors| errors.to_string())?.figures)
             }),
             "thorough" => run("Same with --thorough", &check_thorough_answer),
             "control" => {

@@ -14,5 +14,6 @@ pub mod guarantees;
 pub mod hostile_links;
 pub mod raft_schedules;
 pub mod random;
+pub mod reasons;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod strategy;

@@ -183,6 +183,7 @@ impl From<&Explorer> for DesignState {
             sentence,
             assumes,
             is_searched: !is_searching,
+            is_done: explorer.phase() == Phase::Done,
             counterexample: counterexample.map(Rc::new),
             illustration: illustration.map(Rc::new),
             survived: coverage.schedules - coverage.harmful,

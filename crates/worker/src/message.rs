@@ -71,6 +71,8 @@ pub struct DesignState {
     pub assumes: Vec<TestedAssumption>,
     /// Whether the search has ended, so that the answer is final.
     pub is_searched: bool,
+    /// Whether the search for counterexamples to the assumptions has ended too.
+    pub is_done: bool,
     /// The harmful schedule closest to the scenario.
     pub counterexample: Option<Rc<Scenario>>,
     /// A harmful schedule that is easy to read.

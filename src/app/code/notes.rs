@@ -265,13 +265,17 @@ impl Reader<'_> {
 
 /// Returns the words for a client's note, if it is the result of a step with this kind of request.
 fn result(note: Note, request: Option<RequestKind>) -> Option<String> {
+    // Some libraries take the lock again in the background.
+    if matches!(note, Note::BeliefStarted { .. }) && request != Some(RequestKind::Acquire) {
+        return Some("got the lock again".to_owned());
+    }
     let text = match (note, request?) {
         (Note::BeliefStarted { token: Some(token), .. }, RequestKind::Acquire) => {
             return Some(token.to_string());
         }
         (Note::BeliefStarted { .. }, RequestKind::Acquire) => "granted",
-        (Note::Checked { holds: true, .. }, _) => "yes",
-        (Note::Checked { holds: false, .. }, _) => "no",
+        (Note::Checked { holds: true, .. }, _) => "passed",
+        (Note::Checked { holds: false, .. }, _) => "failed",
         (Note::WriteSkipped, _) => "not sent",
         (Note::RequestFailed { request, is_final: true, .. }, kind) if request.kind == kind => {
             "no response"

@@ -4,6 +4,7 @@ use leaseline::scenario::{
     Action, Check, CheckMethod, Else, ProcessName, ServedBy, TokenChoice, Write, WriteElse,
 };
 use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::OnLoss;
 use leaseline::sim::time::Instant;
 
 use crate::app::edit::program::{StepPath, WrittenStep, outline};
@@ -115,7 +116,13 @@ impl Printer<'_> {
                     }
                     CheckMethod::Local => "seems_mine()",
                 };
+                // The lock service's answer reveals a loss, and the reaction to that comes first.
+                let lease = self.shown.plan().clients[self.client.index()].lease;
+                let is_loss = check.method == CheckMethod::Service && lease.heeds_responses();
                 match check.on_failure {
+                    _ if is_loss && lease.loss.on_loss == OnLoss::Restart => {
+                        Statement::plain(format!("if not {test}: start over"))
+                    }
                     Some(Else::Continue) => Statement::plain(test),
                     Some(Else::Exit) | None => Statement::plain(format!("if not {test}: quit")),
                 }

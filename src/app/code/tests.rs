@@ -61,15 +61,21 @@ fn a_new_check_goes_before_the_write_of_both_clients() {
             "work(0.7 s)",
             "x = read()  $100",
             "work(2.8 s)  paused 13\u{a0}s",
-            "if not still_mine(): quit  no",
+            "if not still_mine(): quit  failed",
             "write(x + 50, token)  never ran",
             "release()  never ran",
         ]
     );
     assert_eq!(
         listing(&app, 1)[4..6],
-        ["if not still_mine(): quit  yes", "write(x + 20, token)  accepted"]
+        ["if not still_mine(): quit  passed", "write(x + 20, token)  accepted"]
     );
+}
+
+#[test]
+fn a_check_does_not_say_quit_if_its_client_starts_over() {
+    let app = bank([ClientEdit::Add(NewStep::Check), lease("on_loss", "restart")].map(for_both));
+    assert_eq!(listing(&app, 0)[4], "if not still_mine(): start over  failed, passed");
 }
 
 #[test]
@@ -230,8 +236,8 @@ fn assert_notes_agree(app: &App, index: usize) {
                 current = None;
                 continue;
             }
-            RecordKind::Note { note: Note::Checked { holds: true, .. }, .. } => "yes",
-            RecordKind::Note { note: Note::Checked { holds: false, .. }, .. } => "no",
+            RecordKind::Note { note: Note::Checked { holds: true, .. }, .. } => "passed",
+            RecordKind::Note { note: Note::Checked { holds: false, .. }, .. } => "failed",
             RecordKind::PauseStarted { pause, .. }
                 if run.plan.run_info.pauses[usize::from(pause)].scope != Thread::Renewer =>
             {
@@ -248,7 +254,7 @@ fn assert_notes_agree(app: &App, index: usize) {
         // A Raft group's own register records no decisions.
         let is_stored = matches!(line.action, Action::Write(write) if app.scenario().resource_written_by(write).is_some());
         let words: &[_] =
-            if is_stored { &["accepted", "rejected", "skipped"] } else { &["yes", "no"] };
+            if is_stored { &["accepted", "rejected", "skipped"] } else { &["passed", "failed"] };
         let events = note.events.iter().map(|event| event.trim_end_matches(" late"));
         let mut shown: BTreeSet<_> = events.filter(|event| words.contains(event)).collect();
         shown.extend(

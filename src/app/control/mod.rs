@@ -220,7 +220,8 @@ fn other_lease_ends(shown: &ShownScenario, shared_ttl: &Slider) -> Vec<Slider> {
         let expires = first_grant.is_some_and(|grant| grant.end_cause() == Some(GrantEnd::Expiry));
         let target = Target::Ttl(client);
         if inherits_ttl && expires && target != shared_ttl.target {
-            copies.push(Slider { target, max, ..shared_ttl.clone() });
+            let name = format!("{} of {}", shared_ttl.name, shown.plan().run_info.name(client));
+            copies.push(Slider { name, target, max, ..shared_ttl.clone() });
         }
     }
     copies

@@ -220,14 +220,6 @@ impl OpenLesson {
         !self.step().hides("tokens") && !are_introduced_later
     }
 
-    /// Returns whether the lesson has come to leases. It may start by calling them locks.
-    pub(crate) fn knows_leases(&self) -> bool {
-        let mut text = self.steps()[..=self.index].iter().flat_map(|step| &step.say);
-        self.shows_tokens()
-            || self.title().contains("lease")
-            || text.any(|paragraph| plain_text(paragraph).contains("lease"))
-    }
-
     /// Returns the index of the current step.
     pub(crate) fn index(&self) -> usize {
         self.index

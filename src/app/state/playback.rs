@@ -61,8 +61,7 @@ impl App {
         let end = visible_end.min(window_end);
         let range = TimeRange::new(window_start.min(end), end);
         let tell = if lesson.shows_tokens() { Story::new } else { Story::without_tokens };
-        let story = tell(shown.run(), range);
-        Rc::new(if lesson.knows_leases() { story } else { story.without_leases() })
+        Rc::new(tell(shown.run(), range))
     }
 
     /// Starts or pauses playback. It starts at the beginning unless it was paused on the way.

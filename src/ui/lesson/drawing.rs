@@ -175,17 +175,14 @@ fn fade_before(lesson: &OpenLesson) -> Option<Instant> {
 
 /// Returns the message that the step's question is about, which gets a question mark.
 ///
-/// A lesson does not name that message. The next step reveals the answer, so it is taken to be the
-/// first message that the next step's text marks and that has not arrived yet. Returns `None` if
+/// That is the first message that the question marks and that has not arrived yet. Returns `None` if
 /// the answers have marks of their own.
 fn question_message(lesson: &OpenLesson, complete_run: &Run) -> Option<MessageName> {
     let step = lesson.step();
-    let next = lesson.steps().get(lesson.index() + 1)?;
     let answers_have_marks =
         !marks_in(step.ask.iter().flat_map(|answer| &answer.answer)).is_empty();
     let is_question = !step.ask.is_empty();
-    let next_shows_same_run = step.variant == next.variant;
-    if !is_question || !next_shows_same_run || answers_have_marks {
+    if !is_question || answers_have_marks {
         return None;
     }
 
@@ -195,8 +192,7 @@ fn question_message(lesson: &OpenLesson, complete_run: &Run) -> Option<MessageNa
         let message = messages.find(|message| message.name == *name);
         message.is_some_and(|message| message.arrival.is_none_or(|arrival| arrival.at > now))
     };
-    let next_marks = marks_in(next.say.iter().flatten());
-    next_marks.iter().filter_map(marked_message).find(is_undelivered)
+    marks_in(step.say.iter().flatten()).iter().filter_map(marked_message).find(is_undelivered)
 }
 
 /// Looks up a process by name. [`SERVICE_NAME`] refers to the lock service.

@@ -41,7 +41,7 @@ impl<'a> MarkupRenderer<'a> {
             Span::Mark(phrase, mark) => {
                 self.mark_count += 1;
                 html! {
-                    <span class="points" tabindex="0"
+                    <span class="points" tabindex="0" role="mark"
                         data-testid={format!("mark-{}", self.mark_count)}
                         onmouseenter={highlight_handler(self.dispatch, Some(mark))}
                         onmouseleave={highlight_handler(self.dispatch, None)}

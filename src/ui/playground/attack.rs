@@ -63,6 +63,8 @@ fn assumption(props: &AttackProps, assumption: &TestedAssumption) -> Html {
                     onclick={launch(edit, &props.dispatch)}>{ "Break it" }</button>
             } else if !assumption.is_simulated {
                 <small>{ "Not simulated" }</small>
+            } else {
+                <small>{ if props.design.is_done { "No example" } else { "Searching…" } }</small>
             }
         </li>
     }

@@ -123,6 +123,7 @@ fn placeholders(title: &str, sentence: &str) -> [Card; 2] {
         title: title.to_owned(),
         sentence: sentence.to_owned(),
         is_bad: false,
+        metric: None,
     })
 }
 

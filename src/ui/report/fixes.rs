@@ -18,7 +18,7 @@ pub(super) fn fixes(app: &App, report: &DesignReport, dispatch: &Callback<Comman
     let Some(advice) = &report.advice else { return Html::default() };
     let rows = Rows { app, dispatch };
     let limits = advice.limits.iter().map(|limit| {
-        html! { <li data-testid="fix-limit"><div>{ with_code(limit) }</div></li> }
+        html! { <li data-testid="fix-limit"><div>{ with_code(&limit.text) }</div></li> }
     });
     let folded = advice.others_line().map(|line| {
         let others = advice.alternatives.iter().chain(&advice.insufficient);

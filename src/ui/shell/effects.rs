@@ -155,6 +155,12 @@ pub(super) fn use_place_change(place: Place) {
     use_effect_with(place, move |place| {
         if previous.replace(*place) != *place {
             web::scroll_to_top();
+            // The link that had the focus may have gone with the old header.
+            if web::active_element().is_none_or(|active| web::matches(&active, "body"))
+                && let Some(link) = web::find(".places [aria-current]")
+            {
+                web::focus_closest(&link);
+            }
         }
     });
 }
@@ -218,7 +224,10 @@ pub(super) fn use_dialog_focus(panels: &PanelState, is_editing_text: bool) {
             }
             web::focus(&close_button);
         } else if let Some(opener) = opener.take() {
-            web::focus(&opener);
+            // An item of the menu is hidden by now, so the menu's button stands in for it.
+            let is_gone = !opener.is_connected() || web::matches(&opener, "body, #more-menu *");
+            let menu = web::find("[data-testid=more]").filter(|_| is_gone);
+            web::focus(menu.as_ref().unwrap_or(&opener));
         }
     });
 }

@@ -21,6 +21,7 @@ mod scene;
 mod size;
 mod spotlight;
 mod touch;
+mod transcript;
 
 pub(crate) use size::use_width;
 
@@ -44,6 +45,7 @@ use pointer::{StageState, use_wheel};
 use scene::{use_handle_scene, use_scene};
 use std::rc::Rc;
 use touch::use_touch_drag;
+use transcript::{Transcript, use_transcript};
 use yew::prelude::*;
 
 /// The prefix of the element ids in the drawing, such as those of its hatch patterns.
@@ -248,16 +250,24 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let comparison = use_comparison(props, layout);
     let comparison = Option::as_ref(&comparison);
     let differing = comparison.map(|comparison| comparison.current_writes.clone());
+    let transcript = Transcript::new(props, &scene);
+    let is_moving = props.previewing || props.playing;
+    let event_list = use_transcript(&transcript, is_moving);
     let timeline_props = TimelineProps {
         scene: scene.clone(),
         before_drag,
         playhead: props.playhead_line(),
+        passed_event: props
+            .playhead_line()
+            .filter(|_| !is_moving)
+            .and_then(|at| transcript.event_before(at)),
         selected: props.selection.and_then(Selection::item),
         selected_lane: props.tab.and_then(|tab| tab.lane(&props.shown)),
         // This describes the whole run, whose end is hidden during playback.
         original: if props.is_in_playback() { Rc::default() } else { outlines },
         differing: differing.unwrap_or_default(),
         editable: props.can_edit,
+        tool: props.tool.label(&props.shown).to_lowercase().into(),
         knobs_only: props.has_only_knobs(),
         portable: false,
         id: AttrValue::Static(DRAWING_ID),
@@ -298,6 +308,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
             { lesson_overlay.unwrap_or_default() }
             { lane_switch.unwrap_or_default() }
             { other_timeline.unwrap_or_default() }
+            { event_list }
         </div>
     };
     html! { <>{ controls.top_switches(&scene, &props.dispatch) }{ drawing }</> }

@@ -3,7 +3,10 @@
 use std::fmt;
 
 use crate::check::RawFinding;
+use crate::report::evidence::Proof;
+use crate::sim::id::ProcessId;
 use crate::sim::setting::keyword_enums;
+use crate::sim::time::Duration;
 
 keyword_enums! {
     /// The way a cause contributed to the harm or the wait.
@@ -30,6 +33,8 @@ pub(crate) enum Topic {
     ServiceSetting,
     /// An ordinary pause of a process or its worker.
     Pause,
+    /// Such a pause, in the words of its label.
+    LabeledPause,
     /// A fault that few designs expect, such as a lock service that loses data.
     Surprise,
     /// A setting that makes a client lose its lease, or keep working after the loss.
@@ -48,6 +53,11 @@ pub struct Cause {
     pub kind: CauseKind,
     /// Its path in the scenario, such as `clients[0].pauses[0]`. The key may be an omitted default.
     pub path: String,
+    /// The evidence. It is `None` only while the cause is a suspect.
+    #[doc(hidden)]
+    pub proof: Option<Proof>,
+    /// The length of an ordinary pause, by which several are listed after one verb.
+    pub(crate) pause_length: Option<Duration>,
     pub(crate) topic: Topic,
     /// The start of the clause: "A". It is empty if `predicate` is a label from the scenario.
     pub(crate) subject: String,
@@ -63,7 +73,15 @@ impl Cause {
         subject: impl Into<String>,
         predicate: impl Into<String>,
     ) -> Self {
-        Self { kind, path, topic, subject: subject.into(), predicate: predicate.into() }
+        Self {
+            kind,
+            path,
+            topic,
+            proof: None,
+            pause_length: None,
+            subject: subject.into(),
+            predicate: predicate.into(),
+        }
     }
 
     pub(crate) fn is_fault(&self) -> bool {
@@ -84,4 +102,14 @@ pub(crate) struct Problem {
     pub(crate) finding: RawFinding,
     /// How telling the headline's own reason is. Only a more telling cause replaces it.
     pub(crate) reason_topic: Option<Topic>,
+    /// The headline's second sentence as a clause, if it gives a wait to which a cause can be added.
+    pub(crate) wait_clause: Option<String>,
+    /// The client whose stop the headline already tells of.
+    pub(crate) stopped: Option<ProcessId>,
+}
+
+impl Problem {
+    pub(crate) const fn new(finding: RawFinding, reason_topic: Option<Topic>) -> Self {
+        Self { finding, reason_topic, wait_clause: None, stopped: None }
+    }
 }

@@ -5,6 +5,8 @@
 
 mod answer;
 mod cause;
+#[doc(hidden)]
+pub mod evidence;
 mod expectation;
 mod explain;
 mod harm;

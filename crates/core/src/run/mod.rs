@@ -28,6 +28,15 @@ use crate::trace::describe::TimeFormat;
 use crate::trace::history::Operation;
 use crate::trace::{Record, RecordKind, Trace};
 
+/// Two scenarios that differ only in one fault or setting.
+#[derive(Debug)]
+pub struct Contrast {
+    /// The scenario that has it.
+    pub with: Scenario,
+    /// The scenario that does not.
+    pub without: Scenario,
+}
+
 /// One simulated execution of a scenario.
 #[derive(Debug)]
 #[non_exhaustive]
@@ -44,6 +53,9 @@ pub struct Run {
     pub warnings: Vec<String>,
     /// The number of records simulated, including those that only looked past the end of the run.
     pub simulated_records: u32,
+    /// The pairs of scenarios that prove the causes in the report.
+    #[doc(hidden)]
+    pub contrasts: Vec<Contrast>,
 }
 
 impl Scenario {
@@ -91,7 +103,14 @@ impl Plan {
         let cut_off = cut_off_clients(&mut simulator, &self);
         let report = Report::with_cut_off(&self.run_info, &self.config(), &trace, Some(&cut_off));
         let simulated_records = simulator.kernel.record_count();
-        Run { plan: self, trace, report, warnings: Vec::new(), simulated_records }
+        Run {
+            plan: self,
+            trace,
+            report,
+            warnings: Vec::new(),
+            contrasts: Vec::new(),
+            simulated_records,
+        }
     }
 }
 
@@ -166,6 +185,13 @@ impl Run {
         plan.kernel.until = until.max(Instant::from_micros(1));
         let trace = Trace { records };
         let report = Report::new(&plan.run_info, &plan.config(), &trace);
-        Self { plan, trace, report, warnings: Vec::new(), simulated_records: 0 }
+        Self {
+            plan,
+            trace,
+            report,
+            warnings: Vec::new(),
+            contrasts: Vec::new(),
+            simulated_records: 0,
+        }
     }
 }

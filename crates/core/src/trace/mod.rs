@@ -111,10 +111,11 @@ pub(crate) struct WriteInfo {
 
 /// A write in a client's program.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct WriteStep {
-    pub(crate) client: ProcessId,
+pub struct WriteStep {
+    /// The client.
+    pub client: ProcessId,
     /// The number of the write in the program, as in `A.write#2`.
-    pub(crate) n: u16,
+    pub n: u16,
 }
 
 /// A write step with `add`.

@@ -10,7 +10,7 @@ use leaseline::sim::protocol::RequestKind;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
 use yew::virtual_dom::VTag;
-use yew::{Html, classes, html};
+use yew::{AttrValue, Html, classes, html};
 
 use super::shape::{plain, rect};
 use crate::Shared;
@@ -24,6 +24,7 @@ const POINT_HANDLE_RADIUS: Px = px(13);
 
 #[derive(PartialEq)]
 pub(super) struct LaneProps {
+    pub tool: AttrValue,
     pub process: ProcessId,
     pub name: String,
     pub name_area: Option<Area>,
@@ -56,7 +57,7 @@ pub(super) fn lane(props: &LaneProps) -> Html {
             if let Some(area) = line_area {
                 <g class="lane-line" data-line={process} data-testid={format!("line-{name}")}
                     role="button" tabindex="0"
-                    aria-label={format!("Add to the timeline of {name}")}>
+                    aria-label={format!("Add to the timeline of {name}: {}", props.tool)}>
                     { rect(area, size::GAP_M, "") }
                 </g>
             }

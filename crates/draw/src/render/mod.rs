@@ -43,6 +43,8 @@ pub struct TimelineProps {
     pub before_drag: Option<Rc<Scene>>,
     /// The instant at which to draw the playhead. [`Scene::at`] hides what comes after it.
     pub playhead: Option<Instant>,
+    /// The last event before the playhead, which screen readers announce with its time.
+    pub passed_event: Option<AttrValue>,
     /// The selected item.
     pub selected: Option<TimelineItem>,
     /// The process whose lane is selected.
@@ -53,6 +55,8 @@ pub struct TimelineProps {
     pub original: Rc<OriginalOverlay>,
     /// Whether to render handles.
     pub editable: bool,
+    /// What a press on a lane's line adds, such as "pause".
+    pub tool: AttrValue,
     /// Whether the scene's knobs are the only handles, as in a lesson.
     pub knobs_only: bool,
     /// Whether to avoid the SVG features that converters and PDF viewers get wrong. The result
@@ -69,11 +73,13 @@ impl TimelineProps {
             scene,
             before_drag: None,
             playhead: None,
+            passed_event: None,
             selected: None,
             selected_lane: None,
             differing: Rc::default(),
             original: Rc::default(),
             editable: false,
+            tool: AttrValue::default(),
             knobs_only: false,
             portable: false,
             id: id.into(),
@@ -102,19 +108,26 @@ pub fn timeline(props: &TimelineProps) -> Html {
         labels: Rc::clone(&scene.tick_labels),
         chip: playhead.map(|at| frame.playhead_chip(at)).map(|(area, _)| area),
     };
-    let chip = playhead.map(|at| ChipProps { frame: *frame, at, editable: *editable });
+    let chip = playhead.map(|at| ChipProps {
+        frame: *frame,
+        at,
+        editable: *editable,
+        passed_event: props.passed_event.clone(),
+    });
 
+    // The labels are in no useful order. A static picture hides them by its role.
+    let mute = editable.then_some("true");
     html! {
         <svg class="ll" data-testid="timeline" width={size.x} height={size.y}
             viewBox={view_box} role={if *editable { "group" } else { "img" }}
             aria-label={scene.summary.clone()}>
             { part(renderer.clone(), defs::hatches) }
-            <g>{ draw(&[Grid, Backdrop, Heading, Shading]) }</g>
+            <g aria-hidden={mute}>{ draw(&[Grid, Backdrop, Heading, Shading]) }</g>
             if let Some(at) = *playhead { { playhead::line(frame, at) } }
-            <g>{ draw(&[Activity, BackLines, Bars, Lines, BarText, Pauses]) }</g>
+            <g aria-hidden={mute}>{ draw(&[Activity, BackLines, Bars, Lines, BarText, Pauses]) }</g>
             { markers(props) }
-            <g>{ draw(&[Marks]) }</g>
-            <g class="quiet">{ draw(&[Guides, Text]) }</g>
+            <g aria-hidden={mute}>{ draw(&[Marks]) }</g>
+            <g class="quiet" aria-hidden={mute}>{ draw(&[Guides, Text]) }</g>
             <g>{ draw(&[Folds]) }</g>
             { part(tick_labels, playhead::tick_labels) }
             if **original != OriginalOverlay::default() {
@@ -181,6 +194,7 @@ fn all_handles(props: &TimelineProps) -> Html {
             process: lane.process,
             name: lane.name.clone(),
             name_area: lane.name_area,
+            tool: props.tool.clone(),
             line: lane.can_pause.then_some(lane.line),
             is_selected: props.selected_lane == Some(lane.process),
             handles: Rc::clone(&lane.handles).into(),
@@ -189,8 +203,16 @@ fn all_handles(props: &TimelineProps) -> Html {
         keyed(lane.process.0, props, handles::lane)
     });
 
-    let axis = editable
-        .then(|| part(AxisProps { frame: scene.frame, playhead: props.playhead }, playhead::axis));
+    let axis = editable.then(|| {
+        part(
+            AxisProps {
+                frame: scene.frame,
+                playhead: props.playhead,
+                passed_event: props.passed_event.clone(),
+            },
+            playhead::axis,
+        )
+    });
 
     let pauses = scene.lanes.iter().flat_map(Lane::pauses).map(|pause| {
         let frame = scene.frame;

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use leaseline::sim::time::Instant;
 use yew::virtual_dom::VTag;
-use yew::{Html, html};
+use yew::{AttrValue, Html, html};
 
 use super::handles::{make_time_slider, within_run};
 use super::shape::{plain, rect, text};
@@ -22,6 +22,7 @@ pub(super) struct TickLabelProps {
 pub(super) struct AxisProps {
     pub frame: Frame,
     pub playhead: Option<Instant>,
+    pub passed_event: Option<AttrValue>,
 }
 
 #[derive(PartialEq)]
@@ -29,6 +30,7 @@ pub(super) struct ChipProps {
     pub frame: Frame,
     pub at: Instant,
     pub editable: bool,
+    pub passed_event: Option<AttrValue>,
 }
 
 /// Renders the playhead's line, which extends slightly past the lanes.
@@ -42,11 +44,12 @@ pub(super) fn tick_labels(TickLabelProps { labels, chip }: &TickLabelProps) -> H
     let is_clear =
         |label: &&Label| chip.is_none_or(|chip| !chip.grown(px(3)).overlaps(label.area()));
     let visible = labels.iter().filter(is_clear);
-    html! { <g class="quiet">{ for visible.map(|label| text(label, &label.class)) }</g> }
+    let texts = visible.map(|label| text(label, &label.class));
+    html! { <g class="quiet" aria-hidden="true">{ for texts }</g> }
 }
 
 /// Renders the time axis as a slider that moves the playhead. At rest, its value is the end.
-pub(super) fn axis(AxisProps { frame, playhead }: &AxisProps) -> Html {
+pub(super) fn axis(AxisProps { frame, playhead, passed_event }: &AxisProps) -> Html {
     let end = frame.scale.range().to;
     let mut group = VTag::new("g");
     group.add_attribute("class", "playhead");
@@ -54,13 +57,14 @@ pub(super) fn axis(AxisProps { frame, playhead }: &AxisProps) -> Html {
     group.add_attribute("data-grip", "playhead");
     let values = SliderValues { min: Instant::ZERO, now: playhead.unwrap_or(end), max: end };
     make_time_slider(&mut group, frame, "Time", values);
+    announce(&mut group, frame.time(playhead.unwrap_or(end)), passed_event.as_deref());
     group.add_child(rect(frame.axis_area(), Px::ZERO, "hit"));
     group.add_child(rect(frame.axis_area().grown(px(-2)), px(5), "ring"));
     group.into()
 }
 
 /// Renders the chip on the axis that shows the playhead's time.
-pub(super) fn chip(ChipProps { frame, at, editable }: &ChipProps) -> Html {
+pub(super) fn chip(ChipProps { frame, at, editable, passed_event }: &ChipProps) -> Html {
     let (area, shapes) = frame.playhead_chip(*at);
     let mut group = VTag::new("g");
     for key in ["class", "data-testid", "data-grip"] {
@@ -78,8 +82,16 @@ pub(super) fn chip(ChipProps { frame, at, editable }: &ChipProps) -> Html {
     }
     if *editable {
         make_time_slider(&mut group, frame, "Playhead", within_run(frame, *at));
+        announce(&mut group, frame.time(*at), passed_event.as_deref());
         group.add_child(rect(area.grown(px(2)), Px::ZERO, "hit"));
         group.add_child(rect(area.grown(px(3)), px(5), "ring"));
     }
     group.into()
+}
+
+/// Adds the event that the playhead has passed to the value that screen readers announce.
+fn announce(slider: &mut VTag, time: String, event: Option<&str>) {
+    if let Some(event) = event {
+        slider.add_attribute("aria-valuetext", format!("{time}: {event}"));
+    }
 }

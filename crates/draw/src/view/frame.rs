@@ -30,7 +30,7 @@ pub struct Frame {
     /// The vertical position of the axis line.
     pub(crate) axis: Px,
     /// The end of the run, which may lie outside the visible range.
-    pub(crate) until: Instant,
+    pub until: Instant,
     /// Whether the run goes on after `until`, as it does during playback.
     pub(crate) is_in_progress: bool,
     pub(crate) time_format: TimeFormat,

@@ -400,7 +400,7 @@ fn a_lock_that_sticks_because_waiters_give_up_is_fixed_by_waiting_longer() {
         let answers = answers("dynamodb ttl=30s acquire_timeout=5s", Work::Failover, takes);
         let report = design_report(&answers);
         assert!(fixes(&report)[0].effect.contains("cannot get stuck"), "{}", text(&report));
-        assert_eq!(report.advice.unwrap().limits, [""; 0]);
+        assert_eq!(report.advice.unwrap().limits, []);
     }
 }
 
@@ -480,7 +480,7 @@ fn check_reports(designs: impl Iterator<Item = Questionnaire>) -> String {
         check_report(&answers, &report);
 
         let advice = report.advice.as_ref().expect("a finished report");
-        let mut texts = advice.limits.clone();
+        let mut texts: Vec<_> = advice.limits.iter().map(|limit| limit.text.clone()).collect();
         texts.push(report.safety.sentence.clone());
         for fix in &advice.fixes {
             check_fix(&design, fix);

@@ -8,11 +8,10 @@
 use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, FigureValue};
 use leaseline::model::service::System;
 use leaseline::run::{compile, simulate};
-use leaseline::scenario::{Preset, parse_duration, print};
+use leaseline::scenario::{Preset, print};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{BeliefEnd, Note, RaftNote, ReplicaRole};
 use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::describe::plain;
 use leaseline::trace::{Record, RecordKind};
 use leaseline::{Document, Scenario};
 use leaseline_verify::files;
@@ -352,59 +351,39 @@ fn release_on_cancel_shortens_the_failover_after_a_shutdown() {
 }
 
 #[test]
-fn a_stuck_lock_comes_with_its_cause() {
+fn a_stuck_lock_comes_with_a_schedule_that_shows_it() {
     struct Case {
         service: Value,
         lease: Value,
         is_stuck: FigureValue,
-        /// Words in the description of the schedule.
-        cause: &'static str,
     }
 
     let leaked_renewals = json!({ "renew_every": "1s", "renews_until": "for-ever" });
     let cases = [
-        Case { service: json!({}), lease: json!({}), is_stuck: FigureValue::No, cause: "resumes" },
-        Case {
-            service: json!({ "ttl": "24h" }),
-            lease: json!({}),
-            is_stuck: FigureValue::No,
-            cause: "resumes",
-        },
-        Case {
-            service: json!({ "ttl": "never" }),
-            lease: json!({}),
-            is_stuck: FigureValue::Yes,
-            cause: "crashes",
-        },
+        Case { service: json!({}), lease: json!({}), is_stuck: FigureValue::No },
+        Case { service: json!({ "ttl": "24h" }), lease: json!({}), is_stuck: FigureValue::No },
+        Case { service: json!({ "ttl": "never" }), lease: json!({}), is_stuck: FigureValue::Yes },
         Case {
             service: json!({ "system": "advisory-lock" }),
             lease: json!({}),
             is_stuck: FigureValue::Yes,
-            cause: "machine dies",
         },
         Case {
             service: json!({ "system": "database" }),
             lease: json!({}),
             is_stuck: FigureValue::No,
-            cause: "resumes",
         },
         Case {
             service: json!({ "system": "database", "autocommit": "no" }),
             lease: json!({}),
             is_stuck: FigureValue::Yes,
-            cause: "commits",
         },
-        Case {
-            service: json!({}),
-            lease: leaked_renewals,
-            is_stuck: FigureValue::Yes,
-            cause: "release is lost",
-        },
+        Case { service: json!({}), lease: leaked_renewals, is_stuck: FigureValue::Yes },
     ];
 
-    for Case { service, lease, is_stuck, cause } in cases {
+    for Case { service, lease, is_stuck } in cases {
         let figure = design(&lock(&service, &lease)).figure(AvailabilityMetric::StuckLock);
-        assert!(figure.value == is_stuck && figure.consequence.contains(cause), "{figure:?}");
+        assert!(figure.value == is_stuck, "{figure:?}");
         assert_eq!(events(&schedule(&figure)).takeover.is_none(), is_stuck == FigureValue::Yes);
     }
 }
@@ -486,158 +465,6 @@ pub(crate) fn library(preset: &Value, work: &str) -> Value {
         "service": { "preset": preset },
         "clients": [{ "name": "A", "steps": steps }],
     })
-}
-
-fn sentence(file: &Value, metric: AvailabilityMetric) -> String {
-    plain(&design(file).figure(metric).sentence)
-}
-
-/// Adds up the durations in a text, as a reader would.
-fn displayed_total(text: &str) -> Duration {
-    let words: Vec<_> = text.split([' ', '\u{a0}']).collect();
-    // Any two adjacent words may be a number and its unit. Those that do not parse are prose.
-    let part = |pair: &[&str]| {
-        let &[number, unit] = pair else { return None };
-        match unit {
-            "min" => parse_duration(&format!("{number}m")).ok(),
-            "d" => Some(parse_duration(&format!("{number}h")).ok()?.times(24)),
-            _ => parse_duration(&format!("{number}{unit}")).ok(),
-        }
-    };
-    words.windows(2).filter_map(part).fold(Duration::ZERO, |sum, part| sum + part)
-}
-
-#[test]
-fn the_displayed_parts_of_a_failover_time_add_up() {
-    let defaults = Preset::names().into_iter().map(|name| json!(name));
-    let others = [
-        openshift("client-go"),
-        json!({ "name": "consul-session", "SessionTTL": "70s", "LockDelay": "1500ms" }),
-        json!({ "name": "curator", "sessionTimeoutMs": "5m" }),
-        json!({ "name": "etcd-concurrency", "WithTTL": "1s" }),
-        json!({ "name": "redis-py", "timeout": "0.75s" }),
-        json!({ "name": "redisson", "leaseTime": "24h" }),
-        json!({ "name": "azure-storage-blob", "lease_duration": 15 }),
-        json!({ "name": "sqs", "VisibilityTimeout": "1h1s" }),
-    ];
-
-    let mut without_sum = Vec::new();
-    for preset in defaults.chain(others) {
-        let figure = design(&library(&preset, "4s")).figure(AvailabilityMetric::Failover);
-        // The first sentence is a sum if it has a term such as "15 s of `LeaseDuration`".
-        let sum = figure.sentence.split(". ").next().expect("a sentence");
-        if !sum.contains(" of `") {
-            without_sum.push(preset);
-            continue;
-        }
-
-        let mut total = Duration::ZERO;
-        for term in sum.split(", plus ") {
-            let factor = if term.starts_with("Twice") { 2 } else { 1 };
-            total += displayed_total(term).times(factor);
-        }
-        assert_eq!(total, displayed_total(&figure.text()), "{sum}");
-    }
-
-    let without_ttl =
-        ["redis-py", "psycopg", "kafka-producer", "azure-storage-blob", "terraform-s3"];
-    assert_eq!(without_sum, without_ttl);
-}
-
-#[test]
-fn no_sum_is_shown_if_rounding_or_clocks_would_make_it_wrong() {
-    let odd = library(&json!({ "name": "redis-py", "timeout": "10.04s" }), "4s");
-    let mut drifting = library(&json!({ "name": "redis-py", "timeout": "10s" }), "4s");
-    drifting["service"]["clock"] = json!({ "rate_ppm": -100_000 });
-    for file in [odd, drifting] {
-        let sentence = sentence(&file, AvailabilityMetric::Failover);
-        assert!(sentence.starts_with("A successor waits for `timeout`"), "{sentence}");
-    }
-}
-
-#[test]
-fn a_figure_names_the_setting_that_limits_it() {
-    struct Case {
-        preset: Value,
-        metric: AvailabilityMetric,
-        setting: &'static str,
-    }
-
-    let cases = [
-        Case {
-            preset: json!("controller-runtime"),
-            metric: AvailabilityMetric::OutageTolerance,
-            setting: "`RenewDeadline`",
-        },
-        Case {
-            preset: json!("controller-runtime"),
-            metric: AvailabilityMetric::CleanFailover,
-            setting: "`LeaderElectionReleaseOnCancel`",
-        },
-        Case {
-            preset: json!("curator"),
-            metric: AvailabilityMetric::OutageTolerance,
-            setting: "`connectionStateErrorPolicy`",
-        },
-        Case {
-            preset: json!("redis-py"),
-            metric: AvailabilityMetric::StuckLock,
-            setting: "`timeout`",
-        },
-        Case {
-            preset: json!("dynamodb-lock-client"),
-            metric: AvailabilityMetric::OutageTolerance,
-            setting: "`leaseDuration`",
-        },
-        Case {
-            preset: json!({ "name": "dynamodb-lock-client", "leaseDuration": "2m" }),
-            metric: AvailabilityMetric::OutageTolerance,
-            setting: "`socketTimeout`",
-        },
-    ];
-
-    for Case { preset, metric, setting } in cases {
-        let sentence = sentence(&library(&preset, "4s"), metric);
-        assert!(sentence.contains(setting), "{sentence}");
-    }
-
-    let mut overridden = library(&json!("redsync"), "4s");
-    overridden["service"]["ttl"] = json!("20s");
-    assert!(sentence(&overridden, AvailabilityMetric::Failover).starts_with("20 s of TTL"));
-}
-
-#[test]
-fn a_job_that_outlasts_its_lock_is_named_as_the_cause() {
-    struct Case {
-        preset: Value,
-        work: &'static str,
-        limit: &'static str,
-    }
-
-    let cases = [
-        Case {
-            preset: json!({ "name": "shedlock", "lockAtMostFor": "PT2H" }),
-            work: "2h10m",
-            limit: "`lockAtMostFor` (2 h)",
-        },
-        Case {
-            preset: json!("kafka-consumer"),
-            work: "7m",
-            limit: "`max.poll.interval.ms` (5 min)",
-        },
-        Case {
-            preset: json!({ "name": "redisson", "leaseTime": 10 }),
-            work: "20s",
-            limit: "`leaseTime` (10 s)",
-        },
-    ];
-
-    for Case { preset, work, limit } in cases {
-        for metric in [AvailabilityMetric::OutageTolerance, AvailabilityMetric::PauseTolerance] {
-            let expected = format!("The job takes longer than {limit}.");
-            assert_eq!(sentence(&library(&preset, work), metric), expected);
-        }
-    }
 }
 
 #[test]

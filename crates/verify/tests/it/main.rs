@@ -42,6 +42,7 @@ mod outcomes;
 mod presets;
 mod questionnaire;
 mod random_designs;
+mod reasons;
 mod reference;
 mod remedies;
 mod report_claims;

@@ -62,27 +62,6 @@ fn with_pause(mut file: Value, client: usize, at: &str, duration: &str) -> Value
 }
 
 #[test]
-fn a_harmless_pause_says_why_it_was_harmless() {
-    let check = |file: Value, expected: &str| {
-        assert_eq!(headline(&explain(&parse(&file))), format!("Both deposits landed. {expected}"));
-    };
-    check(bank(), "Every write came from the lock's holder.");
-    check(with_pause(bank(), 0, "2s", "4.5s"), "A's write arrived with 1.6 s of its lease left.");
-    check(with_pause(bank(), 0, "6s", "9s"), "A's pause changed nothing: A had already finished.");
-    check(with_pause(bank(), 1, "3.2s", "0.1s"), "B's pause changed nothing: B was only waiting.");
-    check(
-        with_pause(bank(), 1, "3.5s", "5s"),
-        "B's pause only delayed B's write: B was waiting for the lock, and got it at 8.7 s.",
-    );
-
-    let mut renewing = bank();
-    renewing["until"] = json!("40s");
-    renewing["clients"][0]["lease"] = json!({ "renew_every": "3s" });
-    renewing["clients"][0]["pauses"] = json!([{ "at": "2s", "for": "9s", "scope": "worker" }]);
-    check(renewing, "A's renewal thread kept the lease alive.");
-}
-
-#[test]
 fn the_closest_call_leads_whichever_pause_was_drawn_first() {
     let near = json!({ "at": "2s", "for": "5s" });
     let far = json!({ "at": "15s", "for": "1s" });
@@ -143,54 +122,6 @@ fn a_stop_is_not_blamed_on_the_pause_of_another_client() {
         headline(&explain(&parse(&file))),
         "B crashed and never made its deposit. Nobody took over."
     );
-}
-
-#[test]
-fn an_effect_names_the_harm_or_the_message_that_a_fault_changed() {
-    let last_effect = |file: Value| {
-        let run = explain(&parse(&file));
-        plain(&run.report.fault_impacts.last().expect("a fault").effect)
-    };
-    let mut file = with_pause(with_pause(bank(), 0, "2s", "13s"), 1, "11.9s", "6.1s");
-    file["until"] = json!("30s");
-    let second_pause = last_effect(file);
-    assert!(second_pause.ends_with("B's update would have been lost instead."), "{second_pause}");
-
-    let mut file = bank();
-    file["faults"] = json!([{ "at": "3.5s", "for": "5.5s", "partition": "B" }]);
-    let partition = last_effect(file);
-    assert!(partition.contains("was lost, and B waited"), "{partition}");
-}
-
-#[test]
-fn an_effect_explains_what_the_drawing_leaves_open() {
-    let check = |system: &str, mut file: Value, expected: &str| {
-        file["service"] = json!({ "system": system });
-        file["until"] = json!("2m");
-        let effect = plain(&explain(&parse(&file)).report.fault_impacts[0].effect);
-        assert!(effect.contains(expected), "{system}: {effect}");
-    };
-    check("kubernetes", with_pause(bank(), 0, "2s", "16s"), "nobody had taken over yet");
-    check("zookeeper", with_pause(bank(), 0, "2s", "70s"), "got the lock again");
-    check("generic", with_pause(bank(), 0, "0.5s", "15s"), "A read only afterward");
-
-    let mut cut_off = bank();
-    cut_off["clients"][0]["lease"] = json!({ "renew_every": "3s" });
-    cut_off["faults"] =
-        json!([{ "at": "2s", "for": "14s", "partition": { "between": ["A", "service"] } }]);
-    check("generic", cut_off, "A's release was lost");
-}
-
-#[test]
-fn a_lease_that_was_renewed_or_lost_on_waking_is_told_as_such() {
-    let wake_after = |duration: &str| {
-        let mut file = with_pause(bank(), 0, "2s", duration);
-        file["service"] = json!({ "system": "etcd", "ttl": "10s" });
-        explain(&parse(&file))
-    };
-    assert!(headline(&wake_after("7.5s")).contains("A renewed its lease in time"));
-    // The run ends at 20 s, while A is finishing the step after which it quits.
-    assert_eq!(wake_after("17s").report.missing_writes[0].fate, Fate::NeverSent);
 }
 
 #[test]

@@ -21,19 +21,6 @@ fn a_change_that_protects_the_data_is_never_called_not_enough() {
     let report = design_report(&answers("consul ttl=30s renew_every=never", Work::Overwrite, "2m"));
     let text = text(&report);
     assert!(text.contains("Protects the data, but loses work: a fencing token"), "{text}");
-    assert!(text.contains("(2 × 30 s) and the lock delay."), "{text}");
-}
-
-#[test]
-fn a_holder_that_ignores_a_denied_renewal_is_told_about_the_denial() {
-    let lock = "object-store ttl=60s renew_every=20s on_loss=ignore";
-    let report = design_report(&answers(lock, Work::Failover, "4s"));
-    let outage = report.figure(AvailabilityMetric::OutageTolerance).unwrap();
-    assert!(outage.sentence.contains("the next one is denied"), "{}", outage.sentence);
-
-    let run = outage.schedule.as_ref().unwrap().explain().unwrap();
-    let story = format!("{:?}", run.report.fault_impacts);
-    assert!(story.contains("never renewed again") && !story.contains("kept its lease"), "{story}");
 }
 
 #[test]
@@ -68,17 +55,6 @@ fn a_snippet_with_a_ttl_of_its_own_says_so() {
 fn failover_after_a_minimum_hold_includes_the_wait_for_the_next_attempt() {
     let figure = figure_of("shedlock lockAtLeastFor=10s", AvailabilityMetric::CleanFailover);
     assert!(figure.value.duration() >= Some(duration("10.49s")), "{}", figure.text());
-}
-
-#[test]
-fn a_figure_names_the_limit_that_its_experiment_runs_into() {
-    let lock = "consul ttl=60s renew_every=5s on_loss=ignore";
-    let outage = figure_of(lock, AvailabilityMetric::OutageTolerance);
-    assert!(outage.sentence.contains("stops renewing after 60"), "{}", outage.sentence);
-    let shutdown = figure_of("kafka-group renew_every=never", AvailabilityMetric::CleanFailover);
-    assert!(shutdown.sentence.contains("does not learn"), "{}", shutdown.sentence);
-    let crash = figure_of("bullmq", AvailabilityMetric::Failover);
-    assert!(crash.sentence.contains("stalledInterval"), "{}", crash.sentence);
 }
 
 #[test]
@@ -138,7 +114,7 @@ fn a_lease_that_no_waiter_outlasts_is_not_said_to_be_lost() {
     assert!(pause.sentence.ends_with("Assumes a waiter that keeps trying."), "{}", pause.sentence);
     let advice = report.advice.as_ref().unwrap();
     let [limit] = &advice.limits[..] else { panic!("{:?}", advice.limits) };
-    assert!(limit.contains("then fails in normal operation"), "{limit}");
+    assert!(limit.text.contains("then fails in normal operation"), "{limit:?}");
 }
 
 #[test]
@@ -150,12 +126,6 @@ fn the_label_of_a_change_mentions_the_renewals_that_it_adds() {
     };
     assert_eq!(label("redis ttl=30s renew_every=never"), "renewing and stopping before expiry");
     assert_eq!(label("redis ttl=30s renew_every=10s"), "stopping before expiry");
-}
-
-#[test]
-fn a_lock_that_ends_with_its_connection_is_stuck_only_while_that_is_open() {
-    let stuck = figure_of("psycopg", AvailabilityMetric::StuckLock);
-    assert!(stuck.consequence.ends_with("until its connection closes."), "{}", stuck.consequence);
 }
 
 #[test]
@@ -257,7 +227,8 @@ fn needs_that_are_given_up_are_joined_by_or() {
 #[test]
 fn a_change_that_is_not_enough_comes_without_instructions() {
     let report = design_report(&answers("redis-py timeout=30s", Work::Update, "2s"));
-    assert!(report.advice.unwrap().insufficient.iter().all(|change| change.note.is_none()));
+    let changes = report.advice.unwrap().insufficient;
+    assert!(!changes.is_empty() && changes.iter().all(|change| change.note.is_none()));
 }
 
 #[test]
@@ -288,16 +259,6 @@ fn a_rival_that_is_never_denied_does_not_wait_for_the_holder_to_finish() {
 }
 
 #[test]
-fn a_tolerance_of_zero_is_not_explained_by_a_sum_that_fits() {
-    let outage = figure_of("generic ttl=10s renew_every=5s", AvailabilityMetric::OutageTolerance);
-    assert!(
-        outage.sentence.starts_with("A lost renewal is retried too late"),
-        "{}",
-        outage.sentence
-    );
-}
-
-#[test]
 fn a_fix_is_not_blamed_for_a_need_that_it_hardly_affects() {
     let plain = answers("redisson leaseTime=20s", Work::Overwrite, "10s");
     let mut design = Questionnaire { guard: TargetCheck::Token, ..plain }.design().unwrap();
@@ -312,7 +273,8 @@ fn a_longer_wait_that_was_tried_is_not_said_to_be_missing() {
     let lock = "redis ttl=10s renew_every=10s acquire_timeout=5s on_loss=restart";
     let plain = answers(lock, Work::Overwrite, "2m");
     let report = design_report(&Questionnaire { guard: TargetCheck::Version, ..plain });
-    let limits = report.advice.unwrap().limits.join(" ");
+    let limits: String =
+        report.advice.unwrap().limits.into_iter().map(|limit| limit.text).collect();
     assert!(limits.contains("waiting longer is not enough"), "{limits}");
 }
 
@@ -329,13 +291,6 @@ fn a_waiter_that_misses_its_grant_does_not_block_later_clients() {
         design_report(&answers("kafka-group ttl=10s renew_every=never", Work::Failover, "1s"));
     let text = text(&report);
     assert!(!text.contains("operator") && !text.contains("Nobody"), "{text}");
-}
-
-#[test]
-fn a_job_as_long_as_its_lease_is_not_said_to_be_longer() {
-    let report = design_report(&answers("redis ttl=45s", Work::Update, "45s"));
-    let pause = report.figure(AvailabilityMetric::PauseTolerance).unwrap();
-    assert!(pause.sentence.starts_with("The job and its messages take"), "{}", pause.sentence);
 }
 
 #[test]

@@ -103,7 +103,6 @@ fn a_queue_worker_that_shuts_down_abandons_its_job() {
     let design = Design::of(&scenario("queue-shutdown")).unwrap();
     let after_shutdown = design.figure(AvailabilityMetric::CleanFailover);
     assert_eq!(after_shutdown.value, design.figure(AvailabilityMetric::Failover).value);
-    assert!(after_shutdown.sentence.contains("abandons its job"), "{}", after_shutdown.sentence);
 }
 
 /// Returns a design in which two clients each overwrite a value under the lock.

@@ -6,7 +6,9 @@ use crate::app::edit::{ClientEdit, StepEdit};
 use crate::app::{Command, Direction, Edit};
 use crate::ui::playground::fields::Input;
 use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
-use leaseline::scenario::{Action, Check, CheckMethod, Else, ProcessName, Write, WriteElse};
+use leaseline::scenario::{
+    Action, Check, CheckMethod, Else, Keyword as _, ProcessName, Write, WriteElse,
+};
 use yew::prelude::*;
 
 impl LineProps {
@@ -158,7 +160,16 @@ fn write_options(line: &LineProps, write: &Write) -> Html {
         WriteElse::Exit => "quit".to_owned(),
         WriteElse::Again => "retry, with the same lease".to_owned(),
     };
-    let choose = line.on_choice(StepEdit::OnRejection);
+    // A fence would reject the same token again.
+    let is_fenced =
+        checks.iter().any(|check| check.is_fence()) && line.shown.scenario.group.is_none();
+    let reactions = WriteElse::ALL
+        .into_iter()
+        .filter(|it| !is_fenced || *it != WriteElse::Again || *it == reaction);
+    let choices = reactions.map(|it| Choice::new(it.keyword(), name(it))).collect();
+    let choose = line.on_choice(|keyword: String| {
+        StepEdit::OnRejection(WriteElse::from_keyword(&keyword).unwrap_or(WriteElse::Continue))
+    });
 
     let change = line.change();
     let key = Input::new(
@@ -170,9 +181,9 @@ fn write_options(line: &LineProps, write: &Write) -> Html {
     html! {
         <>
             { resource_menu(line, write.to.as_ref()) }
-            { keyword_menu("If rejected", "step-else", reaction, name, choose) }
-            if checks.iter().any(|check| check.is_fence()) && line.shown.scenario.group.is_none() {
-                <p class="remarks">{ "To get a new token, choose “start over” below." }</p>
+            { menu("If rejected", "step-else", reaction.keyword(), choices, choose) }
+            if is_fenced {
+                <p class="remarks">{ "To redo it with a new token, choose “start over” below." }</p>
             }
             if write.idempotency_key.is_some() || checks.contains(&Check::IdempotencyKey) { { key } }
         </>

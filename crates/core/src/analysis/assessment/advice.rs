@@ -11,7 +11,7 @@
 //! and `Protected` if none can.
 
 use crate::analysis::assessment::code::change_code;
-use crate::analysis::assessment::fix::{PROTECTS, new_risk, sentences};
+use crate::analysis::assessment::fix::{Limit, PROTECTS, new_risk, sentences};
 use crate::analysis::assessment::{Advice, Detail, Fix, MAX_FIXES, READ_FIRST_ID};
 use crate::analysis::availability::{
     Availability, AvailabilityMetric, Design, Figure, FigureValue, Tuning,
@@ -29,10 +29,9 @@ use crate::sim::time::Duration;
 use crate::trace::describe::short_duration;
 
 /// Opens the limit for a lease that is lost without any fault.
-pub(super) const NO_REPAIR: &str =
-    "No change that we tried lets the holder keep its lease for the whole job.";
+const NO_REPAIR: &str = "No change that we tried lets the holder keep its lease for the whole job.";
 /// Opens the limit for a lock that can get stuck.
-pub(super) const NO_UNSTICK: &str = "No change that we tried keeps the lock from getting stuck.";
+const NO_UNSTICK: &str = "No change that we tried keeps the lock from getting stuck.";
 
 /// The purpose of a change, most urgent first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -221,7 +220,7 @@ impl Adviser {
         }
 
         // A change can be tried in two sizes, and is not "not enough" if one of them helps.
-        advice.insufficient.retain(|fix| helpful.iter().all(|other| other.fix.label != fix.label));
+        advice.insufficient.retain(|fix| helpful.iter().all(|other| other.fix.id != fix.id));
 
         let solved = self.solved_goals(&helpful);
         advice.limits = self.limits(&solved, &advice.insufficient);
@@ -475,7 +474,7 @@ impl Adviser {
             Rating::Protected if protects => Some("It also protects the data.".to_owned()),
             Rating::Protected | Rating::NoData => None,
             Rating::Lucky if matches!(attempt.goal, Goal::Repair | Goal::Relieve) => {
-                Some(format!("Still not protected: {}", continuation(&attempt.trial.weakness()?)))
+                Some(format!("Still not protected. {}", attempt.trial.weakness()?))
             }
             Rating::Lucky | Rating::Broken => Some("It does not protect the data.".to_owned()),
             Rating::NotKnown if self.rating != Rating::NotKnown => {
@@ -501,7 +500,6 @@ impl Adviser {
 
     /// Explains why a change does not improve the answer.
     fn shortcoming(&self, attempt: &Attempt, safety: &Safety) -> String {
-        let reason = continuation(&safety.sentence);
         match safety.rating {
             _ if self.writes(attempt) == Writes::AllFail => "No write succeeds.".to_owned(),
             _ if attempt.trial.starves() => "Some client never gets the lock.".to_owned(),
@@ -512,7 +510,7 @@ impl Adviser {
             _ if attempt.goal == Goal::Repair && self.loses_lease_without_fault() => {
                 "The holder still loses its lease without any fault.".to_owned()
             }
-            Rating::Lucky => format!("Still not protected: {reason}"),
+            Rating::Lucky => format!("Still not protected. {}", safety.sentence),
             Rating::NotKnown => "We found no harm, but cannot rule it out.".to_owned(),
             Rating::Protected | Rating::NoData => "Some client's work is lost.".to_owned(),
         }
@@ -547,6 +545,7 @@ impl Adviser {
             label,
             rating: safety.rating,
             prevents_harm: safety.rating.is_safe() || attempt.trial.protects(),
+            adds_protection: safety.rating == Rating::Protected && self.rating != Rating::Protected,
             effect,
             cost: None,
             figures: Vec::new(),
@@ -581,7 +580,7 @@ impl Adviser {
     }
 
     /// Explains each problem for which no change has reached its goal.
-    fn limits(&self, solved: &[Goal], insufficient: &[Fix]) -> Vec<String> {
+    fn limits(&self, solved: &[Goal], insufficient: &[Fix]) -> Vec<Limit> {
         // The preset may say why its library cannot help.
         let preset_limit = |role| {
             let entries = self.preset().into_iter().flat_map(|preset| &preset.remedies);
@@ -589,7 +588,15 @@ impl Adviser {
         };
         let mut limits = Vec::new();
         let mut explain = |role, general: &str| {
-            limits.push(sentences([Some(general.to_owned()), preset_limit(role)]));
+            let metric = match role {
+                Role::Mitigation => Some(AvailabilityMetric::PauseTolerance),
+                Role::Progress => Some(AvailabilityMetric::StuckLock),
+                _ => None,
+            };
+            limits.push(Limit {
+                text: sentences([Some(general.to_owned()), preset_limit(role)]),
+                metric,
+            });
         };
 
         if self.loses_lease_without_fault() && !solved.contains(&Goal::Repair) {
@@ -612,8 +619,8 @@ impl Adviser {
             let patience = short_duration(waiter.patience());
             let general = match longer_wait {
                 Some(attempt) => format!(
-                    "A waiter gives up after {patience}, but waiting longer is not enough: {}",
-                    continuation(&self.shortcoming(attempt, &attempt.trial.safety()))
+                    "A waiter gives up after {patience}, but waiting longer is not enough. {}",
+                    self.shortcoming(attempt, &attempt.trial.safety())
                 ),
                 None => format!(
                     "A waiter gives up after {patience}, and no change that we tried lets it \
@@ -694,14 +701,4 @@ fn keeps_lease(scenario: &Scenario) -> bool {
         matches!(figure.value, FigureValue::Unlimited)
             || figure.value.duration() > Some(Duration::ZERO)
     })
-}
-
-/// Lowercases the first word of a sentence, unless that is a name, so that it can follow a colon.
-fn continuation(sentence: &str) -> String {
-    for word in ["A ", "If ", "No ", "Some ", "Still ", "The ", "We "] {
-        if let Some(rest) = sentence.strip_prefix(word) {
-            return word.to_lowercase() + rest;
-        }
-    }
-    sentence.to_owned()
 }

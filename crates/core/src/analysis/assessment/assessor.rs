@@ -3,7 +3,7 @@
 //! An [`Assessor`] does its work in small slices, so that the page can show each [`Stage`] as soon
 //! as it has ended. *Needs* are the limits that the user sets on the availability figures.
 
-use crate::analysis::assessment::advice::{Adviser, NO_REPAIR, NO_UNSTICK};
+use crate::analysis::assessment::advice::Adviser;
 use crate::analysis::assessment::code::{change_code, design_code};
 use crate::analysis::assessment::fix::{new_risk, sentences};
 use crate::analysis::assessment::{Advice, DesignReport, Fact, Fix, Incident, design_facts};
@@ -212,10 +212,12 @@ impl Assessor {
         }
         for Proposal { figures, .. } in self.tuning.iter().flat_map(Tuning::proposals) {
             if figures.value(AvailabilityMetric::StuckLock) == FigureValue::No {
-                advice.limits.retain(|limit| !limit.starts_with(NO_UNSTICK));
+                advice.limits.retain(|limit| limit.metric != Some(AvailabilityMetric::StuckLock));
             }
             if figures.value(AvailabilityMetric::PauseTolerance) != FigureValue::Never {
-                advice.limits.retain(|limit| !limit.starts_with(NO_REPAIR));
+                advice
+                    .limits
+                    .retain(|limit| limit.metric != Some(AvailabilityMetric::PauseTolerance));
             }
         }
         for fix in advice.fixes.iter_mut().filter(|fix| !fix.figures.is_empty()) {

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::analysis::availability::Figure;
+use crate::analysis::availability::{AvailabilityMetric, Figure};
 use crate::analysis::explore::Rating;
 use crate::scenario::{CodeBlock, Library, PresetRemedy, Scenario};
 use crate::trace::describe;
@@ -23,10 +23,20 @@ pub struct Advice {
     /// Changes that do not improve the answer.
     pub insufficient: Vec<Fix>,
     /// An explanation for each problem that no change fixes.
-    pub limits: Vec<String>,
+    pub limits: Vec<Limit>,
     /// The safeguards that a protected design depends on. The title of each names the safeguard,
     /// and the scenario is the design without it.
     pub safeguards: Vec<Fix>,
+}
+
+/// A problem that no simulated change fixes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct Limit {
+    /// The explanation, in Markdown.
+    pub text: String,
+    /// The figure that shows the problem, if one does.
+    pub metric: Option<AvailabilityMetric>,
 }
 
 /// The effect of a change that was made to protect the data, and does.
@@ -47,8 +57,7 @@ impl Advice {
 
     /// Groups the changes that are not offered under their headings.
     pub(super) fn others(&self) -> [(&'static str, Vec<&Fix>); 5] {
-        let (guards, others) =
-            self.alternatives.iter().partition(|fix| fix.effect.starts_with(PROTECTS));
+        let (guards, others) = self.alternatives.iter().partition(|fix| fix.adds_protection);
         let rated = |ratings: &[Rating]| {
             self.insufficient
                 .iter()
@@ -89,6 +98,8 @@ pub struct Fix {
     pub rating: Rating,
     /// Whether no schedule does harm. That is also true of a design that rejects every write.
     pub prevents_harm: bool,
+    /// Whether the change protects a design that was not protected.
+    pub adds_protection: bool,
     /// What the change achieves, or why it is not enough, in full sentences.
     pub effect: String,
     /// What gets worse, in full sentences. Availability is measured only for the fixes that are
@@ -108,22 +119,24 @@ pub struct Fix {
 }
 
 impl Fix {
-    /// Returns the effect and the cost, with the number of assumptions.
+    /// Returns the effect, what it relies on, and the cost.
     pub fn summary(&self) -> String {
-        let claim = self.effect.trim_end_matches('.');
-        let effect = match self.assumes.len() {
-            0 => self.effect.clone(),
-            1 => format!("{claim}, under 1 assumption."),
-            count => format!("{claim}, under {count} assumptions."),
-        };
-        sentences([Some(effect), self.cost.clone()])
+        sentences([Some(self.effect.clone()), self.assumptions(), self.cost.clone()])
+    }
+
+    fn assumptions(&self) -> Option<String> {
+        (!self.assumes.is_empty())
+            .then(|| format!("Assumes that {}.", describe::clauses(&self.assumes)))
     }
 
     /// Returns everything that there is to say below the title.
     pub fn explanation(&self) -> String {
-        let assumptions = (!self.assumes.is_empty())
-            .then(|| format!("Assumes that {}.", describe::clauses(&self.assumes)));
-        sentences([Some(self.effect.clone()), self.note.clone(), assumptions, self.cost.clone()])
+        sentences([
+            Some(self.effect.clone()),
+            self.note.clone(),
+            self.assumptions(),
+            self.cost.clone(),
+        ])
     }
 }
 

@@ -102,7 +102,7 @@ fn advice_blocks(advice: &Advice) -> Vec<String> {
         let text = format!("**{}.** {}", escaped(&fix.title), escaped(&fix.explanation()));
         blocks.push(list_item(&format!("{}.", index + 1), &text, &fix.code));
     }
-    blocks.extend(advice.limits.iter().map(|limit| escaped(limit)));
+    blocks.extend(advice.limits.iter().map(|limit| escaped(&limit.text)));
     blocks.extend(advice.others_line().map(|line| escaped(&line)));
     blocks
 }

@@ -25,7 +25,7 @@ use crate::scenario::{CodeBlock, Scenario};
 pub use crate::analysis::explore::remedy::READ_FIRST_ID;
 pub use assessor::{Assessor, Detail, Stage};
 pub use facts::{Fact, design_facts};
-pub use fix::{Advice, Fix, MAX_FIXES};
+pub use fix::{Advice, Fix, Limit, MAX_FIXES};
 pub use summary::{Card, Question};
 
 /// Everything that is known about a design so far.

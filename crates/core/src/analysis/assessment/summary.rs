@@ -35,6 +35,8 @@ pub struct Card {
     pub sentence: String,
     /// Whether the answer is a problem.
     pub is_bad: bool,
+    /// The figure that the answer is about, if any.
+    pub metric: Option<AvailabilityMetric>,
 }
 
 impl DesignReport {
@@ -47,15 +49,15 @@ impl DesignReport {
             title: rating.title().to_owned(),
             sentence: self.safety_sentence(),
             is_bad: matches!(rating, Rating::Lucky | Rating::Broken),
+            metric: None,
         };
         let mut availability = self.problem().unwrap_or_else(|| self.failover_card());
         // A more urgent problem must not hide this one, unless it is the same.
         let stuck = self.figure(AvailabilityMetric::StuckLock).filter(|figure| figure.is_bad());
-        let is_untold = |stuck: &Figure| {
-            let sentence = &availability.sentence;
-            !sentence.contains(&stuck.sentence) && !sentence.contains(&stuck.consequence)
-        };
-        if stuck.is_some_and(is_untold) {
+        // A failover that never happens is the same problem.
+        let told = availability.metric.and_then(|metric| self.figure(metric));
+        let is_told = told.is_some_and(|figure| figure.is_bad() && !figure.metric.is_tolerance());
+        if stuck.is_some() && !is_told {
             availability.sentence += " The lock can also get stuck.";
         }
         if rating == Rating::NoData { [availability, safety] } else { [safety, availability] }
@@ -91,6 +93,7 @@ impl DesignReport {
             title: title.to_owned(),
             sentence: sentence.to_owned(),
             is_bad: true,
+            metric: None,
         };
         if let Some(sentence) = &self.starvation {
             return Some(card("Work stops without any fault", sentence));
@@ -116,10 +119,11 @@ impl DesignReport {
                 && figure.meets(&self.needs) == Some(false)
             {
                 let need = describe::short_duration(need);
-                return Some(card(
-                    &headline(figure),
-                    &format!("{} You need {need}.", figure.sentence),
-                ));
+                let sentence = format!("{} You need {need}.", figure.sentence);
+                return Some(Card {
+                    metric: Some(figure.metric),
+                    ..card(&headline(figure), &sentence)
+                });
             }
         }
         let stuck = self.figure(AvailabilityMetric::StuckLock).filter(|figure| figure.is_bad());
@@ -128,7 +132,10 @@ impl DesignReport {
             return Some(card("A waiter gives up too soon", sentence));
         }
         let stuck = stuck?;
-        Some(card("The lock can get stuck", &stuck.consequence))
+        Some(Card {
+            metric: Some(stuck.metric),
+            ..card("The lock can get stuck", &stuck.consequence)
+        })
     }
 
     fn failover_card(&self) -> Card {
@@ -149,6 +156,7 @@ impl DesignReport {
             title: failover.map(headline).unwrap_or_default(),
             sentence: sentence.to_owned(),
             is_bad: failover.is_some_and(Figure::is_bad),
+            metric: Some(AvailabilityMetric::Failover),
         }
     }
 }

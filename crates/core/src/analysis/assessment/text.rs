@@ -95,7 +95,10 @@ impl DesignReport {
             });
         }
         if !advice.limits.is_empty() {
-            lines.push(format!("  {}", advice.limits.join(" ")));
+            lines.push(format!(
+                "  {}",
+                super::fix::sentences(advice.limits.iter().map(|it| Some(it.text.clone())))
+            ));
         }
         if detail == Detail::Brief {
             lines.extend(advice.others_line().map(|line| format!("  {line}")));

@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use crate::analysis::availability::MICROS_PER_MILLI;
+use crate::analysis::availability::reason::{Caveat, Explanation, FigureReason};
 use crate::report::AvailabilityLimits;
 use crate::scenario::Scenario;
 use crate::sim::setting::keyword_enums;
@@ -40,7 +41,7 @@ impl AvailabilityMetric {
     }
 
     /// Returns the name used in sentences and titles.
-    const fn title(self) -> &'static str {
+    pub(crate) const fn title(self) -> &'static str {
         match self {
             Self::Failover | Self::CleanFailover | Self::StuckLock => self.label(),
             Self::OutageTolerance => "Outage tolerance",
@@ -82,7 +83,7 @@ impl AvailabilityMetric {
         }
     }
 
-    pub(super) const fn is_tolerance(self) -> bool {
+    pub(crate) const fn is_tolerance(self) -> bool {
         matches!(self, Self::OutageTolerance | Self::PauseTolerance)
     }
 
@@ -167,49 +168,44 @@ pub struct Figure {
     pub sentence: String,
     /// A sentence in Markdown that states the answer and can stand alone.
     pub consequence: String,
+    /// The facts from which both sentences are made.
+    #[doc(hidden)]
+    pub explanation: Explanation,
     /// The worst schedule. For a finite tolerance, the schedule's fault is just too long.
     pub schedule: Option<Scenario>,
 }
 
-/// Opens the consequence of a figure whose experiment needs a longer job than the user's.
-pub(super) const DURING_A_LONGER_JOB: &str = "During a longer job,";
-
-/// Ends the consequence of a fault that blocks only the successors that were waiting at the time.
-pub(super) const WAITER_NEVER_STARTS: &str = "a client that is already waiting never starts.";
-
-/// The texts of a [`Figure`].
-pub(super) struct Wording {
-    pub(super) sentence: String,
-    pub(super) consequence: String,
-}
-
 /// Returns a sentence as plain text.
-fn without_markup(sentence: &str) -> String {
+pub(super) fn without_markup(sentence: &str) -> String {
     describe::plain(sentence).replace('`', "")
 }
 
 impl Figure {
+    /// Creates a figure that has yet to be put into words.
     pub(super) fn new(
         metric: AvailabilityMetric,
         value: FigureValue,
-        wording: Wording,
+        explanation: impl Into<Explanation>,
         schedule: Scenario,
     ) -> Self {
-        let Wording { sentence, consequence } = wording;
-        let title = metric.title().to_owned();
-        let summary = without_markup(&format!("{consequence} {sentence}"));
-        let schedule = Some(Scenario { title, summary, ..schedule });
-        Self { metric, value, sentence, consequence, schedule }
+        Self {
+            metric,
+            value,
+            sentence: String::new(),
+            consequence: String::new(),
+            explanation: explanation.into(),
+            schedule: Some(schedule),
+        }
     }
 
     /// Returns whether the user's own job ends too soon to meet the limit that this figure states.
     pub(crate) fn needs_longer_job(&self) -> bool {
-        self.consequence.starts_with(DURING_A_LONGER_JOB)
+        self.explanation.caveats.contains(&Caveat::LongerJob)
     }
 
     /// Returns whether only the clients that are already waiting fail to take over.
     pub(crate) fn blocks_only_waiters(&self) -> bool {
-        self.consequence.ends_with(WAITER_NEVER_STARTS)
+        self.explanation.reason == Some(FigureReason::UnawareWaiter)
     }
 
     /// Returns the text that follows [`AvailabilityMetric::label`], such as "up to 23.9 s" or "No".

@@ -9,10 +9,12 @@
 mod figure;
 mod lock;
 mod raft;
+pub mod reason;
 mod search;
 mod switch;
 mod tune;
 mod watch;
+mod wording;
 
 pub use figure::{Availability, AvailabilityMetric, Figure, FigureValue};
 pub use tune::{Proposal, Tuning};
@@ -85,6 +87,7 @@ impl Design {
             value,
             sentence: sentence.to_owned(),
             consequence: sentence.to_owned(),
+            explanation: reason::Explanation::default(),
             schedule: None,
         };
         match self.worst_case(metric, &mut Runner::default()) {
@@ -107,7 +110,11 @@ impl Design {
             Kind::Lock(design) => design.measure(metric, runner)?,
             Kind::Raft(design) => design.measure(metric, runner)?,
         };
-        Ok(cases.into_iter().min_by_key(Figure::merit))
+        let names = match &self.kind {
+            Kind::Lock(design) => wording::Names::of(&design.base.service),
+            Kind::Raft(_) => wording::Names::RAFT,
+        };
+        Ok(cases.into_iter().min_by_key(Figure::merit).map(|worst| names.word(worst)))
     }
 
     /// Returns whether the figure for `metric` is at least as good as `need`. For a tolerance, this

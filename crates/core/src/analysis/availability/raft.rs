@@ -4,7 +4,7 @@
 //! timeouts. An experiment fixes these draws, so that one chosen follower, the *candidate*, goes
 //! first.
 
-use crate::analysis::availability::figure::Wording;
+use crate::analysis::availability::reason::{Disruption, Explanation, FigureReason};
 use crate::analysis::availability::search::{
     GRAIN, Result, Runner, Threshold, Unknown, around, peak, upper_bound,
 };
@@ -221,24 +221,10 @@ impl Leadership<'_> {
         let takeover = self.slowest(experiments, runner)?;
 
         if metric == AvailabilityMetric::StuckLock {
-            let wording = Wording {
-                sentence: "Any follower starts an election after `election_timeout`.".to_owned(),
-                consequence: "The other replicas elect a new leader after a crash.".to_owned(),
-            };
-            return Ok(Figure::new(metric, FigureValue::No, wording, takeover.schedule));
+            return Ok(Figure::new(metric, FigureValue::No, None, takeover.schedule));
         }
         let time = upper_bound(takeover.at.since(at));
-        let wording = Wording {
-            sentence: "A follower waits for up to twice `election_timeout`. Each \
-                split vote adds as much again."
-                .to_owned(),
-            consequence: format!(
-                "If the leader crashes, a new leader takes over within {}, \
-                 unless the vote splits.",
-                metric.format(time)
-            ),
-        };
-        Ok(Figure::new(metric, FigureValue::Time(time), wording, takeover.schedule))
+        Ok(Figure::new(metric, FigureValue::Time(time), FigureReason::Election, takeover.schedule))
     }
 
     /// Measures the failover time of a clean shutdown, which is a leadership transfer.
@@ -255,14 +241,7 @@ impl Leadership<'_> {
         let takeover = self.slowest(self.followers().map(transfer_to).collect(), runner)?;
 
         let time = upper_bound(takeover.at.since(at));
-        let wording = Wording {
-            sentence: "The leader transfers its leadership before it exits.".to_owned(),
-            consequence: format!(
-                "If the leader shuts down, a new leader takes over within {}.",
-                metric.format(time)
-            ),
-        };
-        Ok(Figure::new(metric, FigureValue::Time(time), wording, takeover.schedule))
+        Ok(Figure::new(metric, FigureValue::Time(time), FigureReason::Transfer, takeover.schedule))
     }
 
     /// Returns an experiment in which the leader is cut off or paused, depending on `metric`.
@@ -293,13 +272,8 @@ impl Leadership<'_> {
         let &RaftDesign { election_timeout, heartbeat, .. } = self.design;
         let baseline = self.baseline(runner)?;
         if let Some(loss) = baseline.loss {
-            let wording = Wording {
-                sentence: "Heartbeats and their responses take longer than `election_timeout`."
-                    .to_owned(),
-                consequence: "The leader can lose its leadership even without a fault.".to_owned(),
-            };
             let schedule = self.ending(self.early_election(FIRST_FOLLOWER), loss.at);
-            return Ok(Figure::new(metric, FigureValue::Never, wording, schedule));
+            return Ok(Figure::new(metric, FigureValue::Never, None, schedule));
         }
 
         // Followers treat all heartbeats alike, but the leader checks for a quorum once per
@@ -323,17 +297,13 @@ impl Leadership<'_> {
         let schedule =
             worst.ok_or(Unknown("No new leader emerged within four election timeouts."))?;
 
-        let fault =
-            if metric == AvailabilityMetric::OutageTolerance { "is cut off" } else { "pauses" };
-        let time = threshold.tolerance();
-        let wording = Wording {
-            sentence: "The silence and one `heartbeat` must fit into `election_timeout`."
-                .to_owned(),
-            consequence: format!(
-                "The leader can lose its leadership if it {fault} for more than {}.",
-                metric.format(time)
-            ),
+        let disruption = if metric == AvailabilityMetric::OutageTolerance {
+            Disruption::Partition
+        } else {
+            Disruption::Pause
         };
-        Ok(Figure::new(metric, FigureValue::Time(time), wording, schedule))
+        let time = threshold.tolerance();
+        let explanation = Explanation { disruption, ..FigureReason::MissedHeartbeats.into() };
+        Ok(Figure::new(metric, FigureValue::Time(time), explanation, schedule))
     }
 }

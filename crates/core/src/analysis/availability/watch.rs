@@ -9,7 +9,7 @@ use crate::sim::kernel::Observer;
 use crate::sim::protocol::{
     BeliefEnd, GrantEnd, LossSignal, Note, OnLoss, Payload, RaftNote, ReplicaRole,
 };
-use crate::sim::time::{Instant, TimeRange};
+use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::{Record, RecordKind};
 
 /// The round of the first renewal after the grant.
@@ -110,6 +110,21 @@ impl Watch {
     pub(super) fn was_denied_after(&self, fault_end: Instant) -> bool {
         self.responded_at > Some(fault_end)
             && self.responded_at > self.confirmations.last().copied()
+    }
+
+    /// Returns whether the lease was extended after the last confirmation that the holder got.
+    pub(super) fn has_unconfirmed_renewal(&self) -> bool {
+        self.extensions.last().copied() > self.confirmations.last().copied().or(self.acquired_at)
+    }
+
+    /// Returns the time since the lease was last extended before `at`.
+    pub(super) fn unrenewed_for(&self, at: Instant) -> Duration {
+        at.since(self.extensions.iter().copied().rfind(|it| *it < at).unwrap_or(at))
+    }
+
+    /// Returns whether the lease is still being renewed, at intervals below `lifetime`.
+    pub(super) fn is_renewing(&self, lifetime: Duration) -> bool {
+        self.extensions.len() > 1 && self.unrenewed_for(self.now) < lifetime
     }
 
     /// Returns the times at which the messages of one renewal leave and arrive, in order.

@@ -1,10 +1,7 @@
-//! Says what a fault met, such as a client that had finished or a holder with a write to make.
-//!
-//! All of this comes from the trace, so it is true of the run whether or not the fault mattered.
+//! Finds in the trace what a fault met, such as a client that had finished or a holder with a write
+//! to make. Where no record proves anything, there is no circumstance.
 
-use crate::analysis::cause::faults::describe_message;
-use crate::check::FindingId;
-use crate::report::Report;
+use crate::report::evidence::{Circumstance, Event, HolderFate, IdleState, Succession};
 use crate::run::Run;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::{Hop, LossCause};
@@ -12,11 +9,8 @@ use crate::sim::protocol::{
     BeliefEnd, ExitCause, GrantEnd, MessageName, Note, Outcome, RequestKind,
 };
 use crate::sim::time::{Duration, Instant, TimeRange};
-use crate::trace::describe::{self, short_duration};
-use crate::trace::history::{
-    Belief, ClientStatus, Grant, GrantEnding, History, Message, Operation,
-};
-use crate::trace::{Role, RunInfo};
+use crate::trace::Role;
+use crate::trace::history::{ClientStatus, Grant, History, Message, Operation};
 
 /// A pause or a fault that happens at some point of a run, unlike the drift of a clock.
 pub(super) struct Incident {
@@ -80,32 +74,12 @@ pub(super) enum IncidentKind {
     Other,
 }
 
-/// What a fault met.
-pub(super) struct Circumstance {
-    pub(super) clause: String,
-    /// Whether the fault met a client that had the lock and work to do.
-    pub(super) meets_holder: bool,
-    /// The rest of that holder's lease when its next write arrived, if the write was in time.
-    pub(super) margin: Option<Duration>,
-}
-
-impl Circumstance {
-    fn bystander(clause: String) -> Self {
-        Self { clause, meets_holder: false, margin: None }
-    }
-
-    fn holder(clause: String) -> Self {
-        Self { clause, meets_holder: true, margin: None }
-    }
-}
-
 /// An incident with the run in which it happened.
 #[derive(Clone, Copy)]
 struct Context<'a> {
     incident: &'a Incident,
-    run_info: &'a RunInfo,
+    run: &'a Run,
     history: &'a History,
-    report: &'a Report,
     /// Whether a rerun has shown that the incident changed no write.
     is_harmless: bool,
 }
@@ -135,429 +109,292 @@ impl Incident {
 
     /// Returns what the incident met, or `None` if the trace has nothing to say about that.
     pub(super) fn circumstance(&self, run: &Run, is_harmless: bool) -> Option<Circumstance> {
-        let run_info = &run.plan.run_info;
-        let history = &run.report.history;
-        let context =
-            Context { incident: self, run_info, history, report: &run.report, is_harmless };
+        let context = Context { incident: self, run, history: &run.report.history, is_harmless };
         match &self.kind {
-            _ if !self.has_started() => Some(Circumstance::bystander(context.why_not_started())),
+            _ if self.range.from > context.history.end => Some(Circumstance::AfterEnd),
+            IncidentKind::Message { name, .. } if !self.has_started() => {
+                Some(Circumstance::NeverSent(*name))
+            }
+            _ if !self.has_started() => context.idle(self.process?),
             IncidentKind::Partition(cuts) if !context.has_traffic(cuts) => {
-                Some(Circumstance::bystander("no message needed that link".to_owned()))
+                Some(Circumstance::UnusedLinks(cuts.clone()))
             }
             IncidentKind::Message { name, is_lost } => context.message(*name).filter(|_| !is_lost),
             IncidentKind::ForgottenFence => None,
-            _ if run_info.group.is_some() => context.group_member(self.process?),
-            _ if let Some(circumstance) = context.hindered_message() => Some(circumstance),
-            _ => Some(match self.process {
-                Some(client) => context.client(client),
-                None => context.service(),
-            }),
+            _ if run.plan.run_info.group.is_some() => context.group_member(self.process?),
+            _ => context.hindered_message().or_else(|| context.lock()),
         }
     }
 }
 
 impl<'a> Context<'a> {
-    fn start(self) -> Instant {
-        self.incident.range.from
-    }
-
-    fn why_not_started(self) -> String {
-        match (&self.incident.kind, self.incident.process) {
-            (IncidentKind::Message { .. }, _) => "that message was never sent".to_owned(),
-            (_, Some(process)) if self.start() < self.history.end => {
-                format!("{} was already down", self.run_info.name(process))
-            }
-            (IncidentKind::Pause, Some(process)) if self.start() == self.history.end => {
-                format!("{} never got to the step that it follows", self.run_info.name(process))
-            }
-            _ => "it starts after the end of the run".to_owned(),
-        }
+    fn event(self, record: RecordId) -> Event {
+        Event { record, at: self.run.trace.get(record).at }
     }
 
     /// Returns whether a message was on one of the links at any time during the incident.
     fn has_traffic(self, links: &[Hop]) -> bool {
         let TimeRange { from, to } = self.incident.range;
-        let is_under_way = |message: &Message| {
-            message.sent_at < to && message.arrival.is_none_or(|arrival| arrival.at >= from)
-        };
-        let messages = self.history.messages.iter().filter(|message| is_under_way(message));
-        messages.map(|it| Hop { from: it.from, to: it.to }).any(|hop| links.contains(&hop))
+        self.history.messages.iter().any(|message| {
+            let is_over = message.arrivals().last().is_some_and(|arrival| arrival.at < from);
+            message.sent_at < to
+                && !is_over
+                && links.contains(&Hop { from: message.from, to: message.to })
+        })
     }
 
-    /// Describes the first message that a partition lost or a slow link held up, if the fault made
-    /// a difference.
+    /// Returns the first message that a partition lost or a slow link held up.
     fn hindered_message(self) -> Option<Circumstance> {
-        let TimeRange { from, to } = self.incident.range;
+        let range = self.incident.range;
         let is_hindered = |message: &&Message| match &self.incident.kind {
             IncidentKind::Partition(cuts) => {
-                let is_blocked = message.arrival.is_some_and(|arrival| {
-                    arrival.loss == Some(LossCause::Partition) && arrival.at >= from
-                });
-                is_blocked && cuts.contains(&Hop { from: message.from, to: message.to })
+                let is_lost = message
+                    .arrival
+                    .is_some_and(|it| it.loss == Some(LossCause::Partition) && it.at >= range.from);
+                // A retransmission may have delivered it after all.
+                is_lost
+                    && message.duplicates.is_empty()
+                    && cuts.contains(&Hop { from: message.from, to: message.to })
             }
             IncidentKind::SlowLink(one_way) => {
-                message.sent_at >= from
+                message.sent_at >= range.from
                     && Some(message.name.client) == self.incident.process
-                    && message.arrives_at.is_some_and(|at| at.since(message.sent_at) >= *one_way)
+                    && message.arrival.is_some_and(|it| {
+                        it.loss.is_none() && it.at.since(message.sent_at) >= *one_way
+                    })
             }
             _ => false,
         };
-        let mut messages = self.history.messages.iter();
-        let mut hindered = messages.by_ref().take_while(|it| it.sent_at < to).filter(is_hindered);
-        let mut message = hindered.next().filter(|_| !self.is_harmless)?;
-        if message.name.kind == RequestKind::Renew {
-            // Unless the holder wrote in time and only failed to release, its lease tells more.
-            message = hindered.find(|it| it.name.kind == RequestKind::Release)?;
-            let mut writes = self.history.writes.iter();
-            writes.rfind(|it| it.client == message.name.client).filter(|write| !write.late)?;
-        }
-        let name = Some(message.name).filter(|name| name.kind != RequestKind::Peer)?;
-
-        let subject = describe_message(self.run_info, name);
-        if let IncidentKind::SlowLink(_) = self.incident.kind {
-            let transit = short_duration(message.arrives_at?.since(message.sent_at));
-            return Some(Circumstance::holder(format!("{subject} took {transit}")));
-        }
-        let retry = messages.find(|next| next.from == name.client && next.name.kind == name.kind);
-        Some(Circumstance::holder(match retry {
-            Some(retry) => format!(
-                "{subject} was lost, and {} waited {} before it tried again",
-                self.run_info.name(name.client),
-                short_duration(retry.sent_at.since(message.sent_at))
-            ),
-            None => format!("{subject} was lost"),
-        }))
-    }
-
-    /// Describes the timing of a delayed or duplicated write, or else the lease of the client whose
-    /// message it is.
-    fn message(self, name: MessageName) -> Option<Circumstance> {
-        if self.run_info.group.is_some() {
+        let message = self
+            .history
+            .messages
+            .iter()
+            .take_while(|it| it.sent_at < range.to)
+            .find(is_hindered)?;
+        let name = message.name;
+        // The fate of the lease says more than that of a renewal. One copy of a request to several
+        // nodes says nothing about the others.
+        let has_copies =
+            self.history.messages.iter().filter(|other| other.name == name).count() > 1;
+        if has_copies || matches!(name.kind, RequestKind::Renew | RequestKind::Peer) {
             return None;
         }
+
+        let sent = self.event(message.record);
+        if let IncidentKind::SlowLink(_) = self.incident.kind {
+            return Some(Circumstance::Slowed {
+                name,
+                sent,
+                transit: message.arrival?.at.since(sent.at),
+            });
+        }
+        let next_attempt =
+            MessageName { attempt: name.attempt.saturating_add(1), reply: false, ..name };
+        let retry = self
+            .history
+            .messages
+            .iter()
+            .find(|next| next.name == next_attempt && next.record > sent.record);
+        Some(Circumstance::Lost { name, sent, retry: retry.map(|retry| self.event(retry.record)) })
+    }
+
+    /// Returns the timing of a delayed or duplicated write, or else the fate of its sender's lease.
+    fn message(self, name: MessageName) -> Option<Circumstance> {
         if name.kind != RequestKind::Write || name.reply {
-            return Some(self.holder(self.grant_during(Some(name.client))?));
+            let grant = self.grant_during()?;
+            return Some(holder(grant, self.fate(grant)?));
         }
-        let is_sent_by = |write: &&Operation| {
-            let request = write.sent_record.and_then(|record| self.history.message(record));
-            request.is_some_and(|request| request.name == name)
-        };
-        self.write_timing(self.history.writes.iter().rfind(is_sent_by)?)
+        let request = self.history.messages.iter().find(|message| message.name == name)?;
+        let write =
+            self.history.writes.iter().rfind(|it| it.sent_record == Some(request.record))?;
+        let grant = self.history.grant(write.grant?)?;
+        Some(holder(grant, self.write_timing(grant, write)?))
     }
 
-    /// Says whether a replica of a Raft group was its leader, and who led next.
-    fn group_member(self, process: ProcessId) -> Option<Circumstance> {
-        if self.run_info.role(process) == Role::Client {
-            return self.idle_client(process);
+    fn group_member(self, replica: ProcessId) -> Option<Circumstance> {
+        if self.run.plan.run_info.role(replica) == Role::Client {
+            return self.idle(replica);
         }
-        let name = self.run_info.name(process);
-        let leaders = || self.history.group.iter().flat_map(|group| group.leaders());
-        let start = self.start();
-        let role = leaders().find(|role| {
-            role.replica == process && (role.range.from..=role.range.to).contains(&start)
+        let group = self.history.group.as_ref()?;
+        let start = self.incident.range.from;
+        let own = group.leaders().find(|role| {
+            role.replica == replica && (role.range.from..=role.range.to).contains(&start)
         });
-        let Some(role) = role else {
-            return Some(Circumstance::bystander(format!("{name} was not the leader")));
+        let Some(own) = own else { return Some(Circumstance::Follower(replica)) };
+        let next = group.leaders().find(|next| next.term > own.term);
+        let next =
+            next.map(|next| Succession { process: next.replica, event: self.event(next.record) });
+        // An old leader that has been replaced only thinks that it leads.
+        next.is_none_or(|next| next.event.at > start)
+            .then_some(Circumstance::Leader { replica, next })
+    }
+
+    /// Returns the state of the affected client's lease, or of any lease for a fault of the service.
+    fn lock(self) -> Option<Circumstance> {
+        let idle = self.incident.process.and_then(|client| self.idle(client));
+        let Some(grant) = self.grant_during() else {
+            return idle.or(Some(Circumstance::NotHeld(self.incident.process)));
         };
-        Some(Circumstance::holder(match leaders().find(|next| next.term > role.term) {
-            Some(next) => format!(
-                "{name} was the leader, and {} was elected {} later",
-                self.run_info.name(next.replica),
-                short_duration(next.range.from.since(start))
-            ),
-            None => format!("{name} was the leader, and nobody else was elected"),
-        }))
-    }
-
-    /// Describes the holder during a fault of the lock service.
-    fn service(self) -> Circumstance {
-        match self.grant_during(None) {
-            Some(grant) => self.holder(grant),
-            None => Circumstance::bystander("nobody held the lock".to_owned()),
-        }
-    }
-
-    fn client(self, client: ProcessId) -> Circumstance {
-        let name = self.run_info.name(client);
-        let is_termination = matches!(self.incident.kind, IncidentKind::Termination);
-        let grant = self.grant_during(Some(client));
-        // A client that is down does not learn of a grant that arrives in the meantime.
-        if let Some(grant) = grant.filter(|grant| !is_termination || grant.at <= self.start())
-            && !self.has_stopped(client)
-        {
-            let has_successor_to_name =
-                is_termination && !(self.is_harmless && self.has_written(grant));
-            return if has_successor_to_name { self.takeover(grant) } else { self.holder(grant) };
-        }
-
-        self.idle_client(client).unwrap_or_else(|| {
-            let mut grants = self.history.grants.iter();
-            let last = grants.rfind(|grant| grant.client == client && grant.at <= self.start());
-            Circumstance::bystander(match last.and_then(Grant::end_cause) {
-                Some(GrantEnd::Release) => format!("{name} had already released the lock"),
-                Some(_) => format!("{name}'s lease had already ended"),
-                None => format!("{name} did not hold the lock"),
+        let is_termination = matches!(self.incident.kind, IncidentKind::Termination)
+            && self.incident.process.is_some();
+        let is_running = matches!(
+            idle,
+            None | Some(Circumstance::Idle {
+                state: IdleState::Waiting | IdleState::NotStarted,
+                ..
             })
-        })
-    }
-
-    /// Returns a client's status just before the incident.
-    fn status(self, client: ProcessId) -> ClientStatus {
-        if self.start() == Instant::ZERO {
-            return ClientStatus::NotStarted;
+        );
+        // A client that is down does not learn of a grant that arrives in the meantime.
+        if !is_running || (is_termination && grant.at > self.incident.range.from) {
+            return idle;
         }
-        self.history.activity_at(client, self.start() - Duration::from_micros(1)).status
+
+        let fate =
+            if is_termination {
+                let next = self.history.grants.get(grant.id.index() + 1);
+                Some(HolderFate::Replaced(next.map(|next| Succession {
+                    process: next.client,
+                    event: self.event(next.record),
+                })))
+            } else {
+                self.fate(grant)
+            };
+        self.earlier_write(grant)
+            .filter(|_| self.is_harmless)
+            .or(fate)
+            .map(|fate| holder(grant, fate))
+            .or(idle)
     }
 
-    fn has_stopped(self, client: ProcessId) -> bool {
-        is_stopped(self.status(client))
-    }
-
-    /// Describes a client that was not running a step of its program.
-    fn idle_client(self, client: ProcessId) -> Option<Circumstance> {
-        let last_start = self.run_info.programs.get(client.index()).map(|it| it.last_start);
-        let delays_start = !self.is_harmless
-            && matches!(self.incident.kind, IncidentKind::Pause)
-            && last_start.is_some_and(|start| self.incident.range.contains(start));
-
-        let state = match self.status(client) {
-            ClientStatus::NotStarted if delays_start => "could not start on time",
-            _ if delays_start && self.has_stopped(client) => "could not restart on time",
-            ClientStatus::NotStarted => "had not started yet",
-            ClientStatus::WaitingForLock if self.is_harmless => "was only waiting",
-            ClientStatus::WaitingForLock if let Some(at) = self.next_grant_to(client) => &format!(
-                "was waiting for the lock, and got it at {}",
-                describe::instant(self.run_info, at)
-            ),
-            ClientStatus::WaitingForLock => "was waiting for the lock",
-            ClientStatus::Finished | ClientStatus::Exited(ExitCause::Step) => {
-                "had already finished"
+    /// Returns a client's state just before the incident, unless it was running a step.
+    fn idle(self, client: ProcessId) -> Option<Circumstance> {
+        let start = self.incident.range.from;
+        if self.run.plan.run_info.role(client) != Role::Client || start == Instant::ZERO {
+            return None;
+        }
+        let state = match self.history.activity_at(client, start - Duration::from_micros(1)).status
+        {
+            // A client that has just restarted did start before.
+            ClientStatus::NotStarted
+                if self.history.outages_of(client).any(|it| it.range.from < start) =>
+            {
+                return None;
             }
-            ClientStatus::Exited(_) => "had already quit",
-            ClientStatus::Down => "was already down",
+            ClientStatus::NotStarted => IdleState::NotStarted,
+            ClientStatus::WaitingForLock => IdleState::Waiting,
+            ClientStatus::Finished | ClientStatus::Exited(ExitCause::Step) => IdleState::Finished,
+            ClientStatus::Exited(_) => IdleState::Quit,
+            ClientStatus::Down => IdleState::Down,
             ClientStatus::Step(_) | ClientStatus::AwaitingResponse(_) => return None,
         };
-        Some(Circumstance::bystander(format!("{} {state}", self.run_info.name(client))))
+        // "A had already finished" would baffle beside an effect on A's next run.
+        (self.is_harmless || state == IdleState::Waiting)
+            .then_some(Circumstance::Idle { client, state })
     }
 
-    /// Returns the time at which a client next learned of a grant.
-    fn next_grant_to(self, client: ProcessId) -> Option<Instant> {
-        let mut starts =
-            self.history.clients[client.index()].beliefs.iter().map(|it| it.range.from);
-        starts.find(|at| *at >= self.start())
-    }
-
-    /// Returns the first grant that was active during the incident, optionally of one client.
-    fn grant_during(self, client: Option<ProcessId>) -> Option<&'a Grant> {
+    /// Returns the first grant of the affected client, or of anyone, that the incident overlaps.
+    fn grant_during(self) -> Option<&'a Grant> {
         let TimeRange { from, to } = self.incident.range;
-        let mut grants = self.history.grants.iter();
-        grants.find(|grant| {
+        self.history.grants.iter().find(|grant| {
             // A fault that ends a grant does so at its own first instant.
             let was_active = grant.held.iter().any(|held| held.from <= to && from <= held.to);
-            was_active && client.is_none_or(|client| grant.client == client)
+            was_active && self.incident.process.is_none_or(|client| grant.client == client)
         })
     }
 
-    /// Returns whether a grant has writes, and all of them had arrived before the incident.
-    fn has_written(self, grant: &Grant) -> bool {
-        let last = self.history.writes.iter().rfind(|write| write.grant == Some(grant.id));
-        last.is_some_and(|write| write.decided_at < self.start())
+    fn earlier_write(self, grant: &Grant) -> Option<HolderFate> {
+        let last = self.history.writes.iter().rfind(|write| write.grant == Some(grant.id))?;
+        (last.decided_at < self.incident.range.from)
+            .then_some(HolderFate::HadWritten { write: last.record })
     }
 
-    /// Says who got the lock after its holder went down.
-    fn takeover(self, grant: &Grant) -> Circumstance {
-        let name = self.run_info.name(grant.client);
-        let next = self.history.grants.get(grant.id.index() + 1);
-        Circumstance::holder(match next {
-            Some(next) => {
-                let gap = short_duration(next.at.since(self.start()));
-                if next.client == grant.client {
-                    format!("{name} got the lock back {gap} later")
-                } else {
-                    let successor = self.run_info.name(next.client);
-                    format!("{successor} took over {name}'s lock {gap} later")
-                }
-            }
-            None => format!("nobody took over {name}'s lock"),
-        })
-    }
-
-    /// Says how a holder's lease and its next write fared.
-    fn holder(self, grant: &Grant) -> Circumstance {
-        let name = self.run_info.name(grant.client);
+    /// Returns the most telling fact about a grant and its next write.
+    fn fate(self, grant: &Grant) -> Option<HolderFate> {
         let TimeRange { from, to } = self.incident.range;
-        if self.has_stopped(grant.client) {
-            return Circumstance::bystander(format!("{name} had stopped, but still held the lock"));
+        let next_write = self
+            .history
+            .writes
+            .iter()
+            .find(|it| it.grant == Some(grant.id) && it.decided_at >= from);
+
+        // A later renewal can revive a grant, so its last end does not tell the whole story.
+        let lapses = grant.lapses.iter().map(|lapse| (lapse.ended, lapse.end_record));
+        let mut endings = lapses.chain(grant.ended.zip(grant.end_record));
+        if let Some((ending, record)) =
+            endings.find(|(it, _)| (from..=to).contains(&it.at) && it.cause != GrantEnd::Release)
+        {
+            let fresh_read = next_write.and_then(|write| self.fresh_read(write));
+            return Some(HolderFate::Ended {
+                cause: ending.cause,
+                end: self.event(record),
+                fresh_read,
+            });
         }
 
-        let mut writes = self.history.writes.iter().filter(|write| write.grant == Some(grant.id));
-        let next_write = writes.find(|write| write.decided_at >= from);
-        let timing = next_write.and_then(|write| self.write_timing(write));
-        let loss = grant.ended.filter(|ending| ending.cause != GrantEnd::Release);
-        let is_lost_meanwhile = loss.is_some_and(|ending| ending.at <= to);
-
-        let would_have_expired = self.history.service_at(from.max(grant.at)).expires_at;
-        let has_outlived_ttl = matches!(self.incident.kind, IncidentKind::Pause)
-            && self.incident.process == Some(grant.client)
-            && would_have_expired.is_some_and(|expiry| expiry <= to)
-            && !is_lost_meanwhile;
-        let is_kept_alive = has_outlived_ttl
-            && grant.renewals.iter().any(|renewal| self.incident.range.contains(renewal.at));
-
-        let needed_renewal = next_write.is_some_and(|write| {
-            would_have_expired.is_some_and(|expiry| expiry <= write.decided_at)
-                && grant
-                    .renewals
-                    .iter()
-                    .any(|renewal| (from..=write.decided_at).contains(&renewal.at))
-        });
-
-        let stops_renewals = grant.renewals.last().is_some_and(|renewal| renewal.at <= to);
-        let renews_later = grant.renewals.iter().any(|renewal| renewal.at > to);
-        let loses_while_working = |ending: &GrantEnding| {
-            let status = self.history.activity_at(grant.client, ending.at).status;
-            (!renews_later || !self.is_harmless) && !is_stopped(status)
-        };
-
-        // A holder that does not recover from the incident may give up some time after it.
-        let client = &self.history.clients[grant.client.index()];
-        let has_not_recovered = |belief: &&Belief| {
-            let mut notes = client.notes_between(to, belief.range.to);
-            let is_confirmed = notes.any(|it| matches!(it.note, Note::RenewalConfirmed { .. }));
-            belief.grant == grant.id && !is_confirmed
-        };
-        let belief = self.history.belief_at(grant.client, to).filter(has_not_recovered);
-        let belief_end = belief.map_or(to, |belief| belief.range.to);
-        let mut notes = client.notes_between(from, belief_end);
-        let has_stepped_down =
-            notes.any(|it| matches!(it.note, Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. }));
-        let mut outages = self.history.outages_of(grant.client);
-        let has_gone_down = outages.any(|outage| self.incident.range.contains(outage.range.from));
-        let has_written = self.has_written(grant);
-        Circumstance::holder(match (timing, loss) {
-            (timing, _) if is_kept_alive => {
-                let clause = format!("{name}'s renewal thread kept the lease alive");
-                let margin = timing.and_then(|timing| timing.margin);
-                return Circumstance { margin, ..Circumstance::holder(clause) };
-            }
-            _ if has_written && self.is_harmless => format!("{name} had already written"),
-            (_, Some(ending)) if is_lost_meanwhile => {
-                let sequel = next_write.and_then(|write| self.sequel_of_loss(write));
-                self.lease_loss(grant, ending) + &sequel.unwrap_or_default()
-            }
-            _ if has_outlived_ttl && next_write.is_some_and(|write| !write.late) => {
-                format!(
-                    "{name}'s TTL had passed, but nobody had taken over yet, so {name} kept the lock"
-                )
-            }
-            // The drawing shows the first expiry, which the write has outlasted.
-            (Some(Circumstance { margin: Some(left), .. }), _) if needed_renewal => {
-                let clause = format!(
-                    "{name} renewed its lease in time, and its write arrived with {} left",
-                    short_duration(left)
-                );
-                return Circumstance { margin: Some(left), ..Circumstance::holder(clause) };
-            }
-            (Some(timing), _) => return timing,
-            _ if has_stepped_down && belief_end == to => {
-                format!("{name} gave up its lease")
-            }
-            _ if has_gone_down => format!("{name} went down meanwhile"),
-            _ if has_written => format!("{name} had already written"),
-            (_, Some(ending)) if stops_renewals && !self.is_harmless => {
-                let gap = short_duration(ending.at.since(to));
-                format!("{name} never renewed again, and lost its lease {gap} afterward")
-            }
-            (_, Some(ending)) if loses_while_working(&ending) => {
-                let gap = ending.at.since(to);
-                // A harmless incident had no part in a loss that comes much later.
-                if self.is_harmless && gap >= Duration::from_seconds(1) {
-                    format!("{name}'s lease lasted for another {}", short_duration(gap))
-                } else {
-                    format!("{name} lost its lease {} afterward", short_duration(gap))
-                }
-            }
-            _ if has_stepped_down => {
-                format!(
-                    "{name} gave up its lease {} afterward",
-                    short_duration(belief_end.since(to))
-                )
-            }
-            _ => format!("{name} kept its lease"),
-        })
+        let mut notes = self.history.clients[grant.client.index()].notes_between(from, to);
+        let step_down = notes.find(|it| matches!(it.note, Note::BeliefEnded { grant: lost, reason: BeliefEnd::Lost(_) } if lost == grant.id));
+        self.renewal_in_pause(grant)
+            .or_else(|| self.write_timing(grant, next_write?))
+            .or(step_down.map(|note| HolderFate::GaveUp(note.record)))
     }
 
-    /// Continues the clause about a lost lease, if the client's next write needs explaining.
-    fn sequel_of_loss(self, write: &Operation) -> Option<String> {
-        let name = self.run_info.name(write.client);
-        let holder = self.history.holder_at(write.decided_at);
-        if holder.is_some_and(|it| it.client == write.client && Some(it.id) != write.grant) {
-            return Some(format!(
-                ". {name} got the lock again, but its write belonged to the old lease"
-            ));
+    /// Returns a renewal without which the lease would have expired during its holder's pause.
+    fn renewal_in_pause(self, grant: &Grant) -> Option<HolderFate> {
+        let range = self.incident.range;
+        let is_paused =
+            matches!(self.incident.kind, IncidentKind::Pause) && self.incident.process.is_some();
+        let expiry = self.history.service_at(range.from.max(grant.at)).expires_at?;
+        if !is_paused || expiry > range.to || !grant.holds_at(range.to) {
+            return None;
         }
-        let mut reads = self.history.reads.iter();
-        let read = reads.rfind(|read| read.client == write.client && read.record < write.record)?;
-        let is_fresh = read.sent_at >= self.incident.range.to
-            && write.outcome == Outcome::Accepted
-            && self.report.harm(write.record).is_none();
-        is_fresh.then(|| format!(", but {name} read only afterward, so its data was current"))
+        let trace = &self.run.trace;
+        let mut requests =
+            grant.renewals.iter().filter_map(|it| trace.originating_request(trace.get(it.record)));
+        let request = requests
+            .find(|it| it.process == grant.client && range.from < it.at && it.at < range.to)?;
+        Some(HolderFate::KeptAlive { renewal: request.number })
     }
 
-    /// Describes the end of a lease during the incident.
-    fn lease_loss(self, grant: &Grant, GrantEnding { at, cause }: GrantEnding) -> String {
-        let name = self.run_info.name(grant.client);
-        match cause {
-            GrantEnd::Expiry => format!("{name}'s lease ran out meanwhile"),
-            GrantEnd::Takeover => format!("another client took over {name}'s lease meanwhile"),
-            // The label has already said why.
-            _ if self.run_info.fault_label_at(at).is_some() => format!("{name}'s lease ended"),
-            _ => format!("{name}'s lease ended because {}", describe::grant_end(cause)),
-        }
+    /// Returns the writer's first read of the resource, if it explains why the write did no harm.
+    fn fresh_read(self, write: &Operation) -> Option<RecordId> {
+        let read = self
+            .history
+            .reads
+            .iter()
+            .find(|read| read.client == write.client && read.resource == write.resource)?;
+        let is_harmless =
+            write.outcome == Outcome::Accepted && self.run.report.harm(write.record).is_none();
+        let is_fresh = read.sent_record.is_some()
+            && read.sent_at >= self.incident.range.to
+            && read.record < write.record;
+        (is_harmless && is_fresh).then_some(read.record)
     }
 
-    /// Says how a write's arrival relates to the end of its lease, if it was made under one.
-    fn write_timing(self, write: &Operation) -> Option<Circumstance> {
-        let name = self.run_info.name(write.client);
-        let grant = self.history.grant(write.grant?)?.period_before(write.record);
-        let at = write.decided_at;
-        if write.late {
-            let delay = at.since(grant.ended_at()?);
-            let end = match grant.end_cause() {
-                Some(GrantEnd::Release) => "the lock had been released",
-                Some(GrantEnd::Takeover) => "another client had taken over its lease",
-                _ => "its lease had ended",
-            };
-            let timing = if delay == Duration::ZERO {
-                "just as its lease ended".to_owned()
-            } else {
-                format!("{} after {end}", short_duration(delay))
-            };
-            return Some(Circumstance::holder(format!("{name}'s write arrived {timing}")));
+    /// Relates a write's arrival to the end of its grant.
+    fn write_timing(self, grant: &Grant, operation: &Operation) -> Option<HolderFate> {
+        let write = self.event(operation.record);
+        if let Some(end) =
+            grant.period_before(write.record).end_record.filter(|end| *end < write.record)
+        {
+            return operation.late.then(|| HolderFate::LateWrite { write, end: self.event(end) });
+        }
+        // Beside a write that failed or did harm, a comfortable margin would be false comfort.
+        if operation.outcome != Outcome::Accepted || self.run.report.harm(write.record).is_some() {
+            return None;
         }
 
-        // A comfortable margin would be false comfort.
-        if self.report.harm(write.record).is_some_and(|it| it.finding == FindingId::LostUpdate) {
-            let clause = format!("{name}'s write was in time, but based on an outdated read");
-            return Some(Circumstance::holder(clause));
-        }
-
-        let state = self.history.service_at(at);
-        let expiry = state.expires_at.filter(|expiry| *expiry > at && state.grant == write.grant);
-        let margin = expiry.map(|expiry| expiry.since(at));
-        let clause = match margin {
-            Some(left) => {
-                format!("{name}'s write arrived with {} of its lease left", short_duration(left))
-            }
-            None if grant.expires_at.is_none() => {
-                format!("{name} still held the lock, which has no fixed expiry")
-            }
-            None => format!("{name} still held the lock when its write arrived"),
+        let expiry_at = |at| {
+            let state = self.history.service_at(at);
+            state.expires_at.filter(|_| state.grant == Some(grant.id))
         };
-        Some(Circumstance { margin, ..Circumstance::holder(clause) })
+        let is_overdue = |at: Instant| expiry_at(at).is_some_and(|expiry| expiry <= at);
+        if is_overdue(write.at) || is_overdue(self.incident.range.to.min(write.at)) {
+            return Some(HolderFate::OutlivedTtl { write: write.record });
+        }
+        Some(HolderFate::TimelyWrite { write, expiry: expiry_at(write.at)? })
     }
 }
 
-fn is_stopped(status: ClientStatus) -> bool {
-    matches!(status, ClientStatus::Finished | ClientStatus::Exited(_) | ClientStatus::Down)
+fn holder(grant: &Grant, fate: HolderFate) -> Circumstance {
+    Circumstance::Holder { client: grant.client, grant: grant.id, fate }
 }

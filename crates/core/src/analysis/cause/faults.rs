@@ -2,16 +2,17 @@
 
 use crate::analysis::cause::Suspect;
 use crate::analysis::cause::circumstance::{Incident, IncidentKind, Noun};
+use crate::analysis::cause::wording;
 use crate::model::service::FaultEffect;
 use crate::report::{Cause, CauseKind, Topic};
 use crate::run::Run;
 use crate::scenario::{Clock, Cut, Fault, Names, SERVICE, Scenario};
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::Thread;
-use crate::sim::protocol::{MessageName, Note};
+use crate::sim::protocol::Note;
 use crate::sim::time::{Duration, Instant, Offset, TimeRange};
 use crate::trace::describe::{self, short_duration};
-use crate::trace::{RecordKind, Role, RunInfo};
+use crate::trace::{RecordKind, Role};
 
 /// Returns all faults, including those that never started.
 ///
@@ -89,7 +90,7 @@ fn apply_label(label: Option<&str>, cause: &mut Cause, incident: &mut Incident) 
     let Some(label) = label else { return };
     // Several pauses or partitions are summed up in words that would not apply to the label.
     let topic = match cause.topic {
-        Topic::Pause => Topic::Surprise,
+        Topic::Pause => Topic::LabeledPause,
         Topic::Partition => Topic::Disruption,
         topic => topic,
     };
@@ -261,6 +262,7 @@ fn pause_suspects(scenario: &Scenario, run: &Run, process: usize, path: &str) ->
         let is_ordinary = !info.stops_clock && info.scope != Thread::Renewer;
         let topic = if is_ordinary { Topic::Pause } else { Topic::Surprise };
         let mut cause = Cause::new(CauseKind::Fault, topic, path, subject, predicate);
+        cause.pause_length = (is_ordinary && info.slices.is_none()).then_some(pause.duration);
 
         let noun = Noun::of(name, "pause");
         let range = TimeRange::new(at, at + pause.duration);
@@ -376,7 +378,7 @@ fn describe_fault(scenario: &Scenario, run: &Run, fault: &Fault) -> Option<Event
         let history = &run.report.history;
         let message = history.messages.iter().find(|message| message.name == name);
         let at = message.map_or(history.end, |message| message.sent_at);
-        event(&at, describe_message(&run.plan.run_info, name), predicate)
+        event(&at, wording::message(&run.plan.run_info, name), predicate)
     };
 
     match fault {
@@ -426,10 +428,4 @@ fn describe_fault(scenario: &Scenario, run: &Run, fault: &Fault) -> Option<Event
             }
         }
     }
-}
-
-/// Names a message: "A's renewal", "the response to A's write".
-pub(super) fn describe_message(run_info: &RunInfo, name: MessageName) -> String {
-    let prefix = if name.reply { "the response to " } else { "" };
-    format!("{prefix}{}'s {}", run_info.name(name.client), describe::request(name.kind))
 }

@@ -17,14 +17,16 @@ mod faults;
 mod program;
 mod rerun;
 mod settings;
+mod wording;
 
 use std::cmp::Reverse;
 
 use crate::analysis::cause::circumstance::Incident;
 use crate::analysis::cause::rerun::{RerunError, Reruns};
 use crate::check::{FindingId, RawFinding};
-use crate::report::{Cause, CauseKind, Headline, Lead, Problem, Topic};
-use crate::run::Run;
+use crate::report::evidence::Proof;
+use crate::report::{Cause, CauseKind, Lead, Problem, Topic};
+use crate::run::{Contrast, Run};
 use crate::scenario::{Errors, Scenario};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant};
@@ -54,22 +56,29 @@ impl Run {
         let scenario = &Scenario { until: Some(self.plan.until()), ..scenario.clone() };
         let faults = faults::suspects(scenario, &self);
         let reruns = &mut Reruns::default();
-        if let Some(problem) = self.report.problem.take() {
-            self.add_causes(scenario, &faults, &problem, reruns);
-        }
-        self.add_fault_impacts(scenario, &faults, reruns);
+        let problem = self.report.problem.take();
+        let names_fault = problem.is_some_and(|it| self.add_causes(scenario, &faults, &it, reruns));
+        self.add_fault_impacts(scenario, &faults, reruns, names_fault);
         self
     }
 
-    /// Finds the causes of a harm, a long wait, or an overlap due to wrong clocks.
+    /// Finds the causes of a harm, a long wait, or an overlap due to wrong clocks. Returns whether
+    /// the headline then names a fault.
     fn add_causes(
         &mut self,
         scenario: &Scenario,
         faults: &[Suspect],
         problem: &Problem,
         reruns: &mut Reruns,
-    ) {
+    ) -> bool {
         let mut search = Search::new(self, problem.finding, reruns);
+        let told_fault = faults.iter().find(|fault| {
+            fault
+                .incident
+                .as_ref()
+                .zip(problem.stopped)
+                .is_some_and(|(it, client)| it.is_self_evident_for(client))
+        });
         let faults: Vec<_> = faults.iter().filter(|fault| fault.has_started()).collect();
         // Ignore faults that apply from time zero, such as clock drift: readers do not see them as
         // events.
@@ -81,16 +90,19 @@ impl Run {
         let causes = if is_overlap {
             search.blame_clocks(scenario, faults)
         } else {
-            let Reduction { scenario: reduced, mut causes } =
-                search.reduce_faults(scenario, &faults);
+            let mut causes = search.reduce_faults(scenario, &faults);
             is_fault_free = causes.is_empty() && !search.has_untested_suspects;
-            let suspects = settings::suspects(&reduced, self, &problem.finding, is_fault_free);
-            causes.extend(search.try_settings(&reduced, suspects));
+            let suspects = settings::suspects(scenario, self, &problem.finding, is_fault_free);
+            causes.extend(search.try_settings(scenario, suspects));
             causes.extend(program::flaw(&self.plan, &self.report, &problem.finding, &causes));
             causes
         };
 
-        let is_in_headline = self.use_main_cause_as_reason(&causes, problem);
+        // "A crashed and never wrote" has named its cause already.
+        let is_told = told_fault
+            .zip(main_cause(&causes))
+            .is_some_and(|(told, main)| told.cause.path == main.path);
+        let is_in_headline = is_told || self.use_main_cause_as_reason(&causes, problem);
         let headline_says_all = is_in_headline && necessary(&causes).count() == 1;
 
         let report = &mut self.report;
@@ -111,8 +123,11 @@ impl Run {
             report.notes.push("This happens even without faults.".to_owned());
         }
 
+        let names_fault = is_in_headline && main_cause(&causes).is_some_and(Cause::is_fault);
         report.causes = causes;
         report.has_untested_causes = search.has_untested_suspects;
+        self.contrasts = search.contrasts;
+        names_fault
     }
 
     /// Makes the main cause the headline's reason, if that cause fits and is more telling than the
@@ -120,27 +135,21 @@ impl Run {
     fn use_main_cause_as_reason(&mut self, causes: &[Cause], problem: &Problem) -> bool {
         let Some(cause) = main_cause(causes) else { return false };
         // One of several pauses would not have been enough, so it must not stand alone.
-        let clauses = pause_clauses(causes, cause).unwrap_or_else(|| vec![cause.to_string()]);
+        let clauses = joint_clauses(causes, cause).unwrap_or_else(|| vec![cause.to_string()]);
 
-        let Headline { outcome, reason } = &self.report.headline;
-        let wait = reason.as_ref().filter(|_| self.report.lead == Lead::WriteAndWait);
-        let Some(wait) = wait.map(|wait| wait.trim_end_matches('.').to_owned()) else {
+        let Some(wait) = &problem.wait_clause else {
             let is_more_telling = problem.reason_topic.is_none_or(|topic| topic < cause.topic);
             return is_more_telling && clauses.iter().any(|clause| self.try_reason(clause));
         };
 
         // Name the fault behind a wait, so that nobody blames the check that rejected the write.
-        // "A crashed and never wrote" has named it already.
-        if outcome.starts_with(&cause.to_string()) {
-            return true;
-        }
         if problem.finding.id == FindingId::WorkStopped {
             // A fault of the lock service stops the holder, but is not why nobody takes over.
-            let rest = wait.strip_prefix("Nobody").filter(|_| cause.topic == Topic::Surprise);
-            return rest.is_some_and(|rest| self.try_reason(&format!("{cause}, and nobody{rest}")));
+            return cause.topic == Topic::Surprise
+                && self.try_reason(&format!("{cause}, and {wait}"));
         }
-        let takes_cause = cause.is_fault() && !wait.contains("because");
-        takes_cause && clauses.iter().any(|it| self.try_reason(&format!("{wait}, because {it}")))
+        cause.is_fault()
+            && clauses.iter().any(|it| self.try_reason(&format!("{wait}, because {it}")))
     }
 }
 
@@ -163,16 +172,14 @@ impl Suspect {
         Self { incident: Some(incident), ..self }
     }
 
+    /// Returns a key for sorting by time, in which the order of the file does not matter.
+    fn order(&self) -> impl Ord + use<> {
+        (self.at, self.cause.topic, self.incident.as_ref().map(|it| (it.process, it.range.to)))
+    }
+
     fn has_started(&self) -> bool {
         self.incident.as_ref().is_none_or(Incident::has_started)
     }
-}
-
-/// A scenario without its irrelevant faults.
-struct Reduction {
-    scenario: Scenario,
-    /// The faults that the problem depends on, in time order.
-    causes: Vec<Cause>,
 }
 
 /// Measures the problem in variations of a scenario.
@@ -185,6 +192,7 @@ struct Search<'a> {
     reruns: &'a mut Reruns,
     /// Whether a suspect went untested because a limit was reached.
     has_untested_suspects: bool,
+    contrasts: Vec<Contrast>,
 }
 
 impl<'a> Search<'a> {
@@ -200,6 +208,7 @@ impl<'a> Search<'a> {
             size: problem_size(similar.map(|other| other.duration)),
             reruns,
             has_untested_suspects: false,
+            contrasts: Vec::new(),
         }
     }
 
@@ -224,15 +233,15 @@ impl<'a> Search<'a> {
         size == 0 || (is_wait(&self.finding) && size <= self.size / 4 * 3)
     }
 
-    /// Removes each fault that the problem does not depend on, latest first.
-    fn reduce_faults(&mut self, scenario: &Scenario, faults: &[&Suspect]) -> Reduction {
+    /// Removes each fault that the problem does not depend on, latest first, and returns the others.
+    fn reduce_faults(&mut self, scenario: &Scenario, faults: &[&Suspect]) -> Vec<Cause> {
         let mut latest_first: Vec<usize> = (0..faults.len()).collect();
-        // Ties are broken by the wording, so that the order of the file does not matter.
-        let order = |fault: &Suspect| Reverse((fault.at, fault.cause.to_string()));
-        latest_first.sort_compact_by_key(|index| order(faults[*index]));
+        latest_first.sort_compact_by_key(|index| Reverse(faults[*index].order()));
 
         let mut is_removed = vec![false; faults.len()];
-        let mut reduction = Reduction { scenario: scenario.clone(), causes: Vec::new() };
+        let original_size = self.size;
+        let mut reduced = scenario.clone();
+        let mut causes = Vec::new();
         for tested in latest_first {
             let mut trial = scenario.clone();
             // Remove from the back, so that the indexes of the other faults stay valid.
@@ -244,14 +253,25 @@ impl<'a> Search<'a> {
 
             let Some(size) = self.measure(&trial) else { continue };
             if self.is_resolved(size) {
-                reduction.causes.insert(0, faults[tested].cause.clone());
+                causes.insert(0, self.proven(&faults[tested].cause, &reduced, trial));
             } else {
                 is_removed[tested] = true;
-                reduction.scenario = trial;
+                reduced = trial;
                 self.size = size;
             }
         }
-        reduction
+        self.size = original_size;
+        causes
+    }
+
+    /// Adds the two runs that confirm a suspect to its cause.
+    fn proven(&mut self, cause: &Cause, with: &Scenario, without: Scenario) -> Cause {
+        let client =
+            self.finding.clients.iter().next().filter(|_| is_client_specific(&self.finding));
+        let proof =
+            Proof::Rerun { finding: self.finding.id, client, contrast: self.contrasts.len() };
+        self.contrasts.push(Contrast { with: with.clone(), without });
+        Cause { proof: Some(proof), ..cause.clone() }
     }
 
     /// Returns the clock errors among `faults` that the problem depends on. There are none unless
@@ -266,7 +286,7 @@ impl<'a> Search<'a> {
             (fault.remove)(&mut trial);
         }
         match self.measure(&trial) {
-            Some(size) if size <= self.size / 2 => self.reduce_faults(scenario, &faults).causes,
+            Some(size) if size <= self.size / 2 => self.reduce_faults(scenario, &faults),
             _ => Vec::new(),
         }
     }
@@ -277,10 +297,11 @@ impl<'a> Search<'a> {
             let mut trial = scenario.clone();
             remove(&mut trial);
             match self.measure(&trial)? {
-                size if self.is_resolved(size) => Some(cause),
-                size if size <= self.size / 2 => {
-                    Some(Cause { kind: CauseKind::Aggravating, ..cause })
-                }
+                size if self.is_resolved(size) => Some(self.proven(&cause, scenario, trial)),
+                size if size <= self.size / 2 => Some(Cause {
+                    kind: CauseKind::Aggravating,
+                    ..self.proven(&cause, scenario, trial)
+                }),
                 _ => None,
             }
         };
@@ -320,7 +341,8 @@ fn necessary(causes: &[Cause]) -> impl Iterator<Item = &Cause> {
 /// Returns the cause that best explains the problem on its own.
 fn main_cause(causes: &[Cause]) -> Option<&Cause> {
     // No lease setting protects a paused client, so blaming one would suggest a false fix.
-    let has_pause = causes.iter().any(|cause| cause.topic == Topic::Pause);
+    let has_pause =
+        causes.iter().any(|cause| matches!(cause.topic, Topic::Pause | Topic::LabeledPause));
     let topics = necessary(causes).map(|cause| cause.topic);
     let topic = topics.filter(|topic| !has_pause || *topic != Topic::LeaseSetting).max()?;
     let mut candidates = necessary(causes).filter(|cause| cause.topic == topic);
@@ -328,8 +350,14 @@ fn main_cause(causes: &[Cause]) -> Option<&Cause> {
     if topic == Topic::LeaseSetting { candidates.next() } else { candidates.last() }
 }
 
-/// Returns a long and a short clause for all necessary pauses, if `main` is one of several.
-fn pause_clauses(causes: &[Cause], main: &Cause) -> Option<Vec<String>> {
+/// Returns a long and a short clause for all necessary pauses or clocks, if `main` is one of several.
+fn joint_clauses(causes: &[Cause], main: &Cause) -> Option<Vec<String>> {
+    if main.topic == Topic::Clock {
+        let clocks: Vec<_> =
+            necessary(causes).filter(|it| it.topic == Topic::Clock).cloned().collect();
+        let summary = (clocks.len() > 1).then(|| "the clocks disagreed".to_owned())?;
+        return Some(join_causes(&clocks).into_iter().chain([summary]).collect());
+    }
     let pauses: Vec<_> = necessary(causes).filter(|it| it.topic == Topic::Pause).cloned().collect();
     if main.topic != Topic::Pause || pauses.len() < 2 {
         return None;
@@ -350,7 +378,8 @@ fn join_causes(causes: &[Cause]) -> Option<String> {
     /// The causes that share a subject, so that the subject is named once.
     struct Group<'a> {
         subject: &'a str,
-        predicates: Vec<&'a str>,
+        predicates: Vec<String>,
+        ends_with_pause: bool,
     }
 
     // Several partitions are summed up as one, because listing them would fill the clause.
@@ -364,7 +393,7 @@ fn join_causes(causes: &[Cause]) -> Option<String> {
             _ => (cause.subject.as_str(), cause.predicate.as_str()),
         };
         let position = groups.iter().position(|group| group.subject == subject);
-        if position.is_some_and(|index| groups[index].predicates.contains(&predicate)) {
+        if position.is_some_and(|index| groups[index].predicates.iter().any(|it| it == predicate)) {
             continue;
         }
 
@@ -373,14 +402,17 @@ fn join_causes(causes: &[Cause]) -> Option<String> {
             suffix = " (among other causes)";
         } else if let Some(index) = position {
             // "A was paused for 3 s and for 6 s" names the verb once.
-            let predicates = &mut groups[index].predicates;
-            let follows_pause = predicates
-                .last()
-                .is_some_and(|last| last.starts_with("was paused") || last.starts_with("for "));
-            let rest = predicate.strip_prefix("was paused ").filter(|_| follows_pause);
-            predicates.push(rest.unwrap_or(predicate));
+            let group = &mut groups[index];
+            let length =
+                cause.pause_length.filter(|_| group.ends_with_pause).map(describe::short_duration);
+            group.predicates.push(length.map_or(predicate.to_owned(), |it| format!("for {it}")));
+            group.ends_with_pause = cause.pause_length.is_some();
         } else {
-            groups.push(Group { subject, predicates: vec![predicate] });
+            groups.push(Group {
+                subject,
+                predicates: vec![predicate.to_owned()],
+                ends_with_pause: cause.pause_length.is_some(),
+            });
         }
     }
 

@@ -1,13 +1,13 @@
 //! Reruns variations of a scenario within a budget, and collects their outcomes without a trace.
 
-use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 
 use crate::check::{FindingId, Monitors, RawFinding, Severity, Verdict};
+use crate::report::evidence::WriteStatus;
 use crate::run::{Plan, Run, Simulator, compile};
 use crate::scenario::Scenario;
-use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::id::RecordId;
 use crate::sim::kernel::{Label, Observer};
 use crate::sim::protocol::{Note, Outcome, Payload};
 use crate::sim::time::Instant;
@@ -80,17 +80,6 @@ impl Reruns {
     }
 }
 
-/// What became of a write step. If it was delivered several times, the greatest status counts.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum WriteStatus {
-    Missing,
-    InTime,
-    Deduplicated,
-    Late,
-    Rejected,
-    Harmful,
-}
-
 impl WriteStatus {
     /// Returns the resource's decision, or `None` if no resource saw the write.
     const fn outcome(self) -> Option<Outcome> {
@@ -108,20 +97,11 @@ pub(super) struct Outcomes {
     pub(super) verdict: Verdict,
     /// The writes that a resource handled.
     pub(super) writes: BTreeMap<WriteStep, HandledWrite>,
-    pub(super) grants: Vec<Turn>,
     pub(super) findings: Vec<RawFinding>,
-    /// The first of the most specific harms.
-    pub(super) damage: Option<Damage>,
+    /// The most specific harm.
+    pub(super) damage: Option<FindingId>,
     /// The number of write steps in all programs.
     planned_count: usize,
-}
-
-/// A harm, without its time.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Damage {
-    /// This client's update was lost.
-    LostUpdate(ProcessId),
-    Other(FindingId),
 }
 
 #[derive(Clone, Copy)]
@@ -132,18 +112,10 @@ pub(super) struct HandledWrite {
     accepted_count: usize,
 }
 
-/// The start of a client's turn with the lock.
-#[derive(PartialEq, Eq)]
-pub(super) struct Turn {
-    client: ProcessId,
-    at: Instant,
-}
-
-/// Collects writes and grants, and passes all records on to the monitors.
+/// Collects writes, and passes all records on to the monitors.
 struct Collector<'a> {
     monitors: &'a mut Monitors,
     decisions: Vec<WriteDecision>,
-    grants: Vec<Turn>,
 }
 
 struct WriteDecision {
@@ -194,7 +166,7 @@ impl Outcomes {
 impl<'a> Collector<'a> {
     fn new(plan: &Plan, monitors: &'a mut Monitors) -> Self {
         monitors.reset(&plan.run_info, &plan.config());
-        Self { monitors, decisions: Vec::new(), grants: Vec::new() }
+        Self { monitors, decisions: Vec::new() }
     }
 
     fn finish(self, plan: &Plan) -> Outcomes {
@@ -205,13 +177,7 @@ impl<'a> Collector<'a> {
         let late: BTreeSet<_> = late.map(|operation| operation.record).collect();
 
         // Consequences come later in `FindingId` than their causes.
-        let damage = monitors.harms().min_by_key(|harm| Reverse(harm.id)).map(|harm| {
-            let earlier = self.decisions.iter().find(|it| Some(it.record) == harm.evidence.earlier);
-            match earlier.filter(|_| harm.id == FindingId::LostUpdate) {
-                Some(lost) => Damage::LostUpdate(lost.write.client),
-                None => Damage::Other(harm.id),
-            }
-        });
+        let damage = monitors.harms().map(|harm| harm.id).max();
 
         let mut writes = BTreeMap::new();
         for WriteDecision { write, outcome, at, record } in self.decisions {
@@ -230,7 +196,6 @@ impl<'a> Collector<'a> {
         Outcomes {
             verdict: monitors.verdict(),
             writes,
-            grants: self.grants,
             findings: monitors.findings().to_vec(),
             damage,
             planned_count: plan.run_info.programs.iter().map(|it| it.writes.len()).sum(),
@@ -241,20 +206,15 @@ impl<'a> Collector<'a> {
 impl Observer<Payload, Note> for Collector<'_> {
     fn observe(&mut self, record: &Record) {
         self.monitors.observe(record);
-        let at = record.at;
-        match record.kind {
-            RecordKind::Note { note: Note::Decided(decision), .. } if decision.is_write => {
-                self.decisions.push(WriteDecision {
-                    write: WriteStep { client: decision.client, n: decision.request.n },
-                    outcome: decision.outcome,
-                    at,
-                    record: record.number,
-                });
-            }
-            RecordKind::Note { note: Note::Granted { client, .. }, .. } => {
-                self.grants.push(Turn { client, at });
-            }
-            _ => {}
+        if let RecordKind::Note { note: Note::Decided(decision), .. } = record.kind
+            && decision.is_write
+        {
+            self.decisions.push(WriteDecision {
+                write: WriteStep { client: decision.client, n: decision.request.n },
+                outcome: decision.outcome,
+                at: record.at,
+                record: record.number,
+            });
         }
     }
 

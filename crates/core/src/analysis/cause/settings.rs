@@ -25,9 +25,6 @@ use crate::sim::time::{Duration, Instant};
 use crate::trace::describe::{self, short_duration};
 use crate::trace::history::{ClientStatus, GrantEnding};
 
-/// The predicate for a client that has no way to detect a lost lease.
-pub(super) const NEVER_NOTICED: &str = "never noticed losing its lease";
-
 /// Returns the settings that may have caused `finding`. If it happens without any fault, then
 /// ordinary choices, such as not renewing the lease, are suspects too.
 pub(super) fn suspects(
@@ -36,7 +33,8 @@ pub(super) fn suspects(
     finding: &RawFinding,
     is_fault_free: bool,
 ) -> Vec<Suspect> {
-    let mut suspects = Suspects { scenario, run, topic: Topic::Flaw, list: Vec::new() };
+    let mut suspects =
+        Suspects { scenario, run, topic: Topic::Flaw, list: Vec::new(), long_jobs: Vec::new() };
     let holder_topic = if is_wait(finding) { Topic::Flaw } else { Topic::LeaseSetting };
     for client in run.plan.run_info.clients() {
         suspects.ranked_as(holder_topic).add_holder_settings(client, finding, is_fault_free);
@@ -68,6 +66,8 @@ struct Suspects<'a> {
     /// The topic of the settings that are being added.
     topic: Topic,
     list: Vec<Suspect>,
+    /// The clients whose long job is already in the list.
+    long_jobs: Vec<usize>,
 }
 
 impl Suspects<'_> {
@@ -191,7 +191,12 @@ impl Suspects<'_> {
             // Try the lock service's usual detection, but at least react to a denied renewal.
             let default_detection = self.scenario.service.default_client(ttl).loss.loss_detection;
             let safer_value = default_detection.max(LossDetection::Reply);
-            self.add_lease_setting(client, "loss_detection", safer_value, NEVER_NOTICED);
+            self.add_lease_setting(
+                client,
+                "loss_detection",
+                safer_value,
+                "never noticed losing its lease",
+            );
         } else if loss.on_denied_renewal == OnDeniedRenewal::Ignore {
             let predicate = "ignored a denied renewal";
             self.add_lease_setting(client, "on_denied_renewal", OnDeniedRenewal::Loss, predicate);
@@ -282,12 +287,13 @@ impl Suspects<'_> {
         let name = self.scenario.service.setting_name(limit.key).unwrap_or(&limit.noun);
         let predicate = format!("took longer than {name} ({})", short_duration(limit.value));
         // An earlier client that is alike has already added this suspect.
-        if self.list.iter().any(|suspect| suspect.cause.predicate == predicate) {
+        if self.long_jobs.contains(&client.index()) {
             return;
         }
         let clients = self.run.plan.clients.iter().enumerate();
         let alike = clients.filter(|(_, other)| is_alike(&other.lease));
         let indexes: Vec<usize> = alike.map(|(index, _)| index).collect();
+        self.long_jobs.extend(&indexes);
         let value = safer_value.to_value();
         self.add(self.path_of(client, limit.key), "the job", &predicate, move |scenario| {
             for index in &indexes {

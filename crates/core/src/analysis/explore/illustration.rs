@@ -12,6 +12,7 @@ use super::search::{Baseline, Search};
 use crate::Run;
 use crate::analysis::guarantee::Breach;
 use crate::model::client::OpKind;
+use crate::scenario::MAX_RATE_PPM;
 use crate::sim::id::ProcessId;
 use crate::sim::time::{Duration, Instant};
 
@@ -81,13 +82,13 @@ impl Illustrator<'_> {
                     if self.is_done() || self.runner.record_count >= MAX_RECORDS / 2 {
                         return;
                     }
-                    self.consider(base, &mut harness, vec![pause.with_duration(micros)]);
+                    self.consider(base, &mut harness, vec![pause.with_duration(micros)], false);
                 }
             }
         }
     }
 
-    /// Keeps the moves of `nearest`, but makes them last longer, by round amounts.
+    /// Keeps the moves of `nearest`, but makes them larger, by round amounts.
     fn try_rounding(&mut self, nearest: &Counterexample) {
         let mut harness = self.search.harness_of(nearest).clone();
         let mut moves = nearest.moves.clone();
@@ -96,11 +97,11 @@ impl Illustrator<'_> {
                 return;
             }
             for index in 0..moves.len() {
-                let Some(duration) = nearest.moves[index].duration() else { continue };
-                for micros in multiples(unit, duration) {
+                for larger in enlargements(nearest.moves[index], unit) {
                     let mut candidate = moves.clone();
-                    candidate[index] = candidate[index].with_duration(micros);
-                    if self.consider(nearest, &mut harness, candidate) {
+                    candidate[index] = larger;
+                    let is_first = moves[index] == nearest.moves[index];
+                    if self.consider(nearest, &mut harness, candidate, is_first) {
                         moves.clone_from(&self.best.moves);
                     }
                     if self.is_done() {
@@ -111,8 +112,15 @@ impl Illustrator<'_> {
         }
     }
 
-    /// Keeps a schedule if it does the same harm more clearly, and returns whether it did.
-    fn consider(&mut self, base: &Counterexample, harness: &mut Harness, moves: Vec<Move>) -> bool {
+    /// Keeps a schedule if it does the same harm more clearly, and returns whether it did. The first
+    /// round size of a move (`is_first`) only has to be as clear.
+    fn consider(
+        &mut self,
+        base: &Counterexample,
+        harness: &mut Harness,
+        moves: Vec<Move>,
+        is_first: bool,
+    ) -> bool {
         let harm = self.runner.run(harness, &moves).harm;
         let Some(harm) = harm.filter(|harm| harm.id == base.harm.id) else { return false };
         let mut candidate = base.clone();
@@ -123,7 +131,7 @@ impl Illustrator<'_> {
         self.runner.record_count += run.trace.records.len() as u64;
         let gap = Some(narrowest_gap(&run, harm.at));
         let is_better = run.report.findings.iter().any(|finding| finding.id == harm.id)
-            && (gap > self.gap || gap >= Some(CLEAR_GAP));
+            && (gap > self.gap || gap >= Some(CLEAR_GAP) || (gap == self.gap && is_first));
         if is_better {
             self.best = candidate;
             self.gap = gap;
@@ -145,6 +153,19 @@ fn units(end: Instant) -> [u64; 2] {
 /// much time as the story.
 fn multiples(unit: u64, shortest: Duration) -> impl Iterator<Item = u64> {
     (shortest.micros().div_ceil(unit).max(1)..).take(16).map(move |count| count * unit)
+}
+
+/// Returns round sizes of a move that are at least as large, smallest first.
+fn enlargements(mv: Move, unit: u64) -> Vec<Move> {
+    if let Move::Drift { replica, original, rate_ppm } = mv {
+        const FIVE_PERCENT: usize = 50_000;
+        let sizes = (0..=MAX_RATE_PPM).step_by(FIVE_PERCENT).filter(|ppm| *ppm >= rate_ppm.abs());
+        return sizes
+            .map(|ppm| Move::Drift { replica, original, rate_ppm: ppm * rate_ppm.signum() })
+            .collect();
+    }
+    let durations = mv.duration().into_iter().flat_map(|shortest| multiples(unit, shortest));
+    durations.map(|micros| mv.with_duration(micros)).collect()
 }
 
 /// Returns the pauses, without a length, that hold back the first few writes of a run.

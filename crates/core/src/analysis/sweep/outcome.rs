@@ -132,8 +132,14 @@ impl RunOutcome {
     }
 }
 
-fn has_account(run: &Run) -> bool {
-    run.plan.run_info.numeric.values().any(|number| number.is_money())
+fn loses_money(run: &Run) -> bool {
+    let losses = run.report.harms.iter().filter(|harm| harm.finding == FindingId::LostUpdate);
+    let mut writes = losses.filter_map(|harm| run.report.history.operation(harm.record));
+    writes.any(|write| is_account(run, write.resource))
+}
+
+fn is_account(run: &Run, resource: ProcessId) -> bool {
+    run.plan.run_info.numeric(resource).is_some_and(|number| number.is_money())
 }
 
 fn fine_label(run: &Run) -> &'static str {
@@ -155,7 +161,7 @@ fn fine_label(run: &Run) -> &'static str {
 
 fn harm_label(run: &Run, finding: FindingId) -> &'static str {
     match finding {
-        FindingId::LostUpdate if has_account(run) => "money is lost",
+        FindingId::LostUpdate if loses_money(run) => "money is lost",
         FindingId::LostUpdate => "an update is lost",
         FindingId::DuplicateEffect => "work is done twice",
         FindingId::StaleRead => "a read is stale",

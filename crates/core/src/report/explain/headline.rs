@@ -472,7 +472,12 @@ impl Facts<'_> {
             WaitCause::NotGranted if self.lock_delay_during(finding.range()).is_some() => {
                 draft.because("the lock had not been released")
             }
-            WaitCause::NotGranted => draft.because(format!("{waiters} could not get the lock")),
+            // Work may have stopped long before the lock became free.
+            WaitCause::NotGranted => Draft::new(format!(
+                "nobody held the lock for {}",
+                short_duration(finding.range().duration())
+            ))
+            .because(format!("{waiters} could not get it")),
         }
     }
 

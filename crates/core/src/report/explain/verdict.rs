@@ -59,22 +59,30 @@ impl Facts<'_> {
         {
             let mut clause = self.wait_after(wait, subject);
             let both = Headline { outcome: draft.outcome.clone(), reason: Some(clause.clone()) };
-            if both.word_count() > Headline::MAX_WORDS
-                && let Some(comma) = clause.find(',')
-            {
-                clause.truncate(comma);
+            if both.word_count() > Headline::MAX_WORDS {
+                clause = "work was held up".to_owned();
             }
             draft = draft.because(clause);
             is_wait_the_reason = true;
         }
 
         let problem = match (wait, subject) {
-            (_, Subject::StepDown(finding, _)) => {
-                Some(Problem { finding: *finding, reason_topic: draft.reason_topic })
-            }
-            (Some(wait), _) => Some(Problem { finding: *wait, reason_topic: Some(Topic::Flaw) }),
+            (_, Subject::StepDown(finding, _)) => Some(Problem::new(*finding, draft.reason_topic)),
+            (Some(wait), _) => Some(Problem {
+                // A stuck lock has its reason already.
+                wait_clause: draft
+                    .reason
+                    .clone()
+                    .filter(|_| is_wait_the_reason && self.stuck_grant(wait).is_none()),
+                stopped: if let Subject::Missing(writes) = subject {
+                    Some(writes.client)
+                } else {
+                    None
+                },
+                ..Problem::new(*wait, Some(Topic::Flaw))
+            }),
             (None, Subject::Finding(finding)) if finding.id.severity() != Severity::Remark => {
-                Some(Problem { finding: *finding, reason_topic: draft.reason_topic })
+                Some(Problem::new(*finding, draft.reason_topic))
             }
             _ => self.overlap_problem(subject),
         };
@@ -121,7 +129,7 @@ impl Facts<'_> {
         let finding = *self.monitors.findings().iter().find(|raw| raw.id == FindingId::Overlap)?;
         let is_subject = matches!(subject, Subject::Finding(raw) if raw.id == FindingId::Overlap);
         // No topic outranks a flaw, so no cause replaces the reason of another headline.
-        Some(Problem { finding, reason_topic: (!is_subject).then_some(Topic::Flaw) })
+        Some(Problem::new(finding, (!is_subject).then_some(Topic::Flaw)))
     }
 
     /// Returns clauses for what neither the headline nor the chain is sure to say.
@@ -291,6 +299,12 @@ impl<'a> Facts<'a> {
                 finding.id == WorkStopped && self.time_to_takeover(finding).is_none()
             });
 
+        // Or one that gave up and left its own lock behind.
+        let orphaned_by = self.first_finding(&[OrphanedLock]).map(|orphaned| orphaned.clients);
+        let gave_up = |stop: &&RawFinding| {
+            Some(stop.clients) == orphaned_by && self.stop_verb(stop).is_none()
+        };
+        let final_stop = final_stop.or(self.first_finding(&[WorkStopped]).filter(gave_up));
         // An orphaned lock comes first, unless a step-down precedes it and explains the wait.
         let step_down = self.first_finding(&[NeedlessStepDown]).or(final_stop);
         let orphaned_lock = self

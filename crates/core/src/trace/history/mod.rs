@@ -23,8 +23,8 @@ pub use queue::QueueSlot;
 use types::ResourceHistory;
 pub use types::{
     Arrival, Belief, BeliefPart, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan,
-    Fence, Grant, GrantEnding, GrantRenewal, LockBlocker, Message, NodeKey, Operation, Outage,
-    PauseSpan, ServiceState, SessionChange, SessionState, StepStart, Wait, Waiter,
+    Fence, Grant, GrantEnding, GrantRenewal, Message, NodeKey, Operation, Outage, PauseSpan,
+    ServiceState, SessionChange, SessionState, StepStart, Wait, Waiter,
 };
 
 use crate::sim::id::{GrantId, ProcessId, RecordId};
@@ -94,21 +94,6 @@ impl History {
     /// Returns the active grant, or the latest one if several are active.
     pub fn holder_at(&self, at: Instant) -> Option<&Grant> {
         self.grant(self.service_at(at).grant?)
-    }
-
-    /// Returns the reason the lock is unavailable, or `None` if it is free.
-    pub fn blocker_at(&self, at: Instant) -> Option<LockBlocker> {
-        let Some(holder) = self.holder_at(at) else {
-            let delay = self.lock_delays.iter().rev().find(|delay| delay.contains(at));
-            return delay.map(|delay| LockBlocker::LockDelay { until: delay.to });
-        };
-        let grant = holder.id;
-        Some(match self.service_at(at).expires_at {
-            Some(since) if since <= at => {
-                LockBlocker::Overdue { grant, since, until: holder.ended_at() }
-            }
-            until => LockBlocker::Held { grant, until },
-        })
     }
 
     /// Returns the clients waiting at the lock service, in arrival order.

@@ -129,7 +129,7 @@ pub struct GrantRenewal {
 pub(crate) struct Lapse {
     /// The grant's expiry when it ended.
     pub(super) expires_at: Option<Instant>,
-    pub(super) ended: GrantEnding,
+    pub(crate) ended: GrantEnding,
     pub(crate) end_record: RecordId,
     pub(crate) revival_record: RecordId,
 }
@@ -158,32 +158,6 @@ pub struct ServiceState {
     pub expires_at: Option<Instant>,
     /// The newest token issued, unless the lock service has lost it.
     pub newest_token: Option<FencingToken>,
-}
-
-/// The reason the lock is unavailable.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LockBlocker {
-    /// A grant is active and has not reached its expiry.
-    Held {
-        /// The active grant.
-        grant: GrantId,
-        /// Its expiry, if it has one.
-        until: Option<Instant>,
-    },
-    /// A grant is still active after its expiry.
-    Overdue {
-        /// The active grant.
-        grant: GrantId,
-        /// Its expiry.
-        since: Instant,
-        /// The time at which the lock service ended it, if that happened during the run.
-        until: Option<Instant>,
-    },
-    /// The lock service is withholding the lock because the last holder did not release it.
-    LockDelay {
-        /// The end of the lock-delay.
-        until: Instant,
-    },
 }
 
 /// A client waiting at the lock service, either in a queue or for a notification.

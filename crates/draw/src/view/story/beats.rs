@@ -31,6 +31,16 @@ pub(super) enum Tokens {
     Omitted,
 }
 
+impl Tokens {
+    /// The lessons that come before tokens start by calling a lease a lock.
+    const fn lease_noun(self) -> &'static str {
+        match self {
+            Self::Mentioned => "lease",
+            Self::Omitted => "lock",
+        }
+    }
+}
+
 /// The order in which events claim the available beats.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
@@ -54,6 +64,7 @@ struct Candidate {
 
 /// Collects the candidates of a run.
 struct Narrator<'a> {
+    lease_noun: &'static str,
     run: &'a Run,
     info: &'a RunInfo,
     history: &'a History,
@@ -66,7 +77,14 @@ pub(super) fn find(run: &Run, range: TimeRange, tokens: Tokens) -> Vec<Beat> {
     let info = &run.plan.run_info;
     let history = &run.report.history;
     let mentions_tokens = tokens == Tokens::Mentioned;
-    let mut narrator = Narrator { run, info, history, mentions_tokens, candidates: Vec::new() };
+    let mut narrator = Narrator {
+        lease_noun: tokens.lease_noun(),
+        run,
+        info,
+        history,
+        mentions_tokens,
+        candidates: Vec::new(),
+    };
     narrator.tell_faults();
     narrator.tell_leases();
     narrator.tell_writes();
@@ -236,7 +254,7 @@ impl Narrator<'_> {
         } else if info.stops_clock {
             format!("{subject} {verb}, and so is its clock")
         } else if has_lease && info.scope == Thread::Any {
-            format!("{subject} {verb}, but its lease keeps running")
+            format!("{subject} {verb}, but its {} keeps running", self.lease_noun)
         } else {
             format!("{subject} {verb}")
         }
@@ -257,6 +275,7 @@ impl Narrator<'_> {
     }
 
     fn tell_lease_end(&mut self, grant: &Grant, rank: Rank) {
+        let lease = self.lease_noun;
         let Some(GrantEnding { at, cause }) = grant.ended else { return };
         let Some(record) = grant.end_record else { return };
         // The end of the last lease matters only if something comes of it.
@@ -270,12 +289,16 @@ impl Narrator<'_> {
         let is_unaware = self.is_mistaken(grant.client, at);
         match cause {
             GrantEnd::Expiry if is_paused && is_unaware => {
-                self.tell(record, rank, format!("{name}'s lease expires while {name} is paused"));
+                self.tell(record, rank, format!("{name}'s {lease} expires while {name} is paused"));
             }
             GrantEnd::Expiry if is_unaware => {
-                self.tell(record, rank, format!("{name}'s lease expires, and {name} doesn't know"));
+                self.tell(
+                    record,
+                    rank,
+                    format!("{name}'s {lease} expires, and {name} doesn't know"),
+                );
             }
-            GrantEnd::Expiry => self.tell(record, rank, format!("{name}'s lease expires")),
+            GrantEnd::Expiry => self.tell(record, rank, format!("{name}'s {lease} expires")),
             GrantEnd::Release => {
                 self.tell(record, Rank::Routine, format!("{name}'s lock is released"));
             }

@@ -56,18 +56,9 @@ impl Story {
         Self::paced(run, range, beats::find(run, range, Tokens::Mentioned))
     }
 
-    /// Tells a run to someone who has not heard of fencing tokens yet.
+    /// Tells a run to someone who has not heard of fencing tokens yet, and perhaps not of leases.
     pub fn without_tokens(run: &Run, range: TimeRange) -> Self {
         Self::paced(run, range, beats::find(run, range, Tokens::Omitted))
-    }
-
-    /// Calls every lease a lock, for someone who has not heard of leases yet.
-    #[must_use]
-    pub fn without_leases(mut self) -> Self {
-        for beat in &mut self.beats {
-            beat.caption = beat.caption.replace(" lease", " lock");
-        }
-        self
     }
 
     fn paced(run: &Run, range: TimeRange, beats: Vec<Beat>) -> Self {

@@ -199,7 +199,8 @@ fn the_textbook_story_has_a_caption_for_each_step() {
 
 #[test]
 fn a_story_can_avoid_the_word_lease() {
-    let story = story(&gallery_run("two-holders")).without_leases();
+    let run = &gallery_run("two-holders");
+    let story = Story::without_tokens(run, story_range(run));
     assert!(story.beats().iter().any(|beat| beat.caption.contains("A’s lock expires")));
     assert!(story.beats().iter().all(|beat| !beat.caption.contains(" lease")));
 }

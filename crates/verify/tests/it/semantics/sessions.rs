@@ -6,7 +6,7 @@ use leaseline::Report;
 use leaseline::scenario::Document;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::{Duration, Instant};
-use leaseline::trace::history::{LockBlocker, SessionState};
+use leaseline::trace::history::SessionState;
 use serde_json::{Value, json};
 
 use super::assert_scenario;
@@ -289,15 +289,6 @@ fn consul_frees_a_lock_long_after_the_ttl() {
     let mut expect = next_grant_at("35.305s");
     expect["findings"] = json!({ "has": ["expired-late", "lock-delay"] });
     let report = crash_holder(consul.clone(), &[], expect);
-
-    let blocker_at = |millis| report.history.blocker_at(at(millis));
-    let grant = report.history.grants[0].id;
-    assert_eq!(blocker_at(5000), Some(LockBlocker::Held { grant, until: Some(at(10_100)) }));
-    let since = at(10_100);
-    let until = Some(at(20_105));
-    assert_eq!(blocker_at(15_000), Some(LockBlocker::Overdue { grant, since, until }));
-    assert_eq!(blocker_at(25_000), Some(LockBlocker::LockDelay { until: at(35_105) }));
-    assert_eq!(blocker_at(35_200), None);
 
     // B's request arrives at 1.1 s. It stops being a waiter soon after A's session has expired.
     let waiter_count = |millis| report.history.waiters_at(at(millis)).count();

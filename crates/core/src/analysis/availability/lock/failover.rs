@@ -14,12 +14,13 @@
 use crate::analysis::availability::lock::pair::{
     Finish, HOLDER, MAX_ATTEMPTS, Pair, holder_mut, open_ended, repeat,
 };
+use crate::analysis::availability::reason::{FigureReason, Mishap};
 use crate::analysis::availability::search::{GRAIN, Result, Runner, peak, upper_bound};
 use crate::analysis::availability::watch::{SECOND_RENEWAL, Watch};
 use crate::analysis::availability::{AvailabilityMetric, Figure, FigureValue, MICROS_PER_MILLI};
 use crate::model::client::Else;
 use crate::scenario::{Action, Cut, Fault, Scenario};
-use crate::sim::protocol::{GrantEnd, RenewsUntil, TakeoverTtl};
+use crate::sim::protocol::{GrantEnd, RenewsUntil, TakeoverTtl, Ttl};
 use crate::sim::time::{Duration, Instant, TimeRange};
 
 /// One attempt to get the lock, after which the program continues either way.
@@ -30,23 +31,6 @@ const SINGLE_ATTEMPT: Action = Action::TryAcquire { on_failure: Some(Else::Conti
 enum Stop {
     Release,
     Crash,
-}
-
-/// A single fault that might leave the lock held for good.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Mishap {
-    /// The holder's process crashes.
-    Crash,
-    /// The holder's machine dies without closing its connection.
-    DeadMachine,
-    /// A client's machine dies before it commits its lock request.
-    OpenTransaction,
-    /// The response that grants the lock is lost, and the client does not ask again.
-    LostGrant,
-    /// A client locks again after a lost response, but unlocks only once.
-    RepeatedGrant,
-    /// The holder's release request is lost.
-    LostRelease,
 }
 
 /// An experiment in which a successor waits for a holder that has stopped.
@@ -172,16 +156,23 @@ impl Pair<'_> {
         } else {
             FigureValue::Never
         };
-        Ok(Some(Figure::new(metric, value, self.explain_abandoned(metric, patience), schedule)))
+        Ok(Some(Figure::new(
+            metric,
+            value,
+            self.awaited_lifetime().map(FigureReason::ImpatientWaiter),
+            schedule,
+        )))
     }
 
-    /// Returns the granted TTL that must pass before the successor can take over.
-    pub(super) fn awaited_ttl(&self) -> Option<Duration> {
+    /// Returns the TTL that must pass before the successor can take over, as a client requests it.
+    pub(super) fn requested_ttl(&self) -> Ttl {
         let uses_own = self.has_client_side_expiry
             && self.successor_lease.ownership.takeover_ttl == TakeoverTtl::Own;
-        let requested = if uses_own { self.successor_lease.ttl } else { self.lease.ttl };
-        let granted = self.base.service.granted_ttl(requested).duration();
-        granted.filter(|_| self.ttl.is_some())
+        if uses_own { self.successor_lease.ttl } else { self.lease.ttl }
+    }
+
+    fn awaited_ttl(&self) -> Option<Duration> {
+        self.base.service.granted_ttl(self.requested_ttl()).duration()
     }
 
     /// Measures the failover time after a crash or a clean shutdown.
@@ -214,16 +205,18 @@ impl Pair<'_> {
             Some(time) => FigureValue::Time(upper_bound(time)),
             None => FigureValue::Never,
         };
-        let mut wording = self.explain_failover(metric, value, &worst.alone);
+        let mut explanation = self.explain_failover(metric, value, &worst.alone);
         if metric == AvailabilityMetric::Failover && self.base.service.system.releases_on_disconnect
         {
             // Such a lock is freed quickly only if the crash closes the connection, so the sentence
             // also covers a machine that dies silently.
             let dead = runner.run(&self.dying(GRAIN.times(2)), &|watch| watch.freed.is_some())?;
             let held_for = dead.freed.map(|freed| freed.at.since(self.acquired_at));
-            wording.sentence = self.explain_disconnect(held_for);
+            if worst.alone.freed.is_some_and(|freed| freed.by == GrantEnd::Disconnected) {
+                explanation.reason = Some(FigureReason::Disconnect { dead_machine: held_for });
+            }
         }
-        Ok(Figure::new(metric, value, wording, open_ended(worst.scenario)))
+        Ok(Figure::new(metric, value, explanation, open_ended(worst.scenario)))
     }
 
     /// Returns an experiment in which the holder starts after `offset`, and releases the lock or
@@ -455,15 +448,15 @@ impl Pair<'_> {
                 HandoverSearch { pair: self, scenario: &scenario, alone: &alone, runner };
             let handover = search.run(starts)?;
             if handover.time.is_none() && !handover.is_unnecessary() {
-                let wording = self.explain_stuck(mishap);
-                return Ok(Figure::new(metric, FigureValue::Yes, wording, handover.scenario));
+                let explanation = self.explain_stuck(mishap, &alone);
+                return Ok(Figure::new(metric, FigureValue::Yes, explanation, handover.scenario));
             }
             first_recovery.get_or_insert(handover.scenario);
         }
 
         // The lock recovered from every fault. Show the first of them, a plain crash.
         let schedule = open_ended(first_recovery.unwrap_or_default());
-        Ok(Figure::new(metric, FigureValue::No, self.explain_recovery(), schedule))
+        Ok(Figure::new(metric, FigureValue::No, None, schedule))
     }
 
     /// Returns an experiment for each fault that might orphan the lock.

@@ -7,9 +7,9 @@ mod contender;
 mod explain;
 mod failover;
 mod pair;
-mod terms;
 mod tolerance;
 
+use crate::analysis::availability::reason::{Caveat, Lifetime};
 use crate::analysis::availability::search::{Result, Runner};
 use crate::analysis::availability::{AvailabilityMetric, Figure, clear_faults};
 use crate::run::Plan;
@@ -25,7 +25,7 @@ use pair::Pair;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct LockDesign {
     /// The lock service and the network, without clients.
-    base: Scenario,
+    pub(super) base: Scenario,
     contenders: Vec<Contender>,
 }
 
@@ -96,8 +96,7 @@ impl LockDesign {
                 && metric == AvailabilityMetric::OutageTolerance
                 && figure.value.duration() > Some(interval)
             {
-                figure.sentence +=
-                    &format!(" Measured with retries {} apart.", terms::amount(interval));
+                figure.explanation.caveats.push(Caveat::SlowRetries(interval));
             }
             figures.push(figure);
         }
@@ -137,11 +136,8 @@ impl LockDesign {
         if !features.has_ttl {
             return None;
         }
-        let granted = self.leases().filter_map(|lease| service.granted_ttl(lease.ttl).duration());
-        let ttl = granted.min()?;
-        // Some services keep a lease for twice its TTL, or block the lock for a while after it
-        // ends.
-        let lifetime = if features.doubles_ttl { ttl.times(2) } else { ttl };
+        let lifetimes = self.leases().filter_map(|lease| Lifetime::of(service, lease.ttl));
+        let lifetime = lifetimes.map(Lifetime::length).min()?;
         let lock_delay = features.capped_setting.map_or(Duration::ZERO, |capped| capped.effective);
         Some(lifetime + lock_delay)
     }

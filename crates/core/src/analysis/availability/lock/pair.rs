@@ -200,11 +200,6 @@ impl<'a> Pair<'a> {
         scenario
     }
 
-    /// Returns whether the lock service has TTLs and the holder asks for a finite one.
-    pub(super) fn holder_lease_expires(&self) -> bool {
-        self.ttl.is_some() && self.lease.ttl.duration().is_some()
-    }
-
     /// Returns the successor's longest interval between attempts.
     pub(super) fn slowest_retry(&self) -> Duration {
         self.successor.usage.retry_every + self.jitter

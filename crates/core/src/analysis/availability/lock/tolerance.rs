@@ -11,24 +11,13 @@ use crate::analysis::availability::lock::pair::{
     Finish, HOLDER, MAX_ATTEMPTS, MAX_HANDOVER_MESSAGES, Pair, holder_mut, open_ended,
     successor_mut,
 };
+use crate::analysis::availability::reason::{Caveat, Disruption, Explanation, FigureReason};
 use crate::analysis::availability::search::{GRAIN, Result, Runner, Threshold, around, peak};
 use crate::analysis::availability::watch::{FIRST_RENEWAL, Loss, Lost, SECOND_RENEWAL, Watch};
 use crate::analysis::availability::{AvailabilityMetric, Figure, FigureValue};
 use crate::scenario::{Action, Cut, Fault, Pause, PauseStart, SERVICE, Scenario, Step};
 use crate::sim::protocol::CountedFrom;
 use crate::sim::time::{Duration, Instant, TimeRange};
-
-/// A fault that the holder tries to survive.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Disruption {
-    None,
-    /// The holder's process pauses while its clocks keep running.
-    Pause,
-    /// The holder cannot reach the lock service.
-    Partition,
-    /// The lock service is down, and comes back with its stored state.
-    Restart,
-}
 
 /// The parameters of one experiment.
 #[derive(Clone, Copy, Debug)]
@@ -48,8 +37,10 @@ pub(super) struct Failure {
     /// The time of the loss.
     pub(super) at: Instant,
     pub(super) loss: Loss,
-    /// Whether a renewal was denied after the disruption had ended.
-    pub(super) was_denied: bool,
+    /// Whether a renewal took effect unknown to the holder, and a later one was denied.
+    pub(super) missed_own_renewal: bool,
+    /// The time from the last extension of the lease to its loss.
+    pub(super) unrenewed_for: Duration,
     /// The attempts of a successor that takes advantage of the loss.
     successor: Attempts,
 }
@@ -101,7 +92,7 @@ impl Pair<'_> {
             if metric == AvailabilityMetric::PauseTolerance {
                 return Ok(self.overlong_pause(slack));
             }
-            figure.sentence = self.explain_blocked_write(&figure.sentence, slack);
+            figure.explanation.caveats.push(Caveat::BlockedWrite(slack));
         }
         Ok(figure)
     }
@@ -177,8 +168,10 @@ impl Pair<'_> {
         let duration = slack + work.divided_by(2);
         holder.pauses.push(Pause { start, duration, ..Pause::default() });
 
-        let wording = self.explain_work_slack(slack, time);
-        Figure::new(metric, FigureValue::Time(time), wording, open_ended(schedule))
+        let job = self.holder.usage.unpolled_for;
+        let reason = FigureReason::WorkLimit { limit: job + slack, job: Some(job) };
+        let explanation = Explanation { disruption: Disruption::Pause, ..reason.into() };
+        Figure::new(metric, FigureValue::Time(time), explanation, open_ended(schedule))
     }
 
     /// Finds the longest disruption that the holder's lease survives.
@@ -207,15 +200,19 @@ impl Pair<'_> {
         let failure = self.failure(worst, runner)?;
         let schedule = self.schedule(worst, failure);
         let Some(failure) = failure else {
-            let wording = self.explain_unlimited(metric);
-            return Ok(Figure::new(metric, FigureValue::Unlimited, wording, schedule));
+            let explanation = self.explain_unlimited(metric);
+            return Ok(Figure::new(metric, FigureValue::Unlimited, explanation, schedule));
         };
 
         let time = threshold.tolerance();
         let is_visibly_longer = |other: &Duration| metric.round(*other) > metric.round(time);
         let partition = partition_tolerance.filter(is_visibly_longer);
-        let wording = self.explain_tolerance(worst.disruption, failure, time, partition);
-        Ok(Figure::new(metric, FigureValue::Time(time), wording, schedule))
+        let mut explanation =
+            self.explain_tolerance(worst.disruption, failure, time, &schedule, runner);
+        explanation
+            .caveats
+            .extend(partition.filter(|_| time == Duration::ZERO).map(Caveat::WithoutRestart));
+        Ok(Figure::new(metric, FigureValue::Time(time), explanation, schedule))
     }
 
     /// Lowers `threshold` to the shortest fatal `disruption` in any of `phases`, and returns that
@@ -244,21 +241,23 @@ impl Pair<'_> {
         metric: AvailabilityMetric,
         runner: &mut Runner,
     ) -> Result<Option<Figure>> {
-        let never = |wording, schedule| Figure::new(metric, FigureValue::Never, wording, schedule);
+        let never = |explanation: Explanation, schedule| {
+            Figure::new(metric, FigureValue::Never, explanation, schedule)
+        };
         if let Some(failure) = self.failure(self.calm(), runner)? {
             let schedule = self.schedule(self.calm(), Some(failure));
             return Ok(Some(never(self.explain_calm_loss(failure), schedule)));
         }
         let schedule = self.step_down_after_waiting(runner)?;
-        Ok(schedule.map(|schedule| never(self.explain_used_up_deadline(), schedule)))
+        Ok(schedule.map(|schedule| never(FigureReason::OwnDeadline.into(), schedule)))
     }
 
     /// Returns the figure of a holder whose program exceeds its work limit.
     fn overwork(&self, metric: AvailabilityMetric) -> Option<Figure> {
         let limit = self.exceeded_work_limit()?;
         let schedule = self.holding(Duration::ZERO, limit + self.margin(), Finish::KeepLock);
-        let wording = self.explain_overwork(limit);
-        Some(Figure::new(metric, FigureValue::Never, wording, open_ended(schedule)))
+        let explanation = FigureReason::WorkLimit { limit, job: None };
+        Some(Figure::new(metric, FigureValue::Never, explanation, open_ended(schedule)))
     }
 
     /// Returns an experiment, if any, in which waiting for the lock uses up the holder's deadline.
@@ -401,8 +400,14 @@ impl Pair<'_> {
             alone.longest_silence().unwrap_or(TimeRange::new(Instant::ZERO, Instant::ZERO));
         let failure_in = |watch: &Watch, successor| {
             let Lost { at, how } = watch.loss?;
-            let was_denied = watch.was_denied_after(trial.end());
-            Some(Failure { at, loss: how, was_denied, successor })
+            Some(Failure {
+                at,
+                loss: how,
+                missed_own_renewal: watch.was_denied_after(trial.end())
+                    && watch.has_unconfirmed_renewal(),
+                unrenewed_for: watch.unrenewed_for(at),
+                successor,
+            })
         };
 
         // If the lease is lost anyway, the successor is only needed for the schedule on display.

@@ -1,6 +1,5 @@
 //! The sentences of proposals and conflicts.
 
-use crate::analysis::availability::figure::DURING_A_LONGER_JOB;
 use crate::analysis::availability::tune::limits::{Refusal, server_subject, ttl_name};
 use crate::analysis::availability::tune::settings::{Change, overridden};
 use crate::analysis::availability::tune::solver::{Direction, Extreme, Need};
@@ -90,10 +89,14 @@ fn failovers(figures: &[&Figure], verb: &str) -> Option<String> {
 
 /// Returns a sentence about the tolerances among the figures that get `worse`, if there are any.
 fn lower_tolerances(worse: &[&Figure]) -> Option<String> {
+    if worse.iter().any(|figure| figure.metric.is_tolerance() && figure.value == FigureValue::Never)
+    {
+        return Some("The holder can then lose its lease without any fault.".to_owned());
+    }
     let mut lowered = worse.iter().filter(|figure| figure.metric.is_tolerance());
     if lowered.all(|figure| figure.needs_longer_job()) {
         let faults = tolerances(worse, |_| "")?;
-        return Some(format!("{DURING_A_LONGER_JOB} the holder then survives only {faults}."));
+        return Some(format!("During a longer job, the holder then survives only {faults}."));
     }
     let scope = |figure: &Figure| if figure.needs_longer_job() { " (in a longer job)" } else { "" };
     Some(format!("The holder then survives only {}.", tolerances(worse, scope)?))

@@ -145,7 +145,8 @@ impl Behavior {
 // Each level of `loss_detection` includes the ones below it: never, reply, deadline, event.
 impl LeaseSettings {
     /// Returns whether a denial or a rejection can tell the client that it has lost its lease.
-    pub(crate) fn heeds_responses(&self) -> bool {
+    #[doc(hidden)]
+    pub fn heeds_responses(&self) -> bool {
         self.loss.loss_detection >= LossDetection::Reply
     }
 
