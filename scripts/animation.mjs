@@ -1,5 +1,5 @@
-// Records the README's animation from the page in dist/: a pause is drawn on A's line, the storage
-// rejects A's late write, and then accepts it once fencing is off.
+// Records the README's animation and the link preview from the page in dist/. A longer pause loses
+// money, a check before the write seems to help, Attack defeats it, and fencing protects the balance.
 //
 //   node scripts/animation.mjs
 import assert from "node:assert/strict";
@@ -11,13 +11,13 @@ import { serve } from "../e2e/support/server.mjs";
 const sharp = createRequire(new URL("../.tools/sharp/", import.meta.url))("sharp");
 
 const FILE = "docs/drag.gif";
-const VIEWPORT = { width: 960, height: 720 };
-/** The start and end of the pause, in seconds. */
-const PAUSE = [5, 15];
+const PREVIEW = { file: "www/preview.png", width: 1200, height: 630 };
+const VIEWPORT = { width: 1200, height: 740 };
 
 /** Draws a mouse pointer in the page, because screenshots omit the real pointer. */
 function showPointer() {
   const pointer = document.createElement("div");
+  pointer.id = "pointer";
   pointer.innerHTML =
     '<svg width="20" height="28"><path d="M1 1v21l5-5 4 9 4-2-4-8h7z" stroke="#fff" stroke-width="1.5"/></svg>';
   pointer.style.cssText = "position: fixed; top: 0; left: 0; z-index: 1000; pointer-events: none";
@@ -29,30 +29,25 @@ const [server, browser] = await Promise.all([serve(), launch()]);
 try {
   const page = await browser.newPage({
     viewport: VIEWPORT,
-    deviceScaleFactor: 1.5,
+    deviceScaleFactor: 1.25,
     reducedMotion: "reduce",
   });
-  await page.goto(`${server.url}?scenario=paused-holder&variant=no%20pause&theme=light`);
+  await page.goto(`${server.url}?scenario=two-deposits&variant=short%20pause&theme=light`);
   await ready(page);
+  await page.getByTestId("code").click();
+  await idle(page);
   await page.evaluate(showPointer);
 
-  // From the headline to the tools.
-  const [headline, card] = await Promise.all(
-    [".headline", "#timeline"].map((part) => page.locator(part).boundingBox()),
-  );
-  const clip = {
-    x: 0,
-    y: headline.y,
-    width: VIEWPORT.width,
-    height: card.y + card.height + 12 - headline.y,
-  };
+  // Leave out the navigation.
+  const header = await page.locator("header.top").boundingBox();
+  const clip = { x: 0, y: header.height, width: PREVIEW.width, height: PREVIEW.height };
   const [frames, delay] = [[], []];
   const record = async (milliseconds) => {
     await idle(page);
     frames.push(await page.screenshot({ clip }));
     delay.push(milliseconds);
   };
-  let at = await pointAt(page, "A", PAUSE[0]);
+  let at = await center(page.getByTestId("pause-A-1-end"));
   const glide = async (to, frameCount, milliseconds) => {
     for (let frame = 1; frame <= frameCount; frame++) {
       await page.mouse.move(
@@ -64,23 +59,44 @@ try {
     at = to;
   };
 
+  const press = async (id) => {
+    await glide(await center(page.getByTestId(id)), 8, 50);
+    await record(400);
+    await page.mouse.click(at.x, at.y);
+    await idle(page);
+  };
+
   await glide(at, 1, 1800);
   await page.mouse.down();
-  await glide(await pointAt(page, "A", PAUSE[1]), 30, 90);
+  await glide({ ...(await pointAt(page, "A", 15)), y: at.y }, 24, 90);
   await page.mouse.up();
   await idle(page);
   await deselect(page); // Uncover the drawing.
   await record(2500);
-  assert.equal(await outcome(page, "A"), "rejected", "the pause must make A's write stale");
+  assert.equal(await verdict(page), "violated", "the pause must lose money");
 
-  await glide(await center(page.getByTestId("fencing").locator("> *").first()), 10, 50);
-  await record(400);
-  await page.mouse.click(at.x, at.y);
-  await record(3500);
-  assert.equal(await verdict(page), "violated", "without fencing, the write must do harm");
+  await press("add-step");
+  await press("add-check");
+  await page.getByTestId("attack").waitFor();
+  await record(2500);
+  await page.screenshot({
+    path: PREVIEW.file,
+    clip,
+    scale: "css",
+    style: "#pointer { display: none }",
+  });
+
+  await press("attack");
+  await record(3000);
+  assert.equal(await verdict(page), "violated", "Attack must defeat the check");
+
+  await press("fencing");
+  await page.getByTestId("answer").filter({ hasText: "Protected" }).waitFor();
+  await record(4000);
+  assert.equal(await outcome(page, "A"), "rejected", "the fence must stop A's write");
 
   const { size } = await sharp(frames, { join: { animated: true } })
-    .gif({ delay, colors: 64, dither: 0 })
+    .gif({ delay, colors: 128, dither: 0 })
     .toFile(FILE);
   console.log(`${FILE}: ${frames.length} frames, ${Math.round(size / 1000)} kB`);
 } finally {

@@ -73,10 +73,24 @@ conformance_templates() {
   heading "Look at the changes in crates/conformance/templates/results.json"
 }
 
+conformance_pauses() {
+  need_rust
+  need_server database
+  start_step "Pausing real workers" "See the errors above."
+  cargo run --quiet --package leaseline-conformance -- pauses
+  cargo run --quiet --package leaseline-conformance -- report
+  end_step
+  heading "Look at the changes in docs/evidence/conformance.md"
+}
+
 conformance() {
   local targets=("$@") target system
   if [ "${1:-}" = templates ]; then
     conformance_templates "${@:2}"
+    return
+  fi
+  if [ "${1:-}" = pauses ]; then
+    conformance_pauses
     return
   fi
   [ $# -gt 0 ] || read -ra targets <<<"$(conformance_systems | xargs)"

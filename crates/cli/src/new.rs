@@ -21,7 +21,8 @@ pub(crate) struct Arguments {
     /// them with their settings.
     lock: Option<String>,
     /// Settings under the library's own names, such as LeaseDuration=30s. A lock service takes ttl,
-    /// renew_every, acquire_timeout (0s tries only once) and on_loss (ignore, stop or restart).
+    /// renew_every, acquire_timeout (0s tries only once) and on_loss (ignore, stop or restart). Redlock
+    /// has five servers, unless you give a number such as nodes=1.
     #[arg(value_name = "SETTING=VALUE")]
     settings: Vec<String>,
     /// What does the holder do? An effect sends or charges something. With `failover`, only
@@ -147,6 +148,7 @@ impl Lock {
         let mut keys = json!({});
         let mut lease = json!({});
         let mut habits = Habits::default();
+        let mut node_count = None;
         for setting in settings {
             let error = || Error(format!("a setting must be SETTING=VALUE (found \"{setting}\")"));
             let (key, text) = setting.split_once('=').ok_or_else(error)?;
@@ -156,7 +158,9 @@ impl Lock {
                 (_, Some(duration)) => Value::from(duration.to_string()),
                 _ => Value::from(text),
             };
-            if is_library || key == "ttl" || !is_lease_key(key) {
+            if key == "nodes" {
+                node_count = Some(value);
+            } else if is_library || key == "ttl" || !is_lease_key(key) {
                 keys[key] = value;
             } else if key == "acquire_timeout" && (text == "0" || duration == Some(Duration::ZERO))
             {
@@ -167,7 +171,10 @@ impl Lock {
         }
 
         keys[if is_library { "name" } else { "system" }] = name.into();
-        let service = if is_library { json!({ "preset": keys }) } else { keys };
+        let mut service = if is_library { json!({ "preset": keys }) } else { keys };
+        if let Some(count) = node_count {
+            service["nodes"] = count;
+        }
         let client = json!({ "name": "A", "lease": lease, "steps": [] });
         let file = json!({ "leaseline": 1, "service": service, "clients": [client] });
         let scenario: Scenario = serde_json::from_value(file).map_err(|error| {

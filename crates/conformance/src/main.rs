@@ -52,6 +52,7 @@ fn main() -> Result<()> {
         ["record", ref targets @ ..] => record_all(targets),
         ["snippets", ref keys @ ..] => keys.iter().copied().try_for_each(record::record_snippets),
         ["templates", ref names @ ..] => library::templates::record(names),
+        ["pauses"] => library::pauses::record(),
         ["report"] => {
             for difference in conformance::model_differences() {
                 eprintln!("The model differs: {difference}");
@@ -60,7 +61,7 @@ fn main() -> Result<()> {
             Ok(fs::write(path, conformance::document())?)
         }
         _ => bail!(
-            "usage: record SYSTEM[/BEHAVIOR,…]… | snippets SYSTEM… | templates [PRESET…] | report"
+            "usage: record SYSTEM[/BEHAVIOR,…]… | snippets SYSTEM… | templates [PRESET…] | pauses | report"
         ),
     }
 }

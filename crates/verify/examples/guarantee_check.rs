@@ -13,6 +13,7 @@ use leaseline_verify::guarantees::{
     check_thorough_answer, harms_uncovered_design,
 };
 use leaseline_verify::reasons::{check_figures, check_run, random_lock_design, random_run};
+use leaseline_verify::reports::{check_report, random_design};
 
 const DEFAULT_CHECKS: [&str; 7] =
     ["analysis", "soundness", "answer", "monitors", "reasons", "figures", "control"];
@@ -55,6 +56,9 @@ fn main() -> Result<ExitCode, ParseIntError> {
             "figures" => run("The reasons for the figures hold", &|seed| {
                 let availability = random_lock_design(seed).availability();
                 check_figures(&availability.map_err(|errors| errors.to_string())?.figures)
+            }),
+            "reports" => run("The pause and the fixes of a report hold", &|seed| {
+                check_report(&random_design(seed))
             }),
             "thorough" => run("Same with --thorough", &check_thorough_answer),
             "control" => {

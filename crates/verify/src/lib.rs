@@ -15,5 +15,6 @@ pub mod hostile_links;
 pub mod raft_schedules;
 pub mod random;
 pub mod reasons;
+pub mod reports;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod strategy;

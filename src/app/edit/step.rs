@@ -166,7 +166,7 @@ impl NewStep {
     pub(crate) const fn label(self) -> &'static str {
         match self {
             Self::Check => "Check: ask the lock service",
-            Self::LocalCheck => "Check: without asking",
+            Self::LocalCheck => "Check: its own clock or flag",
             Self::Read => "Read",
             Self::Write => "Work, then write",
             Self::Work => "Work",

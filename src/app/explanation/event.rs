@@ -44,6 +44,8 @@ pub(crate) struct Row {
     pub first_record: RecordId,
     /// The last record that the row covers.
     pub last_record: RecordId,
+    /// Whether it stands for a whole fold.
+    pub is_fold: bool,
 }
 
 keyword_enums! {
@@ -219,7 +221,7 @@ fn fold_row(run_info: &RunInfo, fold: &Fold, first: &Row) -> Row {
         FoldKind::Written => Some(EventOutcome::Accepted),
         FoldKind::Renewed | FoldKind::RenewalLost => first.decision,
     };
-    Row { text: describe::typeset(&text), decision, ..first.clone() }
+    Row { text: describe::typeset(&text), decision, is_fold: true, ..first.clone() }
 }
 
 /// Returns the `Sent` record of the request that `record` belongs to.
@@ -342,6 +344,7 @@ fn build_row(
         kinds: kinds(part),
         first_record: part[0].number,
         last_record: part[part.len() - 1].number,
+        is_fold: false,
     })
 }
 

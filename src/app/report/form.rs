@@ -7,10 +7,13 @@
 use crate::app::describe::parse_duration_input;
 use leaseline::analysis::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use leaseline::model::service::System;
-use leaseline::scenario::{Check, Library, Preset, PresetSetting, Scenario, Service};
+use leaseline::scenario::{
+    Check, Library, Node, Preset, PresetSetting, Scenario, Service, default_nodes,
+};
 use leaseline::sim::protocol::{LeaseOverrides, OnLoss, Ttl};
 use leaseline::sim::setting::{Keyword as _, SettingType as _, SettingValue};
 use leaseline::sim::time::Duration;
+use std::collections::BTreeMap;
 
 /// The answer to "What do you lock with?".
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -161,6 +164,8 @@ pub(crate) struct DesignForm {
     pub lock: Lock,
     /// The text of each of the lock's settings. An empty text stands for the default.
     pub settings: Vec<String>,
+    /// The text of the number of Redlock's servers. Empty for the default.
+    pub servers: String,
     /// The kind of work that the holder does.
     pub work: Work,
     /// The text of the work's duration.
@@ -178,6 +183,8 @@ pub(crate) struct Extras {
     habits: Habits,
     /// The settings of the lock service that the target's check relies on.
     check_settings: Vec<(&'static str, SettingValue)>,
+    /// The library's settings that are not simulated.
+    ignored: BTreeMap<&'static str, String>,
 }
 
 /// An invalid answer.
@@ -203,6 +210,7 @@ impl Default for DesignForm {
         Self {
             lock,
             settings: lock.defaults(),
+            servers: String::new(),
             work: Work::Update,
             duration: Questionnaire::DEFAULT_DURATION.to_string(),
             chosen_guard: TargetCheck::None,
@@ -214,6 +222,8 @@ impl Default for DesignForm {
 impl DesignForm {
     /// The label of the work's duration.
     pub(crate) const DURATION: &str = "It takes up to";
+    /// The label of the number of Redlock's servers.
+    pub(crate) const SERVERS: &str = "Servers";
 
     /// Returns the answers that produce a scenario's design, if there are any. Pauses, faults and
     /// titles are not part of the design.
@@ -240,9 +250,20 @@ impl DesignForm {
                 (Lock::Service(service.system), texts.to_vec())
             }
         };
-        let extras = Extras { habits, check_settings: service.settings };
+        let servers = match service.nodes.len() {
+            0 => String::new(),
+            count
+                if service.system.needs_client_quorum && service.nodes == default_nodes(count) =>
+            {
+                count.to_string()
+            }
+            // The form has no fields for the names or clocks of servers.
+            _ => return None,
+        };
+        let ignored = service.preset.map(|library| library.ignored).unwrap_or_default();
+        let extras = Extras { habits, check_settings: service.settings, ignored };
         let duration = duration.to_string();
-        Some(Self { lock, settings, work, duration, chosen_guard: guard, extras })
+        Some(Self { lock, settings, servers, work, duration, chosen_guard: guard, extras })
     }
 
     /// Switches to another lock, with its default settings.
@@ -250,6 +271,7 @@ impl DesignForm {
         let adds_key = self.adds_key() == Some(true);
         self.lock = lock;
         self.settings = lock.defaults();
+        self.servers.clear();
         self.extras = Extras::default();
         self.set_adds_key(adds_key);
     }
@@ -337,6 +359,7 @@ impl DesignForm {
 
     fn answers(&self) -> Result<Questionnaire, InvalidAnswer> {
         let mut service = self.service()?;
+        service.nodes = self.nodes()?;
         let mut habits = self.habits()?;
         let guard = self.guard();
         let guards = self.guards();
@@ -353,6 +376,18 @@ impl DesignForm {
             text => parse_duration_input(text).map_err(InvalidAnswer::at(Self::DURATION))?,
         };
         Ok(Questionnaire { service, work: self.work, duration, guard, habits })
+    }
+
+    fn nodes(&self) -> Result<Vec<Node>, InvalidAnswer> {
+        let text = self.servers.trim();
+        let max = self.lock.system().nodes.max;
+        match text.parse() {
+            _ if text.is_empty() => Ok(Vec::new()),
+            Ok(count) if (1..=max).contains(&count) => Ok(default_nodes(count)),
+            _ => Err(InvalidAnswer::at(Self::SERVERS)(format!(
+                "must be a whole number from 1 to {max}"
+            ))),
+        }
     }
 
     /// Returns the habits, with the answers for a lock without a preset.
@@ -399,6 +434,7 @@ impl DesignForm {
         match self.lock {
             Lock::Library(preset) => {
                 let mut library = Library::new(preset);
+                library.ignored.clone_from(&self.extras.ignored);
                 for (setting, text) in preset.settings.iter().zip(&self.settings) {
                     if !text.trim().is_empty() {
                         library

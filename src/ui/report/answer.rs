@@ -139,21 +139,27 @@ fn focus_first_need() {
 
 /// Renders the user's harmful run, or how the design breaks, or else what its protection assumes.
 pub(super) fn evidence(app: &App, report: &DesignReport, dispatch: &Callback<Command>) -> Html {
-    let picture = |heading: &'static str, scenario: &Scenario, command| {
+    let picture = |heading: &'static str, caption: Option<&str>, scenario: &Scenario, command| {
         html! {
             <section data-testid="counterexample">
                 <h2>{ heading }</h2>
+                if let Some(caption) = caption { <p>{ caption }</p> }
                 <Counterexample onopen={click(dispatch, command)}
                     scenario={Rc::new(scenario.clone())} />
             </section>
         }
     };
     if let Some(incident) = &report.incident {
-        return picture("Your run", &incident.scenario, Command::GoTo(Place::Playground));
+        return picture("Your run", None, &incident.scenario, Command::GoTo(Place::Playground));
     }
     let safety = &report.safety;
     if let Some(scenario) = &safety.counterexample {
-        return picture("How it breaks", scenario, app.opening_of(scenario));
+        return picture(
+            "How it breaks",
+            safety.caption.as_deref(),
+            scenario,
+            app.opening_of(scenario),
+        );
     }
 
     let assumptions = safety.assumes.iter().map(|entry| assumption(entry, dispatch));

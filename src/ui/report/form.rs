@@ -212,13 +212,16 @@ impl Fields {
                 <legend>{ "What do you lock with?" }</legend>
                 { lock_menu }
                 if let Lock::Library(preset) = lock {
-                    <div class="settings">{ for self.preset_settings(preset) }</div>
+                    <div class="settings">{ for self.preset_settings(preset) }{ self.servers() }</div>
                     <details>
                         <summary>{ "About these settings" }</summary>
                         { preset_notes(preset) }
                     </details>
                 } else {
-                    <div class="settings basics">{ for self.form.basics().map(|it| self.basic(it)) }</div>
+                    <div class="settings basics">
+                        { for self.form.basics().map(|it| self.basic(it)) }
+                        { self.servers() }
+                    </div>
                 }
             </fieldset>
         }
@@ -317,6 +320,16 @@ impl Fields {
                 </span>
             </label>
         }
+    }
+
+    /// Renders the number of servers, for a lock that needs a majority of them.
+    fn servers(&self) -> Option<Html> {
+        let system = self.form.lock.system();
+        let set = self.on_value(|form, text| form.servers = text);
+        let default = system.nodes.default.to_string();
+        system
+            .needs_client_quorum
+            .then(|| self.text(DesignForm::SERVERS, &self.form.servers, None, default, set))
     }
 
     /// Renders the second question: the kind of work and its duration.

@@ -292,7 +292,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     );
     let drawing = html! {
         <div ref={node} {class}
-            tabindex="-1"
+            tabindex="-1" role="group" aria-label="Drawing"
             onpointerdown={stage.callback(StageState::pointer_down)}
             onpointermove={stage.callback(StageState::pointer_move)}
             onpointerup={stage.callback(StageState::pointer_up)}

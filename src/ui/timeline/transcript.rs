@@ -2,8 +2,9 @@
 
 use super::StageProps;
 use crate::app::Run;
+use crate::app::describe::contents;
 use crate::app::describe::typeset;
-use crate::app::explanation::event::Row;
+use crate::app::explanation::event::{EventKind, Row};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::Instant;
 use leaseline::trace::Role;
@@ -41,14 +42,48 @@ impl Transcript {
         };
         // A folded row would tell of repeats that are still to come.
         let is_partial = self.until < story_range(&self.run).to;
-        let rows = self.run.visible_events(is_partial).rows.iter();
+        let rows = self
+            .run
+            .visible_events(false)
+            .rows
+            .iter()
+            .filter(move |row| !(is_partial && row.is_fold))
+            .filter(|row| !is_plain_message(row));
         rows.take_while(|row| row.at <= self.until).filter(move |row| is_drawn(row.process))
     }
 
-    /// Returns the last event at or before `at`.
+    /// Describes the last instant at or before `at` at which anything happened.
     pub(super) fn event_before(&self, at: Instant) -> Option<AttrValue> {
-        self.rows().take_while(|row| row.at <= at).last().map(|row| typeset(&row.text).into())
+        let last = self.rows().take_while(|row| row.at <= at).last()?.at;
+        let texts: Vec<_> =
+            self.rows().filter(|row| row.at == last).map(|row| self.text(row)).collect();
+        Some(texts.join("; ").into())
     }
+
+    /// Describes a row, with what the drawing shows of a read or a write: the data, and any harm.
+    fn text(&self, row: &Row) -> String {
+        let report = &self.run.report;
+        let mut text = row.text.clone();
+        let mut operations = report.history.writes.iter().chain(&report.history.reads);
+        let records = row.first_record..=row.last_record;
+        if !row.is_fold
+            && let Some(operation) =
+                operations.find(|it| it.resource == row.process && records.contains(&it.record))
+        {
+            if let Some(harm) = report.harm(operation.record) {
+                text += &format!(" ({})", harm.cost);
+            }
+            if self.run.plan.run_info.keeps_one_value(row.process) {
+                text += &format!(". Data: {}", contents(&self.run, row.process, row.at));
+            }
+        }
+        typeset(&text)
+    }
+}
+
+/// Returns whether a row only tells of a message on its way. Its effect has a row of its own.
+fn is_plain_message(row: &Row) -> bool {
+    row.kinds == [EventKind::Messages] && row.decision.is_none()
 }
 
 /// Renders the events in order. The list keeps still while the drawing `is_moving`.
@@ -67,7 +102,7 @@ fn list(transcript: &Transcript) -> Html {
     html! {
         <ol class="hidden" aria-label="Events in the drawing" data-testid="transcript">
             for row in transcript.rows().take(MAX_EVENTS) {
-                <li>{ format!("At {}: {}.", time.instant(row.at), typeset(&row.text)) }</li>
+                <li>{ format!("At {}: {}.", time.instant(row.at), transcript.text(row)) }</li>
             }
             if omitted > 0 { <li>{ format!("And {omitted} more.") }</li> }
         </ol>

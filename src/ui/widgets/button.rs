@@ -25,7 +25,7 @@ pub(crate) fn show_record(
     })
 }
 
-/// Renders an icon-only button, which is disabled if `onclick` is `None`.
+/// Renders an icon-only button, which is disabled if `onclick` is `None`. It then keeps the focus.
 ///
 /// `label` is for screen readers, and `tooltip` appears on hover.
 pub(crate) fn icon_button(
@@ -38,7 +38,7 @@ pub(crate) fn icon_button(
     let onclick = onclick.into();
     html! {
         <button type="button" class="plain" data-testid={testid} aria-label={label}
-            title={tooltip.into()} disabled={onclick.is_none()} {onclick}>
+            title={tooltip.into()} aria-disabled={onclick.is_none().then_some("true")} {onclick}>
             { icon(symbol) }
         </button>
     }

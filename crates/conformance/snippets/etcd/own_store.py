@@ -10,15 +10,16 @@ host, port = sys.argv[1].split(":")
 client = Etcd3Client(host, port)
 
 
-def code(text):
+# shown, with etcd3gw
+def base64(text):
     return b64encode(text.encode()).decode()
 
-
-# shown, with etcd3gw
 def write(value, lock_key, token):
     """Writes if the lock's key is still the one that this token came from."""
-    is_mine = {"key": code(lock_key), "target": "CREATE", "create_revision": token}
-    put = {"request_put": {"key": code("report"), "value": code(value)}}
+    if not token:
+        return False  # a missing key has revision 0, so the comparison would pass
+    is_mine = {"key": base64(lock_key), "target": "CREATE", "create_revision": token}
+    put = {"request_put": {"key": base64("report"), "value": base64(value)}}
     answer = client.transaction({"compare": [is_mine], "success": [put]})
     return answer.get("succeeded", False)
 # end

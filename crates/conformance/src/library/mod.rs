@@ -5,6 +5,7 @@
 //! and reaches the server through a *relay* that injects network faults.
 
 mod driver;
+pub mod pauses;
 mod process_group;
 mod relay;
 mod replay;

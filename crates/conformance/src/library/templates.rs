@@ -82,7 +82,7 @@ fn run_case(
         format!("crates/conformance/libraries/{}/templates/{}", suite.name, check.harness);
     let directory = TempDir::with_prefix("leaseline-conformance-")?;
     let program = directory.path().join(&check.harness);
-    fs::write(&program, insert(&files::read(&harness), code)?)?;
+    fs::write(&program, insert(&lines_for(case, &files::read(&harness)), code)?)?;
 
     let addresses = servers.iter().map(|server| format!("127.0.0.1:{}", server.port));
     let output = suite.command("harness").arg(&program).args(addresses).output()?;
@@ -97,9 +97,28 @@ fn run_case(
     Ok(())
 }
 
+/// Omits the lines from a comment `with: NAME` to the comment `end`, unless `case` has a check or a
+/// setting of that name.
+fn lines_for(case: &TemplateCase, harness: &str) -> String {
+    let mut lines = Vec::new();
+    let mut applies = true;
+    for line in harness.lines() {
+        let text = line.trim_start_matches([' ', '\t', '#', '/']);
+        if let Some(name) = text.strip_prefix("with: ") {
+            applies = case.settings.contains_key(name)
+                || case.check.is_some_and(|check| check.keyword() == name);
+        } else if text == "end" {
+            applies = true;
+        } else if applies {
+            lines.push(line);
+        }
+    }
+    lines.join("\n")
+}
+
 /// Replaces each comment `template: TITLE` with the code of that title, or with nothing if the
 /// settings omit it.
-fn insert(harness: &str, mut code: BTreeMap<String, String>) -> Result<String> {
+pub(super) fn insert(harness: &str, mut code: BTreeMap<String, String>) -> Result<String> {
     let mut program = String::new();
     for line in harness.lines() {
         let Some((comment, title)) = line.split_once(" template: ") else {

@@ -15,7 +15,7 @@ use crate::run::{Run, compile};
 use crate::scenario::defaults::lease_settings;
 use crate::scenario::{
     Action, CheckMethod, CheckStep, Client, Errors, Fault, FenceOn, Pause, PauseStart, Preset,
-    Resource, Scenario, Service, Step, Write, print,
+    Resource, Scenario, Service, Step, Write, WriteElse, print,
 };
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{InFlight, LeaseOverrides, LeaseSettings, LossDetection};
@@ -62,6 +62,8 @@ pub struct Habits {
     pub tries_once: Option<bool>,
     /// Whether a client releases the lock, although a typical one keeps it.
     pub releases: bool,
+    /// Whether a client reads and writes again if its write is rejected.
+    pub redoes_write: bool,
     /// The ways in which a client checks its lease before it writes, in order.
     pub lease_checks: Vec<CheckMethod>,
     /// All of the target's checks in order, if it has more than one.
@@ -220,8 +222,8 @@ impl Questionnaire {
             Some(_) => Work::Overwrite,
         };
 
-        let Service { system, ttl, preset, settings, .. } = scenario.service.clone();
-        let service = Service { system, ttl, preset, settings, ..Service::default() };
+        let Service { system, ttl, preset, settings, nodes, .. } = without_faults(scenario).service;
+        let service = Service { system, ttl, preset, settings, nodes, ..Service::default() };
         let checks = target.and_then(|target| target.check.as_ref());
         let mut checks = checks.map(|checks| checks.as_slice().to_vec()).unwrap_or_default();
         checks.retain(|check| !check.is_noop());
@@ -247,7 +249,8 @@ impl Questionnaire {
                 .filter(|once| *once != preset.is_some_and(|preset| preset.tries_once)),
             releases: preset.is_some_and(|preset| preset.keeps_lock)
                 && actions().any(|action| *action == Action::Release),
-            lease_checks: lease_checks.collect(),
+            redoes_write: actions().any(|action| matches!(action, Action::Write(write) if write.on_failure == Some(WriteElse::Again))),
+lease_checks: lease_checks.collect(),
             target_checks: if checks.len() > 1 { checks } else { Vec::new() },
         };
         let duration = work_duration(holder)?;
@@ -363,6 +366,9 @@ impl Questionnaire {
         if !lease_checks.is_empty() {
             clauses.push("the holder checks its lease before it writes".to_owned());
         }
+        if self.habits.redoes_write {
+            clauses.push("the holder redoes a rejected write".to_owned());
+        }
         if releases {
             clauses.push("the holder releases the lock".to_owned());
         }
@@ -416,6 +422,8 @@ impl Questionnaire {
         }
         write.idempotency_key =
             self.checks().contains(&Check::IdempotencyKey).then(|| format!("job {job}"));
+
+        write.on_failure = self.habits.redoes_write.then_some(WriteElse::Again);
 
         let acquire = if self.tries_once() {
             Action::TryAcquire { on_failure: None }

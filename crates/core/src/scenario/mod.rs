@@ -33,6 +33,7 @@ pub use model::{
     Scenario, ServedBy, Service, Source, Step, Transfer, Write,
 };
 pub use names::ProcessName;
+pub use names::default_nodes;
 pub use patch::{PatchOp, PatchStep};
 pub use preset::{CodeBlock, Library, Preset};
 pub use timestamp::Timestamp;

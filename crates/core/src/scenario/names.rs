@@ -71,8 +71,9 @@ pub(crate) const SERVICE: &str = "service";
 pub(crate) const NODE_NAMES: [&str; 9] =
     ["node-1", "node-2", "node-3", "node-4", "node-5", "node-6", "node-7", "node-8", "node-9"];
 
-/// Returns `count` nodes with default names.
-pub(crate) fn default_nodes(count: usize) -> Vec<Node> {
+/// Returns `count` nodes with default names. Panics if no lock service allows that many.
+#[doc(hidden)]
+pub fn default_nodes(count: usize) -> Vec<Node> {
     let names = default_node_names(count).iter();
     names.map(|&name| Node { name: name.into(), ..Node::default() }).collect()
 }

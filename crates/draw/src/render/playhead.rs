@@ -92,6 +92,6 @@ pub(super) fn chip(ChipProps { frame, at, editable, passed_event }: &ChipProps) 
 /// Adds the event that the playhead has passed to the value that screen readers announce.
 fn announce(slider: &mut VTag, time: String, event: Option<&str>) {
     if let Some(event) = event {
-        slider.add_attribute("aria-valuetext", format!("{time}: {event}"));
+        slider.add_attribute("aria-valuetext", format!("{time}. Last event: {event}"));
     }
 }

@@ -1,5 +1,6 @@
 //! Generates `docs/evidence/conformance.md` from the recordings and the models.
 
+use super::pauses::{PauseResult, PauseTrial};
 use super::{EXEMPTIONS, Exemption, Probe, Recording, Response, Snippet, recorded_systems};
 
 const METHOD: &str = "
@@ -49,7 +50,35 @@ pub fn document() -> String {
         );
         sections += &text;
     }
-    summary + METHOD + &exemptions() + &sections
+    summary + METHOD + &exemptions() + &real_pauses() + &sections
+}
+
+fn real_pauses() -> String {
+    let mut text = "
+## The report's code under real pauses
+
+`./dev conformance pauses` cuts the code out of a report's Markdown, and runs it unchanged in two
+workers that add to a counter in PostgreSQL. The first worker gets SIGSTOP until the second has
+finished. The three counters are for a stop before the read, before the write, and after the write.
+
+| Design | Run with | First protecting fix | Should be | With it | Without it |
+|---|---|---|--:|---|---|
+"
+    .to_owned();
+    let results = PauseResult::load_all();
+    let list = |counters: &[i64]| Vec::from_iter(counters.iter().map(i64::to_string)).join(", ");
+    for PauseTrial { name, settings, job_count, .. } in PauseTrial::ALL {
+        let Some(PauseResult { client, server, day, fix, control, fixed, .. }) = results.get(name)
+        else {
+            continue;
+        };
+        text += &format!(
+            "| `{name} {settings}` | {client}, {server}, {day} | {fix} | {job_count} | {} | {} |\n",
+            list(fixed),
+            list(control)
+        );
+    }
+    text
 }
 
 fn exemptions() -> String {

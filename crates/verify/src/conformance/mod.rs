@@ -6,6 +6,7 @@
 
 mod document;
 mod events;
+pub mod pauses;
 mod recording;
 mod standard;
 mod templates;

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use leaseline::scenario::Check;
 use leaseline::scenario::{Library, Preset};
 use serde::{Deserialize, Serialize};
 
@@ -34,6 +35,8 @@ pub struct TemplateCase {
     /// The settings that differ from the preset's defaults.
     #[serde(default)]
     pub settings: BTreeMap<String, String>,
+    /// The target's check.
+    pub check: Option<Check>,
     /// The lines that the harness must print.
     pub prints: Vec<String>,
 }
@@ -69,7 +72,11 @@ impl TemplateCheck {
         for (name, value) in &case.settings {
             library.set(name, value).unwrap_or_else(|error| panic!("{}: {error}", self.name));
         }
-        library.configuration().into_iter().map(|block| (block.title, block.code)).collect()
+        library
+            .configuration(case.check.as_slice())
+            .into_iter()
+            .map(|block| (block.title, block.code))
+            .collect()
     }
 
     /// Returns a hash of the templates, and of each case's code and expected output.
@@ -80,11 +87,7 @@ impl TemplateCheck {
             lines.extend(self.code(case).into_values());
             lines.extend(case.prints.clone());
         }
-        // This is FNV-1a. The standard library's hasher may change between versions of Rust.
-        let hash = lines.join("\n").bytes().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
-            (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3)
-        });
-        format!("{hash:016x}")
+        fingerprint(&lines)
     }
 }
 
@@ -96,4 +99,13 @@ impl TemplateResult {
     pub fn load_all() -> BTreeMap<String, Self> {
         load(Self::PATH)
     }
+}
+
+/// Returns a hash of some lines of code.
+pub(super) fn fingerprint(lines: &[String]) -> String {
+    // This is FNV-1a. The standard library's hasher may change between versions of Rust.
+    let hash = lines.join("\n").bytes().fold(0xcbf2_9ce4_8422_2325_u64, |hash, byte| {
+        (hash ^ u64::from(byte)).wrapping_mul(0x0000_0100_0000_01b3)
+    });
+    format!("{hash:016x}")
 }

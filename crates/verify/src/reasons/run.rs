@@ -107,7 +107,9 @@ impl<'a> During<'a> {
                     .find(|it| sent_name(it).is_some_and(is_attempt));
                 sent_name(self.record(sent)?) == Some(name)
                     && self.deliveries(sent.record).next().is_none()
-                    && retry.is_none_or(|retry| next.is_some() && self.record(retry) == next)
+                    && retry.is_none_or(|retry| {
+                        retry.at >= period.from && next.is_some() && self.record(retry) == next
+                    })
             }
             Circumstance::Slowed { name, sent, transit } => {
                 sent_name(self.record(sent)?) == Some(name)

@@ -320,7 +320,7 @@ fn a_shared_identity_defeats_checks_that_rely_on_it() {
     assert_eq!(coverage(&shared("dynamodb", "lock-key")), Err(Gap::ComparesIdentity));
     assert_eq!(coverage(&shared("kubernetes", "token")), Err(Gap::TokensRepeat));
     assert_eq!(coverage(&shared("kafka-group", "token")), Err(Gap::SharedSession));
-    assert_eq!(coverage(&shared("redis", "lock-key")), Ok(vec![]));
+    assert_eq!(coverage(&shared("redis", "lock-key")), Ok(vec!["no-resend"]));
 }
 
 #[test]

@@ -17,8 +17,8 @@ use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Report, Verdict};
-use leaseline_verify::files;
 use leaseline_verify::fixtures::{answers, gallery_document, gallery_variant, load, safety_after};
+use leaseline_verify::{files, reports};
 use regex::Regex;
 
 /// Enough for the guided part of the search, which finds the usual counterexamples.
@@ -342,7 +342,7 @@ fn code_that_fences_reads_is_a_fix_for_a_design_that_does_not() {
 fn code_for_a_stricter_check_of_the_lock_is_a_fix_and_not_the_design() {
     let plain = answers("dynamodb-lock-client", Work::Update, "4s");
     let report = design_report(&Questionnaire { guard: TargetCheck::LockKey, ..plain });
-    assert_eq!(report.code, []);
+    assert!(report.code.iter().all(|block| !block.code.contains("UUID")));
     let fix = fixes(&report).iter().find(|fix| fix.id == "lock-store").unwrap();
     assert!(fix.code.iter().any(|block| block.code.contains("UUID")));
 }
@@ -418,6 +418,67 @@ fn a_counterexample_is_about_the_lock_or_says_that_it_is_not() {
             assert!(!(is_repeat && expires && work == Work::Overwrite), "{preset:?}");
         }
     }
+}
+
+#[test]
+fn no_much_shorter_pause_does_harm_and_no_fix_breaks_the_job() {
+    let reported = [
+        answers("node-redlock duration=60000", Work::Update, "2m"),
+        answers("bullmq", Work::Update, "4s"),
+        answers("psycopg idle_session_timeout=2s", Work::Update, "3s"),
+    ];
+    let reported = reported.map(|answers| answers.design().unwrap());
+    for design in reported.into_iter().chain((0..6).map(reports::random_design)) {
+        reports::check_report(&design).unwrap_or_else(|claim| panic!("{claim}"));
+    }
+    let report = assess(&report_file("shorter-pause").scenario);
+    assert!(reports::reported_pause(&report).unwrap() <= duration("1.3s"));
+}
+
+#[test]
+fn the_pause_tolerance_is_below_a_pause_that_cost_a_real_client_its_lock() {
+    let tolerance = |lock| {
+        let report = design_report(&answers(lock, Work::Failover, "10m"));
+        report.figure(AvailabilityMetric::PauseTolerance).unwrap().value.duration().unwrap()
+    };
+    assert!(
+        (duration("1.4s")..duration("1.85s")).contains(&tolerance("etcd-concurrency WithTTL=3"))
+    );
+    let redlock = tolerance("node-redlock duration=180000 automaticExtensionThreshold=2500");
+    assert!((duration("2s")..duration("3.5s")).contains(&redlock));
+}
+
+#[test]
+fn protection_names_what_it_needs_of_the_connection() {
+    for (lock, guard, id) in [
+        ("redis", TargetCheck::LockKey, "no-resend"),
+        ("redis-py", TargetCheck::LockKey, "no-resend"),
+        ("advisory-lock", TargetCheck::TokenOnReads, "committed-token"),
+    ] {
+        let report = design_report(&Questionnaire { guard, ..answers(lock, Work::Update, "4s") });
+        assert!(report.safety.assumes.iter().any(|assumed| assumed.id == id), "{lock}");
+    }
+}
+
+#[test]
+fn a_failover_that_no_waiter_stays_for_does_not_meet_a_need() {
+    let mut scenario = report_file("retries-end-too-soon").scenario;
+    scenario.needs.failover = Some(duration("15s"));
+    let report = assess(&scenario);
+    assert!(matches!(report.tuning, Some(Tuning::Found(_))), "{}", text(&report));
+}
+
+#[test]
+fn the_change_that_ends_a_problem_is_offered() {
+    let offers = |report: DesignReport, id| fixes(&report).iter().any(|fix| fix.id == id);
+    assert!(offers(assess(&report_file("unchecked-release").scenario), "release-own"));
+    assert!(offers(design_report(&answers("advisory-lock", Work::Overwrite, "4s")), "leases-end"));
+}
+
+#[test]
+fn a_change_that_leaves_the_users_job_undone_does_not_help() {
+    let report = assess(&load("crates/verify/tests/it/sentences/blocked-event-loop.json").scenario);
+    assert!(report.advice.unwrap().insufficient.iter().any(|fix| fix.id == "cancel"));
 }
 
 /// Checks what a fix claims, without the code that made the claim.
@@ -530,16 +591,21 @@ fn check_report(answers: &Questionnaire, report: &DesignReport) {
     }
 }
 
-/// Checks that a fix comes with code if it changes a library's settings, or adds a token or a key.
+/// Checks that a fix comes with code if it changes a library's settings, or adds a check.
 fn check_code(design: &Scenario, fix: &Fix) {
     let context = format!("{}: {}", design.title, fix.title);
     if let Some(library) = &fix.scenario.service.preset
         && Some(library) != design.service.preset.as_ref()
     {
-        let configuration = library.configuration();
-        assert!(configuration.iter().any(|block| fix.code.contains(block)), "{context}");
+        let mut templates = library.preset.templates.iter();
+        assert!(
+            templates.any(|it| fix.code.iter().any(|block| block.title == it.title)),
+            "{context}"
+        );
     }
-    if ["token", "idempotency-key"].contains(&fix.id.as_str()) {
+    let adds_version =
+        fix.id == "compare-and-set" && fix.scenario.resources[0].check != design.resources[0].check;
+    if adds_version || ["token", "idempotency-key"].contains(&fix.id.as_str()) {
         assert!(!fix.code.is_empty(), "{context}");
     }
 }

@@ -285,7 +285,7 @@ fn each_failover_time_is_reached_but_never_exceeded() {
                 let mut file = with_holder_stopped(phase, metric);
                 // This client gives up by default, but the figure is about one that does not.
                 if file["service"]["system"] == "dynamodb" {
-                    assert!(figure.sentence.contains("a waiter that keeps trying"), "{file}");
+                    assert!(!figure.explanation.caveats.is_empty(), "{file}");
                     file["clients"][1]["lease"]["acquire_timeout"] = json!("never");
                 }
                 let time = failover(&parse(&file));

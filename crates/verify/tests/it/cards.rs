@@ -1,15 +1,10 @@
 //! Checks `www/cards/`. Each card briefly answers the same questions about one lock service.
 
-use std::collections::BTreeMap;
-
 use leaseline::Document;
 use leaseline::model::service::System;
-use leaseline::scenario::{CodeBlock, Preset};
 use leaseline_verify::conformance::{Recording, recorded_systems};
 use leaseline_verify::files;
 use serde_json::Value;
-
-use crate::documents::assert_up_to_date;
 
 /// The maximum number of code lines that fit on a card.
 const MAX_LINES: usize = 14;
@@ -94,40 +89,6 @@ fn every_card_has_snippets_and_only_executed_ones_have_results() {
             let line_count = snippet["code"].as_str().map_or(0, |code| code.lines().count());
             assert!(line_count <= MAX_LINES, "{keyword}: {title} has {line_count} lines");
             assert!(snippet["result"].is_null(), "{keyword}: {title} was never run");
-        }
-    }
-}
-
-/// The report offers these snippets as code to paste, also where it cannot fetch a card.
-#[test]
-fn the_reports_copy_of_the_snippets_is_up_to_date() {
-    let mut cards = BTreeMap::new();
-    for system in System::ALL {
-        let mut recordings = recordings_of(*system);
-        // Code for a library with a preset comes before code for some other client.
-        recordings.sort_by_key(|recording| recording.client.is_none());
-        let recorded = recordings.into_iter().flat_map(|recording| recording.snippets);
-        let mut blocks: Vec<CodeBlock> = Vec::new();
-        for snippet in recorded {
-            let language = snippet.language.to_lowercase();
-            if !blocks.iter().any(|it| it.title == snippet.title && it.language == language) {
-                blocks.push(CodeBlock::new(&snippet.title, &language, &snippet.code));
-            }
-        }
-        cards.insert(system.keyword, blocks);
-    }
-    let text = serde_json::to_string_pretty(&cards).expect("serializable") + "\n";
-    assert_up_to_date("crates/core/snippets/cards.json", &text);
-}
-
-/// The report would leave out a snippet that it cannot find.
-#[test]
-fn every_snippet_that_a_preset_names_was_recorded() {
-    for preset in Preset::all() {
-        let recordings = recordings_of(preset.system);
-        for title in preset.remedies.iter().flat_map(|remedy| &remedy.snippets) {
-            let mut recorded = recordings.iter().flat_map(|recording| &recording.snippets);
-            assert!(recorded.any(|snippet| snippet.title == *title), "{}: {title}", preset.name);
         }
     }
 }

@@ -179,7 +179,7 @@ fn a_quick_handover_lowers_lock_at_least_for() {
 #[test]
 fn needs_that_leave_little_room_get_a_value_that_is_not_round() {
     let design = Measured::new(&library(&json!("etcd-concurrency"), "4s"));
-    let needs = json!({ "failover": "39s", "pause_tolerance": "25s" });
+    let needs = json!({ "failover": "39s", "pause_tolerance": "24.5s" });
     assert_eq!(design.answer(&needs), ["Set `WithTTL=38`"]);
 }
 

@@ -7,6 +7,7 @@ use leaseline::sim::setting::SettingValue;
 use leaseline::sim::time::Duration;
 use leaseline::{Document, Errors, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};
+use leaseline_verify::conformance::pauses::{PauseResult, PauseTrial};
 use leaseline_verify::conformance::{TemplateCheck, TemplateResult};
 use leaseline_verify::files;
 use serde_json::{Value, json};
@@ -103,11 +104,11 @@ fn every_setting_takes_effect_or_is_reported_as_not_modeled() {
 
 /// Renders the templates of a scenario's preset.
 fn configuration(scenario: &Scenario) -> Vec<CodeBlock> {
-    let blocks = scenario.service.preset.as_ref().expect("a preset").configuration();
+    let blocks = scenario.service.preset.as_ref().expect("a preset").configuration(&[]);
     assert!(!blocks.is_empty(), "{:?} has no template", scenario.service.preset);
     for CodeBlock { code, .. } in &blocks {
         // A comment may use the word.
-        let mut statements = code.lines().flat_map(|line| line.split(" # ").next());
+        let mut statements = code.lines().flat_map(|line| line.split("# ").next());
         assert!(!code.contains("{{") && !statements.any(|text| text.contains("never")), "{code}");
     }
     blocks
@@ -147,6 +148,34 @@ fn the_templates_are_those_that_were_run() {
     assert_eq!(results.len(), checks.len(), "a result has no check");
     for preset in Preset::all() {
         assert!(results.contains_key(&preset.name), "{} has no check", preset.name);
+    }
+}
+
+#[test]
+fn the_code_in_the_reports_is_that_which_survived_real_pauses() {
+    let results = PauseResult::load_all();
+    for trial in PauseTrial::ALL {
+        let result = &results[trial.name];
+        assert_eq!(
+            result.fingerprint,
+            trial.code().fingerprint(),
+            "run `./dev conformance pauses`"
+        );
+        assert!(trial.is_passed_by(result), "{result:?}");
+    }
+}
+
+#[test]
+fn a_real_setting_that_is_not_simulated_is_kept_with_a_warning() {
+    for preset in Preset::all() {
+        for name in &preset.ignored_settings {
+            let scenario = with_preset(&json!({ "name": preset.name, name: 3 }));
+            assert!(scenario.run().unwrap().warnings.iter().any(|it| it.contains(name)), "{name}");
+            assert_eq!(json!(scenario)["service"]["preset"][name], "3");
+            assert!(
+                leaseline::scenario::Library::new(preset).set(&format!("{name}x"), "3").is_err()
+            );
+        }
     }
 }
 

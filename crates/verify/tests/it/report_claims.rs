@@ -44,14 +44,6 @@ fn tokens_that_can_repeat_are_not_blamed_for_a_run_in_which_they_increase() {
 }
 
 #[test]
-fn a_snippet_with_a_ttl_of_its_own_says_so() {
-    let plain = answers("redis-py timeout=10", Work::Overwrite, "4s");
-    let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
-    let snippet = report.code.iter().find(|block| block.code.contains("30000")).unwrap();
-    assert!(snippet.title.contains("your own TTL"), "{}", snippet.title);
-}
-
-#[test]
 fn failover_after_a_minimum_hold_includes_the_wait_for_the_next_attempt() {
     let figure = figure_of("shedlock lockAtLeastFor=10s", AvailabilityMetric::CleanFailover);
     assert!(figure.value.duration() >= Some(duration("10.49s")), "{}", figure.text());
@@ -144,7 +136,7 @@ fn the_snippets_of_a_design_fit_together() {
         Vec::from_iter(report.code.into_iter().map(|block| block.code)).join("\n")
     };
     let redis = code("redis-py timeout=10", TargetCheck::LockKey);
-    assert!(redis.contains(r#"lock("lock:report""#) && redis.contains(r#"2, "lock:report""#));
+    assert!(redis.contains(r#"lock("lock:report""#) && redis.contains("2, lock.name"));
 
     let mutex = code("curator-mutex sessionTimeoutMs=30s", TargetCheck::Token);
     assert!(mutex.contains("getCzxid") && !mutex.contains("LeaderLatch"), "{mutex}");

@@ -185,6 +185,10 @@ fn check_systems(design: &str, check: impl Fn(System, &Design) -> Vec<String>) {
         if system.ttl.duration().is_some() || system.keyword == "object-store" {
             file["service"]["ttl"] = "15s".into();
         }
+        // No situation lasts for the two hours after which keepalive starts by default.
+        if system.keyword == "advisory-lock" {
+            file["service"]["keepalive_idle"] = "never".into();
+        }
         let design = Design::new(system.keyword.into(), file, &input["situations"]);
         complaints.extend(check(*system, &design));
     }

@@ -147,7 +147,7 @@ fn lease_fields(app: &App, dispatch: &Callback<Command>, client: usize) -> Field
         editor.duration("renew_every", renewal),
         editor.menu("If it loses the lease", "on_loss", lease.loss.on_loss, |reaction| {
             match reaction {
-                OnLoss::Ignore => "carry on",
+                OnLoss::Ignore => "carry on, unless it checks",
                 OnLoss::Stop => "quit",
                 OnLoss::Restart => "start over",
             }

@@ -156,7 +156,7 @@ fn write_options(line: &LineProps, write: &Write) -> Html {
 
     let reaction = write.on_failure.unwrap_or(WriteElse::Continue);
     let name = |reaction| match reaction {
-        WriteElse::Continue => "carry on".to_owned(),
+        WriteElse::Continue => "no extra step".to_owned(),
         WriteElse::Exit => "quit".to_owned(),
         WriteElse::Again => "retry, with the same lease".to_owned(),
     };

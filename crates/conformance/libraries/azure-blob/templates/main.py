@@ -1,12 +1,11 @@
 import os
 import sys
-import threading
 import time
 from unittest import mock
 
 import requests
-from azure.core.exceptions import ServiceRequestError, ServiceResponseError
-from azure.storage.blob import BlobClient, ContainerClient
+from azure.core.exceptions import HttpResponseError
+from azure.storage.blob import ContainerClient
 
 connection_string = (
     f"BlobEndpoint=http://{sys.argv[1]}/leaseline;AccountName=leaseline;AccountKey={os.environ['ACCOUNT_KEY']}")
@@ -24,6 +23,15 @@ def run_job(lease):
     print("retries", blob._config.retry_policy.total_retries)
     time.sleep(17)
     print("after 17 s:", observer.get_blob_properties().lease.state)
+    # with: lock-key
+    write(b"new")
+    print("holder writes True")
+    lease.break_lease(lease_break_period=0)
+    try:
+        write(b"old")
+    except HttpResponseError as error:
+        print("former holder gets", error.status_code)
+    # end
 
 
 # template: Take the lease

@@ -8,6 +8,8 @@ import software.amazon.awssdk.http.apache.ApacheHttpClient;
 import software.amazon.awssdk.services.dynamodb.DynamoDbClient;
 import software.amazon.awssdk.services.dynamodb.model.AttributeValue;
 import software.amazon.awssdk.services.dynamodb.model.ProvisionedThroughput;
+import software.amazon.awssdk.services.dynamodb.model.TransactWriteItem;
+import software.amazon.awssdk.services.dynamodb.model.TransactionCanceledException;
 
 class Main {
   private static final DynamoDbClient observer = DynamoDbClient.create();
@@ -20,6 +22,8 @@ class Main {
     // template: Take the lock
     return lock;
   }
+
+  // template: Write while the lock is held
 
   static String attribute(String name) {
     var key = Map.of("key", AttributeValue.fromS("report"));
@@ -51,5 +55,17 @@ class Main {
     } catch (LockNotGrantedException | LockCurrentlyUnavailableException error) {
       System.out.println("second acquire: " + error.getClass().getSimpleName());
     }
+    // with: lock-key
+    var item = Map.of("key", AttributeValue.fromS("data"));
+    write(dynamoDb, lock, "locks", item);
+    System.out.println("holder writes true");
+    lock.close();
+    acquire(client);
+    try {
+      write(dynamoDb, lock, "locks", item);
+    } catch (TransactionCanceledException error) {
+      System.out.println("former holder writes false");
+    }
+    // end
   }
 }

@@ -1,9 +1,6 @@
-import concurrent.futures
 import time
 
 import boto3
-import botocore.config
-import botocore.exceptions
 
 rival = boto3.client("sqs")
 # With the queue's own timeout, a received message would not be hidden at all.

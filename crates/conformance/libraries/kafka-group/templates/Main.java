@@ -5,11 +5,12 @@ import java.util.Map;
 import java.util.Properties;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.*;
+import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.*;
 
 class Main {
   /** Kafka's jars lack its scripts, so a function calls the class that the script would. */
@@ -17,6 +18,8 @@ class Main {
       kafka-configs.sh() { java -cp "$TOOL_JARS/*" org.apache.kafka.tools.ConfigCommand "$@" >&2; }
       // template: Configure the group
       """;
+
+  // template: Write in a transaction
 
   public static void main(String[] arguments) throws Exception {
     var properties = new Properties();
@@ -46,6 +49,17 @@ class Main {
         var groupConfig = admin.describeConfigs(List.of(group)).all().get().get(group);
         System.out.println("session timeout " + groupConfig.get("consumer.session.timeout.ms").value());
       }
+      // with: lock-key
+      var producer = new KafkaProducer<>(Map.of("bootstrap.servers", arguments[0], "transactional.id", "A"),
+          new StringSerializer(), new StringSerializer());
+      producer.initTransactions();
+      var metadata = consumer.groupMetadata();
+      var result = new ProducerRecord<String, String>("orders", "result");
+      var offsets = Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(0));
+      System.out.println("holder writes " + write(producer, metadata, result, offsets));
+      consumer.close();
+      System.out.println("former holder writes " + write(producer, metadata, result, offsets));
+      // end
     }
   }
 }

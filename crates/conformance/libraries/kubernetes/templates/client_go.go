@@ -10,6 +10,16 @@ import (
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
 
+	// with: token
+	"errors"
+	"fmt"
+	"strconv"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/client-go/rest"
+	// end
+
 	"leaseline/libraries/kubernetes/templates/cluster"
 )
 
@@ -19,6 +29,10 @@ func run() error {
 	defer cancel()
 	callbacks := leaderelection.LeaderCallbacks{
 		OnStartedLeading: func(context.Context) {
+			// with: token
+			token, err := getToken(ctx, config, namespace, id)
+			fmt.Println("has token", err == nil && token > 0)
+			// end
 			cluster.PrintTiming()
 			cancel()
 		},
@@ -27,6 +41,8 @@ func run() error {
 	// template: Run the election
 	return nil
 }
+
+// template: Get the token
 
 func main() {
 	if err := run(); err != nil {

@@ -11,8 +11,23 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	metrics "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 
+	// with: token
+	"errors"
+	"fmt"
+	"strconv"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	coordination "k8s.io/client-go/kubernetes/typed/coordination/v1"
+	"k8s.io/client-go/rest"
+	"k8s.io/client-go/tools/leaderelection/resourcelock"
+	// end
+
 	"leaseline/libraries/kubernetes/templates/cluster"
 )
+
+// template: Get the token
+
+const id = "A"
 
 func main() {
 	// By default, the manager serves its metrics on all interfaces.
@@ -25,6 +40,10 @@ func main() {
 	ctx, cancel := context.WithCancel(context.Background())
 	go func() {
 		<-mgr.Elected()
+		// with: token
+		token, err := getToken(ctx, config, namespace, id)
+		fmt.Println("has token", err == nil && token > 0)
+		// end
 		cluster.PrintTiming()
 		cancel()
 	}()

@@ -1,7 +1,7 @@
 // Takes the lock on every server, and prints the key's lifetime and the library's settings.
 
 import { createRequire } from "node:module";
-import { setTimeout } from "node:timers/promises";
+import { setTimeout as sleep } from "node:timers/promises";
 
 const require = createRequire(import.meta.url);
 const { Redis } = require("ioredis");
@@ -10,10 +10,14 @@ export const { default: Redlock } = require("redlock");
 export const clients = process.argv.slice(2).map((address) => new Redis(`redis://${address}`));
 export const key = "report";
 await Promise.all(clients.map((client) => client.ping()));
+// with: retry_loop
+// Another holder keeps the lock for longer than its duration.
+await Promise.all(clients.map((client) => client.set(key, "rival", "PXAT", Date.now() + 5000)));
+// end
 
 export async function work() {
   console.log(`expires in ${await clients[0].ttl(key)} s`);
-  await setTimeout(4000);
+  await sleep(4000);
   console.log(`held after 4 s ${(await clients[0].exists(key)) === 1}`);
 }
 

@@ -1,9 +1,6 @@
 import math
 import sys
-import threading
 import time
-
-import redis
 
 url = f"redis://{sys.argv[1]}"
 worker_id = "worker-1"
@@ -17,6 +14,11 @@ def run_job():
     print("socket timeout", client.connection_pool.get_connection().socket_timeout)
     time.sleep(4)
     print("held after 4 s", lock.owned())
+    # with: lock-key
+    print("holder writes", write("new"))
+    client.delete("lock:report")
+    print("former holder writes", write("old"))
+    # end
 
 
 # template: Take the lock

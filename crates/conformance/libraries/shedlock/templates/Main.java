@@ -30,11 +30,25 @@ public class Main {
     System.out.println("database clock " + (minutes("locked_at - timezone('utc', now())") == 0));
   }
 
+  void runJob(long token) {
+    System.out.println("token " + token);
+    // with: lock-key
+    System.out.println("holder writes " + write(token, "new"));
+    // A takeover sets this column.
+    jdbc.update("UPDATE shedlock SET locked_at = locked_at");
+    System.out.println("former holder writes " + write(token, "old"));
+    // end
+  }
+
   public static void main(String[] arguments) {
     // The offset shows whose clock wrote the row.
     ClockProvider.setClock(Clock.offset(Clock.systemUTC(), Duration.ofHours(1)));
     var dataSource = new DriverManagerDataSource("jdbc:postgresql://" + arguments[0] + "/postgres?user=postgres");
     jdbc = new JdbcTemplate(dataSource);
+    jdbc.execute("""
+        DROP TABLE shedlock, report;
+        // template: Run once in the lock's database
+        """);
     var context = new AnnotationConfigApplicationContext();
     // Java loads a single source file with its own class loader, which Spring needs for its proxy.
     context.setClassLoader(Main.class.getClassLoader());

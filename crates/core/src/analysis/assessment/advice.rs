@@ -17,8 +17,9 @@ use crate::analysis::availability::{
     Availability, AvailabilityMetric, Design, Figure, FigureValue, Tuning,
 };
 use crate::analysis::explore::remedy::{
-    Outage, Proposal, Role, Trial, Writes, design_of, has_role, weakenings,
+    Outage, Proposal, Role, Trial, Writes, design_of, finished_work, has_role, weakenings,
 };
+use crate::analysis::explore::without_faults;
 use crate::analysis::explore::{Explorer, ImpatientWaiter, Options, Rating, Safety, SearchTask};
 use crate::analysis::guarantee::Breach;
 use crate::analysis::questionnaire::Questionnaire;
@@ -32,6 +33,9 @@ use crate::trace::describe::short_duration;
 const NO_REPAIR: &str = "No change that we tried lets the holder keep its lease for the whole job.";
 /// Opens the limit for a lock that can get stuck.
 const NO_UNSTICK: &str = "No change that we tried keeps the lock from getting stuck.";
+
+/// The gain of a change that ends the harm in a run without faults.
+const HARMLESS: &str = "A run without faults then does no harm.";
 
 /// The purpose of a change, most urgent first.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -63,6 +67,8 @@ struct Attempt {
     proposal: Proposal,
     /// The effect on availability that the change was proposed for, if it has that effect.
     gain: Option<String>,
+    /// Whether less work gets done without faults than before the change.
+    breaks_job: bool,
     trial: Trial,
 }
 
@@ -70,6 +76,7 @@ struct Attempt {
 struct Helpful {
     goal: Goal,
     fix: Fix,
+    breaks_job: bool,
 }
 
 /// The search for fixes to one design.
@@ -88,6 +95,8 @@ pub(super) struct Adviser {
     drops_writes: bool,
     /// Whether no client gets as far as a write without a fault, which no guard is to blame for.
     never_writes: bool,
+    /// The [`finished_work`] of a run without faults.
+    calm_work: usize,
     availability: Availability,
     attempts: Vec<Attempt>,
 }
@@ -112,6 +121,7 @@ impl Adviser {
             never_writes: design_of(scenario)
                 .run()
                 .is_ok_and(|run| run.report.history.writes.is_empty()),
+            calm_work: finished_work(&without_faults(scenario)),
             availability: availability.clone(),
             attempts: Vec::new(),
         }
@@ -144,8 +154,8 @@ impl Adviser {
         }
 
         // A guarded design that rejects every write needs a repair, and not another guard.
-        let is_guarded = scenario.guarantee().is_ok_and(|guarantee| guarantee.is_covered());
-        let needs_only_repair = is_guarded && self.drops_writes && self.loses_lease_without_fault();
+        let needs_only_repair =
+            is_guarded(&scenario) && self.drops_writes && self.loses_lease_without_fault();
         if !self.rating.is_safe() && !needs_only_repair {
             let guards = planner.combinations(&[Role::Guard, Role::Support]);
             self.try_all(Goal::Protect, guards, options);
@@ -210,7 +220,7 @@ impl Adviser {
                 let warnings = sentences([attempt.trial.store_caveat(), self.lost_work(attempt)]);
                 let cost = Some(warnings).filter(|warnings| !warnings.is_empty());
                 let fix = Fix { cost, ..self.fix(attempt, &safety, effect) };
-                helpful.push(Helpful { goal: attempt.goal, fix });
+                helpful.push(Helpful { goal: attempt.goal, fix, breaks_job: attempt.breaks_job });
             } else if matches!(attempt.goal, Goal::Repair | Goal::Protect) && !self.rating.is_safe()
             {
                 let effect = self.shortcoming(attempt, &safety);
@@ -230,11 +240,14 @@ impl Adviser {
 
         // The figure's row mentions a quicker handover, so it must not displace a real fix.
         helpful.retain(|change| change.goal != Goal::HandOver || self.rating.is_safe());
+        helpful.sort_by_key(|change| (change.goal, change.breaks_job));
         let offered = choose(&helpful);
-        for (index, Helpful { mut fix, .. }) in helpful.into_iter().enumerate() {
+        for (index, Helpful { mut fix, breaks_job, .. }) in helpful.into_iter().enumerate() {
             if offered.contains(&index) {
                 self.add_costs(&mut fix);
                 advice.fixes.push(fix);
+            } else if breaks_job && fix.adds_protection {
+                advice.insufficient.push(fix);
             } else {
                 advice.alternatives.push(fix);
             }
@@ -357,19 +370,39 @@ impl Adviser {
 
     /// Starts a trial, unless the change is a repeat, is invalid, or was proposed only for an
     /// effect on availability that it does not have.
-    fn attempt(&self, goal: Goal, mut proposal: Proposal, options: Options) -> Option<Attempt> {
-        // In a scenario from the three questions, the rival's start and job follow from the
-        // settings.
-        if self.is_from_questions {
-            proposal.scenario = Questionnaire::refit(&proposal.scenario)?;
+    fn attempt(&self, mut goal: Goal, proposal: Proposal, options: Options) -> Option<Attempt> {
+        let mut proposal = self.refitted(proposal)?;
+        let mut breaks_job = goal != Goal::Weaken && self.breaks_job(&proposal.scenario);
+        // Where the lease itself is the problem, a longer one would take the credit for any other change.
+        let has_own_merit = match goal {
+            Goal::Repair => !self.loses_lease_without_fault() || keeps_lease(&proposal.scenario),
+            Goal::Protect => is_guarded(&proposal.scenario),
+            _ => true,
+        };
+        if breaks_job
+            && has_own_merit
+            && let Some(completed) = self.completed(&proposal)
+        {
+            proposal = completed;
+            breaks_job = false;
         }
+
         let changed = &proposal.scenario;
         let mut tried = self.attempts.iter().map(|attempt| &attempt.proposal.scenario);
         if *changed == self.scenario || tried.any(|other| other == changed) {
             return None;
         }
 
+        // Mending the flaw that the user ran into helps, even if it does not protect the data.
+        let mends_flaw = has_role(proposal.id, Role::Support) && !is_guarded(changed);
+        if goal == Goal::Protect && self.has_incident && mends_flaw && self.relieves(changed) {
+            goal = Goal::Relieve;
+        }
+
         let gain = match goal {
+            Goal::Repair if mends_flaw && !self.drops_writes => {
+                is_harmless(&without_faults(changed)).then(|| HARMLESS.to_owned())
+            }
             Goal::Repair if self.loses_lease_without_fault() => {
                 let mut figures = self.availability.figures.iter();
                 let fits = figures.any(Figure::needs_longer_job);
@@ -377,11 +410,11 @@ impl Adviser {
                 keeps_lease(changed).then(|| format!("The lease then lasts for {job}."))
             }
             Goal::Repair if self.drops_writes => Some("Every client can then write.".to_owned()),
-            Goal::Repair => Some("A run without faults then does no harm.".to_owned()),
+            Goal::Repair => Some(HARMLESS.to_owned()),
             // A change for one of these goals is pointless without its gain.
             Goal::Recover => Some(Outage::of(&self.scenario)?.improvement(changed)?),
             Goal::Relieve => {
-                Some(is_harmless(changed).then(|| "Your run then does no harm.".to_owned())?)
+                Some(self.relieves(changed).then(|| "Your run then does no harm.".to_owned())?)
             }
             Goal::Wait => {
                 let gain = self.patience_gain(changed)?;
@@ -394,7 +427,41 @@ impl Adviser {
             Goal::Protect | Goal::Weaken => None,
         };
         let trial = Trial::new(changed, options)?;
-        Some(Attempt { goal, proposal, gain, trial })
+        Some(Attempt { goal, proposal, gain, breaks_job, trial })
+    }
+
+    /// In a scenario from the three questions, the rival's start and job follow from the settings.
+    fn refitted(&self, mut proposal: Proposal) -> Option<Proposal> {
+        if self.is_from_questions {
+            proposal.scenario = Questionnaire::refit(&proposal.scenario)?;
+        }
+        Some(proposal)
+    }
+
+    /// Returns whether, without any fault, `changed` finishes less work or newly loses its lease.
+    fn breaks_job(&self, changed: &Scenario) -> bool {
+        let has_other_lock = changed.service != self.scenario.service;
+        let loses_lease = || {
+            measure(changed, AvailabilityMetric::PauseTolerance)
+                .is_some_and(|figure| figure.value == FigureValue::Never)
+        };
+        finished_work(&without_faults(changed)) < self.calm_work
+            || (has_other_lock && !self.loses_lease_without_fault() && loses_lease())
+    }
+
+    /// Adds one or two changes to `proposal` so that it no longer breaks the job, if that is possible.
+    fn completed(&self, proposal: &Proposal) -> Option<Proposal> {
+        let with_one = proposal.completions();
+        let with_two = with_one.iter().flat_map(Proposal::completions);
+        let candidates = with_one.iter().cloned().chain(with_two);
+        candidates
+            .filter_map(|candidate| self.refitted(candidate))
+            .find(|candidate| !self.breaks_job(&candidate.scenario))
+    }
+
+    /// Returns whether `changed` ends the harm in the user's own run, and not by leaving work undone.
+    fn relieves(&self, changed: &Scenario) -> bool {
+        is_harmless(changed) && finished_work(changed) >= finished_work(&self.scenario)
     }
 
     /// Describes a change after which no waiter gives up while the holder works.
@@ -485,10 +552,12 @@ impl Adviser {
         Some(sentences([Some(attempt.gain.clone()?), data]))
     }
 
-    /// Returns a warning if a new guard rejects some client's write even without a fault.
+    /// Returns a warning if a change costs some client its work even without a fault.
     fn lost_work(&self, attempt: &Attempt) -> Option<String> {
         if attempt.goal != Goal::Protect || self.writes(attempt) != Writes::SomeFail {
-            return None;
+            return attempt
+                .breaks_job
+                .then(|| "Fewer jobs then finish, even without a fault.".to_owned());
         }
         let warning = if self.loses_lease_without_fault() {
             "A job that outlasts its lease can still lose its work."
@@ -537,7 +606,9 @@ impl Adviser {
             _ => change_code(&self.scenario, &scenario),
         };
         // The report already lists the assumptions of a design that is protected.
-        let assumes = safety.assumes.iter().filter(|_| self.rating != Rating::Protected);
+        let guarantee = self.scenario.guarantee().ok().filter(|_| self.rating == Rating::Protected);
+        let listed = guarantee.map(|it| it.assumptions).unwrap_or_default();
+        let assumes = safety.assumes.iter().filter(|new| listed.iter().all(|old| old.id != new.id));
 
         Fix {
             id: id.to_owned(),
@@ -649,6 +720,10 @@ fn choose(helpful: &[Helpful]) -> Vec<usize> {
         if is_current_problem { place.saturating_sub(1) } else { place }
     };
     let mut indexes: Vec<_> = (0..helpful.len()).collect();
+    // A change that breaks the job is offered only if nothing else protects the data.
+    let guards = indexes.iter().copied().filter(|index| helpful[*index].fix.adds_protection);
+    let best_guard = guards.min_by_key(|index| helpful[*index].breaks_job);
+    indexes.retain(|index| !helpful[*index].breaks_job || Some(*index) == best_guard);
     // One change that does not protect the data is enough.
     indexes.retain(|index| helpful[*index].goal != Goal::Relieve || place_within_goal(index) == 0);
     indexes.sort_by_key(place_within_goal);
@@ -688,6 +763,10 @@ fn endurance_gain(changed: &Scenario) -> Option<String> {
 /// Measures one figure of a changed design. Returns `None` if the change is invalid.
 fn measure(scenario: &Scenario, metric: AvailabilityMetric) -> Option<Figure> {
     Some(Design::of(scenario).ok()?.figure(metric))
+}
+
+fn is_guarded(scenario: &Scenario) -> bool {
+    scenario.guarantee().is_ok_and(|guarantee| guarantee.is_covered())
 }
 
 fn cannot_stick(scenario: &Scenario) -> bool {

@@ -10,6 +10,7 @@ use crate::analysis::assessment::{Advice, DesignReport, Fact, Fix, Incident, des
 use crate::analysis::availability::{
     Availability, AvailabilityMetric, Design, Figure, FigureValue, Proposal, Tuning,
 };
+use crate::analysis::explore::remedy::Role;
 use crate::analysis::explore::{
     Explorer, ImpatientWaiter, Options, Phase, SearchTask, without_faults,
 };
@@ -278,6 +279,29 @@ impl Assessor {
             .collect()
     }
 
+    /// Returns the change that keeps a waiter trying until a failover that the user needs.
+    fn longer_wait(&self) -> Option<Proposal> {
+        let mut figures = self.availability.figures.iter();
+        let failover = figures
+            .find(|figure| figure.outlasts_waiter() && figure.metric.need(&self.needs).is_some())?;
+        let planner = self.explorer.planner(&self.scenario).outlasting(failover.value.duration()?);
+        let change = planner.single_changes(&[Role::Patience]).pop()?;
+        let scenario = if self.is_from_questions {
+            Questionnaire::refit(&change.scenario)?
+        } else {
+            change.scenario
+        };
+        let figures = scenario.availability().ok()?;
+        let is_patient = !figures.figures.iter().any(Figure::outlasts_waiter);
+        is_patient.then(|| Proposal {
+            title: change.title,
+            effect: "A waiter then stays until it can take over.".to_owned(),
+            code: change_code(&self.scenario, &scenario),
+            scenario,
+            figures,
+        })
+    }
+
     /// Measures the next figure, and returns the stage that follows.
     fn measure(&mut self) -> Stage {
         let figures = &mut self.availability.figures;
@@ -332,7 +356,9 @@ impl Assessor {
             return None;
         }
         // Two different values for one setting would leave the user guessing.
-        let fixes = self.fixes_for_needs();
+        let mut fixes = self.fixes_for_needs();
+        let longer_wait = self.longer_wait();
+        fixes.extend(longer_wait.clone());
         let meets_needs = |fix: &&Proposal| {
             fix.figures.figures.iter().all(|figure| figure.meets(&self.needs) != Some(false))
         };
@@ -340,10 +366,14 @@ impl Assessor {
             return Some(Tuning::Found(fix.clone()));
         }
 
-        let mut tuning = self.scenario.tune(&self.needs, &self.availability).ok()?;
+        let tune_after = |fix| self.scenario.tune_after(fix, &self.needs, &self.availability);
+        // Without the longer wait, the lease would have to be shorter than the waiter's patience.
+        let mut tuning = longer_wait
+            .as_ref()
+            .and_then(tune_after)
+            .or_else(|| self.scenario.tune(&self.needs, &self.availability).ok())?;
         // A fix may remove an obstacle that no duration does.
         if matches!(tuning, Tuning::Conflict { .. }) {
-            let tune_after = |fix| self.scenario.tune_after(fix, &self.needs, &self.availability);
             tuning = fixes.iter().find_map(tune_after).unwrap_or(tuning);
         }
         for proposal in tuning.proposals_mut() {

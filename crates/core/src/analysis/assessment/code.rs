@@ -1,49 +1,46 @@
 //! Chooses the code that a user can paste for a design, or for a change to it.
 //!
-//! A library's settings come from its preset's templates. The code for a check comes from the
-//! tested snippets of the lock service's card, or else from examples that suit any library.
+//! The code that takes the lock comes from the library's preset. The code for the target's checks is
+//! SQL that suits any library.
 
-use std::collections::BTreeMap;
-use std::sync::LazyLock;
-
+use super::sql::Table;
 use crate::analysis::explore::remedy::{any_step, is_blind};
 use crate::model::resource::{Check, ResourceKind};
-use crate::model::service::Vocabulary;
-use crate::scenario::{Action, CodeBlock, FenceOn, Library, Resource, Scenario, Step};
-use crate::sim::time::Duration;
-
-/// Returns the code for a design's checks, and for its settings unless they are the defaults.
-pub(super) fn design_code(scenario: &Scenario) -> Vec<CodeBlock> {
-    let library = scenario.service.preset.as_ref();
-    let defaults = library.map(|library| Library::new(library.preset).configuration());
-    let mut blocks = all_code(scenario);
-    blocks.retain(|block| !defaults.iter().flatten().any(|default| default == block));
-    blocks
-}
+use crate::scenario::{Action, CodeBlock, FenceOn, Resource, Scenario, Step};
 
 /// Returns the code that `changed` has and `original` does not.
 pub(super) fn change_code(original: &Scenario, changed: &Scenario) -> Vec<CodeBlock> {
-    let unchanged = all_code(original);
-    let mut blocks = all_code(changed);
+    let unchanged = design_code(original);
+    let mut blocks = design_code(changed);
     blocks.retain(|block| !unchanged.contains(block));
     blocks
 }
 
-fn all_code(scenario: &Scenario) -> Vec<CodeBlock> {
+/// Returns the code for a design's lock and its checks.
+pub(super) fn design_code(scenario: &Scenario) -> Vec<CodeBlock> {
+    let checks: Vec<_> =
+        (0..scenario.resources.len()).map(|index| shown_checks(scenario, index)).collect();
     let library = scenario.service.preset.as_ref();
-    let mut blocks = library.map(Library::configuration).unwrap_or_default();
-    for (index, resource) in scenario.resources.iter().enumerate() {
-        let checks = resource.check.iter().flat_map(|checks| checks.as_slice());
-        for check in checks.filter(|check| is_as_in_code(scenario, resource, **check)) {
-            let code = check_code(scenario, *check, scenario.resource_kind(index));
-            for block in code.into_iter().map(|block| flag_example_ttl(scenario, block)) {
-                if !blocks.contains(&block) {
-                    blocks.push(block);
-                }
+    let mut blocks =
+        library.map(|library| library.configuration(&checks.concat())).unwrap_or_default();
+    for (index, checks) in checks.iter().enumerate() {
+        for block in target_code(scenario, index, checks) {
+            if !blocks.contains(&block) {
+                blocks.push(block);
             }
         }
     }
     blocks
+}
+
+/// Returns the checks of the resource at `index` that the code makes.
+fn shown_checks(scenario: &Scenario, index: usize) -> Vec<Check> {
+    let resource = &scenario.resources[index];
+    let checks = resource.check.iter().flat_map(|checks| checks.as_slice());
+    checks
+        .filter(|check| is_as_in_code(scenario, resource, **check))
+        .map(|check| if check.is_fence() { Check::Token } else { *check })
+        .collect()
 }
 
 /// Returns whether a design makes `check` in the way that the code does, which is the most reliable
@@ -64,102 +61,35 @@ fn is_as_in_code(scenario: &Scenario, resource: &Resource, check: Check) -> bool
         && (resource.fence_on == Some(FenceOn::ReadsAndWrites) || !needs_fenced_reads)
 }
 
-fn check_code(scenario: &Scenario, check: Check, kind: ResourceKind) -> Vec<CodeBlock> {
-    let card = Card::of(scenario);
-    match check {
-        _ if check.is_fence() && kind != ResourceKind::Effects => {
-            card.library_choice("token").unwrap_or_else(|| {
-                let fence = card
-                    .in_own_language(Vocabulary::CHECK_TOKEN_SNIPPET)
-                    .unwrap_or_else(shared_fence);
-                card.in_any_language(Vocabulary::GET_TOKEN_SNIPPET)
-                    .into_iter()
-                    .chain([fence])
-                    .collect()
-            })
-        }
-        Check::LockKey => card.library_choice("lock-store").unwrap_or_else(|| {
-            let Some(check) = scenario.service.system.vocabulary.own_store_snippet else {
-                return Vec::new();
-            };
-            let titles = [Vocabulary::TAKE_LOCK_SNIPPET, check].into_iter();
-            titles.filter_map(|title| card.in_any_language(title)).collect()
-        }),
-        Check::IdempotencyKey if kind == ResourceKind::Effects => vec![shared_request()],
-        Check::IdempotencyKey if kind == ResourceKind::Log => {
-            Vec::from_iter(card.in_any_language(Vocabulary::CHECK_KEY_SNIPPET))
-        }
-        Check::IdempotencyKey => vec![CodeBlock::new(
-            "Record the key with the write",
-            "sql",
-            include_str!("../../../snippets/applied.sql"),
-        )],
-        _ => Vec::new(),
+/// Returns the code with which the resource at `index` makes `checks`.
+fn target_code(scenario: &Scenario, index: usize, checks: &[Check]) -> Vec<CodeBlock> {
+    let service = &scenario.service;
+    let has_key = checks.contains(&Check::IdempotencyKey);
+    if scenario.resource_kind(index) == ResourceKind::Effects {
+        let request = include_str!("../../../snippets/idempotency-key.http");
+        return Vec::from_iter(
+            has_key.then(|| CodeBlock::new("Send the key to the provider", "http", request)),
+        );
     }
-}
-
-/// Adds a warning to the title of a snippet that sets another TTL than the design's. The snippets
-/// were tested with 30 s.
-fn flag_example_ttl(scenario: &Scenario, mut block: CodeBlock) -> CodeBlock {
-    let mut numbers = block.code.split(|character: char| !character.is_ascii_digit());
-    let sets_ttl = numbers.any(|number| ["30", "30000"].contains(&number));
-    if sets_ttl && scenario.service.effective_ttl().duration() != Some(Duration::from_seconds(30)) {
-        block.title += " (replace its 30 s with your own TTL)";
-    }
-    block
-}
-
-/// The tested snippets for a design's lock service.
-struct Card<'a> {
-    snippets: &'static [CodeBlock],
-    library: Option<&'a Library>,
-}
-
-impl<'a> Card<'a> {
-    fn of(scenario: &'a Scenario) -> Self {
-        /// The snippets by lock service. `./dev docs` copies them from the recordings.
-        static CARDS: LazyLock<BTreeMap<String, Vec<CodeBlock>>> = LazyLock::new(|| {
-            let file = include_str!("../../../snippets/cards.json");
-            serde_json::from_str(file).expect("the snippets are valid")
-        });
-        let service = &scenario.service;
-        let snippets = CARDS.get(service.system.keyword).map_or(&[][..], Vec::as_slice);
-        Self { snippets, library: service.preset.as_ref() }
+    if checks == [Check::LockKey] {
+        // A preset has this check in its own templates.
+        let script =
+            service.system.vocabulary.own_store_script.filter(|_| service.preset.is_none());
+        return Vec::from_iter(
+            script.map(|code| CodeBlock::new("Write while the lock is held", "lua", code)),
+        );
     }
 
-    /// Returns the snippets that the library's preset names for a remedy, if it names any.
-    fn library_choice(&self, remedy: &str) -> Option<Vec<CodeBlock>> {
-        let titles = &self.library?.preset.remedy(remedy)?.snippets;
-        let snippet = |title: &String| {
-            if title == Vocabulary::CHECK_TOKEN_SNIPPET {
-                return self.in_own_language(title).or_else(|| Some(shared_fence()));
-            }
-            self.in_any_language(title)
-        };
-        (!titles.is_empty()).then(|| titles.iter().filter_map(snippet).collect())
-    }
-
-    fn in_own_language(&self, title: &str) -> Option<CodeBlock> {
-        let language = &self.library?.preset.templates.first()?.language;
-        let mut snippets = self.snippets.iter();
-        snippets.find(|snippet| snippet.title == title && snippet.language == *language).cloned()
-    }
-
-    fn in_any_language(&self, title: &str) -> Option<CodeBlock> {
-        let first = || self.snippets.iter().find(|snippet| snippet.title == title).cloned();
-        self.in_own_language(title).or_else(first)
-    }
-}
-
-fn shared_fence() -> CodeBlock {
-    CodeBlock::new(
-        Vocabulary::CHECK_TOKEN_SNIPPET,
-        "sql",
-        include_str!("../../../snippets/fence.sql"),
-    )
-}
-
-fn shared_request() -> CodeBlock {
-    let code = include_str!("../../../snippets/idempotency-key.http");
-    CodeBlock::new("Send the key to the provider", "http", code)
+    let token_name = service.system.vocabulary.token.and_then(|token| token.name);
+    let is_only_resource = scenario.resources.len() == 1;
+    let table = Table {
+        name: if is_only_resource { "report".to_owned() } else { format!("report_{}", index + 1) },
+        resource: &scenario.resources[index].name,
+        token: checks
+            .contains(&Check::Token)
+            .then(|| token_name.unwrap_or("the number that came with the lock")),
+        has_version: checks.contains(&Check::Version),
+        has_key,
+    };
+    table.code()
 }

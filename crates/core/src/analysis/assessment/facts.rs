@@ -33,6 +33,11 @@ pub fn design_facts(scenario: &Scenario, plan: &Plan) -> Vec<Fact> {
             settings.filter_map(|setting| library.assignment(&setting.name)).collect();
         facts.push(fact("Lock", library.preset.title.clone()));
         facts.push(fact("Settings", assignments.join(", ")));
+        let ignored: Vec<_> =
+            library.ignored.iter().map(|(name, text)| format!("`{name}={text}`")).collect();
+        if !ignored.is_empty() {
+            facts.push(fact("Not simulated", ignored.join(", ")));
+        }
     } else {
         let service = &scenario.service;
         let granted = plan.ttl.filter(|_| service.features().has_ttl);
@@ -55,6 +60,10 @@ pub fn design_facts(scenario: &Scenario, plan: &Plan) -> Vec<Fact> {
             }
             facts.push(fact("Renews", text));
         }
+    }
+
+    if scenario.service.system.needs_client_quorum {
+        facts.push(fact("Servers", plan.run_info.nodes().count().to_string()));
     }
 
     let names: Vec<_> = scenario.clients.iter().map(|client| client.name.as_str()).collect();

@@ -12,6 +12,7 @@ mod code;
 mod facts;
 mod fix;
 mod markdown;
+mod sql;
 mod summary;
 mod text;
 
@@ -48,7 +49,7 @@ pub struct DesignReport {
     pub starvation: Option<String>,
     /// A sentence about a waiter that gives up while a healthy holder works, if there is one.
     pub impatience: Option<String>,
-    /// The code for the design's checks, and for its settings unless they are the defaults.
+    /// The code for the design's lock and its checks.
     pub code: Vec<CodeBlock>,
     /// The fixes, once all changes have been simulated.
     pub advice: Option<Advice>,

@@ -118,6 +118,9 @@ impl DesignReport {
             if let Some(need) = figure.metric.need(&self.needs)
                 && figure.meets(&self.needs) == Some(false)
             {
+                if figure.outlasts_waiter() && figure.value.duration() <= Some(need) {
+                    return Some(card("A waiter gives up too soon", &figure.sentence));
+                }
                 let need = describe::short_duration(need);
                 let sentence = format!("{} You need {need}.", figure.sentence);
                 return Some(Card {

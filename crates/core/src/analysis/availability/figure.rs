@@ -261,7 +261,17 @@ impl Figure {
         if self.metric == AvailabilityMetric::StuckLock {
             return Some(self.value == FigureValue::yes_if(needs.stuck_lock?));
         }
-        Some(self.metric.is_met(self.value, self.metric.need(needs)?))
+        Some(self.reaches(self.metric.need(needs)?))
+    }
+
+    /// Returns whether the user's own clients get a time that is at least as good as `need`.
+    pub(super) fn reaches(&self, need: Duration) -> bool {
+        self.metric.is_met(self.value, need) && !self.outlasts_waiter()
+    }
+
+    /// Returns whether this is a failover for which no waiter stays long enough.
+    pub(crate) fn outlasts_waiter(&self) -> bool {
+        self.explanation.caveats.iter().any(|caveat| matches!(caveat, Caveat::WaiterGivesUp(_)))
     }
 
     /// Describes how the figure breaks its limit, if there is a limit.

@@ -135,7 +135,7 @@ impl Design {
             return Ok(false);
         }
         let worst = self.worst_case(metric, runner)?;
-        Ok(worst.is_some_and(|figure| metric.is_met(figure.value, need)))
+        Ok(worst.is_some_and(|figure| figure.reaches(need)))
     }
 
     /// Returns the part of a failover time that a successor spends waiting for a timeout, if any.

@@ -151,6 +151,8 @@ RenewDeadline = "renew_deadline",
 Doubt = "doubt_timeout",
 /// The time for which a renewal is retried.
 RenewalWindow = "renewal_window",
+/// The time after which no renewal is sent.
+RenewalCutoff = "renewal_cutoff",
 }
 }
 
@@ -161,6 +163,8 @@ pub enum Caveat {
     AttemptEvery(Duration),
     /// A successor that would give up keeps trying.
     PersistentWaiter,
+    /// A successor keeps trying, although it would give up after this long, before the takeover.
+    WaiterGivesUp(Duration),
     /// Nothing closes the connection that holds the lock.
     OpenConnection,
     /// The holder works for longer than the user's job does.

@@ -34,7 +34,7 @@ const BENEFITS: [Benefit; 4] = [
     },
     Benefit {
         key: "acquire_attempts",
-        is_on: |value| value.is_none(),
+        is_on: |value| matches!(value, None | Some(SettingValue::Number(0))),
         helps: &[AvailabilityMetric::Failover, AvailabilityMetric::CleanFailover],
     },
     Benefit {

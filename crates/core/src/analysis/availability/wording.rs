@@ -297,6 +297,7 @@ impl<'a> Names<'a> {
                 format!("gives up when no renewal succeeds within {setting}")
             }
             Timeout::Doubt => format!("gives up after {} without a response", amount(length)),
+            Timeout::RenewalCutoff => "does not renew after its own deadline has passed".to_owned(),
             Timeout::RenewalWindow => {
                 format!("stops renewing after {} without a response", amount(length))
             }
@@ -309,6 +310,9 @@ impl<'a> Names<'a> {
                 format!("Assumes an attempt every {}", amount(interval))
             }
             Caveat::PersistentWaiter => "Assumes a waiter that keeps trying".to_owned(),
+            Caveat::WaiterGivesUp(patience) => {
+                format!("But a waiter gives up within {}", amount(patience))
+            }
             Caveat::OpenConnection => "Assumes that the connection stays open".to_owned(),
             Caveat::LongerJob => "Assumes a longer job than yours".to_owned(),
             Caveat::PromptAcknowledgment => {

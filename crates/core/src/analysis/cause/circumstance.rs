@@ -195,6 +195,10 @@ impl<'a> Context<'a> {
             .messages
             .iter()
             .find(|next| next.name == next_attempt && next.record > sent.record);
+        // A client that had already tried again did not miss this message.
+        if retry.is_some_and(|retry| retry.sent_at < range.from) {
+            return None;
+        }
         Some(Circumstance::Lost { name, sent, retry: retry.map(|retry| self.event(retry.record)) })
     }
 
@@ -333,8 +337,9 @@ impl<'a> Context<'a> {
 
         let mut notes = self.history.clients[grant.client.index()].notes_between(from, to);
         let step_down = notes.find(|it| matches!(it.note, Note::BeliefEnded { grant: lost, reason: BeliefEnd::Lost(_) } if lost == grant.id));
+        let is_related = self.incident.process.is_some() || !self.is_harmless;
         self.renewal_in_pause(grant)
-            .or_else(|| self.write_timing(grant, next_write?))
+            .or_else(|| self.write_timing(grant, next_write.filter(|_| is_related)?))
             .or(step_down.map(|note| HolderFate::GaveUp(note.record)))
     }
 

@@ -7,7 +7,7 @@ use crate::analysis::cause::Suspect;
 use crate::analysis::cause::circumstance::Incident;
 use crate::analysis::cause::rerun::{Outcomes, Reruns};
 use crate::check::Verdict;
-use crate::report::evidence::{Circumstance, Consequence, HolderFate, WriteStatus};
+use crate::report::evidence::{Circumstance, Consequence, HolderFate, IdleState, WriteStatus};
 use crate::report::{FaultImpact, Headline, Lead};
 use crate::run::Run;
 use crate::scenario::Scenario;
@@ -238,7 +238,12 @@ impl Account<'_> {
         Some(FaultImpact {
             path: cause.path.clone(),
             at,
-            event: self.incident.event.clone().unwrap_or_else(|| cause.to_string()),
+            event: match self.circumstance {
+                Some(Circumstance::Idle { state: IdleState::Down, .. }) => {
+                    format!("{} was due", self.incident.noun.full())
+                }
+                _ => self.incident.event.clone().unwrap_or_else(|| cause.to_string()),
+            },
             effect: sentences.join(" "),
             period: self.incident.range,
             circumstance: self.circumstance.clone(),
@@ -282,6 +287,8 @@ impl Account<'_> {
 
         match self.distance() {
             Distance::None => vec![plain],
+            // After "Both writes landed", this would seem to be about the writes.
+            _ if matches!(self.circumstance, Some(Circumstance::NotHeld(_))) => vec![plain],
             Distance::Margin(_) => vec![circumstance, plain],
             // Two sentences, because the circumstance need not be the reason for the consequence.
             _ => vec![

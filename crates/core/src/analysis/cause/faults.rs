@@ -139,7 +139,9 @@ fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> 
                     let arrival = sent.arrivals().map(|arrival| arrival.at).max();
                     Incident { range: TimeRange::new(at, arrival.unwrap_or(at)), ..incident }
                 }
-                None => incident.never_started(format!("a fault of {message} did not apply")),
+                None => {
+                    incident.never_started(format!("the run ended without the fault of {message}"))
+                }
             }
         }
         Fault::Partition { cut, .. } => {
@@ -416,7 +418,11 @@ fn describe_fault(scenario: &Scenario, run: &Run, fault: &Fault) -> Option<Event
         }
         Fault::Service { fault, node, at, duration, by, .. } => {
             let fault = scenario.service.system.fault(fault)?;
-            let node = name(node.as_deref().unwrap_or(SERVICE));
+            let info = &run.plan.run_info;
+            let first_of_several = info.nodes().next().filter(|_| info.nodes().count() > 1);
+            let node = name(
+                node.as_deref().unwrap_or(first_of_several.map_or(SERVICE, |it| info.name(it))),
+            );
             match fault.effect {
                 FaultEffect::StepClock => {
                     event(at, format!("{node}'s clock"), clock_step_predicate((*by)?))

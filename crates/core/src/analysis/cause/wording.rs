@@ -132,6 +132,11 @@ impl Consequence {
                 actual: WriteStatus::Deduplicated,
                 otherwise: WriteStatus::InTime,
             } => &format!("no attempt at {} would have been skipped", name(write)),
+            Self::Write {
+                write,
+                actual: WriteStatus::Rejected,
+                otherwise: WriteStatus::InTime,
+            } => &format!("{} would not have been rejected", name(write)),
             Self::Write { write, otherwise, .. } => {
                 let predicate = match otherwise {
                     WriteStatus::InTime => "have landed in time",
@@ -144,9 +149,9 @@ impl Consequence {
                 &format!("{} would {predicate}", name(write))
             }
             Self::Repeat { write, is_caused: true } => {
-                &format!("{} would have landed less often", name(write))
+                return format!("{fault} made {} land again", name(write));
             }
-            Self::Repeat { write, .. } => &format!("{} would have landed more often", name(write)),
+            Self::Repeat { write, .. } => &format!("{} would have landed again", name(write)),
             Self::Timing { write, by, is_later } => {
                 let direction = if is_later { "later" } else { "sooner" };
                 return format!(

@@ -361,6 +361,16 @@ impl<'a> Describer<'a> {
         Some(format!("{cause} can {}.", self.harm_verb(example)))
     }
 
+    /// Says that a drawing of `example` does not show the smallest harmful fault.
+    pub(super) fn caption(&self, example: &Counterexample) -> String {
+        match &example.moves[..] {
+            [only] if let Some(fault) = self.fault_noun(only) => {
+                format!("To be easier to follow, this run has {fault}.")
+            }
+            _ => "To be easier to follow, this run has larger faults than it needs.".to_owned(),
+        }
+    }
+
     /// Describes a move as a noun phrase, unless it takes a whole clause.
     fn fault_noun(&self, mv: &Move) -> Option<String> {
         let duration = describe::short_duration(mv.duration().unwrap_or_default());

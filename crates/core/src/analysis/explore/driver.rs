@@ -53,6 +53,8 @@ impl Scenario {
 pub struct Explorer {
     options: Options,
     phase: Phase,
+    /// Whether the subject is the design, with any timing, rather than the scenario's own run.
+    rates_design: bool,
     /// The races and the single moves. The results of the other searches are merged into it.
     pub(super) search: Search,
     /// The searches for pairs of moves, while they run. Each takes a share of the pairs.
@@ -97,6 +99,7 @@ impl Explorer {
         Ok(Self {
             options,
             phase: Phase::Search,
+            rates_design: false,
             search,
             shards: Vec::new(),
             sampler: None,
@@ -109,6 +112,7 @@ impl Explorer {
     pub(crate) fn for_design(scenario: &Scenario, options: Options) -> Result<Self, Errors> {
         let mut explorer = Self::new(&design_of(scenario), options)?;
         explorer.search.shorten_cross_check();
+        explorer.rates_design = true;
         Ok(explorer)
     }
 
@@ -208,6 +212,9 @@ impl Explorer {
         } else if !self.continue_search() {
             let nearest = self.search.stats.nearest.as_ref();
             self.search.illustration = nearest.map(|it| self.search.illustrate(it, None));
+            if self.rates_design {
+                self.search.find_shortest();
+            }
             self.start_assumption_races();
             self.phase = Phase::Assumptions;
         }

@@ -38,6 +38,7 @@ pub(crate) mod remedy;
 mod runner;
 mod sampler;
 mod search;
+mod shortest;
 mod staging;
 mod strategy;
 mod sweep;

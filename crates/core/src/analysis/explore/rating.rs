@@ -64,10 +64,12 @@ pub struct Safety {
     /// A run that does harm, if one was found. To be easy to read, its faults may be larger than the
     /// smallest one.
     pub counterexample: Option<Scenario>,
+    /// A sentence for a drawing of the counterexample, if its faults are not the smallest.
+    pub caption: Option<String>,
     /// A run in which some client's write never takes effect, if that is the reason for
     /// [`Rating::Broken`].
     pub dropped_writes: Option<Scenario>,
-    /// The exact timing of the faults in the counterexample, as a sentence, if it has any.
+    /// The exact timing of the smallest harmful faults, unless the sentence already has it.
     pub timing: Option<String>,
     /// The assumptions of a protected design. Empty for every other rating.
     pub assumes: Vec<TestedAssumption>,
@@ -97,6 +99,7 @@ impl Search {
             rating,
             sentence: String::new(),
             counterexample: None,
+            caption: None,
             dropped_writes: None,
             timing: None,
             assumes: Vec::new(),
@@ -112,19 +115,21 @@ impl Search {
                 let harness = self.harness(Baseline::FaultFree);
                 safety.counterexample = self.fault_free_harm().map(|run| run.scenario(harness));
             }
-            (Rating::Lucky, Some(example), _) => {
+            (Rating::Lucky, Some(nearest), _) => {
+                let example = self.shortest.as_ref().unwrap_or(nearest);
                 safety.sentence = self.describe_luck(example);
-                let shown = self.illustration.as_ref().unwrap_or(example);
+                let shown = self.illustration.as_ref().unwrap_or(nearest);
+                if shown.moves != example.moves {
+                    safety.caption = Some(self.describer_for(shown).caption(shown));
+                }
                 safety.counterexample = Some(shown.scenario(self.harness_of(shown)));
                 let describer = self.describer_for(example);
                 // The sentence falls back on the exact timing if the faults have no short
                 // description.
                 let omits_timing =
                     self.blames_entered_faults() || describer.short_weakness(example).is_some();
-                let adds_detail =
-                    (omits_timing || shown.moves != example.moves) && !example.moves.is_empty();
-                safety.timing =
-                    adds_detail.then(|| self.describer_for(shown).counterexample(shown));
+                let adds_detail = omits_timing && !example.moves.is_empty();
+                safety.timing = adds_detail.then(|| describer.counterexample(example));
             }
             (Rating::Protected, ..) => {
                 safety.sentence = self.describe_protection();
@@ -140,7 +145,7 @@ impl Search {
 
     /// Names the smallest harmful fault found, without the reason that a guard fails to stop it.
     pub(super) fn weakness(&self) -> Option<String> {
-        let example = self.stats.nearest.as_ref()?;
+        let example = self.shortest.as_ref().or(self.stats.nearest.as_ref())?;
         Some(self.describe_weakness(example))
     }
 

@@ -53,6 +53,8 @@ pub(super) struct Search {
     pub(super) blocked: Option<Blocked>,
     /// A clearer version of the nearest counterexample, once the whole search has ended.
     pub(super) illustration: Option<Counterexample>,
+    /// A shorter fault than that of the nearest counterexample, if [`Search::find_shortest`] found one.
+    pub(super) shortest: Option<Counterexample>,
     /// The races, until they have ended.
     races: Option<Races>,
     /// Whether the first counterexample ends the search.
@@ -242,6 +244,7 @@ impl Search {
             guarantee,
             blocked: None,
             illustration: None,
+            shortest: None,
             races: None,
             stops_at_harm: false,
             max_records,

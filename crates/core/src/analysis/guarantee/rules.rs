@@ -516,7 +516,10 @@ impl<'a> Analysis<'a> {
             _ if !uses_one_counter => Err(Gap::TokensRepeat),
             // Consecutive grants to one owner ID share a token.
             Tokens::PerOwner if self.reuses_identity(site) => Err(Gap::TokensRepeat),
-            Tokens::PerOwner | Tokens::Counter => Ok(counter_resets(service.system).collect()),
+            Tokens::PerOwner | Tokens::Counter => {
+                let unmet = service.promises().token_preconditions.iter().map(Breach::Unmet);
+                Ok(counter_resets(service.system).chain(unmet).collect())
+            }
             Tokens::Durable => Ok(Vec::new()),
         }
     }

@@ -248,6 +248,10 @@ impl Client {
     }
 
     fn renew(&mut self, cx: &mut Context<'_>) {
+        if self.renewal.is_past_cutoff(cx) {
+            self.renewal.clear();
+            return self.handle_loss(cx, LossSignal::Deadline);
+        }
         self.renewal.renew(cx, self.renewal_payload(cx), &mut self.lease);
     }
 

@@ -146,6 +146,13 @@ impl Renewal {
         }
     }
 
+    /// Returns whether the client would renew now, if it were not too late for that.
+    pub(super) fn is_past_cutoff(&self, cx: &Context<'_>) -> bool {
+        let would_renew = self.is_active && self.request.is_none() && !self.is_reacquiring();
+        let cutoff = cx.lease().retry.renewal_cutoff;
+        would_renew && cutoff.is_some_and(|cutoff| self.last_response + cutoff < cx.now.monotonic)
+    }
+
     /// Sends a renewal unless one is outstanding. Stops renewing if `payload` is `None`.
     pub(super) fn renew(
         &mut self,

@@ -4,7 +4,9 @@
 use crate::model::service::connections::{
     Connection, Connections, KEEPALIVE_COUNT, KEEPALIVE_IDLE, KEEPALIVE_INTERVAL, Probe,
 };
-use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Tokens};
+use crate::model::service::promises::{
+    Change, ComparedValue, Precondition, Promises, TokenReset, Tokens, Violation,
+};
 use crate::model::service::record::{ADMIN_RELEASE, FAILOVER};
 use crate::model::service::{
     AUTOCOMMIT, ClusterSize, Description, Effects, FaultEffect, Features, IDLE_TIMEOUT,
@@ -18,7 +20,7 @@ use crate::sim::protocol::{
     Serial, Transport, Ttl,
 };
 use crate::sim::setting::{Setting, SettingKind, SettingValue};
-use crate::sim::time::LocalTime;
+use crate::sim::time::{Duration, LocalTime};
 
 pub(super) const DESCRIPTION: Description = Description {
     keyword: "advisory-lock",
@@ -29,7 +31,7 @@ pub(super) const DESCRIPTION: Description = Description {
         unless the database closes the connection after `idle_timeout`. \
         When a client's process ends, the operating system closes the connection, and the next \
         waiter gets the lock. A partition delays this. If the partition persists or the machine \
-        dies, the lock stays held until TCP keepalive notices, if `keepalive_idle` is set. A \
+        dies, the lock stays held until TCP keepalive notices (`keepalive_idle`). A \
         database restart closes all connections. A client that locks twice must \
         unlock twice. The nodes of a cluster do not share locks: each client locks only the node \
         that it `connects_to`.",
@@ -45,7 +47,10 @@ pub(super) const DESCRIPTION: Description = Description {
         } else {
             Tokens::ResetBy(CRASH.keyword)
         };
-        Promises::new(tokens, ComparedValue::Grant)
+        Promises {
+            token_preconditions: &[COMMITTED_TOKEN],
+            ..Promises::new(tokens, ComparedValue::Grant)
+        }
     },
     owner: Owner::Session,
     releases_on_disconnect: true,
@@ -87,7 +92,11 @@ pub(super) const DESCRIPTION: Description = Description {
             },
             default: SettingValue::Keyword("yes"),
         },
-        KEEPALIVE_IDLE,
+        // PostgreSQL turns keepalive on, and leaves its timing to the operating system.
+        SystemSetting {
+            default: SettingValue::Duration(Duration::from_seconds(2 * 3600)),
+            ..KEEPALIVE_IDLE
+        },
         KEEPALIVE_INTERVAL,
         KEEPALIVE_COUNT,
     ],
@@ -97,7 +106,6 @@ pub(super) const DESCRIPTION: Description = Description {
     vocabulary: Vocabulary {
         ttl: Some("idle timeout"),
         renew: "Send a query on the lock's connection",
-        own_store_snippet: Some("Write on the lock's connection"),
         own_store_advice: "Keep the data in PostgreSQL, and write on the connection that holds \
             the lock",
         ..Vocabulary::with_token(
@@ -120,6 +128,16 @@ pub(super) const CRASH: ServiceFault = ServiceFault {
         holder's token is issued again; `for` sets the downtime",
     effect: FaultEffect::Restart,
     token_reset: TokenReset::Ordinary,
+};
+
+/// Without a commit, a [`CRASH`] issues the holder's token again.
+pub(super) const COMMITTED_TOKEN: Precondition = Precondition {
+    id: "committed-token",
+    clause: "nextval is committed before its token is used (autocommit)",
+    violation: Some(Violation {
+        change: Change::Setting(KeywordSetting { key: AUTOCOMMIT, keyword: "no" }),
+        clause: "autocommit is off",
+    }),
 };
 
 fn has_sequence(settings: &ServiceSettings) -> bool {

@@ -83,7 +83,6 @@ pub(super) const DESCRIPTION: Description = Description {
     vocabulary: Vocabulary {
         ttl: Some("lease duration"),
         version: "ETag",
-        own_store_snippet: Some("Check it in Azure Blob itself"),
         own_store_advice: "Keep the data in the leased blob, and send the lease id with each write",
         token: None,
         ..Vocabulary::DEFAULT

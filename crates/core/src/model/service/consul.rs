@@ -102,7 +102,6 @@ pub(super) const DESCRIPTION: Description = Description {
     vocabulary: Vocabulary {
         ttl: Some("session TTL"),
         doubles_ttl: true,
-        own_store_snippet: Some("Check it in Consul itself"),
         own_store_advice: "Keep the data in Consul, and use check-session in the same transaction",
         ..Vocabulary::with_token(
             "the lock key's ModifyIndex",

@@ -59,7 +59,6 @@ pub(super) const DESCRIPTION: Description = Description {
         })
     },
     vocabulary: Vocabulary {
-        own_store_snippet: Some("Check it in PostgreSQL itself"),
         own_store_advice: "Keep the data in the same database, and check the lease row's version \
             in each write",
         own_store_settings: &[KeywordSetting { key: "version_column", keyword: "yes" }],

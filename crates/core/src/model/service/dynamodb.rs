@@ -1,7 +1,7 @@
 //! A DynamoDB item managed by the AWS lock client for Java, version 1.4.
 
 use crate::model::service::cas_store::{CasStore, Rules};
-use crate::model::service::promises::{ComparedValue, Promises, Tokens};
+use crate::model::service::promises::{ComparedValue, Promises, SINGLE_LOCK_REQUEST, Tokens};
 use crate::model::service::record::DELETE_RECORD;
 use crate::model::service::{
     ClusterSize, ConfigError, Description, KeywordSetting, Owner, SystemSetting, Vocabulary,
@@ -40,7 +40,10 @@ pub(super) const DESCRIPTION: Description = Description {
     promises: |settings| {
         let has_nonce = settings.is_set_to(CONDITION, "nonce");
         let lock_key = if has_nonce { ComparedValue::Grant } else { ComparedValue::Identity };
-        Promises::new(Tokens::Absent, lock_key)
+        Promises {
+            preconditions: &[SINGLE_LOCK_REQUEST],
+            ..Promises::new(Tokens::Absent, lock_key)
+        }
     },
     owner: Owner::Process,
     releases_on_disconnect: false,
@@ -73,7 +76,6 @@ pub(super) const DESCRIPTION: Description = Description {
     },
     vocabulary: Vocabulary {
         ttl: Some("lease duration"),
-        own_store_snippet: Some("Check it in DynamoDB itself"),
         own_store_advice: "Keep the data in DynamoDB, and check the lock item's nonce in the \
             same transaction",
         own_store_settings: &[KeywordSetting { key: CONDITION, keyword: "nonce" }],

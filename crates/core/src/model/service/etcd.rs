@@ -61,7 +61,6 @@ pub(super) const DESCRIPTION: Description = Description {
     nodes: ClusterSize::ONE,
     machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {
-        own_store_snippet: Some("Check it in etcd itself"),
         own_store_advice: "Keep the data in etcd, and check the lock key in the same transaction",
         ..Vocabulary::with_token("the lock key's create revision", &[])
     },

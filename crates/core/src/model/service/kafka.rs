@@ -101,7 +101,6 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || Box::new(Coordinator::default()),
     vocabulary: Vocabulary {
         ttl: None,
-        own_store_snippet: Some("Check it in Kafka itself"),
         own_store_advice: "Write to Kafka in a transaction, so that Kafka fences the old producer",
         token: None,
         can_check: false,

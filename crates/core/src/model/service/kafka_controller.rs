@@ -63,7 +63,6 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || Sessions::machine(|_| RULES),
     vocabulary: Vocabulary {
         ttl: Some("session timeout"),
-        own_store_snippet: Some("Check it in ZooKeeper itself"),
         holder: "controller",
         own_store_advice: "Keep the data in ZooKeeper, and check the epoch in the same multi",
         ..Vocabulary::with_token("the controller epoch", &[])

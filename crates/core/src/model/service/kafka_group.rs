@@ -146,7 +146,6 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {
         ttl: Some("session.timeout.ms"),
-        own_store_snippet: Some("Check it in Kafka itself"),
         holder: "consumer",
         own_store_advice: "Write in a Kafka transaction, with a rebalance listener and \
             groupMetadata() captured at poll",

@@ -29,6 +29,8 @@ pub struct Promises {
     pub caveat: Option<&'static str>,
     /// The conditions that clients must meet for the `lock-key` check to protect them.
     pub preconditions: &'static [Precondition],
+    /// The conditions that clients must meet for the tokens to increase.
+    pub token_preconditions: &'static [Precondition],
 }
 
 /// A condition on the code or configuration of a lock service's clients.
@@ -59,9 +61,19 @@ pub(crate) enum Change {
     PollDuringWork,
 }
 
+/// A random value identifies a grant only if it is sent once. Observed with redis-py 8.2: a delayed
+/// first `SET NX` restored the value of a former holder, whose write then passed.
+pub(super) const SINGLE_LOCK_REQUEST: Precondition = Precondition {
+    id: "no-resend",
+    clause: "the client never resends a lock request (its automatic retries are off)",
+    violation: None,
+};
+
 impl Precondition {
     /// The preconditions of all lock services.
-    pub(crate) const ALL: [Self; 3] = [
+    pub(crate) const ALL: [Self; 5] = [
+        SINGLE_LOCK_REQUEST,
+        advisory::COMMITTED_TOKEN,
         kafka::READ_COMMITTED,
         kafka_group::REBALANCE_LISTENER,
         kafka_group::NO_POLL_BEFORE_COMMIT,
@@ -79,6 +91,7 @@ impl Promises {
             idle_reset: None,
             caveat: None,
             preconditions: &[],
+            token_preconditions: &[],
         }
     }
 }

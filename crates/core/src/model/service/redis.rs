@@ -2,7 +2,7 @@
 //!
 //! The random value identifies the grant. Scripts compare it before they extend or delete the key.
 
-use crate::model::service::promises::{ComparedValue, Promises, Tokens};
+use crate::model::service::promises::{ComparedValue, Promises, SINGLE_LOCK_REQUEST, Tokens};
 use crate::model::service::record::{
     ADMIN_RELEASE, AtExpiry, DELETE_RECORD, EVICT, FAILOVER, NotReentrant, RESTART_WITHOUT_STATE,
     Record, Rules,
@@ -32,7 +32,7 @@ pub(super) const DESCRIPTION: Description = Description {
     promises: |settings| {
         let lock_key =
             if has_random_value(settings) { ComparedValue::Grant } else { ComparedValue::Identity };
-        promises(settings, lock_key)
+        Promises { preconditions: &[SINGLE_LOCK_REQUEST], ..promises(settings, lock_key) }
     },
     owner: Owner::Process,
     releases_on_disconnect: false,
@@ -60,7 +60,7 @@ pub(super) const DESCRIPTION: Description = Description {
         })
     },
     vocabulary: Vocabulary {
-        own_store_snippet: Some("Check it in Redis itself"),
+        own_store_script: Some(include_str!("../../../snippets/lock-key.lua")),
         own_store_advice: "Keep the data in Redis, and write with a script that checks the lock's \
             random value",
         own_store_settings: &[KeywordSetting { key: "lock_value", keyword: "random" }],

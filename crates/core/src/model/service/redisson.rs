@@ -80,7 +80,6 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || Record::machine(|settings| Rules { hooks: &Redisson, ..rules(settings) }),
     vocabulary: Vocabulary {
         ttl: Some("lock timeout"),
-        own_store_snippet: Some("Check it in Redis itself"),
         own_store_advice: "Keep the data in Redis, and write with a script that checks the lock",
         ..Vocabulary::with_token(
             "RFencedLock's counter with appendonly on",

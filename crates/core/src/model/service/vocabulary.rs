@@ -19,8 +19,8 @@ pub(crate) struct Vocabulary {
     pub(crate) token: Option<BestToken>,
     /// The advice to protect data with the system's own check (`lock-key`), if it has one.
     pub(crate) own_store_advice: &'static str,
-    /// The title of the tested snippet for that check on the system's card, if there is one.
-    pub(crate) own_store_snippet: Option<&'static str>,
+    /// A Lua script that makes the `lock-key` check with any client library.
+    pub(crate) own_store_script: Option<&'static str>,
     /// The service settings that make the system's own check reliable.
     pub(crate) own_store_settings: &'static [KeywordSetting],
     /// The service settings that keep clients' clocks out of the expiry.
@@ -50,15 +50,6 @@ pub(crate) struct KeywordSetting {
 }
 
 impl Vocabulary {
-    /// The snippet that prepares a grant for the system's own check, on the cards that need one.
-    pub(crate) const TAKE_LOCK_SNIPPET: &str = "Take the lock";
-    /// The snippet that gets the token, on the card of every system that has good ones.
-    pub(crate) const GET_TOKEN_SNIPPET: &str = "Get the token";
-    /// The snippet that compares tokens, on the same cards.
-    pub(crate) const CHECK_TOKEN_SNIPPET: &str = "Check it in a database";
-    /// The snippet that detects duplicates, which is on every card.
-    pub(crate) const CHECK_KEY_SNIPPET: &str = "Without tokens: an idempotency key";
-
     /// The textbook vocabulary.
     pub(crate) const DEFAULT: Self = Self {
         ttl: Some("TTL"),
@@ -69,7 +60,7 @@ impl Vocabulary {
         can_check: true,
         token: Some(BestToken { name: None, settings: &[] }),
         own_store_advice: "Keep the data in the lock service's own store",
-        own_store_snippet: None,
+        own_store_script: None,
         own_store_settings: &[],
         server_clock_settings: &[],
         version: "version",

@@ -128,7 +128,6 @@ pub(super) const DESCRIPTION: Description = Description {
     machine: || Sessions::machine(rules),
     vocabulary: Vocabulary {
         ttl: Some("session timeout"),
-        own_store_snippet: Some("Check it in ZooKeeper itself"),
         own_store_advice: "Keep the data in ZooKeeper, and check the lock node in the same multi",
         ..Vocabulary::with_token(
             "the lock node's czxid",

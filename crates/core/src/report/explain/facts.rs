@@ -213,6 +213,10 @@ impl<'a> Facts<'a> {
     fn passing_reason(&self, check: Check, operation: &Operation) -> String {
         let noun = self.token_noun();
         match (check, operation.token) {
+            // A token check would stop only a stale write.
+            (Check::None | Check::External, _) if !operation.stale => {
+                "it checks nothing".to_owned()
+            }
             (Check::None, _) => format!("it does not check {noun}s"),
             (Check::External, _) => "it cannot check tokens".to_owned(),
             (Check::TokenEqual, Some(token)) => {
@@ -235,7 +239,7 @@ impl<'a> Facts<'a> {
                     None => "the write had no idempotency key".to_owned(),
                 }
             }
-            (Check::IdempotencyKey, _) => "it checks idempotency keys, not tokens".to_owned(),
+            (Check::IdempotencyKey, _) => "it checks only idempotency keys".to_owned(),
             (Check::LockKey, _) if self.run_info.checks_epoch => {
                 "no successor had raised the epoch yet".to_owned()
             }

@@ -316,24 +316,21 @@ impl FindingFormatter<'_> {
     fn unavailability(&self, finding: &RawFinding) -> String {
         let span = self.time_range(finding);
         let waiters = self.facts.names(finding.clients);
-        let ttl = self.facts.config.ttl.map_or(String::new(), |ttl| {
-            format!(", longer than one TTL ({}),", describe::duration(ttl))
-        });
         match self.facts.wait_cause(finding) {
-            WaitCause::Holder => format!(
-                "nobody could work under the lock {span}{ttl} while {waiters} waited for it"
-            ),
+            WaitCause::Holder => {
+                format!("nobody could work under the lock {span}, while {waiters} waited for it")
+            }
             WaitCause::WaiterPaused(client) => {
                 let name = self.facts.name(client);
                 let subject = if waiters == name { "it" } else { name };
-                format!("{waiters} waited for the lock {span}{ttl} because {subject} was paused")
+                format!("{waiters} waited for the lock {span}, and {subject} was paused meanwhile")
             }
             WaitCause::OpenTransaction(client) => {
                 let name = self.facts.name(client);
                 format!("{name}'s uncommitted lock request blocked {waiters} {span}")
             }
             WaitCause::NotGranted => {
-                format!("nobody held the lock {span}{ttl} while {waiters} waited for it")
+                format!("nobody held the lock {span}, while {waiters} waited for it")
             }
         }
     }

@@ -4,6 +4,7 @@ use std::marker::PhantomData;
 
 use schemars::json_schema;
 use serde::de::{DeserializeSeed as _, Error as _, MapAccess};
+use serde::ser::SerializeMap as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
@@ -21,10 +22,14 @@ struct Object(Library);
 impl Serialize for Library {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let name = SettingValue::Keyword(&self.preset.name);
-        if self.entries().next().is_none() {
+        if self.entries().next().is_none() && self.ignored.is_empty() {
             return name.serialize(serializer);
         }
-        serializer.collect_map([("name", name)].into_iter().chain(self.entries()))
+        let mut map = serializer.serialize_map(None)?;
+        map.serialize_entry("name", &name)?;
+        self.entries().try_for_each(|(name, value)| map.serialize_entry(name, &value))?;
+        self.ignored.iter().try_for_each(|(name, text)| map.serialize_entry(name, text))?;
+        map.end()
     }
 }
 

@@ -4,11 +4,13 @@
 //! general settings have a `key`, such as `renew_deadline`. The preset's formulas compute the
 //! general settings from the library's own.
 
+use std::collections::BTreeMap;
 use std::fmt;
 use std::sync::{Arc, OnceLock};
 
 use super::{Preset, PresetRule, formula};
 use crate::codec::unknown;
+use crate::scenario::preset::letters;
 use crate::sim::protocol::{LeaseOverrides, Ttl};
 use crate::sim::setting::{Setting, SettingKind, SettingType as _, SettingValue};
 use crate::sim::time::{Duration, HORIZON};
@@ -30,6 +32,8 @@ pub struct Library {
     pub preset: &'static Preset,
     /// The value of each of the preset's settings. `None` selects the default.
     values: Vec<Option<SettingValue>>,
+    /// The text of each setting that the scenario gives, but that is not simulated.
+    pub ignored: BTreeMap<&'static str, String>,
     /// The formulas that apply to `values`, evaluated on first use. Clones share them, because an
     /// analysis copies a scenario for each of its experiments.
     formulas: Arc<OnceLock<Vec<Formula>>>,
@@ -37,7 +41,7 @@ pub struct Library {
 
 impl PartialEq for Library {
     fn eq(&self, other: &Self) -> bool {
-        self.preset == other.preset && self.values == other.values
+        self.preset == other.preset && self.values == other.values && self.ignored == other.ignored
     }
 }
 
@@ -53,7 +57,12 @@ impl fmt::Debug for Library {
 impl Library {
     /// Creates a library with its default settings.
     pub fn new(preset: &'static Preset) -> Self {
-        Self { preset, values: vec![None; preset.settings.len()], formulas: Arc::default() }
+        Self {
+            preset,
+            values: vec![None; preset.settings.len()],
+            ignored: BTreeMap::new(),
+            formulas: Arc::default(),
+        }
     }
 
     /// Sets a setting from text such as `15s`. A bare number is in the library's own unit, and
@@ -65,6 +74,11 @@ impl Library {
     /// later, when the scenario is validated.
     pub fn set(&mut self, name: &str, text: &str) -> Result<(), String> {
         let Some(setting) = self.preset.find_setting(name) else {
+            let mut ignored = self.preset.ignored_settings.iter();
+            if let Some(name) = ignored.find(|other| letters(other) == letters(name)) {
+                self.ignored.insert(name, text.to_owned());
+                return Ok(());
+            }
             let settings = self.preset.settings.iter();
             let names: Vec<_> = settings.map(|setting| setting.name.as_str()).collect();
             return Err(unknown(name, "setting", &names));

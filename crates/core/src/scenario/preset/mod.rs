@@ -55,6 +55,8 @@ pub struct Preset {
     pub summary: String,
     /// The behavior of the library that the preset leaves out.
     pub not_modeled: String,
+    /// Real settings of the library that are not simulated. They are accepted with a warning.
+    pub ignored_settings: Vec<String>,
     /// The library's settings.
     #[doc(hidden)]
     pub settings: Vec<PresetSetting>,
@@ -103,10 +105,6 @@ pub struct PresetRemedy {
     pub note: Option<String>,
     /// A sentence on a risk that comes with the values in `sets`.
     pub risk: Option<String>,
-    /// The titles of the tested snippets on the lock service's card, unless they are the usual
-    /// ones.
-    #[serde(default)]
-    pub snippets: Vec<String>,
     /// The reason that the remedy is impossible with this library, in full sentences.
     pub limit: Option<String>,
 }

@@ -6,6 +6,8 @@
 //! {{FORMULA as s}}     a duration in seconds: 1.5
 //! {{FORMULA as go}}    a duration in Go: 1500 * time.Millisecond
 //! {{if COMPARISON}}    on a line of its own, omits the lines up to {{end}} unless it holds
+//! {{if check is A or B}}  the same, unless the target makes one of these checks
+//! {{else}}             on a line of its own, starts the lines for the opposite case
 //! ```
 //!
 //! Users cannot write templates, so a malformed template is a bug and panics.
@@ -13,6 +15,8 @@
 use serde::{Deserialize, Serialize};
 
 use super::{Library, formula};
+use crate::model::resource::Check;
+use crate::sim::setting::Keyword as _;
 use crate::sim::setting::SettingValue;
 use crate::sim::time::Duration;
 
@@ -48,24 +52,33 @@ impl CodeBlock {
 }
 
 impl Library {
-    /// Returns the library's own configuration with these settings, one block for each file.
-    pub fn configuration(&self) -> Vec<CodeBlock> {
+    /// Returns the library's own configuration with these settings, one block for each file. It includes
+    /// the library's part in the target's `checks`, such as getting a token.
+    pub fn configuration(&self, checks: &[Check]) -> Vec<CodeBlock> {
         let blocks = self.preset.templates.iter().map(|template| CodeBlock {
             title: template.title.clone(),
             language: template.language.clone(),
-            code: self.render(&template.lines),
+            code: self.render(&template.lines, checks),
         });
         blocks.filter(|block| !block.code.is_empty()).collect()
     }
 
-    fn render(&self, lines: &'static [String]) -> String {
+    fn render(&self, lines: &'static [String], checks: &[Check]) -> String {
         let mut rendered = Vec::new();
         // Whether the condition of each open block holds.
         let mut conditions = Vec::new();
         for line in lines {
             let condition = line.strip_prefix("{{if ").and_then(|rest| rest.strip_suffix("}}"));
             if let Some(comparison) = condition {
-                conditions.push(self.holds(comparison));
+                conditions.push(match comparison.strip_prefix("check is ") {
+                    Some(names) => names.split(" or ").any(|name| {
+                        checks.contains(&Check::from_keyword(name).expect("a known check"))
+                    }),
+                    None => self.holds(comparison),
+                });
+            } else if line == "{{else}}" {
+                let holds = conditions.last_mut().expect("a block is open");
+                *holds = !*holds;
             } else if line == "{{end}}" {
                 conditions.pop().expect("a block is open");
             } else if conditions.iter().all(|holds| *holds) {
@@ -129,6 +142,6 @@ mod tests {
             "{{sleep as s}}",
         ];
         let lines = Vec::from(lines.map(str::to_owned)).leak();
-        assert_eq!(library.render(lines), "1.5, 1500, 3 * time.Second, random\n0.1");
+        assert_eq!(library.render(lines, &[]), "1.5, 1500, 3 * time.Second, random\n0.1");
     }
 }

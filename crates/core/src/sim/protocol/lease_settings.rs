@@ -187,6 +187,9 @@ lease_settings! {
         renewal_timeout: Option<Duration> = None, SettingKind::POSITIVE_OR_NEVER;
         /// The time without a response after which the client stops renewing, or `never`
         renewal_window: Option<Duration> = None, SettingKind::POSITIVE_OR_NEVER;
+        /// The time after the last response from which the client considers its lease lost instead
+        /// of sending a renewal, or `never`
+        renewal_cutoff: Option<Duration> = None, SettingKind::POSITIVE_OR_NEVER;
         /// The transport to the lock service. A partition loses `datagram` messages. With `tcp`,
         /// messages are retransmitted until the request times out. With `persistent-tcp`, later
         /// messages also wait for the retransmission, until `doubt_timeout` or `reconnect_timeout`

@@ -103,7 +103,13 @@ impl Pair<'_> {
         let caveat = if usage.makes_single_attempts || usage.patience == Some(Duration::ZERO) {
             Some(Caveat::AttemptEvery(self.slowest_retry()))
         } else {
-            usage.patience.map(|_| Caveat::PersistentWaiter)
+            usage.patience.map(|patience| {
+                if patience < time {
+                    Caveat::WaiterGivesUp(patience)
+                } else {
+                    Caveat::PersistentWaiter
+                }
+            })
         };
         Explanation { caveats: Vec::from_iter(caveat), ..reason.into() }
     }
@@ -215,6 +221,7 @@ impl Pair<'_> {
                 Timeout::RenewDeadline => self.lease.deadline.renew_deadline,
                 Timeout::Doubt => self.lease.deadline.doubt_timeout,
                 Timeout::RenewalWindow => self.lease.retry.renewal_window,
+                Timeout::RenewalCutoff => self.lease.retry.renewal_cutoff,
             }?;
             let original = lost_at(schedule)??;
             // A library may reject the larger change, and a retry interval may hide the smaller.

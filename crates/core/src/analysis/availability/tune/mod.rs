@@ -163,7 +163,10 @@ impl Need {
     }
 
     fn is_met_by(self, figures: &Availability) -> bool {
-        self.metric.is_met(figures.value(self.metric), self.time)
+        figures
+            .figures
+            .iter()
+            .any(|figure| figure.metric == self.metric && figure.reaches(self.time))
     }
 }
 
@@ -305,7 +308,7 @@ impl Tuner<'_> {
                 Some(design) => design.figure(need.metric),
                 None => before.clone(),
             };
-            if need.metric.is_met(best.value, need.time) {
+            if best.reaches(need.time) {
                 reachable.push(need);
                 continue;
             }

@@ -189,9 +189,12 @@ impl Knob {
             }
 
             // Only a setting that is explicit, and is not "never", has a duration to scale.
-            for setting in
-                [&mut lease.renew_deadline, &mut lease.renewal_window, &mut lease.doubt_timeout]
-            {
+            for setting in [
+                &mut lease.renew_deadline,
+                &mut lease.renewal_window,
+                &mut lease.renewal_cutoff,
+                &mut lease.doubt_timeout,
+            ] {
                 if let Some(Some(duration)) = setting {
                     scale(duration);
                 }

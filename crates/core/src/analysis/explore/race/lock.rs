@@ -204,10 +204,12 @@ impl Races {
     /// Returns the keywords of the token-resetting faults that the races may inject. An access that
     /// has another gap needs none.
     fn token_resets(&self, access: &Access) -> Vec<&'static str> {
-        let Some(service) = self.original.plan.coordinator.lock() else { return Vec::new() };
-        if !matches!(access.cover, Ok(_) | Err(Gap::TokensReset(_))) {
+        let has_lock_service = self.original.plan.coordinator.lock().is_some();
+        if !has_lock_service || !matches!(access.cover, Ok(_) | Err(Gap::TokensReset(_))) {
             return Vec::new();
         }
+        // An unmet precondition can make a fault ordinary.
+        let service = self.base_scenario().service.resolved();
         let allowed = service.system.faults().filter(|fault| {
             let is_ordinary_reset = fault.resets_tokens() && service.is_ordinary(fault);
             is_ordinary_reset || self.breaches.contains(&Breach::ServiceFault(fault.keyword))

@@ -44,6 +44,8 @@ pub(crate) enum Role {
     Handover,
     /// Ends an outage in the scenario's own run.
     Availability,
+    /// Lets a job finish that another change would cut short.
+    Completion,
 }
 
 /// Returns a change to the user's own code or storage.
@@ -133,6 +135,14 @@ pub(super) const LOCK: &[Candidate] = &[
     library("retry-sooner", Role::Availability, outage::retry_sooner),
     library("longer-timeout", Role::Availability, outage::longer_timeout),
     library("retry", Role::Availability, outage::retry_requests),
+    library("longer-work-limit", Role::Completion, lock::longer_work_limit)
+        .labeled("more time between polls"),
+    library("longer-ttl", Role::Completion, lock::longer_ttl).labeled("a longer {ttl}"),
+    library("renew", Role::Completion, lock::renew).labeled("renewals"),
+    library("renew-more-often", Role::Completion, lock::renew_sooner).labeled("more renewals"),
+    library("wait-longer", Role::Completion, lock::wait_longer).labeled("a longer wait"),
+    own("wait-for-lock", Role::Completion, lock::wait_for_lock).labeled("a wait for the lock"),
+    own("redo-rejected", Role::Completion, guard::redo_rejected).labeled("a retry"),
 ];
 
 /// Changes to a design with a Raft group.

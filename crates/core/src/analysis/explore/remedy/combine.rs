@@ -35,6 +35,36 @@ impl Proposal {
         let label = format!("“{title}”");
         Self { id, title, label, note: None, scenario }
     }
+
+    /// Returns this proposal together with each change that may help its jobs to finish, unless that
+    /// change costs it its protection.
+    pub(crate) fn completions(&self) -> Vec<Self> {
+        let Ok(compiled) = compile(&self.scenario) else { return Vec::new() };
+        let planner = Planner {
+            scenario: &self.scenario,
+            resources: vec![0],
+            ttl: compiled.plan.ttl,
+            is_blocked: false,
+            fault_length: Duration::ZERO,
+        };
+        let protects = is_covered(&self.scenario);
+        // A second way to keep the lease would make the first pointless.
+        let is_redundant = |id| {
+            id == self.id || [id, self.id].iter().all(|id| catalog::has_role(id, Role::Mitigation))
+        };
+        let changes = planner.single_changes(&[Role::Completion]).into_iter();
+        changes
+            .filter(|change| {
+                !is_redundant(change.id) && (!protects || is_covered(&change.scenario))
+            })
+            .map(|change| Self {
+                title: format!("{}. {}", self.title, change.title),
+                label: format!("{} with {}", self.label, change.label),
+                scenario: change.scenario,
+                ..self.clone()
+            })
+            .collect()
+    }
 }
 
 /// The wording of a change that was applied.
@@ -84,7 +114,7 @@ pub(crate) struct Planner<'a> {
     pub(super) ttl: Option<Duration>,
     /// Whether a client makes no progress even without faults.
     pub(super) is_blocked: bool,
-    /// The longest fault that a longer lease should outlast, or zero.
+    /// The longest fault that a longer lease or wait should outlast, or zero.
     pub(super) fault_length: Duration,
 }
 

@@ -25,7 +25,7 @@ pub(super) struct Editor<'a> {
     pub(super) ttl: Option<Duration>,
     /// Whether a client makes no progress even without faults.
     pub(super) is_blocked: bool,
-    /// The longest fault that a longer lease should outlast, or zero.
+    /// The longest fault that a longer lease or wait should outlast, or zero.
     pub(super) fault_length: Duration,
     /// The setting whose new value the remedy's title already states, if any.
     pub(super) stated_setting: Option<&'static str>,

@@ -16,7 +16,7 @@ use crate::analysis::explore::remedy::editor::{
 use crate::model::client::{Else, TokenChoice};
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::Vocabulary;
-use crate::scenario::{Action, FenceOn, Resource, Scenario, ServedBy, Step, Write};
+use crate::scenario::{Action, FenceOn, Resource, Scenario, ServedBy, Step, Write, WriteElse};
 use crate::trace::describe::leading_name;
 
 /// Describes what a check makes a resource do, or returns `None` if it offers no protection.
@@ -294,6 +294,16 @@ fn unroll_writes(steps: &[Step], target: &Target) -> Option<Vec<Step>> {
         }
     }
     Some(unrolled)
+}
+
+/// Makes a client read and write again when a version check rejects its write.
+pub(super) fn redo_rejected(editor: &mut Editor<'_>) -> Option<String> {
+    let has_version = checks(editor.resource()?).contains(&Check::Version);
+    let mut changed = false;
+    for write in editor.writes() {
+        changed |= write.on_failure.replace(WriteElse::Again) != Some(WriteElse::Again);
+    }
+    (has_version && changed).then(|| "After a rejection, read and write again".to_owned())
 }
 
 /// Removes the limit on how long the resource remembers idempotency keys.

@@ -52,18 +52,16 @@ pub(super) fn add_ttl(editor: &mut Editor<'_>) -> Option<String> {
     editor.vocabulary().ttl?;
     let job_with_margin = editor.scenario.longest_job().times(2);
     let system_ttl = editor.scenario.service.system.ttl.duration();
-    let ttl = match system_ttl {
-        Some(ttl) => choose_ttl(&editor.scenario.service, ttl.max(job_with_margin))?,
-        None => USUAL_TTL,
-    };
+    let ttl =
+        choose_ttl(&editor.scenario.service, system_ttl.unwrap_or(USUAL_TTL).max(job_with_margin))?;
     editor.scenario.set_ttl(Ttl::After(ttl));
     editor.ttl = Some(ttl);
 
     let name = editor.state_ttl_name();
     let title = format!("Let the lock expire: set {name} to {}", short_duration(ttl));
-    // The clients of a lock that normally has no TTL must learn to renew it.
-    let needs_renewal = system_ttl.is_none() || ttl < job_with_margin;
-    if needs_renewal && let Some(renewal) = renew_often_enough(editor) {
+    if ttl < job_with_margin
+        && let Some(renewal) = renew_often_enough(editor)
+    {
         return Some(format!("{title}. {renewal}"));
     }
     Some(title)
@@ -100,7 +98,7 @@ pub(super) fn wait_longer(editor: &mut Editor<'_>) -> Option<String> {
     // A waiter that times the lease itself must also outlast that of a dead holder.
     let times_lease = editor.scenario.service.features().has_client_side_expiry;
     let watch_time = editor.ttl.filter(|_| times_lease).unwrap_or_default();
-    let needed = editor.scenario.longest_job().max(watch_time);
+    let needed = editor.scenario.longest_job().max(watch_time).max(editor.fault_length);
     let patience = needed.times(2);
     let mut shortest_wait = patience;
     let mut changed = false;

@@ -13,11 +13,15 @@ mod patch;
 mod raft;
 mod safeguard;
 
+use std::collections::BTreeSet;
+
+use super::harness::Harness;
 use crate::analysis::explore::progress::find_blocked;
 use crate::analysis::explore::search::{Baseline, Search};
 use crate::analysis::explore::{Explorer, Options, Safety, SearchTask, without_faults};
 use crate::analysis::guarantee::store_caveat;
 use crate::scenario::Scenario;
+use crate::sim::protocol::Outcome;
 use crate::sim::time::Duration;
 use crate::trace::describe::capitalized;
 
@@ -39,6 +43,20 @@ pub(crate) fn design_of(scenario: &Scenario) -> Scenario {
     let depends_on_faults =
         design != *scenario && combine::is_covered(&design) && !combine::is_covered(scenario);
     if depends_on_faults { scenario.clone() } else { design }
+}
+
+/// Returns the number of writes that succeed without harm when every client has time to finish.
+pub(crate) fn finished_work(scenario: &Scenario) -> usize {
+    let Ok(harness) = Harness::new(scenario.clone()) else { return 0 };
+    let report = harness.plan.run().report;
+    let writes = report.history.writes.iter();
+    let good = writes
+        .filter(|write| write.outcome != Outcome::Rejected && report.harm(write.record).is_none());
+    // A queue's workers all run the same job.
+    let has_own_job = !scenario.service.is_job_queue();
+    let distinct: BTreeSet<_> =
+        good.map(|write| (has_own_job.then_some(write.client), write.n)).collect();
+    distinct.len()
 }
 
 impl Explorer {
@@ -157,6 +175,9 @@ impl Trial {
 impl SearchTask for Trial {
     fn step(&mut self, records: u64) {
         self.search.step(records);
+        if self.search.is_done() {
+            self.search.find_shortest();
+        }
     }
 
     fn is_done(&self) -> bool {

@@ -101,6 +101,7 @@ impl Retries {
             retry_backoff: _,
             renewal_timeout: _,
             renewal_window: _,
+            renewal_cutoff: _,
             transport: _,
             reconnect_timeout: _,
         } = retry;

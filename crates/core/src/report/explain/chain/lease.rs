@@ -4,6 +4,8 @@
 //! client thinks that it holds the lease. Trouble starts when the belief outlasts the grant. A
 //! *suffix* is appended to the link about the grant's end, and says why the client carried on.
 
+use std::collections::BTreeSet;
+
 use crate::check::RawFinding;
 use crate::report::explain::chain::Priority::{self, Essential, Helpful, Optional};
 use crate::report::explain::chain::{Chain, Facts, MAX_LINKS, Pause};
@@ -12,6 +14,7 @@ use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::{
     GrantEnd, LossSignal, Note, Outcome, Payload, ReleaseChecks, RenewalMode, RequestKind,
 };
+use crate::sim::time::Duration;
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::history::{Belief, Grant, GrantEnding, Operation};
 use crate::trace::{RecordKind, describe};
@@ -50,11 +53,14 @@ impl<'a> Chain<'a> {
         let resource = facts.name(first.resource);
         let name = facts.name(first.client);
         let token = facts.with_token(first);
-        let write = match 1 + writes.count() {
+        let other_steps: BTreeSet<_> =
+            writes.map(|write| write.n).filter(|n| *n != first.n).collect();
+        let write = match 1 + other_steps.len() {
             1 => format!("{name}'s write"),
             count => format!("the first of {name}'s {count} writes"),
         };
-        let clause = format!("{resource} accepted {write}{token}; {name} held the lease");
+        let held = if first.late { "no longer held" } else { "held" };
+        let clause = format!("{resource} accepted {write}{token}; {name} {held} the lease");
         self.add(Helpful, first.record, clause);
     }
 
@@ -160,9 +166,13 @@ impl<'a> Chain<'a> {
         // A takeover ends this grant at the instant at which the next one starts.
         let next = facts.history.grants.get(grant.id.index() + 1).filter(|next| next.at == at);
         let successor = next.map_or("another client", |next| facts.name(next.client));
+        // Times are shown to a tenth of a second, so a longer delay would put the sending at the wrong time.
+        let request = facts.trace.originating_request(facts.trace.get(record));
+        let is_held_up = request.is_some_and(|sent| at.since(sent.at) > Duration::from_millis(100));
         let clause = match cause {
             _ if let Some(clause) = facts.describe_foreign_release(grant) => clause,
             GrantEnd::Expiry => format!("{name}'s lease expired"),
+            GrantEnd::Release if is_held_up => format!("{name}'s release took effect"),
             GrantEnd::Release => format!("{name} released the lease"),
             GrantEnd::WorkLimit => {
                 format!(

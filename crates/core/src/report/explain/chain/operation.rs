@@ -197,14 +197,16 @@ impl Chain<'_> {
             (_, Some(LostUpdate)) => {
                 format!("{accepted}, because {reason}; the update in between was lost")
             }
-            (_, Some(DuplicateEffect)) if operation.addition.is_some() => {
-                format!("{accepted} too, because {reason}; the amount was added a second time")
-            }
             (_, Some(DuplicateEffect)) => {
                 // Only an idempotency key can stop a duplicate, so other checks go unmentioned.
                 let checks_keys = facts.run_info.checks_keys(operation.resource);
                 let reason = if checks_keys { &reason } else { "it does not detect duplicates" };
-                format!("{accepted} too, because {reason}: the same effect happened again")
+                let result = if operation.addition.is_some() {
+                    "the amount was added a second time"
+                } else {
+                    "the same effect happened again"
+                };
+                format!("{accepted} too, because {reason}: {result}")
             }
             (Outcome::Accepted, _) => format!("{accepted}, because {reason}"),
             (Outcome::Rejected, _) => {

@@ -183,8 +183,8 @@ impl<'a> LeaseUsage<'a> {
             "renewal_mode" | "deadline_clock" if self.features.has_client_side_expiry => None,
             // This setting also decides whether a late response to a renewal counts.
             "counted_from" if self.renews() && self.lease.retry.renewal_timeout.is_some() => None,
-            "after_loss" | "renewal_mode" | "renewal_timeout" | "renewal_window" | "renewed_by"
-            | "renews_until" | "on_denied_renewal"
+            "after_loss" | "renewal_mode" | "renewal_timeout" | "renewal_window"
+            | "renewal_cutoff" | "renewed_by" | "renews_until" | "on_denied_renewal"
                 if !self.renews() =>
             {
                 Some(NEVER_RENEWS)

@@ -126,6 +126,9 @@ impl Compiler<'_> {
                 || clients.iter().all(|client| client.lease.get(key).is_some())
         };
 
+        for name in library.ignored.keys() {
+            self.warn_at(path.key(name), "is not simulated, so the results leave it out");
+        }
         for (name, value) in library.entries() {
             let keys = library.keys_depending_on(name);
             if keys.is_empty() {

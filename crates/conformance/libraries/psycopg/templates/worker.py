@@ -1,0 +1,38 @@
+"""Adds 1 to a counter. See "Real pauses" in the libraries' README."""
+
+import os
+import signal
+import sys
+
+import psycopg
+
+conninfo = f"postgresql://postgres@{sys.argv[1]}"
+is_done = False
+
+
+def reach(point):
+    if point == os.environ["STOP_AT"]:
+        os.environ["STOP_AT"] = ""
+        print(os.getpid(), flush=True)
+        signal.raise_signal(signal.SIGSTOP)
+
+
+def execute(name, *values):
+    # A raw cursor takes parameters such as $1.
+    with psycopg.connect(os.environ["DATABASE"], autocommit=True, cursor_factory=psycopg.RawCursor) as db:
+        cursor = db.execute(os.environ[name], ["example", *values])
+        return cursor.fetchone() if name == "READ" else cursor.rowcount
+
+
+def run_job(conn, *token):
+    global is_done
+    reach("before-read")
+    row = execute("READ", *token)
+    reach("before-write")
+    is_done = row and execute("WRITE", str(int(row[0]) + 1), *token)
+    reach("after-write")
+
+
+while not is_done:
+    # template: Take the lock
+    pass

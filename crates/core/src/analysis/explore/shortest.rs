@@ -1,0 +1,188 @@
+//! Finds the shortest pause, or delay of a write, that does harm.
+//!
+//! The main search keeps the clients' start times, so its fault must last until the rival happens to
+//! arrive. A report's reader takes that length for a threshold. This search lets the fault start at
+//! the worst moment, such as just before a renewal, and lets a rival arrive as the lease runs out.
+
+use super::counterexample::Counterexample;
+use super::harness::Harness;
+use super::moves::{Move, Start};
+use super::runner::Runner;
+use super::search::{Baseline, Search};
+use super::staging::{Instance, with_lineup};
+use crate::Run;
+use crate::sim::id::ProcessId;
+use crate::sim::protocol::{MessageName, RequestKind};
+use crate::sim::time::{Duration, Instant};
+
+/// The holder's place in every lineup.
+const HOLDER: ProcessId = ProcessId(0);
+
+const MILLISECOND: Duration = Duration::from_millis(1);
+
+/// The number of records to simulate for one design.
+const MAX_RECORDS: u64 = 400_000;
+
+impl Search {
+    /// Looks for a shorter version of the nearest counterexample, if that is one pause or one late write.
+    pub(super) fn find_shortest(&mut self) {
+        let Some(nearest) = &self.stats.nearest else { return };
+        let [fault] = nearest.moves[..] else { return };
+        let late_write = match fault {
+            Move::Pause { .. } => None,
+            Move::Delay { message, .. } if message.kind == RequestKind::Write => Some(message),
+            _ => return,
+        };
+        let design = &self.original().scenario;
+        if self.has_faults() || design.group.is_some() {
+            return;
+        }
+
+        let mut shortener = Shortener {
+            search: self,
+            runner: Runner::new(&self.guarantee, &[]),
+            late_write,
+            length: fault.magnitude(),
+            best: None,
+        };
+        for holder in 0..design.clients.len() {
+            shortener.try_holder(holder);
+        }
+        self.shortest = shortener.best;
+    }
+}
+
+struct Shortener<'a> {
+    search: &'a Search,
+    runner: Runner,
+    /// The write to delay, or `None` to try pauses.
+    late_write: Option<MessageName>,
+    /// The length of the shortest harmful fault so far.
+    length: Duration,
+    best: Option<Counterexample>,
+}
+
+impl Shortener<'_> {
+    fn is_done(&self) -> bool {
+        self.length <= MILLISECOND || self.runner.record_count >= MAX_RECORDS
+    }
+
+    fn stage(&self, lineup: &[Instance]) -> Option<Harness> {
+        Harness::new(with_lineup(&self.search.original().scenario, lineup)).ok()
+    }
+
+    fn run(&mut self, harness: &mut Harness, moves: &[Move]) -> Run {
+        harness.apply(moves);
+        let run = harness.plan.clone().run();
+        self.runner.record_count += run.trace.records.len() as u64;
+        run
+    }
+
+    /// Tries the client at index `holder` against each of the others.
+    fn try_holder(&mut self, holder: usize) {
+        let design = &self.search.original().scenario;
+        let first = Instance::new(holder, Instant::ZERO);
+        let Some(mut alone) = self.stage(&[first]).filter(|_| !self.is_done()) else { return };
+        let faults = match self.late_write {
+            Some(message) => vec![Move::Delay {
+                message: MessageName { client: HOLDER, ..message },
+                by: self.length,
+            }],
+            None => worst_pauses(&self.run(&mut alone, &[]), design.service.is_job_queue()),
+        };
+
+        // A lone client competes with another instance of itself.
+        let rivals =
+            (0..design.clients.len()).filter(|rival| *rival != holder || design.clients.len() == 1);
+        for fault in faults {
+            let disturbed = self.run(&mut alone, &[fault.with_duration(self.length.micros())]);
+            for arrival in self.arrivals(&disturbed) {
+                for rival in rivals.clone() {
+                    if self.is_done() {
+                        return;
+                    }
+                    if let Some(harness) = self.stage(&[first, Instance::new(rival, arrival)]) {
+                        self.try_fault(harness, fault);
+                    }
+                }
+            }
+        }
+    }
+
+    /// Returns the best times for a rival to ask for the lock that the holder has in `run`.
+    fn arrivals(&self, run: &Run) -> Vec<Instant> {
+        let Some(grant) = run.report.history.grants.first() else { return Vec::new() };
+        let history = &run.report.history;
+        let features = self.search.original().scenario.service.features();
+        let lock_delay = features.capped_setting.map_or(Duration::ZERO, |capped| capped.effective);
+
+        // Some leases can be renewed after their expiry, so what counts is the last renewal before the pause.
+        let resumed_at = history.pauses.first().map_or(Instant::MAX, |pause| pause.ends_at);
+        let renewals = grant.renewals.iter().map(|renewal| renewal.at);
+        let renewed_at = renewals.filter(|at| *at < resumed_at).max().unwrap_or(grant.at);
+        let expiry = grant.first_expiry.map(|expiry| renewed_at + expiry.since(grant.at));
+        let end = grant.first_period().ended_at();
+
+        let mut arrivals =
+            Vec::from_iter([expiry, end, end.map(|end| end + lock_delay)].into_iter().flatten());
+        // A rival that times the lease itself must watch all of it, and some rivals need no expiry.
+        if features.has_client_side_expiry || features.always_grants || arrivals.is_empty() {
+            arrivals.push(renewed_at);
+        }
+        // A job is done twice if the rival gets it between the write and the acknowledgment.
+        if features.release_completes_job {
+            arrivals.extend(history.writes.first().map(|write| write.decided_at));
+        }
+        arrivals.dedup();
+        arrivals.into_iter().map(|at| at + MILLISECOND).collect()
+    }
+
+    /// Keeps `fault` if a version of it does harm that is noticeably shorter than the best so far.
+    fn try_fault(&mut self, mut harness: Harness, fault: Move) {
+        let moves = [fault.with_duration(self.length.micros() / 100 * 98)];
+        let summary = self.runner.run(&mut harness, &moves);
+        let Some(mut example) = Counterexample::from_run(Baseline::FaultFree, &moves, summary)
+        else {
+            return;
+        };
+        example.remove_unneeded_moves(&mut self.runner, &mut harness);
+        example.shrink(&mut self.runner, &mut harness);
+        if example.replays(&harness) {
+            self.length = example.moves.first().map_or(Duration::ZERO, Move::magnitude);
+            example.staged = Some(Box::new(harness));
+            self.best = Some(example);
+        }
+    }
+}
+
+/// Returns the pauses, without a length, that start at the worst moments of a holder's `calm` run.
+fn worst_pauses(calm: &Run, is_queue: bool) -> Vec<Move> {
+    let history = &calm.report.history;
+    let mut starts = Vec::new();
+
+    // A lease has the least time left just before a renewal. The first one leaves a rival the most
+    // time to overtake the holder, and the last one leaves the holder the least time to notice.
+    if let Some(grant) = history.grants.first() {
+        let last_write = history.writes.last().map_or(Instant::MAX, |write| write.sent_at);
+        let last = grant.renewals.iter().rfind(|renewal| renewal.at <= last_write);
+        for renewal in grant.renewals.first().into_iter().chain(last) {
+            let request = calm.trace.originating_request(calm.trace.get(renewal.record));
+            starts.push(Start::At(request.map_or(renewal.at, |request| request.at) - MILLISECOND));
+        }
+    }
+
+    // A client cannot notice a pause between two steps.
+    let steps = &history.clients[HOLDER.index()].steps;
+    for write in history.writes.iter().take(3).chain(history.writes.last()) {
+        let started_count = steps.partition_point(|step| Some(step.record) < write.sent_record);
+        if let [.., previous, own] = steps[..started_count] {
+            starts.push(Start::After(previous.step));
+            starts.extend(is_queue.then_some(Start::After(own.step)));
+        }
+    }
+    starts.dedup();
+    starts
+        .into_iter()
+        .map(|start| Move::Pause { process: HOLDER, start, duration: Duration::ZERO })
+        .collect()
+}
