@@ -252,7 +252,10 @@ fn assert_notes_agree(app: &App, index: usize) {
 
     for ((line, note), expected) in lines.iter().zip(app.line_notes(index)).zip(expected) {
         // A Raft group's own register records no decisions.
-        let is_stored = matches!(line.action, Action::Write(write) if app.scenario().resource_written_by(write).is_some());
+        let is_stored = match line.action {
+            Action::Write(write) => app.scenario().resource_written_by(write).is_some(),
+            _ => false,
+        };
         let words: &[_] =
             if is_stored { &["accepted", "rejected", "skipped"] } else { &["passed", "failed"] };
         let events = note.events.iter().map(|event| event.trim_end_matches(" late"));

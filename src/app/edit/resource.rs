@@ -9,15 +9,15 @@ use crate::app::edit::program::{self, outline};
 use crate::app::edit::{EditError, not_found};
 
 keyword_enums! {
-/// The kind of data in a resource.
-pub enum Contents {
-/// A number to which each write adds.
-Balance = "balance",
-/// Values that are stored as they are.
-Text = "text",
-/// Effects that must happen only once.
-Charges = "charges",
-}
+    /// The kind of data in a resource.
+    pub enum Contents {
+        /// A number to which each write adds.
+        Balance = "balance",
+        /// Values that are stored as they are.
+        Text = "text",
+        /// Effects that must happen only once.
+        Charges = "charges",
+    }
 }
 
 impl Contents {

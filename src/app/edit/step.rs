@@ -26,25 +26,25 @@ pub(crate) enum ClientEdit {
 }
 
 keyword_enums! {
-/// A kind of step that can be added.
-pub enum NewStep {
-/// Asks the lock service whether the lease is still held.
-Check = "check",
-/// Asks the client's own clock or state.
-LocalCheck = "local-check",
-/// Reads the resource.
-Read = "read",
-/// Works for a moment and writes, after a read if the write needs one.
-Write = "write",
-/// Computes.
-Work = "work",
-/// Sleeps.
-Sleep = "sleep",
-/// Takes the lock.
-Acquire = "acquire",
-/// Gives the lock back.
-Release = "release",
-}
+    /// A kind of step that can be added.
+    pub enum NewStep {
+        /// Asks the lock service whether the lease is still held.
+        Check = "check",
+        /// Asks the client's own clock or state.
+        LocalCheck = "local-check",
+        /// Reads the resource.
+        Read = "read",
+        /// Works for a moment and writes, after a read if the write needs one.
+        Write = "write",
+        /// Computes.
+        Work = "work",
+        /// Sleeps.
+        Sleep = "sleep",
+        /// Takes the lock.
+        Acquire = "acquire",
+        /// Gives the lock back.
+        Release = "release",
+    }
 }
 
 /// A new argument for a step.

@@ -249,8 +249,11 @@ impl Questionnaire {
                 .filter(|once| *once != preset.is_some_and(|preset| preset.tries_once)),
             releases: preset.is_some_and(|preset| preset.keeps_lock)
                 && actions().any(|action| *action == Action::Release),
-            redoes_write: actions().any(|action| matches!(action, Action::Write(write) if write.on_failure == Some(WriteElse::Again))),
-lease_checks: lease_checks.collect(),
+            redoes_write: actions().any(|action| match action {
+                Action::Write(write) => write.on_failure == Some(WriteElse::Again),
+                _ => false,
+            }),
+            lease_checks: lease_checks.collect(),
             target_checks: if checks.len() > 1 { checks } else { Vec::new() },
         };
         let duration = work_duration(holder)?;

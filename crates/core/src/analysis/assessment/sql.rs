@@ -58,15 +58,18 @@ impl Table<'_> {
         let name = &self.name;
         let columns = if self.has_version { "body, version" } else { "body" };
         let mut lines = vec!["-- Use autocommit. $1: the row's ID".to_owned()];
-        match self.token {
-Some(source) => lines.extend([
-format!("-- $2: the token ({source})"),
-"-- This raises the fence, so no earlier holder can write after your read.".to_owned(),
-format!("UPDATE {name} SET fence = $2 WHERE id = $1 AND fence <= $2 RETURNING {columns};"),
-"-- 0 rows: a later holder took over. Take the lock again, for a new token.".to_owned(),
-]),
-None => lines.push(format!("SELECT {columns} FROM {name} WHERE id = $1;")),
-}
+        let Some(source) = self.token else {
+            lines.push(format!("SELECT {columns} FROM {name} WHERE id = $1;"));
+            return lines;
+        };
+
+        let update = format!("UPDATE {name} SET fence = $2 WHERE id = $1 AND fence <= $2");
+        lines.extend([
+            format!("-- $2: the token ({source})"),
+            "-- This raises the fence, so no earlier holder can write after your read.".to_owned(),
+            format!("{update} RETURNING {columns};"),
+            "-- 0 rows: a later holder took over. Take the lock again, for a new token.".to_owned(),
+        ]);
         lines
     }
 

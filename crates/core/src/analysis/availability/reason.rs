@@ -142,18 +142,18 @@ pub struct Lag {
 }
 
 keyword_enums! {
-/// A lease setting after which the holder stops trying.
-#[derive(Serialize, Deserialize)]
-pub enum Timeout {
-/// The time within which a renewal must succeed.
-RenewDeadline = "renew_deadline",
-/// The silence after which the session is in doubt.
-Doubt = "doubt_timeout",
-/// The time for which a renewal is retried.
-RenewalWindow = "renewal_window",
-/// The time after which no renewal is sent.
-RenewalCutoff = "renewal_cutoff",
-}
+    /// A lease setting after which the holder stops trying.
+    #[derive(Serialize, Deserialize)]
+    pub enum Timeout {
+        /// The time within which a renewal must succeed.
+        RenewDeadline = "renew_deadline",
+        /// The silence after which the session is in doubt.
+        Doubt = "doubt_timeout",
+        /// The time for which a renewal is retried.
+        RenewalWindow = "renewal_window",
+        /// The time after which no renewal is sent.
+        RenewalCutoff = "renewal_cutoff",
+    }
 }
 
 /// A way in which an experiment differs from the user's design, or a case that it leaves out.

@@ -336,7 +336,10 @@ impl<'a> Context<'a> {
         }
 
         let mut notes = self.history.clients[grant.client.index()].notes_between(from, to);
-        let step_down = notes.find(|it| matches!(it.note, Note::BeliefEnded { grant: lost, reason: BeliefEnd::Lost(_) } if lost == grant.id));
+        let step_down = notes.find(|it| match it.note {
+            Note::BeliefEnded { grant: lost, reason: BeliefEnd::Lost(_) } => lost == grant.id,
+            _ => false,
+        });
         let is_related = self.incident.process.is_some() || !self.is_harmless;
         self.renewal_in_pause(grant)
             .or_else(|| self.write_timing(grant, next_write.filter(|_| is_related)?))
