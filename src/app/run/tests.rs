@@ -117,7 +117,6 @@ proptest! {
         let has_message = |operation: &&Operation| operation.sent_record.is_some();
         for operation in history.writes.iter().chain(&history.reads).filter(has_message) {
             check_operation_row(&run, operation)?;
-            check_resource_state(&run, operation)?;
         }
 
         // At every step, the holder is the latest grant that still holds.
@@ -169,23 +168,5 @@ fn check_operation_row(run: &Run, operation: &Operation) -> TestCaseResult {
     let noun = if operation.is_write { "write" } else { "read" };
     let text = format!("{verb} {client}’s {noun}");
     prop_assert!(has_row(run, operation.decided_at, operation.resource, &text));
-    Ok(())
-}
-
-/// Checks what the state panel shows for a resource at the instant of one of its operations.
-fn check_resource_state(run: &Run, operation: &Operation) -> TestCaseResult {
-    let history = &run.report.history;
-    let last = history.last_operation_at(operation.resource, operation.decided_at);
-    prop_assert_eq!(last.map(|last| last.decided_at), Some(operation.decided_at));
-
-    // A restart at the same instant can follow the operation and reset the fence.
-    let is_fence_reset = history.faults.iter().any(|occurrence| {
-        let fault = &run.plan.run_info.faults[usize::from(occurrence.fault)];
-        occurrence.process == operation.resource && fault.at == operation.decided_at
-    });
-    if !is_fence_reset {
-        let fence = history.fence_at(operation.resource, operation.decided_at);
-        prop_assert_eq!(fence.map(|fence| fence.highest), last.map(|last| last.highest_after));
-    }
     Ok(())
 }

@@ -76,15 +76,6 @@ fn last_at<T>(list: &[T], at: Instant, time_of: impl Fn(&T) -> Instant) -> Optio
     list[..list.partition_point(|item| time_of(item) <= at)].last()
 }
 
-/// Returns the last of `operations` that `resource` handled by `at`. Reads of a local copy do not
-/// count.
-fn last_handled(operations: &[Operation], resource: ProcessId, at: Instant) -> Option<&Operation> {
-    let decided_count = operations.partition_point(|operation| operation.decided_at <= at);
-    operations[..decided_count]
-        .iter()
-        .rfind(|operation| operation.resource == resource && operation.sent_record.is_some())
-}
-
 impl History {
     /// Returns the lock service's state.
     pub fn service_at(&self, at: Instant) -> ServiceState {
@@ -224,13 +215,6 @@ impl History {
     /// Returns a resource's initial fence and its fence after each change, in chronological order.
     pub fn fences(&self, resource: ProcessId) -> &[Fence] {
         self.resource(resource).map_or(&[], |resource| &resource.fences)
-    }
-
-    /// Returns the last operation that a resource handled.
-    pub fn last_operation_at(&self, resource: ProcessId, at: Instant) -> Option<&Operation> {
-        let write = last_handled(&self.writes, resource, at);
-        let read = last_handled(&self.reads, resource, at);
-        [write, read].into_iter().flatten().max_by_key(|operation| operation.record)
     }
 
     fn resource(&self, process: ProcessId) -> Option<&ResourceHistory> {

@@ -42,8 +42,6 @@ fn only_one_belief_is_correct_at_the_late_write() {
     let fence = history.fence_at(STORAGE, at).expect("it has seen tokens");
     assert_eq!((fence.highest, fence.since), (FencingToken(34), tenths(120)));
     assert_eq!(history.data_at(STORAGE, at), ["by B"]);
-    let last = history.last_operation_at(STORAGE, at).expect("A's write");
-    assert_eq!((last.client, last.outcome), (A, Outcome::Rejected));
 }
 
 #[test]
