@@ -12,7 +12,7 @@ const sharp = createRequire(new URL("../.tools/sharp/", import.meta.url))("sharp
 
 const FILE = "docs/drag.gif";
 const PREVIEW = { file: "www/preview.png", width: 1200, height: 630 };
-const VIEWPORT = { width: 1200, height: 740 };
+const VIEWPORT = { width: 1340, height: 780 };
 
 /** Draws a mouse pointer in the page, because screenshots omit the real pointer. */
 function showPointer() {
@@ -38,9 +38,10 @@ try {
   await idle(page);
   await page.evaluate(showPointer);
 
-  // Leave out the navigation.
-  const header = await page.locator("header.top").boundingBox();
-  const clip = { x: 0, y: header.height, width: PREVIEW.width, height: PREVIEW.height };
+  // Show everything from the headline to the bottom of the code panel, with a small margin.
+  const top = (await page.getByTestId("attack").boundingBox()).y - 8;
+  const panel = await page.getByTestId("code-panel").boundingBox();
+  const clip = { x: 0, y: top, width: VIEWPORT.width, height: panel.y + panel.height + 10 - top };
   const [frames, delay] = [[], []];
   const record = async (milliseconds) => {
     await idle(page);
@@ -79,12 +80,11 @@ try {
   await press("add-check");
   await page.getByTestId("attack").waitFor();
   await record(2500);
-  await page.screenshot({
-    path: PREVIEW.file,
-    clip,
-    scale: "css",
-    style: "#pointer { display: none }",
-  });
+  const still = await page.screenshot({ clip, style: "#pointer { display: none }" });
+  const background = await page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+  await sharp(still)
+    .resize(PREVIEW.width, PREVIEW.height, { fit: "contain", background })
+    .toFile(PREVIEW.file);
 
   await press("attack");
   await record(3000);
