@@ -8,7 +8,7 @@ use crate::check::trace_builder::{
     A, B, PROCESS_PAUSE, SERVICE, STORAGE, TraceBuilder, grant, rejected, write,
 };
 use crate::sim::id::FencingToken;
-use crate::sim::protocol::{GrantEnd, Note, Outcome, Reason};
+use crate::sim::protocol::{GrantEnd, Note, Reason};
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::history::{BeliefPart, ClientStatus, History};
 use crate::trace::{FaultInfo, RecordKind};
