@@ -57,7 +57,7 @@ pub(crate) struct Arguments {
     /// the length of the search.
     #[arg(long)]
     thorough: bool,
-    /// Print a schedule as a scenario: `harm` for the smallest harmful one, the id of an assumption
+    /// Print a schedule as a scenario: `harm` for an easily read harmful one, the id of an assumption
     /// to see it broken, or the name of an availability figure, such as `failover`.
     #[arg(long, value_name = "ID", conflicts_with = "json")]
     why: Option<String>,
@@ -284,7 +284,7 @@ struct ReportJson {
     /// The longest pause or delay that was tried.
     within_us: u64,
     sentence: String,
-    /// The smallest harmful schedule.
+    /// A harmful schedule.
     nearest: Option<Scenario>,
     /// The design changes that were tried, each with a patch that applies it.
     remedies: Vec<Value>,

@@ -66,13 +66,19 @@ pub fn check_report(design: &Scenario) -> Result<(), String> {
     let report = design
         .assess(Options::default().with_moves(1), Detail::Brief)
         .map_err(|errors| errors.to_string())?;
-    let refuted = |claim: &str, scenario| {
+    let refuted = |claim: &str, scenario: &Scenario| {
         format!("{claim} is false in {}", leaseline::scenario::print(scenario))
     };
     let shorter = reported_pause(&report).and_then(|pause| shorter_harmful_pause(design, pause));
     if let Some(scenario) = &shorter {
         return Err(refuted(&report.safety.sentence, scenario));
     }
+    if let Some(scenario) = &as_described(design, &report)
+        && scenario.run().is_ok_and(|run| run.report.verdict != Verdict::Violated)
+    {
+        return Err(refuted("“How it breaks”", scenario));
+    }
+
     // A new Kafka producer fences the old one in the middle of its job, so any protection costs that job.
     // The report must then warn about it.
     let preempts = design.service.system.keyword == "kafka";
@@ -87,7 +93,28 @@ pub fn check_report(design: &Scenario) -> Result<(), String> {
 /// Reads the length from "A pause of 1.3 s can …", as a user would.
 pub fn reported_pause(report: &DesignReport) -> Option<Duration> {
     let (length, _) = report.safety.sentence.strip_prefix("A pause of ")?.split_once(" can ")?;
-    parse_duration(&length.replace("min", "m").replace(char::is_whitespace, "")).ok()
+    read_duration(length)
+}
+
+fn read_duration(text: &str) -> Option<Duration> {
+    parse_duration(&text.replace("min", "m").replace(char::is_whitespace, "")).ok()
+}
+
+/// Enters the schedule from "If B starts at 5 s and A pauses for 0.54 s at 4.44 s, …", as a user would.
+fn as_described(design: &Scenario, report: &DesignReport) -> Option<Scenario> {
+    let (schedule, _) = report.safety.timing.as_ref()?.split_once(", ")?;
+    let (arrival, pause) =
+        schedule.strip_prefix("If B starts at ")?.split_once(" and A pauses for ")?;
+    let (length, start) = pause.split_once(" at ")?;
+
+    let mut scenario = design.clone();
+    scenario.clients[1].starts = Some(Instant::ZERO + read_duration(arrival)?);
+    scenario.clients[0].pauses.push(Pause {
+        start: PauseStart::At(Instant::ZERO + read_duration(start)?),
+        duration: read_duration(length)?,
+        ..Pause::default()
+    });
+    Some(scenario)
 }
 
 /// Tries a grid of pauses that are at most 0.8 times as long as `reported`, and of rivals' arrivals.

@@ -233,12 +233,14 @@ impl Experiment<'_> {
             FigureReason::Dropped => {
                 matches!(self.ended_by()?, GrantEnd::Disconnected | GrantEnd::StateLost)
             }
+            FigureReason::Silence => matches!(
+                first_loss(run)?.note,
+                Note::LossDetected { signal: LossSignal::Silence, .. }
+            ),
             FigureReason::ConnectionLost => matches!(
                 first_loss(run)?.note,
                 Note::LossDetected {
-                    signal: LossSignal::Silence
-                        | LossSignal::WatchFailed
-                        | LossSignal::Disconnected,
+                    signal: LossSignal::WatchFailed | LossSignal::Disconnected,
                     ..
                 }
             ),

@@ -10,6 +10,7 @@ use leaseline::analysis::assessment::{DesignReport, Detail, Fix, MAX_FIXES, Ques
 use leaseline::analysis::availability::{AvailabilityMetric, Design, FigureValue, Tuning};
 use leaseline::analysis::explore::{Budget, Options, Rating};
 use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
+use leaseline::model::resource::Check;
 use leaseline::model::service::System;
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::{Fault, Library, Preset, Scenario, parse_duration};
@@ -336,6 +337,28 @@ fn code_that_fences_reads_is_a_fix_for_a_design_that_does_not() {
     let fix = fixes(&report).iter().find(|fix| fix.title.contains("on reads")).unwrap();
     assert!(fix.code.iter().any(|block| block.code.contains("fence")));
     assert!(fix.code.iter().all(|block| !report.code.contains(block)));
+}
+
+#[test]
+fn no_code_makes_only_half_of_a_lock_check_with_a_key() {
+    for mut answers in
+        every_preset_and_check(Work::Update).filter(|it| it.guard == TargetCheck::LockKey).take(4)
+    {
+        let unchecked = Questionnaire { guard: TargetCheck::None, ..answers.clone() };
+        answers.habits.target_checks = vec![Check::IdempotencyKey, Check::LockKey];
+        assert_eq!(design_report(&answers).code, design_report(&unchecked).code);
+    }
+}
+
+#[test]
+fn a_job_that_its_renewal_thread_cannot_stop_is_harmed_by_a_pause_shorter_than_the_ttl() {
+    for library in
+        ["redis-py timeout=20 reacquire=8s", "azure-storage-blob lease_duration=20 renew=8s"]
+    {
+        let report = design_report(&answers(library, Work::Update, "16s"));
+        let pause = leaseline_verify::reports::reported_pause(&report).unwrap();
+        assert!(pause.micros() < 13_000_000, "{library}: {pause}");
+    }
 }
 
 #[test]

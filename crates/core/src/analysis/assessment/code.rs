@@ -37,10 +37,19 @@ pub(super) fn design_code(scenario: &Scenario) -> Vec<CodeBlock> {
 fn shown_checks(scenario: &Scenario, index: usize) -> Vec<Check> {
     let resource = &scenario.resources[index];
     let checks = resource.check.iter().flat_map(|checks| checks.as_slice());
-    checks
-        .filter(|check| is_as_in_code(scenario, resource, **check))
+    let shown: Vec<_> = checks
+        .filter(|check| !check.is_noop() && is_as_in_code(scenario, resource, **check))
         .map(|check| if check.is_fence() { Check::Token } else { *check })
-        .collect()
+        .collect();
+
+    // Only a library's code can check the lock, and only the SQL records a key. Either
+    // write alone would be weaker than the design.
+    match shown[..] {
+        [Check::LockKey, Check::IdempotencyKey] | [Check::IdempotencyKey, Check::LockKey] => {
+            Vec::new()
+        }
+        _ => shown,
+    }
 }
 
 /// Returns whether a design makes `check` in the way that the code does, which is the most reliable

@@ -78,6 +78,8 @@ pub enum FigureReason {
     Dropped,
     /// The holder gives up because its connection fails.
     ConnectionLost,
+    /// The holder stepped down after it had heard nothing from the server.
+    Silence,
     /// The library gives up the lock at `limit`. The job alone takes `job`, if that is shorter.
     WorkLimit { limit: Duration, job: Option<Duration> },
     /// The holder never renews, and keeps its lease through the outage.

@@ -215,6 +215,9 @@ impl<'a> Names<'a> {
             FigureReason::Dropped => {
                 format!("the {holder}'s connection closes, which ends the lock")
             }
+            FigureReason::Silence => {
+                format!("the {holder} gives up when it hears nothing from {server} for too long")
+            }
             FigureReason::ConnectionLost => {
                 format!("the {holder} gives up when its connection fails")
             }

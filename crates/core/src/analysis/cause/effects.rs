@@ -239,7 +239,10 @@ impl Account<'_> {
             path: cause.path.clone(),
             at,
             event: match self.circumstance {
-                Some(Circumstance::Idle { state: IdleState::Down, .. }) => {
+                // A pause after a step that never ran has no time of its own.
+                Some(Circumstance::Idle { state: IdleState::Down, .. })
+                    if at < run.report.history.end =>
+                {
                     format!("{} was due", self.incident.noun.full())
                 }
                 _ => self.incident.event.clone().unwrap_or_else(|| cause.to_string()),

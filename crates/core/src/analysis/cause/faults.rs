@@ -137,7 +137,13 @@ fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> 
             match history.messages.iter().find(|sent| sent.name == name) {
                 Some(sent) => {
                     let arrival = sent.arrivals().map(|arrival| arrival.at).max();
-                    Incident { range: TimeRange::new(at, arrival.unwrap_or(at)), ..incident }
+                    let range = TimeRange::new(at, arrival.unwrap_or(at));
+                    let mut incident = Incident { range, ..incident };
+                    // The story may already tell of the loss.
+                    incident
+                        .records
+                        .extend(sent.arrivals().filter(|_| is_lost).map(|it| it.record));
+                    incident
                 }
                 None => {
                     incident.never_started(format!("the run ended without the fault of {message}"))

@@ -120,7 +120,7 @@ impl Run {
         if let Some(cause) = causes.iter().find(|cause| cause.kind == CauseKind::Aggravating) {
             report.notes.push(format!("It was worse because {cause}."));
         } else if is_fault_free && has_timed_faults {
-            report.notes.push("This happens even without faults.".to_owned());
+            report.notes.push("The problem occurs even without faults.".to_owned());
         }
 
         let names_fault = is_in_headline && main_cause(&causes).is_some_and(Cause::is_fault);

@@ -440,10 +440,14 @@ impl Suspects<'_> {
         }
         // A pause of the whole process stops the thread too, so its renewals explain nothing.
         let grants = self.run.report.history.grants.iter().filter(|grant| grant.client == client);
-        let mut renewals = grants.flat_map(|grant| &grant.renewals);
+        let trace = &self.run.trace;
+        let mut requests = grants
+            .flat_map(|grant| &grant.renewals)
+            .filter_map(|renewal| trace.originating_request(trace.get(renewal.record)));
+        let wait = finding.range();
         if finding.id == FindingId::StuckHolder
             && lease.renewal.renewed_by == RenewedBy::Thread
-            && renewals.any(|renewal| finding.range().contains(renewal.at))
+            && requests.any(|request| wait.from < request.at && request.at < wait.to)
         {
             let predicate = "kept renewing on another thread";
             self.add_lease_setting(client, "renewed_by", RenewedBy::Worker, predicate);

@@ -137,8 +137,9 @@ impl Consequence {
                 actual: WriteStatus::Rejected,
                 otherwise: WriteStatus::InTime,
             } => &format!("{} would not have been rejected", name(write)),
-            Self::Write { write, otherwise, .. } => {
+            Self::Write { write, actual, otherwise } => {
                 let predicate = match otherwise {
+                    WriteStatus::InTime if actual == WriteStatus::Missing => "have landed",
                     WriteStatus::InTime => "have landed in time",
                     WriteStatus::Late => "have been late, but harmless",
                     WriteStatus::Harmful => "have done harm",

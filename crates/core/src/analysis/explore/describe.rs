@@ -17,7 +17,7 @@ use crate::run::Plan;
 use crate::scenario::Scenario;
 use crate::sim::id::{ProcessId, StepId};
 use crate::sim::protocol::{MessageName, RequestKind};
-use crate::sim::time::Duration;
+use crate::sim::time::{Duration, Instant};
 use crate::trace::describe;
 
 /// The context needed to explain an answer.
@@ -28,6 +28,8 @@ pub(super) struct Describer<'a> {
     staged: &'a Scenario,
     /// The plan of `staged`.
     plan: &'a Plan,
+    /// Whether the times of a schedule are given without rounding.
+    is_exact: bool,
 }
 
 /// The words that refer to a scenario's own pauses and faults.
@@ -50,7 +52,25 @@ impl FaultPhrase {
 
 impl<'a> Describer<'a> {
     pub(super) fn new(scenario: &'a Scenario, harness: &'a Harness) -> Self {
-        Self { scenario, staged: &harness.scenario, plan: &harness.plan }
+        Self { scenario, staged: &harness.scenario, plan: &harness.plan, is_exact: false }
+    }
+
+    /// Turns rounding off. The shortest harmful fault is so marginal that a rounded copy may do no harm.
+    pub(super) const fn exact(self) -> Self {
+        Self { is_exact: true, ..self }
+    }
+
+    fn instant(&self, at: Instant) -> String {
+        let format = self.plan.run_info.time;
+        if self.is_exact { format.exact(at) } else { format.instant(at) }
+    }
+
+    fn duration(&self, duration: Duration) -> String {
+        if self.is_exact {
+            format!("{}\u{a0}s", duration.seconds())
+        } else {
+            describe::duration(duration)
+        }
     }
 
     fn name(&self, process: ProcessId) -> &str {
@@ -144,7 +164,7 @@ impl<'a> Describer<'a> {
         for client in staged.clients.iter().filter(|client| !client.steps.is_empty()) {
             let name = &client.name;
             let starts = client.starts.unwrap_or_default();
-            let at = self.plan.run_info.time.instant(starts);
+            let at = self.instant(starts);
             match scenario.clients.iter().find(|original| original.name == *name) {
                 None => changes.push(format!("another instance ({name}) starts at {at}")),
                 Some(original) if original.starts.unwrap_or_default() == starts => {}
@@ -191,15 +211,15 @@ impl<'a> Describer<'a> {
 
     /// Describes a move as a clause that can follow "if".
     fn move_clause(&self, mv: &Move) -> String {
-        let duration = describe::duration(mv.duration().unwrap_or_default());
-        let time = |at| self.plan.run_info.time.instant(at);
+        let duration = self.duration(mv.duration().unwrap_or_default());
+        let time = |at| self.instant(at);
         match *mv {
             Move::Resize { process, original, duration: resized, .. } => {
                 let direction = if resized > original { "longer" } else { "shorter" };
                 format!(
                     "{}'s pause is {} {direction}",
                     self.name(process),
-                    describe::duration(mv.magnitude())
+                    self.duration(mv.magnitude())
                 )
             }
             Move::Pause { process, start: Start::At(at), .. } => {

@@ -129,7 +129,7 @@ impl Search {
                 let omits_timing =
                     self.blames_entered_faults() || describer.short_weakness(example).is_some();
                 let adds_detail = omits_timing && !example.moves.is_empty();
-                safety.timing = adds_detail.then(|| describer.counterexample(example));
+                safety.timing = adds_detail.then(|| describer.exact().counterexample(example));
             }
             (Rating::Protected, ..) => {
                 safety.sentence = self.describe_protection();

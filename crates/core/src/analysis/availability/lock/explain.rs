@@ -273,7 +273,7 @@ impl Pair<'_> {
         let lifetime = self.lifetime()?;
         match failure.loss {
             Loss::StepDown(LossSignal::Deadline) => Some(FigureReason::OwnDeadline),
-            Loss::StepDown(LossSignal::Silence) => Some(FigureReason::ConnectionLost),
+            Loss::StepDown(LossSignal::Silence) => Some(FigureReason::Silence),
             _ if self.has_run_out(failure, lifetime) => Some(FigureReason::Unrenewed(lifetime)),
             Loss::Takeover if self.skew > Duration::ZERO => Some(FigureReason::ClockSkew(lifetime)),
             _ => None,

@@ -146,7 +146,11 @@ impl Availability {
                 need.is_met_by(before) || self.figures.iter().zip(&before.figures).any(differs);
             is_affected && !need.is_met_by(self)
         });
-        (!missed.is_empty()).then(|| wording::missed(&missed))
+        // A failover can be quick enough, and still come after the waiter has left.
+        let mut abandoned = self.figures.iter().filter(|figure| figure.outlasts_waiter());
+        let is_waiter_gone = abandoned.any(|it| missed.iter().any(|need| need.metric == it.metric));
+        let reason = if is_waiter_gone { "A waiter gives up too soon. " } else { "" };
+        (!missed.is_empty()).then(|| format!("{reason}{}", wording::missed(&missed)))
     }
 }
 

@@ -21,7 +21,7 @@ use crate::trace::{RecordKind, describe};
 
 /// A holder's discovery that its lease was gone.
 #[derive(Clone, Copy)]
-struct DetectedLoss {
+pub(super) struct DetectedLoss {
     signal: LossSignal,
     record: RecordId,
 }
@@ -455,7 +455,11 @@ impl Facts<'_> {
     }
 
     /// Returns how the holder learned that its lease was gone, if it did before the given record.
-    fn loss_detected_before(&self, lost_grant: &Grant, before: RecordId) -> Option<DetectedLoss> {
+    pub(super) fn loss_detected_before(
+        &self,
+        lost_grant: &Grant,
+        before: RecordId,
+    ) -> Option<DetectedLoss> {
         let notes = self.history.clients[lost_grant.client.index()].notes.iter();
         notes.take_while(|entry| entry.record < before).find_map(|entry| match entry.note {
             Note::LossDetected { grant, signal } if grant == lost_grant.id => {

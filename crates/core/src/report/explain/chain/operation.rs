@@ -155,7 +155,9 @@ impl Chain<'_> {
         let ending = grant.and_then(|grant| grant.period_before(operation.record).ended);
         let ended_at = ending.map_or(Instant::MAX, |ending| ending.at);
         let was_sent_late = operation.late && sent_at >= ended_at;
-        if !was_sent_late {
+        // The chain has already said that such a client knew, and continued.
+        let knew = grant.is_some_and(|it| facts.loss_detected_before(it, sent_record).is_some());
+        if !was_sent_late || knew {
             return if just_resumed { "resumed and sent" } else { "sent" };
         }
 

@@ -189,7 +189,7 @@ impl Chain<'_> {
             let times = if count == 1 { "once" } else { &format!("{count} times") };
             // A stalled server may be handling a request from before the wait.
             let request = facts.trace.originating_request(facts.trace.get(first.record));
-            let clause = if request.is_some_and(|request| request.at >= wait.from) {
+            let clause = if request.is_some_and(|request| request.at > wait.from) {
                 format!("{name}'s renewal thread was still running; it renewed the lease {times}")
             } else {
                 format!("a renewal that {name} had sent earlier extended the lease")
