@@ -71,8 +71,8 @@ fn count(suite: Suite<'_>, worker: &str, blocks: &[CodeBlock], stop_at: &str) ->
     let mut take =
         |title: &str, default: &str| code.remove(title).unwrap_or_else(|| default.to_owned());
 
-    let config = BTreeMap::from([("CONFIG".to_owned(), take("In postgresql.conf", ""))]);
-    let database = Server::new(Suite::find(DATABASE_SUITE).context("no database suite")?, config)?;
+    let database_suite = Suite::find(DATABASE_SUITE).context("no database suite")?;
+    let database = Server::new(database_suite, BTreeMap::new())?;
     let lock_server =
         (suite.name != DATABASE_SUITE).then(|| Server::new(suite, BTreeMap::new())).transpose()?;
     let lock_address = format!("127.0.0.1:{}", lock_server.as_ref().unwrap_or(&database).port);

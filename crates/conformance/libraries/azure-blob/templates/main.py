@@ -12,6 +12,8 @@ connection_string = (
 container = ContainerClient.from_connection_string(connection_string, "locks")
 container.create_container()
 observer = container.upload_blob("report", b"")
+# The template must wait for this lease to end.
+observer.acquire_lease().break_lease(lease_break_period=2)
 # The server does not report the duration of a lease, so this records the requests.
 send = mock.patch.object(requests.Session, "request", autospec=True, side_effect=requests.Session.request).start()
 

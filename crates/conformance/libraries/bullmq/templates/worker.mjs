@@ -33,7 +33,7 @@ async function add(key) {
 
 export async function processor(job) {
   try {
-    await add(job.id);
+    await add(`${queueName}:${job.id}:${job.timestamp}`);
   } catch (error) {
     if (error.code !== UNIQUE_VIOLATION) {
       console.error(error);

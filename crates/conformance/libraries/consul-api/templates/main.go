@@ -23,9 +23,6 @@ func main() {
 func run() error {
 	client := common.Must(api.NewClient(&api.Config{Address: os.Args[1]}))
 	// template: Create the lock
-	if _, err := common.Must(lock, err).Lock(nil); err != nil && err != api.ErrLockHeld {
-		return err
-	}
 	key, _, err := client.KV().Get("report", nil)
 	session, _, err := client.Session().Info(common.Must(key, err).Session, nil)
 	fmt.Println("TTL", common.Must(time.ParseDuration(common.Must(session, err).TTL)))

@@ -31,7 +31,6 @@ class Latch {
 
   static void run(String connectString) throws Exception {
     // template: Create the latch
-    latch.await();
     System.out.println("granted timeout " + client.getZookeeperClient().getZooKeeper().getSessionTimeout());
     boolean stepsDown = client.getConnectionStateErrorPolicy().isErrorState(ConnectionState.SUSPENDED);
     System.out.println("steps down at SUSPENDED " + stepsDown);

@@ -30,7 +30,6 @@ class Mutex {
 
   static void run(String connectString) throws Exception {
     // template: Create the lock
-    mutex.acquire();
     System.out.println("granted timeout " + client.getZookeeperClient().getZooKeeper().getSessionTimeout());
     System.out.println("nodes " + client.getChildren().forPath("/report").size());
     // with: token

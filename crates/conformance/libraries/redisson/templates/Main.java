@@ -1,11 +1,16 @@
 import java.util.concurrent.TimeUnit;
 import org.redisson.Redisson;
+import org.redisson.api.RFencedLock;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
 class Main {
   private static RLock observer;
+
+  static void runJob(long token) {
+    System.out.println("token " + token);
+  }
 
   static void runJob() throws InterruptedException {
     long ttl = observer.remainTimeToLive();

@@ -27,15 +27,27 @@ func newMutex() *redsync.Mutex {
 	return mutex
 }
 
-func main() {
-	ctx, mutex := context.Background(), newMutex()
-	common.Must(0, mutex.Lock())
-	server := goredislib.NewClient(&goredislib.Options{Addr: addresses[0]})
-	// With WithFailFast, Lock may return before this server has the key.
-	for server.Exists(ctx, "report").Val() == 0 {
+// With WithFailFast, Lock returns once a majority has the key, and the others may never get it.
+func serverWithKey(ctx context.Context) *goredislib.Client {
+	for _, address := range addresses {
+		server := goredislib.NewClient(&goredislib.Options{Addr: address})
+		if server.Exists(ctx, "report").Val() == 1 {
+			return server
+		}
 	}
+	panic("no server has the key")
+}
+
+func main() {
+	common.Must(0, run())
+}
+
+func run() error {
+	ctx, mutex := context.Background(), newMutex()
+	// template: Take the lock
+	server := serverWithKey(ctx)
 	fmt.Println("expires in", server.PTTL(ctx, "report").Val().Round(time.Second))
-	// template: Extend it after Lock
 	time.Sleep(4 * time.Second)
 	fmt.Println("held after 4s", server.Exists(ctx, "report").Val() == 1)
+	return nil
 }

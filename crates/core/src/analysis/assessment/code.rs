@@ -97,7 +97,7 @@ fn target_code(scenario: &Scenario, index: usize, checks: &[Check]) -> Vec<CodeB
         token: checks
             .contains(&Check::Token)
             .then(|| token_name.unwrap_or("the number that came with the lock")),
-        has_version: checks.contains(&Check::Version),
+        version: checks.contains(&Check::Version).then_some(service.system.vocabulary.version),
         has_key,
     };
     table.code()

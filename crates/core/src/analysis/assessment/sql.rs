@@ -12,7 +12,8 @@ pub(super) struct Table<'a> {
     pub(super) resource: &'a str,
     /// The source of the fencing token, if the table checks one.
     pub(super) token: Option<&'static str>,
-    pub(super) has_version: bool,
+    /// What the report calls the version, if the table compares one.
+    pub(super) version: Option<&'static str>,
     /// Whether the table records an idempotency key with each write.
     pub(super) has_key: bool,
 }
@@ -20,7 +21,7 @@ pub(super) struct Table<'a> {
 impl Table<'_> {
     /// Returns the schema, the read and the write, or nothing if the table makes no check.
     pub(super) fn code(&self) -> Vec<CodeBlock> {
-        if self.token.is_none() && !self.has_version && !self.has_key {
+        if self.token.is_none() && self.version.is_none() && !self.has_key {
             return Vec::new();
         }
         let block =
@@ -46,17 +47,23 @@ impl Table<'_> {
             ),
         ];
         lines.extend(self.token.map(|_| add_column("fence")));
-        lines.extend(self.has_version.then(|| add_column("version")));
+        if let Some(version) = self.version {
+            if version != "version" {
+                lines
+                    .push(format!("-- In SQL, a version column takes the place of the {version}."));
+            }
+            lines.push(add_column("version"));
+        }
         if self.has_key {
-            lines
-                .push(format!("CREATE TABLE IF NOT EXISTS {name}_applied (key text PRIMARY KEY);"));
+            let columns = "id text, key text, PRIMARY KEY (id, key)";
+            lines.push(format!("CREATE TABLE IF NOT EXISTS {name}_applied ({columns});"));
         }
         lines
     }
 
     fn read(&self) -> Vec<String> {
         let name = &self.name;
-        let columns = if self.has_version { "body, version" } else { "body" };
+        let columns = if self.version.is_some() { "body, version" } else { "body" };
         let mut lines = vec!["-- Use autocommit. $1: the row's ID".to_owned()];
         let Some(source) = self.token else {
             lines.push(format!("SELECT {columns} FROM {name} WHERE id = $1;"));
@@ -90,16 +97,17 @@ impl Table<'_> {
             conditions += &format!(" AND fence <= {token}");
             assignments += &format!(", fence = {token}");
         }
-        if self.has_version {
+        if self.version.is_some() {
             conditions += &format!(" AND version = {}", parameter("the version that you read"));
             assignments += ", version = version + 1";
         }
 
         let update = format!("UPDATE {name} SET {assignments} WHERE {conditions}");
         if self.has_key {
-            let key = parameter("a key that is the same on every attempt, such as the job's ID");
+            let key =
+                parameter("a key that only this job has, and that is the same on every attempt");
             lines.push(format!("WITH written AS (\n  {update}\n  RETURNING id)"));
-            lines.push(format!("INSERT INTO {name}_applied (key) SELECT {key} FROM written;"));
+            lines.push(format!("INSERT INTO {name}_applied SELECT id, {key} FROM written;"));
         } else {
             lines.push(format!("{update};"));
         }
@@ -110,7 +118,7 @@ impl Table<'_> {
     /// Says what to do when a write does not plainly succeed.
     fn outcomes(&self) -> Vec<&'static str> {
         let mut outcomes = Vec::new();
-        if self.has_version {
+        if self.version.is_some() {
             outcomes
                 .push("0 rows: someone wrote first. Read again, recompute the body, and retry.");
         } else if self.token.is_some() {
