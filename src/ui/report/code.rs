@@ -34,7 +34,7 @@ pub(super) fn show_applied_change(has_code: bool) {
         // The name is valid, so this cannot fail.
         let _ = section.set_attribute("open", "");
     }
-    web::scroll_to_top();
+    super::scroll_to_findings();
 }
 
 fn listings(blocks: &[CodeBlock]) -> Html {

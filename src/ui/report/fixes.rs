@@ -69,8 +69,10 @@ struct Rows<'a> {
 impl Rows<'_> {
     fn change(&self, fix: &Fix) -> Html {
         // Only a change that protects the design gets a check mark.
-        let answer = (fix.rating == Rating::Protected).then_some(Answer::Protected);
-        let icon = answer_icon(answer, 16);
+        let icon = match fix.rating {
+            Rating::Protected => answer_icon(Some(Answer::Protected), 16),
+            _ => html! { <i class="no-sign" /> },
+        };
         html! {
             <li data-testid={format!("remedy-{}", fix.id)} data-answer={fix.rating.keyword()}>
                 { icon }

@@ -78,6 +78,10 @@ fn questions(app: &App, form: Rc<DesignForm>, dispatch: &Callback<Command>) -> H
             <div>{ for message.filter(|_| is_about_work) }</div>
             <div>if has_target { { fields.guard() } }</div>
             <div>{ fields.extras() }</div>
+            <button type="button" class="button primary see-report"
+                onclick={|_| super::scroll_to_findings()}>
+                { "See the report" }
+            </button>
             <OpenButton design={app.document.version().scenario.clone()} is_calm={app.is_calm()}
                 {dispatch} />
         </div>

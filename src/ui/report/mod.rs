@@ -16,6 +16,7 @@ mod read_modes;
 use crate::app::{App, Command, ShownScenario};
 use crate::ui::shell::{PageContext, ShownReport};
 use crate::ui::widgets::with_code;
+use crate::web;
 use leaseline::analysis::assessment::DesignReport;
 use leaseline::analysis::explore::Rating;
 use leaseline_draw::Shared;
@@ -54,6 +55,13 @@ pub(super) fn report(app: &App, context: &PageContext) -> Html {
                 { body }
             </div>
         </main>
+    }
+}
+
+/// Brings the two answers into view. In one column, the form may be above or below them.
+fn scroll_to_findings() {
+    if let Some(findings) = web::find(".findings-column") {
+        findings.scroll_into_view();
     }
 }
 
