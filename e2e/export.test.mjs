@@ -149,7 +149,7 @@ test("the story is a zip file of numbered images that match the CLI's", async (t
   );
 
   const archive = await clickAndDownload(page, page.locator("[data-story=svg]"));
-  assert.equal(archive.name, "paused-holder-story.zip");
+  assert.equal(archive.name, "paused-holder-story-svg.zip");
   const files = unzip(archive.bytes);
   assert.deepEqual(
     files.map(({ name }) => name),

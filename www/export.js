@@ -102,8 +102,9 @@
         blob: await toImage(slide.firstElementChild, kind, parts),
       });
     }
-    const success = `Saved ${files.length} ${files.length === 1 ? "image" : "images"} in ${name}-story.zip.`;
-    return download(await zip(files), `${name}-story.zip`, success);
+    const archive = `${name}-story-${kind}.zip`;
+    const success = `Saved ${files.length} ${files.length === 1 ? "image" : "images"} in ${archive}.`;
+    return download(await zip(files), archive, success);
   }
 
   /**
