@@ -50,6 +50,21 @@ for (const [pointer, hold] of Object.entries({ mouse: holdMouse, touch: holdFing
   });
 }
 
+test("the handle stays in place when the app takes over from a scaled picture", async (t) => {
+  const page = await open(t, { firstVisit: true });
+  const handle = page.locator("[data-testid=pause-A-1-end]:visible .knob-target");
+  for (const width of [340, 700, 1024, 1280]) {
+    await page.setViewportSize({ width, height: 800 });
+    const start = await reloadToPlaceholder(page);
+    const before = await center(handle);
+    await start();
+    const after = await center(handle);
+    assert.ok(Math.hypot(after.x - before.x, after.y - before.y) < 1, `at ${width} px`);
+    // A phone would widen its window to fit the overflow.
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), width);
+  }
+});
+
 test("early keys and clicks are replayed in order", async (t) => {
   const page = await open(t, { firstVisit: true });
   const start = await reloadToPlaceholder(page);
@@ -91,7 +106,7 @@ test("a failed download is reported above the placeholder, which no longer invit
   await page.evaluate(() => localStorage.clear());
   await page.goto(page.url().split("?")[0]);
   assert.match(await page.getByRole("alert").innerText(), /could not load\. Check your connection/);
-  assert.ok(await page.locator("#first-paint .ll-wide svg").isVisible());
+  assert.ok(await page.locator("#first-paint .first-wide svg").isVisible());
   assert.doesNotMatch(await page.locator("body").innerText(), /Drag me|Loading/);
 });
 

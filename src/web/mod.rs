@@ -72,6 +72,11 @@ fn previewed_value() -> Option<i64> {
     find_by_id("first-paint")?.get_attribute("data-value")?.parse().ok()
 }
 
+/// Returns the width at which the first lesson's placeholder was laid out, if it is on the page.
+pub(crate) fn placeholder_width() -> Option<u32> {
+    find_by_id("first-paint")?.get_attribute("data-width")?.parse().ok()
+}
+
 /// Removes the prerendered placeholder and signals to tests that the page is ready.
 pub(crate) fn mark_ready() {
     if let Some(placeholder) = find_by_id("first-paint") {

@@ -32,6 +32,8 @@
     const visible = stages.find((element) => element.offsetWidth > 0);
     if (!visible || visible === stage) return;
     stage = visible;
+    // The app lays the step out at the same width.
+    placeholder.dataset.width = stage.dataset.width;
     previews = [];
     wantedX = null;
     // Without pictures, the handle starts to move when the app is ready.

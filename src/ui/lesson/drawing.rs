@@ -34,6 +34,8 @@ pub(crate) struct LessonDrawing {
     pub switches: Vec<Switch>,
     /// Whether the handles invite the student to drag them.
     pub shows_drag_hints: bool,
+    /// Whether this is the step that the page shows while the app loads.
+    pub is_prerendered: bool,
     /// The complete run. Lanes are sized for it, so that the layout is stable between steps.
     pub(super) untruncated: Shared<ShownScenario>,
     /// The shapes that the text refers to.
@@ -84,6 +86,7 @@ impl LessonDrawing {
             controls: handles.cloned().collect(),
             switches: switches(lesson).filter(|switch| switch.lane.is_some()).collect(),
             shows_drag_hints: lesson.progress.is_untouched() && lesson.animation.is_none(),
+            is_prerendered: lesson.gallery_index() == Some(0) && lesson.index() == 0,
             untruncated: untruncated.clone(),
             highlighted: lesson.highlighted.clone(),
             targets: AnswerTarget::all(lesson),

@@ -15,26 +15,28 @@ use std::io;
 use std::rc::Rc;
 use yew::prelude::*;
 
-/// One of the two widths at which the step is drawn.
+/// One of the widths at which the step is drawn. The page scales the nearest one to fit.
 #[derive(Clone, Copy, PartialEq)]
 struct Screen {
     /// The class by which the style sheet selects the drawing. It also prefixes the drawing's ids.
     class: &'static str,
     width: u32,
-    /// The name of the file with the pictures of the drag.
-    previews: &'static str,
 }
 
-const SCREENS: [Screen; 2] = [
-    Screen { class: "ll-wide", width: LessonDrawing::WIDTH, previews: "first-drag-wide.json" },
-    Screen {
-        class: "ll-narrow",
-        width: LessonDrawing::PHONE_WIDTH,
-        previews: "first-drag-narrow.json",
-    },
+impl Screen {
+    /// Returns the name of the file with the pictures of the drag.
+    fn previews(self) -> String {
+        format!("first-drag-{}.json", self.width)
+    }
+}
+
+const SCREENS: [Screen; 3] = [
+    Screen { class: "first-wide", width: LessonDrawing::WIDTH },
+    Screen { class: "first-medium", width: 600 },
+    Screen { class: "first-narrow", width: LessonDrawing::PHONE_WIDTH },
 ];
 
-/// Renders a new visitor's first page. The style sheet selects the wide or the narrow timeline.
+/// Renders a new visitor's first page. The style sheet selects one of its timelines.
 ///
 /// # Panics
 ///
@@ -46,7 +48,8 @@ pub fn first_step() -> Html {
         let scene = lay_out(&app, screen, Emphasis::Inviting);
         html! {
             <div class={screen.class}>
-                <div class="stage" data-previews={screen.previews}>
+                <div class="stage" data-previews={screen.previews()}
+                    data-width={screen.width.to_string()}>
                     { part(picture(scene, screen), timeline) }
                 </div>
             </div>
@@ -69,7 +72,7 @@ pub fn write_previews(write: impl Fn(&str, String) -> io::Result<()>) -> io::Res
     let micros = (slider.min..=slider.max.unwrap_or(slider.value)).step_by(500_000);
     for screen in SCREENS {
         let previews: Value = micros.clone().map(|value| preview(value, screen)).collect();
-        write(screen.previews, previews.to_string())?;
+        write(&screen.previews(), previews.to_string())?;
     }
     Ok(())
 }

@@ -214,7 +214,10 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     // Lay out the run. A drag pins the axis, so that it does not move under the pointer.
     let node = use_node_ref();
     let pinned_range = use_state_eq(|| None::<TimeRange>);
-    let layout = props.layout(use_width(&node), *pinned_range);
+    let available_width = use_width(&node);
+    let is_prerendered = props.lesson.as_ref().is_some_and(|lesson| lesson.is_prerendered);
+    let placeholder_width = size::use_placeholder_width().filter(|_| is_prerendered);
+    let layout = props.layout(placeholder_width.unwrap_or(available_width), *pinned_range);
     let control_inputs =
         (props.shown.clone(), props.lesson.clone(), props.can_edit, props.is_edited, props.tab);
     let controls = use_memo(control_inputs, |_| Controls::new(props));

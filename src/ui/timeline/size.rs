@@ -28,6 +28,16 @@ pub(crate) fn use_width(node: &NodeRef) -> u32 {
     *width
 }
 
+/// Returns the width at which the placeholder was laid out, until the window's width changes.
+///
+/// A drawing of any other width would move the handle, which the visitor may already be holding.
+#[hook]
+pub(super) fn use_placeholder_width() -> Option<u32> {
+    let width = *use_state(web::placeholder_width);
+    let first_window_width = *use_state(web::window_width);
+    width.filter(|_| web::window_width() == first_window_width)
+}
+
 /// Calls a function whenever an element is resized, until dropped.
 struct ResizeListener {
     observer: ResizeObserver,

@@ -137,6 +137,7 @@ fn arrow_key_handler(
 
         event.prevent_default();
         input.set_value(&format_seconds(new));
+        mark_unit(&input);
         onpreview.emit(new);
         dispatch.emit(Command::Commit);
     })
@@ -154,6 +155,7 @@ fn input_handler(
         let input = event.target_unchecked_into::<HtmlInputElement>();
         let text = input.value();
         mark_validity(&input, rules.accepts(&text));
+        mark_unit(&input);
         if let Some(typed) = rules.parse(&text) {
             onpreview.emit(typed);
         } else if let Some(edit) = &live_clear {
@@ -192,11 +194,21 @@ fn mark_validity(input: &HtmlInputElement, is_valid: bool) {
     }
 }
 
+/// Hides the field's unit while the text has its own, or "2m" would read as "2m s".
+pub(crate) fn mark_unit(input: &HtmlInputElement) {
+    if input.value().contains(char::is_alphabetic) {
+        web::set_attribute(input, "data-has-unit", "");
+    } else {
+        web::remove_attribute(input, "data-has-unit");
+    }
+}
+
 /// Returns a blur handler that replaces the typed text with `formatted`.
 pub(crate) fn restore_on_blur(formatted: String) -> Callback<FocusEvent> {
     Callback::from(move |event: FocusEvent| {
         let input = event.target_unchecked_into::<HtmlInputElement>();
         input.set_value(&formatted);
+        mark_unit(&input);
         web::remove_attribute(&input, "aria-invalid");
     })
 }

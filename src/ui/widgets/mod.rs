@@ -14,7 +14,9 @@ mod table;
 
 pub(crate) use button::{click, close_button, icon_button, on_toggle, show_record};
 pub(crate) use dialog::{CLOSE_BUTTON_ID, close_dialog, dialog};
-pub(crate) use field::{TimeField, focused_text, input_text, restore_on_blur, time_field};
+pub(crate) use field::{
+    TimeField, focused_text, input_text, mark_unit, restore_on_blur, time_field,
+};
 pub(crate) use filter::event_filter;
 pub(crate) use icon::{Icon, icon, logo, verdict_glyph};
 pub(crate) use menu::{Choice, compact_menu, keyword_menu, menu, view_menu};

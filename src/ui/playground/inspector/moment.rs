@@ -4,7 +4,7 @@
 
 use crate::app::edit::{Moment, TypedTime};
 use crate::app::{Command, Edit, ShownScenario, describe};
-use crate::ui::widgets::{focused_text, restore_on_blur};
+use crate::ui::widgets::{focused_text, mark_unit, restore_on_blur};
 use crate::web;
 use leaseline::sim::time::{Duration, Instant};
 use web_sys::HtmlInputElement;
@@ -47,7 +47,9 @@ pub(crate) fn field(
             _ => return,
         };
         event.prevent_default();
-        event.target_unchecked_into::<HtmlInputElement>().set_value(&format_time(new));
+        let input = event.target_unchecked_into::<HtmlInputElement>();
+        input.set_value(&format_time(new));
+        mark_unit(&input);
         step_to.emit(TypedTime::Elapsed(new));
     });
 
@@ -55,6 +57,7 @@ pub(crate) fn field(
     let oninput = dispatch.reform(move |event: InputEvent| {
         let input = event.target_unchecked_into::<HtmlInputElement>();
         web::remove_attribute(&input, "aria-invalid");
+        mark_unit(&input);
         match TypedTime::parse(&input.value()) {
             Some(time @ TypedTime::Elapsed(_)) if can_preview => {
                 Command::Preview(Edit::Moment(moment, time))
