@@ -314,7 +314,7 @@ impl<'a> Names<'a> {
             }
             Caveat::PersistentWaiter => "Assumes a waiter that keeps trying".to_owned(),
             Caveat::WaiterGivesUp(patience) => {
-                format!("But a waiter gives up within {}", amount(patience))
+                format!("But a waiter tries for at most {}", amount(patience))
             }
             Caveat::OpenConnection => "Assumes that the connection stays open".to_owned(),
             Caveat::LongerJob => "Assumes a longer job than yours".to_owned(),
