@@ -43,6 +43,10 @@ test("a new visitor gets both answers for their own settings, and the schedule b
   await page.getByTestId("design-guard").selectOption("version");
 
   await page.locator("[data-testid=answer][data-answer=protected]").waitFor();
+  await page.getByRole("button", { name: "See the report" }).click();
+  const { y, height } = await page.locator(".summaries").boundingBox();
+  assert.ok(y >= 0 && y + height <= PHONE.height, `the answers span ${y} to ${y + height}`);
+
   const show = page.getByTestId("figure-failover").getByRole("button");
   await finished(page);
   const figures = page.getByTestId("availability").locator("ul");
