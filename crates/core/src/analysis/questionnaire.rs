@@ -473,7 +473,17 @@ fn choose_rival_job(design: &mut Scenario) -> Result<(), Errors> {
     assign_jobs(design, HOLDER_JOB);
     let mut unguarded = without_faults(design);
     unguarded.resources[TARGET].check = Some(Check::None.into());
-    let metrics = unguarded.run()?.report.metrics;
+    let mut run = unguarded.run()?;
+
+    // A rival that gave up shows nothing, so let it come after the holder's write instead.
+    if grant_time(&run, RIVAL).is_none()
+        && let Some(write) = run.report.history.writes.first()
+        && let Some(starts) = &mut unguarded.clients[RIVAL.index()].starts
+    {
+        *starts = write.decided_at + starts.since(Instant::ZERO);
+        run = unguarded.run()?;
+    }
+    let metrics = run.report.metrics;
 
     // Without a late write, the holder finished within its lease, so the lock is not to blame.
     let repeats_finished_job = metrics.duplicate_effects > 0 && metrics.late_writes_accepted == 0;

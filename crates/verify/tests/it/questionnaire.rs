@@ -1,5 +1,6 @@
 //! Tests the scenarios that "Check my design" builds.
 
+use leaseline::analysis::guarantee::Gap;
 use leaseline::analysis::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use leaseline::scenario::{Fault, Library, Preset, Service};
 use leaseline::sim::protocol::Ttl;
@@ -55,8 +56,10 @@ fn check_schedule(preset: &Preset, answers: &Questionnaire) {
         // The weakness of a lock that never expires is that a crash leaves it stuck.
         assert!(matches!(scenario.faults[..], [Fault::Crash { .. }]), "{answers:?}");
     } else {
-        let is_protected = scenario.guarantee().expect("a valid scenario").is_covered();
-        assert_eq!(run.report.verdict != Verdict::Violated, is_protected, "{answers:?}");
+        // No run can show a Kafka record that is delivered again.
+        let guarantee = scenario.guarantee().expect("a valid scenario");
+        let has_simulated_gap = guarantee.gaps().any(|(_, gap)| gap != Gap::OffsetUncommitted);
+        assert_eq!(run.report.verdict == Verdict::Violated, has_simulated_gap, "{answers:?}");
     }
 }
 

@@ -6,6 +6,7 @@ use leaseline::analysis::explore::Rating;
 use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::scenario::Preset;
 use leaseline::sim::protocol::Outcome;
+use leaseline::sim::time::Instant;
 use leaseline::trace::describe::plain;
 use leaseline_verify::fixtures::answers;
 
@@ -335,4 +336,50 @@ fn the_most_attempts_that_are_allowed_are_offered_if_they_outlast_the_job() {
     let report = design_report(&answers("redsync WithExpiry=30s Extend=10s", Work::Update, "2m"));
     let fix = fixes(&report).iter().find(|fix| fix.id == "wait-longer").unwrap();
     assert_eq!(plain(&fix.title), "Keep trying for about 2 min 30 s (`WithTries=1000`)");
+}
+
+/// On a real broker, a pause between the write and the offset commit counted a record twice.
+#[test]
+fn a_version_check_alone_does_not_protect_a_kafka_consumers_addition() {
+    let plain = answers("kafka-consumer", Work::Update, "4s");
+    let rating = |guard| design_report(&Questionnaire { guard, ..plain.clone() }).safety.rating;
+    assert_eq!(rating(TargetCheck::Version), Rating::NotKnown);
+    assert_eq!(rating(TargetCheck::LockKey), Rating::Protected);
+
+    let text = text(&design_report(&plain));
+    assert!(text.contains("an idempotency key that names the record"), "{text}");
+}
+
+#[test]
+fn a_higher_limit_on_the_work_does_not_lengthen_the_harmful_pause() {
+    let pause = |lock, work, takes| {
+        let sentence = design_report(&answers(lock, work, takes)).safety.sentence;
+        let rest = sentence.strip_prefix("A pause of ").expect(&sentence);
+        let (seconds, _) = rest.split_once("\u{a0}s").expect(&sentence);
+        seconds.parse::<f64>().expect(&sentence)
+    };
+    for lock in ["sqs ChangeMessageVisibility=20s", "etcd-concurrency", "node-redlock"] {
+        for work in [Work::Overwrite, Work::Update] {
+            let short_job = pause(lock, work, "19s");
+            for takes in ["21s", "90s"] {
+                let long_job = pause(lock, work, takes);
+                assert!(long_job <= short_job * 1.05, "{lock}, {work:?}, {takes}: {long_job}");
+            }
+        }
+    }
+}
+
+#[test]
+fn harm_that_only_takes_another_start_time_is_said_to_need_no_fault() {
+    let sentence = design_report(&answers("sqs", Work::Update, "60s")).safety.sentence;
+    assert!(sentence.starts_with("Even without a fault, unlucky timing can"), "{sentence}");
+}
+
+#[test]
+fn a_rival_that_gives_up_does_not_repeat_a_finished_job_later() {
+    let mut design = answers("dynamodb-lock-client", Work::Effect, "60s").design().unwrap();
+    design.clients[1].starts = Some(Instant::ZERO + duration("2m"));
+    let report = design.run().unwrap().report;
+    assert_eq!(report.history.writes.len(), 2);
+    assert_eq!(report.metrics.duplicate_effects, 0);
 }

@@ -580,7 +580,7 @@ impl Adviser {
                 "The holder still loses its lease without any fault.".to_owned()
             }
             Rating::Lucky => format!("Still not protected. {}", safety.sentence),
-            Rating::NotKnown => "We found no harm, but cannot rule it out.".to_owned(),
+            Rating::NotKnown => "No simulated run did harm, but a real one may.".to_owned(),
             Rating::Protected | Rating::NoData => "Some client's work is lost.".to_owned(),
         }
     }

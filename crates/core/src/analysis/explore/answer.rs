@@ -171,6 +171,9 @@ impl Search {
             }
             _ => self.guarantee.reason.clone(),
         };
+        if self.first_gap() == Some(Gap::OffsetUncommitted) {
+            return format!("{doubt} We cannot show this, because we do not simulate records.");
+        }
         format!("{doubt} We found no harmful schedule, but there may be one.")
     }
 

@@ -14,7 +14,7 @@ use crate::analysis::explore::staging::{has_change, without_faults};
 use crate::check::{FindingId, RawFinding};
 use crate::model::service::Precondition;
 use crate::run::Plan;
-use crate::scenario::Scenario;
+use crate::scenario::{Action, Scenario};
 use crate::sim::id::{ProcessId, StepId};
 use crate::sim::protocol::{MessageName, RequestKind};
 use crate::sim::time::{Duration, Instant};
@@ -172,8 +172,25 @@ impl<'a> Describer<'a> {
             }
         }
 
+        changes.extend(
+            self.shortened_work()
+                .map(|work| format!("the work takes at most {}", self.duration(work))),
+        );
         changes.extend(self.design_changes());
         changes
+    }
+
+    /// Returns the length to which staging has cut the work steps, if it has.
+    fn shortened_work(&self) -> Option<Duration> {
+        self.staged.clients.iter().find_map(|client| {
+            let original = self.scenario.clients.iter().find(|it| it.name == client.name)?;
+            client.steps.iter().zip(&original.steps).find_map(|(step, original)| {
+                match (&step.action, &original.action) {
+                    (Action::Work(work), Action::Work(full)) if work < full => Some(*work),
+                    _ => None,
+                }
+            })
+        })
     }
 
     /// Returns the staging changes that go beyond the clients' start times and number.
@@ -370,8 +387,14 @@ impl<'a> Describer<'a> {
 
     /// Names the faults of `example` without their timing, if they have a short description.
     pub(super) fn short_weakness(&self, example: &Counterexample) -> Option<String> {
-        if example.moves.is_empty() || !self.design_changes().is_empty() {
+        if !self.design_changes().is_empty() {
             return None;
+        }
+        if example.moves.is_empty() {
+            let is_calm = *self.staged == without_faults(self.staged) && !self.has_wrong_clock();
+            let verb = self.harm_verb(example);
+            return (is_calm && example.staged.is_some())
+                .then(|| format!("Even without a fault, unlucky timing can {verb}."));
         }
         if example.moves.len() > 2 {
             return Some(format!("Several faults together can {}.", self.harm_verb(example)));

@@ -210,11 +210,11 @@ impl Explorer {
             self.illustrate_assumptions();
             self.phase = Phase::Done;
         } else if !self.continue_search() {
-            let nearest = self.search.stats.nearest.as_ref();
-            self.search.illustration = nearest.map(|it| self.search.illustrate(it, None));
             if self.rates_design {
                 self.search.find_shortest();
             }
+            let nearest = self.search.stats.nearest.as_ref();
+            self.search.illustration = nearest.map(|it| self.search.illustrate(it, None));
             self.start_assumption_races();
             self.phase = Phase::Assumptions;
         }

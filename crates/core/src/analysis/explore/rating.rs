@@ -126,9 +126,8 @@ impl Search {
                 let describer = self.describer_for(example);
                 // The sentence falls back on the exact timing if the faults have no short
                 // description.
-                let omits_timing =
-                    self.blames_entered_faults() || describer.short_weakness(example).is_some();
-                let adds_detail = omits_timing && !example.moves.is_empty();
+                let adds_detail = describer.short_weakness(example).is_some()
+                    || (self.blames_entered_faults() && !example.moves.is_empty());
                 safety.timing = adds_detail.then(|| describer.exact().counterexample(example));
             }
             (Rating::Protected, ..) => {

@@ -3,6 +3,7 @@
 //! The main search keeps the clients' start times, so its fault must last until the rival happens to
 //! arrive. A report's reader takes that length for a threshold. This search lets the fault start at
 //! the worst moment, such as just before a renewal, and lets a rival arrive as the lease runs out.
+//! The length of the work is an upper bound, so it also tries work that ends just before a renewal.
 
 use super::counterexample::Counterexample;
 use super::harness::Harness;
@@ -11,6 +12,8 @@ use super::runner::Runner;
 use super::search::{Baseline, Search};
 use super::staging::{Instance, with_lineup};
 use crate::Run;
+use crate::check::FindingId;
+use crate::scenario::{Action, Scenario};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{MessageName, RequestKind};
 use crate::sim::time::{Duration, Instant};
@@ -25,35 +28,59 @@ const MAX_RECORDS: u64 = 400_000;
 
 impl Search {
     /// Looks for a shorter version of the nearest counterexample, if that is one pause or one late write.
+    ///
+    /// A late copy of a write may only be nearest because the rival comes at the wrong time for a pause.
+    /// If a pause does harm with another arrival, that pause becomes the nearest.
     pub(super) fn find_shortest(&mut self) {
         let Some(nearest) = &self.stats.nearest else { return };
         let [fault] = nearest.moves[..] else { return };
+        let is_late_copy = nearest.repeats_write() && nearest.harm.id != FindingId::DuplicateEffect;
         let late_write = match fault {
             Move::Pause { .. } => None,
             Move::Delay { message, .. } if message.kind == RequestKind::Write => Some(message),
+            _ if is_late_copy => None,
             _ => return,
         };
-        let design = &self.original().scenario;
+        let design = self.original().scenario.clone();
         if self.has_faults() || design.group.is_some() {
             return;
         }
 
+        let length = if is_late_copy {
+            // The pause must outlast the rival's job, and some services wait for more than two TTLs.
+            let ttl = self.original().plan.ttl.unwrap_or_default();
+            nearest.harm.at.since(Instant::ZERO) + ttl.times(3)
+        } else {
+            fault.magnitude()
+        };
         let mut shortener = Shortener {
-            search: self,
+            design: design.clone(),
             runner: Runner::new(&self.guarantee, &[]),
             late_write,
-            length: fault.magnitude(),
+            length,
             best: None,
         };
         for holder in 0..design.clients.len() {
             shortener.try_holder(holder);
         }
+        if is_late_copy {
+            let Some(pause) = &shortener.best else { return };
+            self.stats.nearest = Some(pause.clone());
+        }
+
+        for holder in 0..design.clients.len() {
+            shortener.design = design.clone();
+            if let Some(limit) = shortener.work_before_renewal(holder) {
+                limit_work(&mut shortener.design, limit);
+                shortener.try_holder(holder);
+            }
+        }
         self.shortest = shortener.best;
     }
 }
 
-struct Shortener<'a> {
-    search: &'a Search,
+struct Shortener {
+    design: Scenario,
     runner: Runner,
     /// The write to delay, or `None` to try pauses.
     late_write: Option<MessageName>,
@@ -62,13 +89,13 @@ struct Shortener<'a> {
     best: Option<Counterexample>,
 }
 
-impl Shortener<'_> {
+impl Shortener {
     fn is_done(&self) -> bool {
         self.length <= MILLISECOND || self.runner.record_count >= MAX_RECORDS
     }
 
     fn stage(&self, lineup: &[Instance]) -> Option<Harness> {
-        Harness::new(with_lineup(&self.search.original().scenario, lineup)).ok()
+        Harness::new(with_lineup(&self.design, lineup)).ok()
     }
 
     fn run(&mut self, harness: &mut Harness, moves: &[Move]) -> Run {
@@ -78,9 +105,28 @@ impl Shortener<'_> {
         run
     }
 
+    /// If the client at index `holder` first renews during a work step, returns the length at which
+    /// that step leaves just enough time for a write before the renewal.
+    fn work_before_renewal(&mut self, holder: usize) -> Option<Duration> {
+        let mut alone = self.stage(&[Instance::new(holder, Instant::ZERO)])?;
+        let calm = self.run(&mut alone, &[]);
+        let history = &calm.report.history;
+        let renewal = history.grants.first()?.renewals.first()?;
+        let sent_at = calm.trace.originating_request(calm.trace.get(renewal.record))?.at;
+
+        let current = history.clients[HOLDER.index()].steps.iter().rfind(|it| it.at < sent_at)?;
+        let source = calm.plan.run_info.steps[HOLDER.index()].get(current.step.index())?.source;
+        let is_work = matches!(self.design.clients[holder].steps[source].action, Action::Work(_));
+
+        // Two round trips allow for a check of the lease before the write.
+        let margin = renewal.at.since(sent_at).times(4) + MILLISECOND;
+        let earliest = current.at + margin;
+        (is_work && earliest < sent_at).then(|| sent_at.since(earliest))
+    }
+
     /// Tries the client at index `holder` against each of the others.
     fn try_holder(&mut self, holder: usize) {
-        let design = &self.search.original().scenario;
+        let client_count = self.design.clients.len();
         let first = Instance::new(holder, Instant::ZERO);
         let Some(mut alone) = self.stage(&[first]).filter(|_| !self.is_done()) else { return };
         let faults = match self.late_write {
@@ -88,12 +134,11 @@ impl Shortener<'_> {
                 message: MessageName { client: HOLDER, ..message },
                 by: self.length,
             }],
-            None => worst_pauses(&self.run(&mut alone, &[]), design.service.is_job_queue()),
+            None => worst_pauses(&self.run(&mut alone, &[]), self.design.service.is_job_queue()),
         };
 
         // A lone client competes with another instance of itself.
-        let rivals =
-            (0..design.clients.len()).filter(|rival| *rival != holder || design.clients.len() == 1);
+        let rivals = (0..client_count).filter(|rival| *rival != holder || client_count == 1);
         for fault in faults {
             let disturbed = self.run(&mut alone, &[fault.with_duration(self.length.micros())]);
             for arrival in self.arrivals(&disturbed) {
@@ -113,7 +158,7 @@ impl Shortener<'_> {
     fn arrivals(&self, run: &Run) -> Vec<Instant> {
         let Some(grant) = run.report.history.grants.first() else { return Vec::new() };
         let history = &run.report.history;
-        let features = self.search.original().scenario.service.features();
+        let features = self.design.service.features();
         let lock_delay = features.capped_setting.map_or(Duration::ZERO, |capped| capped.effective);
 
         // Some leases can be renewed after their expiry, so what counts is the last renewal before the pause.
@@ -151,6 +196,15 @@ impl Shortener<'_> {
             self.length = example.moves.first().map_or(Duration::ZERO, Move::magnitude);
             example.staged = Some(Box::new(harness));
             self.best = Some(example);
+        }
+    }
+}
+
+/// Cuts every work step outside a loop to at most `limit`.
+fn limit_work(design: &mut Scenario, limit: Duration) {
+    for step in design.clients.iter_mut().flat_map(|client| &mut client.steps) {
+        if let Action::Work(duration) = &mut step.action {
+            *duration = limit.min(*duration);
         }
     }
 }

@@ -156,6 +156,9 @@ pub enum Gap {
     CountedTwice,
     /// A queue can give the job to another worker after its addition has been applied.
     Redelivered,
+    /// A consumer can lose its partition between an addition and the commit of its offset. The
+    /// search cannot show this, because records are not simulated.
+    OffsetUncommitted,
     /// The client reads its own copy.
     CachedRead,
     /// A replica serves the read without knowing that it is the leader.

@@ -197,6 +197,10 @@ fn describe_gap(scenario: &Scenario, plan: &Plan, access: &Access, gap: Gap) -> 
         Gap::Redelivered => {
             format!("The queue can deliver the job again after {write} has succeeded.")
         }
+        Gap::OffsetUncommitted => format!(
+            "If {client} pauses between its write and its offset commit, its successor gets the \
+             same record and counts it again."
+        ),
         Gap::CachedRead => format!("{client}'s own copy of {resource} can be out of date."),
         Gap::UnconfirmedRead => {
             format!("{client}'s read can be served by a replica that is not the current leader.")

@@ -330,6 +330,16 @@ impl<'a> Analysis<'a> {
     /// Requires that nobody computes an addition afresh once it has been applied.
     fn sent_once(&self, site: &AccessSite<'_>, write: &WriteOp, deposit: DepositId) -> Conditions {
         require(deposit.owner.is_some(), Gap::Redelivered)?;
+
+        let service = self.plan.coordinator.lock();
+        if service.is_some_and(|service| service.promises().redelivers_uncommitted) {
+            // Kafka compares no versions, so a store that does is outside its transaction.
+            let checks = &self.resource(site).checks;
+            let commits_offset =
+                checks.contains(Check::LockKey) && !checks.contains(Check::Version);
+            require(commits_offset, Gap::OffsetUncommitted)?;
+        }
+
         // A later write's rejection would repeat this one although it succeeded.
         require(!site.is_in_loop, Gap::CountedTwice)?;
 

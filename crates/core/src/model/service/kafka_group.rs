@@ -177,7 +177,11 @@ fn promises(settings: &ServiceSettings) -> Promises {
     } else {
         &[READ_COMMITTED, NO_POLL_BEFORE_COMMIT]
     };
-    Promises { preconditions, ..Promises::new(Tokens::ResetBy(DELETE_GROUP.keyword), lock_key) }
+    Promises {
+        preconditions,
+        redelivers_uncommitted: true,
+        ..Promises::new(Tokens::ResetBy(DELETE_GROUP.keyword), lock_key)
+    }
 }
 
 fn rules(settings: &ServiceSettings) -> Rules {

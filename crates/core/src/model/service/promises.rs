@@ -21,6 +21,9 @@ pub struct Promises {
     /// Whether the service tells a holder that its grant has ended only if it has. Consul, for
     /// example, also reports a failed watch.
     pub reports_only_real_losses: bool,
+    /// Whether a successor gets the holder's input again unless the holder has committed it in the
+    /// service's own store. The simulator does not model that input.
+    pub redelivers_uncommitted: bool,
     /// The keyword of a token-resetting fault that also happens by itself, if the lock is left idle
     /// for long enough.
     pub idle_reset: Option<&'static str>,
@@ -88,6 +91,7 @@ impl Promises {
             reuses_owner_ids: false,
             checks_epoch: false,
             reports_only_real_losses: false,
+            redelivers_uncommitted: false,
             idle_reset: None,
             caveat: None,
             preconditions: &[],

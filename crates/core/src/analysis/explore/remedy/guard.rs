@@ -16,6 +16,7 @@ use crate::analysis::explore::remedy::editor::{
 use crate::model::client::{Else, TokenChoice};
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::Vocabulary;
+use crate::run::compile;
 use crate::scenario::{Action, FenceOn, Resource, Scenario, ServedBy, Step, Write, WriteElse};
 use crate::trace::describe::leading_name;
 
@@ -233,6 +234,9 @@ fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
         return None;
     }
     let is_queue = editor.scenario.service.is_job_queue();
+    let plan = compile(editor.scenario).ok()?.plan;
+    let is_consumer =
+        plan.coordinator.lock().is_some_and(|it| it.promises().redelivers_uncommitted);
     *editor.scenario = editor.scenario.with_keyed_additions(editor.resource)?;
 
     // The key goes first, so that a retry gets the original result instead of a rejection.
@@ -245,6 +249,8 @@ fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
         Some(iter::once(Check::IdempotencyKey).chain(others).collect::<Vec<_>>().into());
     let title = if is_queue {
         format!("Send {} an idempotency key that names the job and its addition", resource.name)
+    } else if is_consumer {
+        format!("Send {} an idempotency key that names the record and its addition", resource.name)
     } else {
         format!("Send {} a separate idempotency key for each addition", resource.name)
     };
