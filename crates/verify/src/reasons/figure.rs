@@ -57,10 +57,15 @@ struct Experiment<'a> {
 }
 
 impl Experiment<'_> {
-    /// Returns the life of the holder's first grant.
+    /// Returns the life of the holder's first grant that no renewal replaces with another.
     fn life(self) -> Vec<Entry> {
-        let grant = notes(self.run).find_map(|entry| entry.grant_to(Some(HOLDER)));
-        grant.into_iter().flat_map(|grant| life_of(self.run, grant)).collect()
+        let is_replacement =
+            |entry: &Entry| matches!(entry.note, Note::GrantEnded { by: GrantEnd::Reacquired, .. });
+        notes(self.run)
+            .filter_map(|entry| entry.grant_to(Some(HOLDER)))
+            .map(|grant| Vec::from_iter(life_of(self.run, grant)))
+            .find(|life| !life.iter().any(is_replacement))
+            .unwrap_or_default()
     }
 
     fn ended_by(self) -> Option<GrantEnd> {
@@ -182,9 +187,9 @@ impl Experiment<'_> {
                     && self.time_of(SUCCESSOR, |it| matches!(it, Note::Exited { .. })).is_some()
             }
             FigureReason::EndlessRenewal => {
-                takeover.is_none()
-                    && notes(run).rfind(|it| matches!(it.note, Note::Renewed { .. }))?.expiry?
-                        >= run.plan.until()
+                let extends =
+                    |it: &Entry| matches!(it.note, Note::Renewed { .. } | Note::Granted { .. });
+                takeover.is_none() && notes(run).rfind(extends)?.expiry? >= run.plan.until()
             }
             FigureReason::Budget { gap, lifetime, margin } => {
                 let used = time? + gap.length() + margin;
@@ -225,8 +230,10 @@ impl Experiment<'_> {
                     | Note::AutoReleaseStarted { .. }
             ),
             FigureReason::UnconfirmedRenewal => {
-                let extended = self.last_extension(first_loss(run)?.at)?;
-                let later = || notes(run).filter(|it| it.at >= extended && it.process == HOLDER);
+                let lost_at = first_loss(run)?.at;
+                let span = self.last_extension(lost_at)?..=lost_at;
+                let later =
+                    || notes(run).filter(|it| span.contains(&it.at) && it.process == HOLDER);
                 later().any(|it| matches!(it.note, Note::RequestFailed { .. }))
                     && !later().any(|it| matches!(it.note, Note::RenewalConfirmed { .. }))
             }

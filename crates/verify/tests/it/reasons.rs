@@ -36,7 +36,8 @@ fn the_reasons_of_generated_runs_hold() {
 
 #[test]
 fn the_reasons_for_the_figures_of_generated_designs_hold() {
-    for seed in 0..40 {
+    // The last three retry a renewal after a timeout, or renew by taking a new grant.
+    for seed in (0..40).chain([645, 891, 1464]) {
         let figures = random_lock_design(seed).availability().unwrap().figures;
         check_figures(&figures).unwrap_or_else(|claim| panic!("{claim}"));
     }

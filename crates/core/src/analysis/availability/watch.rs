@@ -63,8 +63,8 @@ pub(super) struct Watch {
     confirmations: Vec<Instant>,
     /// The times at which the lock service granted or extended the holder's lease.
     extensions: Vec<Instant>,
-    /// The time at which the holder last heard from the lock service before any loss.
-    responded_at: Option<Instant>,
+    /// The time at which the lock service last denied the holder a request before any loss.
+    denied_at: Option<Instant>,
     /// The time at which the holder learned that it had the lock.
     pub(super) acquired_at: Option<Instant>,
     /// The time at which the holder crashed or sent its release.
@@ -106,10 +106,9 @@ impl Watch {
         self.loss.is_some() || self.stopped_at.is_some() || has_recovered
     }
 
-    /// Returns whether the lock service responded after `fault_end` without confirming a renewal.
+    /// Returns whether the lock service denied a request after `fault_end`, and confirmed none since.
     pub(super) fn was_denied_after(&self, fault_end: Instant) -> bool {
-        self.responded_at > Some(fault_end)
-            && self.responded_at > self.confirmations.last().copied()
+        self.denied_at > Some(fault_end) && self.denied_at > self.confirmations.last().copied()
     }
 
     /// Returns whether the lease was extended after the last confirmation that the holder got.
@@ -199,6 +198,9 @@ impl Watch {
                 self.extensions.push(at);
                 self.freed = None;
             }
+            Note::Denied { client, .. } if client.index() == self.holder && self.loss.is_none() => {
+                self.denied_at = Some(at);
+            }
             // Another grant replaces this one, so the lock stays held.
             Note::GrantEnded { by: GrantEnd::Reacquired | GrantEnd::Takeover, .. } => {}
             Note::GrantEnded { by, .. } => {
@@ -227,9 +229,6 @@ impl Observer<Payload, Note> for Watch {
             RecordKind::Sent { to, arrives_at: Some(arrives_at), .. }
                 if self.acquired_at.is_some() && (is_holder || to.index() == self.holder) =>
             {
-                if !is_holder && self.loss.is_none() {
-                    self.responded_at = Some(arrives_at);
-                }
                 let round = self.confirmations.len();
                 self.messages.push(Message { round, sent_at: record.at, arrives_at });
             }
