@@ -7,7 +7,9 @@
 
 use std::process::ExitCode;
 
+use leaseline::analysis::assessment::Detail;
 use leaseline::analysis::availability::{Availability, AvailabilityMetric, Tuning};
+use leaseline::analysis::explore::Options;
 use leaseline::analysis::questionnaire::Work;
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::Scenario;
@@ -91,6 +93,18 @@ fn needs(
     needs
 }
 
+/// Searches for settings. After a conflict, asks for the slower report, which can add a fix to them.
+fn answer(design: &Scenario, needs: &AvailabilityLimits, figures: &Availability) -> Tuning {
+    let tuning = design.tune(needs, figures).expect("a valid design");
+    if !matches!(tuning, Tuning::Conflict { .. }) {
+        return tuning;
+    }
+    let mut design = design.clone();
+    design.needs = *needs;
+    let report = design.assess(Options::default(), Detail::Brief).expect("a valid design");
+    report.tuning.unwrap_or(tuning)
+}
+
 fn main() -> ExitCode {
     let mut need_count = 0;
     let mut refusal_count = 0;
@@ -103,7 +117,7 @@ fn main() -> ExitCode {
             for slack_percent in [0, 3, 10, 30] {
                 let needs = needs(&known_figures, metrics, slack_percent);
                 need_count += usize::from(!needs.is_empty());
-                match start.tune(&needs, &figures).expect("a valid design") {
+                match answer(&start, &needs, &figures) {
                     Tuning::Met => {}
                     Tuning::Found(proposal) => {
                         let measured = proposal.scenario.availability().expect("valid settings");

@@ -383,3 +383,16 @@ fn a_rival_that_gives_up_does_not_repeat_a_finished_job_later() {
     assert_eq!(report.history.writes.len(), 2);
     assert_eq!(report.metrics.duplicate_effects, 0);
 }
+
+#[test]
+fn a_lease_that_must_outlast_the_waiter_comes_with_a_longer_wait() {
+    for lock in ["redsync", "redsync WithExpiry=5s"] {
+        let mut design = answers(lock, Work::Failover, "4s").design().unwrap();
+        design.needs.failover = Some(duration("29s"));
+        design.needs.pause_tolerance = Some(duration("13s"));
+        let report = assess(&design);
+        let Some(Tuning::Found(proposal)) = &report.tuning else { panic!("{}", text(&report)) };
+        assert!(proposal.title.contains("WithTries"), "{}", proposal.title);
+        assert_eq!(proposal.scenario.availability().unwrap().shortfalls(&design.needs).len(), 0);
+    }
+}

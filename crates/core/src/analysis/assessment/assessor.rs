@@ -19,6 +19,7 @@ use crate::check::Verdict;
 use crate::report::AvailabilityLimits;
 use crate::run::compile;
 use crate::scenario::{Errors, Scenario};
+use crate::sim::time::Duration;
 
 /// The size of a slice of work when nobody waits for partial results, in simulated records.
 const RECORDS_PER_STEP: u64 = 1_000_000;
@@ -284,7 +285,12 @@ impl Assessor {
         let mut figures = self.availability.figures.iter();
         let failover = figures
             .find(|figure| figure.outlasts_waiter() && figure.metric.need(&self.needs).is_some())?;
-        let planner = self.explorer.planner(&self.scenario).outlasting(failover.value.duration()?);
+        self.wait_through(failover.value.duration()?)
+    }
+
+    /// Returns the change that keeps a waiter trying during a failover of the given length.
+    fn wait_through(&self, failover: Duration) -> Option<Proposal> {
+        let planner = self.explorer.planner(&self.scenario).outlasting(failover);
         let change = planner.single_changes(&[Role::Patience]).pop()?;
         let scenario = if self.is_from_questions {
             Questionnaire::refit(&change.scenario)?
@@ -366,7 +372,13 @@ impl Assessor {
             return Some(Tuning::Found(fix.clone()));
         }
 
-        let tune_after = |fix| self.scenario.tune_after(fix, &self.needs, &self.availability);
+        // The search could contradict a fix that changes settings.
+        let tune_after = |fix: &Proposal| {
+            if !self.scenario.has_same_settings(&fix.scenario) {
+                return None;
+            }
+            self.scenario.tune_after(fix, &self.needs, &self.availability)
+        };
         // Without the longer wait, the lease would have to be shorter than the waiter's patience.
         let mut tuning = longer_wait
             .as_ref()
@@ -375,6 +387,15 @@ impl Assessor {
         // A fix may remove an obstacle that no duration does.
         if matches!(tuning, Tuning::Conflict { .. }) {
             tuning = fixes.iter().find_map(tune_after).unwrap_or(tuning);
+        }
+        // A lease that is long enough for a tolerance may outlast the waiter.
+        if matches!(tuning, Tuning::Conflict { .. })
+            && let Some(need) = AvailabilityMetric::Failover.need(&self.needs)
+            && let Some(wait) = self.wait_through(need)
+            && let Some(found @ Tuning::Found(_)) =
+                self.scenario.tune_after(&wait, &self.needs, &self.availability)
+        {
+            tuning = found;
         }
         for proposal in tuning.proposals_mut() {
             let risk = new_risk(&self.scenario, &proposal.scenario);

@@ -71,18 +71,18 @@ impl Scenario {
         self.tune_with_baseline(needs, figures, figures)
     }
 
+    /// Returns whether `changed` has the same library settings, or else the same TTL and intervals.
+    pub(crate) fn has_same_settings(&self, changed: &Self) -> bool {
+        settings::changes(self, changed).is_empty()
+    }
+
     /// Like [`Scenario::tune`], but every proposal starts with the change `first`.
-    ///
-    /// Returns `None` if `first` changes settings that the search could change by itself.
     pub(crate) fn tune_after(
         &self,
         first: &Proposal,
         needs: &AvailabilityLimits,
         figures: &Availability,
     ) -> Option<Tuning> {
-        if !settings::changes(self, &first.scenario).is_empty() {
-            return None;
-        }
         let mut tuning = first.scenario.tune_with_baseline(needs, &first.figures, figures).ok()?;
         for proposal in tuning.proposals_mut() {
             proposal.title = format!("{}. {}", first.title, proposal.title);
