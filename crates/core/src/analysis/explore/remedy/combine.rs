@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::analysis::explore::remedy::catalog::{self, Candidate, Role};
 use crate::analysis::explore::remedy::editor::{Editor, preserve_kinds, uses_lock};
 use crate::analysis::explore::remedy::library;
+use crate::analysis::guarantee::Gap;
 use crate::run::compile;
 use crate::scenario::Scenario;
 use crate::sim::time::{Duration, HORIZON, Instant};
@@ -345,9 +346,14 @@ impl Planner<'_> {
 
 /// Returns whether the scenario is valid and the guarantee analysis covers it.
 pub(super) fn is_covered(scenario: &Scenario) -> bool {
+    has_only_gaps(scenario, &[])
+}
+
+/// Returns whether the scenario is valid and has no gaps other than those `allowed`.
+pub(super) fn has_only_gaps(scenario: &Scenario, allowed: &[Gap]) -> bool {
     // The analysis ignores the end of the run, and finding the default end takes a simulation.
     let scenario = Scenario { until: Some(Instant::ZERO + HORIZON), ..scenario.clone() };
-    scenario.guarantee().is_ok_and(|guarantee| guarantee.is_covered())
+    scenario.guarantee().is_ok_and(|it| it.gaps().all(|(_, gap)| allowed.contains(&gap)))
 }
 
 /// Returns the number of settings that have no effect, or `None` if the scenario is invalid.

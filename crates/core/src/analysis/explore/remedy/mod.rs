@@ -19,7 +19,7 @@ use super::harness::Harness;
 use crate::analysis::explore::progress::find_blocked;
 use crate::analysis::explore::search::{Baseline, Search};
 use crate::analysis::explore::{Explorer, Options, Safety, SearchTask, without_faults};
-use crate::analysis::guarantee::store_caveat;
+use crate::analysis::guarantee::{Gap, store_caveat};
 use crate::scenario::Scenario;
 use crate::sim::protocol::Outcome;
 use crate::sim::time::Duration;
@@ -121,8 +121,8 @@ impl Trial {
     pub(crate) fn new(changed: &Scenario, options: Options) -> Option<Self> {
         let design = design_of(changed);
         let bounds = options.bounds(&design).ok()?;
-        // For a design that the analysis covers, the search is only a cross-check.
-        let budget = if combine::is_covered(&design) {
+        // Without a gap that a run could show, the search is only a cross-check.
+        let budget = if combine::has_only_gaps(&design, &[Gap::OffsetUncommitted]) {
             options.budget.divided_by(10)
         } else {
             options.budget
