@@ -10,11 +10,10 @@ use std::sync::LazyLock;
 
 use serde_json::Value;
 
-/// The generated schema file, which a test keeps up to date. Embedding the file instead of
+/// The schema without its descriptions, from `./dev docs`. Embedding the file instead of
 /// generating it at run time keeps `schemars` out of the WebAssembly binary.
-static SCHEMA: LazyLock<Value> = LazyLock::new(|| {
-    include_str!("../../../docs/scenario.schema.json").parse().expect("the schema is JSON")
-});
+static SCHEMA: LazyLock<Value> =
+    LazyLock::new(|| include_str!("schema.json").parse().expect("the schema is JSON"));
 
 /// The schema of one value in a scenario file.
 #[derive(Clone, Copy, Debug)]

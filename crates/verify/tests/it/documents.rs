@@ -7,8 +7,10 @@ use leaseline::scenario::json::pretty_print;
 use leaseline::sim::protocol::{LeaseOverrides, LeaseSettings};
 use leaseline::sim::setting::{Setting, SettingValue};
 use leaseline_verify::files;
+use serde_json::Value;
 
 const SCHEMA: &str = "docs/scenario.schema.json";
+const PAGE_SCHEMA: &str = "src/app/edit/schema.json";
 const FORMAT: &str = "docs/reference/scenario-format.md";
 
 /// Asserts that the contents of `file` equal `text`. With `UPDATE_DOCS=1`, overwrites the file.
@@ -27,6 +29,25 @@ fn the_schema_is_generated_from_the_types() {
     let column = 0;
     let text = pretty_print(&leaseline::scenario::schema(), indent, column) + "\n";
     assert_up_to_date(SCHEMA, &text);
+}
+
+#[test]
+fn the_page_has_the_schema_without_its_descriptions() {
+    let mut schema = leaseline::scenario::schema();
+    remove_descriptions(&mut schema);
+    assert_up_to_date(PAGE_SCHEMA, &format!("{schema}\n"));
+}
+
+fn remove_descriptions(schema: &mut Value) {
+    match schema {
+        Value::Object(keywords) => {
+            // A property of that name would have a schema as its value.
+            keywords.retain(|key, value| key != "description" || !value.is_string());
+            keywords.values_mut().for_each(remove_descriptions);
+        }
+        Value::Array(schemas) => schemas.iter_mut().for_each(remove_descriptions),
+        _ => {}
+    }
 }
 
 #[test]
