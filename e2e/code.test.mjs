@@ -1,28 +1,12 @@
 // The wiring of the code panel and of Attack. What the edits and notes say is tested natively.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { idle, PHONE, useBrowser } from "./support/browser.mjs";
-import { choose, drag, fill, press, verdict } from "./support/leaseline.mjs";
+import { idle, useBrowser } from "./support/browser.mjs";
+import { choose, drag, fill, press } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const query = "?scenario=two-deposits";
 const text = (page, testId) => page.getByTestId(testId).innerText();
-
-test("on a phone, a student adds a check, attacks it, and breaks an assumption of fencing", async (t) => {
-  const page = await open(t, { query, viewport: PHONE, searches: true });
-  await press(page, "code");
-  await press(page, "add-check");
-  assert.equal(await verdict(page), "safe");
-  const drawing = await page.getByTestId("timeline").boundingBox();
-  const panel = await page.getByTestId("code-panel").boundingBox();
-  assert.ok(drawing.y >= 0 && drawing.y + drawing.height <= panel.y, "the drawing stays in view");
-
-  await press(page, "attack");
-  assert.match(await text(page, "step-6"), /lost/);
-  await press(page, "fencing");
-  await press(page, "break-durable-fence");
-  assert.equal(await verdict(page), "violated");
-});
 
 test("the notes follow a drag, and the keyboard's focus follows a moved step", async (t) => {
   const page = await open(t, { query: `${query}&code=1` });

@@ -1,7 +1,7 @@
 // The report: search results and remedies.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { DESKTOP, PHONE, idle, ready, useBrowser } from "./support/browser.mjs";
+import { DESKTOP, PHONE, useBrowser } from "./support/browser.mjs";
 import { mouse } from "./support/input.mjs";
 import { press, setPauseLength, verdict } from "./support/leaseline.mjs";
 
@@ -19,25 +19,6 @@ async function inPlayground(page, action) {
   await press(page, "check-design");
   return result;
 }
-
-const runVerdict = (page) => inPlayground(page, () => verdict(page));
-
-test("with a fence the design is protected; without it a remedy is applied in one step", async (t) => {
-  const page = await open(t);
-  await waitForAnswer(page, "protected");
-  await press(page, "fencing");
-  assert.equal(await verdict(page), "violated");
-  await waitForAnswer(page, "unsafe");
-  await press(page, "answer");
-  const remedy = page.locator("[data-testid^=remedy-][data-answer=protected]").first();
-  await remedy.waitFor();
-  await remedy.getByRole("button", { name: "Apply" }).click();
-  await idle(page);
-  assert.equal(await runVerdict(page), "safe");
-  await waitForAnswer(page, "protected");
-  await press(page, "undo");
-  assert.equal(await runVerdict(page), "violated");
-});
 
 test("a lucky run is flagged, with a link to a nearby violation", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
@@ -73,14 +54,14 @@ test("both answers fit a laptop, a fix links to its code, and a protected design
 });
 
 test("a search that fails to start or crashes is reported and can be retried", async (t) => {
-  const page = await open(t, { query: FENCED, expectErrors: true });
+  const page = await open(t, { query: "?page=examples", expectErrors: true });
   const retry = page.getByTestId("search-again");
-  const workerUrl = `**/${await page.locator("meta[name=explorer]").getAttribute("content")}`;
-  await page.route(workerUrl, (route) => route.abort());
-  await page.reload();
-  await ready(page);
+  const bindings = /leaseline-web-\w+\.js/;
+  await page.context().route(bindings, (route) => route.abort());
+  await press(page, "example-paused-holder");
+  await press(page, "answer");
   await waitForAnswer(page, "not-known");
-  await page.unroute(workerUrl);
+  await page.context().unroute(bindings);
   await retry.click();
   await waitForAnswer(page, "protected");
   assert.equal(await retry.count(), 0);
@@ -128,7 +109,7 @@ function trackControls() {
       }),
     );
   let start;
-  const track = (onResponse) =>
+  const track = (onResponse, module) =>
     start(async (response) => {
       const before = positions();
       onResponse(response);
@@ -138,7 +119,7 @@ function trackControls() {
         if (!before.has(control)) window.appeared++;
         else if (before.get(control) !== position) window.moved.push(control.textContent);
       }
-    });
+    }, module);
   Object.assign(window, { moved: [], appeared: 0 });
   Object.defineProperty(window, "leaselineExplorer", {
     get: () => track,

@@ -36,7 +36,9 @@ test("after an upgrade of the site, the search and the exports suggest a reload"
   const page = await open(t, { query: "?page=examples", searches: true, expectErrors: true });
   await page
     .context()
-    .route(/explorer-.*\.wasm|standalone\.js$/, (route) => route.fulfill({ status: 404 }));
+    .route(/(explorer|leaseline-web)-\w+\.js|standalone\.js$/, (route) =>
+      route.fulfill({ status: 404 }),
+    );
   await page
     .context()
     .route(/pictures\/.*\.css/, (route) =>

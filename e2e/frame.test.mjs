@@ -105,8 +105,8 @@ test("a frame in an opaque sandbox works, without storage", async (t) => {
   assert.equal(await verdict(frame), "safe");
 });
 
-test("the search falls back to the main thread when workers are blocked", async (t) => {
-  const page = await openHost(t, { searches: true });
+test("without workers, the search runs on the main thread and restarts after a crash", async (t) => {
+  const page = await openHost(t, { searches: true, expectErrors: true });
   const frame = await mountFrame(page, "?scenario=paused-holder&variant=fencing%20off", {
     sandbox: "allow-scripts",
     width: "1200",
@@ -115,6 +115,18 @@ test("the search falls back to the main thread when workers are blocked", async 
   await press(frame, "answer");
   await frame.locator("[data-testid^=remedy-][data-answer=protected]").first().waitFor();
   assert.equal(page.workers().length, 0);
+
+  // Wreck the search's memory. If the page shared it, the page would crash too.
+  await frame.evaluate(async () => {
+    const { default: init } = await import(`./${window.leaselineBindings}#1`);
+    const { memory } = await init();
+    new Uint8Array(memory.buffer).fill(0xff);
+  });
+  await press(frame, "playground");
+  await press(frame, "fencing");
+  await press(frame, "answer");
+  await press(frame, "search-again");
+  await frame.locator("[data-answer=protected]").first().waitFor();
 });
 
 test("a frame never changes its URL, and its link to the full page preserves edits", async (t) => {

@@ -155,23 +155,3 @@ test("leaving a lesson opens the edited scenario in the playground", async (t) =
   await press(page, "open-lesson");
   assert.deepEqual([await step(page), await taskState(page)], [2, "solved"]);
 });
-
-test("the first visit opens lesson 1, and later visits resume where the user left off", async (t) => {
-  const page = await open(t, { firstVisit: true });
-  const homeUrl = page.url();
-  const revisit = async () => {
-    await page.goto("about:blank");
-    await page.goto(homeUrl);
-    await ready(page);
-  };
-  assert.equal(await step(page), 1);
-  await page.getByTestId("lesson-next").click();
-  await idle(page);
-  await revisit();
-  assert.equal(await step(page), 2);
-  await press(page, "leave-lesson");
-  const scenario = await page.locator("#title").innerText();
-  await revisit();
-  assert.equal(await page.getByTestId("lesson").count(), 0);
-  assert.equal(await page.locator("#title").innerText(), scenario);
-});

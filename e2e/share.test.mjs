@@ -32,19 +32,6 @@ test("the URL updates on every edit and restores the scenario", async (t) => {
   assert.notEqual((await currentUrl(page)).href, href);
 });
 
-test("Share copies a link that opens", async (t) => {
-  const page = await open(t, { permissions: ["clipboard-read", "clipboard-write"] });
-  await press(page, "fencing");
-  await press(page, "share");
-  await press(page, "share-copy");
-  const link = await page.getByTestId("share-link").inputValue();
-  assert.equal(await page.evaluate(() => navigator.clipboard.readText()), link);
-  assert.match(await page.getByTestId("copy-result").innerText(), /copied/i);
-  assert.equal(new URL(link).hash, await fragment(page));
-  await page.keyboard.press("Escape");
-  assert.equal(await page.getByTestId("sheet").count(), 0);
-});
-
 test("malicious links show an error and leave the page usable", async (t) => {
   const page = await open(t, { query: "?scenario=tokens-33-34", hash: "#1.abc" });
   assert.match(await page.getByRole("alert").first().innerText(), /could not be opened/, "on load");

@@ -13,7 +13,7 @@ const [dist] = process.argv.slice(2);
 
 // The browser and the next rebuild come first.
 setPriority(constants.priority.PRIORITY_LOW);
-const executable = buildPrograms("--quiet");
+const executable = buildPrograms("--quiet", "--profile", "background");
 
 const scratch = mkdtempSync(path.join(tmpdir(), "leaseline-"));
 process.on("exit", () => rmSync(scratch, { recursive: true }));

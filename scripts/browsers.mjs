@@ -136,12 +136,22 @@ const playgroundChecks = (driver, url) => ({
   },
 });
 
-/** Returns the checks for parts of the page that the engines lay out differently. */
+/** Returns the checks for parts of the page that the engines treat differently. */
 const layoutChecks = (driver, home) => ({
   async labels() {
     await open(driver, `${home}?scenario=renewal-thread-lives-on&t=10s`);
     const { width } = await find(driver, testId("variant")).getRect();
     assert.ok(width < 160, `a menu with a short choice is ${width} px wide`);
+  },
+  async workerless() {
+    await open(driver, `${home}?page=examples`);
+    await driver.executeScript(() => delete window.Worker);
+    await press(driver, testId("example-two-deposits"));
+    await find(driver, ".strip:not(.is-pending)");
+    const isIsolated = await driver.executeScript(`
+      const url = new URL(leaselineBindings, location.href).href;
+      return Promise.all([import(url + "#1"), import(url + "#2")]).then(([a, b]) => a !== b);`);
+    assert.ok(isIsolated, "a restarted search would reuse the crashed instance");
   },
   async lesson() {
     await open(driver, `${home}?lesson=two-holders`);

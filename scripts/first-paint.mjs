@@ -11,7 +11,6 @@ import { writeCards } from "./cards.mjs";
 import { CHAPTER_FILES, writeChapter, writePendingChapter } from "./chapter.mjs";
 import {
   setPreviewUrls,
-  hashExplorerFiles,
   injectGallery,
   addContentSecurityPolicy,
   isServedByTrunk,
@@ -110,18 +109,16 @@ const isPrerendered = IS_RELEASE || !isServedByTrunk(html);
 if (isPrerendered) prerender();
 else prerenderInBackground();
 
-html = hashExplorerFiles(html, staging);
-
 const wasm =
   readdirSync(staging).find((name) => /^leaseline-web-\w+_bg\.wasm$/.test(name)) ??
   fail("trunk built no page module");
 const bindings = wasm.replace("_bg.wasm", ".js");
 if (IS_RELEASE) {
   // A static import would make `trunk serve` need the npm packages.
-  const { bundleLoader, compressModules, minifyPage, startDownloadEarly } = await import(
+  const { bundleLoader, compressModule, minifyPage, startDownloadEarly } = await import(
     "./startup.mjs"
   );
-  compressModules(staging, wasm);
+  compressModule(staging, wasm);
   inject(
     "startup",
     `<script type="module" src="${bundleLoader(staging, { bindings, wasm })}"></script>`,
@@ -130,7 +127,11 @@ if (IS_RELEASE) {
 } else {
   inject(
     "startup",
-    `<script type="module">import init from "./${bindings}"; init({ module_or_path: "${wasm}" }).catch(window.leaselineFailed);</script>`,
+    `<script type="module">
+      import init, { startPage } from "./${bindings}";
+      window.leaselineBindings = "${bindings}";
+      init({ module_or_path: "${wasm}" }).then(startPage).catch(window.leaselineFailed);
+    </script>`,
   );
 }
 

@@ -1,6 +1,6 @@
 // Prepares the build for static hosting. Called by scripts/first-paint.mjs.
 import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, renameSync, statSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 
 /** Inserts the index of placeholder images into the page's inline script. */
@@ -10,30 +10,6 @@ export function injectGallery(html, gallery) {
     throw new Error(`index.html must contain ${marker} exactly once`);
   // Escape `<` so that the data cannot close the script element.
   return html.replace(marker, () => JSON.stringify(gallery).replace(/</g, "\\u003c"));
-}
-
-/**
- * Adds a content hash to the search worker's file names, so a page never loads the worker of
- * another build. Returns the updated HTML.
- */
-export function hashExplorerFiles(html, dir) {
-  const [loader, script, wasm] = ["explorer_loader.js", "explorer.js", "explorer_bg.wasm"];
-  const content = createHash("sha256");
-  for (const file of [loader, script, wasm]) content.update(readFileSync(path.join(dir, file)));
-  const name = `explorer-${content.digest("hex").slice(0, 16)}`;
-  const rename = (file, to, text) => {
-    if (text) writeFileSync(path.join(dir, file), text(readFileSync(path.join(dir, file), "utf8")));
-    renameSync(path.join(dir, file), path.join(dir, to));
-  };
-  // Fail if a reference is missing, which replaceAll() would silently ignore.
-  const replaceOrThrow = (text, from, to) => {
-    if (!text.includes(from)) throw new Error(`the build's explorer does not name ${from}`);
-    return text.replaceAll(from, to);
-  };
-  rename(wasm, `${name}_bg.wasm`);
-  rename(script, `${name}_bg.js`, (text) => replaceOrThrow(text, wasm, `${name}_bg.wasm`));
-  rename(loader, `${name}.js`, (text) => replaceOrThrow(text, `./${script}`, `./${name}_bg.js`));
-  return replaceOrThrow(html, loader, `${name}.js`);
 }
 
 /** Makes the Open Graph URLs absolute if `home`, the site's public URL, is set. */
@@ -70,17 +46,15 @@ export function writeStandaloneManifest(dir) {
     if (found.length === 0) throw new Error(`the build has no file that matches ${pattern}`);
     return found;
   };
-  const page = find(/^leaseline-web-\w+\.(js|wasm)$/);
-  // Only a release build compresses its modules.
-  const modules = files.find((file) => /^modules-\w+\.xz$/.test(file));
-  const pageSize = statSync(path.join(dir, page.at(-1))).size;
+  const [bindings, wasm] = find(/^leaseline-web-\w+\.(js|wasm)$/);
   const manifest = {
     icon: find(/^icon.*\.svg$/)[0],
     styles: linked(/<link rel="stylesheet" href="([^"]+)"/g),
     scripts: ["slides.js", ...linked(/<script src="([^"]+)"/g)],
-    // Each program is its script followed by its WebAssembly.
-    programs: { page, explorer: find(/^explorer-\w+_bg\.(js|wasm)$/) },
-    xz: modules && { decoder: "xz.js", modules, pageSize },
+    bindings,
+    wasm,
+    // Only a release build compresses its module.
+    xzDecoder: files.find((file) => file === "xz.js"),
     data: [/^icon.*\.svg$/, /^standalone\.js$/, /^cards\//, /^pictures\/.*\.css$/].flatMap(find),
   };
   writeFileSync(path.join(dir, "standalone.json"), JSON.stringify(manifest));

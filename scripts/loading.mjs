@@ -16,7 +16,7 @@ const VISITS = 5;
 const QUERIES = [
   "",
   "?scenario=paused-holder&ui=min",
-  "?scenario=paused-holder",
+  "?scenario=two-deposits",
   "?lesson=two-holders&step=2&ui=min",
 ];
 const SLOW = {
@@ -67,19 +67,26 @@ async function firstDrag(browser, url, hasTouch) {
   return milliseconds;
 }
 
-/** Returns the milliseconds until first paint and until the app is ready. */
-async function visit(browser, url, slow) {
-  const page = await load(browser, url, { slow });
+/**
+ * Returns the milliseconds until first paint, until the app is ready and until the strip of outcomes
+ * shows, if there is one, and the bytes that the server has sent by then.
+ */
+async function visit(browser, server, query, slow) {
+  const bytesBefore = server.bytesSent();
+  const page = await load(browser, server.url + query, { slow });
   const times = await page.evaluate(async () => {
     const frame = () => new Promise(requestAnimationFrame);
-    while (document.documentElement.dataset.leaseline !== "ready") await frame();
+    while (document.documentElement?.dataset.leaseline !== "ready") await frame();
     const ready = performance.now();
+    await frame();
+    while (document.querySelector(".strip.is-pending")) await frame();
+    const strip = document.querySelector(".strip") && performance.now();
     const painted = () => performance.getEntriesByName("first-contentful-paint");
     while (painted().length === 0) await frame();
-    return { seen: painted()[0].startTime, ready };
+    return { "first paint": painted()[0].startTime, ready, strip };
   });
   await page.context().close();
-  return times;
+  return { ...times, download: server.bytesSent() - bytesBefore };
 }
 
 /** Returns the proportional set size of the renderer processes in megabytes. Needs Linux. */
@@ -110,7 +117,8 @@ async function memoryPerFigure(browser, url) {
 }
 
 const median = (values) => [...values].sort((a, b) => a - b)[Math.floor(values.length / 2)];
-const seconds = (milliseconds) => `${(milliseconds / 1000).toFixed(1)} s`;
+const seconds = (milliseconds) => `${(milliseconds / 1000).toFixed(2)} s`;
+const megabytes = (bytes) => `${(bytes / 1e6).toFixed(2)} MB`;
 
 const { values: options, positionals: queries } = parseArgs({
   options: { baseline: { type: "string" } },
@@ -119,32 +127,35 @@ const { values: options, positionals: queries } = parseArgs({
 const servers = [await serve(undefined, { gzip: true })];
 if (options.baseline) servers.push(await serve(path.resolve(options.baseline), { gzip: true }));
 const browser = await launch();
-if (queries.length === 0 || queries.includes("")) {
-  for (const pointer of ["mouse", "touch"]) {
-    const times = [];
-    for (let n = 0; n < VISITS; n++)
-      times.push(await firstDrag(browser, servers[0].url, pointer === "touch"));
-    console.log(
-      `first visit, slow: a ${pointer} drag changes the balance after ${seconds(median(times))}`,
-    );
+
+/** Prints the median of each value that `measure` returns for a server, and the baseline's. */
+async function report(title, measure) {
+  const samples = servers.map(() => []);
+  for (let n = 0; n < VISITS; n++) {
+    for (const [index, server] of servers.entries()) samples[index].push(await measure(server));
   }
+  console.log(title);
+  for (const name of Object.keys(samples[0][0])) {
+    const [value, baseline] = samples.map((all) => median(all.map((sample) => sample[name])));
+    if (!value) continue;
+    const format = name === "download" ? megabytes : seconds;
+    const comparison = baseline
+      ? `, ${(value / baseline).toFixed(2)} of the baseline's ${format(baseline)}`
+      : "";
+    console.log(`  ${name}: ${format(value)}${comparison}`);
+  }
+}
+
+if (queries.length === 0 || queries.includes("")) {
+  await report("first visit, slow, until a drag changes the balance", async ({ url }) => ({
+    mouse: await firstDrag(browser, url, false),
+    touch: await firstDrag(browser, url, true),
+  }));
 }
 for (const query of queries.length > 0 ? queries : QUERIES) {
   for (const slow of [true, false]) {
-    const visits = servers.map(() => []);
-    for (let n = 0; n < VISITS; n++) {
-      for (const [index, { url }] of servers.entries())
-        visits[index].push(await visit(browser, url + query, slow));
-    }
-    const [[seen, baselineSeen], [ready, baseline]] = ["seen", "ready"].map((key) =>
-      visits.map((all) => median(all.map((times) => times[key]))),
-    );
-    const comparison = baseline
-      ? `, ${(ready / baseline).toFixed(2)} of the baseline's ${seconds(baseline)} (its first paint: ${seconds(baselineSeen)})`
-      : "";
-    console.log(
-      `${query || "first visit"}, ${slow ? "slow" : "fast"}: first paint after ${seconds(seen)}, ready after ${seconds(ready)}${comparison}`,
-    );
+    const title = `${query || "first visit"}, ${slow ? "slow" : "fast"}`;
+    await report(title, (server) => visit(browser, server, query, slow));
   }
 }
 if (queries.length === 0 && process.platform === "linux") {

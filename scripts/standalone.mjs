@@ -6,7 +6,7 @@ import path from "node:path";
 import { pack } from "../www/standalone.js";
 
 /** The size that docs/guides/sharing.md promises. */
-const MAX_BYTES = 2_500_000;
+const MAX_BYTES = 1_900_000;
 
 const fail = (reason) => {
   console.error(`standalone: ${reason}`);

@@ -1,8 +1,7 @@
 // Makes a release build load sooner: see "Loading" in docs/development/decisions.md. Called by
 // scripts/first-paint.mjs.
 import { execFileSync } from "node:child_process";
-import { createHash } from "node:crypto";
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { buildSync, transformSync } from "esbuild";
 
@@ -10,26 +9,11 @@ const BUNDLE_OPTIONS = { bundle: true, format: "esm", minify: true };
 
 const minify = (source, loader) => transformSync(source, { minify: true, loader }).code;
 
-/** The decoder checks CRC32 and allocates the whole `dictionary`. `lc` and `pb` suit WebAssembly. */
-const xz = (input, dictionary) =>
-  execFileSync("xz", ["--check=crc32", `--lzma2=preset=9e,dict=${dictionary},lc=4,pb=0`], {
-    input,
-    maxBuffer: input.length,
-  });
-
-/**
- * Writes an xz copy of the page's module `wasm` in `dir`. For www/standalone.js, also writes a decoder
- * and an xz file of that module followed by the explorer's. They share the engine, so together they
- * compress better.
- */
-export function compressModules(dir, wasm) {
-  const page = readFileSync(path.join(dir, wasm));
-  writeFileSync(path.join(dir, `${wasm}.xz`), xz(page, "2MiB"));
-
-  const explorer = readdirSync(dir).find((file) => /^explorer-\w+_bg\.wasm$/.test(file));
-  const both = Buffer.concat([page, readFileSync(path.join(dir, explorer))]);
-  const hash = createHash("sha256").update(both).digest("hex").slice(0, 16);
-  writeFileSync(path.join(dir, `modules-${hash}.xz`), xz(both, "8MiB"));
+/** Writes an xz copy of the module `wasm` in `dir`, and a decoder for www/standalone.js. */
+export function compressModule(dir, wasm) {
+  // The decoder checks CRC32 and allocates the whole dictionary. `lc` and `pb` suit WebAssembly.
+  const options = ["--check=crc32", "--lzma2=preset=9e,dict=4MiB,lc=4,pb=0"];
+  execFileSync("xz", [...options, "--keep", path.join(dir, wasm)]);
 
   const stdin = { contents: 'export { XzReadableStream } from "xz-decompress";', resolveDir: "." };
   buildSync({ ...BUNDLE_OPTIONS, stdin, outfile: path.join(dir, "xz.js") });
@@ -56,7 +40,7 @@ export function bundleLoader(dir, { bindings, wasm }) {
     entryNames: "[name]-[hash]",
     outdir: dir,
     alias: { "page-bindings": path.resolve(dir, bindings) },
-    define: { MODULE_URL: JSON.stringify(wasm) },
+    define: { BINDINGS_URL: JSON.stringify(bindings), MODULE_URL: JSON.stringify(wasm) },
     metafile: true,
   });
   const [output] = Object.keys(metafile.outputs);

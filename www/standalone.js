@@ -2,9 +2,8 @@
 // scripts/standalone.mjs both use this module.
 //
 // The file holds an archive: one line of JSON that lists the site's files, followed by their
-// contents. The archive is gzipped and encoded in base 85, which is about 150 kB smaller than
-// base 64. A release build also provides both WebAssembly modules in one xz file, which is a quarter
-// smaller than gzip.
+// contents. The archive is gzipped and encoded in base 85, which is 6% smaller than base 64.
+// A release build also provides the WebAssembly module as xz, which is a quarter smaller than gzip.
 
 /** Lists the files to pack. The build writes it (scripts/hosting.mjs). */
 const MANIFEST = "standalone.json";
@@ -43,17 +42,13 @@ const escapeHtml = (text) =>
  */
 export async function pack(read, { title = "Leaseline", query = "", scenario = "" } = {}) {
   const manifest = JSON.parse(await (await read(MANIFEST)).text());
-  const { styles, scripts, programs, data, xz } = manifest;
+  const { styles, scripts, bindings, wasm, xzDecoder, data } = manifest;
+  const xzName = `${wasm}.xz`;
   // Some hosts refuse to serve .xz files.
-  const modules = xz && (await read(xz.modules).catch(() => undefined));
-  const code = Object.values(programs).flatMap(([script, wasm]) =>
-    modules ? [script] : [script, wasm],
-  );
-  const names = [MANIFEST, ...styles, ...scripts, ...code, ...data];
-  if (modules) names.push(xz.decoder, xz.modules);
-  const contents = await Promise.all(
-    names.map((name) => (name === xz?.modules ? modules : read(name))),
-  );
+  const xz = xzDecoder && (await read(xzName).catch(() => undefined));
+  const module = xz ? [xzDecoder, xzName] : [wasm];
+  const names = [MANIFEST, ...styles, ...scripts, bindings, ...data, ...module];
+  const contents = await Promise.all(names.map((name) => (name === xzName ? xz : read(name))));
   const sizes = names.map((name, i) => [name, contents[i].size]);
   const archive = new Blob([
     JSON.stringify({ manifest, query, scenario, sizes }),
@@ -125,44 +120,23 @@ async function start({ manifest, query, scenario, files }) {
   const text = (name) => new TextDecoder().decode(files.get(name));
   // Browsers restrict `blob:` modules on pages without an origin, but they allow `data:` modules.
   const moduleUrl = (name) => `data:text/javascript,${encodeURIComponent(text(name))}`;
-  const decompress = async ({ decoder, modules, pageSize }) => {
-    const { XzReadableStream } = await import(moduleUrl(decoder));
-    const stream = new XzReadableStream(new Response(files.get(modules)).body);
-    const both = await new Response(stream).arrayBuffer();
-    return { page: both.slice(0, pageSize), explorer: both.slice(pageSize) };
+  const decompress = async (name) => {
+    const { XzReadableStream } = await import(moduleUrl(manifest.xzDecoder));
+    return new Response(new XzReadableStream(new Response(files.get(name)).body)).arrayBuffer();
   };
-  const decompressed = files.has(manifest.xz?.modules) ? await decompress(manifest.xz) : {};
-  const load = (program) => {
-    const [script, wasm] = manifest.programs[program];
-    return { url: moduleUrl(script), wasm: decompressed[program] ?? files.get(wasm) };
-  };
-  const page = load("page");
-  const explorer = load("explorer");
-  const run = async ({ url, wasm }) => (await import(url)).default({ module_or_path: wasm });
+  const wasm = files.get(manifest.wasm) ?? (await decompress(`${manifest.wasm}.xz`));
 
   window.fetch = async (name) =>
     new Response(files.get(name), { status: files.has(name) ? 200 : 404 });
-  window.leaselineFile = {
-    query,
-    scenario,
-    moduleUrl,
-    explorer: {
-      runHere: () => run(explorer),
-      spawn() {
-        const source = `onmessage = ({ data }) => (${run})(data).catch((error) => reportError(error));`;
-        const worker = new Worker(
-          URL.createObjectURL(new Blob([source], { type: "text/javascript" })),
-        );
-        worker.postMessage(explorer);
-        return worker;
-      },
-    },
-  };
+  window.leaselineFile = { query, scenario, moduleUrl };
+  window.leaselineBindings = moduleUrl(manifest.bindings);
   const add = (tag, name) =>
     document.head.append(Object.assign(document.createElement(tag), { textContent: text(name) }));
   for (const name of manifest.styles) add("style", name);
   for (const name of manifest.scripts) add("script", name);
-  await run(page);
+  const { default: init, startPage } = await import(window.leaselineBindings);
+  await init({ module_or_path: wasm });
+  startPage();
 }
 
 function showFailure(error) {

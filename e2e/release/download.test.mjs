@@ -32,6 +32,21 @@ test("frames that start together download one module, once", async (t) => {
   assert.match(modules.join(" "), /^\S+\/leaseline-web-\w+\.wasm\.xz$/);
 });
 
+test("a scenario with its search downloads the module once, and at most 1.45 MB", async (t) => {
+  const server = await serve(undefined, { gzip: true });
+  const browser = await launch();
+  t.after(async () => {
+    await browser.close();
+    await server.close();
+  });
+  const page = await browser.newPage();
+  await page.goto(`${server.url}?scenario=two-deposits`);
+  await page.locator("#app .strip:not(.is-pending)").waitFor();
+  assert.equal(page.workers().length, 1);
+  assert.equal(server.requests.filter((path) => path.includes(".wasm")).length, 1);
+  assert.ok(server.bytesSent() <= 1_450_000, `${server.bytesSent()} bytes`);
+});
+
 test("the page starts from the plain module if the xz file is missing or damaged", async (t) => {
   const page = await open(t, { expectErrors: true });
   const firstHalf = async (route) => {

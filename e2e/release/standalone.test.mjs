@@ -23,7 +23,7 @@ async function download(page, directory, contents) {
   const file = path.join(directory, `${contents}.html`);
   await saved.saveAs(file);
   const { size } = await stat(file);
-  assert.ok(size < 2_500_000, `the file has ${size} bytes`);
+  assert.ok(size < 1_900_000, `the file has ${size} bytes`);
   return pathToFileURL(file).href;
 }
 

@@ -24,11 +24,13 @@ const TYPES = {
 };
 
 /**
- * Serves `root` on a free loopback port and returns `{ url, requests, close }`. `requests` lists the
- * requested paths. `overrides` maps relative paths to contents that are served in place of the files.
+ * Serves `root` on a free loopback port and returns `{ url, requests, bytesSent, close }`. `requests`
+ * lists the requested paths, and `bytesSent()` adds up the responses' bodies. `overrides` maps relative
+ * paths to contents that are served in place of the files.
  */
 export async function serve(root = SITE, { gzip = false, overrides = {} } = {}) {
   const requests = [];
+  let bytesSent = 0;
   const compressed = new Map();
   const server = createServer(async (request, response) => {
     const { pathname } = new URL(request.url, "http://localhost");
@@ -55,6 +57,7 @@ export async function serve(root = SITE, { gzip = false, overrides = {} } = {}) 
         "content-type": TYPES[path.extname(file)] ?? "application/octet-stream",
         ...(gzip && { "content-encoding": "gzip" }),
       });
+      bytesSent += Buffer.byteLength(body);
       response.end(body);
     } catch {
       response.writeHead(404, { "content-type": "text/plain" });
@@ -68,6 +71,7 @@ export async function serve(root = SITE, { gzip = false, overrides = {} } = {}) 
   return {
     url: `http://127.0.0.1:${server.address().port}${BASE_PATH}`,
     requests,
+    bytesSent: () => bytesSent,
     close: () =>
       new Promise((resolve) => {
         server.close(resolve);

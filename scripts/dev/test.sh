@@ -48,16 +48,14 @@ stop_background() {
 # Skips the command-line tests, the doctests, the fuzzer, and the tests that search many schedules.
 quick_tests() {
   need_rust
-  cargo test --lib --test it -- --skip explore:: --skip fuzz:: "$@"
+  LEASELINE_CASES=sample cargo test --lib --test it -- --skip explore:: --skip fuzz:: "$@"
 }
 
-# Compiles the page and its worker exactly as Trunk will, and checks that WebAssembly produces the
-# native traces. All three share one build of the engine.
+# Builds the page, and checks that WebAssembly produces the native traces. Both share one build of
+# the engine, and use the procedural macros of the native build.
 build_and_test_wasm() {
-  local options=(--target wasm32-unknown-unknown --profile serve)
-  cargo build "${options[@]}" --bin leaseline-web
-  cargo build "${options[@]}" --bin explorer --package leaseline-worker
-  cargo test "${options[@]}" --test web
+  trunk build --offline --dist "$TEST_PAGE"
+  cargo test --target wasm32-unknown-unknown --test web
 }
 
 # browser_tests TITLE SITE FILE…: runs browser tests against the site in a directory.
@@ -80,6 +78,7 @@ run_tests() {
   need_page_tools
   on_path clippy-driver || fail "the tests need Clippy. Run: rustup component add clippy"
   if [ "$full" ]; then need_release_tools; fi
+  if [ "$full" ]; then export LEASELINE_CASES=all; else export LEASELINE_CASES=sample; fi
   mkdir -p target
   : >"$LOG"
   trap 'stop_background; summary' EXIT
@@ -97,22 +96,22 @@ run_tests() {
   fi
   step "Formatting and lints of JavaScript and CSS" biome ci --error-on-warnings
 
-  start_background build_and_test_wasm
   # Includes the page, which also compiles natively.
   local cargo=(env "RUSTC_WORKSPACE_WRAPPER=$PWD/scripts/dev/$wrapper" cargo)
   step "Native build and lints" "${cargo[@]}" build ${full:+--workspace} --all-targets
   local target_dir
   target_dir=$(cargo metadata --no-deps --format-version 1 | node -p 'JSON.parse(fs.readFileSync(0)).target_directory')
   export LEASELINE_PROGRAM_DIR=$target_dir/debug
-  finish_background "WebAssembly build and trace determinism" "See the output above."
 
-  start_background trunk build --offline --dist "$TEST_PAGE"
+  start_background build_and_test_wasm
   step "Native tests" "${cargo[@]}" test ${full:+--workspace}
-  finish_background "Page for the browser tests" "To rerun only the failed stage: trunk build --dist $TEST_PAGE"
+  finish_background "The page, and trace determinism in WebAssembly" "See the output above."
 
-  if [ "$full" ]; then start_background nice trunk build --release --offline; fi
-  browser_tests "Browser tests" "$TEST_PAGE" e2e/*.test.mjs
-  if [ "$full" ]; then
+  if [ -z "$full" ]; then
+    browser_tests "Browser tests of the main paths" "$TEST_PAGE" e2e/main-paths.test.mjs
+  else
+    start_background nice trunk build --release --offline
+    browser_tests "Browser tests" "$TEST_PAGE" e2e/*.test.mjs
     finish_background "Release build" "To rerun only the failed stage: ./dev build"
     # A release build starts differently, so the tests of loading run again.
     browser_tests "Browser tests of the release build" dist e2e/release/*.test.mjs e2e/loading.test.mjs
@@ -121,5 +120,11 @@ run_tests() {
     LEASELINE_RELEASE_DIR=target/test-release pack_and_check --profile debug
   fi
   end_step
-  heading "All passed"
+  trap - EXIT
+  summary
+  if [ "$full" ]; then
+    heading "All passed"
+  else
+    heading "All passed. CI runs ./dev test --full, which adds the other browser tests and more generated cases."
+  fi
 }

@@ -46,7 +46,7 @@ pub(crate) fn connect(listener: &Rc<Listener>) -> Option<Sender> {
 fn start() -> Option<Sender> {
     let start_worker: Function = web::script_global("leaselineExplorer").dyn_into().ok()?;
     let on_message = Closure::<dyn Fn(Option<String>)>::new(broadcast).into_js_value();
-    let started = start_worker.call1(&JsValue::NULL, &on_message);
+    let started = start_worker.call2(&JsValue::NULL, &on_message, &wasm_bindgen::module());
     let post_message = web::ok_or_log("start the worker", started)?.dyn_into().ok()?;
     Some(Sender { post_message })
 }

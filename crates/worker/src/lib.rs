@@ -1,7 +1,7 @@
 //! Explores scenarios in the background for the web page.
 //!
-//! The worker is a separate WebAssembly module, optimized for speed and loaded on demand. This
-//! library holds its messages and the logic that needs no browser.
+//! The worker runs in its own instance of the page's WebAssembly module. This library holds its
+//! messages and its logic, and needs no browser.
 //!
 //! Each request becomes a job. [`Worker::step`] does a little work at a time, so that the caller
 //! can deliver newer requests in between, which replace the jobs of the same kind.

@@ -6,7 +6,6 @@ mod answers;
 mod assessment;
 mod availability;
 mod balance;
-mod build;
 mod cards;
 mod causes;
 mod chapter;
