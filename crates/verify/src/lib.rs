@@ -18,3 +18,10 @@ pub mod reasons;
 pub mod reports;
 #[cfg(not(target_arch = "wasm32"))]
 pub mod strategy;
+
+/// Returns how many of its `full` number of generated cases a slow test should run: a fifth with
+/// `LEASELINE_CASES=sample`, which `./dev test` sets, and otherwise all.
+pub fn cases<T: From<u8> + std::ops::Div<Output = T>>(full: T) -> T {
+    let is_sample = std::env::var_os("LEASELINE_CASES").is_some_and(|value| value == "sample");
+    if is_sample { full / T::from(5) } else { full }
+}

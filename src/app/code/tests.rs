@@ -9,6 +9,7 @@ use leaseline::sim::protocol::{Note, Outcome, Ttl};
 use leaseline::sim::time::Duration;
 use leaseline::trace::RecordKind;
 use leaseline::{Answer, Verdict};
+use leaseline_verify::cases;
 use leaseline_verify::files::walk;
 use leaseline_verify::fixtures::{gallery_documents, load, versions};
 use leaseline_verify::strategy::scenarios;
@@ -363,7 +364,7 @@ proptest! {
     #![proptest_config(ProptestConfig {
         rng_seed: proptest::test_runner::RngSeed::Fixed(0),
         failure_persistence: None,
-        ..ProptestConfig::with_cases(500)
+        ..ProptestConfig::with_cases(cases(500))
     })]
 
     #[test]

@@ -16,6 +16,7 @@ use leaseline::{Fate, Headline, Run, Scenario};
 use leaseline_draw::view::control::KnobDrag;
 use leaseline_draw::view::gesture::{Grip, Part, Precision, TimelineItem, default_tick};
 use leaseline_draw::view::{Layout, Scene, SceneOptions, Stroke, ViewMode};
+use leaseline_verify::cases;
 use proptest::prelude::*;
 use proptest::sample::Index;
 use proptest::strategy::ValueTree as _;
@@ -103,7 +104,7 @@ fn new_scenario() -> App {
 fn drawn_runs_are_fully_explained() {
     let start = new_scenario();
     let mut systems = BTreeSet::new();
-    for drawing in samples(drawings(), 1000) {
+    for drawing in samples(drawings(), cases(1000)) {
         let app = drawing.draw(start.clone());
         systems.insert(app.scenario().service.system.name);
         let checks = check_writes(&app)
@@ -123,7 +124,7 @@ fn drawn_runs_are_fully_explained() {
 fn drawn_runs_do_not_mislead() {
     let start = new_scenario();
     let mut found = Vec::new();
-    for drawing in samples(drawings(), 500) {
+    for drawing in samples(drawings(), cases(500)) {
         let app = drawing.draw(start.clone());
         let run = app.shown().run();
         for layout in leaseline_verify::drawing::layouts(ViewMode::Simple) {
@@ -398,10 +399,10 @@ fn the_strip_agrees_with_dragging() {
     const POSITIONS_PER_HANDLE: usize = 25;
     let starts = [new_scenario(), new_scenario(), page("paused-holder"), page("old-leader")];
     let targets = prop::collection::vec(any::<Index>(), POSITIONS_PER_HANDLE);
-    let cases = samples((drawings(), any::<Index>(), targets), 100);
+    let drags = samples((drawings(), any::<Index>(), targets), cases(100));
 
     let mut compared_count = 0;
-    for ((drawing, choice, targets), start) in cases.into_iter().zip(starts.iter().cycle()) {
+    for ((drawing, choice, targets), start) in drags.into_iter().zip(starts.iter().cycle()) {
         let mut app = drawing.draw(start.clone());
         let handles = handles(&app);
         let handle = choice.get(&handles);
@@ -441,7 +442,7 @@ fn the_strip_agrees_with_dragging() {
             );
         }
     }
-    assert!(compared_count >= 2000, "only {compared_count} positions were known");
+    assert!(compared_count >= cases(2000), "only {compared_count} positions were known");
 }
 
 #[test]

@@ -11,6 +11,7 @@ use leaseline::sim::protocol::{Note, Outcome};
 use leaseline::sim::time::Duration;
 use leaseline::trace::RecordKind;
 use leaseline::{Options, Run, Scenario, Verdict};
+use leaseline_verify::cases;
 use leaseline_verify::fixtures::{
     answers, documents_in, gallery_variant, load, parse, replay, run, safety_after, versions,
 };
@@ -122,7 +123,7 @@ fn audit(run: &Run, is_queue: bool) -> Audit {
 #[test]
 fn no_wrong_balance_goes_unreported() {
     let mut outcomes = BTreeSet::new();
-    for seed in 0..3000 {
+    for seed in 0..cases(3000) {
         let rng = &mut Rng::with_seed(seed);
         let system = pick(rng, &["generic", "generic", "etcd", "job-queue"]);
         let file = random_bank(rng, system);

@@ -3,6 +3,7 @@
 use fastrand::Rng;
 use leaseline::Scenario;
 use leaseline_draw::view::{Scene, ViewMode};
+use leaseline_verify::cases;
 use leaseline_verify::drawing::{defects, layouts};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::{load, versions};
@@ -35,7 +36,7 @@ fn no_shipped_scenario_misleads() {
 #[test]
 fn no_random_scenario_misleads() {
     let mut found = Vec::new();
-    for seed in 0..500 {
+    for seed in 0..cases(500) {
         let mut rng = Rng::with_seed(seed);
         let choices: Vec<_> = (0..400).map(|_| rng.u32(..)).collect();
         let coordinator = if seed % 5 == 0 { Coordinator::Raft } else { Coordinator::Lock };

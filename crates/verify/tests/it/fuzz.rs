@@ -2,6 +2,7 @@
 
 use std::panic::catch_unwind;
 
+use leaseline_verify::cases;
 use leaseline_verify::fuzz;
 
 #[test]
@@ -11,9 +12,9 @@ fn every_input_ends_in_a_result_or_a_clear_error() {
             .unwrap_or_else(|_| panic!("reproduce with `./dev fuzz {seed} 1`"))
     };
     // `check` returns a document if the input is valid.
-    let valid: Vec<_> = (0..200).filter_map(check).collect();
+    let valid: Vec<_> = (0..cases(200)).filter_map(check).collect();
     // The sample must exercise both the error messages and the simulator.
-    assert!((50..170).contains(&valid.len()), "{} of 200 inputs are valid", valid.len());
+    assert!((cases(50)..cases(170)).contains(&valid.len()), "{} inputs are valid", valid.len());
     for key in ["service", "group", "variants", "lesson"] {
         assert!(valid.iter().any(|file| file.value.get(key).is_some()), "no input has `{key}`");
     }

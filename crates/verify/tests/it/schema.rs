@@ -8,6 +8,7 @@ use leaseline::check::FindingId;
 use leaseline::course::gallery::gallery;
 use leaseline::course::judge::verify_lesson;
 use leaseline::scenario::{Document, print, schema};
+use leaseline_verify::cases;
 use leaseline_verify::strategy::scenarios;
 use leaseline_verify::{files, fuzz};
 use proptest::prelude::*;
@@ -142,9 +143,9 @@ fn gallery_matches_the_schema() {
 fn schema_accepts_everything_the_parser_accepts() {
     // The fuzzer keeps the mutations that its callback accepts, and the last one. Accepting none
     // gives inputs with a single mutation, of which many are valid.
-    let inputs = (0..1500).map(|seed| fuzz::input(seed, |_| false));
+    let inputs = (0..cases(1500)).map(|seed| fuzz::input(seed, |_| false));
     let good: Vec<Document> = inputs.filter_map(|text| Document::parse(&text).ok()).collect();
-    assert!(good.len() > 500, "too few inputs are valid");
+    assert!(good.len() > cases(500), "too few inputs are valid");
     for document in good {
         assert_matches_schema(&document.value);
     }
