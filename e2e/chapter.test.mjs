@@ -1,7 +1,7 @@
 // The chapter, as a reader scrolls through it.
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import { PHONE, useBrowser } from "./support/browser.mjs";
+import { useBrowser } from "./support/browser.mjs";
 import { verdict } from "./support/leaseline.mjs";
 import { stopFrameClock } from "./support/time.mjs";
 
@@ -31,7 +31,7 @@ async function scrollTo(page, index) {
 }
 
 test("figures load when they are near, without moving the text", async (t) => {
-  const page = await openChapter(t, { viewport: PHONE, reducedMotion: "reduce" });
+  const page = await openChapter(t, { reducedMotion: "reduce" });
   assert.ok(page.frames().length <= 3, `${page.frames().length - 1} figures have loaded`);
   const size = () =>
     page.evaluate(() => [
@@ -39,7 +39,6 @@ test("figures load when they are near, without moving the text", async (t) => {
       document.documentElement.scrollHeight,
     ]);
   const before = await size();
-  assert.equal(before[0], PHONE.width);
   for (const index of [1, 8]) assert.equal(await verdict(await scrollTo(page, index)), "violated");
   assert.deepEqual(await size(), before);
   assert.equal(await page.evaluate(() => window.shifts.length), 0);

@@ -42,7 +42,7 @@ test("a lecturer makes the classic figure", async (t) => {
 
 test("a figure with controls shows only the code", async (t) => {
   const page = await open(t, { query: `${query}&ui=min&code=1&controls=fencing` });
-  assert.match(await text(page, "step-5"), /write\(x \+ 50, token\)/);
+  assert.match(await text(page, "step-5"), /write\(x \+ 50\)/);
   const inputs = page.getByTestId("code-panel").locator("input, select, button:not([role=tab])");
   assert.equal(await inputs.count(), 0);
 });

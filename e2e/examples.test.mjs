@@ -63,4 +63,12 @@ test("old links to the incidents lead to the page, which passes axe and fits a p
   await ready(page);
   assert.deepEqual(await axeViolationsInBothThemes(page), []);
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
+
+  await page.getByRole("button", { name: "Real incidents" }).click();
+  const offset = await page.evaluate(() => scrollY);
+  assert.ok(offset > PHONE.height);
+  await press(page, "example-incident-1");
+  await page.goBack();
+  await idle(page);
+  assert.equal(await page.evaluate(() => scrollY), offset, "Back returns to the same card");
 });

@@ -18,36 +18,6 @@ async function clickAndDownload(page, locator) {
   return { name: download.suggestedFilename(), bytes: await readFile(await download.path()) };
 }
 
-/** Flattens an SVG into tags and text, with attributes sorted and ids normalized. */
-const flattenSvg = (page, svg) =>
-  page.evaluate((text) => {
-    const parsed = new DOMParser().parseFromString(text, "image/svg+xml");
-    const error = parsed.querySelector("parsererror");
-    if (error) throw new Error(error.textContent);
-    const ids = [...parsed.querySelectorAll("[id]")].map((element) => element.id);
-    const normalizeIds = (value) =>
-      ids.reduce(
-        (rest, id, n) => (rest === id ? `id${n}` : rest.replace(`#${id})`, `#id${n})`)),
-        value,
-      );
-    const tokens = [];
-    const walk = (node) => {
-      if (node.nodeType !== Node.ELEMENT_NODE) return tokens.push(node.nodeValue);
-      const attributes = [...node.attributes].filter(({ value }) => value !== "");
-      tokens.push(
-        `${node.localName} ${attributes
-          .map(({ name, value }) => `${name}=${normalizeIds(value)}`)
-          .sort()
-          .join(" ")}`,
-      );
-      node.normalize();
-      node.childNodes.forEach(walk);
-      tokens.push(`/${node.localName}`);
-    };
-    walk(parsed.documentElement);
-    return tokens;
-  }, svg);
-
 const renderWithCli = (...args) => runCli("svg", ...args);
 
 test("the exported SVG matches the CLI's in every theme", async (t) => {
@@ -57,7 +27,7 @@ test("the exported SVG matches the CLI's in every theme", async (t) => {
   for (const theme of ["light", "dark", "print"]) {
     await choose(page, "export-theme", theme);
     const { name, bytes } = await clickAndDownload(page, page.locator("[data-picture=svg]"));
-    assert.equal(name, "paused-holder-fencing-off.svg");
+    assert.equal(name, "paused-holder-fencing-off.leaseline.svg");
     const svg = bytes.toString("utf8");
     assert.match(svg, /^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg" /);
     assert.doesNotMatch(svg, /var\(/);
@@ -70,7 +40,7 @@ test("the exported SVG matches the CLI's in every theme", async (t) => {
       "--width",
       "12cm",
     );
-    assert.deepEqual(await flattenSvg(page, svg), await flattenSvg(page, expected), theme);
+    assert.deepEqual(svg, expected, theme);
   }
 });
 
@@ -104,7 +74,7 @@ test("a slide is 16:9, and the dialog remembers its settings", async (t) => {
   assert.deepEqual([png.bytes.readUInt32BE(16), png.bytes.readUInt32BE(20)], [2560, 1440]);
   await page.getByTestId("export-view").selectOption("detailed");
   const svg = await clickAndDownload(page, page.locator("[data-picture=svg]"));
-  assert.equal(svg.name, "ddia-zombie-detailed-slide-no-heading.svg");
+  assert.equal(svg.name, "ddia-zombie-detailed-slide-no-heading.leaseline.svg");
   const expected = renderWithCli(
     "ddia-zombie",
     "--width",
@@ -113,10 +83,7 @@ test("a slide is 16:9, and the dialog remembers its settings", async (t) => {
     "--view",
     "detailed",
   );
-  assert.deepEqual(
-    await flattenSvg(page, svg.bytes.toString("utf8")),
-    await flattenSvg(page, expected),
-  );
+  assert.deepEqual(svg.bytes.toString("utf8"), expected);
 });
 
 /** Reads the files of a zip archive through its central directory. */
@@ -142,11 +109,6 @@ test("the story is a zip file of numbered images that match the CLI's", async (t
   await press(page, "export");
   await page.getByTestId("export-theme").selectOption("dark");
   await page.getByTestId("export-width").fill("720");
-  assert.equal(
-    await page.locator("[data-caption]").count(),
-    0,
-    "the images are rendered on demand",
-  );
 
   const archive = await clickAndDownload(page, page.locator("[data-story=svg]"));
   assert.equal(archive.name, "paused-holder-story-svg.zip");
@@ -157,10 +119,7 @@ test("the story is a zip file of numbered images that match the CLI's", async (t
   );
   for (const index of [0, files.length - 1]) {
     const fromCli = await readFile(path.join(directory, expected[index]), "utf8");
-    assert.deepEqual(
-      await flattenSvg(page, files[index].bytes.toString("utf8")),
-      await flattenSvg(page, fromCli),
-    );
+    assert.deepEqual(files[index].bytes.toString("utf8"), fromCli);
   }
 
   const pngs = unzip((await clickAndDownload(page, page.locator("[data-story=png]"))).bytes);

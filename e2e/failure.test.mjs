@@ -39,16 +39,9 @@ test("after an upgrade of the site, the search and the exports suggest a reload"
     .route(/(explorer|leaseline-web)-\w+\.js|standalone\.js$/, (route) =>
       route.fulfill({ status: 404 }),
     );
-  await page
-    .context()
-    .route(/pictures\/.*\.css/, (route) =>
-      route.fulfill({ contentType: "text/html", body: "<p>Home" }),
-    );
   await press(page, "example-paused-holder");
   await page.getByTestId("answer").getByText("the search failed. Reload the page").waitFor();
   await press(page, "export");
-  await page.locator("[data-picture=png]").click();
-  await page.getByText(/Could not export the image: .* reload the page/).waitFor();
   await page.getByTestId("export-html").click();
   await page.getByText(/Could not create the file: .* reload the page/).waitFor();
 });

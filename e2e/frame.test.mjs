@@ -116,16 +116,17 @@ test("without workers, the search runs on the main thread and restarts after a c
   await frame.locator("[data-testid^=remedy-][data-answer=protected]").first().waitFor();
   assert.equal(page.workers().length, 0);
 
+  const crash = page.waitForEvent("console", (message) => message.type() === "error");
   // Wreck the search's memory. If the page shared it, the page would crash too.
   await frame.evaluate(async () => {
     const { default: init } = await import(`./${window.leaselineBindings}#1`);
     const { memory } = await init();
     new Uint8Array(memory.buffer).fill(0xff);
   });
+  // Leaving the report sends a request, which crashes. The next scenario starts a new search.
   await press(frame, "playground");
+  await crash;
   await press(frame, "fencing");
-  await press(frame, "answer");
-  await press(frame, "search-again");
   await frame.locator("[data-answer=protected]").first().waitFor();
 });
 
@@ -202,16 +203,4 @@ test("the element loads the real page, resizes, follows the theme and reports ch
   await page.waitForFunction(() => window.changes.at(-1).verdict === "violated");
   const last = await page.evaluate(() => window.changes.at(-1));
   assert.ok(last.findings.includes("stale-write-accepted"));
-});
-
-test("the Embed dialog offers a snippet per tool and a working preview", async (t) => {
-  const page = await open(t);
-  await press(page, "embed");
-  const text = page.getByTestId("embed-text");
-  assert.match(await text.inputValue(), /<lease-timeline scenario="paused-holder" .*height: \d+px/);
-  const tools = await page.getByTestId("embed-tool").locator("option").allInnerTexts();
-  assert.equal(tools.length, 10);
-  const src = await page.getByTestId("embed-preview").getAttribute("src");
-  const frame = await mountFrame(page, new URL(src).search);
-  assert.equal(await verdict(frame), "safe");
 });

@@ -23,7 +23,7 @@ test("the view survives a reload and carries over to links, images and embeds", 
   assert.match(await page.getByTestId("share-link").inputValue(), /\?view=detailed#1\./);
   await page.keyboard.press("Escape");
   await press(page, "export");
-  assert.equal(await hidesMessages(page.locator("[data-export]")), false);
+  assert.equal(await hidesMessages(page.locator(".figure-export")), false);
   assert.match(await page.getByTestId("picture-summary").last().textContent(), /1 rejected/);
   await page.keyboard.press("Escape");
   await press(page, "embed");

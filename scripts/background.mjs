@@ -6,7 +6,7 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { constants, setPriority, tmpdir } from "node:os";
 import path from "node:path";
 import { writeChapter } from "./chapter.mjs";
-import { listFiles, writeStandaloneManifest } from "./hosting.mjs";
+import { listFiles } from "./hosting.mjs";
 import { buildPrograms, run } from "./programs.mjs";
 
 const [dist] = process.argv.slice(2);
@@ -18,7 +18,7 @@ const executable = buildPrograms("--quiet", "--profile", "background");
 const scratch = mkdtempSync(path.join(tmpdir(), "leaseline-"));
 process.on("exit", () => rmSync(scratch, { recursive: true }));
 run(executable("leaseline"), ["pictures", path.join(scratch, "pictures")]);
-writeChapter(scratch, { converter: executable("chapter"), home: process.env.LEASELINE_HOME });
+writeChapter(scratch, executable("chapter"));
 
 const isFirstTime = !existsSync(path.join(dist, "pictures"));
 // Trunk may be replacing the site again by now, so write to it as little as possible.
@@ -29,7 +29,4 @@ for (const file of listFiles(scratch)) {
   if (!isCurrent) cpSync(source, target);
 }
 
-if (isFirstTime) {
-  writeStandaloneManifest(dist);
-  console.log("Exports, the chapter and the pictures for embeds are ready.");
-}
+if (isFirstTime) console.log("The chapter and the pictures for embeds are ready.");

@@ -1,46 +1,43 @@
 // Builds the chapter's page from its Markdown. Called by scripts/first-paint.mjs.
 import { execFileSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { addContentSecurityPolicy } from "./hosting.mjs";
 
-export const CHAPTER = "www/chapter/leases-and-fencing.md";
+const FOLDER = "docs/chapter";
+const MARKDOWN = "leases-and-fencing.md";
 /** The files that `writeChapter` writes. */
-export const CHAPTER_FILES = ["chapter.html", path.basename(CHAPTER)];
+export const CHAPTER_FILES = ["chapter.html", MARKDOWN, "figs"];
 
-/** Returns the chapter's Markdown with its figures loaded from `home`, a URL that ends in a slash. */
-export function chapterFor(home) {
-  const markdown = readFileSync(CHAPTER, "utf8");
-  const script = '<script src="embed.js">';
-  if (markdown.split(script).length !== 2)
-    throw new Error(`${CHAPTER} must contain ${script} exactly once`);
-  return markdown.replace(script, () => `<script src="${home}embed.js">`);
-}
-
-/** Adds a picture to each figure, for readers without JavaScript. */
-function addPictures(html) {
-  return html.replace(/<lease-timeline ([^>]*)>/g, (tag, attributes) => {
-    const attribute = (name) => new RegExp(`\\b${name}="([^"]*)"`).exec(attributes)?.[1];
-    const variant = attribute("variant")?.replace(/[^a-z\d]/gi, "-");
-    const file = [attribute("scenario"), variant, "svg"].filter(Boolean).join(".");
-    return `<noscript><img src="pictures/${file}" alt="${attribute("label")}"></noscript>${tag}`;
+/** Gives each figure its size, so that the text does not move when the picture arrives. */
+function reserveSpace(html) {
+  return html.replace(/<img src="([^"]+)"/g, (start, file) => {
+    const [size] = /width="[\d.]+" height="[\d.]+"/.exec(
+      readFileSync(path.join(FOLDER, file), "utf8"),
+    );
+    return `${start} ${size}`;
   });
 }
 
 /**
- * Writes chapter.html and the Markdown for teachers into `dir`. `converter` is the program that
- * turns Markdown into HTML, and `home` is the site's public URL, if it is known.
+ * Writes chapter.html, its figures and its Markdown into `dir`. `converter` is the program that
+ * turns Markdown into HTML.
  */
-export function writeChapter(dir, { converter, home = "" }) {
-  const body = execFileSync(converter, { input: chapterFor(""), encoding: "utf8" });
+export function writeChapter(dir, converter) {
+  const input = readFileSync(path.join(FOLDER, MARKDOWN));
+  const body = execFileSync(converter, { input, encoding: "utf8" });
+  const downloads = [...body.matchAll(/<img src="([^"]+)"/g)].map(
+    ([, file], index) => `<a href="${file}" download>${index + 1}</a>`,
+  );
   const styles = ["www/tokens.css", "www/chapter/chapter.css"]
     .map((file) => readFileSync(file, "utf8"))
     .join("");
   const html = readFileSync("www/chapter/page.html", "utf8")
     .replace("/* styles */", () => styles)
-    .replace("<!-- chapter -->", () => addPictures(body));
+    .replace("<!-- chapter -->", () => reserveSpace(body))
+    .replace("<!-- figures -->", downloads.join(", "));
   writeFileSync(path.join(dir, "chapter.html"), addContentSecurityPolicy(html));
-  writeFileSync(path.join(dir, path.basename(CHAPTER)), chapterFor(home));
+  cpSync(FOLDER, dir, { recursive: true });
 }
 
 /** Writes a chapter.html that reloads itself until `writeChapter` has replaced it. */

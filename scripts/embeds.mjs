@@ -1,9 +1,7 @@
-// Tests the embed snippets in the tools they are written for: opens each result in Chromium and
+// Builds a figure into notes as docs/guides/embedding.md describes, opens each result in Chromium and
 // drags the pause until the verdict changes. `./dev embeds` installs the tools.
 //
 //   node scripts/embeds.mjs [TOOL]…      for example: mdbook hugo
-//
-// The snippet for Docusaurus is not covered.
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import {
@@ -21,21 +19,28 @@ import { promisify } from "node:util";
 import { launch, ready } from "../e2e/support/browser.mjs";
 import { center, drag, verdict } from "../e2e/support/leaseline.mjs";
 import { serve } from "../e2e/support/server.mjs";
-import { chapterFor } from "./chapter.mjs";
+import { runCli } from "../e2e/support/programs.mjs";
 
 const TOOLS = path.resolve(".tools");
-const BEFORE = "Read this first.\n\n";
-const MKDOCS_CONFIG = `site_name: Notes
+const FILE = "figs/mine.leaseline.svg";
+const FIGURE = runCli("svg", "paused-holder", "--variant", "fencing off", "--width", "760");
+const IMAGE = `![A's late write is accepted](${FILE})`;
+const NOTES = `Read this first.\n\n${IMAGE}\n\nAnd this after.\n`;
+const scriptTag = (home) => `<script src="${home}embed.js" async></script>`;
+
+const mkdocsConfig = (home, siteUrl, features) => `site_name: Notes
+site_url: ${siteUrl}
+extra_javascript: ["${home}embed.js"]
 theme:
   name: material
   font: false
+  features: [${features}]
   palette:
     - { media: "(prefers-color-scheme: light)", scheme: default }
     - { media: "(prefers-color-scheme: dark)", scheme: slate }
 `;
-const AFTER = "\nAnd this after.\n";
 
-/** Runs a command asynchronously, because MyST fetches an image from this process's server. */
+/** Runs a command and returns its output. */
 async function run(command, args, cwd) {
   try {
     return (await promisify(execFile)(command, args, { cwd, encoding: "utf8", maxBuffer: 1 << 26 }))
@@ -53,152 +58,76 @@ function write(dir, files) {
   }
 }
 
-// Each builder returns the output directory, the pages to open and the tool's version.
+// Each builder gets its directory, Leaseline's URL and the directory's URL. It returns the pages to
+// open and the tool's version.
 
-async function mdbook(dir, snippets, home) {
+async function mdbook(dir, home) {
   write(dir, {
     "book.toml": '[book]\ntitle = "Notes"\n',
-    "src/SUMMARY.md": "# Summary\n\n- [Leases](leases.md)\n- [Chapter](chapter.md)\n",
-    "src/chapter.md": chapterFor(home),
-    "src/leases.md": `# Leases\n\n${BEFORE}${snippets.mdBook}${AFTER}`,
+    "theme/head.hbs": scriptTag(home),
+    "src/SUMMARY.md": "- [Leases](leases.md)\n- [Chapter](chapter/leases-and-fencing.md)\n",
+    "src/leases.md": `# Leases\n\n${NOTES}`,
+    [`src/${FILE}`]: FIGURE,
   });
+  cpSync("docs/chapter", path.join(dir, "src/chapter"), { recursive: true });
   const command = path.join(TOOLS, "bin/mdbook");
   await run(command, ["build"], dir);
   return {
-    site: "book",
-    pages: ["leases.html"],
-    chapter: "chapter.html",
+    pages: ["book/leases.html"],
+    chapter: "book/chapter/leases-and-fencing.html",
     by: await run(command, ["--version"]),
   };
 }
 
-async function mkdocs(dir, snippets, home) {
+async function mkdocs(dir, home, url) {
   write(dir, {
-    "mkdocs.yml": MKDOCS_CONFIG,
-    "docs/chapter.md": chapterFor(home),
-    "docs/index.md": `# Leases\n\n${BEFORE}${snippets.MkDocs}${AFTER}`,
+    "docs/index.md": "# Home\n\n[Go to the figure](leases.md)\n",
+    "docs/leases.md": `# Leases\n\n${NOTES}`,
+    [`docs/${FILE}`]: FIGURE,
   });
+  cpSync("docs/chapter", path.join(dir, "docs/chapter"), { recursive: true });
   const command = path.join(TOOLS, "mkdocs/bin/mkdocs");
-  await run(command, ["build", "--strict", "--quiet"], dir);
+  for (const [site, features] of Object.entries({ plain: "", instant: "navigation.instant" })) {
+    write(dir, { "mkdocs.yml": mkdocsConfig(home, `${url}${site}/`, features) });
+    await run(command, ["build", "--strict", "--quiet", "--site-dir", site], dir);
+  }
   return {
-    site: "site",
-    pages: ["index.html"],
-    chapter: "chapter/index.html",
+    pages: ["plain/leases/", "instant/"],
+    chapter: "plain/chapter/leases-and-fencing/",
     by: (await run(command, ["--version"])).replace(/ from .*/, "").replace(", version", ""),
   };
 }
 
-async function hugo(dir, snippets) {
-  // The snippet has two parts: a shortcode file and the page content.
-  const parts = /^(layouts\S+), once:\n\n([\s\S]*?)\nIn the page:\n\n([\s\S]*)$/.exec(
-    snippets.Hugo,
-  );
-  assert.ok(parts, `unexpected Hugo snippet format:\n${snippets.Hugo}`);
-  const [, file, shortcode, inPage] = parts;
+async function hugo(dir, home) {
   write(dir, {
     "config.toml": 'title = "Notes"\nbaseURL = "/"\n',
-    "layouts/index.html": "<!doctype html><title>{{ .Title }}</title><main>{{ .Content }}</main>\n",
-    "content/_index.md": `---\ntitle: Leases\n---\n${BEFORE}${inPage}${AFTER}`,
-    [file]: shortcode,
+    "layouts/index.html": `<!doctype html>${scriptTag(home)}<main>{{ .Content }}</main>\n`,
+    "content/_index.md": `---\ntitle: Leases\n---\n${NOTES}`,
+    [`static/${FILE}`]: FIGURE,
   });
   await run("hugo", ["--quiet", "--disableKinds", "taxonomy,term,RSS,sitemap"], dir);
-  return {
-    site: "public",
-    pages: ["index.html"],
-    by: /^hugo v[\d.]+/.exec(await run("hugo", ["version"]))[0],
-  };
+  return { pages: ["public/"], by: /^hugo v[\d.]+/.exec(await run("hugo", ["version"]))[0] };
 }
 
-/**
- * Builds the content with MyST and renders the HTML here, because MyST's own HTML build
- * downloads a theme.
- */
-async function myst(dir, snippets) {
+async function quarto(dir, home) {
+  const header = (option) => `---\n${option}\nheader-includes: ${scriptTag(home)}\n---\n\n`;
   write(dir, {
-    "myst.yml":
-      "version: 1\nproject:\n  title: Notes\n  toc:\n    - file: leases.md\nsite:\n  template: ./theme\n",
-    "theme/template.yml":
-      "myst: v1\nkind: site\ntitle: None\nversion: 1.0.0\nbuild:\n  install: node --version\n  start: node --version\n",
-    "leases.md": `# Leases\n\n${BEFORE}${snippets["MyST, Jupyter Book"]}${AFTER}`,
-  });
-  const command = path.join(TOOLS, "myst/node_modules/.bin/myst");
-  await run(command, ["build", "--site", "--strict"], dir);
-  const content = JSON.parse(
-    readFileSync(path.join(dir, "_build/site/content/index.json"), "utf8"),
-  );
-  const escapeHtml = (text) =>
-    text.replace(/&/g, "&amp;").replace(/"/g, "&quot;").replace(/</g, "&lt;");
-  const html = (node) => {
-    const inside = () => (node.children ?? []).map(html).join("");
-    switch (node.type) {
-      case "text":
-        return escapeHtml(node.value);
-      case "paragraph":
-        return `<p>${inside()}</p>`;
-      case "container":
-        return `<figure>${inside()}</figure>`;
-      case "caption":
-        return `<figcaption>${inside()}</figcaption>`;
-      case "iframe": {
-        const [placeholder] = node.children ?? [];
-        assert.match(placeholder?.url ?? "", /\.svg$/, "MyST did not take the placeholder");
-        return `<iframe src="${escapeHtml(node.src)}" style="width: ${escapeHtml(node.width)}; aspect-ratio: 5 / 3"></iframe>`;
-      }
-      default:
-        return inside();
-    }
-  };
-  write(dir, {
-    "site/index.html": `<!doctype html><meta charset="utf-8"><title>Notes</title>${html(content.mdast)}`,
-  });
-  const version = await run(command, ["--version"]);
-  return {
-    site: "site",
-    pages: ["index.html"],
-    by: `MyST ${version.trim()}, content only, without its theme`,
-  };
-}
-
-async function quarto(dir, snippets) {
-  write(dir, {
-    "notes.qmd": `---\ntitle: Leases\n---\n\n${BEFORE}${snippets.Quarto}${AFTER}`,
-    "slides.qmd": `---\nformat: revealjs\n---\n\n## Leases\n\n${snippets.Quarto}\n## Tokens\n\n## Fences\n`,
+    "notes.qmd": header("lightbox: true") + NOTES,
+    "slides.qmd": `${header("format: revealjs")}## Leases\n\n${IMAGE}\n\n## Tokens\n\n## Fences\n`,
+    [FILE]: FIGURE,
   });
   // Quarto finds Pandoc and Deno through variables that its environment sets.
   const runQuarto = (...args) =>
     run("micromamba", ["run", "--prefix", path.join(TOOLS, "quarto"), "quarto", ...args], dir);
   for (const file of ["notes.qmd", "slides.qmd"]) await runQuarto("render", file);
   return {
-    site: ".",
     pages: ["notes.html", "slides.html"],
     by: `Quarto ${await runQuarto("--version")}`,
   };
 }
 
-/** Runs the cell in a Python kernel and exports the notebook with its output. */
-async function jupyter(dir, snippets) {
-  const cell = {
-    id: "timeline",
-    cell_type: "code",
-    source: snippets["Jupyter notebook"],
-    metadata: {},
-    outputs: [],
-    execution_count: null,
-  };
-  write(dir, {
-    "leases.ipynb": JSON.stringify({ nbformat: 4, nbformat_minor: 5, metadata: {}, cells: [cell] }),
-  });
-  const command = path.join(TOOLS, "jupyter/bin/jupyter-nbconvert");
-  await run(command, ["--execute", "--to", "html", "leases.ipynb"], dir);
-  return {
-    site: ".",
-    pages: ["leases.html"],
-    by: `nbconvert ${await run(command, ["--version"])}`,
-  };
-}
-
-/** Builds decks with the iframe and with the element, loaded from the same origin and from another. */
-async function reveal(dir, snippets, home) {
+/** Builds decks with the iframe and with the figure, loaded from the same origin and from another. */
+async function reveal(dir, home) {
   const library = path.join(TOOLS, "reveal/node_modules/reveal.js");
   cpSync(path.join(library, "dist"), path.join(dir, "reveal"), { recursive: true });
   symlinkSync(path.resolve("dist"), path.join(dir, "leaseline"));
@@ -207,8 +136,8 @@ async function reveal(dir, snippets, home) {
     <div class="reveal"><div class="slides">${slide}<section>Tokens</section><section>Fences</section></div></div>
     <script src="reveal/reveal.js"></script><script>Reveal.initialize({ transition: "none" })</script>`;
   const slides = {
-    iframe: `<section>${snippets["Plain HTML: iframe"]}</section>`,
-    element: snippets["reveal.js"],
+    iframe: `<section><iframe src="${home}?ui=min&scenario=paused-holder&variant=fencing%20off" width="100%" height="440"></iframe></section>`,
+    figure: `<section>${scriptTag(home)}<img src="${FILE}"></section>`,
   };
   const files = Object.fromEntries(
     Object.entries(slides).flatMap(([name, slide]) => [
@@ -216,12 +145,12 @@ async function reveal(dir, snippets, home) {
       [`${name}-same-origin.html`, deck(slide.replaceAll(home, "leaseline/"))],
     ]),
   );
-  write(dir, files);
+  write(dir, { ...files, [FILE]: FIGURE });
   const { version } = JSON.parse(readFileSync(path.join(library, "package.json"), "utf8"));
-  return { site: ".", pages: Object.keys(files), by: `reveal.js ${version}` };
+  return { pages: Object.keys(files), by: `reveal.js ${version}` };
 }
 
-const BUILDS = { mdbook, mkdocs, myst, hugo, quarto, jupyter, reveal };
+const BUILDS = { mdbook, mkdocs, hugo, quarto, reveal };
 
 /** Goes from the first slide to the third and back. */
 async function clickThrough(page, next, previous) {
@@ -237,19 +166,26 @@ async function clickThrough(page, next, previous) {
 }
 
 /** Opens a page, drags the embedded pause and returns a summary of what was checked. */
-async function testEmbed(browser, url) {
+async function testEmbed(browser, url, name) {
   const page = await browser.newPage({ viewport: { width: 1200, height: 900 } });
   try {
     // Some themes load fonts and MathJax from other hosts, which the test must not depend on.
     await page.route(/^https:/, (route) => route.abort());
-    await page.goto(url);
+    await page.goto(url, { waitUntil: "networkidle" });
+    if (url.endsWith("instant/")) {
+      await page.evaluate(() => (window.isSameDocument = true));
+      await page.getByText("Go to the figure").click();
+      await page.getByText("Read this first").waitFor();
+      assert.ok(await page.evaluate(() => window.isSameDocument), "the page was reloaded");
+    }
     await page.locator("lease-timeline, iframe").first().scrollIntoViewIfNeeded();
     const iframe = page.locator("iframe").first();
     const frame = await (await iframe.elementHandle()).contentFrame();
-    await frame.waitForURL(/scenario=/);
+    await frame.waitForURL(/ui=min/);
     await ready(frame);
     await page.locator("lease-timeline:not([live])").waitFor({ state: "detached" });
     assert.equal(await verdict(frame), "violated", "without fencing, A's late write is accepted");
+    await page.screenshot({ path: `target/embeds/${name.replace(/\W+/g, "-")}.png` });
     const handle = frame.getByTestId("pause-A-1-end");
     // Measure in the page's pixels, because a deck scales its slides.
     const [start, end] = [await center(frame.getByTestId("pause-A-1-start")), await center(handle)];
@@ -317,27 +253,15 @@ const browser = await launch();
 const dir = mkdtempSync(path.join(tmpdir(), "leaseline-embeds-"));
 let failed = 0;
 try {
-  const written = await run("cargo", [
-    "run",
-    "--quiet",
-    "--example",
-    "embeds",
-    "--",
-    leaseline.url,
-  ]);
-  const snippets = JSON.parse(written);
   for (const name of chosen.length > 0 ? chosen : Object.keys(BUILDS)) {
     let notes;
     try {
-      const { site, pages, chapter, by } = await BUILDS[name](
-        path.join(dir, name),
-        snippets,
-        leaseline.url,
-      );
-      notes = await serve(path.join(dir, name, site) + path.sep);
+      const folder = path.join(dir, name);
+      notes = await serve(folder + path.sep);
+      const { pages, chapter, by } = await BUILDS[name](folder, leaseline.url, notes.url);
       for (const page of pages)
         console.log(
-          `${name}, ${page}: ${await testEmbed(browser, notes.url + page)} (${by.trim()})`,
+          `${name}, ${page}: ${await testEmbed(browser, notes.url + page, `${name} ${page}`)} (${by.trim()})`,
         );
       if (chapter)
         console.log(

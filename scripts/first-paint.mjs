@@ -54,15 +54,18 @@ function prerender() {
   const executable = buildPrograms();
   const leaseline = (...args) => run(executable("leaseline"), args);
 
+  // The page has its own title.
+  const scenario = JSON.parse(readFileSync(`scenarios/${SCENARIO}.json`, "utf8"));
+  const untitled = JSON.stringify({ ...scenario, title: "" });
   // CSS picks the wide or the narrow drawing.
   const draw = (width) => {
-    const svg = leaseline("svg", SCENARIO, "--width", String(width));
+    const svg = run(executable("leaseline"), ["svg", "-", "--width", String(width)], untitled);
     const start = svg.indexOf("<svg");
     if (start < 0) fail("the command line printed no picture");
-    // Strip the embedded styles, which the page already has.
+    // Strip the source and the styles, which the page already has.
     return svg
       .slice(start)
-      .replace(/<style\b[^>]*>[\s\S]*?<\/style>/g, "")
+      .replace(/<(style|metadata)\b[^>]*>[\s\S]*?<\/\1>/g, "")
       .trim();
   };
   inject(
@@ -74,7 +77,7 @@ function prerender() {
 
   const gallery = JSON.parse(leaseline("pictures", path.join(staging, "pictures")));
   html = injectGallery(html, gallery);
-  writeChapter(staging, { converter: executable("chapter"), home: process.env.LEASELINE_HOME });
+  writeChapter(staging, executable("chapter"));
 }
 
 /** Starts scripts/background.mjs. Until it is done, the previous build's pictures and chapter stay. */
@@ -86,12 +89,8 @@ function prerenderInBackground() {
       cpSync(path.join(dist, name), path.join(staging, name), { recursive: true });
     }
   } else {
-    console.log(
-      "Exports, the chapter and the pictures for embeds are being built in the background.",
-    );
+    console.log("The chapter and the pictures for embeds are being built in the background.");
     writePendingChapter(staging);
-    // www/export.js looks for this element.
-    html = html.replace("</head>", '<meta name="pictures-pending"></head>');
   }
   // Trunk is this process's parent. The job ends when Trunk does.
   const stdio = ["ignore", "inherit", "inherit"];
@@ -144,5 +143,4 @@ const index = setPreviewUrls(isPrerendered ? html : frame, process.env.LEASELINE
 writeFileSync(file, addContentSecurityPolicy(index));
 writeIncidents(staging);
 writeCards(staging);
-// The manifest lists some of the pictures' files.
-if (existsSync(path.join(staging, "pictures"))) writeStandaloneManifest(staging);
+writeStandaloneManifest(staging);

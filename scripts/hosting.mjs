@@ -55,7 +55,7 @@ export function writeStandaloneManifest(dir) {
     wasm,
     // Only a release build compresses its module.
     xzDecoder: files.find((file) => file === "xz.js"),
-    data: [/^icon.*\.svg$/, /^standalone\.js$/, /^cards\//, /^pictures\/.*\.css$/].flatMap(find),
+    data: [/^icon.*\.svg$/, /^standalone\.js$/, /^cards\//].flatMap(find),
   };
   writeFileSync(path.join(dir, "standalone.json"), JSON.stringify(manifest));
 }

@@ -6,10 +6,10 @@ import path from "node:path";
 const PROGRAMS = ["leaseline", "first-lesson", "chapter"];
 
 /** Runs a program and returns its output. If it fails, prints why and ends this process. */
-export function run(program, args) {
-  const stdio = ["ignore", "pipe", "inherit"];
+export function run(program, args, input = "") {
+  const stdio = ["pipe", "pipe", "inherit"];
   try {
-    return execFileSync(program, args, { encoding: "utf8", stdio, maxBuffer: 1e9 });
+    return execFileSync(program, args, { encoding: "utf8", stdio, input, maxBuffer: 1e9 });
   } catch (error) {
     console.error(error.message);
     return process.exit(1);

@@ -7,9 +7,8 @@ mod app;
 mod ui;
 mod web;
 
-// Used by the build scripts.
-pub use app::share::snippet::{HEIGHT, LinkTarget, Snippet, Tool};
 pub use app::{Settings, Ui};
+// Used by the build scripts.
 #[cfg(not(target_arch = "wasm32"))]
 pub use ui::lesson::{first_step, write_previews};
 

@@ -1,6 +1,6 @@
-// <lease-timeline scenario="paused-holder" variant="fencing off"> embeds a timeline in any page; see
-// docs/guides/embedding.md. Its content, or else the gallery's picture, is shown until the timeline runs
-// and in print.
+// Makes each NAME.leaseline.svg image on a page live, and defines the <lease-timeline> element that
+// does so; see docs/guides/embedding.md. The element's content, or else the gallery's picture, is shown
+// until the timeline runs and in print.
 (() => {
   const NAME = "lease-timeline";
   const script = document.currentScript ?? document.querySelector('script[src*="embed.js"]');
@@ -42,6 +42,49 @@
     return red + green + blue > 3 * 128;
   };
 
+  /** A site generator may have added a hash or a query to the name. */
+  const hasFigureName = (url) => /^[^?#]*\.leaseline[^/?#]*\.svg($|[?#])/i.test(url);
+
+  function isFigure({ src }) {
+    if (!src.startsWith("data:image/svg")) return hasFigureName(src);
+    const start = src.slice(src.indexOf(",") + 1).slice(0, 2000);
+    try {
+      return /metadata.*leaseline/s.test(/^[^,]*;base64/.test(src) ? atob(start) : start);
+    } catch {
+      return false;
+    }
+  }
+
+  /** Fetches a figure, and returns the query and fragment that open its source in a frame. */
+  async function readFigure(url) {
+    if (url.startsWith("file:")) throw new Error("Local files cannot be read. Use a web server.");
+    const response = await fetch(url).catch(() => {
+      throw new Error("It could not be fetched. On another origin than the page, it needs CORS.");
+    });
+    if (!response.ok) throw new Error(`The server answered ${response.status}.`);
+    // The parsed document is inert, and only text is taken from it.
+    const svg = new DOMParser().parseFromString(await response.text(), "image/svg+xml");
+    const text = svg.querySelector("metadata#leaseline")?.textContent;
+    if (!text) throw new Error("It has no source. An SVG optimizer may have removed <metadata>.");
+    // An XML formatter may have wrapped a line in the middle of a string.
+    const source = JSON.parse(text.replace(/\s*\n\s*/g, " "));
+
+    const { view, strip, at, bare, edit, code, controls } = source.figure ?? {};
+    const query = new URLSearchParams();
+    if (view) query.set("view", view);
+    if (strip) query.set("strip", 1);
+    if (at) query.set("t", at);
+    if (bare) query.set("ui", "none");
+    if (edit === false) query.set("edit", 0);
+    if (code) query.set("code", 1);
+    if (controls) query.set("controls", controls);
+
+    const json = new Blob([JSON.stringify(source)]).stream();
+    const deflated = new Response(json.pipeThrough(new CompressionStream("deflate-raw")));
+    const base64 = btoa(String.fromCharCode(...new Uint8Array(await deflated.arrayBuffer())));
+    return `?${query}#1.${base64.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "")}`;
+  }
+
   const style = new CSSStyleSheet();
   style.replaceSync(`
     :host { display: block; position: relative; height: 440px; contain: inline-size; break-inside: avoid }
@@ -53,18 +96,23 @@
     p { margin: 0; padding: 8px; font-size: 14px; line-height: 1.3; text-align: center }
     p:empty, :host([live]) div { display: none }
     :host(:not([live])) iframe { visibility: hidden }
-    @media screen { .spoiler { visibility: hidden } }
+    :host([figure]) { height: auto; contain: none }
+    :host([figure]) div { display: block }
+    :host([figure]) ::slotted(img) { width: revert-layer; max-width: 100%; height: auto; margin-inline: auto }
+    @media screen { .spoiler, :host([figure][live]) div { visibility: hidden } }
     @media print {
-      :host(:not([live])), :host([still]) { height: auto !important }
+      :host(:not([live])), :host([still]) { height: auto !important; min-height: 0 !important }
       :host([still]) iframe, p { display: none }
       :host([still]) div { display: block }
-      img { height: auto; color-scheme: light !important }
+      img, ::slotted(img) { height: auto; color-scheme: light !important }
     }`);
 
   class LeaseTimeline extends HTMLElement {
     static observedAttributes = [...SETTINGS, "theme", "src"];
 
     #frame = null;
+    /** The query and fragment that the figure's source gives, once it has been read. */
+    #figureLink = "";
     #timer = 0;
     #unansweredPings = 0;
     #picture = create("img", { loading: "lazy" });
@@ -140,9 +188,36 @@
       return hasLightText(this) ? "dark" : "light";
     }
 
+    get #hasTarget() {
+      return this.matches("[src], [scenario], [variant], [lesson]");
+    }
+
+    /** The figure among the element's content, unless an attribute says what to show. */
+    get #image() {
+      return this.#hasTarget ? undefined : [...this.querySelectorAll("img")].find(isFigure);
+    }
+
+    /** Says why the element's `src` or content cannot be shown, if so. */
+    get #problem() {
+      const advice = "Use a link from Share as its src, or put a .leaseline.svg image inside it.";
+      if (this.hasAttribute("src")) {
+        const src = this.getAttribute("src");
+        const isPage = /^([^?#]*(\/|\.html))?($|[?#])/.test(src) || src.includes("#1.");
+        const isNamed =
+          /#.|[?&](scenario|variant|lesson)=/.test(src) || this.matches("[scenario], [lesson]");
+        const isDefault = new URL(src, BASE_URL).pathname === BASE_URL.pathname;
+        return isPage && (isNamed || isDefault)
+          ? null
+          : `This timeline cannot use "${src}". ${advice}`;
+      }
+      const hasContent = this.childElementCount > 0 || this.textContent.trim();
+      const isUsable = this.#hasTarget || this.#image || !hasContent;
+      return isUsable ? null : `This timeline cannot use its content. ${advice}`;
+    }
+
     /** The frame's URL. */
     get url() {
-      const url = new URL(this.getAttribute("src") ?? "", BASE_URL);
+      const url = new URL(this.getAttribute("src") ?? this.#figureLink, BASE_URL);
       if (url.origin === BASE_URL.origin && url.pathname === BASE_URL.pathname)
         url.pathname += "frame.html";
       for (const name of SETTINGS) {
@@ -156,12 +231,21 @@
 
     get #label() {
       return (
-        this.getAttribute("label") ?? `Lease timeline ${this.getAttribute("scenario") ?? ""}`.trim()
+        this.getAttribute("label") ||
+        this.#image?.alt ||
+        `Lease timeline ${this.getAttribute("scenario") ?? ""}`.trim()
       );
     }
 
     /** Shows the gallery's picture, unless the element has content. Keep in sync with `picture_name`. */
     #showPicture() {
+      const image = this.#image;
+      this.toggleAttribute("figure", Boolean(image));
+      if (image) {
+        // A lazy image may be missing from a printout.
+        image.loading = "eager";
+        image.style.colorScheme = this.theme;
+      }
       const { searchParams, hash } = this.url;
       const scenario = searchParams.get("scenario");
       // A figure that is about to play must not show its ending first.
@@ -187,25 +271,35 @@
     }
 
     /** Loads the timeline. */
-    load() {
+    async load() {
+      // While the page is being parsed, the element's content may be yet to come.
+      if (!this.#hasTarget && document.readyState === "loading")
+        return addEventListener("DOMContentLoaded", () => this.load());
       if (this.#frame || !this.isConnected) return;
       this.#nearObserver.disconnect();
+      const frame = create("iframe", { title: this.#label, allow: "clipboard-write" });
+      this.#frame = frame;
+      if (this.#problem) return this.#fail(this.#problem);
       if (this.#isCued || !this.hasAttribute("still"))
         this.#note.textContent = "Loading the timeline…";
-      this.#frame = create("iframe", {
-        src: this.url,
-        title: this.#label,
-        allow: "clipboard-write",
-      });
+      try {
+        this.#figureLink = this.#image ? await readFigure(this.#image.src) : "";
+      } catch (error) {
+        return this.#fail(error.message);
+      }
+      // The element may have been removed or changed in the meantime.
+      if (this.#frame !== frame) return;
+      frame.src = this.url;
       // Messages are lost until the frame starts listening, so ping until it is ready.
       this.#frame.addEventListener("load", () => {
         this.#unansweredPings = 0;
         clearInterval(this.#timer);
         this.#timer = setInterval(() => {
           if (this.#unansweredPings++ < MAX_PINGS) return this.#post({ type: "ping" });
-          this.#fail(
-            `The interactive timeline could not load from ${BASE_URL}. Check your connection.`,
-          );
+          const address = frame.src.split(/[?#]/)[0];
+          this.#fail(`The interactive timeline could not load from ${address}.`, {
+            canRetry: true,
+          });
         }, PING_INTERVAL_MS);
       });
       this.shadowRoot.prepend(this.#frame);
@@ -220,18 +314,23 @@
       this.removeAttribute("live");
     }
 
-    /** Keeps the picture, and says what went wrong. */
-    #fail(message) {
+    /** Keeps the picture, and says what went wrong. A figure is complete, so it tells only the console. */
+    #fail(message, { canRetry = false } = {}) {
       clearInterval(this.#timer);
       this.#fallback.classList.remove("spoiler");
+      this.#note.replaceChildren();
+      if (this.#image)
+        return console.warn(
+          `Leaseline: ${this.#image.src.slice(0, 200)} stays a picture. ${message}`,
+        );
+
       const retry = () => {
         this.#unload();
         this.load();
       };
-      this.#note.replaceChildren(
-        `${message} `,
-        create("button", { textContent: "Try again", onclick: retry }),
-      );
+      this.#note.append(`${message} `);
+      if (canRetry)
+        this.#note.append(create("button", { textContent: "Try again", onclick: retry }));
     }
 
     #playIfSeen() {
@@ -243,11 +342,14 @@
 
     #resize(height) {
       // Keep a reserved height, so that the text below stays put. A slide cannot grow at all.
+      const isReserved = this.#isSized || this.hasAttribute("autoplay") || this.#image;
+      // A drawing can shrink a little, but code cannot.
       const isInUse = this.shadowRoot.activeElement === this.#frame;
-      const isReserved = this.#isSized || this.hasAttribute("autoplay");
-      const needsRoom = height > this.offsetHeight * (isInUse ? 1 : MAX_SQUEEZE);
+      const canShrink = !isInUse && !this.url.searchParams.has("code");
+      const needsRoom = height > this.offsetHeight * (canShrink ? MAX_SQUEEZE : 1);
       if (isReserved && (!needsRoom || this.closest(".reveal"))) return;
-      this.style.height = `${Math.min(MAX_HEIGHT, Math.max(MIN_HEIGHT, Math.ceil(height)))}px`;
+      const property = this.#image ? "minHeight" : "height";
+      this.style[property] = `${Math.min(MAX_HEIGHT, Math.max(MIN_HEIGHT, Math.ceil(height)))}px`;
     }
 
     #post(message) {
@@ -258,7 +360,7 @@
     /** Applies the page's theme to the picture and the frame. */
     syncTheme() {
       const theme = this.theme;
-      this.#picture.style.colorScheme = theme;
+      (this.#image ?? this.#picture).style.colorScheme = theme;
       this.#post({ type: "set", theme });
     }
 
@@ -278,8 +380,8 @@
         this.#playIfSeen();
         // reveal.js sends this message to its frames, but cannot see a frame in a shadow root.
         if (this.closest(".reveal .slides")) event.source.postMessage("slide:start", "*");
-      } else if (data.type === "failed") {
-        this.#fail(String(data.message));
+      } else if (data.type === "failed" || data.type === "invalid") {
+        this.#fail(String(data.message), { canRetry: data.type === "failed" });
       } else if (data.type === "resize" && Number.isFinite(data.height)) {
         this.#resize(data.height);
       } else if (
@@ -327,6 +429,27 @@
   });
   addEventListener("message", (event) => [...instances].some((element) => element.handle(event)));
   customElements.define(NAME, LeaseTimeline);
-  if (document.body) watchTheme();
-  else addEventListener("DOMContentLoaded", watchTheme);
+
+  /** Wraps each new figure in the element, along with a link or lightbox that holds nothing else. */
+  const wrapFigures = () => {
+    for (const image of [...document.images]) {
+      if (image.closest(`${NAME}, dialog, [role=dialog]`) || !isFigure(image)) continue;
+      let content = image;
+      const isWrapper = (parent) =>
+        parent.matches("a, button, label, picture") && !parent.textContent.trim();
+      while (isWrapper(content.parentElement)) content = content.parentElement;
+      const element = create(NAME);
+      content.replaceWith(element);
+      element.append(content);
+    }
+  };
+  const start = () => {
+    watchTheme();
+    wrapFigures();
+    // Some sites change pages without reloading, and slide decks set `src` late.
+    const changes = { subtree: true, childList: true, attributeFilter: ["src"] };
+    new MutationObserver(wrapFigures).observe(document.documentElement, changes);
+  };
+  if (document.readyState === "loading") addEventListener("DOMContentLoaded", start);
+  else start();
 })();

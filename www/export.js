@@ -1,16 +1,10 @@
-// Saves the Export dialog's drawing with the selected theme (pictures/*.css). The output matches
-// `leaseline svg`. This is rarely used, so it stays out of the WebAssembly bundle.
-// Also saves a story's images as a zip file, and the page as one HTML file.
+// Saves what the Export dialog offers: an image, a story's images as a zip file, and the page as
+// one HTML file.
 (() => {
-  const SVG = "http://www.w3.org/2000/svg";
   // A PNG is magnified to at least this many pixels across, which keeps it sharp in print.
   const MIN_PNG_WIDTH = 2000;
-  // XML 1.0 forbids these characters (section 2.2), but XMLSerializer passes them through.
-  const NOT_XML = /[^\t\n\r -\ud7ff\ue000-\ufffd\u{10000}-\u{10ffff}]/gu;
-  // The first build of `trunk serve` adds this element (scripts/first-paint.mjs).
-  const LOAD_ADVICE = document.querySelector("meta[name=pictures-pending]")
-    ? "Leaseline is still building it. Try again when the terminal says that exports are ready."
-    : "Check your connection and reload the page, because the site may have been updated.";
+  const LOAD_ADVICE =
+    "Check your connection and reload the page, because the site may have been updated.";
   let objectUrl = "";
 
   // A sandbox without allow-downloads discards a download, and the page cannot tell. A tab can be
@@ -30,39 +24,18 @@
   const explain = (failure, error) =>
     `${failure}: ${error.message}. ${error instanceof LoadError ? LOAD_ADVICE : "Try again, or choose other settings."}`;
 
-  const element = (name, text, attributes = {}) => {
-    const node = document.createElementNS(SVG, name);
-    node.textContent = text;
-    for (const [key, value] of Object.entries(attributes)) node.setAttribute(key, value);
-    return node;
-  };
-
-  async function loadTheme(figure) {
-    return (await readSiteFile(`pictures/${figure.dataset.colors}.css`)).text();
-  }
-
-  /** Returns the drawing as a self-contained SVG file. */
-  function toSvg(svg, { title, desc, style }) {
-    svg.prepend(
-      element("title", title),
-      element("desc", desc),
-      element("style", style),
-      element("rect", "", { class: "paper", width: "100%", height: "100%" }),
-    );
-    const xml = new XMLSerializer().serializeToString(svg).replace(NOT_XML, "\ufffd");
-    return new Blob([xml, "\n"], { type: "image/svg+xml" });
-  }
-
-  /** Returns the drawing as PNG. */
-  async function toPng(picture, svg) {
+  /** Converts the text of an SVG file to a file of the given kind, "svg" or "png". */
+  async function toImage(svg, kind) {
+    const picture = new Blob([svg], { type: "image/svg+xml" });
+    if (kind === "svg") return picture;
     const image = new Image();
     const source = URL.createObjectURL(picture);
     image.src = source;
     await image.decode();
     const canvas = document.createElement("canvas");
-    const scale = Math.ceil(MIN_PNG_WIDTH / svg.getAttribute("width"));
-    canvas.width = svg.getAttribute("width") * scale;
-    canvas.height = svg.getAttribute("height") * scale;
+    const scale = Math.ceil(MIN_PNG_WIDTH / image.width);
+    canvas.width = image.width * scale;
+    canvas.height = image.height * scale;
     canvas.getContext("2d").drawImage(image, 0, 0, canvas.width, canvas.height);
     URL.revokeObjectURL(source);
     return new Promise((resolve, reject) => {
@@ -73,34 +46,15 @@
     });
   }
 
-  /** Returns a drawing on the page as a file of the given kind, "svg" or "png". */
-  async function toImage(drawing, kind, parts) {
-    const svg = drawing.cloneNode(true);
-    const picture = toSvg(svg, parts);
-    return kind === "png" ? toPng(picture, svg) : picture;
+  async function saveImage([svg], name, kind) {
+    return download(await toImage(svg, kind), name, "Saved.");
   }
 
-  async function savePicture(card, figure, kind) {
-    const parts = { ...card.dataset, style: await loadTheme(figure) };
-    const image = await toImage(figure.querySelector(".preview svg.ll"), kind, parts);
-    return download(image, `${figure.dataset.imageName}.${kind}`, "Saved.");
-  }
-
-  async function saveStory(card, figure, kind) {
-    const style = await loadTheme(figure);
-    // The app renders the slides in response to the same click, before the next frame.
-    await new Promise(requestAnimationFrame);
-    const slides = [...card.querySelectorAll("[data-caption]")];
-    if (slides.length === 0) throw new Error("its settings have changed");
-    const name = figure.dataset.storyName;
+  async function saveStory(slides, name, kind) {
     const files = [];
     for (const slide of slides) {
-      const parts = { title: card.dataset.title, desc: slide.dataset.caption, style };
       const number = String(files.length + 1).padStart(2, "0");
-      files.push({
-        name: `${name}-${number}.${kind}`,
-        blob: await toImage(slide.firstElementChild, kind, parts),
-      });
+      files.push({ name: `${name}-${number}.${kind}`, blob: await toImage(slide, kind) });
     }
     const archive = `${name}-story-${kind}.zip`;
     const success = `Saved ${files.length} ${files.length === 1 ? "image" : "images"} in ${archive}.`;
@@ -205,17 +159,11 @@
     button.removeAttribute("aria-busy");
   });
 
-  document.addEventListener("click", async (event) => {
-    const button = event.target.closest?.("[data-picture], [data-story]");
-    if (!button) return;
-    const card = button.closest("[data-export]");
-    const figure = button.closest(".figure-export");
-    const status = figure.querySelector("[role=status]");
-    const { picture, story } = button.dataset;
-    if (story) status.textContent = "Preparing the images…";
-    const saved = story ? saveStory(card, figure, story) : savePicture(card, figure, picture);
-    status.textContent = await saved.catch((error) =>
-      explain(`Could not export the ${story ? "story" : "image"}`, error),
-    );
-  });
+  /** Wraps `save`, so that its result appears in the open dialog. */
+  const withStatus = (save, failure) => async (svgFiles, name, kind) => {
+    const message = await save(svgFiles, name, kind).catch((error) => explain(failure, error));
+    document.getElementById("save-status")?.replaceChildren(message);
+  };
+  window.leaselineSaveImage = withStatus(saveImage, "Could not export the image");
+  window.leaselineSaveStory = withStatus(saveStory, "Could not export the story");
 })();

@@ -4,10 +4,7 @@
 MDBOOK_VERSION=0.5.4
 MKDOCS_VERSION=1.6.1
 MKDOCS_MATERIAL_VERSION=9.8.3
-MYST_VERSION=1.8.3
 QUARTO_VERSION=1.9.38
-NBCONVERT_VERSION=7.18.0
-IPYKERNEL_VERSION=7.4.0
 REVEAL_VERSION=6.0.2
 
 # need_site_generator NAME: installs a site generator into .tools/ (Hugo comes from Debian).
@@ -21,14 +18,12 @@ need_site_generator() {
       fi
       ;;
     mkdocs) pip_tool mkdocs "mkdocs==$MKDOCS_VERSION" "mkdocs-material==$MKDOCS_MATERIAL_VERSION" ;;
-    myst) npm_tool myst mystmd "$MYST_VERSION" ;;
     quarto) conda_tool quarto "$QUARTO_VERSION" ;;
-    jupyter) pip_tool jupyter "nbconvert==$NBCONVERT_VERSION" "ipykernel==$IPYKERNEL_VERSION" ;;
     reveal) npm_tool reveal reveal.js "$REVEAL_VERSION" ;;
     hugo)
       on_path hugo || apt_install hugo || fail "Hugo is not installed. Debian, Ubuntu: apt-get install hugo. macOS: brew install hugo."
       ;;
-    *) fail "unknown tool \`$1\`; expected one of mdbook, mkdocs, myst, hugo, quarto, jupyter, reveal, latex." ;;
+    *) fail "unknown tool \`$1\`; expected one of mdbook, mkdocs, hugo, quarto, reveal, latex." ;;
   esac
 }
 
@@ -44,7 +39,7 @@ test_latex() {
 
 test_embeds() {
   local tools=() tool
-  [ $# -gt 0 ] || set -- mdbook mkdocs myst hugo quarto jupyter reveal latex
+  [ $# -gt 0 ] || set -- mdbook mkdocs hugo quarto reveal latex
   for tool in "$@"; do
     if [ "$tool" = latex ]; then test_latex; else tools+=("$tool"); fi
   done

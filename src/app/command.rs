@@ -22,8 +22,10 @@ pub(crate) enum Command {
     SelectScenario(String),
     /// Opens a variant, or the base scenario for `None`.
     SelectVariant(Option<String>),
-    /// Opens a scenario from JSON. Invalid input opens in the text editor instead.
+    /// Opens a scenario from JSON or a figure. Invalid input opens in the text editor instead.
     Load(String),
+    /// Like [`Self::Load`], for the contents of a file.
+    OpenFile { name: String, text: String },
     /// Opens the text editor.
     OpenText,
     /// Checks the edited text for errors without running it.

@@ -73,23 +73,23 @@ impl Example {
         let entries: Vec<Value> = serde_json::from_str(json).map_err(|error| error.to_string())?;
         let mut examples = Vec::new();
         for (entry, number) in entries.iter().zip(1..) {
-            let group = entry["group"].as_str().unwrap_or("Incidents").to_owned();
-            let example = Self::from_incident(group, entry["file"].clone(), number)
+            let topic = entry["group"].as_str().unwrap_or("Incidents").to_owned();
+            let example = Self::from_incident(topic, entry["file"].clone(), number)
                 .map_err(|error| format!("incident {number}: {error}"))?;
             examples.push(Rc::new(example));
         }
         Ok(examples)
     }
 
-    fn from_incident(group: String, file: Value, number: usize) -> Result<Self, LinkError> {
+    fn from_incident(topic: String, file: Value, number: usize) -> Result<Self, LinkError> {
         let command = Command::Load(file.to_string());
         let document = Document::from_value(file)?;
         Ok(Self {
             id: format!("incident-{number}"),
             url: format!("./#{}", link::encode(&document.scenario)?),
             command,
-            text: searchable_text(&document, &[&group]),
-            group,
+            text: searchable_text(&document, &[&topic]),
+            group: "Real incidents".to_owned(),
             scenario: Rc::new(document.scenario),
         })
     }
@@ -109,7 +109,10 @@ fn searchable_text(document: &Document, keywords: &[&str]) -> String {
     let mut parts = vec![scenario.title.as_str(), &scenario.summary, system_name(scenario)];
     parts.extend(keywords);
     parts.extend(scenario.source.iter().map(|source| source.label.as_str()));
-    parts.extend(document.variants.iter().filter_map(|variant| variant.title.as_deref()));
+    for variant in &document.variants {
+        parts.extend([variant.name.as_str(), &variant.scenario.title]);
+        parts.extend(variant.title.as_deref());
+    }
     parts.join(" ").to_lowercase()
 }
 
@@ -123,6 +126,7 @@ mod tests {
 
         let billing = examples.iter().find(|example| example.id == "one-invoice").unwrap();
         assert!(billing.matches("") && billing.matches(" REDIS  billing"));
+        assert!(billing.matches("idempotency"), "the name of a variant counts");
         assert!(!billing.matches("billing elephant"));
     }
 
@@ -137,11 +141,10 @@ mod tests {
     }
 
     #[test]
-    fn an_incident_is_found_by_its_heading() {
+    fn an_incident_is_found_by_its_topic() {
         let json = r#"[{"group":"Wrong clocks","file":{"leaseline":1,
             "clients":[{"name":"A","steps":[]}]}}]"#;
         let incidents = Example::incidents(json).unwrap();
-        assert_eq!(incidents[0].group, "Wrong clocks");
         assert!(incidents[0].matches("wrong clocks"));
     }
 

@@ -9,7 +9,7 @@ use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::explanation::event::{EventKind, Row};
 use crate::app::playground::source::SourceText;
 use crate::app::route::{Settings, Ui};
-use crate::app::share::snippet::Tool;
+use crate::app::share::snippet::Method;
 use crate::app::share::standalone::FileContents;
 use leaseline::Scenario;
 use leaseline::sim::id::ProcessId;
@@ -31,6 +31,8 @@ pub(crate) struct Panels {
     pub(super) typed_form: Option<TypedForm>,
     /// The contents of the text editor while it is open.
     pub text: Option<SourceText>,
+    /// The name of the file whose source the text editor holds.
+    pub text_file_name: Option<String>,
     /// The names and links to grade. They are never saved.
     pub submissions: Rc<str>,
     /// Unapplied text, which comes back when the editor is reopened.
@@ -219,8 +221,8 @@ pub(crate) enum Card {
 /// The options for an embed snippet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) struct Embed {
-    /// The publishing tool.
-    pub tool: Tool,
+    /// The way to embed.
+    pub method: Method,
     /// The display options of the embedded frame.
     pub settings: Settings,
     /// Whether the frame shows the lesson, if there is one.
@@ -246,7 +248,7 @@ impl Default for PanelState {
             compare: Compare::Nothing,
             presenting: false,
             embed: Embed {
-                tool: Tool::Element,
+                method: Method::Script,
                 settings: Settings { ui: Ui::Minimal, ..Settings::default() },
                 lesson: true,
                 step: None,

@@ -1,6 +1,6 @@
 //! Converts the Markdown on standard input to HTML.
 //!
-//! The build runs it on the chapter, `www/chapter/leases-and-fencing.md`.
+//! The build runs it on the chapter, `docs/chapter/leases-and-fencing.md`.
 
 use pulldown_cmark::{Options, Parser, html};
 use std::io;

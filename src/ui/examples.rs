@@ -10,6 +10,7 @@ use crate::web;
 use js_sys::Array;
 use leaseline_draw::render::{TimelineProps, timeline};
 use leaseline_draw::view::{Layout, Scene};
+use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use wasm_bindgen::prelude::*;
 use wasm_bindgen_futures::spawn_local;
@@ -21,6 +22,18 @@ const INCIDENTS_URL: &str = "incidents.json";
 
 /// The layout of a card's picture.
 const PICTURE: Layout = Layout::minimal(420);
+
+thread_local! {
+    /// The incidents, once loaded. They give the page its full height as soon as the user returns.
+    static INCIDENTS: RefCell<Option<Vec<Rc<Example>>>> = const { RefCell::new(None) };
+    /// How far the page was scrolled when an example was opened, in pixels.
+    static SCROLL_OFFSET: Cell<f64> = const { Cell::new(0.0) };
+}
+
+/// Scrolls from the top of the page to where the user opened an example, if they left that way.
+pub(super) fn restore_scroll() {
+    web::scroll_down(SCROLL_OFFSET.take());
+}
 
 /// The state of the download of the incidents.
 enum Incidents {
@@ -50,14 +63,21 @@ pub(super) fn Examples(ExamplesProps { panels, dispatch }: &ExamplesProps) -> Ht
     let loaded = if let Incidents::Loaded(loaded) = &*incidents { loaded.as_slice() } else { &[] };
     let found: Vec<_> =
         gallery.iter().chain(loaded).filter(|example| example.matches(query)).collect();
-    let groups = found.chunk_by(|one, next| one.group == next.group).map(|examples| {
+    let sections = || found.chunk_by(|one, next| one.group == next.group);
+    let jumps = sections().map(|examples| jump_button(&examples[0].group));
+    let groups = sections().map(|examples| {
         let group = examples[0].group.as_str();
         let cards = examples.iter().map(|example| {
             html! {
                 <ExampleCard key={example.id.as_str()} example={Rc::clone(example)} {dispatch} />
             }
         });
-        html! { <section key={group}><h2>{ typeset(group) }</h2><ul>{ for cards }</ul></section> }
+        html! {
+            <section key={group}>
+                <h2 id={section_id(group)} tabindex="-1">{ typeset(group) }</h2>
+                <ul>{ for cards }</ul>
+            </section>
+        }
     });
 
     let status = match &*incidents {
@@ -79,21 +99,39 @@ pub(super) fn Examples(ExamplesProps { panels, dispatch }: &ExamplesProps) -> Ht
                     aria-label="Search the examples" data-testid="search" value={query.clone()}
                     {oninput} />
             </header>
+            <nav aria-label="Sections">{ for jumps }</nav>
             <div>{ for groups }</div>
             <p class="none" role="status">{ status }</p>
         </main>
     }
 }
 
+fn section_id(group: &str) -> String {
+    group.replace(' ', "-")
+}
+
+/// Renders a button that goes to a section. A link would not do, because a fragment is a scenario.
+fn jump_button(group: &str) -> Html {
+    let id = section_id(group);
+    let onclick = Callback::from(move |_| {
+        if let Some(heading) = web::find_by_id(&id) {
+            web::focus(&heading);
+            heading.scroll_into_view();
+        }
+    });
+    html! { <button type="button" class="button" {onclick}>{ typeset(group) }</button> }
+}
+
 /// Downloads the incidents. A single HTML file has none.
 #[hook]
 fn use_incidents() -> UseStateHandle<Incidents> {
-    let incidents = use_state(|| {
-        if web::is_standalone() { Incidents::Loaded(Vec::new()) } else { Incidents::Loading }
-    });
+    let known =
+        if web::is_standalone() { Some(Vec::new()) } else { INCIDENTS.with_borrow(Clone::clone) };
+    let is_known = known.is_some();
+    let incidents = use_state(|| known.map_or(Incidents::Loading, Incidents::Loaded));
     let setter = incidents.setter();
     use_effect_with((), move |()| {
-        if web::is_standalone() {
+        if is_known {
             return;
         }
         let pending = Pending::start();
@@ -101,6 +139,7 @@ fn use_incidents() -> UseStateHandle<Incidents> {
             let loaded = web::fetch_text(INCIDENTS_URL).await.and_then(|json| {
                 web::ok_or_log("read the incidents", Example::incidents(&json).map_err(Into::into))
             });
+            INCIDENTS.set(loaded.clone());
             setter.set(loaded.map_or(Incidents::Failed, Incidents::Loaded));
             drop(pending);
         });
@@ -126,7 +165,11 @@ fn ExampleCard(CardProps { example, dispatch }: &CardProps) -> Html {
         let scene = Rc::new(Scene::new(&run, &PICTURE));
         timeline(&TimelineProps::picture(scene, example.id.clone()))
     });
-    let onclick = follow(dispatch, example.command.clone());
+    let onclick = follow(dispatch, example.command.clone()).reform(|event| {
+        let offset = web_sys::window().and_then(|window| window.scroll_y().ok());
+        SCROLL_OFFSET.set(offset.unwrap_or_default());
+        event
+    });
     html! {
         <li ref={node}>
             <a class="card" href={example.url.clone()} title={scenario.summary.clone()}

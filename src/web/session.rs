@@ -26,7 +26,7 @@ const LATEST_DRAFT_KEY: &str = "leaseline.draft.1";
 const PROGRESS_KEY: &str = "leaseline.progress.1";
 
 /// The `localStorage` key of the choices in the Export dialog.
-const FIGURE_KEY: &str = "leaseline.figure.1";
+const FIGURE_KEY: &str = "leaseline.figure.2";
 
 /// The minimum time between updates of a history entry. Safari allows 100 updates in 10 seconds.
 const THROTTLE_MS: u32 = 200;

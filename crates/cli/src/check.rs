@@ -14,12 +14,13 @@ use leaseline::run::write_outcome;
 use leaseline::scenario::Variant;
 use leaseline::trace::describe;
 use leaseline::{Answer, Conclusion, Document, Options, Run, Scenario};
+use leaseline_draw::figure::is_svg;
 
 use crate::explore::run_in_parallel;
 use crate::input::{self, Input};
-use crate::output::{Output, write_file};
+use crate::output::{Output, scenario_file_text, write_file};
 use crate::progress::Progress;
-use crate::{Error, Result, try_map_all};
+use crate::{Error, Result, svg, try_map_all};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -55,7 +56,7 @@ struct CheckResult {
 
 /// A run that differs from its expectation, or a lesson that has problems.
 struct Failure {
-    /// The name of the variant, "base" or "lesson".
+    /// The name of the variant, "base", "lesson" or "picture".
     label: String,
     differences: Vec<String>,
 }
@@ -113,7 +114,15 @@ fn summary_line(name: &str, width: usize, result: &CheckResult) -> String {
 /// Updates the expectations in all files, or in none if any file is invalid.
 fn write_outcomes(names: &[String]) -> Result<()> {
     let texts = try_map_all(names, |name| {
-        write_outcome(&input::read_editable(name)?).map_err(|errors| Error::invalid(name, &errors))
+        let text = input::read_editable(name)?;
+        let record =
+            |json: &str| write_outcome(json).map_err(|errors| Error::invalid(name, &errors));
+        if !is_svg(&text) {
+            return record(&text);
+        }
+        let source = scenario_file_text(&Input::parse(name, &text)?.document.value);
+        let recorded = Input::parse(name, &record(&source)?)?;
+        Ok(svg::redraw(&recorded, &text)?.stdout)
     })?;
     names.iter().zip(&texts).try_for_each(|(name, text)| write_file(Path::new(name), text))
 }
@@ -182,6 +191,11 @@ fn check_one(name: &str, arguments: &Arguments) -> Result<CheckResult> {
         result.check_run(&input, variant, scenario, arguments)?;
     }
     result.check_lesson(&input.document);
+    if input.is_outdated {
+        let problem =
+            format!("was not drawn from this source; run `leaseline svg --update {name}`");
+        result.add_differences("picture", vec![problem]);
+    }
     Ok(result)
 }
 

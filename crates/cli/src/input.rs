@@ -11,11 +11,13 @@ use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{self, Variant};
 use leaseline::sim::setting::Keyword;
 use leaseline::{Document, Errors, Run, Scenario};
+use leaseline_draw::figure::{FigureSource, is_svg};
 
 use crate::{Error, Result};
 
-/// The maximum number of bytes to read. The parser's own limit is lower.
-const MAX_BYTES: u64 = 1 << 20;
+/// The maximum number of bytes to read. The parser's own limit is lower, but a figure also
+/// has its drawing.
+const MAX_BYTES: u64 = 16 << 20;
 
 /// The arguments that select one scenario.
 #[derive(Debug, clap::Args)]
@@ -39,6 +41,8 @@ pub(crate) struct Input<'a> {
     pub(crate) name: &'a str,
     pub(crate) variant: Option<&'a str>,
     pub(crate) document: Document,
+    /// Whether the input is a figure whose source has changed since it was drawn.
+    pub(crate) is_outdated: bool,
 }
 
 impl<'a> Input<'a> {
@@ -46,16 +50,34 @@ impl<'a> Input<'a> {
     /// variant takes the place of the base scenario.
     pub(crate) fn load(source: &'a str, variant: Option<&'a str>) -> Result<Self> {
         let name = display_name(source);
-        let invalid = |errors| Error::invalid(name, &errors);
-        let mut document = if link::is_link(source) {
-            open_link(source)?
+        let input = if link::is_link(source) {
+            Self::new(name, open_link(source)?)
         } else {
-            Document::parse(&read_source(source)?).map_err(invalid)?
+            Self::parse(name, &read_source(source)?)?
         };
-        if let Some(variant) = variant {
-            document = document.variant(variant).map_err(invalid)?;
+        input.select(variant)
+    }
+
+    const fn new(name: &'a str, document: Document) -> Self {
+        Self { name, variant: None, document, is_outdated: false }
+    }
+
+    /// Parses the contents of a scenario file or a figure.
+    pub(crate) fn parse(name: &'a str, text: &str) -> Result<Self> {
+        if !is_svg(text) {
+            let document = Document::parse(text).map_err(|errors| Error::invalid(name, &errors))?;
+            return Ok(Self::new(name, document));
         }
-        Ok(Self { name, variant, document })
+        let source = FigureSource::find(text).map_err(|error| Error::invalid(name, &error))?;
+        let document = source.parse().map_err(|errors| Error::invalid(name, &errors))?;
+        Ok(Self { is_outdated: !source.is_drawn_from(&document), ..Self::new(name, document) })
+    }
+
+    /// Replaces the base scenario with `variant`, if one is given.
+    pub(crate) fn select(self, variant: Option<&'a str>) -> Result<Self> {
+        let Some(name) = variant else { return Ok(self) };
+        let document = self.document.variant(name).map_err(|errors| self.invalid(&errors))?;
+        Ok(Self { variant, document, ..self })
     }
 
     /// Returns the base scenario, whose variant is `None`, followed by each variant's scenario.
@@ -114,7 +136,7 @@ fn query_value(url: &str, name: &str) -> Option<String> {
     pairs.find(|(key, _)| key == name).map(|(_, value)| value.into_owned())
 }
 
-fn display_name(name: &str) -> &str {
+pub(crate) fn display_name(name: &str) -> &str {
     match name {
         "-" => "standard input",
         _ if link::is_link(name) => "the link",
@@ -123,7 +145,7 @@ fn display_name(name: &str) -> &str {
 }
 
 /// Reads a gallery entry, standard input or a file.
-fn read_source(name: &str) -> Result<String> {
+pub(crate) fn read_source(name: &str) -> Result<String> {
     if let Some(entry) = gallery_entry(name) {
         return Ok(entry.json.to_owned());
     }
@@ -191,7 +213,7 @@ fn read(name: &str, reader: impl Read) -> Result<String> {
         return Err(Error(format!("{name}: cannot be read: {error}")));
     }
     if bytes.len() as u64 == MAX_BYTES {
-        return Err(Error(format!("{name}: too large for a scenario (more than 1 MiB)")));
+        return Err(Error(format!("{name}: too large for a scenario (more than 16 MiB)")));
     }
     String::from_utf8(bytes).map_err(|error| {
         let offset = error.utf8_error().valid_up_to();

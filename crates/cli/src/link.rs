@@ -1,6 +1,7 @@
 //! `leaseline link` and `leaseline open`: encode and decode links.
 
 use leaseline::scenario::link::{self, LONG_LINK_LEN};
+use leaseline_draw::figure::is_svg;
 
 use crate::input::{self, Input};
 use crate::output::{Output, scenario_file_text};
@@ -22,7 +23,7 @@ pub(crate) struct LinkArguments {
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct OpenArguments {
-    /// A URL, its fragment with or without `#`, or - for standard input.
+    /// A URL, its fragment with or without `#`, a figure, or - for standard input.
     link: String,
 }
 
@@ -55,10 +56,15 @@ pub(crate) fn link(arguments: &LinkArguments) -> Result<Output> {
 }
 
 pub(crate) fn open(arguments: &OpenArguments) -> Result<Output> {
-    let link = match arguments.link.as_str() {
+    let text = match arguments.link.as_str() {
         "-" => input::read_stdin()?,
+        file if file.ends_with(".svg") => input::read_source(file)?,
         link => link.to_owned(),
     };
-    let document = input::open_link(&link)?;
+    let document = if is_svg(&text) {
+        Input::parse(input::display_name(&arguments.link), &text)?.document
+    } else {
+        input::open_link(&text)?
+    };
     Ok(Output::text(scenario_file_text(&document.value)))
 }

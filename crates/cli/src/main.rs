@@ -28,7 +28,8 @@ const EXIT_FAILED_EXPECTATION: u8 = 1;
 const EXIT_BAD_INPUT: u8 = 2;
 
 const EXAMPLES: &str = "\
-A SCENARIO is a gallery name (see `leaseline list`), a file, a link, or - for standard input.
+A SCENARIO is a gallery name (see `leaseline list`), a JSON file, a figure, a link, or - for
+standard input.
 
 Examples:
   leaseline run paused-holder
@@ -39,10 +40,12 @@ Examples:
   leaseline grade exercise.json submissions.txt --csv
   leaseline explore billing-twice
   leaseline new client-go --work failover | leaseline explore - --outage 60s
-  leaseline svg paused-holder -o paused-holder.svg
+  leaseline svg paused-holder -o paused-holder.leaseline.svg
+  leaseline svg --update figs/*.leaseline.svg
   leaseline link my-scenario.json --base https://example.org/v1/
 
-Exit codes: 0 on success, 1 if `check` finds a failed expectation, 2 for bad input.";
+Exit codes: 0 on success, 1 if `check` finds a failed expectation or an outdated figure,
+2 for bad input.";
 
 /// Simulate leases, pauses and fencing tokens to see which writes are accepted, and why.
 #[derive(Debug, Parser)]
@@ -66,14 +69,14 @@ enum Command {
     Explore(explore::Arguments),
     /// List the scenarios in the gallery.
     List(list::Arguments),
-    /// Draw a scenario's timeline as an SVG picture.
+    /// Draw a scenario's timeline as an SVG figure, or redraw figures.
     Svg(svg::Arguments),
     /// Render the whole gallery into a directory, for the site build.
     #[command(hide = true)]
     Pictures(pictures::Arguments),
     /// Print the link that opens a scenario on the page.
     Link(link::LinkArguments),
-    /// Print the scenario in a link as JSON.
+    /// Print the scenario in a link or a figure as JSON.
     Open(link::OpenArguments),
 }
 
@@ -85,8 +88,9 @@ type Result<T, E = Error> = std::result::Result<T, E>;
 
 impl Error {
     /// Lists validation errors one per line, each prefixed with the scenario's name.
-    fn invalid(name: &str, errors: &leaseline::Errors) -> Self {
-        let lines: Vec<_> = errors.0.iter().map(|error| format!("{name}: {error}")).collect();
+    fn invalid(name: &str, errors: &impl ToString) -> Self {
+        let lines: Vec<_> =
+            errors.to_string().lines().map(|error| format!("{name}: {error}")).collect();
         Self(lines.join("\n"))
     }
 }

@@ -1,15 +1,18 @@
 //! `leaseline pictures`: draws the pictures that are published beside the page.
 
 use std::path::{Path, PathBuf};
+use std::rc::Rc;
 
 use leaseline::course::gallery::{gallery, picture_name};
-use leaseline_draw::pictures::{Theme, style};
+use leaseline::scenario::{PictureTheme, ViewMode};
+use leaseline_draw::Width;
+use leaseline_draw::pictures::Picture;
 use rayon::prelude::*;
 use serde::Serialize;
 
+use crate::Result;
 use crate::input::Input;
 use crate::output::{Output, create_directory, write_file};
-use crate::{Result, svg};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -33,15 +36,10 @@ impl<T: Serialize> Serialize for OrderedMap<T> {
     }
 }
 
-/// Draws every gallery scenario and variant, writes the style sheets for exported pictures, and
-/// prints a JSON index of the files.
+/// Draws every gallery scenario and variant, and prints a JSON index of the files.
 pub(crate) fn pictures(arguments: &Arguments) -> Result<Output> {
     let directory = &arguments.folder;
     create_directory(directory)?;
-    for (name, theme) in [("light", Theme::Light), ("dark", Theme::Dark), ("print", Theme::Print)] {
-        write_file(&directory.join(format!("{name}.css")), &style(theme))?;
-    }
-
     let index = gallery()
         .par_iter()
         .map(|entry| Ok((entry.name.to_owned(), draw_entry(entry.name, directory)?)))
@@ -55,10 +53,18 @@ fn draw_entry(name: &str, directory: &Path) -> Result<IndexEntry> {
     let mut pictures = Vec::new();
     for (variant, _) in base.scenarios() {
         let variant_name = variant.map(|variant| variant.name.as_str());
-        let picture = svg::preview(&Input::load(name, variant_name)?)?;
+        let picture = preview(&Input::load(name, variant_name)?)?;
         let file = picture_name(name, variant_name);
         write_file(&directory.join(&file), &picture)?;
         pictures.push((variant_name.unwrap_or_default().to_owned(), file));
     }
     Ok(IndexEntry { title: base.document.scenario.title, pictures: OrderedMap(pictures) })
+}
+
+/// Draws a scenario as the playground first shows it.
+fn preview(input: &Input<'_>) -> Result<String> {
+    let run = input.run(&input.document.scenario)?;
+    let scene = Rc::new(Width::SCREEN.lay_out(&run, ViewMode::Simple));
+    let picture = Picture::new(scene, &input.title(), run.report.description());
+    Ok(Picture { theme: PictureTheme::Auto, ..picture }.to_svg())
 }

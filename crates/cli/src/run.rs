@@ -34,7 +34,7 @@ struct Format {
 
 pub(crate) fn run(arguments: &Arguments) -> Result<Output> {
     let input = arguments.input.load()?;
-    let Input { name, variant, ref document } = input;
+    let Input { name, variant, ref document, .. } = input;
     let run = input.run(&document.scenario)?;
     let header = ReportHeader { title: &document.scenario.title, variant, warnings: &run.warnings };
 

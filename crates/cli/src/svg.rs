@@ -1,37 +1,45 @@
 //! `leaseline svg`: draws the timeline of a scenario.
 //!
-//! The result is one picture, or with `--story` a series of slides with one picture per event.
+//! The result is a figure that carries its source, or with `--story` one picture per event.
 
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
 
 use leaseline::Run;
-use leaseline::scenario::{self, Scenario};
+use leaseline::scenario::{self, FigureOptions, PictureTheme, Scenario};
 use leaseline::sim::time::Instant;
 use leaseline_draw::Width;
-use leaseline_draw::pictures::{self, Picture, Theme};
-use leaseline_draw::view::{SceneOptions, Strip, ViewMode};
+use leaseline_draw::figure::{FigureFile, is_svg};
+use leaseline_draw::pictures::Picture;
+use leaseline_draw::view::ViewMode;
 
-use crate::input::{Input, ScenarioArgs, keyword};
+use crate::input::{Input, keyword, read_editable};
 use crate::output::{Output, create_directory, write_file};
-use crate::{Error, Result};
+use crate::{Error, Result, try_map_all};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
-    #[command(flatten)]
-    input: ScenarioArgs,
+    /// A gallery name, a file, a link, or - for standard input. A figure keeps the options that you
+    /// do not override.
+    #[arg(required_unless_present = "update")]
+    scenario: Option<String>,
+    /// Draw this variant.
+    #[arg(long, value_name = "NAME")]
+    variant: Option<String>,
+    /// Redraw these figures from the source that each carries.
+    #[arg(long, value_name = "FILE", num_args = 1.., exclusive = true)]
+    update: Vec<String>,
     /// The color scheme: `auto` follows the viewer's system setting, `print` is black and white.
-    #[arg(long, value_parser = keyword::<Theme>(), default_value = "light")]
-    theme: Theme,
-    /// With `detailed`, also draw the lock's messages, or Raft's.
-    #[arg(long, value_parser = keyword::<ViewMode>(), default_value = "simple")]
-    view: ViewMode,
+    /// [default: light]
+    #[arg(long, value_parser = keyword::<PictureTheme>())]
+    theme: Option<PictureTheme>,
+    /// With `detailed`, also draw the lock's messages, or Raft's. [default: simple]
+    #[arg(long, value_parser = keyword::<ViewMode>())]
+    view: Option<ViewMode>,
     /// The width on paper (12cm, 120mm, 4.8in, 345pt) or in pixels. Labels are at least 8 pt at
-    /// this width.
-    /// `slide` draws a 16:9 image that fills a slide.
-    #[arg(long, default_value = "1034")]
-    width: Width,
-    /// Leave out the heading, which states the outcome and the final value of the data.
+    /// this width. `slide` draws a 16:9 image that fills a slide. [default: 1034]
+    #[arg(long, value_parser = |text: &str| text.parse::<Width>().map(|_| text.to_owned()))]
+    width: Option<String>,
+    /// Leave out the heading, which states the title, the outcome and the final value of the data.
     #[arg(long, conflicts_with = "story")]
     no_heading: bool,
     /// Add a strip that shows the outcome for every position of the end of the first pause.
@@ -41,7 +49,8 @@ pub(crate) struct Arguments {
     /// the scenario sets `began`, or `verdict` for the deciding moment.
     #[arg(long, value_name = "TIME", value_parser = parse_playhead)]
     at: Option<Playhead>,
-    /// Write to this file instead of standard output.
+    /// Write to this file instead of standard output. To be live in your notes, its name must end
+    /// in .leaseline.svg.
     #[arg(short, long, value_name = "FILE")]
     output: Option<PathBuf>,
     /// Write a captioned image for each event, and one for the outcome, to this directory: 01.svg,
@@ -87,103 +96,126 @@ fn parse_playhead(text: &str) -> Result<Playhead, String> {
 }
 
 pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
-    let Arguments { view, width, theme, at, no_heading, strip, .. } = *arguments;
-    let input = arguments.input.load()?;
-    if let Some(directory) = &arguments.story {
-        return write_story(&input, arguments, directory);
+    let Some(source) = &arguments.scenario else { return update(&arguments.update) };
+    let variant = arguments.variant.as_deref();
+    let base = Input::load(source, None)?;
+    let mut figure = match variant {
+        Some(name) => {
+            FigureFile::of_variant(&base.document, name).map_err(|errors| base.invalid(&errors))?
+        }
+        None => FigureFile::new(&base.document),
+    };
+    let input = base.select(variant)?;
+    let scenario = &input.document.scenario;
+    let run = input.run(scenario)?;
+    if arguments.strip && run.report.history.pauses.is_empty() {
+        return Err(Error("--strip: the run has no pause whose end could move".to_owned()));
     }
-    let style = Style { width, view, theme, has_heading: !no_heading, has_strip: strip };
-    let mut output = draw(&input, style, at)?;
+
+    let stored = figure.options;
+    figure.options = FigureOptions {
+        width: arguments.width.clone().or(stored.width),
+        theme: arguments.theme.or(stored.theme),
+        view: arguments.view.or(stored.view),
+        heading: arguments.no_heading.then_some(false).or(stored.heading),
+        strip: arguments.strip.then_some(true).or(stored.strip),
+        at: arguments.at.map(|at| at.resolve(scenario, &run)).transpose()?.or(stored.at),
+        ..stored
+    };
+
+    let drawing = Drawing { input: &input, figure, run };
+    if let Some(directory) = &arguments.story {
+        return drawing.write_story(directory);
+    }
+    let mut output = drawing.draw()?;
     if let Some(file) = &arguments.output {
         write_file(file, &std::mem::take(&mut output.stdout))?;
     }
     Ok(output)
 }
 
-/// Writes the slides of a scenario's story, and prints each file's path and caption.
-fn write_story(input: &Input<'_>, arguments: &Arguments, directory: &Path) -> Result<Output> {
-    let Arguments { view, width, theme, .. } = *arguments;
-    let run = input.run(&input.document.scenario)?;
-    let slides = width.slides(&run, view);
-    create_directory(directory)?;
+/// Redraws all figures, or none if any is invalid. Prints the names of those that changed.
+fn update(names: &[String]) -> Result<Output> {
+    let changes = try_map_all(names, |name| {
+        let old = read_editable(name)?;
+        if !is_svg(&old) {
+            let advice = format!("to make one, run `leaseline svg {name} -o NAME.leaseline.svg`");
+            return Err(Error(format!("{name}: not a figure; {advice}")));
+        }
+        let new = redraw(&Input::parse(name, &old)?, &old)?;
+        Ok((new.stdout != old).then_some(new))
+    })?;
 
-    let path = |number: usize| directory.join(format!("{number:02}.svg"));
     let mut output = Output::default();
-    for (slide, number) in slides.iter().zip(1..) {
-        let picture = Picture {
-            scene: Rc::clone(&slide.scene),
-            playhead: slide.playhead,
-            title: &input.title(),
-            description: &slide.caption,
-            theme,
-        };
-        write_file(&path(number), &pictures::svg(&picture))?;
-        output.push_line(&format!("{}  {}", path(number).display(), slide.caption));
-    }
-
-    output.warn(input.name, &run.warnings);
-    let width_warning = slides.last().and_then(|slide| width.warning(&slide.scene));
-    output.warn(input.name, width_warning.as_slice());
-    // An earlier, longer story may have left files in the directory.
-    let leftover = path(slides.len() + 1);
-    if leftover.exists() {
-        let warning =
-            format!("{} and any later images are not part of this story", leftover.display());
-        output.warn(input.name, &[warning]);
+    for (name, change) in names.iter().zip(changes) {
+        let Some(change) = change else { continue };
+        write_file(Path::new(name), &change.stdout)?;
+        output.push_line(&format!("updated {name}"));
+        output.stderr += &change.stderr;
     }
     Ok(output)
 }
 
-/// Draws a scenario as the playground first shows it.
-pub(crate) fn preview(input: &Input<'_>) -> Result<String> {
-    let style = Style {
-        width: Width::SCREEN,
-        view: ViewMode::Simple,
-        theme: Theme::Auto,
-        has_heading: true,
-        has_strip: false,
-    };
-    Ok(draw(input, style, None)?.stdout)
-}
-
-/// The appearance of a picture.
-#[derive(Clone, Copy)]
-struct Style {
-    width: Width,
-    view: ViewMode,
-    theme: Theme,
-    has_heading: bool,
-    has_strip: bool,
-}
-
-fn draw(input: &Input<'_>, style: Style, at: Option<Playhead>) -> Result<Output> {
-    let Style { width, view, theme, has_heading, has_strip } = style;
-    let scenario = &input.document.scenario;
-    let run = input.run(scenario)?;
-    let playhead = at.map(|at| at.resolve(scenario, &run)).transpose()?;
-    if has_strip && run.report.history.pauses.is_empty() {
-        return Err(Error("--strip: the run has no pause whose end could move".to_owned()));
+/// Draws a figure with its own options, and with the line ends of the `old` file.
+pub(crate) fn redraw(input: &Input<'_>, old: &str) -> Result<Output> {
+    let run = input.run(&input.document.scenario)?;
+    let mut output = Drawing { input, figure: FigureFile::new(&input.document), run }.draw()?;
+    if old.contains("\r\n") {
+        output.stdout = output.stdout.replace('\n', "\r\n");
     }
-    let strip = has_strip.then(|| Strip::of_first_pause(scenario, &run));
-    let options = SceneOptions {
-        strip: strip.as_ref(),
-
-        shows_summary: has_heading,
-        ..SceneOptions::default()
-    };
-    let scene = width.lay_out_at(&run, playhead.unwrap_or(run.plan.until()), view, options);
-    let warning = width.warning(&scene);
-
-    let mut output = Output::text(pictures::svg(&Picture {
-        scene: Rc::new(scene),
-        playhead,
-        title: &input.title(),
-        description: &run.report.description(),
-        theme,
-    }));
-    output.warn(input.name, &run.warnings);
-    output.warn(input.name, warning.as_slice());
     Ok(output)
+}
+
+/// A figure that is ready to be drawn.
+struct Drawing<'a> {
+    input: &'a Input<'a>,
+    figure: FigureFile,
+    run: Run,
+}
+
+impl Drawing<'_> {
+    fn draw(&self) -> Result<Output> {
+        let picture = self.figure.picture(&self.run).map_err(|reason| self.bad_width(reason))?;
+        let mut output = Output::text(picture.to_svg());
+        self.warn(&picture, &mut output);
+        Ok(output)
+    }
+
+    /// Writes the slides of the story, and prints each file's path and caption.
+    fn write_story(&self, directory: &Path) -> Result<Output> {
+        let slides = self.figure.story(&self.run).map_err(|reason| self.bad_width(reason))?;
+        create_directory(directory)?;
+
+        let path = |number: usize| directory.join(format!("{number:02}.svg"));
+        let mut output = Output::default();
+        for (slide, number) in slides.iter().zip(1..) {
+            write_file(&path(number), &slide.to_svg())?;
+            output.push_line(&format!("{}  {}", path(number).display(), slide.description));
+        }
+
+        if let Some(last) = slides.last() {
+            self.warn(last, &mut output);
+        }
+        // An earlier, longer story may have left files in the directory.
+        let leftover = path(slides.len() + 1);
+        if leftover.exists() {
+            let warning =
+                format!("{} and any later images are not part of this story", leftover.display());
+            output.warn(self.input.name, &[warning]);
+        }
+        Ok(output)
+    }
+
+    /// Adds the run's warnings, and one if `picture` is hard to read.
+    fn warn(&self, picture: &Picture, output: &mut Output) {
+        let too_narrow = self.figure.width().ok().and_then(|width| width.warning(&picture.scene));
+        output.warn(self.input.name, &self.run.warnings);
+        output.warn(self.input.name, too_narrow.as_slice());
+    }
+
+    fn bad_width(&self, reason: &str) -> Error {
+        self.input.error(format!("figure.width: {reason}"))
+    }
 }
 
 #[cfg(test)]

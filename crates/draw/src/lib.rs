@@ -1,10 +1,10 @@
 //! Draws a Leaseline run as a timeline.
 //!
 //! [`view`] computes the geometry, [`render`] turns it into SVG with Yew, and [`pictures`] wraps
-//! that SVG in a standalone file.
+//! that SVG in a standalone file. A [`figure`] is such a file that carries its scenario.
 
+pub mod figure;
 pub mod part;
-#[cfg(not(target_arch = "wasm32"))]
 pub mod pictures;
 pub mod render;
 mod shared;

@@ -19,12 +19,16 @@ pub fn keyed<P: PartialEq + 'static>(key: impl Into<Key>, props: P, draw: fn(&P)
 }
 
 /// Renders a part to an HTML string.
-#[cfg(not(target_arch = "wasm32"))]
-pub fn render_to_string<P: PartialEq + 'static>(props: P, draw: fn(&P) -> Html) -> String {
+pub(crate) async fn render<P: PartialEq + 'static>(props: P, draw: fn(&P) -> Html) -> String {
     let memo = MemoProps { view: Rc::new(View { props, draw }) };
     // Omit hydration markers.
-    let renderer = yew::LocalServerRenderer::<Memo>::with_props(memo).hydratable(false);
-    pollster::block_on(renderer.render())
+    yew::LocalServerRenderer::<Memo>::with_props(memo).hydratable(false).render().await
+}
+
+/// Renders a part to an HTML string, outside a browser.
+#[cfg(not(target_arch = "wasm32"))]
+pub fn render_to_string<P: PartialEq + 'static>(props: P, draw: fn(&P) -> Html) -> String {
+    pollster::block_on(render(props, draw))
 }
 
 fn memo<P: PartialEq + 'static>(props: P, draw: fn(&P) -> Html) -> Rc<MemoProps> {

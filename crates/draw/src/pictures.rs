@@ -1,14 +1,15 @@
-//! Renders standalone SVG files with the page's drawing code, without a browser.
+//! Renders standalone SVG files with the page's drawing code. The page and the command line
+//! produce the same bytes.
 //!
 //! Each file embeds its style sheet. Colors are inlined, because many SVG viewers do not support
 //! CSS variables.
 
 use std::rc::Rc;
 
-use crate::part::render_to_string;
+use crate::part;
 use crate::render::{TimelineProps, timeline};
 use crate::view::Scene;
-use leaseline::sim::setting::keyword_enums;
+use leaseline::scenario::PictureTheme as Theme;
 use leaseline::sim::time::Instant;
 
 const THEME_CSS: &str = include_str!("../../../www/tokens.css");
@@ -22,72 +23,78 @@ const LIGHT_BLOCK: &str = ":root {";
 const DARK_BLOCK: &str = ":root[data-theme=\"dark\"] {";
 const PRINT_BLOCK: &str = ":root[data-theme=\"print\"] {";
 
-keyword_enums! {
-    /// The color scheme of a picture.
-    pub enum Theme {
-        /// The page's light colors.
-        Light = "light",
-        /// The page's dark colors.
-        Dark = "dark",
-        /// Light or dark, following the viewer's system setting.
-        Auto = "auto",
-        /// Black and white.
-        Print = "print",
-    }
-}
-
-/// The input to [`svg`].
-pub struct Picture<'a> {
+/// A drawing with everything else that its file needs.
+#[derive(Clone)]
+pub struct Picture {
     /// The scene to render.
     pub scene: Rc<Scene>,
     /// The position of the playhead, for a scene from [`Scene::at`].
     pub playhead: Option<Instant>,
     /// The content of the `<title>` element.
-    pub title: &'a str,
+    pub title: String,
     /// A description for screen readers.
-    pub description: &'a str,
+    pub description: String,
     /// The color scheme.
     pub theme: Theme,
+    /// XML to insert right after the opening tag.
+    pub metadata: String,
 }
 
-/// Renders a picture as an SVG document.
-pub fn svg(picture: &Picture<'_>) -> String {
-    let scene = Rc::clone(&picture.scene);
-    let drawing = TimelineProps::file(scene, unique_id(picture));
-    let props = TimelineProps { playhead: picture.playhead, ..drawing };
-    // Yew escapes text for HTML, which allows some characters that XML forbids.
-    let body: String = render_to_string(props, timeline).chars().map(xml_char).collect();
-
-    // Insert the metadata, the style sheet and a background after the opening tag.
-    let (open, content) = body.split_once('>').unwrap_or((&body, ""));
-    let mut text = String::with_capacity(body.len() + 16_384);
-    text.push_str(&open.replacen("<svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"", 1));
-    text.push_str("><title>");
-    escape(picture.title, &mut text);
-    text.push_str("</title><desc>");
-    escape(picture.description, &mut text);
-    text.push_str("</desc><style>");
-    text.push_str(&style(picture.theme));
-    text.push_str("</style><rect class=\"paper\" width=\"100%\" height=\"100%\"/>");
-    text.push_str(content);
-    text.push('\n');
-    text
-}
-
-/// Returns a prefix for element ids, so that several pictures can be inlined in one document.
-fn unique_id(picture: &Picture<'_>) -> String {
-    // Use FNV-1a, because the standard library's hash may change between Rust releases.
-    const FNV_OFFSET_BASIS: u64 = 0xcbf2_9ce4_8422_2325;
-    const FNV_PRIME: u64 = 0x0000_0100_0000_01b3;
-
-    let mut hash = FNV_OFFSET_BASIS;
-    let playhead = picture.playhead.map_or(0, Instant::micros);
-    let size = picture.scene.frame.size;
-    let key = format!("{} {:?} {playhead} {} {}", picture.title, picture.theme, size.x, size.y);
-    for byte in key.bytes().chain(picture.description.bytes()) {
-        hash = (hash ^ u64::from(byte)).wrapping_mul(FNV_PRIME);
+impl Picture {
+    /// Creates a light picture without a playhead or metadata.
+    pub fn new(scene: Rc<Scene>, title: &str, description: String) -> Self {
+        Self {
+            scene,
+            playhead: None,
+            title: if title.is_empty() { "Leaseline" } else { title }.to_owned(),
+            description,
+            theme: Theme::Light,
+            metadata: String::new(),
+        }
     }
-    format!("ll{:08x}", hash >> 32)
+
+    /// Renders the SVG file. Everything after the metadata is one line, to keep diffs short.
+    pub async fn render(&self) -> String {
+        let file = TimelineProps::file(Rc::clone(&self.scene), self.unique_id());
+        let props = TimelineProps { playhead: self.playhead, ..file };
+        // Yew escapes text for HTML, which allows some characters that XML forbids.
+        let body: String = part::render(props, timeline).await.chars().map(xml_char).collect();
+        let (open, content) = body.split_once('>').unwrap_or((&body, ""));
+        let open = open.replacen("<svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"", 1);
+
+        let mut drawing = String::from("<title>");
+        escape(&self.title, &mut drawing);
+        drawing.push_str("</title><desc>");
+        escape(&self.description, &mut drawing);
+        drawing.push_str("</desc><style>");
+        drawing.push_str(&apply_theme(DRAWING_CSS, self.theme));
+        drawing.push_str("</style><rect class=\"paper\" width=\"100%\" height=\"100%\"/>");
+        drawing.push_str(content);
+        format!("{open}>{}{}\n", self.metadata, drawing.replace(['\r', '\n'], " "))
+    }
+
+    /// Waits for [`Self::render`], which a browser cannot do.
+    #[cfg(not(target_arch = "wasm32"))]
+    pub fn to_svg(&self) -> String {
+        pollster::block_on(self.render())
+    }
+
+    /// Returns a prefix for element ids, so that several pictures can be inlined in one document.
+    fn unique_id(&self) -> String {
+        let Self { title, description, theme, .. } = self;
+        let playhead = self.playhead.map_or(0, Instant::micros);
+        let size = self.scene.frame.size;
+        let key = format!("{title} {theme:?} {playhead} {} {} {description}", size.x, size.y);
+        format!("ll{:08x}", stable_hash(&key))
+    }
+}
+
+/// Returns the 32-bit FNV-1a hash of `text`. The standard library's hash may change between Rust
+/// releases, so it cannot be stored.
+pub fn stable_hash(text: &str) -> u32 {
+    const OFFSET_BASIS: u32 = 0x811c_9dc5;
+    const PRIME: u32 = 0x0100_0193;
+    text.bytes().fold(OFFSET_BASIS, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(PRIME))
 }
 
 /// Appends `text`, escaped as XML character data.
@@ -108,11 +115,6 @@ const fn xml_char(c: char) -> char {
         '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'.. => c,
         _ => char::REPLACEMENT_CHARACTER,
     }
-}
-
-/// Returns the style sheet of a picture.
-pub fn style(theme: Theme) -> String {
-    apply_theme(DRAWING_CSS, theme)
 }
 
 /// Replaces the CSS variables in `css` with a theme's values, and drops the rules for handles.
@@ -189,8 +191,8 @@ mod tests {
         let report = &run.report;
         let playhead = report.chain.last().map(|link| link.at);
         let title = "34 > 33 & more";
-        let description = &*report.headline.outcome;
-        svg(&Picture { scene, playhead, title, description, theme })
+        let description = report.description();
+        Picture { playhead, theme, ..Picture::new(scene, title, description) }.to_svg()
     }
 
     #[test]
@@ -270,8 +272,7 @@ mod tests {
         run.plan.run_info.names.fill(text.to_owned());
         run.report.history.writes.iter_mut().for_each(|write| write.value = text.to_owned());
         let scene = Rc::new(Scene::new(&run, &Layout::full(1034)));
-        let theme = Theme::Auto;
-        let svg = svg(&Picture { scene, playhead: None, title: text, description: text, theme });
+        let svg = Picture::new(scene, text, text.to_owned()).to_svg();
         let document = roxmltree::Document::parse(&svg).unwrap();
         let title = document.root_element().first_child().unwrap().text().unwrap();
         assert_eq!(title, format!("<a b='\"'>&c;]]><!--{}🔒", "\u{fffd}".repeat(5)));

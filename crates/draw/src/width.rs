@@ -11,7 +11,9 @@ use std::str::FromStr;
 use leaseline::Run;
 use leaseline::sim::time::Instant;
 
-use crate::view::{Font, Layout, Scene, SceneOptions, Slide, ViewMode, Widescreen, slides};
+use crate::view::{
+    Font, Layout, Scene, SceneOptions, Slide, ViewMode, Widescreen, picture_range, slides,
+};
 
 const PIXELS_PER_INCH: f64 = 96.0;
 const POINTS_PER_INCH: f64 = 72.0;
@@ -93,6 +95,7 @@ impl Width {
     fn fit(self, run: &Run, now: Instant, view: ViewMode, options: SceneOptions<'_>) -> Scene {
         let mut layout = Layout::full(self.pixels).with_view(view);
         layout.layers.tokens = run.plan.run_info.uses_tokens();
+        layout.range = Some(picture_range(run));
         Scene::at(run, now, &layout, options)
     }
 
@@ -131,6 +134,7 @@ fn lay_out_in(
 ) -> Scene {
     let mut layout = area.layout(view);
     layout.layers.tokens = run.plan.run_info.uses_tokens();
+    layout.range = Some(picture_range(run));
     Scene::at(run, now, &layout, SceneOptions { top_margin: area.top_margin, ..options })
 }
 

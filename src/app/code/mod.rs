@@ -156,7 +156,7 @@ impl Tab {
                         "drift_allowance_ppm",
                         "transfers",
                     ],
-                    None => vec!["system", "preset", "ttl"],
+                    None => vec!["system", "preset", "ttl", "first_token"],
                 };
                 editable.extend(scenario.service.settings.iter().map(|(key, _)| key));
                 add_except(own, &editable);
@@ -212,7 +212,12 @@ impl App {
 
     /// Returns the notes on a client's lines, as far as the playhead has come.
     pub(crate) fn line_notes(&self, client: usize) -> Vec<LineNote> {
-        line_notes(self.shown(), client, self.code_time())
+        line_notes(self.shown(), client, self.code_time(), self.shows_tokens())
+    }
+
+    /// Returns whether the code mentions tokens. Like its drawing, an embed hides unchecked ones.
+    pub(crate) fn shows_tokens(&self) -> bool {
+        !self.settings.is_embedded() || self.shown().plan().run_info.uses_tokens()
     }
 
     /// Returns the instant that the panel describes, or `None` for the whole run.

@@ -60,6 +60,7 @@ pub(crate) fn line_notes(
     shown: &ShownScenario,
     index: usize,
     playhead: Option<Instant>,
+    shows_tokens: bool,
 ) -> Vec<LineNote> {
     let run = shown.run();
     let history = &run.report.history;
@@ -69,7 +70,7 @@ pub(crate) fn line_notes(
     let lines = outline(&program.steps);
     let mut notes = vec![LineNote::default(); lines.len()];
 
-    let reader = Reader { run, client, now, has_playhead: playhead.is_some() };
+    let reader = Reader { run, client, now, has_playhead: playhead.is_some(), shows_tokens };
     for start in history.clients[index].steps.iter().take_while(|start| start.at <= now) {
         let Some(path) = step_path(program, start.step) else { continue };
         for (line, note) in lines.iter().zip(&mut notes) {
@@ -100,6 +101,7 @@ struct Reader<'a> {
     client: ProcessId,
     now: Instant,
     has_playhead: bool,
+    shows_tokens: bool,
 }
 
 impl Reader<'_> {
@@ -132,7 +134,9 @@ impl Reader<'_> {
                 RecordKind::Note { note: Note::CacheRead { .. }, .. } => {
                     self.add_result(note, record.number, "cached".to_owned())
                 }
-                RecordKind::Note { note: event, .. } => note.events.extend(result(event, request)),
+                RecordKind::Note { note: event, .. } => {
+                    note.events.extend(result(event, request, self.shows_tokens))
+                }
                 RecordKind::Sent { label, .. }
                     if Some(MessageName::from_label(label).kind) == request =>
                 {
@@ -264,13 +268,13 @@ impl Reader<'_> {
 }
 
 /// Returns the words for a client's note, if it is the result of a step with this kind of request.
-fn result(note: Note, request: Option<RequestKind>) -> Option<String> {
+fn result(note: Note, request: Option<RequestKind>, shows_tokens: bool) -> Option<String> {
     // Some libraries take the lock again in the background.
     if matches!(note, Note::BeliefStarted { .. }) && request != Some(RequestKind::Acquire) {
         return Some("got the lock again".to_owned());
     }
     let text = match (note, request?) {
-        (Note::BeliefStarted { token: Some(token), .. }, RequestKind::Acquire) => {
+        (Note::BeliefStarted { token: Some(token), .. }, RequestKind::Acquire) if shows_tokens => {
             return Some(token.to_string());
         }
         (Note::BeliefStarted { .. }, RequestKind::Acquire) => "granted",

@@ -46,7 +46,11 @@ impl Statement {
 }
 
 /// Returns a line for each step of a client's program, as it is written.
-pub(crate) fn statements(shown: &ShownScenario, client: usize) -> Vec<Statement> {
+pub(crate) fn statements(
+    shown: &ShownScenario,
+    client: usize,
+    shows_tokens: bool,
+) -> Vec<Statement> {
     let scenario = &shown.scenario;
     let steps = outline(&scenario.clients[client].steps);
     let acquires = steps
@@ -55,7 +59,7 @@ pub(crate) fn statements(shown: &ShownScenario, client: usize) -> Vec<Statement>
     let printer = Printer {
         shown,
         client: ProcessId(client as u8),
-        has_token: acquires && issues_tokens(shown.run()) == Some(true),
+        has_token: shows_tokens && acquires && issues_tokens(shown.run()) == Some(true),
     };
     let line = |(index, step): (usize, &WrittenStep<'_>)| {
         let mut statement = Statement { path: step.path.clone(), ..printer.statement(step.action) };

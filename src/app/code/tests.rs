@@ -46,7 +46,8 @@ fn bank(edits: impl IntoIterator<Item = Edit>) -> App {
 }
 
 fn listing(app: &App, client: usize) -> Vec<String> {
-    let lines = statements(app.shown(), client).into_iter().zip(app.line_notes(client));
+    let lines =
+        statements(app.shown(), client, app.shows_tokens()).into_iter().zip(app.line_notes(client));
     lines
         .map(|(line, note)| format!("{}  {}", line.text(), note.text()).trim().to_owned())
         .collect()

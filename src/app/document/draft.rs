@@ -32,6 +32,9 @@ pub(crate) struct Draft {
     lesson: Option<String>,
     /// The original document, if it is not from the gallery.
     base: Option<Value>,
+    /// The name of the figure file that `base` came from.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    figure_name: Option<String>,
     /// The name of the variant, if the playground shows one.
     variant: Option<String>,
     /// The lesson step, starting at 1.
@@ -91,6 +94,7 @@ impl Draft {
             gallery: if is_lesson { None } else { source.name.clone() },
             lesson: if is_lesson { source.lesson_name().map(str::to_owned) } else { None },
             base: source.name.is_none().then(|| source.document.value.clone()),
+            figure_name: source.figure_name.clone(),
             variant: if is_lesson { None } else { variant.clone() },
             step,
             scenario: edited.map(scenario::print),
@@ -180,7 +184,7 @@ impl Draft {
         } else if let Some(name) = &self.lesson {
             Version::lesson(name)?
         } else {
-            Version::from_document(base_document()?).map_err(message)?
+            Version::from_file(base_document()?, self.figure_name.clone()).map_err(message)?
         };
         Version::new(base.source, self.variant.clone()).map_err(message)
     }
@@ -199,7 +203,7 @@ impl Draft {
         is_link_valid
             && self.step.is_none()
             && self.page.as_deref() == app.place().parameter()
-            && self.version().is_ok_and(|version| version.scenario == *app.scenario())
+            && self.version().is_ok_and(|version| version.shared_scenario() == **app.scenario())
     }
 }
 
@@ -391,7 +395,7 @@ mod tests {
         let route = Route { link: linked.document.version().link().ok(), ..Route::default() };
         for (latest, original) in [(&linked, Some("paused-holder")), (&other, None)] {
             let app = App::from_page_load(&route, None, Some(&Draft::new(latest)));
-            assert_eq!(app.scenario(), linked.scenario());
+            assert_eq!(app.scenario().clients, linked.scenario().clients);
             assert_eq!(app.document.version().source.name.as_deref(), original);
         }
     }

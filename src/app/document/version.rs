@@ -19,6 +19,8 @@ pub(crate) struct Source {
     pub document: Document,
     /// The reason that the report opened this document, if it did.
     pub worst_case: Option<WorstCase>,
+    /// The name of the file, if the document is the source of a figure that the user opened.
+    pub figure_name: Option<String>,
 }
 
 impl Source {
@@ -28,7 +30,7 @@ impl Source {
     }
 
     fn new(name: Option<String>, document: Document) -> Rc<Self> {
-        Rc::new(Self { name, document, worst_case: None })
+        Rc::new(Self { name, document, worst_case: None, figure_name: None })
     }
 
     /// Returns the name that opens the document as a lesson, if it is part of the course.
@@ -89,14 +91,36 @@ impl Version {
         }
     }
 
+    /// Returns the summary, unless it is the gallery's and an edit or a variant may have outdated it.
+    pub(crate) fn summary(&self) -> &str {
+        let summary = &self.scenario.summary;
+        let is_changed = self.edited || self.variant.is_some();
+        let is_ours =
+            self.source.name.is_some() && self.source.document.scenario.summary == *summary;
+        if is_changed && is_ours { "" } else { summary }
+    }
+
+    /// Returns the scenario as others should get it, without a summary that an edit has outdated.
+    pub(crate) fn shared_scenario(&self) -> Scenario {
+        let mut scenario = Scenario::clone(&self.scenario);
+        // An unedited variant stays as it is, so that the reader's page recognizes it.
+        if self.edited {
+            scenario.summary = self.summary().to_owned();
+        }
+        scenario
+    }
+
     /// Serializes the version. A variant or an edited version yields only its scenario, except that
-    /// an edited custom lesson keeps its lesson and variants.
+    /// an edited custom lesson keeps its lesson and variants, and a figure its options.
     pub(crate) fn to_json(&self) -> Value {
         let original = &self.source.document.value;
         if !self.edited && self.variant.is_none() {
             return original.clone();
         }
-        let mut value = scenario::print(&self.scenario);
+        let mut value = scenario::print(&self.shared_scenario());
+        if let Some(options) = original.get("figure") {
+            value["figure"] = options.clone();
+        }
         let is_custom = self.source.name.is_none() && self.variant.is_none();
         if is_custom && original.get("lesson").is_some() {
             for key in ["variants", "lesson"] {
@@ -139,6 +163,12 @@ impl Version {
     /// Creates a version of a custom document.
     pub(crate) fn from_document(document: Document) -> Result<Self, Errors> {
         Self::new(Source::new(None, document), None)
+    }
+
+    /// Creates a version of a custom document, which keeps its file's name if it is a figure.
+    pub(crate) fn from_file(document: Document, name: Option<String>) -> Result<Self, Errors> {
+        let figure_name = name.filter(|name| document.figure.is_some() && name.ends_with(".svg"));
+        Self::new(Rc::new(Source { name: None, document, worst_case: None, figure_name }), None)
     }
 
     /// Loads a lesson of the course by name.

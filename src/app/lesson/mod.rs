@@ -27,6 +27,7 @@ use leaseline::scenario::{
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
+use leaseline_draw::pictures::stable_hash;
 use leaseline_worker::DesignState;
 use serde_json::Value;
 use std::rc::Rc;
@@ -124,7 +125,7 @@ pub(crate) struct OpenLesson {
 
 /// A step of a gallery lesson, as URLs name it.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct LessonPosition {
+pub(crate) struct LessonPosition {
     /// The lesson's name.
     pub name: String,
     /// The one-based step number.
@@ -419,13 +420,6 @@ pub(crate) fn marks_in<'a>(spans: impl IntoIterator<Item = &'a Span>) -> Vec<Mar
 /// Returns a text without its markup.
 pub(crate) fn plain_text(spans: &[Span]) -> String {
     spans.iter().map(Span::text).collect()
-}
-
-/// Returns the 32-bit FNV-1a hash, which is the same on every platform and in every release.
-pub(in crate::app) fn stable_hash(text: &str) -> u32 {
-    const OFFSET_BASIS: u32 = 0x811c_9dc5;
-    const PRIME: u32 = 0x0100_0193;
-    text.bytes().fold(OFFSET_BASIS, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(PRIME))
 }
 
 /// Removes the value at a JSON Pointer, along with any parent objects that become empty.

@@ -24,7 +24,7 @@ impl Version {
         // A worst case that is opened from another one still leads back to the user's scenario.
         let origin = self.source.worst_case.as_ref().map_or(self, |case| &case.origin).clone();
         let worst_case = Some(WorstCase { caption, origin });
-        Self::new(Rc::new(Source { name: None, document, worst_case }), None)
+        Self::new(Rc::new(Source { name: None, document, worst_case, figure_name: None }), None)
     }
 }
 

@@ -4,8 +4,6 @@
 //! user's *needs* (limits on availability, such as the failover time), and a protected design.
 
 use crate::app::Version;
-use crate::app::edit::fencing::is_fenced;
-use crate::app::lesson::stable_hash;
 use leaseline::report::Protection;
 use leaseline::run::write_outcome;
 use leaseline::scenario::json::pretty_print;
@@ -63,26 +61,10 @@ impl Version {
         let name = slug(&self.scenario.title);
         if name.is_empty() { "scenario".to_owned() } else { name }
     }
-
-    /// Returns the file name of a figure, without an extension. Different scenarios get different
-    /// names, so that one figure does not overwrite another in a lecturer's folder.
-    pub(crate) fn figure_name(&self) -> String {
-        let mut parts = vec![self.file_name()];
-        if self.edited || self.source.name.is_none() {
-            let fencing = if is_fenced(&self.scenario) { "fenced" } else { "unfenced" };
-            let hash = stable_hash(&print(&self.scenario).to_string());
-            // The top 24 bits make six hexadecimal digits.
-            let short_hash = format!("{:06x}", hash >> 8);
-            parts.extend([fencing.to_owned(), short_hash]);
-        } else {
-            parts.extend(self.variant.as_deref().map(slug));
-        }
-        parts.join("-")
-    }
 }
 
 /// Joins the first words of a text with hyphens, in lowercase.
-fn slug(text: &str) -> String {
+pub(super) fn slug(text: &str) -> String {
     const MAX_CHARS: usize = 50;
     let text = text.to_lowercase();
     let words = text.split(|character: char| !character.is_alphanumeric());
@@ -99,34 +81,13 @@ fn slug(text: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use crate::app::{Command, DesignForm, Edit, Version, page};
+    use crate::app::{Command, DesignForm, Version, page};
     use leaseline::analysis::availability::AvailabilityMetric;
     use leaseline::analysis::questionnaire::Work;
-    use leaseline::scenario::{Changes, Document};
+    use leaseline::scenario::Document;
     use leaseline::sim::time::Duration;
     use serde_json::json;
     use std::rc::Rc;
-
-    #[test]
-    fn different_figures_get_different_file_names() {
-        let mut app = page("paused-holder");
-        let with_ttl = |ttl: &str| {
-            let changes = Changes::single("/service/ttl", ttl.into());
-            let scenario = changes.apply(page("paused-holder").scenario()).unwrap();
-            Command::Edit(Edit::Replace(Rc::new(scenario), String::new()))
-        };
-        let mut name_after = |command| {
-            app.apply(command);
-            app.document.version().figure_name()
-        };
-        assert_eq!(name_after(Command::Reset), "paused-holder");
-        let variant = Command::SelectVariant(Some("fencing off".to_owned()));
-        assert_eq!(name_after(variant), "paused-holder-fencing-off");
-
-        let edited = name_after(with_ttl("8s"));
-        assert!(edited.starts_with("paused-holder-fenced-"), "{edited}");
-        assert_ne!(name_after(with_ttl("9s")), edited);
-    }
 
     #[test]
     fn protected_design_is_expected_to_stay_protected() {

@@ -61,7 +61,7 @@ impl Version {
     pub(crate) fn link(&self) -> Result<String, LinkError> {
         match self.custom_lesson() {
             Some(source) if !self.edited => link::encode_lesson(&source.document),
-            _ => link::encode(&self.scenario),
+            _ => link::encode(&self.shared_scenario()),
         }
     }
 
@@ -95,7 +95,7 @@ impl App {
         let version = self.document.version();
         match (self.shares_lesson(), version.custom_lesson()) {
             (Some(true), Some(source)) => link::encode_lesson(&source.document),
-            _ => link::encode(&version.scenario),
+            _ => link::encode(&version.shared_scenario()),
         }
     }
 
@@ -155,7 +155,7 @@ mod tests {
         let link = edited.document.version().link().unwrap();
         assert_eq!(edited.document.version().link_target(), Ok(LinkTarget::Link(link.clone())));
         let app = open(&format!("#{link}"));
-        assert_eq!(app.scenario(), edited.scenario());
+        assert_eq!(**app.scenario(), edited.document.version().shared_scenario());
         assert_eq!(app.panels.notice, None);
         assert!(!app.document.can_undo());
     }

@@ -1,43 +1,24 @@
-//! Snippets that embed a timeline in course notes, for various publishing tools.
+//! Snippets that embed a timeline in course notes.
 //! A test keeps `docs/guides/embedding.md` in sync with them.
 
 use crate::app::lesson::LessonPosition;
 use crate::app::route::{Settings, Theme, Ui};
 use leaseline::Run;
-use leaseline::course::gallery::picture_name;
-use leaseline::sim::setting::keyword_enums;
 use leaseline_draw::view::{Layout, Scene, SceneOptions, Strip};
-use percent_encoding::{AsciiSet, CONTROLS, NON_ALPHANUMERIC, utf8_percent_encode};
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 
-keyword_enums! {
-    /// A publishing tool. Its keyword is the menu label.
-    pub enum Tool {
-        /// HTML with scripts.
-        Element = "Plain HTML: custom element",
-        /// HTML without scripts, as on learning platforms.
-        Iframe = "Plain HTML: iframe",
-        /// mdBook.
-        MdBook = "mdBook",
-        /// Docusaurus.
-        Docusaurus = "Docusaurus",
-        /// MkDocs.
-        MkDocs = "MkDocs",
-        /// MyST and Jupyter Book.
-        Myst = "MyST, Jupyter Book",
-        /// Quarto.
-        Quarto = "Quarto",
-        /// Hugo.
-        Hugo = "Hugo",
-        /// A reveal.js slide.
-        Reveal = "reveal.js",
-        /// A code cell of a Jupyter notebook.
-        Jupyter = "Jupyter notebook",
-    }
+/// A way to embed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Method {
+    /// With `embed.js`: a figure for a timeline, and the element for a lesson.
+    Script,
+    /// An iframe, for platforms that remove scripts.
+    Iframe,
 }
 
 /// The scenario that a link or frame shows.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum LinkTarget {
+pub(crate) enum LinkTarget {
     /// An unedited gallery scenario or variant.
     Gallery {
         /// The scenario's name.
@@ -53,7 +34,7 @@ pub enum LinkTarget {
 
 /// The parameters of an embedded timeline.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Snippet {
+pub(crate) struct Snippet {
     /// The app's URL, ending in `/`.
     pub base_url: String,
     /// The scenario or lesson to show.
@@ -65,9 +46,6 @@ pub struct Snippet {
     /// The height of the frame in pixels.
     pub height: u32,
 }
-
-/// A frame height in pixels that fits a timeline with two clients, for examples.
-pub const HEIGHT: u32 = 440;
 
 /// The height of an embed's header and footer on a phone, in pixels (`.frame` in `page.css`).
 const CHROME_HEIGHT: u32 = 98;
@@ -87,7 +65,7 @@ pub(crate) const LESSON_HEIGHT: u32 = 660;
 
 impl LinkTarget {
     /// Returns the target's URL. `settings` are extra query parameters in `key=value` form.
-    pub fn url(&self, base_url: &str, settings: &[String]) -> String {
+    pub(crate) fn url(&self, base_url: &str, settings: &[String]) -> String {
         let mut query = settings.to_vec();
         let mut fragment = String::new();
         match self {
@@ -119,95 +97,50 @@ impl Snippet {
     }
 
     /// Returns the frame's URL.
-    pub fn url(&self) -> String {
+    pub(crate) fn url(&self) -> String {
         let query: Vec<_> = self.settings().map(|(key, value)| format!("{key}={value}")).collect();
         self.target.url(&self.base_url, &query)
     }
 
     /// Returns the URL that opens the same target in the full app.
-    pub fn full_url(&self) -> String {
+    pub(crate) fn full_url(&self) -> String {
         let mut query = self.settings.shared_query();
         // `workbench` is the name of the playground in URLs and attributes.
         query.extend((!self.settings.playground).then(|| "workbench=0".to_owned()));
         self.target.url(&self.base_url, &query)
     }
 
-    /// Returns the URL of a static image. Only gallery scenarios have one.
-    pub fn picture_url(&self) -> Option<String> {
-        match &self.target {
-            LinkTarget::Gallery { name, variant } => {
-                let file = picture_name(name, variant.as_deref());
-                Some(format!("{}pictures/{file}", self.base_url))
-            }
-            LinkTarget::Lesson(_) | LinkTarget::Link(_) => None,
-        }
-    }
-
-    /// Renders the snippet for a tool.
-    pub fn render(&self, tool: Tool) -> String {
-        match tool {
-            Tool::Iframe => self.frame("style=\"border: 0\""),
-            Tool::Element | Tool::MdBook | Tool::MkDocs => self.element(),
-            // Docusaurus pages are JSX, in which a style is an object.
-            Tool::Docusaurus => {
-                self.frame("style={{ border: 0 }}").replacen("></iframe>", " />", 1)
-            }
-            Tool::Myst => self.myst(),
-            Tool::Quarto => self.quarto(),
-            Tool::Hugo => self.hugo(),
-            Tool::Reveal => format!("<section>\n{}</section>\n", self.element()),
-            Tool::Jupyter => format!("%%html\n{}", self.element()),
-        }
-    }
-
-    /// Returns the URL for a plain frame. A frame cannot see its page, and most pages stay white
-    /// whatever the reader's system prefers.
-    fn frame_url(&self) -> String {
+    /// Renders an `<iframe>`.
+    pub(crate) fn iframe(&self) -> String {
+        // A frame cannot see its page, and most pages stay white whatever the reader's system prefers.
         let mut light = self.clone();
         if light.settings.theme == Theme::Auto {
             light.settings.theme = Theme::Light;
         }
-        light.url()
-    }
-
-    /// Returns the attribute that reserves the element's space, even before its script has loaded.
-    fn element_style(&self) -> String {
-        format!("style=\"display: block; height: {}px\"", self.height)
-    }
-
-    /// Renders an `<iframe>`. `style` is the whole attribute, whose syntax differs in JSX.
-    fn frame(&self, style: &str) -> String {
         // An exercise has no playground, and needs the clipboard for "Copy my solution".
         let allow = if self.settings.playground { "" } else { "allow=\"clipboard-write\" " };
         format!(
             "<iframe src=\"{}\" title=\"{}\" width=\"100%\" height=\"{}\" loading=\"lazy\" \
-             {allow}{style}></iframe>\n",
-            escape_html(&self.frame_url()),
+             {allow}style=\"border: 0\"></iframe>\n",
+            escape_html(&light.url()),
             escape_text(&self.title),
             self.height,
         )
     }
 
     /// Renders the `<lease-timeline>` element with its script. The link inside the element is for
-    /// readers without scripts.
-    fn element(&self) -> String {
-        let base_url = escape_html(&self.base_url);
+    /// readers without scripts, and its style reserves its space before the script has loaded.
+    pub(crate) fn element(&self) -> String {
+        let script = script_tag(&self.base_url);
         let attributes = self.element_attributes().join(" ");
         let title = escape_text(&self.title);
-        let style = self.element_style();
+        let height = self.height;
         let url = escape_html(&self.full_url());
-        let fallback = match self.picture_url() {
-            Some(picture) => format!(
-                "<img src=\"{}\" alt=\"{title}\" loading=\"lazy\" \
-                 style=\"max-width: 100%; max-height: 100%\">",
-                escape_html(&picture)
-            ),
-            None => title.clone(),
-        };
         format!(
-            "<script src=\"{base_url}embed.js\" async></script>\n\
-             <lease-timeline {attributes} label=\"{title}\" {style}>\n\
-             <a href=\"{url}\">{fallback}</a>\n\
+            "{script}\n\
+             <lease-timeline {attributes} label=\"{title}\" \
+             style=\"display: block; height: {height}px\">\n\
+             <a href=\"{url}\">{title}</a>\n\
              </lease-timeline>\n"
         )
     }
@@ -233,49 +166,20 @@ impl Snippet {
         }
         attributes
     }
-
-    fn myst(&self) -> String {
-        let placeholder = match self.picture_url() {
-            Some(picture) => format!(":placeholder: {picture}\n"),
-            None => String::new(),
-        };
-        let url = self.frame_url();
-        format!(
-            ":::{{iframe}} {url}\n:width: 100%\n{placeholder}{}\n:::\n",
-            escape_text(&self.title)
-        )
-    }
-
-    fn quarto(&self) -> String {
-        let element = self.element();
-        let title = escape_text(&self.title);
-        let fallback = match self.picture_url() {
-            Some(picture) => format!("![{title}]({})", escape_markdown_url(&picture)),
-            None => format!("[{title}]({})", escape_markdown_url(&self.full_url())),
-        };
-        format!(
-            "::: {{.content-visible when-format=\"html\"}}\n```{{=html}}\n{element}```\n:::\n\n\
-             ::: {{.content-visible unless-format=\"html\"}}\n{fallback}\n:::\n"
-        )
-    }
-
-    fn hugo(&self) -> String {
-        let title = escape_text(&self.title);
-        format!(
-            "layouts/shortcodes/lease-timeline.html, once:\n\n\
-             <script src=\"{}embed.js\" async></script>\n\
-             <lease-timeline src=\"{{{{ .Get \"src\" }}}}\" \
-             label=\"{{{{ .Get \"title\" | htmlUnescape }}}}\" {}></lease-timeline>\n\n\
-             In the page:\n\n\
-             {{{{< lease-timeline src=\"{}\" title=\"{title}\" >}}}}\n",
-            escape_html(&self.base_url),
-            self.element_style(),
-            self.url()
-        )
-    }
 }
 
-/// Escapes a title as one line that is plain text in HTML, JSX, Markdown and Hugo's shortcodes.
+/// Returns the tag that makes the figures on a page live.
+pub(crate) fn script_tag(base_url: &str) -> String {
+    format!("<script src=\"{}embed.js\" async></script>", escape_html(base_url))
+}
+
+/// Returns the line of Markdown that shows a figure from the same directory.
+pub(crate) fn markdown_image(title: &str, file_name: &str) -> String {
+    let title = if title.is_empty() { "Lease timeline" } else { title };
+    format!("![{}]({})", escape_text(title), encode_query_value(file_name))
+}
+
+/// Escapes a title as one line that is plain text in HTML and Markdown.
 ///
 /// Backslashes would not do. Before they parse a page, mdBook expands `{{#include}}` and Quarto
 /// runs inline code, even inside HTML. All of these formats decode character references afterward.
@@ -297,12 +201,6 @@ fn escape_text(text: &str) -> String {
         }
     }
     escaped
-}
-
-/// Escapes the characters that would end the destination of a Markdown link.
-fn escape_markdown_url(url: &str) -> String {
-    const ESCAPED: &AsciiSet = &CONTROLS.add(b' ').add(b'(').add(b')').add(b'<').add(b'>');
-    utf8_percent_encode(url, ESCAPED).to_string()
 }
 
 /// Escapes a string for a double-quoted HTML attribute.
@@ -339,7 +237,7 @@ mod tests {
             },
             title: "Paused holder, late write".to_owned(),
             settings: Settings { ui: Ui::Minimal, ..Settings::default() },
-            height: HEIGHT,
+            height: 440,
         }
     }
 
@@ -355,15 +253,14 @@ mod tests {
         snippet.target = LinkTarget::Link("1.abc".to_owned());
         assert_eq!(snippet.url(), "https://a.example/v1/?ui=none&theme=dark&edit=0#1.abc");
         assert_eq!(snippet.full_url(), "https://a.example/v1/#1.abc");
-        assert_eq!(snippet.picture_url(), None);
     }
 
     #[test]
     fn an_exercise_can_be_copied_but_not_opened_in_the_playground() {
         let mut snippet = Snippet { target: LinkTarget::Link("1.abc".to_owned()), ..snippet() };
         snippet.settings.playground = false;
-        assert!(snippet.render(Tool::Element).contains("/v1/?workbench=0#1.abc"));
-        assert!(snippet.render(Tool::Iframe).contains("allow=\"clipboard-write\""));
+        assert!(snippet.element().contains("/v1/?workbench=0#1.abc"));
+        assert!(snippet.iframe().contains("allow=\"clipboard-write\""));
     }
 
     #[test]
@@ -383,9 +280,12 @@ mod tests {
             let plain = Snippet { target, ..snippet() };
             for title in titles {
                 let hostile = Snippet { title: title.to_owned(), ..plain.clone() };
-                for tool in Tool::ALL {
-                    let text = hostile.render(tool);
-                    assert_eq!(markup(&text), markup(&plain.render(tool)), "{text}");
+                let image = |snippet: &Snippet| {
+                    markdown_image(&snippet.title, &snippet.title.replace('_', ""))
+                };
+                for render in [Snippet::element, Snippet::iframe, image] {
+                    let text = render(&hostile);
+                    assert_eq!(markup(&text), markup(&render(&plain)), "{text}");
                 }
             }
         }
@@ -401,30 +301,15 @@ mod tests {
     }
 
     #[test]
-    fn a_parenthesis_in_the_address_does_not_end_a_markdown_link() {
-        let snippet = Snippet { base_url: "https://a.example/a)/".to_owned(), ..snippet() };
-        assert!(snippet.render(Tool::Quarto).contains("](https://a.example/a%29/pictures/"));
+    fn a_parenthesis_in_the_file_name_does_not_end_a_markdown_link() {
+        assert_eq!(markdown_image("A", "a (1).svg"), "![A](a%20%281%29.svg)");
     }
 
     #[test]
-    fn each_tool_has_its_own_syntax() {
-        let texts: Vec<String> = Tool::ALL.iter().map(|tool| snippet().render(*tool)).collect();
-        for (tool, part) in [
-            (Tool::Iframe, "style=\"border: 0\"></iframe>"),
-            (Tool::Element, "<lease-timeline scenario=\"paused-holder\" variant=\"fencing off\""),
-            (Tool::Iframe, "theme=light"),
-            (Tool::MkDocs, "style=\"display: block; height: 440px\">"),
-            (Tool::Docusaurus, "style={{ border: 0 }} />"),
-            (
-                Tool::Myst,
-                ":placeholder: https://a.example/v1/pictures/paused-holder.fencing-off.svg",
-            ),
-            (Tool::Quarto, "unless-format=\"html\""),
-            (Tool::Hugo, "{{< lease-timeline src=\"https://a.example/v1/?ui=min&scenario="),
-        ] {
-            let text = snippet().render(tool);
-            assert!(text.contains(part), "{tool:?}: {text}");
+    fn the_guide_shows_the_generated_snippets() {
+        let guide = leaseline_verify::files::read("docs/guides/embedding.md");
+        for text in [snippet().iframe(), snippet().element()] {
+            assert!(guide.contains(&text), "the guide is missing\n{text}");
         }
-        assert!(texts.iter().all(|text| text.contains("paused-holder") && text.ends_with('\n')));
     }
 }

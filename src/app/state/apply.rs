@@ -18,6 +18,7 @@ use crate::app::viewport::Viewport;
 use crate::app::{PanelState, Place, Playback, Run};
 use leaseline::course::gallery::DEFAULT_SCENARIO;
 use leaseline::scenario::{self, Document, Errors, Scenario};
+use leaseline_draw::figure::{FigureSource, is_svg};
 use leaseline_draw::view::Folding;
 use std::rc::Rc;
 
@@ -33,8 +34,12 @@ impl App {
             },
             Command::SelectVariant(variant) => self.open_variant(variant),
             Command::Reset => self.open_variant(self.document.version().variant.clone()),
-            Command::Load(text) => self.load(&text),
-            Command::New => self.load(&new_scenario()),
+            Command::Load(text) => {
+                let name = panels.text_file_name.take().filter(|_| panels.text.is_some());
+                self.load(&text, name.filter(|_| !is_svg(&text)));
+            }
+            Command::OpenFile { name, text } => self.load(&text, Some(name)),
+            Command::New => self.load(&new_scenario(), None),
             Command::GoTo(place) => self.follow_link(place),
             Command::Answer(form) => self.answer(form),
             Command::ShowSchedule(scenario, description) => {
@@ -103,7 +108,10 @@ impl App {
             Command::CollapseGaps(on) => viewport.collapses_gaps = on,
             Command::Fold(folding) => viewport.folding = folding,
 
-            Command::OpenText => panels.open_text(document.version()),
+            Command::OpenText => {
+                panels.text_file_name.clone_from(&before.source.figure_name);
+                panels.open_text(&before);
+            }
             Command::CheckText(text) => {
                 panels.clear_errors();
                 panels.text = Some(SourceText::new(&text));
@@ -203,6 +211,7 @@ impl App {
                 self.leave_lesson();
                 self.page = Place::Playground;
                 self.reset_view();
+                self.adopt_figure_options();
             }
             Err(errors) => self.panels.notify(errors),
         }
@@ -225,17 +234,44 @@ impl App {
         }
     }
 
-    /// Opens a scenario from JSON. Invalid input opens in the text editor instead.
-    pub(super) fn load(&mut self, text: &str) {
-        match Document::parse(text).and_then(Version::from_document) {
-            Ok(version) => {
-                self.panels.text = None;
-                self.open(version);
+    /// Opens a scenario from JSON or a figure. Invalid input opens in the text editor instead.
+    pub(super) fn load(&mut self, text: &str, file_name: Option<String>) {
+        if !is_svg(text) {
+            let notice = "This scenario has errors and cannot be run.";
+            let parsed = Document::parse(text).map_err(|_| notice.to_owned());
+            return self.open_or_edit(parsed, text, file_name);
+        }
+
+        let subject = file_name.as_deref().unwrap_or("This figure");
+        let explain = |errors: String| {
+            format!("{subject} could not be opened: {}", errors.lines().next().unwrap_or_default())
+        };
+        match FigureSource::find(text) {
+            Ok(source) => {
+                let parsed = source.parse().map_err(explain);
+                self.open_or_edit(parsed, source.json.trim(), file_name);
             }
-            Err(_) => {
-                self.panels.notify("This scenario has errors and cannot be run.");
-                self.panels.text = Some(SourceText::new(text));
+            Err(error) => self.panels.notify(explain(error)),
+        }
+    }
+
+    /// Opens a document, or shows the notice about it and opens its `json` in the text editor.
+    fn open_or_edit(
+        &mut self,
+        parsed: Result<Document, String>,
+        json: &str,
+        file_name: Option<String>,
+    ) {
+        match parsed {
+            Ok(document) => {
+                self.panels.text = None;
+                self.try_open(Version::from_file(document, file_name));
+            }
+            Err(notice) => {
                 self.go_to(Place::Playground);
+                self.panels.notify(notice);
+                self.panels.text = Some(SourceText::new(json));
+                self.panels.text_file_name = file_name;
             }
         }
     }

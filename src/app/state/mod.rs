@@ -51,6 +51,8 @@ pub(crate) struct App {
     pub settings: Settings,
     /// The only controls of an embedded figure, if the URL lists them.
     pub controls: Option<FigureControls>,
+    /// Why an embed cannot show what its URL names. It then shows nothing else.
+    pub embed_error: Option<String>,
     /// The solved steps of the course.
     pub course: CourseProgress,
     /// The place to show while no lesson is open.
@@ -88,6 +90,7 @@ impl App {
             panels,
             settings: route.settings,
             controls: route.controls.clone().filter(|_| route.settings.is_embedded()),
+            embed_error: None,
             course: CourseProgress::default(),
             page: Place::Playground,
             lesson: None,
@@ -95,6 +98,7 @@ impl App {
             editor: None,
         };
         app.open_route_target(route);
+        app.embed_error = app.panels.notice.clone().filter(|_| route.settings.is_embedded());
         app.go_to_route_place(route);
         if let Some(at) = route.at {
             app.viewport.seek(at);
@@ -109,7 +113,7 @@ impl App {
         let step_index = |number: usize| number.saturating_sub(1);
 
         if let Some(json) = &route.document {
-            self.load(json);
+            self.load(json, None);
             // A file without a playground holds an exercise, which starts right away.
             if !route.settings.playground {
                 let index = route.step.map_or(0, step_index);

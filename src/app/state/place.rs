@@ -164,7 +164,7 @@ impl App {
                 let description = "The design was changed".to_owned();
                 self.apply(Command::Edit(Edit::Replace(Rc::new(design), description)));
             } else {
-                self.load(&scenario::print(&design).to_string());
+                self.load(&scenario::print(&design).to_string(), None);
             }
         }
         self.page = Place::Check;

@@ -60,15 +60,20 @@ pub(crate) fn export_dialog(
     dispatch: &Callback<Command>,
 ) -> Html {
     let version = app.document.version();
-    let description = app.shown().run().report.description();
     let is_protected = answer == Some(Answer::Protected);
     let check = version.to_regression_check(is_protected);
 
-    // `www/export.js` reads an image's title and description from these attributes.
+    let figure = match version.figure() {
+        // The key resets the dialog's choices if another file is dropped on the page.
+        Ok(figure) => html! {
+            <FigureExport key={format!("{:p}", version.source)} {figure} version={version.clone()}
+                shown={app.shown().clone()} view={app.settings.view} {dispatch} />
+        },
+        Err(errors) => html! { <p class="warnings">{ errors.to_string() }</p> },
+    };
     let children = html! {
-        <div data-export="" data-title={title(version)} data-desc={description}>
-            <FigureExport shown={app.shown().clone()} name={version.figure_name()}
-                view={app.settings.view} {dispatch} />
+        <div>
+            <div>{ figure }</div>
             <h3 class="other-formats">{ "Other formats" }</h3>
             { standalone_form(app, dispatch) }
             <p class="row">
@@ -194,17 +199,5 @@ fn check_usage(app: &App) -> Html {
             { install }
             { "." }
         </>
-    }
-}
-
-/// Returns the title of an exported image, which names the variant unless it has been edited.
-fn title(version: &Version) -> String {
-    let title = match version.scenario.title.as_str() {
-        "" => "Leaseline",
-        title => title,
-    };
-    match version.variant.as_ref().filter(|_| !version.edited) {
-        Some(variant) => format!("{title} ({variant})"),
-        None => title.to_owned(),
     }
 }

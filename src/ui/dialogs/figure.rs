@@ -1,139 +1,108 @@
 //! The part of the Export dialog that saves the timeline as an image, or its story as several.
 //!
-//! This module renders the SVG; `www/export.js` adds the theme's style sheet and saves the file.
-//! The style sheets are separate build outputs to keep the WebAssembly binary small.
-//!
-//! The *story* is a series of slides, with one captioned image per event. The script finds its
-//! buttons and its input by their `data-*` attributes.
+//! The *story* is a series of slides, with one captioned image per event. This module renders the
+//! SVG files; `www/export.js` converts, packs and saves them.
 
-use crate::app::{Command, ShownScenario};
-use crate::ui::widgets::{Choice, input_text, menu, view_menu};
-use crate::web::session;
+use crate::app::share::figure::file_stem;
+use crate::app::{Command, ShownScenario, Version};
+use crate::ui::pending::Pending;
+use crate::ui::widgets::{input_text, keyword_menu, view_menu};
+use crate::web::{self, session};
+use js_sys::{Array, Function};
+use leaseline::scenario::{FigureOptions, PictureTheme};
+use leaseline_draw::Shared;
+use leaseline_draw::figure::FigureFile;
 use leaseline_draw::part::part;
+use leaseline_draw::pictures::Picture;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{SceneOptions, Slide, Strip, ViewMode};
-use leaseline_draw::{Shared, Width};
-use serde::{Deserialize, Serialize};
-use std::rc::Rc;
+use leaseline_draw::view::ViewMode;
+use wasm_bindgen::{JsCast as _, JsValue};
+use wasm_bindgen_futures::spawn_local;
 use yew::prelude::*;
 
 /// Common widths and their uses. The first is the default, which is readable on any text page.
 const WIDTHS: [Offer; 4] = [
-    Offer { value: "12 cm", label: "LaTeX article" },
-    Offer { value: "16 cm", label: "Word processor" },
+    Offer { value: "12cm", label: "LaTeX article" },
+    Offer { value: "16cm", label: "Word processor" },
     Offer { value: "slide", label: "Slide (16:9)" },
-    Offer { value: "1034 px", label: "Wide screen" },
+    Offer { value: "1034px", label: "Wide screen" },
 ];
 
-/// The style sheets in `pictures/` and their labels. The first is the default.
-const THEMES: [Offer; 3] = [
-    Offer { value: "light", label: "light" },
-    Offer { value: "dark", label: "dark" },
-    Offer { value: "print", label: "black and white, for print" },
-];
-
-/// A value that the dialog offers for a preference.
+/// A width that the dialog offers.
 struct Offer {
     value: &'static str,
     label: &'static str,
 }
 
-/// The choices that are remembered for the next figure.
-#[derive(Clone, Serialize, Deserialize)]
-struct Preferences {
-    /// The text in the width field.
-    width: String,
-    theme: String,
-    has_heading: bool,
-    /// Preferences that were saved before the strip existed lack this.
-    #[serde(default)]
-    has_strip: bool,
-}
-
-impl Default for Preferences {
-    fn default() -> Self {
-        Self {
-            width: WIDTHS[0].value.to_owned(),
-            theme: THEMES[0].value.to_owned(),
-            has_heading: true,
-            has_strip: false,
-        }
-    }
-}
-
 #[derive(PartialEq, Properties)]
 pub(super) struct Props {
+    pub figure: FigureFile,
+    pub version: Version,
     pub shown: Shared<ShownScenario>,
-    /// The start of the files' names.
-    pub name: AttrValue,
     pub view: ViewMode,
     pub dispatch: Callback<Command>,
 }
 
+/// Returns the options of the figure that was opened, or else the user's last choices.
+fn initial_options(version: &Version) -> FigureOptions {
+    let own = version.source.document.figure.clone();
+    own.or_else(session::figure_preferences).unwrap_or_else(|| FigureOptions {
+        width: Some(WIDTHS[0].value.to_owned()),
+        ..FigureOptions::default()
+    })
+}
+
 /// Renders the settings of the image, its download buttons and a preview.
 #[component]
-pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Html {
-    let preferences =
-        use_state(|| session::figure_preferences::<Preferences>().unwrap_or_default());
-    let width = preferences.width.parse::<Width>();
-
-    // The slides are rendered only after a click, and only until their settings change.
-    let requested_story = use_state(|| None::<StorySettings>);
-    let story = width.ok().map(|width| StorySettings { shown: shown.clone(), view: *view, width });
-    let slides = if story == *requested_story { story.clone() } else { None };
-    let request_story = Callback::from(move |_| requested_story.set(story.clone()));
-
-    // Lay out the image. An invalid width disables the downloads.
-    let has_heading = preferences.has_heading;
-    let strip = use_memo((shown.clone(), preferences.has_strip), |(shown, has_strip)| {
-        has_strip.then(|| Strip::of_first_pause(&shown.scenario, shown.run()))
-    });
+pub(super) fn FigureExport(Props { figure, version, shown, view, dispatch }: &Props) -> Html {
+    let options = use_state(|| initial_options(version));
+    let mut figure = figure.clone();
+    figure.options = FigureOptions { view: Some(*view), ..FigureOptions::clone(&options) };
+    let width = options.width.clone().unwrap_or_else(|| WIDTHS[3].value.to_owned());
+    let theme = options.theme.unwrap_or_default();
+    let has_heading = options.heading != Some(false);
+    let has_strip = options.strip == Some(true);
     let has_pause = !shown.run().report.history.pauses.is_empty();
-    let strip = Option::as_ref(&strip).filter(|_| has_pause);
-    let scene = width.ok().map(|width| {
-        let run = shown.run();
-        let options = SceneOptions { shows_summary: has_heading, strip, ..SceneOptions::default() };
-        Rc::new(width.lay_out_at(run, run.plan.until(), *view, options))
-    });
-    let problem = match width {
-        Ok(width) => scene.as_ref().and_then(|scene| width.warning(scene)),
+
+    // An invalid width disables the downloads.
+    let picture = figure.picture(shown.run()).ok();
+    let problem = match figure.width() {
+        Ok(width) => picture.as_ref().and_then(|picture| width.warning(&picture.scene)),
         Err(reason) => Some(format!("The width {reason}.")),
     };
-    let disabled = scene.is_none();
-
-    let set_width = setter(&preferences, |preferences, width| preferences.width = width);
-    let set_theme = setter(&preferences, |preferences, theme| preferences.theme = theme);
-    let toggle_heading = setter(&preferences, |preferences, _: Event| {
-        preferences.has_heading = !preferences.has_heading;
+    let disabled = picture.is_none();
+    let preview = picture.map(|Picture { scene, playhead, .. }| {
+        part(TimelineProps { playhead, ..TimelineProps::picture(scene, "picture") }, timeline)
     });
-    let toggle_strip = setter(&preferences, |preferences, _: Event| {
-        preferences.has_strip = !preferences.has_strip;
+
+    let set_width = setter(&options, |options, width| options.width = Some(width));
+    let set_theme = setter(&options, |options, theme| options.theme = Some(theme));
+    let toggle_heading = setter(&options, |options, _: Event| {
+        options.heading = Some(options.heading == Some(false));
+    });
+    let toggle_strip = setter(&options, |options, _: Event| {
+        options.strip = Some(options.strip != Some(true));
     });
     let oninput = set_width.reform(input_text::<InputEvent>);
-    let themes = THEMES.map(|theme| Choice::new(theme.value, theme.label)).into();
 
-    // The files' names reflect the view, the slide format and the heading.
-    let view_suffix = if *view == ViewMode::Detailed { "-detailed" } else { "" };
-    let slide_suffix = if width == Ok(Width::SLIDE) { "-slide" } else { "" };
-    let story_name = format!("{name}{view_suffix}{slide_suffix}");
-    let image_name = format!("{story_name}{}", if has_heading { "" } else { "-no-heading" });
+    let name = version.figure_name(&figure.options);
+    let download = Download { figure, shown: shown.clone(), name };
     html! {
-        <section class="figure-export" data-colors={preferences.theme.clone()}
-            data-image-name={image_name} data-story-name={story_name}>
+        <section class="figure-export">
             <h3>{ "Figure for a handout or slide" }</h3>
             <p class="row">
                 <label class="menu"><span class="label">{ "Width" }</span>
-                    <input data-testid="export-width" value={preferences.width.clone()} {oninput}
+                    <input data-testid="export-width" value={width.clone()} {oninput}
                         aria-invalid={disabled.to_string()} aria-describedby="width-problem" />
                 </label>
-                { for width_buttons(&preferences.width, &set_width) }
+                { for width_buttons(&width, &set_width) }
             </p>
             <p id="width-problem" data-testid="export-width-problem" aria-live="polite">
                 { problem }
             </p>
             <p class="row">
                 { view_menu("export-view", *view, dispatch) }
-                { menu("Theme", "export-theme", &preferences.theme, themes, set_theme) }
+                { keyword_menu("Theme", "export-theme", theme, theme_label, set_theme) }
                 <label class="check">
                     <input type="checkbox" data-testid="export-heading" checked={has_heading}
                         onchange={toggle_heading} />
@@ -141,34 +110,33 @@ pub(super) fn FigureExport(Props { shown, name, view, dispatch }: &Props) -> Htm
                 </label>
                 if has_pause {
                     <label class="check">
-                        <input type="checkbox" data-testid="export-strip" checked={strip.is_some()}
+                        <input type="checkbox" data-testid="export-strip" checked={has_strip}
                             onchange={toggle_strip} />
                         { "Strip of outcomes" }
                     </label>
                 }
-                <button type="button" class="button" data-picture="svg" {disabled}>
+                <button type="button" class="button" data-picture="svg" {disabled}
+                    onclick={save(&download, Format::Svg)}>
                     { "Image (SVG)" }
                 </button>
-                <button type="button" class="button" data-picture="png" {disabled}>
+                <button type="button" class="button" data-picture="png" {disabled}
+                    onclick={save(&download, Format::Png)}>
                     { "Image (PNG)" }
                 </button>
             </p>
             <p class="row">
                 <span>{ "One captioned image per event, for slides:" }</span>
                 <button type="button" class="button" data-story="svg" {disabled}
-                    onclick={&request_story}>
+                    onclick={save_story(&download, Format::Svg)}>
                     { "Story (SVG)" }
                 </button>
                 <button type="button" class="button" data-story="png" {disabled}
-                    onclick={&request_story}>
+                    onclick={save_story(&download, Format::Png)}>
                     { "Story (PNG)" }
                 </button>
             </p>
-            <p role="status" />
-            <div class="preview picture">
-                { for scene.map(|scene| part(TimelineProps::file(scene, "picture"), timeline)) }
-            </div>
-            <div hidden=true>{ for slides.map(|settings| part(settings, story_slides)) }</div>
+            <p id="save-status" role="status" />
+            <div class="preview picture">{ preview }</div>
         </section>
     }
 }
@@ -185,36 +153,102 @@ fn width_buttons(current: &str, set_width: &Callback<String>) -> Vec<Html> {
     buttons.into()
 }
 
-/// Returns a callback that changes a preference and stores it.
+fn theme_label(theme: PictureTheme) -> String {
+    let label = match theme {
+        PictureTheme::Auto => "the reader’s",
+        PictureTheme::Print => "black and white, for print",
+        PictureTheme::Light | PictureTheme::Dark => theme.keyword(),
+    };
+    label.to_owned()
+}
+
+/// Returns a callback that changes an option, and remembers the dialog's choices for the next figure.
 fn setter<T: 'static>(
-    state: &UseStateHandle<Preferences>,
-    change: fn(&mut Preferences, T),
+    state: &UseStateHandle<FigureOptions>,
+    change: fn(&mut FigureOptions, T),
 ) -> Callback<T> {
     let state = state.clone();
     Callback::from(move |value| {
-        let mut preferences = Preferences::clone(&state);
-        change(&mut preferences, value);
-        session::save_figure_preferences(&preferences);
-        state.set(preferences);
+        let mut options = FigureOptions::clone(&state);
+        change(&mut options, value);
+        let FigureOptions { width, theme, heading, strip, .. } = options.clone();
+        let choices = FigureOptions { width, theme, heading, strip, ..FigureOptions::default() };
+        session::save_figure_preferences(&choices);
+        state.set(options);
     })
 }
 
-/// The inputs of a story's images.
-#[derive(Clone, PartialEq)]
-struct StorySettings {
-    shown: Shared<ShownScenario>,
-    view: ViewMode,
-    width: Width,
+/// A figure that a button can save.
+#[derive(Clone)]
+pub(super) struct Download {
+    pub figure: FigureFile,
+    pub shown: Shared<ShownScenario>,
+    /// The name of the SVG file, from which the other names follow.
+    pub name: String,
 }
 
-/// Renders the images of a story for `www/export.js` to save.
-fn story_slides(StorySettings { shown, view, width }: &StorySettings) -> Html {
-    let slides = width.slides(shown.run(), *view).into_iter();
-    slides.zip(1..).map(|(slide, number)| slide_image(slide, number)).collect()
+/// The file format of an image.
+#[derive(Clone, Copy)]
+pub(super) enum Format {
+    Svg,
+    Png,
 }
 
-fn slide_image(slide: Slide, number: usize) -> Html {
-    let file = TimelineProps::file(slide.scene, format!("slide{number}"));
-    let props = TimelineProps { playhead: slide.playhead, ..file };
-    html! { <div data-caption={slide.caption}>{ part(props, timeline) }</div> }
+/// Returns the handler that saves a figure. The result appears in the element `#save-status`.
+pub(super) fn save(download: &Download, format: Format) -> Callback<MouseEvent> {
+    let Download { figure, shown, name } = download.clone();
+    let name = match format {
+        Format::Svg => name,
+        Format::Png => format!("{}.png", file_stem(&name)),
+    };
+    Callback::from(move |_| {
+        let pictures = figure.picture(shown.run()).map(|picture| vec![picture]);
+        save_with_script("leaselineSaveImage", pictures, name.clone(), format);
+    })
+}
+
+/// Returns the handler that saves a figure's story as a zip file.
+fn save_story(download: &Download, format: Format) -> Callback<MouseEvent> {
+    let Download { figure, shown, name } = download.clone();
+    Callback::from(move |_| {
+        let stem = file_stem(&name).to_owned();
+        save_with_script("leaselineSaveStory", figure.story(shown.run()), stem, format);
+    })
+}
+
+/// Renders `pictures`, and passes them to a function of `www/export.js`.
+fn save_with_script(
+    function: &'static str,
+    pictures: Result<Vec<Picture>, &'static str>,
+    name: String,
+    format: Format,
+) {
+    let report = |message: &str| {
+        if let Some(status) = web::find_by_id("save-status") {
+            status.set_text_content(Some(message));
+        }
+    };
+    let pictures = match pictures {
+        Ok(pictures) => pictures,
+        Err(reason) => return report(&format!("The width {reason}.")),
+    };
+    let Ok(function) = web::script_global(function).dyn_into::<Function>() else {
+        return report(&format!("Could not export the image. {}", crate::ui::RELOAD_ADVICE));
+    };
+    let extension = match format {
+        Format::Svg => "svg",
+        Format::Png => "png",
+    };
+
+    report("Preparing…");
+    let pending = Pending::start();
+    spawn_local(async move {
+        let files = Array::new();
+        for picture in pictures {
+            files.push(&picture.render().await.into());
+        }
+        let saved = function.call3(&JsValue::NULL, &files, &name.into(), &extension.into());
+        web::ok_or_log("save the image", saved);
+        drop(pending);
+    });
 }

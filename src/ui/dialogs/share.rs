@@ -3,9 +3,13 @@
 //! A link contains the whole scenario, or names a gallery entry. A *snippet* is the text that an
 //! author pastes into course notes to embed the timeline or a lesson.
 
-use crate::app::share::snippet::{LESSON_HEIGHT, LinkTarget, Snippet, height_for};
+use crate::app::share::figure::file_stem;
+use crate::app::share::snippet::{
+    LESSON_HEIGHT, LinkTarget, Method, Snippet, height_for, markdown_image, script_tag,
+};
 use crate::app::{App, Card, Command, CopyAttempt, Embed, OpenLesson, PanelState, Settings, Ui};
 use crate::ui::NO_PLAYGROUND_QUERY;
+use crate::ui::dialogs::figure::{Download, Format, save};
 use crate::ui::pending::Pending;
 use crate::ui::teacher::WhenReady;
 use crate::ui::widgets::{Choice, click, dialog, keyword_menu, menu, view_menu};
@@ -13,6 +17,7 @@ use crate::web;
 use leaseline::scenario::link::{LONG_LINK_LEN, LinkError};
 use leaseline::scenario::{Lesson, LessonStep};
 use leaseline::trace::describe::capitalized;
+use leaseline_draw::figure::EXTENSION;
 use wasm_bindgen_futures::{JsFuture, spawn_local};
 use web_sys::{Clipboard, HtmlInputElement};
 use yew::prelude::*;
@@ -167,13 +172,16 @@ pub(crate) fn embed_dialog(app: &App, base_url: &str, dispatch: &Callback<Comman
     };
     let children = match snippet {
         Ok(snippet) => {
-            let text = snippet.render(embed.tool);
+            let shows_lesson = lesson.is_some() && embed.lesson;
+            let instructions = match embed.method {
+                Method::Script if shows_lesson => snippet_field(app, snippet.element(), dispatch),
+                Method::Script => figure_steps(app, base_url, dispatch),
+                Method::Iframe => snippet_field(app, snippet.iframe(), dispatch),
+            };
             html! {
                 <>
                     { fields }
-                    <textarea class="copy" readonly=true rows="7" aria-label="Text to paste"
-                        data-testid="embed-text" value={text.clone()} />
-                    { copy_button(&app.panels.layout, dispatch, text, "embed-copy") }
+                    { instructions }
                     <iframe class="preview" title="Preview" data-testid="embed-preview"
                         height={snippet.height.to_string()} src={snippet.url()}></iframe>
                 </>
@@ -182,6 +190,59 @@ pub(crate) fn embed_dialog(app: &App, base_url: &str, dispatch: &Callback<Comman
         Err(error) => html! { <>{ fields }<p>{ error_text(&error) }{ "." }</p></> },
     };
     dialog("Embed", "sheet", dispatch, close(&app.panels.layout), children)
+}
+
+/// Renders a snippet with the button that copies it.
+fn snippet_field(app: &App, text: String, dispatch: &Callback<Command>) -> Html {
+    html! {
+        <>
+            <textarea class="copy" readonly=true rows="5" aria-label="Text to paste"
+                data-testid="embed-text" value={text.clone()} />
+            { copy_button(&app.panels.layout, dispatch, text, "embed-copy") }
+        </>
+    }
+}
+
+/// Renders the three steps that put a figure into notes: its file, its Markdown and the script.
+fn figure_steps(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html {
+    let figure = match app.embedded_figure() {
+        Ok(figure) => figure,
+        Err(errors) => return html! { <p class="warnings">{ errors.to_string() }</p> },
+    };
+    // Under any other extension, the figure would stay a picture.
+    let name =
+        file_stem(&app.document.version().figure_name(&figure.options)).to_owned() + EXTENSION;
+    let markdown = markdown_image(figure.title(), &name);
+    let download = Download { figure, shown: app.shown().clone(), name };
+    let line = |label: &'static str, text: String, testid: &'static str| {
+        html! {
+            <div class="copy-line">
+                <input type="text" readonly=true class="copy" aria-label={label} value={text.clone()}
+                    onfocus={select_on_focus()} />
+                { copy_button(&app.panels.layout, dispatch, text, testid) }
+            </div>
+        }
+    };
+    html! {
+        <ol class="embed-steps">
+            <li>
+                { "Save the figure beside your notes. To change it later, open that file here." }
+                <p class="row">
+                    <button type="button" class="button primary" data-testid="embed-download"
+                        onclick={save(&download, Format::Svg)}>{ "Download the figure" }</button>
+                    <span id="save-status" role="status" />
+                </p>
+            </li>
+            <li>
+                { "Show it like any image. It also appears on GitHub and in print." }
+                { line("Markdown", markdown, "embed-copy") }
+            </li>
+            <li>
+                { "To let readers drag it, add this to your site, once." }
+                { line("Script tag", script_tag(base_url), "embed-copy-script") }
+            </li>
+        </ol>
+    }
 }
 
 /// Returns the index of the step at which an embedded lesson starts: the one that the user has
@@ -269,13 +330,12 @@ fn embed_fields(
     dispatch: &Callback<Command>,
 ) -> Html {
     let panels = &app.panels.layout;
-    let Embed { tool, settings, answers: includes_answers, .. } = panels.embed;
+    let Embed { method, settings, answers: includes_answers, .. } = panels.embed;
     let steps = lesson.map_or(&[][..], |lesson| &lesson.steps);
     let shows_lesson = lesson.is_some() && panels.embed.lesson;
 
-    let set_tool = embed_setter(panels, dispatch, |embed, tool| embed.tool = tool);
-    let tool_menu =
-        keyword_menu("Authoring tool", "embed-tool", tool, |tool| tool.keyword().into(), set_tool);
+    let is_figure = method == Method::Script && !shows_lesson;
+
     let set_theme = embed_setter(panels, dispatch, |embed, theme| embed.settings.theme = theme);
     let theme_menu = keyword_menu(
         "Theme",
@@ -297,12 +357,13 @@ fn embed_fields(
 
     html! {
         <div class="fields">
-            { tool_menu }
+            { method_menu(panels, shows_lesson, dispatch) }
             { contents_menu(panels, lesson, dispatch) }
             if shows_lesson && steps.len() > 1 {
                 { step_menu(panels, steps, first_step, dispatch) }
             }
-            { theme_menu }
+            // A live figure follows the theme of its page.
+            if !is_figure { { theme_menu } }
             if !shows_lesson {
                 { view_menu("embed-view", app.settings.view, dispatch) }
                 <label class="check">
@@ -323,6 +384,18 @@ fn embed_fields(
             }
         </div>
     }
+}
+
+fn method_menu(panels: &PanelState, shows_lesson: bool, dispatch: &Callback<Command>) -> Html {
+    let choices = vec![
+        Choice::new("script", if shows_lesson { "HTML element" } else { "figure" }),
+        Choice::new("iframe", "iframe (Canvas, Moodle)"),
+    ];
+    let selected = if panels.embed.method == Method::Script { "script" } else { "iframe" };
+    let onchoose = embed_setter(panels, dispatch, |embed, value: String| {
+        embed.method = if value == "script" { Method::Script } else { Method::Iframe };
+    });
+    menu("Embed as", "embed-method", selected, choices, onchoose)
 }
 
 /// Renders the menu that chooses between the lesson and the two layouts of the timeline.

@@ -81,7 +81,7 @@ fn document_items(props: &HeaderProps) -> Html {
             { props.item("new-exercise", "New exercise", Icon::PLUS, new_exercise) }
             <label class="plain" title="You can also drop a file on the page, or paste one.">
                 { icon(Icon::OPEN) }{ "Open a file…" }
-                <input type="file" accept=".json,application/json" data-testid="open-file"
+                <input type="file" accept=".json,.svg" data-testid="open-file"
                     {onchange} />
             </label>
             if app.place() == Place::Playground {

@@ -128,9 +128,10 @@ fn incident(app: &App, dispatch: &Callback<Command>) -> Html {
     let Some(source) = &app.scenario().source else { return Html::default() };
     // A scenario can come from anyone, so do not link to other schemes, such as `javascript:`.
     let url = source.url.clone().filter(|url| url.starts_with("http"));
+    let summary = app.document.version().shared_scenario().summary;
     html! {
         <p class="incident" data-testid="incident">
-            { editable::editable(app, "summary", &app.scenario().summary, "No summary.", dispatch) }
+            { editable::editable(app, "summary", &summary, "No summary.", dispatch) }
             { " Source: " }
             <a href={url} target="_blank" rel="noopener">{ &source.label }</a>
         </p>

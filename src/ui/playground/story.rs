@@ -4,7 +4,6 @@
 
 use super::AppProps;
 use super::editable::editable;
-use crate::app::App;
 use crate::ui::explanation::{CausalChainProps, EventTableProps, causal_chain, event_table};
 use crate::ui::widgets::{CurrentEventProps, current_event, on_toggle, step_buttons};
 use leaseline_draw::part::part;
@@ -35,17 +34,6 @@ fn content(props: &AppProps) -> Html {
     html! { <div class="story-columns">{ why(props) }{ details(props) }</div> }
 }
 
-/// Returns the scenario's summary, unless an edit or a variant may have made it outdated.
-fn summary(app: &App) -> Option<&str> {
-    let summary = &app.scenario().summary;
-    let version = app.document.version();
-    let is_changed = version.edited || version.variant.is_some();
-    // A summary that was rewritten along with the change is still accurate.
-    let is_original_text = version.source.document.scenario.summary == *summary;
-    let is_outdated = is_changed && is_original_text;
-    Some(summary.as_str()).filter(|text| !text.is_empty() && !is_outdated)
-}
-
 /// Renders the scenario's summary, the state of the data and the causal chain.
 fn why(AppProps { app, dispatch }: &AppProps) -> Html {
     let run = app.shown().run();
@@ -58,11 +46,10 @@ fn why(AppProps { app, dispatch }: &AppProps) -> Html {
         playing: app.is_in_playback(),
         dispatch: dispatch.clone(),
     };
+    let summary = app.document.version().summary();
     // The summary of an incident already appears below the timeline.
-    let has_summary =
-        app.scenario().source.is_none() && (app.settings.edit || summary(app).is_some());
-    let summary =
-        editable(app, "summary", summary(app).unwrap_or_default(), "Add a summary", dispatch);
+    let has_summary = app.scenario().source.is_none() && (app.settings.edit || !summary.is_empty());
+    let summary = editable(app, "summary", summary, "Add a summary", dispatch);
     let shows_cost = true;
     html! {
         <section class="card why" aria-label="Why">

@@ -2,6 +2,7 @@
 
 use crate::app::{App, Command, OpenLesson, PanelState, Place, Theme, announcement};
 use crate::ui::dialogs::{ScenarioFile, TEXT_FIELD_ID};
+use crate::ui::examples;
 use crate::ui::lesson::task_announcement;
 use crate::ui::widgets::CLOSE_BUTTON_ID;
 use crate::web;
@@ -148,13 +149,16 @@ pub(super) fn use_input_mode() {
     });
 }
 
-/// Scrolls to the top when the user goes to another place.
+/// Scrolls to the top when the user goes to another place, unless they return to the examples.
 #[hook]
 pub(super) fn use_place_change(place: Place) {
     let previous = use_mut_ref(|| place);
     use_effect_with(place, move |place| {
         if previous.replace(*place) != *place {
             web::scroll_to_top();
+            if *place == Place::Examples {
+                examples::restore_scroll();
+            }
             // The link that had the focus may have gone with the old header.
             if web::active_element().is_none_or(|active| web::matches(&active, "body"))
                 && let Some(link) = web::find(".places [aria-current]")

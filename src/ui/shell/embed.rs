@@ -43,6 +43,10 @@ enum Incoming {
 enum Outgoing {
     Ready,
     Pong,
+    /// The URL names nothing that can be shown. This replaces all other messages.
+    Invalid {
+        message: String,
+    },
     Change {
         verdict: &'static str,
         findings: Vec<&'static str>,
@@ -64,13 +68,19 @@ pub(super) fn use_parent_messages(app: &App, dispatch: &Callback<Command>) {
         solved: lesson_with_task.map(OpenLesson::is_solved),
     };
 
+    let invalid = app.embed_error.clone().map(|message| Outgoing::Invalid { message });
+    let is_valid = invalid.is_none();
+    let change = invalid.unwrap_or(change);
+
     // The listener is added once, so it reads the latest outcome from this cell.
     let latest = use_mut_ref(|| change.clone());
     latest.replace(change.clone());
     let dispatch = dispatch.clone();
     use_window_event("message", move |event: &Event| match receive(event) {
         Some(Incoming::Ping) => {
-            post(&Outgoing::Pong);
+            if is_valid {
+                post(&Outgoing::Pong);
+            }
             post(&latest.borrow());
         }
         Some(Incoming::Play) => dispatch.emit(Command::Play(true)),
@@ -82,7 +92,11 @@ pub(super) fn use_parent_messages(app: &App, dispatch: &Callback<Command>) {
         None => {}
     });
 
-    use_effect_with((), |()| post(&Outgoing::Ready));
+    use_effect_with((), move |()| {
+        if is_valid {
+            post(&Outgoing::Ready);
+        }
+    });
     use_effect_with(change, post);
 }
 

@@ -63,15 +63,15 @@ fn open_data(data: Option<DataTransfer>, dispatch: &Callback<Command>) {
     }
 }
 
-/// Opens a string that contains either a link or scenario JSON.
+/// Opens a string that contains a link, scenario JSON or a figure.
 fn open_text(text: &str, dispatch: &Callback<Command>) {
     let text = text.trim();
     if text.is_empty() {
         return;
     }
     match text.split_once('#') {
-        // A `#` after a `{` is part of the JSON, and does not start a URL fragment.
-        Some((prefix, link)) if !prefix.contains('{') => {
+        // A `#` after a `{` or `<` is part of a file, and does not start a URL fragment.
+        Some((prefix, link)) if !prefix.contains(['{', '<']) => {
             dispatch.emit(Command::OpenLink(format!("#{link}")));
         }
         _ => dispatch.emit(Command::Load(text.to_owned())),
@@ -99,7 +99,7 @@ fn open_file(file: File, dispatch: Callback<Command>) {
     let pending = Pending::start();
     spawn_local(async move {
         dispatch.emit(match read_text(&file).await {
-            Ok(text) => Command::Load(text),
+            Ok(text) => Command::OpenFile { name: file.name(), text },
             Err(message) => Command::ShowNotice(message),
         });
         drop(pending);

@@ -121,6 +121,9 @@ pub fn Page() -> Html {
 
 /// Picks the layout and the place to show.
 fn body(app: &Shared<App>, context: &PageContext) -> Html {
+    if let Some(error) = &app.embed_error {
+        return html! { <main><p class="notice" role="alert">{ error }</p></main> };
+    }
     if let Some(open_lesson) = app.lesson() {
         return lesson::lesson(app, open_lesson, context);
     }

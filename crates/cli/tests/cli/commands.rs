@@ -15,7 +15,7 @@ pub(crate) const EXIT_FAILED_EXPECTATION: i32 = 1;
 const EXIT_BAD_INPUT: i32 = 2;
 
 /// Runs the binary without input.
-fn leaseline(arguments: &[&str]) -> Output {
+pub(crate) fn leaseline(arguments: &[&str]) -> Output {
     command(arguments).stdin(Stdio::null()).output().expect("the binary runs")
 }
 

@@ -2,6 +2,7 @@
 
 mod commands;
 mod docs;
+mod figures;
 mod grade;
 mod guarantees;
 mod new;

@@ -7,7 +7,7 @@ use crate::report::Expectation;
 use crate::scenario::error::Path;
 use crate::scenario::format::{File, VariantKeys, decode};
 use crate::scenario::{
-    Errors, Lesson, PatchStep, Scenario, json, lesson, patch, upgrade, validate,
+    Errors, FigureOptions, Lesson, PatchStep, Scenario, json, lesson, patch, upgrade, validate,
 };
 
 /// The maximum number of variants in a file.
@@ -31,6 +31,9 @@ pub struct Document {
     /// The lesson, if any.
     #[doc(hidden)]
     pub lesson: Option<Lesson>,
+    /// The options of the figure, if the file is the source of one.
+    #[doc(hidden)]
+    pub figure: Option<FigureOptions>,
 }
 
 /// A modified version of the base scenario.
@@ -89,7 +92,7 @@ impl Document {
     fn decode_and_validate(mut value: Value, mut errors: Errors) -> Result<Self, Errors> {
         upgrade::upgrade(&mut value);
         let Some(file) = errors.ok_or_append(File::from_value(&value)) else { return Err(errors) };
-        let File { scenario, variants, expect, lesson, .. } = file;
+        let File { scenario, variants, expect, lesson, figure, .. } = file;
 
         // Without `began`, the start is inferred from the earliest time of day. Record it, so that
         // a variant which moves an event does not move the start.
@@ -106,7 +109,7 @@ impl Document {
         let variants = resolve_variants(variants, &value, &mut errors);
         let lesson =
             lesson.map(|lesson| lesson::resolve(lesson, &scenario, &variants, &mut errors));
-        errors.into_result(Self { value, scenario, variants, expect, lesson })
+        errors.into_result(Self { value, scenario, variants, expect, lesson, figure })
     }
 
     /// Returns the number of tasks and questions in the lesson.
@@ -139,6 +142,7 @@ impl Document {
             variants: Vec::new(),
             expect: variant.expect.clone(),
             lesson: None,
+            figure: None,
         })
     }
 

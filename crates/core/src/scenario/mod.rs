@@ -7,6 +7,7 @@ pub(crate) mod defaults;
 mod document;
 mod duration;
 pub(crate) mod error;
+mod figure;
 mod format;
 #[doc(hidden)]
 pub mod json;
@@ -66,6 +67,7 @@ pub use {
     crate::codec::closest,
     crate::sim::setting::Keyword,
     duration::spaced_duration as parse_duration,
+    figure::{FigureOptions, PictureTheme},
     lesson::{
         AnswerStyle, Changes, Claim, Control, Goal, Lesson, LessonStep, Mark, Paragraph, Recap,
         Span, SwitchOption, Task, TaskAnswer, ValueRange, ViewMode,

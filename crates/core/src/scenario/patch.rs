@@ -23,7 +23,7 @@ const MAX_INSERTED_BYTES: usize = 2 * MAX_FILE_BYTES;
 const MAX_DEPTH: usize = 127;
 const TOO_LARGE: &str = "makes the scenario too large or too deep";
 /// The keys of a file that are not part of its scenario.
-const DOCUMENT_KEYS: [&str; 3] = ["variants", "expect", "lesson"];
+const DOCUMENT_KEYS: [&str; 4] = ["variants", "expect", "lesson", "figure"];
 
 keyword_enums! {
     /// The kind of a [`PatchStep`].

@@ -117,10 +117,12 @@ pub fn timeline(props: &TimelineProps) -> Html {
 
     // The labels are in no useful order. A static picture hides them by its role.
     let mute = editable.then_some("true");
+    // A file has a <title> instead, because some tools look for its size in the first kilobyte.
+    let label = (!props.portable).then(|| scene.summary.clone());
     html! {
         <svg class="ll" data-testid="timeline" width={size.x} height={size.y}
             viewBox={view_box} role={if *editable { "group" } else { "img" }}
-            aria-label={scene.summary.clone()}>
+            aria-label={label}>
             { part(renderer.clone(), defs::hatches) }
             <g aria-hidden={mute}>{ draw(&[Grid, Backdrop, Heading, Shading]) }</g>
             if let Some(at) = *playhead { { playhead::line(frame, at) } }
@@ -178,7 +180,7 @@ fn markers(props: &TimelineProps) -> Html {
     let has_handles = props.editable && !props.knobs_only;
     let handles = props.scene.lanes.iter().flat_map(|lane| lane.handles.iter());
     let shapes: Vec<_> = handles.filter(|_| has_handles).flat_map(handles::markers).collect();
-    html! { <g class="quiet">{ plain(&shapes) }</g> }
+    html! { <g class="quiet markers">{ plain(&shapes) }</g> }
 }
 
 /// Renders all handles. Their order never changes, because moving an element takes its focus away.

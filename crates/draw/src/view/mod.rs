@@ -85,6 +85,7 @@ pub use shape::{Appearance, Arrow, Class, Delivery, Figure, Hatch, Shape, Sign, 
 pub use slides::Slide;
 pub(crate) use slides::slides;
 pub use story::{Beat, Story};
+pub(crate) use story_range::picture_range;
 pub use story_range::story_range;
 pub use strip::Strip;
 pub use stroke::{Stroke, StrokeDrag};

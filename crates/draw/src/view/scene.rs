@@ -139,6 +139,8 @@ pub struct SceneOptions<'a> {
     pub switch: Option<SwitchSlot<'a>>,
     /// Replacement headings, by lane name.
     pub headings: &'a [(String, String)],
+    /// The title above the drawing, or an empty string for none.
+    pub title: &'a str,
     /// Whether to write the [`Summary`] into the drawing, as in a standalone picture.
     pub shows_summary: bool,
     /// Blank space above the drawing.
@@ -228,7 +230,7 @@ impl Scene {
     /// If the run has too many events, the scene shows its beginning and says so.
     pub fn with_options(run: &Run, layout: &Layout, options: SceneOptions<'_>) -> Self {
         let summaries = if options.shows_summary {
-            Summary::heading(run, px(layout.width as i32))
+            Summary::heading(run, px(layout.width as i32 * 100 / layout.zoom()))
         } else {
             Vec::new()
         };
@@ -279,7 +281,9 @@ impl Scene {
         let complete = options.complete_run.unwrap_or(run);
         let mut resources = resource_tracks(run, complete, layout, &options);
         let mut metrics = metrics(run, complete, layout, &resources);
-        metrics.origin += options.top_margin + summary::height(summaries);
+        let title = summary::Title::new(options.title, metrics.width);
+        let summary_top = options.top_margin + title.height();
+        metrics.origin += summary_top + summary::height(summaries);
 
         // The tokens of a Raft group are its terms.
         if info.group.is_some() {
@@ -313,7 +317,8 @@ impl Scene {
 
         let mut canvas = Canvas::new(run, layout, &options, &frame, &metrics);
         let tick_labels = Rc::new(axis::draw(&mut canvas));
-        summary::draw(&mut canvas, summaries, options.top_margin);
+        title.draw(&mut canvas, options.top_margin);
+        summary::draw(&mut canvas, summaries, summary_top);
         if let Some(notice) = notice {
             excerpt::draw_notice(&mut canvas, notice);
         }

@@ -143,7 +143,7 @@ pub enum Subject {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Arrow {
     /// The message.
-    pub(crate) name: MessageName,
+    pub name: MessageName,
     /// The tail.
     pub from: Point,
     /// The head.

@@ -1,8 +1,8 @@
 //! The part of a run that the time axis shows.
 
-use leaseline::Run;
 use leaseline::sim::protocol::GrantEnd;
 use leaseline::sim::time::{Instant, TimeRange};
+use leaseline::{Run, Verdict};
 
 /// The room after the last event, as a divisor of the time until that event.
 const MARGIN_DIVISOR: u64 = 6;
@@ -12,8 +12,31 @@ const MARGIN_DIVISOR: u64 = 6;
 /// That is the whole run if its scenario says when it ends. Otherwise the run lasts two TTLs
 /// longer than its programs, which would leave most of the axis empty.
 pub fn story_range(run: &Run) -> TimeRange {
+    // A pause matters only if it outlasts the lease, so there must be room to draw one that does,
+    // unless the harm is already there to see.
+    let needs_room = run.report.verdict != Verdict::Violated;
+    fit_range(run, needs_room)
+}
+
+/// Returns the [`story_range`] for a picture, on which nobody will draw a pause.
+pub(crate) fn picture_range(run: &Run) -> TimeRange {
+    let needs_room = false;
+    fit_range(run, needs_room)
+}
+
+/// Fits the axis to the events. It includes the first lease's limit if it `needs_room`, or if the
+/// events still fill a quarter of it.
+fn fit_range(run: &Run, needs_room: bool) -> TimeRange {
     let until = run.plan.until();
-    let end = match last_event(run) {
+    let limit = run.report.history.grants.first().and_then(|first| match first.end_cause() {
+        None | Some(GrantEnd::Release) => first.expires_at,
+        Some(_) => first.ended_at(),
+    });
+    let last = last_event(run).map(|last| match limit {
+        Some(limit) if needs_room || limit.micros() / 4 <= last.micros() => last.max(limit),
+        _ => last,
+    });
+    let end = match last {
         Some(last) if run.plan.has_default_end && last > Instant::ZERO => {
             last + last.since(Instant::ZERO).divided_by(MARGIN_DIVISOR)
         }
@@ -44,14 +67,6 @@ fn last_event(run: &Run) -> Option<Instant> {
     times.extend(history.clock_steps.iter().map(|step| step.at));
     times.extend(info.faults.iter().map(|fault| fault.at + fault.duration.unwrap_or_default()));
     times.extend(run.report.chain.iter().map(|link| link.at));
-
-    // A pause matters only if it outlasts the lease, so there must be room to draw one that does.
-    if let Some(first) = history.grants.first() {
-        times.extend(match first.end_cause() {
-            None | Some(GrantEnd::Release) => first.expires_at,
-            Some(_) => first.ended_at(),
-        });
-    }
     times.into_iter().max()
 }
 

@@ -343,6 +343,41 @@ fn shortened(value: &str) -> String {
     if value.is_empty() { "(empty)".to_owned() } else { Font::LABEL.truncate(value, size::QUOTE) }
 }
 
+/// The title of a picture, above its summaries.
+pub(super) struct Title {
+    lines: Vec<String>,
+}
+
+impl Title {
+    const LINE_HEIGHT: Px = px(20);
+    const MAX_LINES: usize = 3;
+
+    /// Wraps `text` for a picture that is `width` wide.
+    pub(super) fn new(text: &str, width: Px) -> Self {
+        let mut lines = Font::NAME.wrap(&describe::typeset(text), width - size::WORD);
+        if lines.len() > Self::MAX_LINES {
+            // The last line takes the rest, and is cut with an ellipsis when it is drawn.
+            let rest = lines.split_off(Self::MAX_LINES - 1);
+            lines.push(rest.join(" "));
+        }
+        Self { lines }
+    }
+
+    pub(super) fn height(&self) -> Px {
+        Self::LINE_HEIGHT * self.lines.len() as i32
+    }
+
+    pub(super) fn draw(&self, canvas: &mut Canvas<'_>, top: Px) {
+        let frame = canvas.frame;
+        for (text, line) in self.lines.iter().zip(1..) {
+            let at = Point::new(frame.margin(), top + Self::LINE_HEIGHT * line);
+            let label = Label::truncated(text, at, Tone::Name, frame.size.x - at.x - size::GAP_S);
+            canvas.placer.block(label.area());
+            canvas.add(Depth::Text, label);
+        }
+    }
+}
+
 /// Returns the height that [`draw`] needs.
 pub(super) fn height(summaries: &[Summary]) -> Px {
     if summaries.is_empty() {

@@ -1,4 +1,4 @@
-//! A fuzzer for scenario files and links: every input must end in a result or a clear error.
+//! A fuzzer for scenario files, links and figures: every input must end in a result or a clear error.
 //!
 //! The tests check a fixed range of seeds. `./dev fuzz` checks many more and also detects hangs.
 
@@ -15,7 +15,8 @@ use leaseline::report::{Expectation, ReportHeader, compare};
 use leaseline::scenario::{link, print};
 use leaseline::trace::{ascii, listing};
 use leaseline::{Document, Run, Scenario};
-use leaseline_draw::pictures::{Picture, Theme, svg};
+use leaseline_draw::figure::{FigureFile, FigureSource};
+use leaseline_draw::pictures::Picture;
 use leaseline_draw::view::{Layout, Scene, ViewMode};
 
 /// The number of trace records that the search may simulate per phase.
@@ -65,10 +66,12 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
 
     // The inverted seed makes these choices independent of those that built the input.
     let rng = &mut Rng::with_seed(!seed);
-    let Document { scenario, expect, .. } = match rng.choice(&document.variants) {
+    let chosen = match rng.choice(&document.variants) {
         Some(variant) if rng.bool() => document.variant(&variant.name).expect("a listed variant"),
         _ => document.clone(),
     };
+
+    let Document { scenario, expect, .. } = chosen.clone();
 
     stage("print");
     assert_round_trips(&scenario);
@@ -85,7 +88,30 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
         stage("explore");
         explore(&scenario);
     }
+
+    stage("figure");
+    let mut svg = assert_figure_round_trips(&chosen, &run);
+    // Damage the source, since the drawing is never read.
+    svg.truncate(svg.find("<title>").expect("a title"));
+    mutate::corrupt(rng, &mut svg);
+    progress(Progress::Input(&svg));
+    ok_or_check_error(FigureSource::find(&svg).and_then(|source| source.parse()));
     Some(document)
+}
+
+/// Draws a document and its run as a figure, and returns the file.
+///
+/// # Panics
+///
+/// Panics if the file is malformed, or does not open as the same scenario.
+pub fn assert_figure_round_trips(document: &Document, run: &Run) -> String {
+    let svg = FigureFile::new(document).picture(run).expect("a valid width").to_svg();
+    roxmltree::Document::parse(&svg).expect("the figure is well-formed");
+    let source = FigureSource::find(&svg).expect("the figure has a source");
+    let opened = source.parse().expect("the source is valid");
+    assert!(opened.scenario == document.scenario, "the figure changed the scenario");
+    assert!(source.is_drawn_from(&opened), "a new figure is out of date");
+    svg
 }
 
 /// Asserts that the verdict has an explanation, and that no text output of the run panics.
@@ -152,13 +178,9 @@ pub fn assert_judges(document: &Document) -> Option<String> {
 /// Panics if the file is malformed or too large.
 pub fn assert_draws(scenario: &Scenario, run: &Run, layout: &Layout) -> String {
     let scene = Scene::new(run, layout);
-    let svg = svg(&Picture {
-        scene: Rc::new(scene),
-        playhead: run.report.chain.last().map(|link| link.at),
-        title: &scenario.title,
-        description: &run.report.description(),
-        theme: Theme::Light,
-    });
+    let picture = Picture::new(Rc::new(scene), &scenario.title, run.report.description());
+    let playhead = run.report.chain.last().map(|link| link.at);
+    let svg = Picture { playhead, ..picture }.to_svg();
     assert!(svg.len() <= MAX_DRAWING_BYTES, "the drawing has {} bytes", svg.len());
     let tree = roxmltree::Document::parse(&svg).expect("the SVG is well-formed");
     let elements = tree.descendants().filter(roxmltree::Node::is_element).count();

@@ -289,7 +289,7 @@ fn grow(rng: &mut Rng, items: &mut Vec<Value>) {
 }
 
 /// Damages the syntax of a file or a link.
-fn corrupt(rng: &mut Rng, text: &mut String) {
+pub(super) fn corrupt(rng: &mut Rng, text: &mut String) {
     let start = text.floor_char_boundary(rng.usize(..=text.len()));
     let end = text.floor_char_boundary(rng.usize(start..=text.len()));
     match rng.u8(..4) {

@@ -100,6 +100,7 @@ fn random_scenarios_use_every_key() {
     // expectations and lessons, which random scenarios do not have.
     let skipped = [
         "Variant",
+        "FigureOptions",
         "PatchStep",
         "Expect",
         "Bounds",

@@ -17,6 +17,7 @@ mod documents;
 mod drawing;
 mod errors;
 mod explore;
+mod figures;
 mod fingerprints;
 mod format;
 mod fuzz;

@@ -83,7 +83,7 @@ fn panel(app: &App, context: &PageContext, tab: Tab) -> Html {
             html! {
                 <Program shown={source.shown().clone()} notes={Rc::new(app.line_notes(client))}
                     editor={client::ClientEditor::new(settled, client, dispatch)}
-                    can_edit={app.can_edit_code()} />
+                    can_edit={app.can_edit_code()} shows_tokens={app.shows_tokens()} />
             }
         }
         (Tab::Resource(index), _) => resource::code(app, index),

@@ -18,6 +18,7 @@ pub(super) struct ProgramProps {
     pub notes: Rc<Vec<LineNote>>,
     pub editor: ClientEditor,
     pub can_edit: bool,
+    pub shows_tokens: bool,
 }
 
 /// The line whose options are shown.
@@ -29,9 +30,13 @@ pub(super) struct OpenLine {
 }
 
 #[component]
-pub(super) fn Program(ProgramProps { shown, notes, editor, can_edit }: &ProgramProps) -> Html {
+pub(super) fn Program(
+    ProgramProps { shown, notes, editor, can_edit, shows_tokens }: &ProgramProps,
+) -> Html {
     let statements =
-        use_memo((shown.clone(), editor.client), |(shown, client)| statements(shown, *client));
+        use_memo((shown.clone(), editor.client, *shows_tokens), |(shown, client, shows_tokens)| {
+            statements(shown, *client, *shows_tokens)
+        });
     let open = use_state(OpenLine::default);
     use_effect_with(OpenLine::clone(&open), |open| {
         if let Some(button) = open.focus.as_deref().and_then(web::find) {

@@ -4,6 +4,7 @@
 //! describes a client library in that library's own terms. The preset in turn overrides the
 //! defaults of the *system*, the kind of lock service.
 
+use crate::app::edit::issues_tokens;
 use crate::app::{App, Command, Edit, Path, ShownScenario, ValueEdit, describe};
 use crate::ui::playground::fields::{Fields, Input, amount_field, put_duration};
 use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
@@ -24,11 +25,18 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>) -> Fields {
             { system_menu(shown, "lock-system", dispatch) }
             { ttl_field(shown, "lock-ttl", dispatch) }
             if !preset_sets_renewal { { renewal_field(shown, dispatch) } }
+            if issues_tokens(shown.run()) == Some(true) { { first_token_field(service, dispatch) } }
         </>
     };
     let more =
         library_fields(service, dispatch).into_iter().chain(system_fields(service, dispatch));
     Fields { usual, more: more.collect() }
+}
+
+fn first_token_field(service: &Service, dispatch: &Callback<Command>) -> Html {
+    let token = service.first_token.unwrap_or(service.system.first_token);
+    let path = Path::default().key("service").key("first_token");
+    amount_field(Input::new("First token", "first-token", token.to_string()), path, dispatch)
 }
 
 /// Renders the menu of lock services.

@@ -42,7 +42,9 @@ use crate::scenario::document::MAX_VARIANTS;
 use crate::scenario::error::Path;
 use crate::scenario::model::ScenarioKeys;
 use crate::scenario::start_time::{infer_start, resolve_times_of_day, restore_times_of_day};
-use crate::scenario::{Error, ErrorKind, Errors, Lesson, PatchStep, Scenario, Timestamp};
+use crate::scenario::{
+    Error, ErrorKind, Errors, FigureOptions, Lesson, PatchStep, Scenario, Timestamp,
+};
 
 /// The version of the file format.
 const VERSION: u64 = 1;
@@ -71,6 +73,8 @@ pub(super) struct File {
     pub(super) expect: Option<Expectation>,
     /// A lesson that walks through the scenario.
     pub(super) lesson: Option<Lesson<String, String>>,
+    /// The options for drawing the scenario as a figure.
+    pub(super) figure: Option<FigureOptions>,
 }
 
 /// A modified version of the scenario.

@@ -12,7 +12,9 @@ use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::System;
 use crate::report::Answer;
 use crate::scenario::patch::PatchOp;
-use crate::scenario::{CheckMethod, FenceOn, PauseCause, ServedBy, Timestamp, ViewMode, duration};
+use crate::scenario::{
+    CheckMethod, FenceOn, PauseCause, PictureTheme, ServedBy, Timestamp, ViewMode, duration,
+};
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{Outcome, ReadMode, Reason, SafetyRule, Ttl};
 use crate::sim::setting::{Keyword, SettingType as _};
@@ -45,9 +47,9 @@ macro_rules! impl_keywords {
 }
 
 impl_keywords! {
-    Answer, Check, CheckMethod, Else, FenceOn, FindingId, Outcome, PatchOp, PauseCause, ReadMode,
-    Reason, ResourceKind, SafetyRule, ServedBy, System, Thread, TokenChoice, Verdict, ViewMode,
-    WriteElse
+    Answer, Check, CheckMethod, Else, FenceOn, FindingId, Outcome, PatchOp, PauseCause, PictureTheme,
+    ReadMode, Reason, ResourceKind, SafetyRule, ServedBy, System, Thread, TokenChoice, Verdict,
+    ViewMode, WriteElse
 }
 
 impl_string!(Duration, duration, |duration| duration);

@@ -11,7 +11,7 @@ use serde_json::Value;
 use crate::scenario::{Error, ErrorKind, Errors};
 
 /// The maximum size of a file, in bytes.
-pub(crate) const MAX_FILE_BYTES: usize = 256 * 1024;
+pub const MAX_FILE_BYTES: usize = 256 * 1024;
 
 const BYTE_ORDER_MARK: char = '\u{feff}';
 

@@ -115,12 +115,15 @@ pub fn sentence(run_info: &RunInfo, clause: &str) -> String {
     sentence_case(run_info, clause) + "."
 }
 
-/// Capitalizes a clause. A name at its start keeps its spelling, as in [`leading_name`].
+/// Capitalizes a clause. A name at its start is spelled as in its lane's [`heading`].
 pub fn sentence_case(run_info: &RunInfo, clause: &str) -> String {
     let starts_with_name = |name: &str| {
         clause.strip_prefix(name).is_some_and(|rest| rest.starts_with([' ', '\'', ',']))
     };
-    let mut user_names = run_info.names.iter().filter(|name| *name != DEFAULT_RESOURCE);
+    let is_noun = |name: &str| {
+        is_plain_word(name) && run_info.resources().any(|id| run_info.name(id) == name)
+    };
+    let mut user_names = run_info.names.iter().filter(|name| !is_noun(name));
     // A product name, such as "etcd", keeps its spelling too.
     let starts_with_product = starts_with_name(&service_heading(run_info));
     if starts_with_product || user_names.any(|name| starts_with_name(name)) {
@@ -164,18 +167,23 @@ pub fn process(run_info: &RunInfo, process: ProcessId) -> &str {
     }
 }
 
-/// Returns a process's name as a heading. Adds "Client" if all client names are very short.
+/// Returns a process's name as a heading. Adds "Client" if all client names are single letters.
 pub fn heading(run_info: &RunInfo, process: ProcessId) -> String {
     let name = run_info.name(process);
-    let is_short = |client| run_info.name(client).chars().count() <= 2;
+    let is_short = |client| run_info.name(client).chars().count() == 1;
     match run_info.role(process) {
         Role::Client if run_info.clients().all(is_short) => format!("Client\u{a0}{name}"),
         Role::Client => name.to_owned(),
         Role::Service if run_info.node_count <= 1 => service_heading(run_info),
-        // An identifier such as `cloud-api` or `iTop` stays as the user typed it.
-        _ if name.chars().all(|c| c.is_ascii_lowercase()) => capitalized(name),
+        _ if is_plain_word(name) => capitalized(name),
         _ => name.to_owned(),
     }
+}
+
+/// Returns whether a name is an ordinary word, unlike an identifier such as `cloud-api` or `iTop`.
+/// A very short name is likely an abbreviation, such as `db` or `api`.
+fn is_plain_word(name: &str) -> bool {
+    name.len() > 3 && name.chars().all(|c| c.is_ascii_lowercase())
 }
 
 /// Summarizes a resource's checks for its lane heading. `token` is the word for a fencing token.

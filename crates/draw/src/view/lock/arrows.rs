@@ -265,6 +265,35 @@ pub(super) fn draw_lock_messages(canvas: &mut Canvas<'_>, program: &ProgramTrack
     }
 }
 
+/// Draws the first grant that reaches a client during a pause, which explains why the client holds
+/// a lock without knowing it. The lock's lane ends at `lock_edge`.
+pub(super) fn draw_unread_grant(canvas: &mut Canvas<'_>, program: &ProgramTrack, lock_edge: Px) {
+    let Canvas { info, history, layout, .. } = *canvas;
+    // The arrow of a client below the resources would cross all other lanes.
+    if !layout.layers.remarks || layout.layers.messages || program.lane.start != lock_edge {
+        return;
+    }
+    let is_paused = |at| {
+        history.pauses_of(program.client).any(|pause| pause.range.from < at && at < pause.range.to)
+    };
+    let unread = history.messages.iter().find(|message| {
+        message.to == program.client
+            && matches!(message.payload, Payload::Granted { .. } | Payload::Vote { grant: Some(_) })
+            && message.arrival.is_some_and(|it| it.loss.is_none() && is_paused(it.at))
+            && canvas.message_fault(message.name).is_none()
+    });
+    let Some(message) = unread else { return };
+
+    let appearance = Appearance::for_client(program.client);
+    let shaft = appearance.stroke().with("m thin reply");
+    let classes = ArrowClasses { shaft, head: appearance.arrowhead() };
+    let y_span = Span::new(lock_edge, program.line - size::GAP_XL);
+    let Some(arrow) = ArrowSpec::new(message, y_span, classes).draw(canvas) else { return };
+    let event = if info.node_count > 1 { "replies arrive" } else { "grant arrives" };
+    let texts = texts!["{event} during the pause", "{event}"];
+    label_along(canvas, arrow, Priority::State, Tone::Holder(appearance.hue), texts);
+}
+
 /// Draws the requests with which a client ends another's lease, or ends its own before a write.
 /// The lock's lane ends at `lock_edge`.
 pub(super) fn draw_harmful_lock_requests(
@@ -807,7 +836,8 @@ impl<'a> ArrowSpec<'a> {
         } else if !involves_resource && canvas.layout.layers.messages {
             // A request and its response spread apart at the client's end, or they would coincide.
             if canvas.info.role(message.to) == Role::Client {
-                to.x = to.x.max((from.x + size::GAP_M).min(frame.scale.end()));
+                let limit = message::next_access_x(canvas, message.to, flight.end);
+                to.x = to.x.max((from.x + size::GAP_M).min(limit));
             }
         } else if to.x - from.x < size::MIN_SLANT {
             // Move only the client's end of the arrow. The other end must line up with the data.

@@ -57,6 +57,33 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, lane: Span, bar: Span) {
     }
 }
 
+/// States the TTL next to the lane's name, or its range if the clients differ. The other lanes must
+/// have been drawn, because their names may take the room.
+pub(super) fn draw_ttl_note(canvas: &mut Canvas<'_>, bar: Span) {
+    let Canvas { run, frame, info, layout, options, .. } = *canvas;
+    let grants = &options.complete_run.unwrap_or(run).report.history.grants;
+    let expiring = grants.iter().filter(|grant| grant.first_expiry.is_some());
+    let ttls =
+        expiring.filter_map(|grant| run.plan.clients[grant.client.index()].lease.ttl.duration());
+    // A lesson introduces the TTL in its own words.
+    let is_wanted = layout.layers.remarks && options.switch.is_none();
+    let Some(shortest) = ttls.clone().min().filter(|_| is_wanted) else { return };
+    let mut ttl = short_duration(shortest);
+    if let Some(longest) = ttls.max().filter(|longest| *longest != shortest) {
+        ttl = format!("{ttl} to {}", short_duration(longest));
+    }
+
+    let texts = [format!("TTL {ttl}")];
+    let note = [px(17), px(-17)].into_iter().find_map(|offset| {
+        let y = bar.center() + offset;
+        let note = frame.fit(&texts, frame.gutter(), y, Anchor::Start, Tone::Plain)?;
+        let mut labels = canvas.lanes().iter().flat_map(|lane| lane.labels());
+        labels.all(|label| !label.area().overlaps(note.area())).then_some(note)
+    });
+    canvas.select_lane(Some(info.service()));
+    canvas.extend(Depth::Text, note);
+}
+
 /// Draws one uninterrupted interval of a grant, with its holder at the start and the cause of its
 /// end at the end. `next` is the following grant.
 fn draw_lease(

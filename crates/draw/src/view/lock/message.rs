@@ -3,6 +3,7 @@
 //! An arrow runs from the sender's lane at the time of sending to the recipient's lane at the time
 //! of arrival. In the CSS classes, `m` is the shaft of any message, and `op` marks a read or write.
 
+use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{Payload, RequestKind};
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::{self, EventFormatter};
@@ -43,6 +44,19 @@ pub(super) fn flights(frame: &Frame, message: &Message) -> impl Iterator<Item = 
         is_duplicate: message.arrivals().next().is_some(),
     });
     ended.chain(pending)
+}
+
+/// Returns the position of a client's first read or write from `start` on, or the end of the axis.
+/// A response that arrives at `start` must not be drawn after it.
+pub(super) fn next_access_x(canvas: &Canvas<'_>, client: ProcessId, start: Instant) -> Px {
+    let Canvas { frame, history, .. } = *canvas;
+    let later = &history.messages[history.messages.partition_point(|it| it.sent_at < start)..];
+    let access = later.iter().find(|message| {
+        message.from == client
+            && matches!(message.name.kind, RequestKind::Read | RequestKind::Write)
+    });
+    let end = frame.scale.end();
+    access.map_or(end, |access| frame.x(access.sent_at).min(end))
 }
 
 /// Returns the visible part of an arrow whose head is at the instant `end`.

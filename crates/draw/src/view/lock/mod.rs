@@ -224,6 +224,7 @@ impl CoordinatorLanes for Tracks {
             if let Some(LockTrack { lane, .. }) = self.lock {
                 program::draw_unnoticed_losses(canvas, track, lane.end);
                 arrows::draw_lock_messages(canvas, track, lane.end);
+                arrows::draw_unread_grant(canvas, track, lane.end);
                 arrows::draw_harmful_lock_requests(canvas, track, lane.end);
                 if canvas.layout.layers.messages {
                     traffic::draw(canvas, track, lane.end);
@@ -237,10 +238,13 @@ impl CoordinatorLanes for Tracks {
             }
         }
         unsent::draw(canvas);
+        if let Some(LockTrack { bar, .. }) = self.lock {
+            leases::draw_ttl_note(canvas, bar);
+        }
 
         canvas.select_lane(None);
         if canvas.layout.layers.beliefs {
-            overlap::draw(canvas, &self.programs);
+            overlap::draw(canvas, &self.programs, resources);
         }
         draw_longest_wait(canvas, self.resources_start - size::LABEL_ROW);
         for track in &self.extra_lanes {

@@ -1,6 +1,7 @@
 //! The band in which several clients think that they hold the lock.
 
 use super::ProgramTrack;
+use crate::view::resource::ResourceTrack;
 use crate::view::{
     Anchor, Area, Canvas, Depth, Figure, LabelRequest, Placement, Point, Px, Shape, Span, Subject,
     Tone, size,
@@ -8,8 +9,17 @@ use crate::view::{
 use leaseline::trace::describe;
 
 /// Shades each overlap between the lines of its clients.
-pub(super) fn draw(canvas: &mut Canvas<'_>, programs: &[ProgramTrack]) {
+pub(super) fn draw(
+    canvas: &mut Canvas<'_>,
+    programs: &[ProgramTrack],
+    resources: &[ResourceTrack],
+) {
     let Canvas { run, frame, info, .. } = *canvas;
+    // On a resource's lane, the label would seem to describe the fence.
+    let is_clear = |placement: &Placement| {
+        let y = placement.at.y;
+        resources.iter().all(|track| y <= track.lane.start || track.lane.end < y)
+    };
     for overlap in &run.report.overlaps {
         let tracks = programs.iter().filter(|track| overlap.clients.contains(&track.client));
         let lines = tracks.map(|track| Span::at(track.line)).reduce(Span::union);
@@ -39,11 +49,13 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, programs: &[ProgramTrack]) {
             let time = describe::short_duration(overlap.range.duration());
             texts.insert(0, format!("{who} think they hold\nthe lock, for {time}"));
         }
-        let inside = LabelRequest::new(texts, Tone::Strong, placements(area), area).uncrossed();
+        let placements = placements(area).filter(is_clear).collect();
+        let inside = LabelRequest::new(texts, Tone::Strong, placements, area).uncrossed();
         // If there is no room in the first band, its label points at it.
         let outside = (run.report.overlaps.first() == Some(overlap)).then(|| {
             let texts = texts!["{who} think they hold the lock →", "{who} think they hold it →"];
-            let placements = column(area, area.x - size::GAP_L, Anchor::End).collect();
+            let placements =
+                column(area, area.x - size::GAP_L, Anchor::End).filter(is_clear).collect();
             LabelRequest::new(texts, Tone::Plain, placements, frame.plot()).uncrossed()
         });
         canvas.queue_remark(inside, outside);
@@ -51,11 +63,10 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, programs: &[ProgramTrack]) {
 }
 
 /// Returns positions in the band: first down its middle, then along its sides.
-fn placements(band: Area) -> Vec<Placement> {
+fn placements(band: Area) -> impl Iterator<Item = Placement> {
     column(band, band.middle().x, Anchor::Middle)
         .chain(column(band, band.x + size::GAP_M, Anchor::Start))
         .chain(column(band, band.right() - size::GAP_M, Anchor::End))
-        .collect()
 }
 
 /// Returns positions at `x`, from the top of the band to its bottom.

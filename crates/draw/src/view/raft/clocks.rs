@@ -220,8 +220,8 @@ fn draw_promise(canvas: &mut Canvas<'_>, group: Group<'_>, follower: &Replica) {
     draw_bar(canvas, range, y_span, appearance.tint());
     let length = duration(range.duration());
     if !is_full_length {
-        // A promise that was cut short says nothing about the clock.
-        let texts = texts!["{name}'s promise of {length}", "{name}'s promise"];
+        // The promise was cut short, or made before the run. Its bar is only a part of it.
+        let texts = texts!["{name}'s promise"];
         return draw_caption(canvas, follower, range, &texts);
     }
     let mut texts = texts![

@@ -192,7 +192,7 @@ fn retrying_an_external_call_duplicates_its_effect() {
     run("external", json!({ "verdict": "violated", "duplicate_effects": 1 }));
     let report = run("none", json!({ "verdict": "safe", "duplicate_effects": 0 }));
     assert!(report.description().ends_with(
-        " payments accepted “charge” from A again, which may be the same effect twice."
+        " Payments accepted “charge” from A again, which may be the same effect twice."
     ));
 }
 

@@ -1,0 +1,160 @@
+//! Figure files: SVG pictures that carry their own source.
+//!
+//! The source is a scenario file with a `figure` key, inside `<metadata id="leaseline">`. That
+//! element's `data-hash` identifies the source from which the picture was drawn. `www/embed.js` reads
+//! the same element to make a figure live.
+
+mod read;
+
+use std::rc::Rc;
+
+use leaseline::scenario::json::{MAX_FILE_BYTES, pretty_print};
+use leaseline::scenario::{FigureOptions, ViewMode, print};
+use leaseline::{Document, Errors, Run, Scenario};
+use serde_json::{Value, json};
+
+use crate::Width;
+use crate::pictures::{Picture, stable_hash};
+use crate::view::{SceneOptions, Strip};
+
+pub use read::{FigureSource, is_svg};
+
+/// The end of a figure's file name, by which `www/embed.js` recognizes it.
+pub const EXTENSION: &str = ".leaseline.svg";
+
+/// Everything that determines the bytes of a figure file.
+#[derive(Clone, Debug, PartialEq)]
+pub struct FigureFile {
+    /// The options of the picture and of the live figure.
+    pub options: FigureOptions,
+    scenario: Scenario,
+    /// The scenario file, whose `figure` key `options` overrides.
+    file: Value,
+}
+
+impl FigureFile {
+    /// Creates the figure of a document's base scenario, with the document's options.
+    ///
+    /// A document that is already a figure's source stays as its author wrote it. Of any other, only
+    /// the scenario is kept, because a lesson and its variants can hold an exercise's solution.
+    pub fn new(document: &Document) -> Self {
+        let is_source = document.figure.is_some() && document.lesson.is_none();
+        Self {
+            options: document.figure.clone().unwrap_or_default(),
+            scenario: document.scenario.clone(),
+            file: if is_source { document.value.clone() } else { print(&document.scenario) },
+        }
+    }
+
+    /// Creates the figure of a variant. The title and the summary that it inherits describe another
+    /// run, so the title gains the variant's name, and the summary is left out.
+    ///
+    /// # Errors
+    ///
+    /// Fails if no variant is called `name`.
+    pub fn of_variant(document: &Document, name: &str) -> Result<Self, Errors> {
+        let base = &document.scenario;
+        let mut scenario = document.variant(name)?.scenario;
+        if scenario.title == base.title && !base.title.is_empty() {
+            scenario.title = format!("{} ({name})", base.title);
+        }
+        if scenario.summary == base.summary {
+            scenario.summary.clear();
+        }
+        let options = document.figure.clone().unwrap_or_default();
+        Ok(Self { options, file: print(&scenario), scenario })
+    }
+
+    /// Returns the title, which may be empty.
+    pub fn title(&self) -> &str {
+        &self.scenario.title
+    }
+
+    /// Returns the picture's width.
+    ///
+    /// # Errors
+    ///
+    /// Says which widths are allowed, if the option is not one of them.
+    pub fn width(&self) -> Result<Width, &'static str> {
+        self.options.width.as_deref().map_or(Ok(Width::SCREEN), str::parse)
+    }
+
+    /// Lays out `run`, the scenario's explained run, as a picture that carries its source.
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`Self::width`].
+    pub fn picture(&self, run: &Run) -> Result<Picture, &'static str> {
+        let FigureOptions { heading, strip, at, .. } = self.options;
+        let has_heading = heading.unwrap_or(true);
+        let has_strip = strip == Some(true) && !run.report.history.pauses.is_empty();
+        let strip = has_strip.then(|| Strip::of_first_pause(&self.scenario, run));
+        let options = SceneOptions {
+            title: if has_heading { self.title() } else { "" },
+            shows_summary: has_heading,
+            strip: strip.as_ref(),
+            ..SceneOptions::default()
+        };
+
+        let end = run.plan.until();
+        let playhead = at.map(|at| at.min(end));
+        let scene = self.width()?.lay_out_at(run, playhead.unwrap_or(end), self.view(), options);
+        Ok(Picture {
+            playhead,
+            theme: self.options.theme.unwrap_or_default(),
+            metadata: self.metadata(),
+            ..Picture::new(Rc::new(scene), self.title(), run.report.description())
+        })
+    }
+
+    /// Lays out a picture for each event of `run`, and one for its outcome. Each has its caption as
+    /// its description, and no source.
+    ///
+    /// # Errors
+    ///
+    /// Fails like [`Self::width`].
+    pub fn story(&self, run: &Run) -> Result<Vec<Picture>, &'static str> {
+        let slides = self.width()?.slides(run, self.view());
+        let pictures = slides.into_iter().map(|slide| Picture {
+            playhead: slide.playhead,
+            theme: self.options.theme.unwrap_or_default(),
+            ..Picture::new(slide.scene, self.title(), slide.caption)
+        });
+        Ok(pictures.collect())
+    }
+
+    fn view(&self) -> ViewMode {
+        self.options.view.unwrap_or(ViewMode::Simple)
+    }
+
+    fn source(&self) -> Value {
+        let mut source = self.file.clone();
+        source["figure"] = json!(self.options.clone().without_defaults());
+        source
+    }
+
+    /// Returns a hash of the source that ignores its formatting and the order of its keys.
+    fn hash(&self) -> String {
+        let mut source = self.source();
+        source.sort_all_objects();
+        format!("{:08x}", stable_hash(&source.to_string()))
+    }
+
+    /// Returns the `<metadata>` element, on lines of its own.
+    fn metadata(&self) -> String {
+        let indent = 0;
+        let column = 0;
+        let mut json = pretty_print(&self.source(), indent, column);
+        // Indentation must not push a large scenario over the size limit.
+        if json.len() > MAX_FILE_BYTES / 2 {
+            json = self.source().to_string();
+        }
+        // XML reserves or forbids these characters. JSON has them only in strings, so with JSON's
+        // escapes, the text means the same in an editor and to an XML parser.
+        for character in ['<', '>', '&', '\u{fffe}', '\u{ffff}'] {
+            json = json.replace(character, &format!("\\u{:04x}", u32::from(character)));
+        }
+        let hash = self.hash();
+        format!("\n<metadata id=\"leaseline\" data-hash=\"{hash}\">\n{json}\n</metadata>\n")
+    }
+}

@@ -1,0 +1,181 @@
+//! The figure that Export and Embed save, and the name of its file.
+
+use crate::app::edit::fencing::is_fenced;
+use crate::app::share::check::slug;
+use crate::app::{App, Ui, Version};
+use leaseline::scenario::{Document, Errors, FigureOptions, ViewMode, print};
+use leaseline_draw::figure::{EXTENSION, FigureFile};
+use leaseline_draw::pictures::stable_hash;
+
+impl Version {
+    /// Returns the scenario as a figure, with the options of the figure that was opened, if any.
+    pub(crate) fn figure(&self) -> Result<FigureFile, Errors> {
+        match self.variant.as_deref().filter(|_| !self.edited) {
+            Some(name) => FigureFile::of_variant(&self.source.document, name),
+            None => {
+                let mut file = self.to_json();
+                // An edit may have made the lesson invalid, and a figure has none anyway.
+                if let Some(keys) = file.as_object_mut().filter(|_| self.edited) {
+                    keys.retain(|key, _| key != "lesson" && key != "variants");
+                }
+                Ok(FigureFile::new(&Document::from_value(file)?))
+            }
+        }
+    }
+
+    /// Returns the name of a figure's SVG file. A figure that was opened keeps its name. Otherwise,
+    /// different pictures get different names, so that one does not overwrite another.
+    pub(crate) fn figure_name(&self, options: &FigureOptions) -> String {
+        if let Some(name) = &self.source.figure_name {
+            return name.clone();
+        }
+
+        let mut parts = vec![self.file_name()];
+        if self.edited || self.source.name.is_none() {
+            let fencing = if is_fenced(&self.scenario) { "fenced" } else { "unfenced" };
+            let hash = stable_hash(&print(&self.scenario).to_string());
+            // The top 24 bits make six hexadecimal digits.
+            let short_hash = format!("{:06x}", hash >> 8);
+            parts.extend([fencing.to_owned(), short_hash]);
+        } else {
+            parts.extend(self.variant.as_deref().map(slug));
+        }
+        parts.extend((options.view == Some(ViewMode::Detailed)).then(|| "detailed".to_owned()));
+        parts.extend(options.width.clone().filter(|width| width == "slide"));
+        parts.extend((options.heading == Some(false)).then(|| "no-heading".to_owned()));
+        parts.join("-") + EXTENSION
+    }
+}
+
+impl App {
+    /// Returns the figure that the Embed dialog's choices describe.
+    pub(crate) fn embedded_figure(&self) -> Result<FigureFile, Errors> {
+        let version = self.document.version();
+        let settings = self.panels.layout.embed.settings;
+        let mut figure = version.figure()?;
+        if version.source.document.figure.is_none() {
+            // This is a typical column of text.
+            figure.options.width = Some("760px".to_owned());
+        }
+        figure.options = FigureOptions {
+            view: Some(self.settings.view),
+            strip: Some(settings.strip),
+            bare: Some(settings.ui == Ui::Bare),
+            edit: Some(settings.edit),
+            ..figure.options
+        };
+        Ok(figure)
+    }
+
+    /// Sets the Messages switch and the Embed dialog to the open figure's options, if it is one.
+    pub(in crate::app) fn adopt_figure_options(&mut self) {
+        let Some(options) = &self.document.version().source.document.figure else { return };
+        let settings = &mut self.panels.layout.embed.settings;
+        settings.strip = options.strip == Some(true);
+        settings.ui = if options.bare == Some(true) { Ui::Bare } else { Ui::Minimal };
+        settings.edit = options.edit != Some(false);
+        // The element's attributes decide what an embed shows.
+        if !self.settings.is_embedded() {
+            self.settings.view = options.view.unwrap_or(ViewMode::Simple);
+        }
+    }
+}
+
+/// Returns a figure's file name without `.svg` or `.leaseline.svg`.
+pub(crate) fn file_stem(name: &str) -> &str {
+    name.strip_suffix(EXTENSION).or(name.strip_suffix(".svg")).unwrap_or(name)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::app::{Command, Draft, Edit, Route, page};
+    use leaseline::scenario::link;
+    use leaseline::sim::protocol::Ttl;
+    use leaseline::sim::time::Duration;
+
+    const NAME: &str = "week 3.leaseline.svg";
+
+    fn set_ttl(seconds: u64) -> Command {
+        Command::Edit(Edit::Ttl(Ttl::After(Duration::from_seconds(seconds))))
+    }
+
+    fn file_name(app: &App) -> String {
+        app.document.version().figure_name(&FigureOptions::default())
+    }
+
+    fn svg(app: &App) -> String {
+        app.embedded_figure().unwrap().picture(app.shown().run()).unwrap().to_svg()
+    }
+
+    fn open(text: &str) -> App {
+        let mut app = page("paused-holder");
+        app.apply(Command::OpenFile { name: NAME.to_owned(), text: text.to_owned() });
+        app
+    }
+
+    #[test]
+    fn different_figures_get_different_file_names() {
+        let mut app = page("paused-holder");
+        app.apply(Command::SelectVariant(Some("fencing off".to_owned())));
+        assert_eq!(file_name(&app), "paused-holder-fencing-off.leaseline.svg");
+        app.apply(set_ttl(8));
+        let edited = file_name(&app);
+        assert!(edited.starts_with("paused-holder-unfenced-"), "{edited}");
+        app.apply(set_ttl(9));
+        assert_ne!(file_name(&app), edited);
+    }
+
+    #[test]
+    fn a_figure_keeps_its_name_and_options_through_edits_and_a_reload() {
+        let mut author = page("two-deposits");
+        author.settings.view = ViewMode::Detailed;
+        author.panels.layout.embed.settings.edit = false;
+        let mut app = open(&svg(&author));
+        assert_eq!(svg(&app), svg(&author));
+
+        app.apply(set_ttl(8));
+        app.apply(Command::OpenText);
+        app.apply(Command::Load(app.document.version().text()));
+        let reloaded = App::from_page_load(&Route::default(), Some(&Draft::new(&app)), None);
+        assert_eq!(file_name(&reloaded), NAME);
+        let options = |app: &App| app.embedded_figure().unwrap().options;
+        assert_eq!(options(&reloaded), options(&author));
+    }
+
+    #[test]
+    fn a_bad_source_opens_in_the_editor_and_a_missing_one_changes_nothing() {
+        let app = open(&svg(&page("two-deposits")).replace("\"ttl\"", "\"tll\""));
+        assert!(app.panels.notice.unwrap().contains("service.tll"));
+        assert!(app.panels.text.unwrap().text.starts_with('{'));
+
+        let app = open("<svg/>");
+        assert!(app.panels.notice.unwrap().contains("no Leaseline source"));
+        assert!(app.panels.text.is_none() && !app.document.can_undo());
+    }
+
+    #[test]
+    fn readers_get_the_summary_that_the_author_sees() {
+        let shared =
+            |app: &App| link::decode(&app.shared_link().unwrap()).unwrap().scenario.summary;
+        let mut app = page("two-deposits");
+        let mut own = open(&svg(&app));
+        app.apply(set_ttl(8));
+        assert_eq!(shared(&app), "");
+        assert!(!svg(&app).contains("\"summary\""));
+
+        own.apply(set_ttl(8));
+        assert_ne!(shared(&own), "", "the user's own words are never dropped");
+        assert_eq!(shared(&own), own.document.version().summary());
+    }
+
+    #[test]
+    fn an_embed_never_shows_another_scenario_than_the_one_it_names() {
+        for key in ["scenario", "variant", "lesson"] {
+            let mut route = Route::from_query(|name| (name == key).then(|| "nobody".to_owned()));
+            assert_eq!(App::new(&route).embed_error, None);
+            route.settings.ui = Ui::Minimal;
+            assert!(App::new(&route).embed_error.unwrap().contains("nobody"), "{key}");
+        }
+    }
+}
