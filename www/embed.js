@@ -64,10 +64,17 @@
     if (!response.ok) throw new Error(`The server answered ${response.status}.`);
     // The parsed document is inert, and only text is taken from it.
     const svg = new DOMParser().parseFromString(await response.text(), "image/svg+xml");
+    const advice = "`leaseline check` says where.";
+    if (svg.querySelector("parsererror")) throw new Error(`It is not valid XML; ${advice}`);
     const text = svg.querySelector("metadata#leaseline")?.textContent;
     if (!text) throw new Error("It has no source. An SVG optimizer may have removed <metadata>.");
-    // An XML formatter may have wrapped a line in the middle of a string.
-    const source = JSON.parse(text.replace(/\s*\n\s*/g, " "));
+    let source;
+    try {
+      // An XML formatter may have wrapped a line in the middle of a string.
+      source = JSON.parse(text.replace(/\s*\n\s*/g, " "));
+    } catch {
+      throw new Error(`Its source is not valid JSON; ${advice}`);
+    }
 
     const { view, strip, at, bare, edit, code, controls } = source.figure ?? {};
     const query = new URLSearchParams();
@@ -99,6 +106,7 @@
     :host([figure]) { height: auto; contain: none }
     :host([figure]) div { display: block }
     :host([figure]) ::slotted(img) { width: revert-layer; max-width: 100%; height: auto; margin-inline: auto }
+    :host(.r-stretch) figure { height: 100% }
     @media screen { .spoiler, :host([figure][live]) div { visibility: hidden } }
     @media print {
       :host(:not([live])), :host([still]) { height: auto !important; min-height: 0 !important }
@@ -319,10 +327,12 @@
       clearInterval(this.#timer);
       this.#fallback.classList.remove("spoiler");
       this.#note.replaceChildren();
-      if (this.#image)
-        return console.warn(
-          `Leaseline: ${this.#image.src.slice(0, 200)} stays a picture. ${message}`,
-        );
+      if (this.#image) {
+        // The frame would repeat its complaint for each ping that is on its way.
+        this.#frame?.remove();
+        console.warn(`Leaseline: ${this.#image.src.slice(0, 200)} stays a picture. ${message}`);
+        return;
+      }
 
       const retry = () => {
         this.#unload();
@@ -343,9 +353,10 @@
     #resize(height) {
       // Keep a reserved height, so that the text below stays put. A slide cannot grow at all.
       const isReserved = this.#isSized || this.hasAttribute("autoplay") || this.#image;
-      // A drawing can shrink a little, but code cannot.
+      // A drawing can shrink a little, but code and the strip cannot.
       const isInUse = this.shadowRoot.activeElement === this.#frame;
-      const canShrink = !isInUse && !this.url.searchParams.has("code");
+      const canShrink =
+        !isInUse && !["code", "strip"].some((key) => this.url.searchParams.has(key));
       const needsRoom = height > this.offsetHeight * (canShrink ? MAX_SQUEEZE : 1);
       if (isReserved && (!needsRoom || this.closest(".reveal"))) return;
       const property = this.#image ? "minHeight" : "height";
@@ -441,6 +452,13 @@
       const element = create(NAME);
       content.replaceWith(element);
       element.append(content);
+      // reveal.js stretches only a slide's own children, so the element takes over from the image.
+      if (image.classList.contains("r-stretch")) {
+        element.className = "r-stretch";
+        image.classList.remove("r-stretch");
+        image.style.cssText += "width: 100%; height: 100%; margin: 0";
+        window.Reveal?.layout();
+      }
     }
   };
   const start = () => {

@@ -96,7 +96,14 @@ impl Example {
 
     /// Returns whether the example mentions every word of `query`, in any case.
     pub(crate) fn matches(&self, query: &str) -> bool {
-        query.to_lowercase().split_whitespace().all(|word| self.text.contains(word))
+        query.to_lowercase().split_whitespace().all(|word| {
+            let our_word = match word {
+                "skew" | "ntp" => "clock",
+                "gc" => "pause",
+                word => word,
+            };
+            self.text.contains(word) || self.text.contains(our_word)
+        })
     }
 }
 

@@ -55,7 +55,12 @@ impl Version {
 
     /// Returns the file name without an extension.
     pub(crate) fn file_name(&self) -> String {
-        if let Some(name) = self.source.lesson_name().or(self.source.name.as_deref()) {
+        let document = &self.source.document;
+        let mut originals =
+            document.variants.iter().map(|it| &it.scenario).chain([&document.scenario]);
+        if let Some(name) = self.source.lesson_name().or(self.source.name.as_deref())
+            && originals.any(|original| original.title == self.scenario.title)
+        {
             return name.to_owned();
         }
         let name = slug(&self.scenario.title);

@@ -146,7 +146,7 @@ mod tests {
     #[test]
     fn a_bad_source_opens_in_the_editor_and_a_missing_one_changes_nothing() {
         let app = open(&svg(&page("two-deposits")).replace("\"ttl\"", "\"tll\""));
-        assert!(app.panels.notice.unwrap().contains("service.tll"));
+        assert!(app.panels.notice.unwrap().contains("has errors"));
         assert!(app.panels.text.unwrap().text.starts_with('{'));
 
         let app = open("<svg/>");

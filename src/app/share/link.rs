@@ -122,7 +122,8 @@ impl App {
             }
             Err(error) => {
                 let reason = describe::capitalized(&error.to_string());
-                self.panels.notify(format!("This link could not be opened. {reason}."));
+                let period = if reason.ends_with('?') { "" } else { "." };
+                self.panels.notify(format!("This link could not be opened. {reason}{period}"));
             }
         }
     }

@@ -248,7 +248,9 @@ impl App {
         };
         match FigureSource::find(text) {
             Ok(source) => {
-                let parsed = source.parse().map_err(explain);
+                // The editor shows each error, and numbers the lines of the JSON alone.
+                let parsed =
+                    source.parse().map_err(|_| format!("{subject} has errors in its source."));
                 self.open_or_edit(parsed, source.json.trim(), file_name);
             }
             Err(error) => self.panels.notify(explain(error)),

@@ -40,6 +40,13 @@ fn an_edited_figure_fails_the_check_until_it_is_updated() {
 }
 
 #[test]
+fn a_truncated_picture_fails_the_check() {
+    let path = new_figure("truncated");
+    edit(&path, "</svg>", "");
+    assert!(failed_stdout(&leaseline(&["check", &path])).starts_with("FAIL"));
+}
+
+#[test]
 fn a_bad_source_leaves_every_file_untouched() {
     let good = new_figure("good");
     let bad = new_figure("bad");

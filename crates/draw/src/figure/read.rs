@@ -60,7 +60,10 @@ impl FigureSource {
                  < and & must be written as &lt; and &amp;"
             )
         })?;
-        Ok(Self { json, first_line, hash: attribute(&metadata, "data-hash") })
+        // A picture that has lost its end needs to be drawn again, whatever its hash says.
+        let is_complete = svg.contains("svg>");
+        let hash = attribute(&metadata, "data-hash").filter(|_| is_complete);
+        Ok(Self { json, first_line, hash })
     }
 
     /// Parses and validates the source. The document always has [`Document::figure`].
