@@ -88,6 +88,7 @@ pub(crate) fn problem(path: &str, message: &str) -> String {
     let last = path.rsplit('.').next().unwrap_or_default();
     match last.split('[').next().unwrap_or_default() {
         "" => capitalized(message),
+        "if" => format!("The write’s condition {message}"),
         "ttl" => format!("TTL: {message}"),
         key => format!("{}: {message}", capitalized(&key.replace('_', " "))),
     }

@@ -326,7 +326,12 @@ impl<'a> Generator<'a> {
     }
 
     fn client(&mut self, name: &str) -> Value {
-        let steps = self.up_to(7, |g| g.step(MAX_REPEAT_DEPTH));
+        let mut steps = self.up_to(7, |g| g.step(MAX_REPEAT_DEPTH));
+        // A condition needs a read, so it cannot be drawn along with its write.
+        if let Some(sale) = steps.iter_mut().find(|step| step["write"]["add"] == -7) {
+            sale["write"]["if"] = json!("enough-left");
+            steps.insert(0, json!({ "read": { "from": self.numeric } }));
+        }
         json!({
             "name": name,
             "steps": steps,

@@ -1,14 +1,18 @@
 //! The contents of the code panel: its tabs, their pseudocode, and what each line did in the run.
 
+#[cfg(test)]
+mod evaluation_tests;
 mod notes;
 mod program;
 mod resource;
+mod rules;
 #[cfg(test)]
 mod tests;
 
 pub(crate) use notes::{LineNote, Spot, line_notes};
 pub(crate) use program::{Statement, statements};
 pub(crate) use resource::{check_label, write_handler};
+pub(crate) use rules::{RuleLine, RuleSetting, reaction_label};
 
 use std::mem::discriminant;
 
@@ -120,6 +124,7 @@ impl Tab {
                     &own["lease"],
                     &[
                         "renew_every",
+                        "request_timeout",
                         "on_loss",
                         "safety_margin",
                         "retry_every",
@@ -133,6 +138,7 @@ impl Tab {
                         &[
                             "value",
                             "add",
+                            "if",
                             "to",
                             "from",
                             "idempotency_key",
@@ -188,14 +194,17 @@ fn step_arguments(steps: &Value) -> Vec<&Value> {
     arguments.flat_map(|own| step_arguments(&own["steps"]).into_iter().chain([own])).collect()
 }
 
-/// Returns the other clients whose programs have the same kinds of steps in the same order.
+/// Returns the other clients that have the same rules, and the same kinds of steps in the same order.
 pub(crate) fn peers(scenario: &Scenario, client: usize) -> Vec<usize> {
     let shape = |index: usize| -> Vec<_> {
         let steps = outline(&scenario.clients[index].steps).into_iter();
         steps.map(|step| (step.path, discriminant(step.action))).collect()
     };
     let own = shape(client);
-    (0..scenario.clients.len()).filter(|&other| other != client && shape(other) == own).collect()
+    let is_same = |other: usize| {
+        shape(other) == own && scenario.clients[other].lease == scenario.clients[client].lease
+    };
+    (0..scenario.clients.len()).filter(|&other| other != client && is_same(other)).collect()
 }
 
 impl App {
@@ -213,6 +222,11 @@ impl App {
     /// Returns the notes on a client's lines, as far as the playhead has come.
     pub(crate) fn line_notes(&self, client: usize) -> Vec<LineNote> {
         line_notes(self.shown(), client, self.code_time(), self.shows_tokens())
+    }
+
+    /// Returns the lines below a client's steps, with notes as far as the playhead has come.
+    pub(crate) fn rule_lines(&self, client: usize) -> Vec<RuleLine> {
+        rules::rule_lines(self.shown(), client, self.code_time(), self.shows_tokens())
     }
 
     /// Returns whether the code mentions tokens. Like its drawing, an embed hides unchecked ones.

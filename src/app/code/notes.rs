@@ -40,18 +40,27 @@ pub(crate) struct Spot {
 }
 
 impl LineNote {
-    /// Returns the events as a short text. A long list keeps its harm, or else its two ends.
+    /// Returns the events as a short text. A long list keeps its two ends, its harm, and one of each
+    /// event that changed the program's course.
     pub(crate) fn text(&self) -> String {
         let with_count = |same: &[String]| match same.len() {
             1 => same[0].clone(),
             count => format!("{} ×{count}", same[0]),
         };
         let parts: Vec<_> = self.events.chunk_by(String::eq).map(with_count).collect();
-        match (&parts[..], &self.harm) {
-            ([_, _, _, _, ..], Some(harm)) => format!("… {harm}"),
-            ([first, _, _, .., last], None) => format!("{first} … {last}"),
-            _ => parts.join(", "),
+        let [first, middle @ .., last] = &parts[..] else { return parts.concat() };
+        if middle.len() < 2 {
+            return parts.join(", ");
         }
+
+        let mut kept = vec![first.as_str()];
+        for word in ["skipped:", "started over", "quit"].into_iter().chain(self.harm.as_deref()) {
+            if !first.starts_with(word) && !last.starts_with(word) {
+                kept.extend(middle.iter().map(String::as_str).find(|part| part.starts_with(word)));
+            }
+        }
+        kept.push(last);
+        kept.join(" … ")
     }
 }
 
@@ -119,10 +128,8 @@ impl Reader<'_> {
                     note: Note::StepStarted { .. } | Note::ProgramEnded, ..
                 } => end = Some(record.at),
                 RecordKind::Note { note: Note::Exited { .. }, .. } => {
-                    // The code of a check says that it quits, and a release is the end anyway.
-                    let is_evident =
-                        matches!(request, Some(RequestKind::Check | RequestKind::Release));
-                    if !is_evident || note.events.len() == earlier_count {
+                    // A release is the end anyway.
+                    if request != Some(RequestKind::Release) || note.events.len() == earlier_count {
                         note.events.push("quit".to_owned());
                     }
                     end = Some(record.at);
@@ -280,7 +287,10 @@ fn result(note: Note, request: Option<RequestKind>, shows_tokens: bool) -> Optio
         (Note::BeliefStarted { .. }, RequestKind::Acquire) => "granted",
         (Note::Checked { holds: true, .. }, _) => "passed",
         (Note::Checked { holds: false, .. }, _) => "failed",
-        (Note::WriteSkipped, _) => "not sent",
+        (Note::WriteSkipped, _) => "skipped: read failed",
+        (Note::WriteNotNeeded { cause, .. }, _) => {
+            return Some(format!("skipped: {}", cause.label()));
+        }
         (Note::RequestFailed { request, is_final: true, .. }, kind) if request.kind == kind => {
             "no response"
         }

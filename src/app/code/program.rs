@@ -1,13 +1,13 @@
 //! A client's steps as pseudocode.
 
+use leaseline::model::client::{ClientSettings, OpKind, WriteOp};
 use leaseline::scenario::{
-    Action, Check, CheckMethod, Else, ProcessName, ServedBy, TokenChoice, Write, WriteElse,
+    Action, Check, CheckMethod, Condition, Else, TokenChoice, Write, WriteElse,
 };
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::OnLoss;
+use leaseline::sim::id::{ProcessId, ResourceId};
 use leaseline::sim::time::Instant;
 
-use crate::app::edit::program::{StepPath, WrittenStep, outline};
+use crate::app::edit::program::{StepPath, WrittenStep, outline, unroll};
 use crate::app::edit::{StepEdit, issues_tokens};
 use crate::app::{ShownScenario, describe};
 
@@ -16,7 +16,8 @@ use crate::app::{ShownScenario, describe};
 pub(crate) struct Statement {
     pub path: StepPath,
     pub head: String,
-    /// The current value of the argument, as the edit that would set it.
+    /// The current value of the argument, as the edit that would set it. The sign of an amount is
+    /// part of `head`.
     pub argument: Option<StepEdit>,
     pub tail: String,
 }
@@ -36,7 +37,7 @@ impl Statement {
             Some(StepEdit::Duration(duration)) => {
                 format!("{} s", describe::format_seconds(*duration))
             }
-            Some(StepEdit::Amount(amount)) => amount.to_string(),
+            Some(StepEdit::Amount(amount)) => amount.unsigned_abs().to_string(),
             Some(StepEdit::Rounds(rounds)) => rounds.to_string(),
             Some(StepEdit::Value(value)) => format!("\"{value}\""),
             _ => String::new(),
@@ -51,51 +52,82 @@ pub(crate) fn statements(
     client: usize,
     shows_tokens: bool,
 ) -> Vec<Statement> {
-    let scenario = &shown.scenario;
-    let steps = outline(&scenario.clients[client].steps);
-    let acquires = steps
-        .iter()
-        .any(|step| matches!(step.action, Action::Acquire { .. } | Action::TryAcquire { .. }));
-    let printer = Printer {
-        shown,
-        client: ProcessId(client as u8),
-        has_token: shows_tokens && acquires && issues_tokens(shown.run()) == Some(true),
+    let printer = Printer::new(shown, client, shows_tokens);
+    let program = &shown.scenario.clients[client];
+    let unrolled = unroll(program);
+    let line = |step: WrittenStep<'_>| {
+        let rounds = unrolled.iter().filter(|it| it.path == step.path);
+        let ops: Vec<_> = rounds.map(|it| it.id.index()).collect();
+        Statement { path: step.path, ..printer.statement(step.action, &ops) }
     };
-    let line = |(index, step): (usize, &WrittenStep<'_>)| {
-        let mut statement = Statement { path: step.path.clone(), ..printer.statement(step.action) };
-        if feeds_next_addition(&steps, index) {
-            statement.head.insert_str(0, "x = ");
-        }
-        statement
-    };
-    steps.iter().enumerate().map(line).collect()
+    outline(&program.steps).into_iter().map(line).collect()
 }
 
-/// Returns whether the step at `index` is an addition on which the next one builds without a read.
-fn feeds_next_addition(steps: &[WrittenStep<'_>], index: usize) -> bool {
-    let adds =
-        |step: &WrittenStep<'_>| matches!(step.action, Action::Write(Write { add: Some(_), .. }));
-    let is_access =
-        |step: &&WrittenStep<'_>| adds(step) || matches!(step.action, Action::Read { .. });
-    let own = &steps[index];
-    let mut same_loop =
-        steps.iter().filter(|step| own.path.len() > 1 && step.path[0] == own.path[0]);
-    adds(own)
-        && steps[index + 1..]
-            .iter()
-            .find(is_access)
-            .or_else(|| same_loop.find(is_access))
-            .is_some_and(adds)
-}
-
-struct Printer<'a> {
+/// Names a client's variables and prints its steps.
+///
+/// Each resource has a variable for the data that the client last saw, and one for its version.
+pub(super) struct Printer<'a> {
     shown: &'a ShownScenario,
     client: ProcessId,
-    has_token: bool,
+    settings: &'a ClientSettings,
+    pub(super) has_token: bool,
+    /// The resources that the program reads or writes, in order of first use.
+    resources: Vec<ResourceId>,
 }
 
-impl Printer<'_> {
-    fn statement(&self, action: &Action) -> Statement {
+/// Returns the resource that an operation reads or writes.
+pub(super) const fn accessed(op: &OpKind) -> Option<ResourceId> {
+    match op {
+        OpKind::Read { from, .. } => Some(*from),
+        OpKind::Write(write) => Some(write.store),
+        _ => None,
+    }
+}
+
+impl<'a> Printer<'a> {
+    pub(super) fn new(shown: &'a ShownScenario, client: usize, shows_tokens: bool) -> Self {
+        let settings = &shown.plan().clients[client];
+        let mut resources = Vec::new();
+        for resource in settings.program.iter().filter_map(|op| accessed(&op.kind)) {
+            if !resources.contains(&resource) {
+                resources.push(resource);
+            }
+        }
+        let has_token =
+            shows_tokens && settings.behavior.acquires && issues_tokens(shown.run()) == Some(true);
+        Self { shown, client: ProcessId(client as u8), settings, has_token, resources }
+    }
+
+    /// Returns an assignment for each variable that the program can use before it sets it.
+    pub(super) fn initial_values(&self) -> Vec<String> {
+        let ops = || self.settings.program.iter().map(|op| &op.kind);
+        let mut before_grant = ops().take_while(|op| {
+            !matches!(op, OpKind::Acquire { .. } | OpKind::TryAcquire { on_failure: Else::Exit })
+        });
+        let mut values = Vec::new();
+        if before_grant.any(|op| self.sends_token(op)) {
+            values.push("token = none".to_owned());
+        }
+
+        for &resource in &self.resources {
+            let initial =
+                self.shown.scenario.resources.get(resource.index()).and_then(|it| it.initial);
+            if let Some(initial) = initial.filter(|_| self.uses_data_from(0, resource)) {
+                values.push(format!("{} = {initial}", self.data(resource)));
+            }
+            // A write that does not depend on its read is sent even if that read fails.
+            let is_blind = |op: &OpKind| matches!(op, OpKind::Write(it) if it.store == resource && !it.depends_on_read);
+            let first = ops().find(|op| accessed(op) == Some(resource));
+            if ops().any(is_blind) || first != Some(&OpKind::Read { from: resource, cached: false })
+            {
+                values.extend(self.version(resource).map(|version| format!("{version} = 0")));
+            }
+        }
+        values
+    }
+
+    /// Prints a step. `ops` has its index in the unrolled program, once for each round.
+    fn statement(&self, action: &Action, ops: &[usize]) -> Statement {
         let binding = if self.has_token { "token = " } else { "" };
         match action {
             Action::Acquire { .. } => Statement::plain(format!("{binding}acquire()")),
@@ -120,22 +152,16 @@ impl Printer<'_> {
                     }
                     CheckMethod::Local => "seems_mine()",
                 };
-                // The lock service's answer reveals a loss, and the reaction to that comes first.
-                let lease = self.shown.plan().clients[self.client.index()].lease;
-                let is_loss = check.method == CheckMethod::Service && lease.heeds_responses();
                 match check.on_failure {
-                    _ if is_loss && lease.loss.on_loss == OnLoss::Restart => {
+                    _ if self.settings.lease.restarts_at(&self.settings.program, ops[0]) => {
                         Statement::plain(format!("if not {test}: start over"))
                     }
                     Some(Else::Continue) => Statement::plain(test),
                     Some(Else::Exit) | None => Statement::plain(format!("if not {test}: quit")),
                 }
             }
-            Action::Read { served_by: Some(ServedBy::OwnCopy), .. } => {
-                Statement::plain("x = my_copy()")
-            }
-            Action::Read { from, .. } => self.read(from.as_ref()),
-            Action::Write(write) => self.write(write),
+            Action::Read { .. } => self.read(&self.settings.program[ops[0]].kind),
+            Action::Write(write) => self.write(write, ops),
             Action::FenceOut { client, .. } => Statement::plain(format!("fence_out({client})")),
             Action::Release => Statement::plain("release()"),
             Action::Exit => Statement::plain("quit"),
@@ -151,52 +177,109 @@ impl Printer<'_> {
         }
     }
 
-    fn read(&self, from: Option<&ProcessName>) -> Statement {
-        let scenario = &self.shown.scenario;
-        let is_source =
-            |name: &ProcessName| from.map_or(scenario.group.is_none(), |from| from == name);
-        let resource = scenario.resources.iter().position(|it| is_source(&it.name));
-        let is_fenced =
-            resource.is_some_and(|index| self.shown.plan().resources[index].fence_on_reads);
-        let version = if self.checks_version(resource) { ", v" } else { "" };
-        let token = if is_fenced && self.has_token { "token" } else { "" };
-        Statement::plain(format!("x{version} = {}read({token})", self.receiver(resource)))
+    fn read(&self, op: &OpKind) -> Statement {
+        let OpKind::Read { from, cached } = *op else { unreachable!("a read compiles to a read") };
+        let data = self.data(from);
+        let receiver = self.receiver(from);
+        if cached {
+            return Statement::plain(format!("{data} = {receiver}my_copy()"));
+        }
+        let version = self.version(from).map(|it| format!(", {it}")).unwrap_or_default();
+        let token = if self.sends_token(op) { "token" } else { "" };
+        Statement::plain(format!("{data}{version} = {receiver}read({token})"))
     }
 
-    fn write(&self, write: &Write) -> Statement {
-        let resource = self.shown.scenario.resource_written_by(write);
-        let token = match write.token.unwrap_or(TokenChoice::Own) {
-            TokenChoice::Own if self.has_token => ", token",
-            TokenChoice::Reread => ", newest_token()",
-            TokenChoice::Own | TokenChoice::Absent => "",
-        };
-        let version = if self.checks_version(resource) { ", v" } else { "" };
-        let key = if write.idempotency_key.is_some() { ", key" } else { "" };
-        let fallback = match write.on_failure {
-            Some(WriteElse::Again) => " or retry",
-            Some(WriteElse::Exit) => " or quit",
-            Some(WriteElse::Continue) | None => "",
+    fn write(&self, write: &Write, ops: &[usize]) -> Statement {
+        let op = &self.settings.program[ops[0]];
+        let OpKind::Write(compiled) = &op.kind else { unreachable!("a write compiles to a write") };
+        let resource = compiled.store;
+        let data = self.data(resource);
+        let mut head = match (write.condition, write.add) {
+            (Some(Condition::EnoughLeft), Some(amount)) => format!("if {data} >= {}: ", -amount),
+            (Some(_), _) => format!("if \"{}\" not in {data}: ", write.value),
+            (None, _) => String::new(),
         };
 
-        let call = format!("{}write(", self.receiver(resource));
-        let tail = format!("{token}{version}{key}){fallback}");
+        let is_result_used = ops.iter().any(|index| self.uses_data_from(index + 1, resource))
+            || (self.settings.behavior.restarts && self.uses_data_from(0, resource));
+        let results: Vec<_> = is_result_used
+            .then(|| data.clone())
+            .into_iter()
+            .chain(self.version(resource))
+            .collect();
+        if !results.is_empty() {
+            head += &format!("{} = ", results.join(", "));
+        }
+        head += &format!("{}write(", self.receiver(resource));
+
+        let mut tail = match compiled.token {
+            TokenChoice::Reread => ", newest_token()".to_owned(),
+            _ if self.sends_token(&op.kind) => ", token".to_owned(),
+            _ => String::new(),
+        };
+        tail.extend(self.version(resource).map(|version| format!(", {version}")));
+        tail.extend(write.idempotency_key.as_ref().map(|key| format!(", key=\"{key}\"")));
+        tail += match compiled.on_failure {
+            WriteElse::Again => ") or retry",
+            WriteElse::Exit => ") or quit",
+            WriteElse::Continue => ")",
+        };
+        if write.condition == Some(Condition::EnoughLeft) && compiled.last_in_round > op.n {
+            tail += if ops.len() > 1 {
+                "; else skip this round’s other writes"
+            } else {
+                "; else skip the writes below"
+            };
+        }
+
         match write.add {
             Some(amount) => {
-                Statement::around(&format!("{call}x + "), StepEdit::Amount(amount), &tail)
+                let sign = if amount < 0 { '-' } else { '+' };
+                Statement::around(&format!("{head}{data} {sign} "), StepEdit::Amount(amount), &tail)
             }
-            None => Statement::around(&call, StepEdit::Value(write.value.clone()), &tail),
+            None => Statement::around(&head, StepEdit::Value(write.value.clone()), &tail),
         }
     }
 
-    fn checks_version(&self, resource: Option<usize>) -> bool {
-        resource
-            .is_some_and(|index| self.shown.plan().resources[index].checks.contains(Check::Version))
+    /// Returns whether the program, from `start` on, uses a resource's data before it reads it.
+    fn uses_data_from(&self, start: usize, resource: ResourceId) -> bool {
+        let ops = self.settings.program[start..].iter().map(|op| &op.kind);
+        ops.filter(|op| accessed(op) == Some(resource))
+            .take_while(|op| matches!(op, OpKind::Write(_)))
+            .any(|op| !matches!(op, OpKind::Write(WriteOp { add: None, condition: None, .. })))
+    }
+
+    fn sends_token(&self, op: &OpKind) -> bool {
+        let resources = &self.shown.plan().resources;
+        self.has_token
+            && match op {
+                OpKind::Read { from, cached: false } => {
+                    resources.get(from.index()).is_some_and(|it| it.fence_on_reads)
+                }
+                OpKind::Write(write) => write.token == TokenChoice::Own,
+                _ => false,
+            }
+    }
+
+    /// Returns the variable for a resource's data.
+    fn data(&self, resource: ResourceId) -> String {
+        let position = self.resources.iter().take_while(|other| **other != resource).count();
+        ["x", "y", "z"].get(position).map_or(format!("x{}", position + 1), ToString::to_string)
+    }
+
+    /// Returns the variable for a resource's version, if the resource compares versions.
+    fn version(&self, resource: ResourceId) -> Option<String> {
+        let checks = &self.shown.plan().resources.get(resource.index())?.checks;
+        let suffix = if self.resources.len() > 1 { self.data(resource) } else { String::new() };
+        checks.contains(Check::Version).then(|| format!("v{suffix}"))
     }
 
     /// Returns the prefix that names a resource, if there are several.
-    fn receiver(&self, resource: Option<usize>) -> String {
+    fn receiver(&self, resource: ResourceId) -> String {
         let resources = &self.shown.scenario.resources;
-        let name = resource.filter(|_| resources.len() > 1).map(|index| &resources[index].name);
-        name.map(|name| format!("{}.", name.replace(' ', "_"))).unwrap_or_default()
+        let named = resources
+            .get(resource.index())
+            .filter(|_| resources.len() > 1 || self.resources.len() > 1);
+        named.map(|it| format!("{}.", it.name.replace(' ', "_"))).unwrap_or_default()
     }
 }

@@ -54,7 +54,17 @@ pub(crate) fn write_handler(
         HandlerLine { code, note: describe::list(&names) }
     };
 
+    let is_fenced_out =
+        |it: &Operation| it.resource == process && it.reason == Some(Reason::FencedOut);
+    let blocklist = |operations: &[Operation]| {
+        operations
+            .iter()
+            .any(is_fenced_out)
+            .then(|| exit("  if sender in fenced_out: reject", operations, &is_fenced_out))
+    };
+
     let mut lines = vec![plain("on write:")];
+    lines.extend(blocklist(&history.writes));
     for &check in checks {
         let is_stopped =
             |write: &Operation| checks.iter().find(|it| stops(**it, write)) == Some(&check);
@@ -62,19 +72,32 @@ pub(crate) fn write_handler(
     }
     lines.extend(checks.iter().filter_map(|check| update(*check)).map(plain));
     let effect = match Contents::of(&shown.scenario, index) {
-        Contents::Balance => "  balance = value",
+        Contents::Balance if info.numeric(process).is_some_and(|it| it.is_money()) => {
+            "  balance = value"
+        }
+        Contents::Balance | Contents::Seats => "  count = value",
         Contents::Text if info.keeps_one_value(process) => "  data = value",
         Contents::Text => "  data.append(value)",
         Contents::Charges => "  perform(value)",
     };
     lines.push(exit(effect, &history.writes, &|write| write.outcome == Outcome::Accepted));
 
+    let mut on_read = Vec::from_iter(blocklist(&history.reads));
     if let Some(&fence) = checks.iter().find(|check| check.is_fence() && settings.fence_on_reads) {
-        lines.push(plain("on read:"));
-        lines.extend(
+        let lacks_token = |read: &Operation| {
+            read.resource == process && read.sent_record.is_some() && read.token.is_none()
+        };
+        if history.reads.iter().any(lacks_token) {
+            on_read.push(exit("  if token is none: allow", &history.reads, &lacks_token));
+        }
+        on_read.extend(
             guard(fence).map(|code| exit(code, &history.reads, &|read| stops(fence, read))),
         );
-        lines.extend(update(fence).map(plain));
+        on_read.extend(update(fence).map(plain));
+    }
+    if !on_read.is_empty() {
+        lines.push(plain("on read:"));
+        lines.extend(on_read);
     }
     lines
 }

@@ -2,7 +2,7 @@ use std::collections::BTreeSet;
 
 use leaseline::analysis::explore::Options;
 use leaseline::scenario::{
-    Action, Check, CheckMethod, Document, Fault, PauseStart, WriteElse, step_path,
+    Action, Check, CheckMethod, Condition, Document, Fault, PauseStart, WriteElse, step_path,
 };
 use leaseline::sim::kernel::Thread;
 use leaseline::sim::protocol::{Note, Outcome, Ttl};
@@ -16,6 +16,7 @@ use leaseline_verify::strategy::scenarios;
 use proptest::prelude::*;
 use proptest::sample::Index;
 
+use super::evaluation_tests::{assert_code_evaluates, assert_decisions_are_noted};
 use super::*;
 use crate::app::edit::program::{destination, unroll};
 use crate::app::edit::{ClientEdit, Contents, NewStep, StepEdit};
@@ -63,7 +64,7 @@ fn a_new_check_goes_before_the_write_of_both_clients() {
             "work(0.7 s)",
             "x = read()  $100",
             "work(2.8 s)  paused 13\u{a0}s",
-            "if not still_mine(): quit  failed",
+            "if not still_mine(): quit  failed, quit",
             "write(x + 50, token)  never ran",
             "release()  never ran",
         ]
@@ -123,6 +124,90 @@ fn changing_the_contents_converts_the_writes() {
 
     let keyed = bank([Edit::Keys(0, true), Edit::Contents(0, Contents::Charges)]);
     assert_eq!(keyed.line_notes(0)[3].text(), "skipped");
+}
+
+#[test]
+fn the_last_seat_is_sold_twice_unless_it_is_fenced() {
+    let seats = Edit::Contents(0, Contents::Seats);
+    let open = bank([seats.clone()]);
+    assert_eq!(listing(&open, 0)[4], "if x >= 1: write(x - 1, token)  oversold");
+    assert_eq!(
+        open.shown().run().report.headline.outcome,
+        "2 seats were sold, but there was only 1."
+    );
+
+    let fenced = bank([seats.clone(), Edit::Fencing(true), for_both(lease("on_loss", "restart"))]);
+    assert_eq!(fenced.line_notes(0)[4].text(), "rejected, skipped: none left");
+    assert!(fenced.scenario().guarantee().unwrap().is_covered());
+    assert!(attack_if_lucky(&mut bank([seats, for_both(ClientEdit::Add(NewStep::Check))])));
+}
+
+/// Lists each edit that the panel offers on the bank, with one typical value for each field.
+fn offered_edits() -> Vec<Edit> {
+    let mut changes = NewStep::ALL.map(ClientEdit::Add).to_vec();
+    for line in 0..6 {
+        changes.push(ClientEdit::Remove(vec![line]));
+        // Moving a line up is the same as moving the one above it down.
+        changes.extend((line < 5).then(|| ClientEdit::Move(vec![line], Direction::Forward)));
+    }
+    changes.extend([
+        ClientEdit::Change(vec![3], StepEdit::Duration(Duration::from_millis(500))),
+        ClientEdit::Change(vec![4], StepEdit::Amount(-80)),
+        ClientEdit::Change(vec![4], StepEdit::Condition(Some(Condition::EnoughLeft))),
+        ClientEdit::Change(vec![4], StepEdit::OnRejection(WriteElse::Exit)),
+        lease("renew_every", "3s"),
+        lease("safety_margin", "2s"),
+        lease("on_loss", "ignore"),
+        lease("request_timeout", "100ms"),
+        lease("retry_every", "5s"),
+        lease("deadline_clock", "wall"),
+        lease("in_flight", "cancel"),
+    ]);
+
+    let mut edits: Vec<_> = changes.into_iter().map(for_both).collect();
+    let checks =
+        [Check::Token, Check::TokenEqual, Check::TokenOneWriter, Check::Version, Check::External];
+    edits.extend(checks.map(|check| Edit::Check { resource: 0, check }));
+    edits.extend(Contents::ALL.map(|contents| Edit::Contents(0, contents)));
+    edits.extend([
+        Edit::Keys(0, true),
+        Edit::Ttl(Ttl::Never),
+        Edit::Ttl(Ttl::After(Duration::from_seconds(20))),
+    ]);
+    edits
+}
+
+#[test]
+fn headlines_after_each_single_edit() {
+    let restart = for_both(lease("on_loss", "restart"));
+    let designs = [
+        ("plain", bank([])),
+        ("start over", bank([restart.clone()])),
+        ("fenced", bank([Edit::Fencing(true)])),
+        ("both", bank([Edit::Fencing(true), restart])),
+    ];
+    let mut lines = Vec::new();
+    for edit in offered_edits() {
+        lines.push(match &edit {
+            Edit::Client { edit, .. } => format!("{edit:?}"),
+            edit => format!("{edit:?}"),
+        });
+        for (name, mut app) in designs.clone() {
+            app.apply(Command::Edit(edit.clone()));
+            let run = app.shown().run();
+            let report = &run.report;
+            // The decisions are there to check the headline against.
+            let writes = report
+                .history
+                .writes
+                .iter()
+                .map(|it| format!("{} {}", run.name(it.client), it.outcome.keyword()));
+            let writes = writes.collect::<Vec<_>>().join(", ");
+            let result = format!("{}: {} [{writes}]", report.title(), report.headline);
+            lines.push(format!("  {name:10} {}", app.panels.notice.as_ref().unwrap_or(&result)));
+        }
+    }
+    insta::assert_snapshot!(lines.join("\n"));
 }
 
 #[test]
@@ -204,6 +289,9 @@ fn attack_keeps_the_design_of_every_lucky_example() {
 /// Compares the notes with the raw records. Writes are matched by their numbers, which the notes
 /// do not use.
 fn assert_notes_agree(app: &App, index: usize) {
+    assert_code_evaluates(app, index);
+    assert_decisions_are_noted(app, index);
+
     let client = &app.scenario().clients[index];
     let process = ProcessId(index as u8);
     let run = app.shown().run();
@@ -293,6 +381,8 @@ fn edits(scenario: &Scenario, client: usize) -> Vec<Edit> {
                 StepEdit::Amount(i64::MAX),
                 StepEdit::Value(String::new()),
                 StepEdit::Key("k".into()),
+                StepEdit::Condition(Some(Condition::EnoughLeft)),
+                StepEdit::Condition(Some(Condition::NotDone)),
             ],
             Action::Repeat { .. } => [0, 1, 7, u32::MAX].map(StepEdit::Rounds).into(),
             Action::Check(_) => CheckMethod::ALL.map(StepEdit::Method).into(),
@@ -349,7 +439,11 @@ fn assert_edit_is_sound(app: &App, edit: &Edit) {
 #[test]
 fn every_shipped_scenario_has_true_notes_and_can_be_edited() {
     const STRIDE: usize = 11;
-    let files = walk("scenarios").into_iter().filter(|path| path.ends_with(".json"));
+    let files =
+        ["scenarios", "crates/verify/tests/it/programs", "crates/verify/tests/it/sentences"]
+            .into_iter()
+            .flat_map(walk)
+            .filter(|path| path.ends_with(".json"));
     for (number, path) in files.enumerate() {
         for version in versions(&load(&path)) {
             let app = open(version.scenario);

@@ -57,7 +57,10 @@ fn personalize_writes(steps: &mut [Step], scenario: &Scenario, model: &Client, n
             write.value = neutral_value(scenario, write, name, count);
             count += 1;
         }
-        write.add = write.add.map(neutral_amount);
+        // Another buyer takes as much as the first.
+        if write.condition.is_none() {
+            write.add = write.add.map(neutral_amount);
+        }
 
         let shares_key =
             other_writes.iter().any(|other| other.idempotency_key == write.idempotency_key);

@@ -211,10 +211,13 @@ pub(super) fn new_operation(scenario: &Scenario, client: usize, kind: RequestKin
     }
     if is_number {
         write.value.clear();
-        write.add = Some(write.add.map_or(DEFAULT_AMOUNT, neutral_amount));
+        // Another buyer takes as much as the first.
+        if write.condition.is_none() {
+            write.add = Some(write.add.map_or(DEFAULT_AMOUNT, neutral_amount));
+        }
     }
 
-    let needs_read = is_number || write.depends_on_read == Some(true);
+    let needs_read = is_number || write.condition.is_some() || write.depends_on_read == Some(true);
     if needs_read { vec![read, Action::Write(write)] } else { vec![Action::Write(write)] }
 }
 

@@ -1,6 +1,6 @@
 //! Changes what a resource holds, and converts the reads and writes that go to it.
 
-use leaseline::scenario::{Action, Check, ResourceKind, Scenario};
+use leaseline::scenario::{Action, Check, Condition, ResourceKind, Scenario};
 use leaseline::sim::setting::keyword_enums;
 
 use crate::app::edit::fencing::{checks, set_keys};
@@ -13,6 +13,8 @@ keyword_enums! {
     pub enum Contents {
         /// A number to which each write adds.
         Balance = "balance",
+        /// A stock from which each write takes one, if the client saw that one was left.
+        Seats = "seats",
         /// Values that are stored as they are.
         Text = "text",
         /// Effects that must happen only once.
@@ -23,8 +25,9 @@ keyword_enums! {
 impl Contents {
     /// Returns the contents of the resource at `index`.
     pub(crate) fn of(scenario: &Scenario, index: usize) -> Self {
-        if scenario.resources[index].initial.is_some() {
-            Self::Balance
+        let resource = &scenario.resources[index];
+        if resource.initial.is_some() {
+            if resource.unit.as_deref() == Some("seats") { Self::Seats } else { Self::Balance }
         } else if scenario.resource_kind(index) == ResourceKind::Effects {
             Self::Charges
         } else {
@@ -36,6 +39,7 @@ impl Contents {
     pub(crate) const fn label(self) -> &'static str {
         match self {
             Self::Balance => "a balance",
+            Self::Seats => "seats",
             Self::Text => "text",
             Self::Charges => "charges",
         }
@@ -43,27 +47,32 @@ impl Contents {
 
     pub(super) fn apply(self, scenario: &mut Scenario, index: usize) -> Result<(), EditError> {
         let resource = scenario.resources.get_mut(index).ok_or_else(|| not_found("resource"))?;
-        let was_balance = resource.initial.is_some();
+        let was_number = resource.initial.is_some();
         let checks_keys = checks(resource).contains(&Check::IdempotencyKey);
         let checks_version = checks(resource).contains(&Check::Version);
 
-        resource.initial = (self == Self::Balance).then_some(100);
+        resource.initial = match self {
+            Self::Balance => Some(100),
+            Self::Seats => Some(1),
+            Self::Text | Self::Charges => None,
+        };
         resource.kind = match self {
-            Self::Balance => None,
+            Self::Balance | Self::Seats => None,
             Self::Text => Some(ResourceKind::Register),
             Self::Charges => Some(ResourceKind::Effects),
         };
         resource.unit = match self {
             Self::Balance => Some("$".to_owned()),
+            Self::Seats => Some("seats".to_owned()),
             Self::Text => None,
             Self::Charges => Some("charged".to_owned()),
         };
 
         for client in 0..scenario.clients.len() {
             self.convert_writes(scenario, index, client);
-            if self == Self::Balance {
+            if matches!(self, Self::Balance | Self::Seats) {
                 add_read(scenario, index, client)?;
-            } else if was_balance && !checks_version {
+            } else if was_number && !checks_version {
                 remove_reads(scenario, index, client)?;
             }
         }
@@ -86,12 +95,17 @@ impl Contents {
                 return;
             }
             write.value = match self {
-                Self::Balance => String::new(),
+                Self::Balance | Self::Seats => String::new(),
                 Self::Text => neutral_value(&unchanged, write, name, count),
                 // The clients bill the same invoices.
                 Self::Charges => format!("invoice {}", count + 1),
             };
-            write.add = (self == Self::Balance).then_some(amount);
+            write.add = match self {
+                Self::Balance => Some(amount),
+                Self::Seats => Some(-1),
+                Self::Text | Self::Charges => None,
+            };
+            write.condition = (self == Self::Seats).then_some(Condition::EnoughLeft);
             write.depends_on_read = None;
             write.idempotency_key = None;
             count += 1;
@@ -100,11 +114,7 @@ impl Contents {
 }
 
 fn reads(scenario: &Scenario, action: &Action, resource: usize) -> bool {
-    match action {
-        Action::Read { from: Some(name), .. } => *name == scenario.resources[resource].name,
-        Action::Read { from: None, .. } => resource == 0 && scenario.group.is_none(),
-        _ => false,
-    }
+    matches!(action, Action::Read { from, .. } if scenario.resource_read_by(from.as_ref()) == Some(resource))
 }
 
 fn writes(scenario: &Scenario, action: &Action, resource: usize) -> bool {
@@ -112,7 +122,11 @@ fn writes(scenario: &Scenario, action: &Action, resource: usize) -> bool {
 }
 
 /// Makes a client read before the work that leads to its first write, unless it already reads.
-fn add_read(scenario: &mut Scenario, resource: usize, client: usize) -> Result<(), EditError> {
+pub(super) fn add_read(
+    scenario: &mut Scenario,
+    resource: usize,
+    client: usize,
+) -> Result<(), EditError> {
     let steps = outline(&scenario.clients[client].steps);
     let mut unread = steps.iter().take_while(|step| !reads(scenario, step.action, resource));
     let Some(write) = unread.position(|step| writes(scenario, step.action, resource)) else {

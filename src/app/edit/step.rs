@@ -1,12 +1,15 @@
 //! The edits that the code panel makes to a client, and to the *peers* that run the same program.
 
-use leaseline::scenario::{Action, CheckMethod, CheckStep, Else, ProcessName, Scenario, WriteElse};
+use leaseline::scenario::{
+    Action, CheckMethod, CheckStep, Condition, Else, ProcessName, Scenario, WriteElse,
+};
 use leaseline::sim::protocol::RequestKind;
 use leaseline::sim::setting::keyword_enums;
 use leaseline::sim::time::{Duration, Instant};
 
 use crate::app::edit::operation::{ensure_resource, later_sibling, new_operation};
 use crate::app::edit::program::{self, StepPath, WrittenStep, outline, step_at};
+use crate::app::edit::resource::add_read;
 use crate::app::edit::{EditError, ValueEdit, not_found};
 use crate::app::{Direction, Tab};
 
@@ -58,6 +61,8 @@ pub(crate) enum StepEdit {
     Value(String),
     /// A write's idempotency key. An empty one removes it.
     Key(String),
+    /// A write's condition. Setting one adds the read that it needs.
+    Condition(Option<Condition>),
     /// The resource of a read or write.
     Target(ProcessName),
     /// The number of rounds of a loop.
@@ -94,7 +99,15 @@ impl ClientEdit {
         match self {
             Self::Add(step) => step.add(scenario, client),
             Self::Change(path, edit) => {
-                program::update(scenario, client, path, |action| edit.apply(action))
+                program::update(scenario, client, path, |action| edit.apply(action))?;
+                if let Some(Action::Write(write)) =
+                    step_at(&scenario.clients[client], path).map(|it| &it.action)
+                    && write.condition.is_some()
+                    && let Some(resource) = scenario.resource_written_by(write)
+                {
+                    add_read(scenario, resource, client)?;
+                }
+                Ok(())
             }
             Self::Move(path, direction) => program::shift(scenario, client, path, *direction),
             Self::Remove(path) => program::remove_at(scenario, client, path.clone()),
@@ -149,6 +162,7 @@ impl StepEdit {
             (Self::Key(key), Action::Write(write)) => {
                 write.idempotency_key = Some(key).filter(|key| !key.is_empty())
             }
+            (Self::Condition(new), Action::Write(write)) => write.condition = new,
             (Self::Target(name), Action::Write(write)) => write.to = Some(name),
             (Self::Target(name), Action::Read { from, .. }) => *from = Some(name),
             (Self::Rounds(rounds), Action::Repeat { times, .. }) => *times = rounds,

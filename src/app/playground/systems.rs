@@ -145,9 +145,6 @@ fn dropped_settings(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
     let old = &before.service;
     let new = &after.service;
     let mut names = Vec::new();
-    if old.ttl.is_some() && new.ttl.is_none() {
-        names.push("TTL");
-    }
     if old.preset.is_some() && new.preset.is_none() {
         names.push("preset");
     }

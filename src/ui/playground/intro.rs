@@ -14,6 +14,7 @@ use crate::ui::report::answer_icon;
 use crate::ui::shell::{ExplorerResults, PageContext};
 use crate::ui::widgets::{Choice, Icon, caption, click, compact_menu, icon};
 use leaseline::analysis::explore::Rating;
+use leaseline::check::FindingId;
 use leaseline::{Answer, Verdict};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
@@ -137,13 +138,17 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
     let design = context.explorer.design.as_ref();
     let has_assumptions = design.is_some_and(|design| !design.assumes.is_empty());
     // A run that went badly was not lucky.
-    let is_degraded = context.settled.shown().run().report.verdict == Verdict::Degraded;
+    let run = context.settled.shown().run();
+    let is_degraded = run.report.verdict == Verdict::Degraded;
     let title = match displayed {
         Some(Answer::Lucky) if is_degraded => Some(Rating::Lucky.title()),
         answer => answer.map(Answer::title),
     };
     let qualifier = match displayed {
         None if has_no_data => "No reads or writes to protect",
+        Some(Answer::Protected) if run.plan.run_info.has_job_across_resources() => {
+            ", each resource separately"
+        }
         Some(Answer::Protected) if has_assumptions => ", with assumptions",
         Some(Answer::Protected) => " by design",
         Some(Answer::Lucky) if is_degraded => ": see why",
@@ -158,13 +163,13 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
 
     let keyword = answer.map_or("", Answer::keyword);
     let is_outdated = app.document.is_previewing();
-    let class = classes!(
-        "answer-chip",
-        displayed.map(Answer::keyword),
-        is_outdated.then_some("is-outdated")
-    );
+    // The rating stands, but green would seem to approve of a half-done job.
+    let is_half_done = app.shown().run().report.has_finding(FindingId::HalfDone);
+    let look = displayed.filter(|answer| *answer != Answer::Protected || !is_half_done);
+    let class =
+        classes!("answer-chip", look.map(Answer::keyword), is_outdated.then_some("is-outdated"));
     let content = html! {
-        <>{ answer_icon(displayed, 16) }<span><b>{ title }</b>{ qualifier }</span></>
+        <>{ answer_icon(look, 16) }<span><b>{ title }</b>{ qualifier }</span></>
     };
     let attack_props = design.map(|design| AttackProps {
         scenario: app.document.version().scenario.clone().into(),

@@ -33,7 +33,7 @@ use layouts::{embedded_page, full_page, presentation};
 use leaseline_draw::Shared;
 use lesson::{use_animation, use_attack_search};
 use playback::use_playback;
-use regions::use_region_keys;
+use regions::{use_menu_keys, use_region_keys};
 use std::rc::Rc;
 use store::{Store, use_store};
 use yew::prelude::*;
@@ -75,6 +75,7 @@ pub fn Page() -> Html {
     use_effect_with((), |()| web::mark_ready());
     use_undo_keys(&dispatch);
     use_region_keys();
+    use_menu_keys();
     use_input_mode();
     use_lesson_label(&app);
     use_popstate(&dispatch);

@@ -1,4 +1,4 @@
-//! F6 navigation between page regions.
+//! Keyboard navigation between page regions, and within menus.
 
 use crate::app::Direction;
 use crate::ui::neighbor_index;
@@ -34,6 +34,30 @@ pub(super) fn use_region_keys() {
         let direction = if event.shift_key() { Direction::Back } else { Direction::Forward };
         if let Some(region) = next_region(direction) {
             web::focus(&region.entry);
+            event.prevent_default();
+        }
+    });
+}
+
+/// Moves through an open menu with the arrow keys, which would otherwise scroll the page.
+#[hook]
+pub(super) fn use_menu_keys() {
+    use_window_event("keydown", |event: &KeyboardEvent| {
+        let direction = match event.key().as_str() {
+            "ArrowUp" => Direction::Back,
+            "ArrowDown" => Direction::Forward,
+            _ => return,
+        };
+        let active = web::active_element().filter(|it| !web::matches(it, "select"));
+        let Some(menu) = web::find(".drop-menu:popover-open").filter(|_| active.is_some()) else {
+            return;
+        };
+        let mut items = web::find_all_in(&menu, FOCUSABLE);
+        // Some items are only shown on a phone.
+        items.retain(|item| item.get_bounding_client_rect().width() > 0.0);
+        let current = items.iter().position(|item| Some(item) == active.as_ref());
+        if let Some(next) = neighbor_index(current, items.len(), direction) {
+            web::focus(&items[next]);
             event.prevent_default();
         }
     });

@@ -27,6 +27,8 @@ pub(crate) struct TimeField {
     pub step: Duration,
     /// The edit to apply when the field is emptied. With `None`, the field keeps its value.
     pub on_clear: Option<Edit>,
+    /// The edit to apply when the text is "never", if the field allows that.
+    pub on_never: Option<Edit>,
     /// Whether `on_clear` applies as soon as the text is empty or invalid, because `onpreview` has
     /// already applied the digits that came before.
     pub clears_live: bool,
@@ -40,7 +42,11 @@ impl TimeField {
 
     const fn input_rules(&self) -> InputRules {
         // A field without a value may stay empty.
-        InputRules { min: self.min, can_clear: self.on_clear.is_some() || self.value.is_none() }
+        InputRules {
+            min: self.min,
+            can_clear: self.on_clear.is_some() || self.value.is_none(),
+            allows_never: self.on_never.is_some(),
+        }
     }
 }
 
@@ -54,6 +60,7 @@ impl Default for TimeField {
             min: Duration::ZERO,
             step: Duration::from_millis(100),
             on_clear: None,
+            on_never: None,
             clears_live: false,
         }
     }
@@ -65,6 +72,7 @@ struct InputRules {
     min: Duration,
     /// Whether the field may be empty.
     can_clear: bool,
+    allows_never: bool,
 }
 
 impl InputRules {
@@ -77,8 +85,12 @@ impl InputRules {
         self.can_clear && text.trim().is_empty()
     }
 
+    fn is_never(self, text: &str) -> bool {
+        self.allows_never && text.trim().eq_ignore_ascii_case("never")
+    }
+
     fn accepts(self, text: &str) -> bool {
-        self.parse(text).is_some() || self.is_cleared(text)
+        self.parse(text).is_some() || self.is_cleared(text) || self.is_never(text)
     }
 }
 
@@ -96,12 +108,14 @@ pub(crate) fn time_field(
     let onchange = change_handler(&field, dispatch);
 
     let TimeField { label, testid, value, placeholder, min, .. } = field;
-    let formatted = value.map(format_seconds).unwrap_or_default();
+    let formatted = value.map(|value| format_seconds(rounded(value))).unwrap_or_default();
     let onblur = restore_on_blur(formatted.clone());
     let typed_text = focused_text(&testid);
     let is_invalid = typed_text.as_deref().is_some_and(|text| !rules.accepts(text));
     let is_wide = placeholder.len() > MAX_NARROW_PLACEHOLDER_LEN;
-    let allowed = format!("Enter a number of seconds, from {} up to 30 days", format_seconds(min));
+    let never = if rules.allows_never { ", or “never”" } else { "" };
+    let allowed =
+        format!("Enter a number of seconds, from {} up to 30 days{never}", format_seconds(min));
     html! {
         <label class="field">
             <span class="label">{ label }</span>
@@ -114,6 +128,15 @@ pub(crate) fn time_field(
                 <span class="allowed" role="alert">{ allowed }</span>
             </span>
         </label>
+    }
+}
+
+/// Drops the microseconds of a long duration, such as a third of a TTL.
+fn rounded(value: Duration) -> Duration {
+    if value < Duration::from_millis(100) {
+        value
+    } else {
+        Duration::from_millis((value.micros() + 500) / 1000)
     }
 }
 
@@ -168,11 +191,15 @@ fn input_handler(
 fn change_handler(field: &TimeField, dispatch: &Callback<Command>) -> Callback<Event> {
     let rules = field.input_rules();
     let on_clear = field.on_clear.clone();
+    let on_never = field.on_never.clone();
     dispatch.reform(move |event: Event| {
         let text = input_text(event);
         if let Some(edit) = &on_clear
             && rules.is_cleared(&text)
         {
+            return Command::Edit(edit.clone());
+        }
+        if let Some(edit) = on_never.as_ref().filter(|_| rules.is_never(&text)) {
             return Command::Edit(edit.clone());
         }
         // Typing "600000000" previews 6, 60 and so on. Discard those if the final value is invalid.

@@ -61,6 +61,8 @@ keyword_enums! {
         NeedlessStepDown = "needless-step-down",
         /// A fault ended a holder's work, and nobody took over in time.
         WorkStopped = "work-stopped",
+        /// A client stopped for good with only some of its additions to different resources applied.
+        HalfDone = "half-done",
         /// A lease lasted more than half a TTL past its expiry while clients waited.
         ExpiredLate = "expired-late",
         /// Clients waited during a lock-delay.
@@ -112,6 +114,7 @@ impl FindingId {
             | Self::UnawareHolder
             | Self::NeedlessStepDown
             | Self::WorkStopped
+            | Self::HalfDone
             | Self::ExpiredLate
             | Self::LockDelay => Severity::Hindrance,
             Self::Overlap

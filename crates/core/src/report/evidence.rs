@@ -35,8 +35,6 @@ pub enum Circumstance {
     UnusedLinks(Vec<Hop>),
     /// A partition lost the message that was `sent`. `retry` is the next attempt of the same request.
     Lost { name: MessageName, sent: Event, retry: Option<Event> },
-    /// The message that was `sent` over a slow link was under way for `transit`.
-    Slowed { name: MessageName, sent: Event, transit: Duration },
     /// The client was running no step when the fault started.
     Idle { client: ProcessId, state: IdleState },
     /// The replica was the leader when the fault started, and `next` led after it.

@@ -87,16 +87,28 @@ fn balance_errors(run_info: &RunInfo, history: &History) -> BTreeMap<RecordId, S
     let shortfall = |balance: Balance| balance.expected - balance.actual;
     let mut labels = BTreeMap::new();
     for (resource, numeric) in &run_info.numeric {
+        let lost_additions = history.lost_additions(*resource);
+        let is_oversold = history.oversale(run_info, *resource, history.end).is_some();
         for &[before, after] in history.balances(*resource).array_windows() {
             let Some(write) = after.write else { continue };
             // The amount that this write lost. It is negative if the write added too much.
-            let loss = shortfall(after) - shortfall(before);
+            let mut loss = shortfall(after) - shortfall(before);
+            let mut is_undone = false;
+            if let Some(lost) = &lost_additions {
+                let erased = || lost.iter().filter(|addition| addition.erased_by == write);
+                is_undone = loss != 0 && erased().next().is_none();
+                loss = erased().map(|addition| addition.amount).sum();
+            }
             let repeat = history.operation(write).filter(|operation| operation.is_redundant);
             let label = match repeat.and_then(|operation| operation.addition) {
                 Some(addition) if loss == -addition.amount => {
                     format!("{} added twice", numeric.format(addition.amount))
                 }
                 _ if loss > 0 => format!("{} lost", numeric.format(loss)),
+                _ if is_undone => "overwrites an update".to_owned(),
+                _ if is_oversold && after.expected < 0 => {
+                    if numeric.is_money() { "overdrawn" } else { "oversold" }.to_owned()
+                }
                 _ => continue,
             };
             labels.insert(write, label);
@@ -108,6 +120,9 @@ fn balance_errors(run_info: &RunInfo, history: &History) -> BTreeMap<RecordId, S
 /// Returns "The balance is $150. It should be $170." for each register that ends up wrong.
 pub(super) fn describe_wrong_balances(run_info: &RunInfo, history: &History) -> Vec<String> {
     let sentences = run_info.numeric.iter().filter_map(|(resource, numeric)| {
+        if let Some(sale) = history.oversale(run_info, *resource, history.end) {
+            return Some(sale.clause() + ".");
+        }
         let Balance { actual, expected, .. } = history.balances(*resource).pop()?;
         let place = match run_info.resource_count() {
             1 => String::new(),
@@ -116,7 +131,7 @@ pub(super) fn describe_wrong_balances(run_info: &RunInfo, history: &History) -> 
         (actual != expected).then(|| {
             let actual = numeric.format(actual);
             let expected = numeric.format(expected);
-            format!("The balance{place} is {actual}. It should be {expected}.")
+            format!("The {}{place} is {actual}. It should be {expected}.", numeric.noun())
         })
     });
     sentences.collect()

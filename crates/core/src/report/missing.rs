@@ -1,7 +1,7 @@
 //! The writes that no resource handled.
 //!
 //! Every write step of a program ends up either in the history's writes, with the resource's
-//! decision, or in one of these entries.
+//! decision, or in one of these entries, unless its condition was false.
 
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::setting::keyword_enums;

@@ -39,7 +39,7 @@ use std::cell::OnceCell;
 use crate::check::{FindingId, Metrics, Monitors, Verdict};
 use crate::report::explain::{Explanation, Facts};
 use crate::sim::id::{ProcessId, RecordId};
-use crate::sim::protocol::Outcome;
+use crate::sim::protocol::{Note, Outcome};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::history::{History, Operation};
@@ -154,6 +154,11 @@ pub struct Report {
 }
 
 impl Report {
+    /// Returns whether the run has a finding of this kind.
+    pub fn has_finding(&self, id: FindingId) -> bool {
+        self.findings.iter().any(|finding| finding.id == id)
+    }
+
     /// Returns whether a resource skipped a write because a different write had used its key.
     pub fn is_key_collision(&self, write: RecordId) -> bool {
         let mut collisions = self.findings.iter().filter(|it| it.id == FindingId::KeyCollision);
@@ -193,6 +198,7 @@ impl Report {
         let Explanation { headline, focus, chain, mut notes, problem, lead } =
             facts.explain_verdict(&missing_writes);
         notes.extend(harm::describe_wrong_balances(run_info, &history));
+        notes.retain(|note| *note != headline.outcome && Some(note) != headline.reason.as_ref());
         let overlaps = monitors
             .overlaps()
             .iter()
@@ -259,7 +265,7 @@ impl Report {
     /// Returns the verdict's display name, or "Out of order" if the only blemish of a safe run is
     /// that a client's own writes were applied in the wrong order.
     pub fn title(&self) -> &'static str {
-        let is_reordered = self.findings.iter().any(|it| it.id == FindingId::OwnWritesReordered);
+        let is_reordered = self.has_finding(FindingId::OwnWritesReordered);
         if self.verdict == Verdict::Safe && is_reordered {
             "Out of order"
         } else {
@@ -296,6 +302,17 @@ impl Report {
                 let clause = self.decision_clause(run_info, write);
                 links.push(ChainLink::new(run_info, write.decided_at, write.record, &clause));
             }
+        }
+        for (client, history) in run_info.clients().zip(&self.history.clients) {
+            links.extend(history.notes.iter().find_map(|entry| {
+                let Note::WriteNotNeeded { cause, .. } = entry.note else { return None };
+                let clause = format!(
+                    "{} saw that {}, and did not write",
+                    run_info.name(client),
+                    cause.clause()
+                );
+                Some(ChainLink::new(run_info, entry.at, entry.record, &clause))
+            }));
         }
         for writes in self.missing_writes.iter().filter(|writes| writes.fate.is_failure()) {
             let clause = format!("{}: {}", writes.clause(), writes.reason);

@@ -182,7 +182,9 @@ impl Observer<Payload, Note> for Progress {
             }
             // These only update `last_active_at`, below.
             RecordKind::Note { note: Note::ProgramEnded | Note::Exited { .. }, .. } => {}
-            RecordKind::Note { note: Note::CacheRead { .. }, .. } => {
+            RecordKind::Note {
+                note: Note::CacheRead { .. } | Note::WriteNotNeeded { .. }, ..
+            } => {
                 self.last_served_client = Some(record.process);
             }
             RecordKind::Sent {

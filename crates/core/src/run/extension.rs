@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::run::{Run, compile};
 use crate::scenario::{Fault, Scenario};
+use crate::sim::protocol::Note;
 use crate::sim::time::{HORIZON, Instant};
 
 /// How far the story of a run reaches. The run after an edit is measured against this.
@@ -27,7 +28,11 @@ impl Extent {
         let fault_ends = fault_times.map(|time| time.start + time.duration.unwrap_or_default());
         // The drawing needs some room after a write to show its data: 5% of the time so far.
         let with_room = |at: Instant| at + at.since(Instant::ZERO).divided_by(20);
-        let write_ends = history.writes.iter().map(|write| with_room(write.decided_at));
+        let notes = history.clients.iter().flat_map(|client| &client.notes);
+        let skips =
+            notes.filter(|it| matches!(it.note, Note::WriteNotNeeded { .. })).map(|it| it.at);
+        let write_ends =
+            history.writes.iter().map(|write| write.decided_at).chain(skips).map(with_room);
         Self {
             until: scenario.until,
             is_cut_off: run.report.cut_off_clause.is_some(),

@@ -4,6 +4,7 @@
 //! the plan. [`Scenario::run`] does both and checks the result.
 
 mod compile;
+mod contents;
 mod coordinator;
 mod ending;
 mod extension;

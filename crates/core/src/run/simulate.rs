@@ -3,16 +3,17 @@
 //! The kernel decides which process wakes next. The driver passes that event to the process's state
 //! machine, and hands the effects that it emits, such as messages and timers, back to the kernel.
 
-use crate::model::client::{Client, Wiring};
+use crate::model::client::{Client, Wiring, WriteOp};
 use crate::model::raft::Replicas;
 use crate::model::resource::{Check, ResourceMachine};
 use crate::model::service::{Connection, Probe};
 use crate::run::Plan;
+use crate::run::contents::VersionLog;
 use crate::run::coordinator::Nodes;
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, ResourceId};
 use crate::sim::kernel::{Effect, Kernel, Observer, Readings, Wake};
-use crate::sim::protocol::{Effects, Membership, Note, Outcome, Payload};
+use crate::sim::protocol::{Decision, Effects, Membership, Note, Outcome, Payload};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{Role, Trace};
 
@@ -26,6 +27,7 @@ pub struct Simulator {
     pub(super) clients: Vec<Client>,
     nodes: Nodes,
     resources: Vec<ResourceMachine>,
+    contents: VersionLog,
     /// The buffer in which the woken process leaves its effects.
     effects: Effects,
     /// The time since which every client has been finished or waiting for the lock, if they all are.
@@ -34,7 +36,16 @@ pub struct Simulator {
     is_stopped: bool,
 }
 
-clone_in_place!(Simulator { kernel, clients, nodes, resources, effects, idle_since, is_stopped });
+clone_in_place!(Simulator {
+    kernel,
+    clients,
+    nodes,
+    resources,
+    contents,
+    effects,
+    idle_since,
+    is_stopped
+});
 
 /// The condition for stopping a run early because nothing more can happen to the resources.
 ///
@@ -144,6 +155,7 @@ impl Simulator {
         let resource_count = plan.resources.len();
         self.idle_since = None;
         self.is_stopped = false;
+        self.contents.clear();
         self.kernel.reset(&plan.kernel);
 
         for node in plan.run_info.nodes() {
@@ -183,7 +195,9 @@ impl Simulator {
                     first_resource: plan.run_info.resource(ResourceId(0)),
                     resource_count: plan.resources.len() as u8,
                 };
-                self.clients[process.index()].wake(settings, wiring, now, wake, out);
+                let test =
+                    |write: &WriteOp, version| self.contents.test(&plan.run_info, write, version);
+                self.clients[process.index()].wake(settings, wiring, now, wake, &test, out);
             }
             Role::Service => {
                 let probe = |Connection { client, number }| {
@@ -219,17 +233,19 @@ impl Simulator {
         };
         self.resources[id.index()].wake(settings, now, wake, holds_lock, &mut self.effects);
 
-        if settings.checks.contains(Check::LockKey) && self.effects.iter().any(is_accepted_write) {
+        let Some(write) = self.effects.iter().find_map(accepted_write) else { return };
+        self.contents.push(&plan.run_info, id, write);
+        if settings.checks.contains(Check::LockKey) {
             self.nodes.store_changed(self.kernel.readings(service));
         }
     }
 }
 
-fn is_accepted_write(effect: &Effect<Payload, Note>) -> bool {
+fn accepted_write(effect: &Effect<Payload, Note>) -> Option<&Decision> {
     match effect {
         Effect::Note(Note::Decided(decision)) => {
-            decision.is_write && decision.outcome == Outcome::Accepted
+            (decision.is_write && decision.outcome == Outcome::Accepted).then_some(decision)
         }
-        _ => false,
+        _ => None,
     }
 }

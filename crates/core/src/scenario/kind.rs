@@ -3,12 +3,13 @@
 use std::collections::BTreeSet;
 
 use crate::model::resource::{Check, ResourceKind};
-use crate::scenario::{Action, Scenario, Step, Write};
+use crate::scenario::{Action, Condition, ProcessName, Scenario, Step, Write};
 
 impl Scenario {
     /// Returns the kind of the resource at `index`, which decides what counts as harm.
     ///
-    /// A declared `register` or `effects` always applies, and `initial` implies a register. Any
+    /// A declared `register` or `effects` always applies, and `initial` implies a register. A
+    /// write with `not-done` implies effects, unless the resource declares a kind. Any
     /// other resource is a log, except in two cases that describe effects:
     ///
     /// - The resource is `external` and declares no kind.
@@ -32,6 +33,9 @@ impl Scenario {
         }
 
         let writers = self.writers_of(index);
+        if writers.tests_effects && resource.kind.is_none() {
+            return ResourceKind::Effects;
+        }
         if writers.repeats_value {
             return ResourceKind::Log;
         }
@@ -45,7 +49,7 @@ impl Scenario {
 
     /// Summarizes what the clients write to the resource at `index`.
     fn writers_of(&self, index: usize) -> Writers<'_> {
-        let mut writers = Writers { values: Vec::new(), all_have_keys: true, repeats_value: false };
+        let mut writers = Writers { all_have_keys: true, ..Writers::default() };
         for client in &self.clients {
             let mut values = BTreeSet::new();
             visit_writes(&client.steps, 1, &mut |write, runs| {
@@ -53,6 +57,7 @@ impl Scenario {
                     let is_new_value = values.insert(write.value.as_str());
                     writers.repeats_value |= runs > 1 || !is_new_value;
                     writers.all_have_keys &= write.idempotency_key.is_some();
+                    writers.tests_effects |= write.condition == Some(Condition::NotDone);
                 }
             });
             if !values.is_empty() {
@@ -60,6 +65,13 @@ impl Scenario {
             }
         }
         writers
+    }
+
+    /// Like [`Self::resource_written_by`], for a read with this `from`.
+    #[doc(hidden)]
+    pub fn resource_read_by(&self, from: Option<&ProcessName>) -> Option<usize> {
+        let is_source = |name| from.map_or(self.group.is_none(), |from| from == name);
+        self.resources.iter().position(|resource| is_source(&resource.name))
     }
 
     /// Returns the index of the resource that applies `write`. Returns `None` for a Raft group's
@@ -76,6 +88,7 @@ impl Scenario {
 }
 
 /// The writes to one resource.
+#[derive(Default)]
 struct Writers<'a> {
     /// For each client that writes to the resource, the values that it writes.
     values: Vec<BTreeSet<&'a str>>,
@@ -83,6 +96,8 @@ struct Writers<'a> {
     all_have_keys: bool,
     /// Whether any one program writes the same value more than once.
     repeats_value: bool,
+    /// Whether any write is sent only if its effect has not happened.
+    tests_effects: bool,
 }
 
 impl Writers<'_> {

@@ -42,7 +42,7 @@ pub use timestamp::Timestamp;
 // The values of keys whose types the simulator defines.
 #[doc(inline)]
 pub use crate::{
-    model::client::{Else, TokenChoice, WriteElse},
+    model::client::{Condition, Else, TokenChoice, WriteElse},
     model::resource::{Check, Checks, ResourceKind},
     model::service::System,
     sim::kernel::Thread,

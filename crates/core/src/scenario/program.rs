@@ -11,6 +11,7 @@ use crate::scenario::{Action, Client, Step};
 use crate::sim::id::StepId;
 use crate::sim::protocol::RequestKind;
 use crate::sim::time::Duration;
+use crate::trace::Round;
 
 /// One operation of an unrolled program.
 #[derive(Clone, Copy, Debug)]
@@ -20,6 +21,8 @@ pub(crate) struct FlatOp<'a> {
     pub(crate) n: u16,
     /// The index of the top-level step that produced the operation.
     pub(crate) source: u16,
+    /// The innermost round of a repeat that contains the operation.
+    pub(crate) round: Option<Round>,
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -121,11 +124,11 @@ pub(crate) fn flatten(client: &Client) -> Vec<FlatOp<'_>> {
 /// Appends the operations of `step`. `slot` is the number of enclosing repeats with `every`.
 fn unroll_step<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16, slot: u8) {
     let Action::Repeat { times, every, steps } = &step.action else {
-        flat.push(FlatOp { kind: FlatKind::Step(step), n: 0, source });
+        flat.push(FlatOp { kind: FlatKind::Step(step), n: 0, source, round: None });
         return;
     };
     if every.is_some() {
-        flat.push(FlatOp { kind: FlatKind::RepeatStart { slot }, n: 0, source });
+        flat.push(FlatOp { kind: FlatKind::RepeatStart { slot }, n: 0, source, round: None });
     }
 
     let inner_slot = if every.is_some() { slot.saturating_add(1) } else { slot };
@@ -134,10 +137,21 @@ fn unroll_step<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16, slot
             && let Some(every) = every
         {
             let after = every.times(u64::from(round));
-            flat.push(FlatOp { kind: FlatKind::AwaitIteration { slot, after }, n: 0, source });
+            flat.push(FlatOp {
+                kind: FlatKind::AwaitIteration { slot, after },
+                n: 0,
+                source,
+                round: None,
+            });
         }
+
+        let start = flat.len();
         for step in steps {
             unroll_step(flat, step, source, inner_slot);
+        }
+        let end = flat.len();
+        for op in &mut flat[start..] {
+            op.round.get_or_insert(Round { start, end });
         }
     }
 }

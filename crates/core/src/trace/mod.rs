@@ -61,6 +61,8 @@ pub struct RunInfo {
     pub(crate) effect_verbs: BTreeMap<ProcessId, String>,
     /// The write steps that have `add`.
     pub(crate) additions: BTreeMap<WriteStep, AdditionInfo>,
+    /// The resources that some client writes to only under a condition.
+    pub(crate) tested_resources: Vec<ResourceId>,
     /// The lock service's display name; `None` for a generic service.
     pub service: Option<&'static str>,
     /// Whether the lock service deliberately lets a lease last for twice its TTL.
@@ -107,6 +109,18 @@ pub(crate) struct WriteInfo {
     pub(crate) resource: ProcessId,
     /// The number of times that a loop has run the same step before.
     pub(crate) round: u16,
+    /// The round whose writes form one job with this one, or `None` outside of any repeat.
+    pub(crate) job: Option<Round>,
+    pub(crate) key: Option<KeyId>,
+    /// Whether the client is set to try again if the write is rejected.
+    pub(crate) is_redone_if_rejected: bool,
+}
+
+/// One round of a repeat, as a half-open range of indexes into the unrolled program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) struct Round {
+    pub(crate) start: usize,
+    pub(crate) end: usize,
 }
 
 /// A write in a client's program.
@@ -379,6 +393,19 @@ impl RunInfo {
     /// Returns the amount that a client's `n`th write adds, or `None` if that write has no `add`.
     pub fn addition(&self, client: ProcessId, n: u16) -> Option<i64> {
         self.additions.get(&WriteStep { client, n }).map(|addition| addition.amount)
+    }
+
+    /// Returns whether some program writes to more than one resource.
+    pub fn has_job_across_resources(&self) -> bool {
+        let mut neighbors = self.programs.iter().flat_map(|program| program.writes.array_windows());
+        neighbors.any(|[one, next]| one.resource != next.resource)
+    }
+
+    /// Returns whether a resource holds something that can run out: a number that a condition tests,
+    /// or one that counts things.
+    pub(crate) fn is_stock(&self, resource: ProcessId) -> bool {
+        self.tested_resources.iter().any(|id| self.resource(*id) == resource)
+            || self.numeric(resource).is_some_and(|it| !it.is_money() && !it.unit.is_empty())
     }
 
     pub(crate) fn write_info(&self, client: ProcessId, n: u16) -> Option<&WriteInfo> {

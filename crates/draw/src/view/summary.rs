@@ -118,7 +118,17 @@ impl Resource<'_> {
 
     /// Summarizes a number. The note gives the correct amount if it is wrong, or else explains it.
     fn balance(&self, numeric: &Numeric) -> Option<Summary> {
-        let balance = self.run.report.history.balance_at(self.id, self.now)?;
+        let history = &self.run.report.history;
+        if let Some(sale) = history.oversale(&self.run.plan.run_info, self.id, self.now) {
+            return Some(Summary {
+                prefix: if numeric.is_money() { "Withdrawn" } else { "Sold" }.to_owned(),
+                value: numeric.format(sale.sold),
+                note: sale.objection(),
+                cost: Some(if numeric.is_money() { "overdrawn" } else { "oversold" }.to_owned()),
+            });
+        }
+
+        let balance = history.balance_at(self.id, self.now)?;
         let cost = match balance.expected - balance.actual {
             0 => None,
             loss @ 1.. => Some(format!("{} lost", numeric.format(loss))),
@@ -128,7 +138,7 @@ impl Resource<'_> {
             Some(_) => Some(format!("should be {}", numeric.format(balance.expected))),
             None => self.describe_omissions().or_else(|| self.format_sum(numeric, balance.actual)),
         };
-        let prefix = self.prefix("balance");
+        let prefix = self.prefix(numeric.noun());
         let value = numeric.format(balance.actual);
         Some(Summary { prefix, value, note: note.unwrap_or_default(), cost })
     }

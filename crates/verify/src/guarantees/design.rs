@@ -465,11 +465,19 @@ impl Generator {
             || (usage == Usage::DependentEffect && !one_in(&mut self.rng, 3));
         let target = self.target(index);
         let on_failure = self.once_in(3, WriteElse::Again.keyword());
+        let condition = match usage {
+            Usage::Deposit => self.once_in(3, "enough-left"),
+            _ if is_effect => self.once_in(4, "not-done"),
+            _ => None,
+        };
+        // The stock is enough for one sale.
+        let amount = if condition.is_some() { -60 } else { 20 };
         json!({
             "write": {
                 "value": value,
+                "if": condition,
                 "to": target,
-                "add": (usage == Usage::Deposit).then_some(20),
+                "add": (usage == Usage::Deposit).then_some(amount),
                 "depends_on_read": is_dependent.then_some(true),
                 "idempotency_key": is_effect.then_some(&value),
                 "else": on_failure.filter(|_| usage != Usage::Overwrite),

@@ -111,11 +111,6 @@ impl<'a> During<'a> {
                         retry.at >= period.from && next.is_some() && self.record(retry) == next
                     })
             }
-            Circumstance::Slowed { name, sent, transit } => {
-                sent_name(self.record(sent)?) == Some(name)
-                    && self.includes(sent.at)
-                    && self.deliveries(sent.record).next()?.at == sent.at + transit
-            }
             Circumstance::Idle { client, state } => self.idle_state(client)? == state,
             Circumstance::Leader { replica, next } => {
                 let elected = notes(run)

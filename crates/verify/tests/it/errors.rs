@@ -762,7 +762,7 @@ fn expectations_have_known_keys_and_valid_values() {
                     \"key-collision\", \"own-writes-reordered\", \"unavailable\", \
                     \"valid-write-rejected\", \"all-writes-rejected\", \
                     \"orphaned-lock\", \"stuck-holder\", \
-                    \"unaware-holder\", \"needless-step-down\", \"work-stopped\", \
+                    \"unaware-holder\", \"needless-step-down\", \"work-stopped\", \"half-done\", \
                     \"expired-late\", \"lock-delay\", \"thundering-herd\", \"never-stepped-down\", \
                     \"defective-token\", \"lease-resurrected\", \"two-leaders\", \"no-leader\" or \
                     \"run-truncated\" (found \"overlaps\"; did you mean \"overlap\"?)",

@@ -10,6 +10,7 @@ mod cards;
 mod causes;
 mod chapter;
 mod clock_skew;
+mod conditions;
 mod conformance;
 mod contrast;
 mod course;

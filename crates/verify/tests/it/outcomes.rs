@@ -134,7 +134,9 @@ fn several_lost_updates_are_summed_up_by_what_is_missing_at_the_end() {
     file["clients"].as_array_mut().expect("a list").push(third);
     // A overwrites B's deposit, and then C overwrites A's with a sum that includes B's.
     let run = explain(&parse(&file));
-    assert_eq!(run.report.headline.outcome, "Lost updates left the balance $50 short.");
+    assert_eq!(run.report.headline.outcome, "A's update was lost.");
+    let costs: Vec<_> = run.report.harms.iter().map(|harm| &harm.cost).collect();
+    assert_eq!(costs, ["overwrites an update", "$50 lost"]);
 }
 
 #[test]

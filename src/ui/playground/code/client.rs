@@ -1,6 +1,6 @@
-//! The settings below a client's code.
+//! The rules and the settings below a client's steps.
 
-use crate::app::code::peers;
+use crate::app::code::{RuleLine, RuleSetting, peers, reaction_label};
 use crate::app::edit::{ClientEdit, Moment, NewStep};
 use crate::app::{
     App, Command, Edit, PPM_PER_PERCENT, Selection, Tab, ValueEdit, describe, process_name,
@@ -8,8 +8,9 @@ use crate::app::{
 use crate::ui::playground::fields::{Fields, Input, name_field};
 use crate::ui::playground::inspector::moment;
 use crate::ui::widgets::{Icon, TimeField, click, icon, keyword_menu, time_field};
+use crate::web;
 use leaseline::scenario::Keyword;
-use leaseline::sim::protocol::{ClockKind, InFlight, OnLoss};
+use leaseline::sim::protocol::{ClockKind, InFlight};
 use leaseline::sim::time::Duration;
 use yew::prelude::*;
 
@@ -64,6 +65,62 @@ impl ClientEditor {
             self.dispatch.reform(move |new: T| Command::Edit(editor.set(key, new.as_keyword())));
         keyword_menu(label, key, current, |option| name(option).to_owned(), choose)
     }
+
+    /// Renders the input within a rule.
+    fn setting(&self, setting: RuleSetting) -> Html {
+        match setting {
+            RuleSetting::Renewal(interval) => {
+                let field = TimeField {
+                    placeholder: "…".to_owned(),
+                    min: MIN_INTERVAL,
+                    on_clear: Some(self.set("renew_every", "never")),
+                    on_never: Some(self.set("renew_every", "never")),
+                    ..TimeField::new("Renews every", "client-renews", interval)
+                };
+                self.duration("renew_every", field)
+            }
+            RuleSetting::Margin(margin) => self.duration(
+                "safety_margin",
+                TimeField::new("Safety margin", "client-margin", Some(margin)),
+            ),
+            RuleSetting::Reaction(reaction) => {
+                self.menu("If it loses the lease", "on_loss", reaction, reaction_label)
+            }
+            RuleSetting::Timeout(timeout) => {
+                let field = TimeField::new("Request timeout", "client-timeout", timeout);
+                self.duration("request_timeout", TimeField { min: MIN_INTERVAL, ..field })
+            }
+        }
+    }
+}
+
+#[derive(PartialEq)]
+pub(super) struct RulesProps {
+    pub lines: Vec<RuleLine>,
+    /// `None` if the code is read-only.
+    pub editor: Option<ClientEditor>,
+}
+
+/// Renders the lines below a client's steps.
+pub(super) fn rules(RulesProps { lines, editor }: &RulesProps) -> Html {
+    let code = |line: &RuleLine| match (editor, line.setting) {
+        (Some(editor), Some(setting)) => {
+            html! { <>{ &line.head }{ editor.setting(setting) }{ &line.tail }</> }
+        }
+        _ => line.text().into(),
+    };
+    html! {
+        <ul class="code-lines rules" aria-label="Rules" data-testid="rules">
+            for line in lines.iter().filter(|line| editor.is_some() || !line.is_off()) {
+                <li class={classes!("code-line", line.is_off().then_some("is-idle"))}>
+                    <div>
+                        <code>{ code(line) }</code>
+                        <span class="line-note">{ line.note.text() }</span>
+                    </div>
+                </li>
+            }
+        </ul>
+    }
 }
 
 /// Renders the menu of new steps, and the choice to change the client's peers too.
@@ -88,8 +145,18 @@ pub(super) fn step_bar(app: &App, dispatch: &Callback<Command>, client: usize) -
     };
     let checked = app.panels.layout.shares_edits;
     let toggle = app.panels.layout.update(|panels| panels.shares_edits = !checked);
+    let focus_answer = |_| {
+        if let Some(control) = web::find(".answer-row > :is(button, a)") {
+            web::focus(&control);
+        }
+    };
     html! {
         <div class="step-bar">
+            if !app.settings.is_embedded() {
+                <button type="button" class="button to-answer" onclick={focus_answer}>
+                    { "Skip to Attack and the answer" }
+                </button>
+            }
             <button type="button" class="button" popovertarget="new-steps" data-testid="add-step">
                 { "+ Add a step" }{ icon(Icon::DOWN) }
             </button>
@@ -135,27 +202,6 @@ fn lease_fields(app: &App, dispatch: &Callback<Command>, client: usize) -> Field
     let editor = ClientEditor::new(app, client, dispatch);
     let lease = app.shown().plan().clients[client].lease;
 
-    let renewal = TimeField {
-        placeholder: "never".to_owned(),
-        min: MIN_INTERVAL,
-        on_clear: Some(editor.set("renew_every", "never")),
-        ..TimeField::new("Renews every", "client-renews", lease.renew_every)
-    };
-    let margin =
-        TimeField::new("Stops early by", "client-margin", Some(lease.deadline.safety_margin));
-    let usual = [
-        editor.duration("renew_every", renewal),
-        editor.menu("If it loses the lease", "on_loss", lease.loss.on_loss, |reaction| {
-            match reaction {
-                OnLoss::Ignore => "carry on, unless it checks",
-                OnLoss::Stop => "quit",
-                OnLoss::Restart => "start over",
-            }
-        }),
-        editor.duration("safety_margin", margin),
-        speed_field(app, dispatch, client),
-    ];
-
     let retry = TimeField {
         min: MIN_INTERVAL,
         ..TimeField::new("Retries every", "client-retries", Some(lease.retry.retry_every))
@@ -176,7 +222,7 @@ fn lease_fields(app: &App, dispatch: &Callback<Command>, client: usize) -> Field
             InFlight::Cancel => "cancel it",
         }),
     ];
-    Fields { usual: Html::from_iter(usual), more: Html::from_iter(more) }
+    Fields { usual: speed_field(app, dispatch, client), more: Html::from_iter(more) }
 }
 
 /// Renders the input for the speed of a client's or replica's clock, in percent of true time.

@@ -80,10 +80,17 @@ fn panel(app: &App, context: &PageContext, tab: Tab) -> Html {
             let is_same =
                 app.scenario().clients[client].steps == settled.scenario().clients[client].steps;
             let source = if is_same { settled } else { app };
+            let editor = client::ClientEditor::new(settled, client, dispatch);
+            let rules = client::RulesProps {
+                lines: app.rule_lines(client),
+                editor: app.can_edit_code().then(|| editor.clone()),
+            };
             html! {
-                <Program shown={source.shown().clone()} notes={Rc::new(app.line_notes(client))}
-                    editor={client::ClientEditor::new(settled, client, dispatch)}
-                    can_edit={app.can_edit_code()} shows_tokens={app.shows_tokens()} />
+                <>
+                    <Program shown={source.shown().clone()} notes={Rc::new(app.line_notes(client))}
+                        {editor} can_edit={app.can_edit_code()} shows_tokens={app.shows_tokens()} />
+                    { part(rules, client::rules) }
+                </>
             }
         }
         (Tab::Resource(index), _) => resource::code(app, index),

@@ -3,10 +3,11 @@
 use super::client::ClientEditor;
 use super::step;
 use crate::app::code::{LineNote, Statement, statements};
-use crate::app::edit::program::StepPath;
+use crate::app::edit::program::{StepPath, outline};
 use crate::app::{Command, ShownScenario};
 use crate::ui::widgets::{Icon, icon};
 use crate::web;
+use leaseline::scenario::{Action, Client};
 use leaseline_draw::Shared;
 use leaseline_draw::part::keyed;
 use std::rc::Rc;
@@ -27,6 +28,19 @@ pub(super) struct OpenLine {
     pub path: Option<StepPath>,
     /// The selector of the button that takes the focus after a line has moved or gone.
     pub focus: Option<String>,
+    /// The rest of the program. Neither changing nor moving the line affects it, so if it differs,
+    /// an undo or another edit may have put a different line at `path`.
+    pub others: Vec<Action>,
+}
+
+impl OpenLine {
+    pub(super) fn at(client: &Client, path: &StepPath) -> Self {
+        let mut steps = outline(&client.steps);
+        steps
+            .retain(|it| !it.path.starts_with(path) && !matches!(it.action, Action::Repeat { .. }));
+        let others = steps.iter().map(|step| step.action.clone()).collect();
+        Self { path: Some(path.clone()), focus: None, others }
+    }
 }
 
 #[component]
@@ -44,6 +58,9 @@ pub(super) fn Program(
         }
     });
 
+    let client = &shown.scenario.clients[editor.client];
+    let open_path =
+        open.path.as_ref().filter(|path| OpenLine::at(client, path).others == open.others);
     let lines =
         statements.iter().zip(notes.iter()).enumerate().map(|(index, (statement, note))| {
             let class = classes!(
@@ -60,7 +77,7 @@ pub(super) fn Program(
                 shown: shown.clone(),
                 editor: editor.clone(),
                 can_edit: *can_edit,
-                is_open: open.path.as_ref() == Some(&statement.path),
+                is_open: open_path == Some(&statement.path),
                 open: open.setter(),
             };
             keyed(index, props, line)
@@ -92,8 +109,16 @@ fn line(props: &LineProps) -> Html {
     let indent = "  ".repeat(statement.path.len() - 1);
 
     let open = props.open.clone();
-    let toggled = OpenLine { path: (!is_open).then(|| statement.path.clone()), focus: None };
-    let onclick = move |_| open.set(toggled.clone());
+    let shown = props.shown.clone();
+    let client = editor.client;
+    let path = statement.path.clone();
+    let onclick = move |_| {
+        open.set(if is_open {
+            OpenLine::default()
+        } else {
+            OpenLine::at(&shown.scenario.clients[client], &path)
+        });
+    };
     html! {
         <li data-testid={format!("step-{}", index + 1)}
             onpointerenter={editor.dispatch.reform(move |_| Command::PointAt(Some(index)))}>

@@ -43,6 +43,10 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, resource: usize) -
     let toggle_keys = Edit::Keys(resource, !has_keys);
     let contents = Contents::of(&shown.scenario, resource);
     let convert = dispatch.reform(move |new| Command::Edit(Edit::Contents(resource, new)));
+    let numeric = tab.lane(shown).and_then(|process| shown.plan().run_info.numeric(process));
+    let is_count = contents == Contents::Balance && numeric.is_some_and(|it| !it.is_money());
+    let label =
+        |it: Contents| if it == contents && is_count { "a count" } else { it.label() }.to_owned();
     let usual = html! {
         <>
             { check_menu(shown, resource, dispatch) }
@@ -50,7 +54,7 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, resource: usize) -
                 { checkbox("Checks reads too", "fence-reads", fences_reads, toggle_reads) }
             }
             { checkbox("Skips a repeated idempotency key", "resource-keys", has_keys, toggle_keys) }
-            { keyword_menu("Holds", "resource-holds", contents, |it| it.label().into(), convert) }
+            { keyword_menu("Holds", "resource-holds", contents, label, convert) }
             { name_field(app, dispatch, tab, &written.name) }
         </>
     };
@@ -73,7 +77,7 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, resource: usize) -
         Contents::Text => {
             checkbox("Keeps every value, like a log", "resource-log", is_log, toggle_log)
         }
-        Contents::Balance | Contents::Charges => {
+        Contents::Balance | Contents::Seats | Contents::Charges => {
             html! { <>{ initial }{ unit.render(dispatch, set_unit) }</> }
         }
     };

@@ -111,6 +111,7 @@ pub(crate) fn ttl_field(
         },
         min: Duration::from_millis(1),
         step: Duration::from_millis(500),
+        on_never: Some(Edit::Ttl(Ttl::Never)),
         // Clearing the field restores the default.
         on_clear: configured.map(|_| Edit::Value(path, ValueEdit::Remove)),
         ..TimeField::new(label, testid, value)

@@ -6,8 +6,10 @@ use crate::app::edit::{ClientEdit, StepEdit};
 use crate::app::{Command, Direction, Edit};
 use crate::ui::playground::fields::Input;
 use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
+use crate::web;
 use leaseline::scenario::{
-    Action, Check, CheckMethod, Else, Keyword as _, ProcessName, Write, WriteElse,
+    Action, Check, CheckMethod, Condition, Else, Keyword as _, ProcessName, ResourceKind, Write,
+    WriteElse,
 };
 use yew::prelude::*;
 
@@ -45,10 +47,19 @@ pub(super) fn argument(line: &LineProps) -> Html {
             time_field(field, preview, dispatch)
         }
         Some(StepEdit::Amount(amount)) => {
-            Input::new(label("Amount"), testid, amount).render(dispatch, move |text| {
-                let amount = text.parse().or(Err("a whole number"))?;
-                Ok(change(StepEdit::Amount(amount)))
-            })
+            let sign = if *amount < 0 { -1 } else { 1 };
+            Input::new(label("Amount"), testid, amount.unsigned_abs()).render(
+                dispatch,
+                move |text| {
+                    let typed: i64 = text.parse().or(Err("a whole number"))?;
+                    if !text.starts_with(['+', '-']) {
+                        return Ok(change(StepEdit::Amount(sign * typed)));
+                    }
+                    // A typed sign moves into the code, so the field must not keep it.
+                    web::leave_field();
+                    Ok(change(StepEdit::Amount(typed)))
+                },
+            )
         }
         Some(StepEdit::Rounds(rounds)) => {
             Input::new(label("Rounds"), testid, rounds).render(dispatch, move |text| {
@@ -87,10 +98,14 @@ pub(super) fn options(line: &LineProps) -> Html {
         _ => Html::default(),
     };
 
-    let on_click = |edit: ClientEdit, path, focused_testid: &str| {
+    let on_click = |edit: ClientEdit, new_path, focused_testid: &str| {
         let LineProps { editor, open, .. } = line;
         let command = Command::Edit(editor.edit(edit));
-        let next = OpenLine { path, focus: Some(format!("[data-testid={focused_testid}]")) };
+        let next = OpenLine {
+            path: new_path,
+            focus: Some(format!("[data-testid={focused_testid}]")),
+            ..OpenLine::at(client, path)
+        };
         let open = open.clone();
         editor.dispatch.reform(move |_: MouseEvent| {
             open.set(next.clone());
@@ -149,6 +164,23 @@ fn resource_menu(line: &LineProps, current: Option<&ProcessName>) -> Html {
     )
 }
 
+/// Renders the choice of the one condition that suits a write, if any does.
+fn condition_menu(line: &LineProps, write: &Write) -> Option<Html> {
+    let scenario = &line.shown.scenario;
+    let conditional = match scenario.resource_kind(scenario.resource_written_by(write)?) {
+        _ if write.add.is_some() => {
+            Choice::new(Condition::EnoughLeft.keyword(), "only if enough is left")
+        }
+        ResourceKind::Effects => Choice::new(Condition::NotDone.keyword(), "only if not done yet"),
+        _ => return None,
+    };
+    let choices = vec![Choice::new("always", "always"), conditional];
+    let current = write.condition.map_or("always", Condition::keyword);
+    let choose =
+        line.on_choice(|keyword: String| StepEdit::Condition(Condition::from_keyword(&keyword)));
+    Some(menu("Writes", "step-condition", current, choices, choose))
+}
+
 fn write_options(line: &LineProps, write: &Write) -> Html {
     let resource = line.shown.scenario.resource_written_by(write);
     let checks =
@@ -181,6 +213,7 @@ fn write_options(line: &LineProps, write: &Write) -> Html {
     html! {
         <>
             { resource_menu(line, write.to.as_ref()) }
+            { condition_menu(line, write) }
             { menu("If rejected", "step-else", reaction.keyword(), choices, choose) }
             if is_fenced {
                 <p class="remarks">{ "To redo it with a new token, choose “start over” below." }</p>

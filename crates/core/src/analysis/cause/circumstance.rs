@@ -62,8 +62,6 @@ pub(super) enum IncidentKind {
     Termination,
     /// A partition that cuts these links.
     Partition(Vec<Hop>),
-    /// A link on which messages take at least this long.
-    SlowLink(Duration),
     /// A fault of one message, which is lost if `is_lost` is set.
     Message {
         name: MessageName,
@@ -122,7 +120,8 @@ impl Incident {
             IncidentKind::Message { name, is_lost } => context.message(*name).filter(|_| !is_lost),
             IncidentKind::ForgottenFence => None,
             _ if run.plan.run_info.group.is_some() => context.group_member(self.process?),
-            _ => context.hindered_message().or_else(|| context.lock()),
+            IncidentKind::Partition(cuts) => context.lost_message(cuts).or_else(|| context.lock()),
+            _ => context.lock(),
         }
     }
 }
@@ -143,27 +142,17 @@ impl<'a> Context<'a> {
         })
     }
 
-    /// Returns the first message that a partition lost or a slow link held up.
-    fn hindered_message(self) -> Option<Circumstance> {
+    /// Returns the first message that was lost on one of the links that a partition `cuts`.
+    fn lost_message(self, cuts: &[Hop]) -> Option<Circumstance> {
         let range = self.incident.range;
-        let is_hindered = |message: &&Message| match &self.incident.kind {
-            IncidentKind::Partition(cuts) => {
-                let is_lost = message
-                    .arrival
-                    .is_some_and(|it| it.loss == Some(LossCause::Partition) && it.at >= range.from);
-                // A retransmission may have delivered it after all.
-                is_lost
-                    && message.duplicates.is_empty()
-                    && cuts.contains(&Hop { from: message.from, to: message.to })
-            }
-            IncidentKind::SlowLink(one_way) => {
-                message.sent_at >= range.from
-                    && Some(message.name.client) == self.incident.process
-                    && message.arrival.is_some_and(|it| {
-                        it.loss.is_none() && it.at.since(message.sent_at) >= *one_way
-                    })
-            }
-            _ => false,
+        let is_hindered = |message: &&Message| {
+            let is_lost = message
+                .arrival
+                .is_some_and(|it| it.loss == Some(LossCause::Partition) && it.at >= range.from);
+            // A retransmission may have delivered it after all.
+            is_lost
+                && message.duplicates.is_empty()
+                && cuts.contains(&Hop { from: message.from, to: message.to })
         };
         let message = self
             .history
@@ -181,13 +170,6 @@ impl<'a> Context<'a> {
         }
 
         let sent = self.event(message.record);
-        if let IncidentKind::SlowLink(_) = self.incident.kind {
-            return Some(Circumstance::Slowed {
-                name,
-                sent,
-                transit: message.arrival?.at.since(sent.at),
-            });
-        }
         let next_attempt =
             MessageName { attempt: name.attempt.saturating_add(1), reply: false, ..name };
         let retry = self
@@ -308,7 +290,9 @@ impl<'a> Context<'a> {
 
     fn earlier_write(self, grant: &Grant) -> Option<HolderFate> {
         let last = self.history.writes.iter().rfind(|write| write.grant == Some(grant.id))?;
-        (last.decided_at < self.incident.range.from)
+        // "Had already written" must be true of all of the client's writes.
+        let mut later = self.history.writes.iter().filter(|write| write.record > last.record);
+        (last.decided_at < self.incident.range.from && !later.any(|it| it.client == grant.client))
             .then_some(HolderFate::HadWritten { write: last.record })
     }
 
@@ -386,8 +370,12 @@ impl<'a> Context<'a> {
         {
             return operation.late.then(|| HolderFate::LateWrite { write, end: self.event(end) });
         }
-        // Beside a write that failed or did harm, a comfortable margin would be false comfort.
-        if operation.outcome != Outcome::Accepted || self.run.report.harm(write.record).is_some() {
+        // Beside a write that failed or did harm, this one's margin would be false comfort, and
+        // readers would take the one for the other.
+        let mut own_writes = self.history.writes.iter().filter(|it| it.client == grant.client);
+        if own_writes.any(|it| {
+            it.late || it.outcome != Outcome::Accepted || self.run.report.harm(it.record).is_some()
+        }) {
             return None;
         }
 

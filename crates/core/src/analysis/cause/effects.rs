@@ -65,6 +65,10 @@ impl Run {
             // Wrong clocks that caused an overlap are already the reason.
             Lead::Nothing if self.report.causes.is_empty() => {
                 let closest = accounts.iter().min_by_key(|account| account.distance());
+                // After an overlap, "no write was late" says more than that one came later.
+                let closest = closest.filter(|it| {
+                    self.report.overlaps.is_empty() || it.distance() != Distance::Timing
+                });
                 closest.map(|account| account.close_call(run_info)).unwrap_or_default()
             }
             Lead::Missing(client) => {
@@ -261,10 +265,7 @@ impl Account<'_> {
             Some(Circumstance::Holder { fate, .. }) => Some(fate),
             _ => None,
         };
-        let met_message = matches!(
-            self.circumstance,
-            Some(Circumstance::Lost { .. } | Circumstance::Slowed { .. })
-        );
+        let met_message = matches!(self.circumstance, Some(Circumstance::Lost { .. }));
         match (self.consequence, fate) {
             (Some(consequence), _) if consequence.is_decisive() => Distance::None,
             (Some(Consequence::Timing { .. }), Some(HolderFate::TimelyWrite { write, expiry })) => {

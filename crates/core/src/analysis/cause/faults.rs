@@ -158,11 +158,9 @@ fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> 
             let cuts = info.map(|info| info.cuts.clone()).unwrap_or_default();
             incident(IncidentKind::Partition(cuts), Noun::the("partition"), process)
         }
-        Fault::Slow { between: [one, other], one_way, .. } => incident(
-            IncidentKind::SlowLink(*one_way),
-            Noun::the("slow link"),
-            member(one).or(member(other)),
-        ),
+        Fault::Slow { between: [one, other], .. } => {
+            incident(IncidentKind::Other, Noun::the("slow link"), member(one).or(member(other)))
+        }
         Fault::Crash { process, .. } => {
             let noun = Noun::of(&process_name(run, process), "crash");
             incident(IncidentKind::Termination, noun, member(process))

@@ -94,7 +94,7 @@ impl Run {
             is_fault_free = causes.is_empty() && !search.has_untested_suspects;
             let suspects = settings::suspects(scenario, self, &problem.finding, is_fault_free);
             causes.extend(search.try_settings(scenario, suspects));
-            causes.extend(program::flaw(&self.plan, &self.report, &problem.finding, &causes));
+            causes.extend(search.blame_programs(scenario, self, &causes));
             causes
         };
 
@@ -350,8 +350,18 @@ fn main_cause(causes: &[Cause]) -> Option<&Cause> {
     if topic == Topic::LeaseSetting { candidates.next() } else { candidates.last() }
 }
 
-/// Returns a long and a short clause for all necessary pauses or clocks, if `main` is one of several.
+/// Returns a long and a short clause for all necessary pauses, clocks or programs, if `main` is one
+/// of several.
 fn joint_clauses(causes: &[Cause], main: &Cause) -> Option<Vec<String>> {
+    if main.kind == CauseKind::Program {
+        let flaws: Vec<_> = causes.iter().filter(|it| it.kind == main.kind).cloned().collect();
+        if flaws.iter().any(|flaw| flaw.predicate != main.predicate) {
+            return Some(Vec::from_iter(join_causes(&flaws)));
+        }
+        let names: Vec<_> = flaws.iter().map(|flaw| flaw.subject.as_str()).collect();
+        return (names.len() > 1)
+            .then(|| vec![format!("{} each {}", describe::clients(&names), main.predicate)]);
+    }
     if main.topic == Topic::Clock {
         let clocks: Vec<_> =
             necessary(causes).filter(|it| it.topic == Topic::Clock).cloned().collect();

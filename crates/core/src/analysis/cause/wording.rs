@@ -22,9 +22,6 @@ impl Circumstance {
                 names.name(name.client),
                 short_duration(retry.at.since(sent.at))
             ),
-            Self::Slowed { name, transit, .. } => {
-                format!("{} took {}", message(names, name), short_duration(transit))
-            }
             Self::Idle { client, state } => {
                 let predicate = match state {
                     IdleState::NotStarted => "had not started yet",
@@ -111,12 +108,11 @@ impl Consequence {
             Self::PreventedHarm(FindingId::StaleRead) => "a read would have been stale",
             Self::PreventedHarm(_) => "there would have been harm",
             Self::OtherHarm => "there would still have been harm",
-            Self::Hindrance(FindingId::NeedlessStepDown) => {
-                "no lease would have been given up needlessly"
-            }
+            Self::Hindrance(FindingId::NeedlessStepDown) => "no lease would have ended needlessly",
             Self::Hindrance(FindingId::ValidWriteRejected) => {
                 "no valid write would have been rejected"
             }
+            Self::Hindrance(FindingId::HalfDone) => "no job would be half done",
             Self::Hindrance(FindingId::WorkStopped) => "the work would not have stopped",
             Self::Hindrance(
                 FindingId::Unavailability

@@ -277,6 +277,7 @@ impl Observer<Payload, Note> for Observers {
             Note::Decided(decision) if decision.is_write => {
                 self.progress.rejected.insert(decision.client)
             }
+            Note::WriteNotNeeded { .. } => self.progress.writers.insert(record.process),
             Note::Exited {
                 reason:
                     ExitCause::NotGranted | ExitCause::GaveUp | ExitCause::NoWork | ExitCause::Step,

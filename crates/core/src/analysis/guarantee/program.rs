@@ -11,7 +11,7 @@ use crate::model::client::Background;
 use crate::model::client::{Else, Op, OpKind, WriteElse, WriteOp};
 use crate::run::Plan;
 use crate::sim::id::{ProcessId, ResourceId, StepId};
-use crate::sim::protocol::{MessageName, OnLoss, RequestKind};
+use crate::sim::protocol::{MessageName, RequestKind};
 
 /// What the analysis knows about one client.
 pub(super) struct ClientSummary<'a> {
@@ -110,9 +110,7 @@ impl<'a> ClientSummary<'a> {
             requests_lock: false,
             acquires_again: false,
             retries_lock_request: false,
-            restarts_on_loss: settings.behavior.acquires
-                && settings.behavior.stops_on_loss
-                && settings.lease.loss.on_loss == OnLoss::Restart,
+            restarts_on_loss: settings.behavior.restarts,
             fences_out: false,
             rewrites: ResourceSet::EMPTY,
         };

@@ -73,7 +73,12 @@ pub(super) fn describe(
     } else {
         format!("{mechanism}{caveat}. The data is safe as long as {}.", conditions.join(" and "))
     };
-    Reason { sentence, mechanism: Some(format!("{mechanism}{caveat}.")) }
+    let scope = if plan.run_info.has_job_across_resources() {
+        " Each resource is protected separately, so a job can be left half done."
+    } else {
+        ""
+    };
+    Reason { sentence: sentence + scope, mechanism: Some(format!("{mechanism}{caveat}.{scope}")) }
 }
 
 /// Lists the names of the resources at which `guard` covers an access.

@@ -224,6 +224,10 @@ impl<'a> Analysis<'a> {
             token: _,
             on_failure: _,
             retry_from: _,
+            // A condition only leaves writes out. It proves nothing, because the client can pause
+            // right after it.
+            condition: _,
+            last_in_round: _,
         } = *write;
         let ResourceSettings {
             checks,

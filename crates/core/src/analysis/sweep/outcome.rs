@@ -18,7 +18,7 @@ pub enum OutcomeClass {
     Stopped,
     /// A write was accepted after its lease had ended.
     Late,
-    /// The verdict is Degraded.
+    /// The verdict is Degraded. A half-done job is in this class, whatever stopped its write.
     Degraded,
     /// The run ended before the fate of some write was known.
     Unfinished,
@@ -61,6 +61,9 @@ impl RunOutcome {
             return None;
         }
 
+        if report.has_finding(FindingId::HalfDone) {
+            return outcome(OutcomeClass::Degraded, "a job is left half done", "half done");
+        }
         let mut skipped = writes.iter().filter(|write| write.outcome == Outcome::Deduplicated);
         if let Some(write) = skipped.find(|write| report.is_key_collision(write.record)) {
             return stopped(write.client, "wrongly skipped");
@@ -110,7 +113,7 @@ impl RunOutcome {
             return outcome(OutcomeClass::Late, &label, "late");
         }
 
-        let has = |id| report.findings.iter().any(|finding| finding.id == id);
+        let has = |id| report.has_finding(id);
         let degraded =
             |label: &str, short_label| outcome(OutcomeClass::Degraded, label, short_label);
         let is_unfinished = report.cut_off_clause.is_some()
@@ -132,18 +135,33 @@ impl RunOutcome {
     }
 }
 
-fn loses_money(run: &Run) -> bool {
-    let losses = run.report.harms.iter().filter(|harm| harm.finding == FindingId::LostUpdate);
-    let mut writes = losses.filter_map(|harm| run.report.history.operation(harm.record));
-    writes.any(|write| is_account(run, write.resource))
-}
-
-fn is_account(run: &Run, resource: ProcessId) -> bool {
-    run.plan.run_info.numeric(resource).is_some_and(|number| number.is_money())
+/// Says what the lost updates did to the first number that they leave wrong.
+fn loss_label(run: &Run) -> Option<&'static str> {
+    let info = &run.plan.run_info;
+    let history = &run.report.history;
+    info.numeric.iter().find_map(|(&resource, numeric)| {
+        if history.oversale(info, resource, history.end).is_some() {
+            return Some(if numeric.is_money() {
+                "too much is withdrawn"
+            } else {
+                "too many are sold"
+            });
+        }
+        let last = history.balances(resource).pop().filter(|_| numeric.is_money())?;
+        match last.expected - last.actual {
+            0 => None,
+            1.. => Some("money is lost"),
+            _ => Some("the balance is too high"),
+        }
+    })
 }
 
 fn fine_label(run: &Run) -> &'static str {
     let info = &run.plan.run_info;
+    let history = &run.report.history;
+    if info.resources().any(|resource| history.oversale(info, resource, history.end).is_some()) {
+        return "the count goes below zero";
+    }
     let mut deposits = Vec::new();
     for (client, program) in info.clients().zip(&info.programs) {
         deposits.extend(program.writes.iter().map(|write| info.deposit(client, write.n)));
@@ -151,6 +169,7 @@ fn fine_label(run: &Run) -> &'static str {
     let are_deposits = deposits.iter().all(Option::is_some);
     match deposits.len() {
         _ if !run.report.missing_writes.is_empty() => "nothing goes wrong",
+        _ if history.first_skip().is_some() => "nothing goes wrong",
         0 | 1 => "nothing goes wrong",
         2 if are_deposits => "both deposits land",
         2 => "both writes land",
@@ -161,8 +180,7 @@ fn fine_label(run: &Run) -> &'static str {
 
 fn harm_label(run: &Run, finding: FindingId) -> &'static str {
     match finding {
-        FindingId::LostUpdate if loses_money(run) => "money is lost",
-        FindingId::LostUpdate => "an update is lost",
+        FindingId::LostUpdate => loss_label(run).unwrap_or("an update is lost"),
         FindingId::DuplicateEffect => "work is done twice",
         FindingId::StaleRead => "a read is stale",
         FindingId::WrittenWithoutLock => "a write lacks the lock",

@@ -11,6 +11,7 @@ mod effects;
 mod grants;
 mod handover;
 mod interval;
+mod jobs;
 mod leaders;
 mod linearizable;
 mod lock;
@@ -33,6 +34,7 @@ use crate::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
 
 use coordinator::CoordinatorMonitor;
 use interval::Interval;
+use jobs::Jobs;
 use resources::{Classification, Resources};
 
 pub(crate) use client_set::ClientSet;
@@ -81,6 +83,7 @@ pub struct Monitors {
     until: Instant,
     is_fault_free: bool,
     resources: Resources,
+    jobs: Jobs,
     coordinator: CoordinatorMonitor,
     metrics: Metrics,
     findings: Vec<RawFinding>,
@@ -92,6 +95,7 @@ clone_in_place!(Monitors {
     until,
     is_fault_free,
     resources,
+    jobs,
     coordinator,
     metrics,
     findings,
@@ -135,6 +139,7 @@ impl Monitors {
         self.until = config.until;
         self.is_fault_free = config.is_fault_free;
         self.resources.reset(run_info);
+        self.jobs.reset(run_info);
         self.coordinator.reset(run_info, config.ttl);
         self.metrics = Metrics::default();
         self.findings.clear();
@@ -162,6 +167,7 @@ impl Monitors {
     pub fn finish(&mut self) {
         let end = self.truncated_at.unwrap_or(self.until);
         self.resources.flush(&self.coordinator, &mut self.findings);
+        self.jobs.finish(end, &mut self.findings);
         // A rejected holder is a hindrance already. After a fault, a rejection is the check at work.
         let is_reported = self.findings.iter().any(|it| it.id == FindingId::ValidWriteRejected);
         if self.is_fault_free && !is_reported && !self.coordinator.is_raft {
@@ -226,6 +232,7 @@ impl Monitors {
 
     fn dispatch(&mut self, record: &Record) {
         self.resources.observe(record, &self.coordinator, &mut self.findings);
+        self.jobs.observe(record);
         self.coordinator.observe(record, &mut self.findings);
         if matches!(record.kind, RecordKind::Truncated) {
             self.truncated_at = Some(record.at);

@@ -113,6 +113,11 @@ impl Succession {
                 holder.has_work = false;
                 return;
             }
+            Note::WriteNotNeeded { last, .. } => {
+                holder.has_work &=
+                    self.final_writes.get(holder.client.index()) != Some(&Some(last));
+                return;
+            }
             // The `Exited` note that follows has the cause.
             Note::BeliefEnded { reason: BeliefEnd::Exited, .. } => {
                 holder.belief_end = Some(record.number);

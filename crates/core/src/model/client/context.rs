@@ -1,11 +1,11 @@
 //! A client's view of the outside world while it handles one event.
 
-use crate::model::client::ClientSettings;
+use crate::model::client::{ClientSettings, WriteOp};
 use crate::sim::id::{IdentityId, ProcessId, ResourceId};
 use crate::sim::kernel::{Effect, Readings, Thread, When};
 use crate::sim::protocol::{
     AfterLoss, Effects, LeaseSettings, MessageName, Note, OnLoss, OnUnansweredAcquire, Payload,
-    Serial,
+    Serial, SkipCause,
 };
 use crate::sim::time::{Duration, LocalTime};
 
@@ -55,6 +55,9 @@ impl Wiring {
     }
 }
 
+/// Returns why the condition of a write is false for a version of its resource, if it is.
+pub(crate) type ConditionTest<'a> = &'a dyn Fn(&WriteOp, u32) -> Option<SkipCause>;
+
 /// The inputs and the effect buffer for handling one event.
 pub(super) struct Context<'a> {
     pub(super) settings: &'a ClientSettings,
@@ -63,6 +66,7 @@ pub(super) struct Context<'a> {
     pub(super) identity: IdentityId,
     /// The number of the process's connection, if the lock service keeps track of connections.
     pub(super) connection: Serial,
+    pub(super) test: ConditionTest<'a>,
     pub(super) out: &'a mut Effects,
 }
 

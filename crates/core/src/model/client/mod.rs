@@ -11,6 +11,7 @@
 mod acquisition;
 mod auto_release;
 mod behavior;
+mod condition;
 mod context;
 mod ending;
 mod job;
@@ -29,7 +30,7 @@ pub(crate) use behavior::{Background, Surroundings};
 pub(crate) use context::Wiring;
 pub(crate) use program::MAX_REPEAT_DEPTH;
 pub use settings::{
-    ClientSettings, Else, Op, OpKind, PinnedPause, TokenChoice, WriteElse, WriteOp,
+    ClientSettings, Condition, Else, Op, OpKind, PinnedPause, TokenChoice, WriteElse, WriteOp,
 };
 
 use crate::sim::copy::clone_in_place;
@@ -42,7 +43,8 @@ use crate::sim::protocol::{
 use crate::sim::time::Duration;
 
 use acquisition::Acquisition;
-use context::{Context, slot};
+use condition::Conditions;
+use context::{ConditionTest, Context, slot};
 use lease::Lease;
 use polling::Polling;
 use program::{Phase, Program};
@@ -52,6 +54,7 @@ use renewal::Renewal;
 #[derive(Debug, Default)]
 pub(crate) struct Client {
     program: Program,
+    conditions: Conditions,
     acquisition: Acquisition,
     lease: Lease,
     renewal: Renewal,
@@ -67,6 +70,7 @@ pub(crate) struct Client {
 
 clone_in_place!(Client {
     program,
+    conditions,
     acquisition,
     lease,
     renewal,
@@ -81,6 +85,7 @@ impl Client {
     /// Resets the client for a new run, keeping its buffers.
     pub(crate) fn reset(&mut self, settings: &ClientSettings, resource_count: usize) {
         self.program.reset(settings, resource_count);
+        self.conditions.clear();
         self.acquisition = Acquisition::default();
         self.lease = Lease::default();
         self.renewal = Renewal::default();
@@ -98,12 +103,13 @@ impl Client {
         wiring: Wiring,
         now: Readings,
         wake: Wake<Payload>,
+        test: ConditionTest<'_>,
         out: &mut Effects,
     ) {
         let incarnation = if settings.new_identity_on_restart { self.restart_count } else { 0 };
         let identity = IdentityId { incarnation, ..settings.identity };
         let connection = Serial(if settings.reports_disconnect { self.restart_count } else { 0 });
-        let cx = &mut Context { settings, wiring, now, identity, connection, out };
+        let cx = &mut Context { settings, wiring, now, identity, connection, test, out };
         let was_alive = self.program.is_alive();
 
         match wake {
@@ -378,6 +384,7 @@ impl Client {
 
     /// Drops the state that does not outlive the process.
     fn forget_process(&mut self) {
+        self.conditions.clear();
         self.acquisition.take_unanswered();
         self.is_release_blocked = false;
         self.polling = Polling::default();

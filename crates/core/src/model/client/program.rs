@@ -311,8 +311,13 @@ impl Program {
 
     /// Records that the current step is sending `write`.
     pub(super) fn record_write(&mut self, cx: &Context<'_>, write: &WriteOp) {
-        self.job.has_sent_last_write = cx.settings.behavior.last_write == Some(self.pc);
+        self.pass_write(cx);
         self.job.has_sent_addition |= write.add.is_some();
+    }
+
+    /// Records that the current step's write is being sent, or is not needed.
+    pub(super) fn pass_write(&mut self, cx: &Context<'_>) {
+        self.job.has_sent_last_write = cx.settings.behavior.last_write == Some(self.pc);
     }
 
     /// Records that the current step's write was rejected.

@@ -10,12 +10,12 @@ use crate::model::client::acquisition::roll_back;
 use crate::model::client::context::{Context, slot};
 use crate::model::client::lease::{presumed_start, record_read_payload};
 use crate::model::client::request::Request;
-use crate::model::client::{Client, OpKind, WriteElse};
+use crate::model::client::{Client, Else, OpKind, WriteElse};
 use crate::sim::id::{FencingToken, GrantId};
 use crate::sim::kernel::Readings;
 use crate::sim::protocol::{
-    DenialReason, ExitCause, LossSignal, Membership, MessageName, Note, OnRejection, Outcome,
-    Payload, Reason, RenewsUntil, RequestKind,
+    DenialReason, ExitCause, LossSignal, Membership, MessageName, Note, OnLoss, OnRejection,
+    Outcome, Payload, Reason, RenewsUntil, RequestKind,
 };
 
 /// The result of a step that sent a request.
@@ -188,7 +188,11 @@ impl Client {
             }
             Payload::CheckResponse { holds } => {
                 cx.note(Note::Checked { at_service: true, holds });
-                if !holds {
+                // A check that is told to carry on overrides the client's reaction to a loss.
+                let is_overridden = cx.lease().loss.on_loss != OnLoss::Ignore
+                    && self.program.op(cx)
+                        == Some(&OpKind::CheckService { on_failure: Else::Continue });
+                if !holds && !is_overridden {
                     self.handle_reported_loss(cx, LossSignal::CheckFailed);
                 }
                 let result = if holds { StepResult::Succeeded } else { StepResult::Failed };
@@ -206,6 +210,9 @@ impl Client {
             Payload::ReadResponse { rejection: None, version }
             | Payload::WriteResponse { outcome: Outcome::Accepted, version, .. } => {
                 self.program.store_version(cx, version);
+                if let Some(OpKind::Write(write)) = self.program.op(cx) {
+                    self.conditions.record_accepted(write);
+                }
                 self.finish_step(cx, StepResult::Succeeded);
             }
             Payload::ReadResponse { rejection: Some(reason), .. }
@@ -322,7 +329,7 @@ impl Client {
             Some(OpKind::CheckService { on_failure })
                 if has_failed && !self.program.is_interrupted() =>
             {
-                self.fail_step(cx, *on_failure, ExitCause::CheckFailed);
+                self.fail_check(cx, *on_failure);
             }
             Some(OpKind::Write(write)) if has_failed => match write.on_failure {
                 WriteElse::Continue => self.program.complete_step(cx),

@@ -60,7 +60,7 @@ pub struct Op {
     /// The action to perform.
     pub kind: OpKind,
     /// The 1-based number in the operation's message names (`write#2`), or 0 if it sends nothing.
-    pub(crate) n: u16,
+    pub n: u16,
     /// The index of the top-level scenario step that this operation was compiled from.
     pub(crate) source: u16,
 }
@@ -132,7 +132,7 @@ pub enum OpKind {
 
 impl OpKind {
     /// Returns whether the operation requests the lock.
-    pub(crate) const fn is_acquire(&self) -> bool {
+    pub const fn is_acquire(&self) -> bool {
         matches!(self, Self::Acquire { .. } | Self::TryAcquire { .. })
     }
 }
@@ -154,6 +154,10 @@ pub struct WriteOp {
     pub token: TokenChoice,
     /// Whether the value was computed from the last read.
     pub depends_on_read: bool,
+    /// What the client must have read in order to send the write.
+    pub condition: Option<Condition>,
+    /// The number of the last write in the same round of a repeat, or else in the program.
+    pub last_in_round: u16,
     /// The reaction to a rejection.
     pub on_failure: WriteElse,
     /// The jump target for [`WriteElse::Again`]: the read that the write depends on, or the write
@@ -178,6 +182,16 @@ keyword_enums! {
         Exit = "exit",
         /// Repeats the read and the write.
         Again = "again",
+    }
+
+    /// A test of what a client last read, updated by its own accepted writes. The client makes the
+    /// test itself, so the data can change before the write arrives.
+    pub enum Condition {
+        /// The number would not go below zero. Otherwise the client skips this write, and the
+        /// remaining writes of its job or round.
+        EnoughLeft = "enough-left",
+        /// The effect has not happened yet. Otherwise the client skips only this write.
+        NotDone = "not-done",
     }
 
     /// The fencing token that a write carries.

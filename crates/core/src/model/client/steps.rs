@@ -1,6 +1,7 @@
 //! Starting each kind of step and building its requests.
 
 use crate::model::client::acquisition::roll_back;
+use crate::model::client::condition::Skip;
 use crate::model::client::context::Context;
 use crate::model::client::lease::Credentials;
 use crate::model::client::program::{Ending, Phase};
@@ -9,8 +10,8 @@ use crate::model::client::{Client, Else, OpKind, TokenChoice, WriteElse, WriteOp
 use crate::sim::id::{ProcessId, ResourceId};
 use crate::sim::kernel::{Thread, When};
 use crate::sim::protocol::{
-    BeliefEnd, ExitCause, Membership, Note, OnReentry, Payload, RenewsUntil, RequestKind,
-    WriteRequest,
+    BeliefEnd, ExitCause, LossSignal, Membership, Note, OnReentry, Payload, RenewsUntil,
+    RequestKind, WriteRequest,
 };
 use crate::sim::time::{Duration, Instant};
 
@@ -126,18 +127,38 @@ impl Client {
         if holds {
             self.program.complete_step(cx);
         } else {
-            self.fail_step(cx, on_failure, ExitCause::CheckFailed);
+            self.fail_check(cx, on_failure);
         }
     }
 
+    /// Carries on, starts over or quits after a failed check of either kind.
+    pub(super) fn fail_check(&mut self, cx: &mut Context<'_>, on_failure: Else) {
+        if !cx.settings.lease.restarts_at(&cx.settings.program, self.program.position()) {
+            return self.fail_step(cx, on_failure, ExitCause::CheckFailed);
+        }
+        self.lease.mark_lost(cx, LossSignal::CheckFailed);
+        self.abandon_lease(cx, BeliefEnd::Lost(LossSignal::CheckFailed));
+        self.cancel_step(cx);
+        self.program.restart(cx);
+    }
+
     fn write(&mut self, cx: &mut Context<'_>, write: &WriteOp) {
-        if write.depends_on_read && self.program.versions(write.store).lacks_read_result {
-            self.skip_write(cx, write);
-        } else if write.token == TokenChoice::Reread {
+        let n = cx.settings.program[self.program.position()].n;
+        match self.conditions.decide(cx, n, write, self.program.versions(write.store)) {
+            Some(Skip { last, cause: Some(cause), .. }) => {
+                cx.note(Note::WriteNotNeeded { first: n, last, cause });
+                self.program.pass_write(cx);
+                self.program.complete_step(cx);
+            }
+            Some(Skip { first, .. }) if first == n => self.skip_write(cx, write),
+            // The failed read was that of an earlier write, which has taken its `else` branch.
+            Some(_) => {
+                cx.note(Note::WriteSkipped);
+                self.program.complete_step(cx);
+            }
             // The write follows when the token arrives.
-            self.send_request(cx, RequestKind::Token);
-        } else {
-            self.send_request(cx, RequestKind::Write);
+            None if write.token == TokenChoice::Reread => self.send_request(cx, RequestKind::Token),
+            None => self.send_request(cx, RequestKind::Write),
         }
     }
 

@@ -39,21 +39,45 @@ impl Numeric {
     }
 
     /// Returns whether the unit is a currency sign.
-    pub(crate) fn is_money(&self) -> bool {
+    pub fn is_money(&self) -> bool {
         matches!(self.unit.as_str(), "$" | "€" | "£" | "¥" | "₹")
     }
 
+    /// Returns the word for the number. Only money has a balance.
+    pub fn noun(&self) -> &'static str {
+        if self.is_money() { "balance" } else { "count" }
+    }
+
     /// Formats an amount. A currency sign precedes the digits (`-$20`), and any other unit follows
-    /// them (`20 seats`).
+    /// them (`20 seats`, `1 seat`).
     pub fn format(&self, amount: i64) -> String {
         let sign = if amount < 0 { "-" } else { "" };
         let unit = &self.unit;
         if unit.is_empty() || self.is_money() {
             format!("{sign}{unit}{}", amount.unsigned_abs())
+        } else if amount.abs() == 1 {
+            singular(unit).map_or(amount.to_string(), |unit| format!("{amount} {unit}"))
         } else {
             format!("{amount} {unit}")
         }
     }
+}
+
+/// Returns the singular of a unit such as "seats" or "pairs of shoes", or `None` if its spelling does
+/// not tell: compare "copies" with "cookies".
+fn singular(unit: &str) -> Option<String> {
+    let mut words: Vec<_> = unit.split(' ').collect();
+    // Neither "ms" nor "glass" is a plural.
+    let is_plural = |word: &str| word.len() > 2 && word.ends_with('s') && !word.ends_with("ss");
+    if let Some(word) = words.iter_mut().find(|word| is_plural(word)) {
+        let ends_with = |endings: &[&str]| endings.iter().any(|ending| word.ends_with(ending));
+        if ends_with(&["ies", "ves", "oes", "uses", "zes", "us"]) {
+            return None;
+        }
+        let suffix = if ends_with(&["xes", "sses", "shes", "ches"]) { "es" } else { "s" };
+        *word = word.strip_suffix(suffix)?;
+    }
+    Some(words.join(" "))
 }
 
 /// One resource's settings.

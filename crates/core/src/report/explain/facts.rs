@@ -279,7 +279,11 @@ impl<'a> Facts<'a> {
             return None;
         }
         if let Some(read) = self.decisive_read_after(write) {
-            return Some(format!("{} had not read yet", self.name(read.client)));
+            let mut earlier = self.history.reads.iter().take_while(|it| it.record < write.record);
+            let has_read =
+                earlier.any(|it| it.client == read.client && it.resource == read.resource);
+            let predicate = if has_read { "read again afterward" } else { "had not read yet" };
+            return Some(format!("{} {predicate}", self.name(read.client)));
         }
         let follows_newer_write =
             self.superseding_operation(write).is_some_and(|newer| newer.is_write);
@@ -659,7 +663,7 @@ impl<'a> Facts<'a> {
         self.decision(record)?.key.map(|key| self.run_info.key(key))
     }
 
-    fn decision(&self, record: RecordId) -> Option<&'a Decision> {
+    pub(super) fn decision(&self, record: RecordId) -> Option<&'a Decision> {
         match &self.trace.get(record).kind {
             RecordKind::Note { note: Note::Decided(decision), .. } => Some(decision),
             _ => None,

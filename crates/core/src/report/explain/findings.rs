@@ -128,6 +128,9 @@ impl FindingFormatter<'_> {
             (FindingId::Unavailability, _) => self.unavailability(finding),
             (FindingId::NeedlessStepDown, _) => self.needless_step_down(finding),
             (FindingId::WorkStopped, _) => self.work_stopped(finding),
+            (FindingId::HalfDone, _) if let Some(halves) = facts.job_halves(finding) => {
+                format!("{names} {halves}; a lock is not a transaction, so nothing undoes that")
+            }
             (FindingId::OrphanedLock, _) => self.orphaned_lock(finding),
             (FindingId::StuckHolder, _) => format!(
                 "{names}'s worker was paused while {names} held the lease, and others waited for \

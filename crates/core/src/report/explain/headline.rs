@@ -16,11 +16,11 @@ use crate::report::explain::missing::Stop;
 use crate::report::explain::verdict::Subject;
 use crate::report::{Fate, MissingWrites, Topic};
 use crate::sim::id::ProcessId;
-use crate::sim::protocol::{ExitCause, Note, Outcome, Reason};
+use crate::sim::protocol::{ExitCause, MessageName, Note, Outcome, Reason, RequestKind};
 use crate::sim::time::{Instant, TimeRange};
-use crate::trace::WriteStep;
 use crate::trace::describe::{self, short_duration};
-use crate::trace::history::{Grant, Operation};
+use crate::trace::history::{ClientStatus, Grant, Operation};
+use crate::trace::{RecordKind, WriteStep};
 
 /// A headline as clauses, without capitalization or final periods.
 pub(super) struct Draft {
@@ -62,6 +62,11 @@ impl Facts<'_> {
     /// Returns the headline about `subject`.
     pub(super) fn draft_headline(&self, subject: Subject<'_>, missing: &[MissingWrites]) -> Draft {
         match subject {
+            Subject::Finding(finding) if finding.id == FindingId::HalfDone => {
+                let outcome = format!("{}'s job is half done", self.names(finding.clients));
+                let reason = self.job_halves(finding).map(|halves| format!("it {halves}"));
+                Draft { reason, ..Draft::new(outcome) }.ranked_as(Topic::Flaw)
+            }
             Subject::Finding(finding) => match self.operation(finding.evidence.offending) {
                 Some(operation) => self.operation_headline(finding, operation),
                 None if let Some(raft) = self.raft() => raft.headline(finding),
@@ -88,6 +93,63 @@ impl Facts<'_> {
                 }
             }
         }
+    }
+
+    /// Returns "took $10 from checking, but never added $10 to savings" for a half-done job.
+    pub(super) fn job_halves(&self, finding: &RawFinding) -> Option<String> {
+        let missing = finding.request?;
+        let half = |n| {
+            let resource = self.run_info.write_info(missing.client, n)?.resource;
+            let amount = self.run_info.addition(missing.client, n)?;
+            let size = self.run_info.numeric(resource)?.format(amount.abs());
+            let name = self.name(resource);
+            Some(if amount < 0 {
+                format!("took {size} from {name}")
+            } else {
+                format!("added {size} to {name}")
+            })
+        };
+        let applied = self.operation(finding.evidence.earlier)?;
+        Some(format!("{}, but never {}", half(applied.n)?, half(missing.n)?))
+    }
+
+    /// Describes a run in which every write landed in time, if a program's own decision is the news:
+    /// it started over, skipped a write, or sold what was not there.
+    pub(super) fn decision_headline(&self, missing: &[MissingWrites]) -> Option<Draft> {
+        let history = self.history;
+        if self.raft().is_some() || self.caveat().is_some() {
+            return None;
+        }
+        let mut resources = self.run_info.resources();
+        if let Some(sale) =
+            resources.find_map(|it| history.oversale(self.run_info, it, history.end))
+        {
+            return Some(Draft::new("no update was lost").because(sale.clause()));
+        }
+
+        let landed = (!history.writes.is_empty()).then(|| self.accepted_writes(missing));
+        let skip = history.first_skip();
+        let skip = skip
+            .map(|(client, cause)| format!("{} saw that {}", self.name(client), cause.clause()));
+        let restart = self.run_info.clients().find_map(|client| self.first_restart(client));
+        match restart {
+            Some(restart) => Some(Draft::new(restart).because(skip.or(landed)?)),
+            None => {
+                Some(Draft::new(landed.as_deref().unwrap_or("nothing was written")).because(skip?))
+            }
+        }
+    }
+
+    /// Says why a client first started over, if it did.
+    fn first_restart(&self, client: ProcessId) -> Option<String> {
+        let notes = &self.history.clients[client.index()].notes;
+        let restart = notes.iter().position(|entry| entry.note == Note::ProgramRestarted)?;
+        let loss =
+            notes[..restart].iter().rfind(|it| matches!(it.note, Note::LossDetected { .. }))?;
+        let was_holding = self.history.holder_at(loss.at).is_some_and(|it| it.client == client);
+        let event =
+            if was_holding { "gave up its lease" } else { "noticed that it had lost the lock" };
+        Some(format!("{} {event}, and started over", self.name(client)))
     }
 
     /// Describes a finding about a read or write at a resource.
@@ -118,16 +180,7 @@ impl Facts<'_> {
                     .because(format!("{client} was denied the lock, but continued"))
                     .ranked_as(Topic::Flaw)
             }
-            FindingId::LostUpdate => match rival.map(|rival| self.name(rival)) {
-                Some(rival) if let Some(outcome) = self.several_lost_updates(operation, rival) => {
-                    Draft::new(outcome)
-                        .because(format!("{client} wrote without having read {rival}'s update"))
-                }
-                Some(rival) => Draft::new(format!("{rival}'s update was lost"))
-                    .because(format!("{client} overwrote it without having read it")),
-                None => Draft::new(format!("{client} overwrote its own update"))
-                    .because("the write was based on an older value"),
-            },
+            FindingId::LostUpdate => self.lost_update_headline(operation, rival),
             FindingId::AllWritesRejected => {
                 let reason = if operation.late {
                     format!(
@@ -172,8 +225,46 @@ impl Facts<'_> {
         }
     }
 
+    /// Describes a write that overwrote the update of `rival`, or else one of its own client.
+    fn lost_update_headline(&self, write: &Operation, rival: Option<ProcessId>) -> Draft {
+        let client = self.name(write.client);
+        let sale = self.history.oversale(self.run_info, write.resource, self.history.end);
+        let sale = sale.map(|sale| sale.clause());
+        let Some(rival) = rival.map(|rival| self.name(rival)) else {
+            return Draft::new(sale.unwrap_or(format!("{client} overwrote its own update")))
+                .because("the write was based on an older value");
+        };
+
+        let draft = match sale.or_else(|| self.several_lost_updates(write, rival)) {
+            Some(outcome) => Draft::new(outcome)
+                .because(format!("{client} wrote without having read {rival}'s update")),
+            None => Draft::new(format!("{rival}'s update was lost"))
+                .because(format!("{client} overwrote it without having read it")),
+        };
+        if self.history.grants.is_empty() && self.raft().is_none() {
+            return draft.because("nobody held the lock");
+        }
+        if self.was_retaken_after_read(write) {
+            let reason = format!("a renewal took the lock again after {client} had read");
+            return draft.because(reason).ranked_as(Topic::Flaw);
+        }
+        draft
+    }
+
+    /// Returns whether a write was sent under a grant that a renewal obtained after the last read.
+    fn was_retaken_after_read(&self, write: &Operation) -> bool {
+        let Some(grant) = self.grant(write.grant) else { return false };
+        let request = self.trace.originating_request(self.trace.get(grant.record));
+        let Some(RecordKind::Sent { label, .. }) = request.map(|it| it.kind) else { return false };
+        MessageName::has_kind(label, RequestKind::Renew)
+            && self.history.read_before(write).is_some_and(|read| read.record < grant.record)
+    }
+
     /// Sums up the lost updates of a run that has several. `write` overwrote that of `rival`.
     fn several_lost_updates(&self, write: &Operation, rival: &str) -> Option<String> {
+        if let Some(lost) = self.history.lost_additions(write.resource) {
+            return (lost.len() >= 2).then(|| format!("{} updates were lost", lost.len()));
+        }
         let findings = self.monitors.findings().iter();
         let count = findings.filter(|finding| finding.id == FindingId::LostUpdate).count();
         if count < 2 {
@@ -187,7 +278,7 @@ impl Facts<'_> {
             && last.actual < last.expected
         {
             let shortfall = numeric.format(last.expected - last.actual);
-            return Some(format!("lost updates left the balance {shortfall} short"));
+            return Some(format!("lost updates left the {} {shortfall} short", numeric.noun()));
         }
         let others = if count == 2 { "other" } else { "others" };
         Some(format!("{rival}'s update and {} {others} were lost", count - 1))
@@ -195,12 +286,7 @@ impl Facts<'_> {
 
     /// Counts the writes of other clients that were accepted between a write and its client's read.
     fn unread_update_count(&self, write: &Operation) -> usize {
-        let last_read = self.history.reads.iter().rfind(|read| {
-            read.client == write.client
-                && read.resource == write.resource
-                && Some(read.record) < write.sent_record
-        });
-        let Some(read) = last_read else { return 0 };
+        let Some(read) = self.history.read_before(write) else { return 0 };
         let is_unread = |other: &&Operation| {
             other.client != write.client
                 && other.resource == write.resource
@@ -314,9 +400,30 @@ impl Facts<'_> {
                 format!("{sender} tried again and succeeded")
             }
         } else {
-            self.short_rejection_reason(write)
+            self.reason_not_redone(write).unwrap_or_else(|| self.short_rejection_reason(write))
         };
         Draft::new(outcome).because(reason).ranked_as(Topic::Flaw)
+    }
+
+    /// Says why a rejected write never landed, although its client is set to try again.
+    fn reason_not_redone(&self, write: &Operation) -> Option<String> {
+        self.run_info.write_info(write.client, write.n).filter(|it| it.is_redone_if_rejected)?;
+        self.history.failed_writes().find(|failed| failed.record == write.record)?;
+
+        let name = self.name(write.client);
+        let notes = self.history.clients[write.client.index()].notes.iter();
+        let mut later = notes.filter(|entry| Some(entry.record) > write.sent_record);
+        later.find_map(|entry| match entry.note {
+            Note::WriteNotNeeded { first, last, cause } if (first..=last).contains(&write.n) => {
+                Some(format!("{name} tried again, and saw that {}", cause.clause()))
+            }
+            Note::RequestFailed { request, is_final: true, .. }
+                if request == self.decision(write.record)?.request =>
+            {
+                Some(format!("{name} had stopped waiting, and never learned of it"))
+            }
+            _ => None,
+        })
     }
 
     /// Like [`Self::rejection_reason`], but short enough for a headline.
@@ -362,6 +469,16 @@ impl Facts<'_> {
                 Draft::new(format!("{clients} {all} believed they held the lock"))
                     .because("no write was late")
             }
+            FindingId::NeedlessStepDown if let Some(overlap) = self.unnoticed_overlap(finding) => {
+                let duration = short_duration(overlap.range().duration());
+                let leaders: Vec<_> = overlap.clients.iter().map(|it| self.name(it)).collect();
+                Draft::new(format!("{clients} lost its lease without noticing"))
+                    .because(format!(
+                        "{} led side by side for {duration}",
+                        describe::clients(&leaders)
+                    ))
+                    .ranked_as(Topic::Flaw)
+            }
             FindingId::NeedlessStepDown => {
                 let service = describe::service(self.run_info);
                 let verb = if self.gave_up(finding) { "gave up" } else { "lost" };
@@ -373,7 +490,7 @@ impl Facts<'_> {
                     .iter()
                     .filter_map(|it| self.stop(it))
                     .any(|it| it.fate.is_failure());
-                Draft::new(if has_carried_on && !has_stopped {
+                Draft::new(if self.gave_up(finding) && has_carried_on && !has_stopped {
                     format!("{clients} wrongly thought that it had lost its lease")
                 } else {
                     format!("{clients} {verb} its lease needlessly")
@@ -425,6 +542,16 @@ impl Facts<'_> {
                 .ranked_as(Topic::Flaw),
             _ => self.unavailability(finding, &clients),
         }
+    }
+
+    /// Returns the overlap that followed the end of a lease, if its holder never learned of that end.
+    fn unnoticed_overlap(&self, step_down: &RawFinding) -> Option<&RawFinding> {
+        let client = step_down.clients.iter().next().filter(|_| !self.gave_up(step_down))?;
+        let mut notes = self.history.clients[client.index()].notes.iter();
+        let has_noticed = notes.any(|it| {
+            matches!(it.note, Note::LossDetected { .. } | Note::Checked { holds: false, .. })
+        });
+        self.overlap_of(client).filter(|overlap| !has_noticed && overlap.at >= step_down.at)
     }
 
     fn was_granted_while_paused(&self, finding: &RawFinding) -> bool {
@@ -628,7 +755,9 @@ impl Facts<'_> {
         let noun = if are_deposits { "deposit" } else { "write" };
         let count = match writes[..] {
             [only] => return format!("{}'s {noun} landed", self.name(only.client)),
-            _ if !missing.is_empty() => describe::count(writes.len()),
+            _ if !missing.is_empty() || self.history.first_skip().is_some() => {
+                describe::count(writes.len())
+            }
             [_, _] => "both".to_owned(),
             _ => format!("all {}", describe::count(writes.len())),
         };
@@ -637,18 +766,24 @@ impl Facts<'_> {
 
     /// Says who held the lock, in order. Returns `None` if nobody did.
     fn workers(&self) -> Option<String> {
-        let mut names = Vec::new();
+        let mut holders = Vec::new();
         for grant in &self.history.grants {
-            let name = self.name(grant.client);
             let knew_it = self.history.beliefs().any(|belief| belief.grant == grant.id);
-            if knew_it && !names.contains(&name) {
-                names.push(name);
+            if knew_it && !holders.contains(&grant.client) {
+                holders.push(grant.client);
             }
         }
+        let names: Vec<_> = holders.iter().map(|client| self.name(*client)).collect();
+        let last = *holders.last()?;
+        let is_working = matches!(
+            self.history.activity_at(last, self.history.end).status,
+            ClientStatus::Step(_)
+        );
+        let action = if self.stop(last).is_none() { "did the work" } else { "held the lock" };
         Some(match names[..] {
-            [] => return None,
-            [only] => format!("{only} did the work"),
-            _ => format!("{} did the work in turn", describe::clients(&names)),
+            [only] if is_working => format!("{only} was still working when the run ended"),
+            [only] => format!("{only} {action}"),
+            _ => format!("{} {action} in turn", describe::clients(&names)),
         })
     }
 

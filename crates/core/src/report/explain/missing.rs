@@ -54,7 +54,10 @@ impl<'a> Facts<'a> {
             let attempts = self.write_attempts(client);
             missing.extend(self.undelivered_writes(client, &attempts));
 
-            let unsent = self.unsent_writes(program, &attempts);
+            let mut unsent = self.unsent_writes(program, &attempts);
+            if !self.run_info.tested_resources.is_empty() {
+                unsent.retain(|n| self.history.skip_cause(client, *n).is_none());
+            }
             if !unsent.is_empty()
                 && let Some(stop) = self.stop(client)
             {

@@ -47,7 +47,13 @@ impl Facts<'_> {
         let hindrance =
             self.main_hindrance().filter(|_| self.monitors.verdict() == Verdict::Degraded);
         let subject = self.select_subject(hindrance, missing);
-        let mut draft = self.draft_headline(subject, missing);
+        let is_uneventful = matches!(
+            subject,
+            Subject::Nothing | Subject::Finding(RawFinding { id: FindingId::Overlap, .. })
+        );
+        let decision = is_uneventful.then(|| self.decision_headline(missing)).flatten();
+        let tells_decision = decision.is_some();
+        let mut draft = decision.unwrap_or_else(|| self.draft_headline(subject, missing));
 
         // If a write takes the place of the hindrance, the second sentence gives the hindrance.
         let is_hindrance =
@@ -89,7 +95,7 @@ impl Facts<'_> {
         let lead = match subject {
             _ if is_wait_the_reason => Lead::WriteAndWait,
             Subject::Missing(writes) if wait.is_none() => Lead::Missing(writes.client),
-            _ if self.caveat().is_some() => Lead::Other,
+            _ if tells_decision || self.caveat().is_some() => Lead::Other,
             Subject::Finding(raw) if raw.id == FindingId::Overlap => Lead::Nothing,
             // For a Raft group, the reason that a read was not stale says more than any fault.
             Subject::Nothing if self.raft().is_none() => Lead::Nothing,
@@ -163,6 +169,8 @@ impl Facts<'_> {
         notes.extend(wait.map(|wait| formatter.clause(wait)));
         if self.monitors.verdict() != Verdict::Violated {
             notes.extend(self.caveat().map(|finding| formatter.clause(finding)));
+        } else {
+            notes.extend(self.first_finding(&[FindingId::HalfDone]).map(|it| formatter.clause(it)));
         }
         notes
     }
@@ -189,12 +197,13 @@ const fn plural(id: FindingId) -> &'static str {
         FindingId::StaleWriteRejected => "stale writes were rejected",
         FindingId::LateWriteAccepted => "late writes were accepted",
         FindingId::WrittenWithoutLock => "writes were made without the lock",
-        FindingId::LostUpdate => "updates were lost",
+        FindingId::LostUpdate => "writes overwrote an update",
         FindingId::DuplicateEffect => "writes repeated an effect",
         FindingId::StaleRead => "reads were stale",
         FindingId::KeyCollision => "writes were mistaken for duplicates",
         FindingId::ValidWriteRejected => "rightful writes were rejected",
         FindingId::NeedlessStepDown => "leases ended needlessly",
+        FindingId::HalfDone => "clients left a job half done",
         FindingId::WorkStopped => "such stops occurred",
         _ => "such waits occurred",
     }
@@ -247,6 +256,7 @@ impl<'a> Facts<'a> {
 
         self.main_harm()
             .map(Subject::Finding)
+            .or_else(|| finding(&[FindingId::HalfDone]))
             .or_else(|| finding(&[FindingId::KeyCollision, FindingId::ValidWriteRejected]))
             .or_else(|| finding(&[FindingId::AllWritesRejected]))
             .or_else(|| failed_write().filter(|_| is_first_redone))
@@ -278,7 +288,11 @@ impl<'a> Facts<'a> {
         let is_victim = |harm: &RawFinding| {
             self.grant(harm.grant).is_some_and(|grant| grant.foreign_release(self.trace).is_some())
         };
-        let first = harms().min_by_key(|harm| (harm.id, !is_victim(harm)))?;
+        // An overwritten addition may come back, so a write that erased one for good comes first.
+        let lost = self.run_info.resources().filter_map(|it| self.history.lost_additions(it));
+        let erasers: Vec<_> = lost.flatten().map(|addition| Some(addition.erased_by)).collect();
+        let lasts = |harm: &RawFinding| erasers.contains(&harm.evidence.offending);
+        let first = harms().min_by_key(|harm| (!lasts(harm), harm.id, !is_victim(harm)))?;
         let operation = first.evidence.offending;
 
         // One write can cause several findings. Prefer its consequence, such as a lost update, to

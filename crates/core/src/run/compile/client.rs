@@ -7,8 +7,8 @@
 use std::collections::BTreeMap;
 
 use crate::model::client::{
-    Behavior, ClientSettings, Else, Op, OpKind, PinnedPause, Surroundings, TokenChoice, WriteElse,
-    WriteOp,
+    Behavior, ClientSettings, Condition, Else, Op, OpKind, PinnedPause, Surroundings, TokenChoice,
+    WriteElse, WriteOp,
 };
 use crate::model::service::Owner;
 use crate::run::compile::until::total_duration;
@@ -20,7 +20,7 @@ use crate::scenario::{
 };
 use crate::sim::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
 use crate::sim::kernel::{PauseSetup, Thread};
-use crate::sim::protocol::{AfterRestart, LeaseSettings};
+use crate::sim::protocol::{AfterRestart, LeaseSettings, OnLoss};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::Instant;
 use crate::trace::{
@@ -93,6 +93,7 @@ impl<'a> Compiler<'a> {
             let kind = self.compile_op(op, &program);
             program.push(Op { kind, n: op.n, source: op.source });
         }
+        mark_last_writes(&mut program, flat);
         self.record_additions(process, &program);
         self.run_info.steps.push(flat.iter().map(step_info).collect());
         program
@@ -130,7 +131,15 @@ impl<'a> Compiler<'a> {
             if let (OpKind::Write(write), FlatKind::Step(step)) = (&op.kind, flat_op.kind) {
                 let round = rounds.entry(step).or_default();
                 let resource = self.run_info.resource(write.store);
-                writes.push(WriteInfo { n: op.n, resource, round: *round });
+                writes.push(WriteInfo {
+                    n: op.n,
+                    resource,
+                    round: *round,
+                    job: flat_op.round,
+                    key: write.key,
+                    is_redone_if_rejected: write.on_failure == WriteElse::Again
+                        || lease.loss.on_loss == OnLoss::Restart,
+                });
                 *round += 1;
             }
         }
@@ -342,6 +351,13 @@ impl<'a> Compiler<'a> {
             intern(values, &text)
         };
 
+        if write.condition.is_some() && !self.run_info.tested_resources.contains(&store) {
+            self.run_info.tested_resources.push(store);
+        }
+        // A read only decides whether such an effect happens, so it cannot lose an update.
+        let depends_on_read = write.condition != Some(Condition::NotDone)
+            && write.depends_on_read.unwrap_or(write.add.is_some());
+
         WriteOp {
             to: recipient,
             store,
@@ -349,9 +365,24 @@ impl<'a> Compiler<'a> {
             add: write.add,
             key,
             token: write.token.unwrap_or(TokenChoice::Own),
-            depends_on_read: write.depends_on_read.unwrap_or(write.add.is_some()),
+            depends_on_read,
+            condition: write.condition,
+            // `mark_last_writes` fills this in.
+            last_in_round: 0,
             on_failure: write.on_failure.unwrap_or(WriteElse::Continue),
             retry_from: retry_from as u16,
+        }
+    }
+}
+
+/// Tells each write which write is the last of its round. `program` is compiled from `flat`.
+fn mark_last_writes(program: &mut [Op], flat: &[FlatOp<'_>]) {
+    let is_write = |index: &usize| matches!(program[*index].kind, OpKind::Write(_));
+    let write_indexes: Vec<_> = (0..program.len()).filter(is_write).collect();
+    for (op, flat_op) in program.iter_mut().zip(flat) {
+        if let OpKind::Write(write) = &mut op.kind {
+            let end = flat_op.round.map_or(flat.len(), |round| round.end);
+            write.last_in_round = write_indexes.partition_point(|index| *index < end) as u16;
         }
     }
 }

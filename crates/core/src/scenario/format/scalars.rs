@@ -7,7 +7,7 @@ use serde_json::Value;
 
 use crate::check::{FindingId, Verdict};
 use crate::codec::{Parse, describe_value, one_of};
-use crate::model::client::{Else, TokenChoice, WriteElse};
+use crate::model::client::{Condition, Else, TokenChoice, WriteElse};
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::System;
 use crate::report::Answer;
@@ -49,7 +49,7 @@ macro_rules! impl_keywords {
 impl_keywords! {
     Answer, Check, CheckMethod, Else, FenceOn, FindingId, Outcome, PatchOp, PauseCause, PictureTheme,
     ReadMode, Reason, ResourceKind, SafetyRule, ServedBy, System, Thread, TokenChoice, Verdict,
-    ViewMode, WriteElse
+    ViewMode, WriteElse, Condition
 }
 
 impl_string!(Duration, duration, |duration| duration);

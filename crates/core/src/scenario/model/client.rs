@@ -5,7 +5,7 @@ use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use crate::codec::is_default;
-use crate::model::client::{Else, TokenChoice, WriteElse};
+use crate::model::client::{Condition, Else, TokenChoice, WriteElse};
 use crate::scenario::format::{EmptyObject, Integer, RunsOrStops, Shorthand};
 use crate::scenario::model::{Amount, duration_from_keys};
 use crate::scenario::validate::MAX_STEPS;
@@ -147,6 +147,10 @@ pub struct Write {
     /// The amount to add to the number last read. The resource must have `initial`.
     #[serde(default, with = "Amount", skip_serializing_if = "Option::is_none")]
     pub add: Option<i64>,
+    /// What the client must have read in order to send the write. An earlier step must read the
+    /// same resource.
+    #[serde(rename = "if", skip_serializing_if = "Option::is_none")]
+    pub condition: Option<Condition>,
     /// The resource (default: the group's register, or else the first resource).
     #[serde(skip_serializing_if = "Option::is_none")]
     pub to: Option<ProcessName>,

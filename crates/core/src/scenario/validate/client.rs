@@ -5,7 +5,10 @@ use crate::scenario::defaults::{lease_settings, throttle_slices};
 use crate::scenario::error::Path;
 use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
 use crate::scenario::validate::Validator;
-use crate::scenario::{Action, Client, Pause, PauseStart, Scenario, ServedBy, Step, Write, quoted};
+use crate::scenario::{
+    Action, Client, Condition, Pause, PauseStart, ResourceKind, Scenario, ServedBy, Step, Write,
+    quoted,
+};
 use crate::sim::protocol::LeaseOverrides;
 
 impl Validator<'_> {
@@ -17,7 +20,7 @@ impl Validator<'_> {
         for setting in LeaseOverrides::SETTINGS {
             self.check_setting(&path.key("lease"), setting, client.lease.get(setting.key));
         }
-        self.check_steps(&path.key("steps"), &client.steps);
+        self.check_steps(&path.key("steps"), &client.steps, &mut Vec::new());
 
         let program = flatten(client);
         // A client has a fixed number of slots for the start times of nested repeats.
@@ -62,15 +65,16 @@ impl Validator<'_> {
         }
     }
 
-    fn check_steps(&mut self, path: &Path<'_>, steps: &[Step]) {
+    /// `read_so_far` collects the indexes of the resources that the program has read.
+    fn check_steps(&mut self, path: &Path<'_>, steps: &[Step], read_so_far: &mut Vec<usize>) {
         for (i, step) in steps.iter().enumerate() {
             let path = path.item(i);
             self.check_non_empty(&path.key("label"), step.label.as_deref());
-            self.check_action(&path.key(step.action.keyword()), &step.action);
+            self.check_action(&path.key(step.action.keyword()), &step.action, read_so_far);
         }
     }
 
-    fn check_action(&mut self, path: &Path<'_>, action: &Action) {
+    fn check_action(&mut self, path: &Path<'_>, action: &Action, read_so_far: &mut Vec<usize>) {
         if action.needs_lock_service() {
             self.require_lock_service(path);
         }
@@ -90,8 +94,12 @@ impl Validator<'_> {
                     self.require_lock_service(&path.key("served_by"));
                 }
                 self.check_resource_name(path, "from", from.as_deref());
+                read_so_far.extend(self.scenario.resource_read_by(from.as_ref()));
             }
-            Action::Write(write) => self.check_write(path, write),
+            Action::Write(write) => {
+                self.check_write(path, write);
+                self.check_condition(&path.key("if"), write, read_so_far);
+            }
             Action::FenceOut { client, from } => {
                 if self.names.client(client).is_none() {
                     let known: Vec<&str> = self.names.clients().collect();
@@ -108,7 +116,7 @@ impl Validator<'_> {
                     let message = "must have at least one step (found none)";
                     self.errors.add(path.key("steps"), message);
                 }
-                self.check_steps(&path.key("steps"), steps);
+                self.check_steps(&path.key("steps"), steps, read_so_far);
             }
             Action::TryAcquire { .. } | Action::Check(_) | Action::Release | Action::Exit => {}
         }
@@ -124,6 +132,22 @@ impl Validator<'_> {
         }
         self.check_resource_name(path, "to", write.to.as_deref());
         self.check_addition(path, write);
+    }
+
+    fn check_condition(&mut self, path: &Path<'_>, write: &Write, read_so_far: &[usize]) {
+        let Some(condition) = write.condition else { return };
+        let scenario = self.scenario;
+        let target = scenario.resource_written_by(write);
+        let has_effects = |index| scenario.resource_kind(index) == ResourceKind::Effects;
+
+        if condition == Condition::EnoughLeft && write.add.is_none() {
+            self.errors.add(path, "\"enough-left\" requires \"add\", such as -1 to take one");
+        } else if condition == Condition::NotDone && !target.is_some_and(has_effects) {
+            self.errors.add(path, "\"not-done\" requires a resource whose \"kind\" is \"effects\"");
+        } else if let Some(unread) = target.filter(|index| !read_so_far.contains(index)) {
+            let name = quoted(&scenario.resources[unread].name);
+            self.errors.add(path, format!("requires an earlier step that reads {name}"));
+        }
     }
 
     /// Checks that the named resource exists, or that there is a default one.

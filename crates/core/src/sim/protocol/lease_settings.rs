@@ -536,7 +536,7 @@ keyword_enums! {
 
 impl Retry {
     /// Returns the timeout of a request. Only the lock library's own requests can lack one.
-    pub(crate) fn timeout_for(&self, kind: RequestKind) -> Option<Duration> {
+    pub fn timeout_for(&self, kind: RequestKind) -> Option<Duration> {
         match kind {
             RequestKind::Acquire | RequestKind::Renew | RequestKind::Release => {
                 self.request_timeout

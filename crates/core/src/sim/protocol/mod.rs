@@ -15,7 +15,9 @@ pub use lease_settings::{
     Renewal, RenewalMode, RenewedBy, RenewsUntil, Retry, TakeoverTtl, Transport, Ttl,
     UnknownAcquire, WaitsFor,
 };
-pub use note::{BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note, RequestError};
+pub use note::{
+    BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note, RequestError, SkipCause,
+};
 pub use payload::{
     DenialReason, ErrorNames, LockRecord, Membership, MessageName, Outcome, Payload, Reason,
     RecordWrite, RequestKind, Serial, SessionNames, WriteRequest,

@@ -195,6 +195,46 @@ pub enum Note {
         /// The cause.
         by: GrantEnd,
     },
+    /// A client did not send a write, because a condition was false. That counts as finished work.
+    WriteNotNeeded {
+        /// The number of the write in the program.
+        first: u16,
+        /// The number of the last write that the client skips along with it.
+        last: u16,
+        /// What the client had read.
+        cause: SkipCause,
+    },
+}
+
+/// The reason that the condition of a write is false.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub enum SkipCause {
+    /// The stock is sold out.
+    NoneLeft,
+    /// The number would go below zero.
+    NotEnough,
+    /// The effect has happened.
+    AlreadyDone,
+}
+
+impl SkipCause {
+    /// Returns the clause that follows "B saw that".
+    pub const fn clause(self) -> &'static str {
+        match self {
+            Self::NoneLeft => "none were left",
+            Self::NotEnough => "not enough was left",
+            Self::AlreadyDone => "the work was already done",
+        }
+    }
+
+    /// Returns two words for a drawing or a line of code.
+    pub const fn label(self) -> &'static str {
+        match self {
+            Self::NoneLeft => "none left",
+            Self::NotEnough => "not enough",
+            Self::AlreadyDone => "already done",
+        }
+    }
 }
 
 /// A resource's decision about one read or write.

@@ -324,6 +324,9 @@ impl EventFormatter<'_> {
             }
             Note::Exited { reason } => format!("{subject} exits: {}", exit_cause(*reason)),
             Note::ProgramRestarted => format!("{subject} restarts its program"),
+            Note::WriteNotNeeded { cause, .. } => {
+                format!("{subject} skips its write because {}", cause.clause())
+            }
             Note::WriteSkipped => format!("{subject} skips its write because its read failed"),
             Note::FenceForgotten => format!("{subject} restarts and forgets its fence"),
             Note::Decided(decision) => self.describe_decision(subject, decision),

@@ -2,11 +2,12 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use crate::model::resource::Numeric;
 use crate::sim::id::{ProcessId, RecordId};
-use crate::sim::protocol::Outcome;
+use crate::sim::protocol::{Note, Outcome, SkipCause};
 use crate::sim::time::Instant;
-use crate::trace::WriteStep;
 use crate::trace::history::{History, Operation, last_at};
+use crate::trace::{RunInfo, WriteStep};
 
 /// The value of a numeric register between two accepted writes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -41,7 +42,109 @@ pub struct Addition {
     pub amount: i64,
 }
 
+/// Sales or withdrawals that add up to more than there was.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Oversale<'a> {
+    /// The unit of both amounts.
+    pub numeric: &'a Numeric,
+    /// The total that accepted writes took.
+    pub sold: i64,
+    /// The initial number, plus all that accepted writes added.
+    pub stock: i64,
+}
+
+impl Oversale<'_> {
+    /// Returns "2 seats were sold, but there was only 1".
+    pub(crate) fn clause(&self) -> String {
+        let verb = match self.sold {
+            _ if self.numeric.is_money() => "was withdrawn",
+            1 => "was sold",
+            _ => "were sold",
+        };
+        format!("{} {verb}, {}", self.numeric.format(self.sold), self.objection())
+    }
+
+    /// Returns "but there was only 1".
+    pub fn objection(&self) -> String {
+        match self.stock {
+            stock if self.numeric.is_money() => {
+                format!("but there was only {}", self.numeric.format(stock))
+            }
+            0 => "but there were none".to_owned(),
+            1 => "but there was only 1".to_owned(),
+            stock => format!("but there were only {stock}"),
+        }
+    }
+}
+
+/// An accepted addition that a register's final number does not include.
+pub(crate) struct LostAddition {
+    pub(crate) amount: i64,
+    /// The write that erased it for good.
+    pub(crate) erased_by: RecordId,
+}
+
 impl History {
+    /// Returns the sales up to `at`, if they exceed the stock and no write has set the number.
+    pub fn oversale<'a>(
+        &self,
+        info: &'a RunInfo,
+        resource: ProcessId,
+        at: Instant,
+    ) -> Option<Oversale<'a>> {
+        let numeric =
+            info.numeric(resource).filter(|it| it.initial >= 0 && info.is_stock(resource))?;
+        let mut sale = Oversale { numeric, sold: 0, stock: numeric.initial };
+        for write in
+            self.accepted_writes(resource).filter(|it| it.decided_at <= at && !it.is_redundant)
+        {
+            match write.addition?.amount {
+                amount @ ..0 => sale.sold -= amount,
+                amount => sale.stock += amount,
+            }
+        }
+        (sale.sold > sale.stock).then_some(sale)
+    }
+
+    /// Returns the additions that are missing in the end. One that is overwritten comes back if a
+    /// later write builds on it. Returns `None` unless every write is a new addition.
+    pub(crate) fn lost_additions(&self, resource: ProcessId) -> Option<Vec<LostAddition>> {
+        let writes: Vec<_> = self.accepted_writes(resource).collect();
+        // For each version, the last version that builds on it. `writes[v]` replaces version `v`.
+        let mut last_heir: Vec<_> = (0..=writes.len()).collect();
+        let mut lost = Vec::new();
+        for (index, write) in writes.iter().enumerate().rev() {
+            let Addition { base, amount } = write.addition.filter(|_| !write.is_redundant)?;
+            let heir = last_heir[index + 1];
+            last_heir[base as usize] = heir.max(last_heir[base as usize]);
+            lost.extend(writes.get(heir).map(|it| LostAddition { amount, erased_by: it.record }));
+        }
+        Some(lost)
+    }
+
+    /// Returns why a client decided not to send its `n`th write, if it did since it last started over.
+    pub(crate) fn skip_cause(&self, client: ProcessId, n: u16) -> Option<SkipCause> {
+        let notes = self.clients[client.index()].notes.iter().rev();
+        notes.take_while(|it| it.note != Note::ProgramRestarted).find_map(|entry| {
+            match entry.note {
+                Note::WriteNotNeeded { first, last, cause } if (first..=last).contains(&n) => {
+                    Some(cause)
+                }
+                _ => None,
+            }
+        })
+    }
+
+    /// Returns the first client that skipped a write because of its condition, and the reason.
+    pub(crate) fn first_skip(&self) -> Option<(ProcessId, SkipCause)> {
+        self.clients.iter().zip(0..).find_map(|(client, index)| {
+            client.notes.iter().find_map(|entry| match entry.note {
+                Note::WriteNotNeeded { cause, .. } => Some((ProcessId(index), cause)),
+                _ => None,
+            })
+        })
+    }
+
     /// Returns a resource's contents: all accepted values, or only the last for a register. A
     /// number is formatted with its unit.
     pub fn data_at(&self, resource: ProcessId, at: Instant) -> Vec<String> {
@@ -119,6 +222,15 @@ impl History {
         let mut writes = self.writes.iter().filter(|write| write.resource == resource);
         let effect = writes.find(|write| write.value == name).map_or(name, |write| &write.effect);
         self.accepted_writes(resource).filter(|write| write.effect == effect).count() as u64
+    }
+
+    /// Returns the writer's last read of the same resource before it sent `write`.
+    pub(crate) fn read_before(&self, write: &Operation) -> Option<&Operation> {
+        self.reads.iter().rfind(|read| {
+            read.client == write.client
+                && read.resource == write.resource
+                && Some(read.record) < write.sent_record
+        })
     }
 
     /// Returns whether a later attempt of the same step as `write` was accepted.

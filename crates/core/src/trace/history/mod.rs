@@ -14,7 +14,7 @@ mod tests;
 mod types;
 
 pub use activity::{Activity, ClientStatus};
-pub use data::{Addition, Balance, Tally};
+pub use data::{Addition, Balance, Oversale, Tally};
 pub use group::{
     CommittedWrite, GroupHistory, LeaderTransfer, LeaseCheck, LeaseSpan, Promise,
     RegisterOperation, RoleSpan,

@@ -400,7 +400,7 @@ pub struct ClientNote {
     /// The note.
     pub note: Note,
     /// The corresponding record.
-    pub(crate) record: RecordId,
+    pub record: RecordId,
 }
 
 /// A message and its delivery or loss.

@@ -601,6 +601,7 @@ impl Event {
             Note::Exited { .. } if has_just_written() => vec!["then quits", QUITS],
             Note::Exited { .. } => vec![QUITS],
             Note::ProgramRestarted => vec!["starts over"],
+            Note::WriteNotNeeded { cause, .. } => vec![cause.label()],
             _ => return None,
         };
         Some(Self { at, is_deadline, texts })

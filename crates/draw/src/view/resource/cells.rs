@@ -67,7 +67,12 @@ fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
             is_wrong = balance.actual != balance.expected;
             if is_wrong {
                 let expected = numeric.format(balance.expected);
-                notes = texts!["should be {expected}", "not {expected}"];
+                // Nobody can have "-1 seats".
+                notes = if balance.expected < 0 && balance.actual >= 0 && !numeric.is_money() {
+                    texts!["oversold"]
+                } else {
+                    texts!["should be {expected}", "not {expected}"]
+                };
             }
         }
         let shows_version =

@@ -37,12 +37,18 @@ pub(crate) struct Background {
 }
 
 impl Background {
-    pub(super) fn new(lease: &LeaseSettings, service: Surroundings) -> Self {
+    pub(super) fn new(
+        lease: &LeaseSettings,
+        service: Surroundings,
+        restarts_at_check: bool,
+    ) -> Self {
         let LeaseSettings { ttl: _, renew_every, retry, deadline: _, loss, ownership, renewal } =
             lease;
 
         // If so, a client that acts on a loss has really lost its grant.
-        let knows_of_loss = !guesses_loss(lease) && service.reports_only_real_losses;
+        // A check can also fail because of the client's clock, or because it times out.
+        let knows_of_loss =
+            !guesses_loss(lease) && !restarts_at_check && service.reports_only_real_losses;
 
         let loss = LossHandling::new(loss);
         let retries = Retries::new(retry, ownership);

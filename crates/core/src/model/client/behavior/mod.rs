@@ -9,7 +9,7 @@ mod background;
 
 pub(crate) use background::Background;
 
-use crate::model::client::{Op, OpKind};
+use crate::model::client::{Else, Op, OpKind};
 use crate::sim::protocol::{
     AfterRestart, AutoRelease, ClockKind, CountedFrom, DoubtCountedFrom, InFlight, LeaseOverrides,
     LeaseSettings, LocalCheck, LossDetection, OnDoubt, OnLoss, UnknownAcquire,
@@ -57,6 +57,8 @@ pub struct Behavior {
     pub notices_deadline: bool,
     /// Whether the client stops or starts over when it detects a loss, and can detect one.
     pub stops_on_loss: bool,
+    /// Whether a lost lease or a failed check can start the program over.
+    pub restarts: bool,
     /// Whether the client also abandons the step in progress at that moment.
     pub cancels_work: bool,
     /// Whether the client stops working before its lease expires, by a clock that cannot jump. A
@@ -97,6 +99,9 @@ impl Behavior {
             lease.has_deadline_timer() && lease.has_deadline() && !lease.gives_up_before_deadline();
 
         let stops_on_loss = lease.detects_loss() && loss.on_loss != OnLoss::Ignore;
+        let restarts_at_check = (0..program.len()).any(|step| lease.restarts_at(program, step));
+        let restarts = restarts_at_check
+            || (acquire_count > 0 && stops_on_loss && loss.on_loss == OnLoss::Restart);
         let delay = if loss.on_loss == OnLoss::Stop { loss.stop_delay } else { Duration::ZERO };
         let stops_before_expiry = stops_on_loss
             && lease.has_deadline_timer()
@@ -133,17 +138,31 @@ impl Behavior {
             consults_deadline,
             notices_deadline,
             stops_on_loss,
+            restarts,
             cancels_work: stops_on_loss && loss.in_flight == InFlight::Cancel,
             stops_before_expiry,
             last_write,
             campaign: last_acquire.filter(|_| is_leader),
-            background: Background::new(lease, service),
+            background: Background::new(lease, service, restarts_at_check),
         }
     }
 }
 
 // Each level of `loss_detection` includes the ones below it: never, reply, deadline, event.
 impl LeaseSettings {
+    /// Returns whether `program[step]` is a check that starts the program over if it fails. Before
+    /// the first lock request, it would only fail again, forever.
+    pub fn restarts_at(&self, program: &[Op], step: usize) -> bool {
+        let (OpKind::CheckLocal { on_failure } | OpKind::CheckService { on_failure }) =
+            program[step].kind
+        else {
+            return false;
+        };
+        on_failure == Else::Exit
+            && self.loss.on_loss == OnLoss::Restart
+            && program[..step].iter().any(|op| op.kind.is_acquire())
+    }
+
     /// Returns whether a denial or a rejection can tell the client that it has lost its lease.
     #[doc(hidden)]
     pub fn heeds_responses(&self) -> bool {

@@ -472,6 +472,9 @@ impl Facts<'_> {
     /// Describes what the holder was doing when its lease ended unnoticed.
     fn describe_step_at(&self, grant: &Grant, ended_at: Instant) -> String {
         let name = self.name(grant.client);
+        if self.history.outages_of(grant.client).any(|outage| outage.range.contains(ended_at)) {
+            return format!("; {name} was down");
+        }
         let client = grant.client.index();
         let mut steps = self.history.clients[client].steps.iter();
         let Some(current) = steps.rfind(|step| (grant.at..=ended_at).contains(&step.at)) else {

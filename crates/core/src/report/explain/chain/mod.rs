@@ -56,7 +56,7 @@ pub(super) fn explain(
 ) -> Vec<ChainLink> {
     let mut chain = Chain { facts, candidates: Vec::new() };
     let finding = match subject {
-        Subject::Finding(finding) => Some(finding),
+        Subject::Finding(finding) => Some(finding).filter(|it| it.id != FindingId::HalfDone),
         // Nothing happened to these at a resource, so the story is that of the lock.
         Subject::Missing(writes) => wait.or_else(|| facts.overlap_of(writes.client)),
         Subject::StepDown(..) | Subject::SkippedRuns => wait,
@@ -64,6 +64,12 @@ pub(super) fn explain(
     };
     // The read or write at a resource that the subject is about, if any.
     let operation = match subject {
+        Subject::Finding(RawFinding {
+            id: FindingId::HalfDone, request: Some(missing), ..
+        }) => facts
+            .history
+            .failed_writes()
+            .find(|it| it.client == missing.client && it.n == missing.n),
         Subject::Finding(finding) => facts.operation(finding.evidence.offending),
         Subject::Write(write) => Some(write),
         _ => None,
