@@ -55,13 +55,9 @@ impl RuleLine {
         Self { head: head.to_owned(), setting: Some(setting), tail: tail.to_owned(), note }
     }
 
-    /// Returns whether the line is only there to be edited.
+    /// Returns whether the line is commented out, and only there to be edited.
     pub(crate) fn is_off(&self) -> bool {
-        self.note.events.is_empty()
-            && matches!(
-                self.setting,
-                Some(RuleSetting::Renewal(None) | RuleSetting::Margin(Duration::ZERO))
-            )
+        self.head.starts_with('#')
     }
 
     /// Returns the whole line.
@@ -137,20 +133,25 @@ impl Rules<'_> {
     }
 
     fn renewal(&self) -> RuleLine {
-        let mut events = self.events(|entry| match entry.note {
-            Note::RenewalConfirmed { .. } => Some("renewed"),
-            Note::RequestFailed { request, .. } if request.kind == RequestKind::Renew => {
-                Some("no response")
+        let records = self.run.trace.records.iter().take_while(|record| record.at <= self.now);
+        let results = records.filter_map(|record| {
+            let RecordKind::Note { note, .. } = record.kind else { return None };
+            match note {
+                // The lock service notes this. Some libraries never tell the program.
+                Note::Denied { client, request: RequestKind::Renew, .. }
+                    if client == self.client =>
+                {
+                    Some("denied")
+                }
+                _ if record.process != self.client => None,
+                Note::RenewalConfirmed { .. } => Some("renewed"),
+                Note::RequestFailed { request, .. } if request.kind == RequestKind::Renew => {
+                    Some("no response")
+                }
+                _ => None,
             }
-            _ => None,
         });
-        // Some libraries never tell the program of a denial.
-        let mut denials = self.run.report.history.denials.iter();
-        if denials.any(|it| {
-            it.client == self.client && it.request == RequestKind::Renew && it.at <= self.now
-        }) {
-            events.push("denied".to_owned());
-        }
+        let events = results.map(str::to_owned).collect();
         let interval = self.settings.lease.renew_every;
         let head = if interval.is_some() { "every " } else { "# every " };
         RuleLine::around(head, RuleSetting::Renewal(interval), ": renew()", events)
@@ -175,8 +176,10 @@ impl Rules<'_> {
             None => " + forever".to_owned(),
         };
         let limit = lease.deadline.renew_deadline.map(short_duration);
-        tail.extend(limit.map(|limit| format!(", or {limit} without a renewal")));
-        RuleLine::around("deadline = expiry - ", RuleSetting::Margin(margin), &tail, events)
+        tail.extend(limit.map(|limit| format!(", or {limit} of failed renewals")));
+        let is_used = behavior.consults_deadline && lease.ttl.duration().is_some();
+        let head = if is_used { "deadline = expiry - " } else { "# deadline = expiry - " };
+        RuleLine::around(head, RuleSetting::Margin(margin), &tail, events)
     }
 
     fn reaction(&self) -> RuleLine {
@@ -206,7 +209,8 @@ impl Rules<'_> {
 
     /// Returns whether the program reaches its end after `entry` without starting over.
     fn finishes_after(&self, entry: &ClientNote) -> bool {
-        let mut later = self.notes.iter().filter(|it| it.record > entry.record).map(|it| it.note);
+        let next = self.notes.partition_point(|it| it.record <= entry.record);
+        let mut later = self.notes[next..].iter().map(|it| it.note);
         later.find(|note| matches!(note, Note::ProgramRestarted | Note::ProgramEnded))
             == Some(Note::ProgramEnded)
     }
@@ -278,8 +282,8 @@ impl Rules<'_> {
     /// Returns whether a response to the renewal loop led to `entry`, while no step was waiting for
     /// the lock.
     fn answers_renewal(&self, entry: &ClientNote) -> bool {
-        let mut steps = self.run.report.history.clients[self.client.index()].steps.iter();
-        let current = steps.rfind(|start| start.record < entry.record);
+        let steps = &self.run.report.history.clients[self.client.index()].steps;
+        let current = steps[..steps.partition_point(|start| start.record < entry.record)].last();
         if current.is_some_and(|it| self.settings.program[it.step.index()].kind.is_acquire()) {
             return false;
         }

@@ -5,7 +5,10 @@ use crate::ui::navigation::places;
 use crate::ui::playground::compare_menu;
 use crate::ui::shell::open_selected_file;
 use crate::ui::widgets::{Icon, click, icon, icon_button, view_controls};
+use crate::web;
 use leaseline_draw::Shared;
+use wasm_bindgen::JsCast as _;
+use web_sys::HtmlElement;
 use yew::prelude::*;
 
 /// Properties of [`header`].
@@ -73,7 +76,13 @@ impl HeaderProps {
 fn document_items(props: &HeaderProps) -> Html {
     let HeaderProps { app, phone, dispatch, .. } = props;
     let dispatch = dispatch.clone();
-    let onchange = Callback::from(move |event: Event| open_selected_file(&event, &dispatch));
+    let onchange = Callback::from(move |event: Event| {
+        open_selected_file(&event, &dispatch);
+        // Unlike a button, a file input cannot close the menu by itself.
+        if let Some(menu) = web::find_by_id("more-menu") {
+            web::ok_or_log("close the menu", menu.unchecked_into::<HtmlElement>().hide_popover());
+        }
+    });
     let new_exercise = open_dialog(app, Card::NewExercise);
     html! {
         <>

@@ -140,11 +140,16 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
     // A run that went badly was not lucky.
     let run = context.settled.shown().run();
     let is_degraded = run.report.verdict == Verdict::Degraded;
+    // The rating stands, but green would seem to approve of a half-done job.
+    let is_half_done = displayed == Some(Answer::Protected)
+        && app.shown().run().report.has_finding(FindingId::HalfDone);
     let title = match displayed {
+        _ if is_half_done => Some("Half done"),
         Some(Answer::Lucky) if is_degraded => Some(Rating::Lucky.title()),
         answer => answer.map(Answer::title),
     };
     let qualifier = match displayed {
+        _ if is_half_done => ": Protected only per resource",
         None if has_no_data => "No reads or writes to protect",
         Some(Answer::Protected) if run.plan.run_info.has_job_across_resources() => {
             ", each resource separately"
@@ -163,13 +168,16 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
 
     let keyword = answer.map_or("", Answer::keyword);
     let is_outdated = app.document.is_previewing();
-    // The rating stands, but green would seem to approve of a half-done job.
-    let is_half_done = app.shown().run().report.has_finding(FindingId::HalfDone);
-    let look = displayed.filter(|answer| *answer != Answer::Protected || !is_half_done);
-    let class =
-        classes!("answer-chip", look.map(Answer::keyword), is_outdated.then_some("is-outdated"));
+    let class = classes!(
+        "answer-chip",
+        displayed.filter(|_| !is_half_done).map(Answer::keyword),
+        is_outdated.then_some("is-outdated")
+    );
     let content = html! {
-        <>{ answer_icon(look, 16) }<span><b>{ title }</b>{ qualifier }</span></>
+        <>
+            if !is_half_done { { answer_icon(displayed, 16) } }
+            <span><b>{ title }</b>{ qualifier }</span>
+        </>
     };
     let attack_props = design.map(|design| AttackProps {
         scenario: app.document.version().scenario.clone().into(),

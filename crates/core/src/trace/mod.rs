@@ -111,7 +111,10 @@ pub(crate) struct WriteInfo {
     pub(crate) round: u16,
     /// The round whose writes form one job with this one, or `None` outside of any repeat.
     pub(crate) job: Option<Round>,
+    pub(crate) value: ValueId,
     pub(crate) key: Option<KeyId>,
+    /// Whether the write is sent only if enough is left.
+    pub(crate) is_sale: bool,
     /// Whether the client is set to try again if the write is rejected.
     pub(crate) is_redone_if_rejected: bool,
 }

@@ -14,6 +14,7 @@ use leaseline::model::resource::ResourceKind;
 use leaseline::model::service::{System, SystemSetting};
 use leaseline::scenario::Check;
 use leaseline::scenario::FenceOn;
+use leaseline::scenario::step_count;
 use leaseline::sim::protocol::{LeaseOverrides, Outcome, ReadMode, SafetyRule};
 use leaseline::sim::setting::{Keyword, Setting, SettingKind};
 use leaseline::{Document, Scenario};
@@ -72,11 +73,14 @@ pub(super) fn design(rng: &mut Rng, system: Option<System>) -> Scenario {
     generator.design
 }
 
-/// Returns the design in `file`, or `None` if an edit has made the file invalid.
+/// Returns the design in `file`, or `None` if an edit has made the file invalid or too long.
 fn parse(file: &Value) -> Option<Scenario> {
     let mut file = file.clone();
     remove_nulls(&mut file);
-    Some(Document::from_value(file).ok()?.scenario)
+    let design = Document::from_value(file).ok()?.scenario;
+    // The checks copy a client, and the result must still be within the format's limit.
+    let steps: u64 = design.clients.iter().map(|client| step_count(&client.steps)).sum();
+    (steps <= 400).then_some(design)
 }
 
 fn is_covered(design: &Scenario) -> bool {

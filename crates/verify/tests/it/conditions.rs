@@ -128,6 +128,17 @@ fn a_job_is_half_done_only_once_nothing_can_complete_it() {
 }
 
 #[test]
+fn a_charge_without_its_seat_is_half_done() {
+    let mut file = shop(&[read("hall"), read("cards"), sale(), charge("a")]);
+    assert_eq!(run(&file).report.verdict, Verdict::Safe);
+    file["faults"] = json!([{ "drop": { "message": "A.write#1" } }]);
+    assert_eq!(
+        run(&file).report.headline.to_string(),
+        "A's job is half done. It wrote to cards, but never took 1 seat from hall."
+    );
+}
+
+#[test]
 fn both_kinds_of_check_react_alike() {
     for how in ["local", "service"] {
         for on_loss in ["ignore", "stop", "restart"] {

@@ -47,6 +47,13 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, resource: usize) -
     let is_count = contents == Contents::Balance && numeric.is_some_and(|it| !it.is_money());
     let label =
         |it: Contents| if it == contents && is_count { "a count" } else { it.label() }.to_owned();
+    let initial = written.initial.map(|initial| {
+        amount_field(
+            Input::new("Starts at", "resource-initial", initial),
+            path.key("initial"),
+            dispatch,
+        )
+    });
     let usual = html! {
         <>
             { check_menu(shown, resource, dispatch) }
@@ -55,19 +62,13 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, resource: usize) -
             }
             { checkbox("Skips a repeated idempotency key", "resource-keys", has_keys, toggle_keys) }
             { keyword_menu("Holds", "resource-holds", contents, label, convert) }
+            { initial }
             { name_field(app, dispatch, tab, &written.name) }
         </>
     };
 
     let is_log = settings.kind == ResourceKind::Log;
     let toggle_log = put(path.key("kind"), if is_log { "register" } else { "log" });
-    let initial = written.initial.map(|initial| {
-        amount_field(
-            Input::new("Starts at", "resource-initial", initial),
-            path.key("initial"),
-            dispatch,
-        )
-    });
     let unit = Input::new("Unit", "resource-unit", written.unit.as_deref().unwrap_or_default());
     let set_unit = move |text: &str| match text {
         "" => Ok(Edit::Value(path.key("unit"), ValueEdit::Remove)),
@@ -77,9 +78,7 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, resource: usize) -
         Contents::Text => {
             checkbox("Keeps every value, like a log", "resource-log", is_log, toggle_log)
         }
-        Contents::Balance | Contents::Seats | Contents::Charges => {
-            html! { <>{ initial }{ unit.render(dispatch, set_unit) }</> }
-        }
+        Contents::Balance | Contents::Seats | Contents::Charges => unit.render(dispatch, set_unit),
     };
     Fields { usual, more }
 }

@@ -410,6 +410,12 @@ impl Suspects<'_> {
             self.add_lease_setting(client, "renew_deadline", most_of_ttl, &predicate);
         }
 
+        let margin = lease.deadline.safety_margin;
+        if lease.ttl.duration().is_some_and(|ttl| margin.times(3) > ttl) {
+            let predicate = format!("kept a safety margin of {}", short_duration(margin));
+            self.add_lease_setting(client, "safety_margin", Duration::ZERO, &predicate);
+        }
+
         if lease.deadline.on_doubt == OnDoubt::Loss {
             let predicate = "treated a suspended session as lost";
             self.add_lease_setting(client, "on_doubt", OnDoubt::Ignore, predicate);

@@ -1,20 +1,21 @@
 //! Detects a job that is left half done, such as a transfer with a debit and no credit.
 //!
 //! A *job* is one round of a repeat, or the rest of a program. Each resource decides on its own
-//! writes, so nothing makes the additions of a job succeed or fail together.
+//! writes, so nothing makes the additions of a job succeed or fail together. In a program that
+//! sells something, an effect such as the charge is part of the job too.
 
 use crate::check::FindingId;
 use crate::check::monitors::{ClientSet, Evidence, RawFinding};
 use crate::model::resource::Check;
 use crate::sim::copy::clone_in_place;
-use crate::sim::id::{KeyId, ProcessId, RecordId};
-use crate::sim::protocol::{MessageName, Note, Outcome, Payload, RequestKind};
+use crate::sim::id::{KeyId, ProcessId, RecordId, ValueId};
+use crate::sim::protocol::{MessageName, Note, Outcome, Payload, RequestKind, SkipCause};
 use crate::sim::time::Instant;
-use crate::trace::{DepositId, Record, RecordKind, Round, RunInfo, WriteStep};
+use crate::trace::{DepositId, Record, RecordKind, Round, RunInfo, WriteInfo, WriteStep};
 
 #[derive(Debug, Default)]
 pub(super) struct Jobs {
-    /// The additions of all programs. Empty unless several resources hold a number.
+    /// Empty unless some program writes to several resources.
     parts: Vec<Part>,
     workers: Vec<Worker>,
     /// The writes that were sent, and neither handled nor lost.
@@ -23,17 +24,23 @@ pub(super) struct Jobs {
 
 clone_in_place!(Jobs { parts, workers, in_flight });
 
-/// One addition of a job.
+/// One write of a job.
 #[derive(Clone, Copy, Debug)]
 struct Part {
     step: WriteStep,
     job: Option<Round>,
     resource: ProcessId,
-    deposit: DepositId,
+    change: Change,
     /// The idempotency key, if the resource checks it.
     key: Option<KeyId>,
     /// The first record at which the resource accepted or deduplicated this step.
     applied: Option<RecordId>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Change {
+    Addition(DepositId),
+    Effect(ValueId),
 }
 
 #[derive(Clone, Copy, Debug)]
@@ -50,10 +57,10 @@ struct Stop {
 }
 
 impl Part {
-    /// Returns whether either addition stands in for the other.
+    /// Returns whether either write stands in for the other.
     fn is_same_work(&self, other: &Self) -> bool {
         self.resource == other.resource
-            && (self.deposit == other.deposit || (self.key.is_some() && self.key == other.key))
+            && (self.change == other.change || (self.key.is_some() && self.key == other.key))
     }
 
     fn is_sent_as(&self, name: MessageName) -> bool {
@@ -66,25 +73,31 @@ impl Jobs {
         self.parts.clear();
         self.workers.clear();
         self.in_flight.clear();
-        if run_info.numeric.len() < 2 {
+        if run_info.numeric.is_empty() || !run_info.has_job_across_resources() {
             return;
         }
 
-        for (&step, addition) in &run_info.additions {
-            let Some(write) = run_info.write_info(step.client, step.n) else { continue };
-            self.parts.push(Part {
-                step,
-                job: write.job,
-                resource: write.resource,
-                deposit: addition.deposit,
-                key: write
-                    .key
-                    .filter(|_| run_info.has_check(write.resource, Check::IdempotencyKey)),
-                applied: None,
-            });
+        for (client, program) in run_info.clients().zip(&run_info.programs) {
+            self.workers.push(Worker { last_start: program.last_start, stop: None });
+            let sells = program.writes.iter().any(|write| write.is_sale);
+            for &WriteInfo { n, job, resource, value, key, .. } in &program.writes {
+                let step = WriteStep { client, n };
+                let change = match run_info.additions.get(&step) {
+                    Some(addition) => Change::Addition(addition.deposit),
+                    // A Raft group's own register is not among the resources.
+                    None if sells
+                        && run_info
+                            .resources()
+                            .any(|it| it == resource && run_info.has_effects(it)) =>
+                    {
+                        Change::Effect(value)
+                    }
+                    None => continue,
+                };
+                let key = key.filter(|_| run_info.has_check(resource, Check::IdempotencyKey));
+                self.parts.push(Part { step, job, resource, change, key, applied: None });
+            }
         }
-        let programs = run_info.programs.iter();
-        self.workers.extend(programs.map(|it| Worker { last_start: it.last_start, stop: None }));
     }
 
     #[inline]
@@ -95,6 +108,16 @@ impl Jobs {
         match (record.kind, self.workers.get_mut(record.process.index())) {
             (RecordKind::Sent { label, payload: Payload::Write(_), .. }, Some(_)) => {
                 self.in_flight.push(MessageName::from_label(label));
+            }
+            (
+                RecordKind::Note {
+                    note: Note::WriteNotNeeded { first, cause: SkipCause::AlreadyDone, .. },
+                    ..
+                },
+                _,
+            ) => {
+                let step = WriteStep { client: record.process, n: first };
+                self.parts.retain(|part| part.step != step || part.applied.is_some());
             }
             (RecordKind::Lost { label, .. }, _) => self.in_flight.retain(|it| it.label() != label),
             (RecordKind::Note { note: Note::Decided(write), .. }, _) if write.is_write => {
@@ -123,7 +146,7 @@ impl Jobs {
         }
     }
 
-    /// Reports the first half-done job of each client. A finding's request is a missing addition,
+    /// Reports the first half-done job of each client. A finding's request is a missing write,
     /// and its earlier record is an applied one.
     pub(super) fn finish(&self, end: Instant, findings: &mut Vec<RawFinding>) {
         for parts in self.parts.chunk_by(|one, other| one.step.client == other.step.client) {

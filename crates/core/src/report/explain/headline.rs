@@ -100,9 +100,11 @@ impl Facts<'_> {
         let missing = finding.request?;
         let half = |n| {
             let resource = self.run_info.write_info(missing.client, n)?.resource;
-            let amount = self.run_info.addition(missing.client, n)?;
-            let size = self.run_info.numeric(resource)?.format(amount.abs());
             let name = self.name(resource);
+            let Some(amount) = self.run_info.addition(missing.client, n) else {
+                return Some(format!("wrote to {name}"));
+            };
+            let size = self.run_info.numeric(resource)?.format(amount.abs());
             Some(if amount < 0 {
                 format!("took {size} from {name}")
             } else {
@@ -197,8 +199,13 @@ impl Facts<'_> {
             FindingId::DuplicateEffect if let Some(amount) = self.added_amount(operation) => {
                 let is_money =
                     self.run_info.numeric(operation.resource).is_some_and(|it| it.is_money());
-                let is_deposit = is_money && operation.addition.is_some_and(|it| it.amount > 0);
-                let noun = if is_deposit { "deposit" } else { "addition" };
+                let noun = match (is_money, amount.starts_with('-')) {
+                    (true, false) => "deposit",
+                    (true, true) => "withdrawal",
+                    (false, false) => "addition",
+                    (false, true) => "deduction",
+                };
+                let amount = amount.trim_start_matches('-');
                 let draft = match rival.map(|rival| self.name(rival)) {
                     Some(rival) => Draft::new(format!("one job's {noun} was applied twice"))
                         .because(format!("the queue gave the job to both {rival} and {client}")),

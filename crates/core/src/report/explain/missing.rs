@@ -342,7 +342,14 @@ impl<'a> Facts<'a> {
             let is_paused = self.history.activity_at(holder.client, end).pause.is_some();
             !has_finished && !is_paused && !self.is_abandoned(holder, end)
         };
-        if let Some(holder) = holder.filter(is_working) {
+        // A client that has started its job over is no standby.
+        let has_restarted = self.history.clients[client.index()]
+            .notes
+            .iter()
+            .any(|it| it.note == Note::ProgramRestarted);
+        if let Some(holder) =
+            holder.filter(is_working).filter(|_| !has_restarted || !self.may_continue(client))
+        {
             let stop = self.stop_at_end(Fate::NotItsTurn, format!("{name} stood by"))?;
             return Some(stop.because(format!("{} had the lock", self.name(holder.client))));
         }
@@ -355,6 +362,9 @@ impl<'a> Facts<'a> {
         let event = format!("{name} never got the lock{}", if had_lock { " back" } else { "" });
         let stop = Stop { is_blocked: true, ..self.stop_at_end(Fate::NeverSent, event)? };
         Some(match self.history.holder_at(end) {
+            Some(holder) if holder.client == client && !had_lock => {
+                stop.because("its grant did not reach it in time")
+            }
             Some(holder) if holder.client == client => {
                 stop.because("its own earlier lease was still active")
             }

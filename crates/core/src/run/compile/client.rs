@@ -136,7 +136,9 @@ impl<'a> Compiler<'a> {
                     resource,
                     round: *round,
                     job: flat_op.round,
+                    value: write.value,
                     key: write.key,
+                    is_sale: write.condition == Some(Condition::EnoughLeft),
                     is_redone_if_rejected: write.on_failure == WriteElse::Again
                         || lease.loss.on_loss == OnLoss::Restart,
                 });

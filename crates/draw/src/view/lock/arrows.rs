@@ -650,7 +650,7 @@ impl Link<'_> {
             let total = numeric.format(base + amount);
             let mut texts = with_verb(verb, &total);
             // A harmful write shows the balance from which it was computed.
-            if style.is_harmful() {
+            if style.is_harmful() && (numeric.is_money() || numeric.unit.is_empty()) {
                 let sign = if amount < 0 { '−' } else { '+' };
                 let sum =
                     format!("{} {sign} {}", numeric.format(base), numeric.format(amount.abs()));

@@ -573,7 +573,7 @@ impl Event {
             }
             Note::RequestFailed { request, is_final: true, .. } => match request.kind {
                 RequestKind::Read | RequestKind::Write => {
-                    vec!["no response, so it gives up", GIVES_UP]
+                    vec!["no response, stops waiting", "no response"]
                 }
                 // An acquire step may go on to ask again.
                 RequestKind::Acquire if canvas.message_fault(request).is_some() => {
@@ -601,7 +601,8 @@ impl Event {
             Note::Exited { .. } if has_just_written() => vec!["then quits", QUITS],
             Note::Exited { .. } => vec![QUITS],
             Note::ProgramRestarted => vec!["starts over"],
-            Note::WriteNotNeeded { cause, .. } => vec![cause.label()],
+            // Writes that are skipped together get one mark.
+            Note::WriteNotNeeded { first, last, cause } if first == last => vec![cause.label()],
             _ => return None,
         };
         Some(Self { at, is_deadline, texts })

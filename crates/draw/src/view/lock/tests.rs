@@ -171,7 +171,10 @@ fn a_delayed_lock_request_is_drawn() {
 fn a_client_that_gives_up_on_its_write_is_seen_to_release() {
     let settings = r#""lease":{"request_timeout":"3s","retries":0},"#;
     let faults = r#"{"delay":{"message":"A.write#1","by":"12s"}}"#;
-    assert_has_labels(&bank_run(Extras { settings, faults, ..PLAIN }), &["gives up", "released"]);
+    assert_has_labels(
+        &bank_run(Extras { settings, faults, ..PLAIN }),
+        &["no response", "released"],
+    );
 }
 
 #[test]
