@@ -41,7 +41,16 @@ pub(crate) fn default_value(value: SettingValue) -> String {
 pub(crate) fn parse_duration_input(text: &str) -> Result<Duration, String> {
     match parse_seconds(text) {
         Some(duration) => Ok(duration),
-        None => parse_duration(text),
+        None => parse_duration(&with_decimal_point(text)),
+    }
+}
+
+/// Turns "15,5s" into "15.5s". "1,500s" stays as it is, because it means 1500 or 1.5 by locale.
+pub(crate) fn with_decimal_point(text: &str) -> String {
+    let digit_count = |rest: &str| rest.bytes().take_while(u8::is_ascii_digit).count();
+    match text.split_once(',') {
+        Some((whole, rest)) if matches!(digit_count(rest), 1 | 2) => format!("{whole}.{rest}"),
+        _ => text.to_owned(),
     }
 }
 
@@ -138,6 +147,9 @@ pub(crate) fn contents(run: &Run, resource: ProcessId, at: Instant) -> String {
     {
         let actual = numeric.format(balance.actual);
         let expected = numeric.format(balance.expected);
+        if let Some(sale) = history.oversale(&run.plan.run_info, resource, at) {
+            return format!("{actual} ({})", sale.clause());
+        }
         return if actual == expected {
             actual
         } else {

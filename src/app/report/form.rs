@@ -4,7 +4,7 @@
 //! check (the *guard*) protects the target of that work. [`DesignForm::design`] turns the answers
 //! into a scenario, and [`DesignForm::describing`] goes the other way.
 
-use crate::app::describe::parse_duration_input;
+use crate::app::describe::{parse_duration_input, with_decimal_point};
 use leaseline::analysis::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use leaseline::model::service::System;
 use leaseline::scenario::{
@@ -438,7 +438,7 @@ impl DesignForm {
                 for (setting, text) in preset.settings.iter().zip(&self.settings) {
                     if !text.trim().is_empty() {
                         library
-                            .set(&setting.name, text)
+                            .set(&setting.name, &with_decimal_point(text))
                             .map_err(InvalidAnswer::at(&setting.name))?;
                     }
                 }

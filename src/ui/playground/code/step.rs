@@ -137,7 +137,8 @@ pub(super) fn options(line: &LineProps) -> Html {
 }
 
 fn failure_menu(line: &LineProps, current: Option<Else>) -> Html {
-    let name = |reaction| if reaction == Else::Exit { "quit" } else { "carry on" }.to_owned();
+    let exit = if line.statement.head.ends_with("start over") { "start over" } else { "quit" };
+    let name = |reaction| if reaction == Else::Exit { exit } else { "carry on" }.to_owned();
     keyword_menu(
         "If the answer is no",
         "step-else",

@@ -413,7 +413,13 @@ impl Suspects<'_> {
         let margin = lease.deadline.safety_margin;
         if lease.ttl.duration().is_some_and(|ttl| margin.times(3) > ttl) {
             let predicate = format!("kept a safety margin of {}", short_duration(margin));
-            self.add_lease_setting(client, "safety_margin", Duration::ZERO, &predicate);
+            let path = format!("clients[{}].lease.safety_margin", client.index());
+            // A successor with the same margin would step down in the same way.
+            self.add(path, self.run.name(client), &predicate, |scenario| {
+                for client in &mut scenario.clients {
+                    client.lease.safety_margin = Some(Duration::ZERO);
+                }
+            });
         }
 
         if lease.deadline.on_doubt == OnDoubt::Loss {

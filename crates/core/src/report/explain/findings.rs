@@ -271,7 +271,7 @@ impl FindingFormatter<'_> {
         let facts = &self.facts;
         if let Some(amount) = facts.added_amount(write) {
             return format!(
-                "{} applied {}'s addition of {amount} again{}, to a number that already \
+                "{} applied {}'s change of {amount} again{}, to a number that already \
                  included it",
                 facts.name(write.resource),
                 facts.name(write.client),

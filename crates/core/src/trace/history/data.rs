@@ -55,7 +55,7 @@ pub struct Oversale<'a> {
 
 impl Oversale<'_> {
     /// Returns "2 seats were sold, but there was only 1".
-    pub(crate) fn clause(&self) -> String {
+    pub fn clause(&self) -> String {
         let verb = match self.sold {
             _ if self.numeric.is_money() => "was withdrawn",
             1 => "was sold",

@@ -161,6 +161,13 @@ impl Chain<'_> {
             return if just_resumed { "resumed and sent" } else { "sent" };
         }
 
+        let mut earlier = facts.notes_between(client, ended_at, sent_at);
+        if earlier.any(|it| {
+            it.record < sent_record && matches!(it.note, Note::Checked { holds: false, .. })
+        }) {
+            return "ignored its failed check and sent";
+        }
+
         let local_pass = Note::Checked { at_service: false, holds: true };
         let mut notes = facts.notes_between(client, ended_at, sent_at);
         if notes.any(|entry| entry.record < sent_record && entry.note == local_pass) {
