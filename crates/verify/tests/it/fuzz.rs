@@ -2,7 +2,10 @@
 
 use std::panic::catch_unwind;
 
+use leaseline_draw::view::Layout;
 use leaseline_verify::cases;
+use leaseline_verify::files::walk;
+use leaseline_verify::fixtures::load;
 use leaseline_verify::fuzz;
 
 #[test]
@@ -17,5 +20,15 @@ fn every_input_ends_in_a_result_or_a_clear_error() {
     assert!((cases(50)..cases(170)).contains(&valid.len()), "{} inputs are valid", valid.len());
     for key in ["service", "group", "variants", "lesson"] {
         assert!(valid.iter().any(|file| file.value.get(key).is_some()), "no input has `{key}`");
+    }
+}
+
+#[test]
+fn endless_elections_stay_within_the_limits_of_a_drawing() {
+    let mut layout = Layout::full(1034);
+    layout.layers.messages = true;
+    for path in walk("crates/verify/tests/it/large") {
+        let scenario = load(&path).scenario;
+        fuzz::assert_draws(&scenario, &scenario.run().unwrap(), &layout);
     }
 }
