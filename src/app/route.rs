@@ -101,6 +101,8 @@ pub(crate) struct Route {
     pub controls: Option<FigureControls>,
     /// The display options.
     pub settings: Settings,
+    /// A parameter that says what to open and could not be read, such as `page=chek`.
+    pub ignored: Option<String>,
 }
 
 impl Default for Settings {
@@ -149,7 +151,11 @@ impl Theme {
 impl Route {
     /// Returns `true` if the URL specifies more than display options.
     pub(crate) fn has_target(&self) -> bool {
-        self.names_document() || self.lesson.is_some() || self.at.is_some() || self.place.is_some()
+        self.names_document()
+            || self.lesson.is_some()
+            || self.at.is_some()
+            || self.place.is_some()
+            || self.ignored.is_some()
     }
 
     /// Returns `true` if the URL specifies a scenario.
@@ -179,13 +185,24 @@ impl Route {
         fn parse_keyword<T: Keyword + Default>(text: Option<String>) -> T {
             text.and_then(|text| T::from_keyword(&text)).unwrap_or_default()
         }
+        // A link at the end of a sentence often takes the punctuation along. Only a variant's name
+        // can end like that.
+        let variant = query("variant");
+        let query =
+            |name: &str| query(name).map(|value| scenario::link::trimmed(&value).to_owned());
+
         let step = query("step").and_then(|step| step.parse().ok());
+        let place = query("page").and_then(|text| Place::from_keyword(&text));
+        let unread = |name: &str, is_read: bool| {
+            query(name).filter(|_| !is_read).map(|value| format!("{name}={value}"))
+        };
         Self {
+            ignored: unread("page", place.is_some()).or_else(|| unread("step", step.is_some())),
             link: None,
             document: None,
-            place: query("page").and_then(|text| Place::from_keyword(&text)),
+            place,
             scenario: query("scenario").filter(|name| !name.is_empty()),
-            variant: query("variant").filter(|name| !name.is_empty()),
+            variant: variant.filter(|name| !name.is_empty()),
             lesson: query("lesson")
                 .filter(|name| !name.is_empty())
                 .map(|name| LessonPosition { name, step: step.unwrap_or(1) }),
@@ -222,6 +239,26 @@ mod tests {
     }
 
     #[test]
+    fn a_damaged_parameter_is_repaired_or_reported() {
+        check(&[("page", "check).")], Route { place: Some(Place::Check), ..Route::default() });
+        check(&[("step", "2.")], Route { step: Some(2), ..Route::default() });
+        check(
+            &[("page", "chek")],
+            Route { ignored: Some("page=chek".to_owned()), ..Route::default() },
+        );
+    }
+
+    #[test]
+    fn a_fragment_survives_escaping_and_tracking() {
+        let link = crate::app::page("two-deposits").document.version().link().unwrap();
+        let escaped = link.replace('-', "%2D").replace('.', "%2E");
+        for damaged in [format!("{link}?utm_source=x"), format!("{link}&fbclid=x"), escaped + "%22"]
+        {
+            assert_eq!(scenario::link::decode(&damaged), scenario::link::decode(&link));
+        }
+    }
+
+    #[test]
     fn empty_query_yields_the_defaults() {
         check(&[], Route::default());
     }
@@ -241,6 +278,7 @@ mod tests {
                 ("controls", "fencing /service/ttl"),
             ],
             Route {
+                ignored: None,
                 link: None,
                 document: None,
                 place: None,

@@ -31,7 +31,9 @@ fn saved_route() -> Option<Route> {
 }
 
 fn query_of(location: &Location) -> Option<UrlSearchParams> {
-    parse_query(&ok_or_log("read the URL", location.search())?)
+    let search = ok_or_log("read the URL", location.search())?;
+    // Mail programs leave HTML escapes in a link, and append a second query to it.
+    parse_query(&search.replace("&amp;", "&").replace("?utm_", "&utm_"))
 }
 
 fn parse_query(query: &str) -> Option<UrlSearchParams> {

@@ -164,7 +164,7 @@ fn invalid_encodings() -> Vec<HostileLink> {
         hostile("padding", "#1.Zg==".into(), "no padding"),
         hostile("a control character", "#1.ab\u{1b}[31mcd".into(), "U+001B"),
         hostile("a right-to-left override", "#1.ab\u{202e}cd".into(), "U+202E"),
-        hostile("percent escapes", "#1.ab%00cd".into(), "`%`"),
+        hostile("percent escapes", "#1.ab%00cd".into(), "U+0000"),
         hostile("lowercased", format!("#{}", valid.to_lowercase()), "link"),
         hostile("trailing data", format!("#{valid}AAAA"), "extra characters"),
         hostile("noise", format!("#1.{}", "qW9_".repeat(500)), "link"),

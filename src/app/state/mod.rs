@@ -100,6 +100,10 @@ impl App {
         app.open_route_target(route);
         app.embed_error = app.panels.notice.clone().filter(|_| route.settings.is_embedded());
         app.go_to_route_place(route);
+        if let Some(parameter) = &route.ignored {
+            app.panels
+                .notify(format!("This link may be damaged: “{parameter}” was not understood."));
+        }
         if let Some(at) = route.at {
             app.viewport.seek(at);
         }

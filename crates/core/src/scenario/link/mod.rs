@@ -119,7 +119,12 @@ pub fn decode(link: &str) -> Result<Document, LinkError> {
 
 /// Returns the JSON text in a link.
 fn unpack(link: &str) -> Result<String, LinkError> {
-    let fragment = fragment(link)?;
+    // Mail and chat programs escape characters that need no escaping, and append parameters.
+    let unescaped = percent_decode_str(fragment(link)?).decode_utf8_lossy();
+    let fragment = match unescaped.split_once(['?', '&']) {
+        Some((fragment, parameters)) if parameters.contains('=') => trimmed(fragment),
+        _ => trimmed(&unescaped),
+    };
     let char_count = fragment.chars().count();
     if char_count > MAX_LINK_LEN {
         return Err(LinkError::TooLong(char_count));
