@@ -114,14 +114,14 @@ const wasm =
 const bindings = wasm.replace("_bg.wasm", ".js");
 if (IS_RELEASE) {
   // A static import would make `trunk serve` need the npm packages.
-  const { bundleLoader, compressModule, minifyPage, startDownloadEarly } = await import(
-    "./startup.mjs"
-  );
+  const { bundleLoader, bundlePolyfill, compressModule, minifyPage, startDownloadEarly } =
+    await import("./startup.mjs");
   compressModule(staging, wasm);
   inject(
     "startup",
     `<script type="module" src="${bundleLoader(staging, { bindings, wasm })}"></script>`,
   );
+  bundlePolyfill(staging);
   html = minifyPage(startDownloadEarly(html, wasm), staging);
 } else {
   inject(

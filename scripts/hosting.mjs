@@ -55,7 +55,9 @@ export function writeStandaloneManifest(dir) {
     wasm,
     // Only a release build compresses its module.
     xzDecoder: files.find((file) => file === "xz.js"),
-    data: [/^icon.*\.svg$/, /^standalone\.js$/, /^cards\//].flatMap(find),
+    data: [/^icon.*\.svg$/, /^standalone\.js$/, /^cards\//]
+      .flatMap(find)
+      .concat(files.filter((file) => file === "popover.js")),
   };
   writeFileSync(path.join(dir, "standalone.json"), JSON.stringify(manifest));
 }

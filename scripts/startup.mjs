@@ -19,6 +19,12 @@ export function compressModule(dir, wasm) {
   buildSync({ ...BUNDLE_OPTIONS, stdin, outfile: path.join(dir, "xz.js") });
 }
 
+/** Writes the polyfill that www/browser.js loads where the Popover API is missing. */
+export function bundlePolyfill(dir) {
+  const stdin = { contents: 'import "@oddbird/popover-polyfill";', resolveDir: "." };
+  buildSync({ ...BUNDLE_OPTIONS, stdin, outfile: path.join(dir, "popover.js") });
+}
+
 /** Minifies the style sheets and scripts that `html` links to. Returns it with minified inline scripts. */
 export function minifyPage(html, dir) {
   for (const [, url, type] of html.matchAll(

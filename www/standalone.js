@@ -65,6 +65,7 @@ export async function pack(read, { title = "Leaseline", query = "", scenario = "
 <meta http-equiv="Content-Security-Policy" content="${POLICY}">
 <meta name="viewport" content="width=device-width, initial-scale=1">
 <meta name="color-scheme" content="light dark">
+<meta name="darkreader-lock">
 <title>${escapeHtml(title)}</title>
 <link rel="icon" href="data:image/svg+xml,${encodeURIComponent(await contents[names.indexOf(manifest.icon)].text())}">
 </head>

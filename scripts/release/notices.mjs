@@ -41,13 +41,17 @@ export function thirdPartyNotices(packages, selection) {
   return [heading, ...sections].join(`\n${"=".repeat(80)}\n`);
 }
 
-/** Returns the notice for the xz decoder in the page's loader. Its package has no license file. */
-export function xzDecoderNotice() {
+/** Returns the notices for the npm packages in the page. The xz decoder has no license file. */
+export function npmNotices() {
   const read = (file) => readFileSync(new URL(`../../${file}`, import.meta.url), "utf8");
   const { version, license, author } = JSON.parse(read("node_modules/xz-decompress/package.json"));
   const [credits] = read("node_modules/xz-decompress/dist/package/xz-decompress.js").match(
     /\/\*![\s\S]*?\*\//,
   );
   const [terms] = read("LICENSE-MIT").match(/Permission is hereby granted[\s\S]*/);
-  return `\n${"=".repeat(80)}\nxz-decompress v${version} (${license}), an npm package by ${author}\n\n${credits}\n\n${terms}`;
+  const notices = [
+    `xz-decompress v${version} (${license}), an npm package by ${author}\n\n${credits}\n\n${terms}`,
+    `@oddbird/popover-polyfill, an npm package\n\n${read("node_modules/@oddbird/popover-polyfill/LICENSE")}`,
+  ];
+  return notices.map((notice) => `\n${"=".repeat(80)}\n${notice}`).join("");
 }

@@ -23,7 +23,7 @@ import {
   run,
   sha256,
 } from "./files.mjs";
-import { thirdPartyNotices, xzDecoderNotice } from "./notices.mjs";
+import { thirdPartyNotices, npmNotices } from "./notices.mjs";
 
 const { values: options } = parseArgs({
   options: { "cli-only": { type: "boolean" }, profile: { type: "string", default: "release" } },
@@ -75,7 +75,7 @@ packCli();
 if (!options["cli-only"]) {
   const notices =
     thirdPartyNotices(packages, ["--package=leaseline-web", "--target=wasm32-unknown-unknown"]) +
-    xzDecoderNotice();
+    npmNotices();
   packSite(notices);
   packNpm(notices);
   run(process.execPath, ["scripts/standalone.mjs", "dist", FILES.course]);

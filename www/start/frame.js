@@ -11,11 +11,21 @@
 
   let failure = null;
 
-  function explainFailure() {
+  /** Names the likely cause of an `error`, or of the failure to load the script at `url`. */
+  async function explainFailure(error, url) {
     if (!window.WebAssembly)
       return "This browser has WebAssembly turned off. Turn it on, or use another browser.";
     if (window.origin === "null") {
       return "This frame is sandboxed. Its author can add allow-same-origin to the sandbox, or host Leaseline with CORS.";
+    }
+    if (/Content.Security.Policy|CSP|unsafe-eval/i.test(error?.message)) {
+      return "This site's Content-Security-Policy forbids WebAssembly. It needs 'wasm-unsafe-eval'.";
+    }
+    const response = url && (await fetch(url).catch(() => null));
+    if (response && !response.ok) return `The server answered ${response.status} for ${url}.`;
+    const type = response ? response.headers.get("content-type") : null;
+    if (response && !/(java|ecma)script/.test(type)) {
+      return `The server sends .js files as ${type ?? "no type"} instead of text/javascript.`;
     }
     return "Check your connection, and reload the page.";
   }
@@ -45,14 +55,19 @@
     post({ type: "failed", message });
   }
 
-  const reportLoadFailure = (error) => {
+  const reportLoadFailure = async (error, url) => {
     if (error) console.error(error);
-    const show = () => showFailure(`The interactive timeline could not load. ${explainFailure()}`);
+    const cause = await explainFailure(error, url);
+    const show = () => showFailure(`The interactive timeline could not load. ${cause}`);
     if (document.readyState === "loading") addEventListener("DOMContentLoaded", show);
     else show();
   };
   window.leaselineFailed = reportLoadFailure;
-  addEventListener("error", ({ target }) => target.type === "module" && reportLoadFailure(), true);
+  addEventListener(
+    "error",
+    ({ target }) => target.type === "module" && reportLoadFailure(null, target.src),
+    true,
+  );
   setTimeout(
     () =>
       failure ??

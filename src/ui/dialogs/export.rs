@@ -181,20 +181,20 @@ fn check_usage(app: &App) -> Html {
         "" => html! {
             <>
                 { "Install the CLI from a copy of Leaseline’s source: " }
-                <code>{ "cargo install --locked --path crates/cli" }</code>
+                <code translate="no">{ "cargo install --locked --path crates/cli" }</code>
             </>
         },
         url => html! {
             <>
                 { "Install the CLI from source: " }
-                <code>{ format!("cargo install --locked --git {url} leaseline-cli") }</code>
+                <code translate="no">{ format!("cargo install --locked --git {url} leaseline-cli") }</code>
             </>
         },
     };
     html! {
         <>
             { "Commit the file with your code and have CI run " }
-            <code>{ format!("leaseline check {}", check_file_name(app)) }</code>
+            <code translate="no">{ format!("leaseline check {}", check_file_name(app)) }</code>
             { ". It checks the scenario, not your code. " }
             { install }
             { "." }

@@ -82,7 +82,7 @@ fn resource_contents(run: &Run) -> impl Iterator<Item = Html> + '_ {
         html! {
             <div key={name}>
                 <dt>{ format!("{} at the end", describe::leading_name(name)) }</dt>
-                <dd><code data-testid={format!("{name}-data")}>{ data }</code></dd>
+                <dd><code translate="no" data-testid={format!("{name}-data")}>{ data }</code></dd>
             </div>
         }
     })

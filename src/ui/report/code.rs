@@ -79,7 +79,7 @@ fn Listing(ListingProps { block }: &ListingProps) -> Html {
                     { "The browser blocked clipboard access. Select the code and copy it manually." }
                 </p>
             }
-            <pre tabindex="0"><code>{ &block.code }</code></pre>
+            <pre translate="no" tabindex="0"><code translate="no">{ &block.code }</code></pre>
         </div>
     }
 }

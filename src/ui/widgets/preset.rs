@@ -29,7 +29,7 @@ pub(crate) fn preset_notes(preset: &Preset) -> Html {
 pub(crate) fn with_code(text: &str) -> Html {
     let spans = text.split('`').enumerate().map(|(index, span)| {
         let is_code = index % 2 == 1;
-        html! { if is_code { <code>{ span }</code> } else { { describe::typeset(span) } } }
+        html! { if is_code { <code translate="no">{ span }</code> } else { { describe::typeset(span) } } }
     });
     spans.collect()
 }

@@ -114,7 +114,7 @@ pub(super) fn rules(RulesProps { lines, editor }: &RulesProps) -> Html {
             for line in lines.iter().filter(|line| editor.is_some() || !line.is_off()) {
                 <li class={classes!("code-line", line.is_off().then_some("is-idle"))}>
                     <div>
-                        <code>{ code(line) }</code>
+                        <code translate="no">{ code(line) }</code>
                         <span class="line-note">{ line.note.text() }</span>
                     </div>
                 </li>

@@ -124,7 +124,7 @@ fn line(props: &LineProps) -> Html {
             onpointerenter={editor.dispatch.reform(move |_| Command::PointAt(Some(index)))}>
             <div class={classes!("code-line", class.clone())}>
                 <div>
-                    <code>
+                    <code translate="no">
                         { indent }
                         if can_edit {
                             { &statement.head }{ step::argument(props) }{ &statement.tail }

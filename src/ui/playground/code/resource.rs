@@ -13,7 +13,7 @@ pub(super) fn code(app: &App, resource: usize) -> Html {
         <ol class="code-lines" aria-label="Checks" data-testid="checks">
             for line in write_handler(app.shown(), resource, app.code_time()) {
                 <li class="code-line">
-                    <div><code>{ line.code }</code><span class="line-note">{ line.note }</span></div>
+                    <div><code translate="no">{ line.code }</code><span class="line-note">{ line.note }</span></div>
                 </li>
             }
         </ol>
