@@ -167,11 +167,29 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
         && second.answer == Answer::Blocked
         && second.sentence.contains("a write accepted")
         && design.resources.iter().any(checks_tokens);
-    // The other exception: work that outlasts its lease can have every write rejected.
+    // Conversely, another instance can raise the tokens above a fence that starts out high.
+    let is_let_in = varied.clients.len() > design.clients.len()
+        && first.answer == Answer::Blocked
+        && first.sentence.contains("a write accepted")
+        && design.resources.iter().any(|it| checks_tokens(it) && it.highest_token.is_some());
+    // A client that fences itself out may retry forever, and the timing decides who writes first.
+    let fences_itself_out = |own: &Client| {
+        own.steps
+            .iter()
+            .any(|it| matches!(&it.action, Action::FenceOut { client, .. } if *client == own.name))
+    };
+    let is_self_inflicted = [first.answer, second.answer].contains(&Answer::Blocked)
+        && design.clients.iter().any(fences_itself_out);
+    // Finally, work that outlasts its lease can have every write rejected.
     let drops_all = |conclusion: &Conclusion, scenario| {
         conclusion.answer == Answer::Blocked && rejects_every_write(scenario)
     };
-    if is_locked_out || drops_all(&first, &design) || drops_all(&second, &varied) {
+    if is_locked_out
+        || is_let_in
+        || is_self_inflicted
+        || drops_all(&first, &design)
+        || drops_all(&second, &varied)
+    {
         return Ok(());
     }
 
