@@ -400,6 +400,21 @@ impl<'a> Canvas<'a> {
         }
     }
 
+    /// Keeps only the items whose messages can be told apart from the previous one on their link.
+    /// Zooming in shows the others.
+    pub(super) fn thin_out<T>(&self, items: &mut Vec<T>, message: impl Fn(&T) -> &Message) {
+        let mut last_kept = BTreeMap::new();
+        items.retain(|item| {
+            let Message { from, to, sent_at, .. } = *message(item);
+            let last = last_kept.get(&[from, to]);
+            let is_apart = last.is_none_or(|at| self.frame.distance(*at, sent_at) >= size::GAP_XL);
+            if is_apart {
+                last_kept.insert([from, to], sent_at);
+            }
+            is_apart
+        });
+    }
+
     /// Returns the lanes added so far.
     pub(super) fn lanes(&self) -> &[Lane] {
         &self.lanes

@@ -24,7 +24,7 @@ fn every_input_ends_in_a_result_or_a_clear_error() {
 }
 
 #[test]
-fn endless_elections_stay_within_the_limits_of_a_drawing() {
+fn endless_traffic_stays_within_the_limits_of_a_drawing() {
     let mut layout = Layout::full(1034);
     layout.layers.messages = true;
     for path in walk("crates/verify/tests/it/large") {

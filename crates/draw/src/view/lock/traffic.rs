@@ -40,7 +40,12 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, lock_edge: P
     let outbound = Span::new(program.line, lock_edge);
     let already_drawn = drawn_messages(canvas, program);
 
-    for fold in folds(canvas, exchanges(canvas, program)) {
+    let mut folds = folds(canvas, exchanges(canvas, program));
+    // The requests of a client that starts over endlessly never fold, because each starts a lease.
+    if folds.len() > 300 {
+        canvas.thin_out(&mut folds, |fold| fold.first.opening);
+    }
+    for fold in folds {
         let mut labeled_arrow = None;
         for message in fold.first.messages().filter(|it| !already_drawn.contains(&it.name)) {
             let is_request = message.from == program.client;

@@ -7,7 +7,6 @@ use crate::view::{
 };
 use leaseline::sim::protocol::{Payload, RaftMessage};
 use leaseline::trace::history::Message;
-use std::collections::BTreeMap;
 
 /// Messages between two replicas that say the same, of which only the first is drawn.
 struct Fold<'a> {
@@ -29,20 +28,9 @@ struct Content {
 /// Draws the messages between the visible replicas.
 pub(super) fn draw(canvas: &mut Canvas<'_>, tracks: &Tracks) {
     let mut folds = folds(canvas);
-    // Endless elections never fold, because each has a new term. Their arrows would fill the lanes,
-    // so keep only those that can be told apart. Zooming in shows the others.
+    // Endless elections never fold, because each has a new term.
     if folds.len() > 1000 {
-        let mut last_drawn = BTreeMap::new();
-        folds.retain(|fold| {
-            let Message { from, to, sent_at, .. } = *fold.first;
-            let is_apart = last_drawn
-                .get(&[from, to])
-                .is_none_or(|last| canvas.frame.distance(*last, sent_at) >= size::GAP_XL);
-            if is_apart {
-                last_drawn.insert([from, to], sent_at);
-            }
-            is_apart
-        });
+        canvas.thin_out(&mut folds, |fold| fold.first);
     }
     for fold in folds {
         draw_fold(canvas, tracks, &fold);
