@@ -231,11 +231,15 @@ impl Experiment<'_> {
             ),
             FigureReason::UnconfirmedRenewal => {
                 let lost_at = first_loss(run)?.at;
-                let span = self.last_extension(lost_at)?..=lost_at;
-                let later =
-                    || notes(run).filter(|it| span.contains(&it.at) && it.process == HOLDER);
-                later().any(|it| matches!(it.note, Note::RequestFailed { .. }))
-                    && !later().any(|it| matches!(it.note, Note::RenewalConfirmed { .. }))
+                let own = || notes(run).filter(|it| it.at <= lost_at && it.process == HOLDER);
+                let confirmations =
+                    own().filter(|it| matches!(it.note, Note::RenewalConfirmed { .. }));
+                let confirmed_at = confirmations.last().map(|it| it.at);
+                // A retransmitted renewal can take effect after it has timed out.
+                Some(self.last_extension(lost_at)?) > confirmed_at
+                    && own().any(|it| {
+                        Some(it.at) > confirmed_at && matches!(it.note, Note::RequestFailed { .. })
+                    })
             }
             FigureReason::Dropped => {
                 matches!(self.ended_by()?, GrantEnd::Disconnected | GrantEnd::StateLost)
