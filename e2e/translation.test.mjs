@@ -25,18 +25,18 @@ function translate() {
   }
 }
 
-/** Plays `actions` without and with the translator, and compares the texts after each. */
-async function compare(t, query, actions) {
+/** Plays `actions` without and with the translator, and compares the text of `region` after each. */
+async function compare(t, { region = "#app", ...options }, actions) {
   const plays = [];
   for (const isTranslated of [false, true]) {
-    const page = await open(t, { query, searches: true });
+    const page = await open(t, options);
     const interfere = () => isTranslated && page.evaluate(translate);
     const texts = [];
     for (const action of actions) {
       await interfere();
       await action(page, interfere);
       await idle(page);
-      texts.push((await page.locator("#app").textContent()).toUpperCase());
+      texts.push((await page.locator(region).first().textContent()).toUpperCase());
     }
     assert.equal((await page.locator("font").count()) > 0, isTranslated);
     plays.push(texts);
@@ -45,14 +45,14 @@ async function compare(t, query, actions) {
 }
 
 test("a translated lesson stays current", (t) =>
-  compare(t, "?lesson=two-holders", [
+  compare(t, { query: "?lesson=two-holders" }, [
     (page) => solve(page, mouse, COURSE[0].steps[0]),
     (page) => press(page, "lesson-next"),
     (page) => solve(page, mouse, COURSE[0].steps[1]),
   ]));
 
-test("a translated playground and report stay current, even during a drag or typing", (t) =>
-  compare(t, "?scenario=two-deposits&code=1", [
+test("a translated playground stays current, even during a drag or typing", (t) =>
+  compare(t, { query: "?scenario=two-deposits&code=1" }, [
     (page, interfere) =>
       drag(page, page.getByTestId("pause-A-1-end"), { x: -300, y: 0 }, interfere),
     (page) => press(page, "fencing"),
@@ -66,6 +66,20 @@ test("a translated playground and report stay current, even during a drag or typ
       assert.equal(await page.getByTestId("client-renews").inputValue(), "2.5");
     },
     (page) => press(page, "fencing"),
-    (page) => press(page, "answer"),
     (page) => press(page, "undo"),
   ]));
+
+test("a translated report stops saying Protected when the check is gone", (t) => {
+  const region = "[data-testid=results][aria-busy=false] section[data-answer]";
+  return compare(t, { query: "?scenario=two-deposits", searches: true, region }, [
+    async (page) => {
+      await press(page, "fencing");
+      await press(page, "answer");
+      await page.locator(`${region}[data-answer=protected]`).waitFor();
+    },
+    async (page) => {
+      await press(page, "undo");
+      await page.locator(`${region}:not([data-answer=protected])`).first().waitFor();
+    },
+  ]);
+});
