@@ -41,7 +41,7 @@ test("a scenario with its search downloads the module once, and at most 1.45 MB"
   });
   const page = await browser.newPage();
   await page.goto(`${server.url}?scenario=two-deposits`);
-  await page.locator("#app .strip:not(.is-pending)").waitFor();
+  await page.locator("#app .strip:not(.is-pending)").first().waitFor();
   assert.equal(page.workers().length, 1);
   assert.equal(server.requests.filter((path) => path.includes(".wasm")).length, 1);
   assert.ok(server.bytesSent() <= 1_450_000, `${server.bytesSent()} bytes`);
