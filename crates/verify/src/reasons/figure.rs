@@ -232,9 +232,9 @@ impl Experiment<'_> {
             FigureReason::UnconfirmedRenewal => {
                 let lost_at = first_loss(run)?.at;
                 let own = || notes(run).filter(|it| it.at <= lost_at && it.process == HOLDER);
-                let confirmations =
-                    own().filter(|it| matches!(it.note, Note::RenewalConfirmed { .. }));
-                let confirmed_at = confirmations.last().map(|it| it.at);
+                let confirmation =
+                    own().rfind(|it| matches!(it.note, Note::RenewalConfirmed { .. }));
+                let confirmed_at = confirmation.map(|it| it.at);
                 // A retransmitted renewal can take effect after it has timed out.
                 Some(self.last_extension(lost_at)?) > confirmed_at
                     && own().any(|it| {
