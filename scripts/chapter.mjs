@@ -34,7 +34,9 @@ export function writeChapter(dir, converter) {
     .join("");
   const html = readFileSync("www/chapter/page.html", "utf8")
     .replace("/* styles */", () => styles)
-    .replace("<!-- chapter -->", () => reserveSpace(body))
+    .replace("<!-- chapter -->", () =>
+      reserveSpace(body).replaceAll("<code", '<code translate="no"'),
+    )
     .replace("<!-- figures -->", downloads.join(", "));
   writeFileSync(path.join(dir, "chapter.html"), addContentSecurityPolicy(html));
   cpSync(FOLDER, dir, { recursive: true });

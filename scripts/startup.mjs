@@ -7,7 +7,9 @@ import { buildSync, transformSync } from "esbuild";
 
 const BUNDLE_OPTIONS = { bundle: true, format: "esm", minify: true };
 
-const minify = (source, loader) => transformSync(source, { minify: true, loader }).code;
+// A browser that cannot run the app must still parse the script that says so.
+const minify = (source, loader) =>
+  transformSync(source, { minify: true, loader, target: "es2018" }).code;
 
 /** Writes an xz copy of the module `wasm` in `dir`, and a decoder for www/standalone.js. */
 export function compressModule(dir, wasm) {

@@ -72,7 +72,7 @@ function conformance(card) {
 const snippet = ({ code, client, language, result: outcome }, selected) => [
   language !== selected &&
     make("p", { class: "other-language" }, `Not written in ${selected} yet. In ${language}:`),
-  make("pre", { tabindex: "0" }, make("code", {}, code)),
+  make("pre", { tabindex: "0", translate: "no" }, make("code", {}, code)),
   make(
     "ul",
     { class: "results" },

@@ -7,7 +7,7 @@
   const INLINE = "a, b, code, em, i, small, span, strong";
   /** The children that Yew believes each translated element to have, in order. */
   const ownChildren = new WeakMap();
-  /** The English of each text node that was emptied. */
+  /** The English of each text node that was emptied or refilled. */
   const english = new WeakMap();
 
   const isText = (node) => node.nodeType === Node.TEXT_NODE;
@@ -18,6 +18,13 @@
     hasFont(addedNodes) ||
     hasFont(removedNodes) ||
     (addedNodes.length > 0 && [...removedNodes].some(isText));
+
+  /** Firefox sets the page's language, takes a sentence apart, and refills the same text nodes. */
+  function refillsText(records) {
+    if (document.documentElement.lang === "en") return false;
+    const removed = new Set(records.flatMap((record) => [...record.removedNodes]));
+    return records.some(({ target }) => isText(target) && removed.has(target));
+  }
 
   /** Returns `children` without `removed`, and with `added` in front of `next`. */
   function spliced(children, removed, added, next) {
@@ -32,8 +39,7 @@
       const undo = (children, { addedNodes, removedNodes, nextSibling }) =>
         spliced(children, addedNodes, removedNodes, nextSibling);
       ownChildren.set(parent, changes.reduceRight(undo, [...parent.childNodes]));
-      observer.observe(parent, { characterData: true, subtree: true });
-    } else if (!hasFont(parent.childNodes)) {
+    } else if (!hasFont(parent.childNodes) && changes.some((it) => hasFont(it.removedNodes))) {
       // The reader has gone back to the original.
       return restore(parent);
     }
@@ -91,11 +97,22 @@
     for (const element of changed) if (element) restoreSentence(element);
   }
 
+  const app = document.getElementById("app");
   let isTranslated = false;
+
+  /** Starts following every change of a text, which an untranslated page need not pay for. */
+  function watchText() {
+    isTranslated = true;
+    observer.observe(app, { childList: true, subtree: true, characterDataOldValue: true });
+  }
+
   // Yew and the translator run in different tasks, so each batch comes from only one of them.
   const observer = new MutationObserver((records) => {
-    if (records.some(isByTranslator)) {
-      isTranslated = true;
+    if (records.some(isByTranslator) || refillsText(records)) {
+      watchText();
+      for (const { target, oldValue } of records) {
+        if (isText(target) && !english.has(target)) english.set(target, oldValue);
+      }
       for (const parent of new Set(records.map((record) => record.target))) {
         // A system's card is not rendered by Yew.
         if (isText(parent) || parent.closest("font, system-card")) continue;
@@ -110,5 +127,6 @@
     // Discard the records of this script's own changes.
     observer.takeRecords();
   });
-  observer.observe(document.getElementById("app"), { childList: true, subtree: true });
+  observer.observe(app, { childList: true, subtree: true });
+  new MutationObserver(watchText).observe(document.documentElement, { attributeFilter: ["lang"] });
 })();

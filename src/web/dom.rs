@@ -30,6 +30,13 @@ pub(crate) fn window_width() -> Option<f64> {
     ok_or_log("measure the window", window()?.inner_width())?.as_f64()
 }
 
+/// Returns the reader's default font size as a multiple of the usual 16 px.
+pub(crate) fn font_scale() -> Option<f64> {
+    let style = window()?.get_computed_style(&document()?.document_element()?).ok()??;
+    let size = style.get_property_value("font-size").ok()?;
+    Some(js_sys::parse_float(&size) / 16.0)
+}
+
 /// Returns the height of the window in pixels.
 pub(crate) fn window_height() -> Option<f64> {
     ok_or_log("measure the window", window()?.inner_height())?.as_f64()

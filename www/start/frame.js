@@ -9,10 +9,14 @@
   const post = (message) =>
     isFramed && parent.postMessage({ leaseline: { v: 1, ...message } }, "*");
 
+  // This unit arrived after everything else that the app needs in order to start.
+  const isOldBrowser = !CSS.supports("height", "1dvh");
+
   let failure = null;
 
   /** Names the likely cause of an `error`, or of the failure to load the script at `url`. */
   async function explainFailure(error, url) {
+    if (isOldBrowser) return "This browser is too old to run it.";
     if (!window.WebAssembly)
       return "This browser has WebAssembly turned off. Turn it on, or use another browser.";
     if (window.origin === "null") {
@@ -65,7 +69,8 @@
   window.leaselineFailed = reportLoadFailure;
   addEventListener(
     "error",
-    ({ target }) => target.type === "module" && reportLoadFailure(null, target.src),
+    ({ target }) =>
+      (target.type === "module" || isOldBrowser) && reportLoadFailure(null, target.src),
     true,
   );
   setTimeout(

@@ -99,23 +99,7 @@ pub(crate) struct Events {
 impl Events {
     /// Builds the event table.
     pub(crate) fn new(run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
-        let formatter = EventFormatter {
-            run_info,
-            history: &report.history,
-            time: describe::TimeFormat::instant,
-        };
-        let is_raft = run_info.group.is_some();
-
-        let mut rows = Vec::new();
-        let belong_together =
-            |one: &Record, next: &Record| one.at == next.at && one.process == next.process;
-        for records in trace.records.chunk_by(belong_together) {
-            let is_routine = is_raft && records.iter().all(is_heartbeat);
-            if !is_routine {
-                rows.extend(build_rows(&formatter, records));
-            }
-        }
-        Self::from_rows(rows)
+        Self::from_rows(all_rows(run_info, trace, report).collect())
     }
 
     fn from_rows(rows: Vec<Row>) -> Self {
@@ -129,19 +113,20 @@ impl Events {
         Self { rows, steps }
     }
 
-    /// Returns a copy in which repeated requests are folded into one row, as in the timeline.
-    pub(crate) fn folded(&self, run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
+    /// Builds the table with repeated requests folded into one row, as in the timeline. It never
+    /// holds all rows at once, because hours of polling make tens of thousands.
+    pub(crate) fn folded(run_info: &RunInfo, trace: &Trace, report: &Report) -> Self {
         let folds = Folds::new(trace, report);
         let mut listed_folds = BTreeSet::new();
         let mut rows = Vec::new();
-        for row in &self.rows {
-            let Some(FoldMatch { index, fold }) = fold_of(row, trace, &folds) else {
-                rows.push(row.clone());
+        for row in all_rows(run_info, trace, report) {
+            let Some(FoldMatch { index, fold }) = fold_of(&row, trace, &folds) else {
+                rows.push(row);
                 continue;
             };
             // The first row of a fold stands for all of them.
             if listed_folds.insert(index) {
-                rows.push(fold_row(run_info, &fold, row));
+                rows.push(fold_row(run_info, &fold, &row));
             }
         }
         Self::from_rows(rows)
@@ -185,6 +170,22 @@ impl Events {
             omitted => format!("{}; and {omitted} more", texts[..MAX_DESCRIBED_ROWS].join("; ")),
         }
     }
+}
+
+/// Describes every event in order, except for a Raft group's heartbeats.
+fn all_rows<'a>(
+    run_info: &'a RunInfo,
+    trace: &'a Trace,
+    report: &'a Report,
+) -> impl Iterator<Item = Row> {
+    let formatter =
+        EventFormatter { run_info, history: &report.history, time: describe::TimeFormat::instant };
+    let is_raft = run_info.group.is_some();
+    trace
+        .records
+        .chunk_by(|one, next| one.at == next.at && one.process == next.process)
+        .filter(move |records| !(is_raft && records.iter().all(is_heartbeat)))
+        .flat_map(move |records| build_rows(&formatter, records))
 }
 
 /// Returns the fold that hides all of a row's records.

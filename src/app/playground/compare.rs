@@ -33,7 +33,7 @@ impl OpenDocument {
         let mut options = Vec::new();
         let mut add = |compare, label| options.push(CompareOption { compare, label });
         add(Compare::Nothing, "nothing".to_owned());
-        if self.toggled_fencing_run().is_some() {
+        if self.with_fencing_toggled().is_some() {
             let other = if is_fenced(&version.scenario) { "off" } else { "on" };
             add(Compare::Fencing, format!("this run with fencing {other}"));
         }
@@ -63,10 +63,7 @@ impl OpenDocument {
         let title = self.comparisons().into_iter().find(|option| option.compare == *compare)?.label;
         let scenario = match compare {
             Compare::Nothing => return None,
-            Compare::Fencing => {
-                let run = self.toggled_fencing_run()?.clone();
-                return Some(ComparedRun { title: capitalized(&title), run });
-            }
+            Compare::Fencing => self.with_fencing_toggled()?.into(),
             Compare::Previous => self.history().previous()?.scenario.clone(),
             // The variants were validated with their document, so neither `ok()` hides an error.
             Compare::Variant(name) => {

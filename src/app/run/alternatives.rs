@@ -6,11 +6,10 @@
 use crate::app::document::OpenDocument;
 use crate::app::edit::fencing::is_fenced;
 use crate::app::edit::{Edit, Path, ValueEdit};
-use crate::app::run::{Run, ShownScenario};
+use crate::app::run::ShownScenario;
 use leaseline::run::Extent;
 use leaseline::scenario::Scenario;
 use leaseline::trace::describe;
-use leaseline_draw::Shared;
 
 /// A run that ended too early.
 #[derive(Debug)]
@@ -22,19 +21,17 @@ pub(crate) struct CutOff {
 }
 
 impl OpenDocument {
-    /// Returns the run that the fencing switch would give, or `None` if the design cannot be fenced.
-    pub(crate) fn toggled_fencing_run(&self) -> Option<&Shared<Run>> {
+    /// Returns the scenario that the fencing switch would give, or `None` if the design cannot be fenced.
+    pub(crate) fn with_fencing_toggled(&self) -> Option<Scenario> {
         let shown = self.shown();
         let toggled = || {
             let mut other = Scenario::clone(&shown.scenario);
             Edit::Fencing(!is_fenced(&other)).apply(&mut other).ok()?;
             Some(other)
         };
-        let run = || {
-            let other = self.with_fencing_restored().or_else(toggled)?;
-            Run::from_scenario(&other).ok().map(Shared::new)
-        };
-        shown.toggled_fencing_run.get_or_init(run).as_ref()
+        self.with_fencing_restored()
+            .or_else(toggled)
+            .filter(|other| leaseline::run::compile(other).is_ok())
     }
 }
 
@@ -81,11 +78,12 @@ mod tests {
     }
 
     #[test]
-    fn toggled_fencing_run_requires_a_fenceable_resource() {
+    fn toggling_fencing_requires_a_fenceable_resource() {
         let app = page("paused-holder", None);
-        let other = app.document.toggled_fencing_run().expect("storage can check tokens");
+        let other = app.document.with_fencing_toggled().expect("storage can check tokens");
+        let other = other.run().unwrap();
         assert_eq!(other.report.verdict, Verdict::Violated);
-        assert!(page("external-api", None).document.toggled_fencing_run().is_none());
+        assert!(page("external-api", None).document.with_fencing_toggled().is_none());
     }
 
     #[test]

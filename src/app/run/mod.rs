@@ -29,7 +29,7 @@ pub(crate) struct Run {
     story: OnceCell<Vec<ChainLink>>,
 }
 
-/// A compiled scenario with its lazily computed run and alternative runs.
+/// A compiled scenario with its lazily computed run.
 #[derive(Debug)]
 pub(crate) struct ShownScenario {
     /// The scenario.
@@ -37,12 +37,14 @@ pub(crate) struct ShownScenario {
     plan: Plan,
     warnings: Vec<String>,
     run: OnceCell<Shared<Run>>,
-    toggled_fencing_run: OnceCell<Option<Shared<Run>>>,
     cut_off: OnceCell<Option<CutOff>>,
 }
 
 impl From<leaseline::Run> for Run {
-    fn from(inner: leaseline::Run) -> Self {
+    fn from(mut inner: leaseline::Run) -> Self {
+        // WebAssembly never returns memory, and an edit keeps several runs alive at once.
+        inner.trace.records.shrink_to_fit();
+        inner.report.history.messages.shrink_to_fit();
         Self {
             inner,
             events: OnceCell::new(),
@@ -69,7 +71,7 @@ impl Run {
 
     /// Returns the event table with repeated requests folded, unless `unfold` is set.
     pub(crate) fn visible_events(&self, unfold: bool) -> &Events {
-        let fold = || self.events().folded(&self.plan.run_info, &self.trace, &self.report);
+        let fold = || Events::folded(&self.plan.run_info, &self.trace, &self.report);
         if unfold { self.events() } else { self.folded.get_or_init(fold) }
     }
 
@@ -98,14 +100,7 @@ impl ShownScenario {
     }
 
     fn from_plan(scenario: Rc<Scenario>, plan: Plan, warnings: Vec<String>) -> Self {
-        Self {
-            scenario,
-            plan,
-            warnings,
-            run: OnceCell::new(),
-            toggled_fencing_run: OnceCell::new(),
-            cut_off: OnceCell::new(),
-        }
+        Self { scenario, plan, warnings, run: OnceCell::new(), cut_off: OnceCell::new() }
     }
 
     /// Returns a copy whose run ends at `until`.

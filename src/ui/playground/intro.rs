@@ -56,8 +56,8 @@ pub(super) fn intro(app: &App, context: &PageContext) -> Html {
 /// Returns the class that shrinks a headline of this many characters to fit its box.
 const fn size_class(length: usize) -> Option<&'static str> {
     match length {
-        ..=68 => None,
-        69..=104 => Some("is-long"),
+        ..=62 => None,
+        63..=104 => Some("is-long"),
         _ => Some("is-very-long"),
     }
 }

@@ -8,7 +8,7 @@ use crate::app::{App, Command, Place, Run, describe};
 use crate::ui::RELOAD_ADVICE;
 use crate::ui::explanation::headline;
 use crate::ui::shell::Reports;
-use crate::ui::timeline::use_width;
+use crate::ui::timeline::{use_scaled_width, use_width};
 use crate::ui::widgets::click;
 use crate::ui::widgets::with_code;
 use crate::web;
@@ -183,7 +183,10 @@ struct CounterexampleProps {
 #[component]
 fn Counterexample(CounterexampleProps { scenario, onopen }: &CounterexampleProps) -> Html {
     let node = use_node_ref();
-    let layout = Layout::full(use_width(&node));
+    let width = use_width(&node);
+    let scaled_width = use_scaled_width(width);
+    let layout = Layout::full(scaled_width.unwrap_or(width));
+    let class = classes!("stage", scaled_width.map(|_| "is-scaled"));
     // The search has produced this scenario, so it is not expected to fail here.
     let run =
         use_memo(scenario.clone(), |scenario| Run::from_scenario(scenario).ok().map(Shared::new));
@@ -197,7 +200,7 @@ fn Counterexample(CounterexampleProps { scenario, onopen }: &CounterexampleProps
         <figure ref={node} class="card">
             if let Some(run) = &*run {
                 { render::summary(run, at_end, shows_cost) }
-                <div class="stage">{ picture(run) }</div>
+                <div {class}>{ picture(run) }</div>
                 <figcaption>
                     { headline(run) }
                     <button type="button" class="button" data-testid="show-harm" onclick={onopen}>

@@ -216,7 +216,10 @@ impl Fields {
                 <legend>{ "What do you lock with?" }</legend>
                 { lock_menu }
                 if let Lock::Library(preset) = lock {
-                    <div class="settings">{ for self.preset_settings(preset) }{ self.servers() }</div>
+                    <div class="settings" translate="no">
+                        { for self.preset_settings(preset) }
+                        { self.servers() }
+                    </div>
                     <details>
                         <summary>{ "About these settings" }</summary>
                         { preset_notes(preset) }

@@ -61,10 +61,10 @@ pub(super) struct PageContext {
 }
 
 /// The media query for the phone layout.
-const PHONE: &str = "(max-width: 640px)";
+const PHONE: &str = "(max-width: 40em)";
 
 /// The media query for a report in one column.
-const NARROW: &str = "(max-width: 1000px)";
+const NARROW: &str = "(max-width: 62.5em)";
 
 /// The root component.
 #[component]

@@ -23,7 +23,7 @@ mod spotlight;
 mod touch;
 mod transcript;
 
-pub(crate) use size::use_width;
+pub(crate) use size::{use_scaled_width, use_width};
 
 use crate::app::Tab;
 use crate::app::code::Spot;
@@ -217,7 +217,9 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let available_width = use_width(&node);
     let is_prerendered = props.lesson.as_ref().is_some_and(|lesson| lesson.is_prerendered);
     let placeholder_width = size::use_placeholder_width().filter(|_| is_prerendered);
-    let layout = props.layout(placeholder_width.unwrap_or(available_width), *pinned_range);
+    let scaled_width = use_scaled_width(available_width).filter(|_| !props.magnified);
+    let width = scaled_width.or(placeholder_width).unwrap_or(available_width);
+    let layout = props.layout(width, *pinned_range);
     let control_inputs =
         (props.shown.clone(), props.lesson.clone(), props.can_edit, props.is_edited, props.tab);
     let controls = use_memo(control_inputs, |_| Controls::new(props));
@@ -292,6 +294,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         "stage",
         props.playing.then_some("is-playing"),
         is_dragging.then_some("is-dragging"),
+        scaled_width.map(|_| "is-scaled"),
     );
     let drawing = html! {
         <div ref={node} {class}

@@ -28,6 +28,17 @@ pub(crate) fn use_width(node: &NodeRef) -> u32 {
     *width
 }
 
+/// If the reader's default font is large, returns the smaller width at which to lay out a drawing.
+/// The class `is-scaled` then stretches it to `width`, along with its labels.
+#[hook]
+pub(crate) fn use_scaled_width(width: u32) -> Option<u32> {
+    // Reading a style during a drag would cost a layout in each frame.
+    let scale = *use_memo(width, |_| web::font_scale());
+    let narrowest_phone = width.min(320);
+    let scale = scale.filter(|scale| *scale > 1.0);
+    scale.map(|scale| narrowest_phone.max((f64::from(width) / scale) as u32))
+}
+
 /// Returns the width at which the placeholder was laid out, until the window's width changes.
 ///
 /// A drawing of any other width would move the handle, which the visitor may already be holding.

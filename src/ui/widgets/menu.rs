@@ -114,7 +114,7 @@ fn labeled_select(
         html! { <optgroup key={group.to_string()} label={group}>{ for options }</optgroup> }
     });
 
-    // Browsers without `field-sizing` size the menu from this label (see `page.css`).
+    // The menu gets its width from this label (see `page.css`).
     let selected = choices.iter().find(|choice| *choice.value == *value);
     // `~value` sets the DOM property rather than the attribute, which a `<select>` ignores.
     html! {

@@ -117,7 +117,7 @@ pub(crate) fn ttl_field(
         ..TimeField::new(label, testid, value)
     };
     let preview = dispatch.reform(|ttl| Command::Preview(Edit::Ttl(Ttl::After(ttl))));
-    time_field(field, preview, dispatch)
+    untranslated(time_field(field, preview, dispatch))
 }
 
 /// Renders the field that sets the renewal interval of all clients.
@@ -164,7 +164,12 @@ fn library_fields(service: &Service, dispatch: &Callback<Command>) -> Vec<Html> 
         configured: library.get(&setting.name),
         default: setting.default_value(),
     });
-    fields.map(|field| field.render(dispatch)).collect()
+    fields.map(|field| untranslated(field.render(dispatch))).collect()
+}
+
+/// Keeps a translator away from a field whose label is a name in the user's code.
+fn untranslated(field: Html) -> Html {
+    html! { <span class="contents" translate="no">{ field }</span> }
 }
 
 /// Renders the system-specific settings, except for those that the preset determines.
