@@ -21,6 +21,8 @@
     });
     alert.setAttribute("role", "alert");
     document.documentElement.dataset.failed = "";
+    // Without its script, the placeholder may show another scenario than the link names.
+    document.getElementById("first-paint")?.remove();
     document.body.prepend(alert);
   };
 })();

@@ -3,6 +3,7 @@
 use crate::app::share::snippet::LinkTarget;
 use crate::app::{App, LessonPosition, Place, Route};
 use crate::web::{is_standalone, ok_or_log, standalone};
+use percent_encoding::percent_decode_str;
 use web_sys::{Location, UrlSearchParams, window};
 
 /// Parses the current URL.
@@ -13,6 +14,7 @@ pub(crate) fn parse() -> Route {
     let query = query_of(&location);
     // A fragment includes its `#`.
     let link = ok_or_log("read the URL", location.hash()).filter(|fragment| fragment.len() > 1);
+    let link = link.or_else(|| repair(&location.search().ok()?).fragment);
     let mut route = Route { link, ..Route::from_query(|name| query.as_ref()?.get(name)) };
 
     // A single HTML file carries a route of its own, which the URL can override.
@@ -32,8 +34,31 @@ fn saved_route() -> Option<Route> {
 
 fn query_of(location: &Location) -> Option<UrlSearchParams> {
     let search = ok_or_log("read the URL", location.search())?;
-    // Mail programs leave HTML escapes in a link, and append a second query to it.
-    parse_query(&search.replace("&amp;", "&").replace("?utm_", "&utm_"))
+    parse_query(&repair(&search).query)
+}
+
+#[derive(Debug)]
+struct Repaired {
+    query: String,
+    /// A scenario's fragment that had become part of the query.
+    fragment: Option<String>,
+}
+
+/// Undoes what mail and chat programs do to a query: they escape it for HTML or for another URL,
+/// wrap its line, and append a second query.
+fn repair(search: &str) -> Repaired {
+    let mut search = search.replace("?utm_", "&utm_");
+    let fragment =
+        search.find("%231.").map(|start| search.split_off(start).replacen("%23", "#", 1));
+    let decode = |text: &str| percent_decode_str(text).decode_utf8_lossy().into_owned();
+    let pairs = search.split('&').map(|pair| match pair.split_once('=') {
+        Some((name, value)) => {
+            let name = decode(name).replace(char::is_whitespace, "");
+            format!("{}={value}", name.trim_start_matches("amp;"))
+        }
+        None => decode(pair),
+    });
+    Repaired { query: pairs.collect::<Vec<_>>().join("&"), fragment }
 }
 
 fn parse_query(query: &str) -> Option<UrlSearchParams> {
@@ -118,5 +143,19 @@ pub(crate) fn base_url() -> String {
         Some((_, name)) if path.starts_with("file:") => name.to_owned(),
         // Any other address, such as a `blob:` URL, is of no use in a link.
         _ => String::new(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_query_survives_mail_and_chat() {
+        for damaged in ["?a=1&amp;amp;bc=2", "?a=1&amp%3Bbc=2", "?a=1&b%20c=2", "?a%3D1%26bc%3D2"] {
+            assert_eq!(repair(damaged).query, "?a=1&bc=2", "{damaged}");
+        }
+        assert_eq!(repair("?a=b%26c%20d").query, "?a=b%26c%20d");
+        assert_eq!(repair("?a=1%231.xyz").fragment.unwrap(), "#1.xyz");
     }
 }

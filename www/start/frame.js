@@ -70,7 +70,8 @@
   addEventListener(
     "error",
     ({ target }) =>
-      (target.type === "module" || isOldBrowser) && reportLoadFailure(null, target.src),
+      (target.type === "module" || isOldBrowser) &&
+      reportLoadFailure(null, target.src || document.querySelector("script[src]")?.src),
     true,
   );
   setTimeout(

@@ -175,7 +175,8 @@ struct Drawing<'a> {
 
 impl Drawing<'_> {
     fn draw(&self) -> Result<Output> {
-        let picture = self.figure.picture(&self.run).map_err(|reason| self.bad_width(reason))?;
+        self.figure.width().map_err(|reason| self.bad_width(reason))?;
+        let picture = self.figure.picture(&self.run).map_err(|reason| Error(reason.to_owned()))?;
         let mut output = Output::text(picture.to_svg());
         self.warn(&picture, &mut output);
         Ok(output)

@@ -67,6 +67,7 @@ pub(super) fn FigureExport(Props { figure, version, shown, view, dispatch }: &Pr
     // An invalid width disables the downloads.
     let picture = figure.picture(shown.run()).ok();
     let problem = match figure.width() {
+        Ok(_) if picture.is_none() => Some(leaseline_draw::figure::TOO_LARGE.to_owned()),
         Ok(width) => picture.as_ref().and_then(|picture| width.warning(&picture.scene)),
         Err(reason) => Some(format!("The width {reason}.")),
     };

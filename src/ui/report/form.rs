@@ -60,7 +60,7 @@ fn questions(app: &App, form: Rc<DesignForm>, dispatch: &Callback<Command>) -> H
     let message = error.map(|error| {
         html! {
             <p class="error" role="alert" data-testid="design-error">
-                { error.message }
+                <span translate="no">{ error.message }</span>
                 <br />
                 { "The report shows the last valid design." }
             </p>

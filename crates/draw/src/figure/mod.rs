@@ -22,6 +22,10 @@ pub use read::{FigureSource, is_svg};
 /// The end of a figure's file name, by which `www/embed.js` recognizes it.
 pub const EXTENSION: &str = ".leaseline.svg";
 
+/// The error for a figure that could not be opened again.
+pub const TOO_LARGE: &str =
+    "This scenario is too large for a figure, whose source must fit into 256 KiB.";
+
 /// Everything that determines the bytes of a figure file.
 #[derive(Clone, Debug, PartialEq)]
 pub struct FigureFile {
@@ -83,8 +87,13 @@ impl FigureFile {
     ///
     /// # Errors
     ///
-    /// Fails like [`Self::width`].
+    /// Fails like [`Self::width`], or with [`TOO_LARGE`].
     pub fn picture(&self, run: &Run) -> Result<Picture, &'static str> {
+        let metadata = self.metadata();
+        if metadata.len() > MAX_FILE_BYTES {
+            return Err(TOO_LARGE);
+        }
+
         let FigureOptions { heading, strip, at, .. } = self.options;
         let has_heading = heading.unwrap_or(true);
         let has_strip = strip == Some(true) && !run.report.history.pauses.is_empty();
@@ -102,7 +111,7 @@ impl FigureFile {
         Ok(Picture {
             playhead,
             theme: self.options.theme.unwrap_or_default(),
-            metadata: self.metadata(),
+            metadata,
             ..Picture::new(Rc::new(scene), self.title(), run.report.description())
         })
     }

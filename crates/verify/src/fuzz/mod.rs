@@ -15,7 +15,7 @@ use leaseline::report::{Expectation, ReportHeader, compare};
 use leaseline::scenario::{link, print};
 use leaseline::trace::{ascii, listing};
 use leaseline::{Document, Run, Scenario};
-use leaseline_draw::figure::{FigureFile, FigureSource};
+use leaseline_draw::figure::{FigureFile, FigureSource, TOO_LARGE};
 use leaseline_draw::pictures::Picture;
 use leaseline_draw::view::{Layout, Scene, ViewMode};
 
@@ -90,7 +90,7 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     }
 
     stage("figure");
-    let mut svg = assert_figure_round_trips(&chosen, &run);
+    let mut svg = assert_figure_round_trips(&chosen, &run)?;
     // Damage the source, since the drawing is never read.
     svg.truncate(svg.find("<title>").expect("a title"));
     mutate::corrupt(rng, &mut svg);
@@ -99,19 +99,22 @@ pub fn check(seed: u64, progress: &dyn Fn(Progress<'_>)) -> Option<Document> {
     Some(document)
 }
 
-/// Draws a document and its run as a figure, and returns the file.
+/// Draws a document and its run as a figure, and returns the file unless it is too large.
 ///
 /// # Panics
 ///
 /// Panics if the file is malformed, or does not open as the same scenario.
-pub fn assert_figure_round_trips(document: &Document, run: &Run) -> String {
-    let svg = FigureFile::new(document).picture(run).expect("a valid width").to_svg();
+pub fn assert_figure_round_trips(document: &Document, run: &Run) -> Option<String> {
+    let svg = match FigureFile::new(document).picture(run) {
+        Err(TOO_LARGE) => return None,
+        picture => picture.expect("a valid width").to_svg(),
+    };
     roxmltree::Document::parse(&svg).expect("the figure is well-formed");
     let source = FigureSource::find(&svg).expect("the figure has a source");
     let opened = source.parse().expect("the source is valid");
     assert!(opened.scenario == document.scenario, "the figure changed the scenario");
     assert!(source.is_drawn_from(&opened), "a new figure is out of date");
-    svg
+    Some(svg)
 }
 
 /// Asserts that the verdict has an explanation, and that no text output of the run panics.

@@ -17,6 +17,7 @@ fn example(name: &str) -> Document {
 
 fn draw(document: &Document) -> String {
     assert_figure_round_trips(document, &document.scenario.run().expect("it runs"))
+        .expect("it fits")
 }
 
 fn open(svg: &str) -> Result<Document, String> {

@@ -134,3 +134,14 @@ fn a_solution_cannot_hide_a_formula_after_a_semicolon() {
         "{csv}"
     );
 }
+
+#[test]
+fn timers_that_leave_no_record_cannot_keep_a_run_going() {
+    let file = json!({
+        "leaseline": 1,
+        "service": { "system": "advisory-lock", "keepalive_idle": "1us" },
+        "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "work": "10s" }] }],
+    });
+    let report = Document::from_value(file).unwrap().scenario.run().unwrap().report;
+    assert!(report.findings.iter().any(|finding| finding.id == FindingId::RunTruncated));
+}

@@ -117,7 +117,8 @@ pub(crate) fn ttl_field(
         ..TimeField::new(label, testid, value)
     };
     let preview = dispatch.reform(|ttl| Command::Preview(Edit::Ttl(Ttl::After(ttl))));
-    untranslated(time_field(field, preview, dispatch))
+    let field = time_field(field, preview, dispatch);
+    if shown.scenario.service.preset.is_some() { untranslated(field) } else { field }
 }
 
 /// Renders the field that sets the renewal interval of all clients.

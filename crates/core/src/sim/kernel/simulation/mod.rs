@@ -26,6 +26,8 @@ mod timers;
 
 /// The maximum number of records in a run.
 const RECORD_LIMIT: u32 = 100_000;
+/// The maximum number of timer events in a run. Some leave no record, such as a keepalive probe.
+const TIMER_LIMIT: u32 = 3 * RECORD_LIMIT;
 
 /// The slot under which observers see the alarm: the one after the last timer.
 const ALARM_SLOT: u8 = TIMER_SLOTS as u8;
@@ -35,6 +37,8 @@ const ALARM_SLOT: u8 = TIMER_SLOTS as u8;
 pub(crate) struct Kernel<P> {
     now: Instant,
     record_count: u32,
+    /// The number of timer events so far.
+    timer_count: u32,
     is_truncated: bool,
     queue: Queue,
     processes: Vec<Process>,
@@ -50,8 +54,8 @@ pub(crate) struct Kernel<P> {
 }
 
 clone_in_place!(Kernel<P> {
-    now, record_count, is_truncated, queue, processes, network, messages, free_slots, cause,
-    current_event,
+    now, record_count, timer_count, is_truncated, queue, processes, network, messages, free_slots,
+    cause, current_event,
 });
 
 impl<P> Default for Kernel<P> {
@@ -59,6 +63,7 @@ impl<P> Default for Kernel<P> {
         Self {
             now: Instant::ZERO,
             record_count: 0,
+            timer_count: 0,
             is_truncated: false,
             queue: Queue::default(),
             processes: Vec::new(),
@@ -76,6 +81,7 @@ impl<P: Copy> Kernel<P> {
     pub(crate) fn reset(&mut self, setup: &Setup) {
         self.now = Instant::ZERO;
         self.record_count = 0;
+        self.timer_count = 0;
         self.is_truncated = false;
         self.queue.clear();
 
@@ -205,6 +211,11 @@ impl<P: Copy> Kernel<P> {
                 self.dispatch(key, message)
             }
             Event::Timer { process, slot, generation } => {
+                self.timer_count += 1;
+                if self.timer_count > TIMER_LIMIT {
+                    self.truncate(process, None, observer);
+                    return None;
+                }
                 self.fire_timer(key, process, slot, generation)
             }
             Event::Step { process, incarnation, cause } => self
