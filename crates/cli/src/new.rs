@@ -194,6 +194,24 @@ fn is_lease_key(key: &str) -> bool {
 
 const ASKED_KEYS: [&str; 3] = ["renew_every", "acquire_timeout", "on_loss"];
 
+/// Parts of the names of job queues, whose vendor or store would suggest the wrong lock service.
+const QUEUE_WORDS: &[&str] = &[
+    "asynq",
+    "beanstalk",
+    "celery",
+    "dramatiq",
+    "hangfire",
+    "jetstream",
+    "mq",
+    "pgboss",
+    "pubsub",
+    "queue",
+    "resque",
+    "servicebus",
+    "sidekiq",
+    "tasks",
+];
+
 /// Suggests the entry that is nearest to an unknown name, and the way to enter any other library.
 fn unknown_lock(lock: &str) -> Error {
     let lock_lowercase = lock.to_lowercase();
@@ -204,7 +222,12 @@ fn unknown_lock(lock: &str) -> Error {
         let stem = name.split('-').next().unwrap_or(name);
         lock_lowercase.contains(stem) || (lock.len() > 2 && name.contains(&lock_lowercase))
     };
-    let service = System::keywords().into_iter().find(is_related);
+    let letters = lock_lowercase.replace(['-', '_', '/'], "");
+    let names_queue = QUEUE_WORDS.iter().any(|word| letters.contains(word));
+    let is_queue =
+        |system: &&System| Service { system: **system, ..Service::default() }.is_job_queue();
+    let queue = System::ALL.iter().find(is_queue).filter(|_| names_queue).map(|it| it.keyword);
+    let service = queue.or_else(|| System::keywords().into_iter().find(is_related));
     let related = service.or_else(|| Preset::names().into_iter().find(is_related));
     let hint = match misspelled.or(related) {
         Some(name) => format!("; did you mean \"{name}\"?"),

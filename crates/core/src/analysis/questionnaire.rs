@@ -8,6 +8,7 @@
 
 use crate::analysis::explore::{Explorer, Options, without_faults};
 use crate::check::{FindingId, Verdict};
+use crate::model::client::Condition;
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::{KeywordSetting, System};
 use crate::report::{Answer, AvailabilityLimits};
@@ -180,7 +181,11 @@ impl Questionnaire {
     ///
     /// Fails if the library or the lock service rejects the settings.
     pub fn design(&self) -> Result<Scenario, Errors> {
-        self.fit_rival(self.draft())
+        let mut design = self.draft();
+        // This is not an answer, but follows from the lock's settings.
+        design.clients[RIVAL.index()].starts = Some(self.rival_start(&design));
+        compile(&design)?;
+        Ok(design)
     }
 
     /// Returns the answers that produce a scenario's design, if there are any. Pauses, faults,
@@ -260,18 +265,6 @@ impl Questionnaire {
         Some(Self { service, work, duration, guard: guard.unwrap_or(TargetCheck::None), habits })
     }
 
-    /// Sets the rival's start time and job, which are not answers but follow from the lock's
-    /// settings. Also validates the design.
-    fn fit_rival(&self, mut design: Scenario) -> Result<Scenario, Errors> {
-        design.clients[RIVAL.index()].starts = Some(self.rival_start(&design));
-        if self.work == Work::Effect {
-            choose_rival_job(&mut design)?;
-        }
-
-        compile(&design)?;
-        Ok(design)
-    }
-
     /// Returns the design at its [most instructive](most_instructive) schedule.
     ///
     /// # Errors
@@ -296,7 +289,7 @@ impl Questionnaire {
         }
     }
 
-    /// Returns the design before its rival has been fitted.
+    /// Returns the design without the rival's start time.
     fn draft(&self) -> Scenario {
         let mut service = self.service.clone();
         let system = service.system;
@@ -309,7 +302,8 @@ impl Questionnaire {
             service.configure(&Vec::from_iter(token.settings.iter().filter(is_free).copied()));
         }
         // A queue has one job, which it may deliver to both workers.
-        let shares_job = self.work == Work::Update && service.features().release_completes_job;
+        let shares_job =
+            self.work == Work::Effect || (self.work == Work::Update && service.is_job_queue());
         let rival_job = if shares_job { HOLDER_JOB } else { RIVAL_JOB };
         let lock = self.preset().map_or(system.name, |preset| preset.title.as_str());
         Scenario {
@@ -426,6 +420,9 @@ impl Questionnaire {
         write.idempotency_key =
             self.checks().contains(&Check::IdempotencyKey).then(|| format!("job {job}"));
 
+        // A queue hands out a job only until it is acknowledged, so its worker need not look first.
+        let looks_first = self.work == Work::Effect && !self.service.is_job_queue();
+        write.condition = looks_first.then_some(Condition::NotDone);
         write.on_failure = self.habits.redoes_write.then_some(WriteElse::Again);
 
         let acquire = if self.tries_once() {
@@ -434,7 +431,7 @@ impl Questionnaire {
             Action::Acquire { retry_every: None, give_up_after: None }
         };
         let mut actions = vec![acquire];
-        if self.work == Work::Update || self.checks().contains(&Check::Version) {
+        if looks_first || self.work == Work::Update || self.checks().contains(&Check::Version) {
             actions.push(Action::Read { from: None, served_by: None });
         }
         actions.push(Action::Work(self.duration));
@@ -464,47 +461,6 @@ impl Questionnaire {
 fn implies_detection(service: &Service, lease: &LeaseOverrides) -> bool {
     let typical = service.default_client(service.effective_ttl());
     service.preset.is_none() && lease.on_loss.is_some() && !typical.detects_loss()
-}
-
-/// Has the rival repeat the holder's job only if a takeover means that the job is unfinished.
-/// Otherwise every run would have a duplicate, whatever the lock does.
-fn choose_rival_job(design: &mut Scenario) -> Result<(), Errors> {
-    // Try the same job, with no check to hide a duplicate.
-    assign_jobs(design, HOLDER_JOB);
-    let mut unguarded = without_faults(design);
-    unguarded.resources[TARGET].check = Some(Check::None.into());
-    let mut run = unguarded.run()?;
-
-    // A rival that gave up shows nothing, so let it come after the holder's write instead.
-    if grant_time(&run, RIVAL).is_none()
-        && let Some(write) = run.report.history.writes.first()
-        && let Some(starts) = &mut unguarded.clients[RIVAL.index()].starts
-    {
-        *starts = write.decided_at + starts.since(Instant::ZERO);
-        run = unguarded.run()?;
-    }
-    let metrics = run.report.metrics;
-
-    // Without a late write, the holder finished within its lease, so the lock is not to blame.
-    let repeats_finished_job = metrics.duplicate_effects > 0 && metrics.late_writes_accepted == 0;
-    if repeats_finished_job {
-        assign_jobs(design, RIVAL_JOB);
-    }
-    Ok(())
-}
-
-/// Makes the holder's write carry out its own job, and the rival's write `rival_job`.
-fn assign_jobs(design: &mut Scenario, rival_job: u8) {
-    for (client, job) in design.clients.iter_mut().zip([HOLDER_JOB, rival_job]) {
-        for step in &mut client.steps {
-            if let Action::Write(write) = &mut step.action {
-                write.value = format!("order {job}");
-                if let Some(key) = &mut write.idempotency_key {
-                    *key = format!("job {job}");
-                }
-            }
-        }
-    }
 }
 
 fn work_duration(client: &Client) -> Option<Duration> {
@@ -543,26 +499,19 @@ fn find_schedule(design: &Scenario) -> Option<Scenario> {
     let granted_at = grant_time(&run, HOLDER)?;
     let work = work_duration(&design.clients[HOLDER.index()])?;
     let midway = middle_of_work(granted_at, work);
-    let Some(target) = design.resources.first() else {
+    if design.resources.is_empty() {
         return Some(with_crash(design, midway));
-    };
+    }
 
     let pause_during_work = with_pause(design, work, PauseStart::At(midway), midway);
     let pause_after_work =
         with_pause(design, work, PauseStart::After("work".into()), granted_at + work);
-    let mut schedules: Vec<_> = pause_during_work.into_iter().chain(pause_after_work).collect();
+    let schedules: Vec<_> = pause_during_work.into_iter().chain(pause_after_work).collect();
     if schedules.is_empty() {
         // No pause lets the rival take over, so show what a crash does.
         let crash = with_crash(design, midway);
         let blocks_rival = grant_time(&crash.run().ok()?, RIVAL).is_none();
         return if blocks_rival { Some(crash) } else { counterexample(design).or(Some(crash)) };
-    }
-
-    if target.kind == Some(ResourceKind::Effects)
-        && let Some(write) = run.report.history.writes.first()
-    {
-        // The holder crashes before it learns that its request took effect.
-        schedules.push(with_restart(design, write.decided_at));
     }
 
     // Prefer a simple schedule that does harm, then any that the search finds. If there is no harm,
@@ -624,13 +573,6 @@ fn with_crash(design: &Scenario, at: Instant) -> Scenario {
         faults: vec![Fault::Crash { process, restart_after: None, at, label: None }],
         ..design.clone()
     }
-}
-
-/// Crashes the holder, and restarts it a second later.
-fn with_restart(design: &Scenario, at: Instant) -> Scenario {
-    let process = design.clients[HOLDER.index()].name.clone();
-    let crash = Fault::Crash { process, restart_after: Some(SECOND), at, label: None };
-    Scenario { faults: vec![crash], ..design.clone() }
 }
 
 /// Returns the time of the client's first grant, if it gets one.

@@ -1,6 +1,6 @@
 //! Generates `docs/evidence/conformance.md` from the recordings and the models.
 
-use super::pauses::{PauseResult, PauseTrial};
+use super::pauses::{BillingRun, BillingTrial, PauseResult, PauseTrial};
 use super::{EXEMPTIONS, Exemption, Probe, Recording, Response, Snippet, recorded_systems};
 
 const METHOD: &str = "
@@ -58,10 +58,11 @@ fn real_pauses() -> String {
 ## The report's code under real pauses
 
 `./dev conformance pauses` cuts the code out of a report's Markdown, and runs it unchanged in two
-workers that add to a counter in PostgreSQL. The first worker gets SIGSTOP until the second has
-finished. The three counters are for a stop before the read, before the write, and after the write.
+workers that add to a counter in PostgreSQL or ZooKeeper. The first worker gets SIGSTOP until the
+second has finished. The four counters are for a stop before the read, before the write, after the
+write, and between sending the write and reading its response.
 
-| Design | Run with | First protecting fix | Should be | With it | Without it |
+| Design | Run with | Fix | Should be | With it | Without it |
 |---|---|---|--:|---|---|
 "
     .to_owned();
@@ -77,6 +78,24 @@ finished. The three counters are for a stop before the read, before the write, a
             list(fixed),
             list(control)
         );
+    }
+    text + &billing()
+}
+
+fn billing() -> String {
+    let mut text = format!(
+        "
+The billing job runs under `{}`. The first worker is stopped between its look and its
+charge while the second waits, for 0.8 or 1.2 times the pause that the report names.
+
+| Pause | Idempotency key | Requests | Charges |
+|--:|---|--:|--:|
+",
+        BillingTrial::LOCK
+    );
+    for BillingRun { pause_millis, has_key, requests, charges, .. } in BillingTrial::recorded() {
+        let key = if has_key { "yes" } else { "no" };
+        text += &format!("| {pause_millis} ms | {key} | {requests} | {charges} |\n");
     }
     text
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use leaseline::analysis::questionnaire::Work;
 use leaseline::scenario::CodeBlock;
-use leaseline::{Detail, Options};
+use leaseline::{DesignReport, Detail, Options};
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
 use serde::{Deserialize, Serialize};
 
@@ -12,14 +12,19 @@ use super::recording::load;
 use super::templates::fingerprint;
 use crate::fixtures::answers;
 
-/// The points at which the first worker is stopped.
-pub const STOP_POINTS: [&str; 3] = ["before-read", "before-write", "after-write"];
+/// The points at which the first worker is stopped. The last is after the write is sent, and before
+/// its response is read.
+pub const STOP_POINTS: [&str; 4] = ["before-read", "before-write", "after-write", "in-flight"];
 
 /// A read-modify-write job under one library's lock, whose target checks nothing.
 #[derive(Clone, Copy, Debug)]
 pub struct PauseTrial {
-    /// The name of the preset, and of the suite that provides its library and its server.
+    /// The name of the preset.
     pub name: &'static str,
+    /// The suite that provides the library and its server.
+    pub suite: &'static str,
+    /// The identifier of the fix to apply.
+    pub fix: &'static str,
     /// The settings, as `leaseline new` takes them. A short lease keeps the pauses short.
     pub settings: &'static str,
     /// The program in the suite's `templates/` directory.
@@ -31,7 +36,7 @@ pub struct PauseTrial {
 /// The code that a user would copy from a report.
 #[derive(Debug)]
 pub struct ReportCode {
-    /// The title of the first fix that protects the data.
+    /// The title of the fix.
     pub fix: String,
     /// The code for the design as it is.
     pub control: Vec<CodeBlock>,
@@ -60,35 +65,138 @@ pub struct PauseResult {
 
 impl PauseTrial {
     /// All trials.
-    pub const ALL: [Self; 4] = [
-        Self { name: "redis-py", settings: "timeout=2s", worker: "worker.py", job_count: 2 },
+    pub const ALL: [Self; 5] = [
+        Self {
+            name: "curator-mutex",
+            suite: "curator",
+            fix: "lock-store",
+            settings: "sessionTimeoutMs=6s",
+            worker: "Worker.java",
+            job_count: 2,
+        },
+        Self {
+            name: "redis-py",
+            suite: "redis-py",
+            fix: "compare-and-set",
+            settings: "timeout=2s",
+            worker: "worker.py",
+            job_count: 2,
+        },
         Self {
             name: "psycopg",
+            suite: "psycopg",
+            fix: "token",
             settings: "autocommit=true idle_session_timeout=2s",
             worker: "worker.py",
             job_count: 2,
         },
         Self {
             name: "etcd-concurrency",
+            suite: "etcd-concurrency",
+            fix: "token",
             settings: "WithTTL=3s",
             worker: "worker.go",
             job_count: 2,
         },
         Self {
             name: "bullmq",
+            suite: "bullmq",
+            fix: "idempotency-key",
             settings: "lockDuration=2s stalledInterval=1s",
             worker: "worker.mjs",
             job_count: 1,
         },
     ];
 
-    /// Cuts the code out of the Markdown of the design's report. Panics if no fix protects the data.
+    /// Returns the code in the design's report. Panics unless the fix protects the data.
     pub fn code(&self) -> ReportCode {
-        let answers = answers(&format!("{} {}", self.name, self.settings), Work::Update, "100ms");
-        let design = answers.design().expect("valid answers");
-        let report = design.assess(Options::default(), Detail::Brief).expect("a valid design");
+        let lock = format!("{} {}", self.name, self.settings);
+        ReportCode::of(&report(&lock, Work::Update, "100ms"), self.fix)
+    }
+
+    /// Returns whether the counter is always right with the fix, and at least once wrong without it.
+    pub fn is_passed_by(&self, result: &PauseResult) -> bool {
+        let right = [self.job_count; STOP_POINTS.len()];
+        result.fixed == right && result.control != right
+    }
+}
+
+/// The billing job: look whether the charge was made, work, and then charge.
+#[derive(Debug)]
+pub struct BillingTrial {
+    /// The shortest harmful pause, as the report's first sentence gives it.
+    pub pause_seconds: f64,
+    /// The code without and with the idempotency key.
+    pub code: ReportCode,
+}
+
+/// One recorded run of the [`BillingTrial`].
+#[derive(Debug, PartialEq, Deserialize, Serialize)]
+pub struct BillingRun {
+    /// The length of the first worker's stop between its look and its charge.
+    pub pause_millis: u64,
+    /// Whether the requests have the idempotency key.
+    pub has_key: bool,
+    /// The number of requests to charge that reach the provider.
+    pub requests: u32,
+    /// The number of charges that the provider makes.
+    pub charges: u32,
+    /// See [`ReportCode::fingerprint`].
+    pub fingerprint: String,
+}
+
+impl BillingTrial {
+    /// The lock, as `leaseline new` takes it.
+    pub const LOCK: &str = "redis-py timeout=5s";
+    /// The length of the work.
+    pub const WORK_SECONDS: &str = "1";
+    /// The file with the runs, relative to the workspace root.
+    pub const PATH: &str = "crates/conformance/templates/billing.json";
+
+    /// Reads the report. Panics unless it leads with a pause and offers the key.
+    pub fn from_report() -> Self {
+        let report = report(Self::LOCK, Work::Effect, &format!("{}s", Self::WORK_SECONDS));
+        let rest = report.safety.sentence.strip_prefix("A pause of ").expect("a pause");
+        let (seconds, _) = rest.split_once("\u{a0}s").expect("seconds");
+        Self {
+            pause_seconds: seconds.parse().expect("a number"),
+            code: ReportCode::of(&report, "idempotency-key"),
+        }
+    }
+
+    /// Returns the runs as the report predicts them.
+    pub fn predicted(&self) -> [BillingRun; 3] {
+        let run = |factor: f64| BillingRun {
+            pause_millis: (self.pause_seconds * factor * 1000.0).round() as u64,
+            has_key: false,
+            requests: 1,
+            charges: 1,
+            fingerprint: self.code.fingerprint(),
+        };
+        [
+            run(0.8),
+            BillingRun { requests: 2, charges: 2, ..run(1.2) },
+            BillingRun { has_key: true, requests: 2, ..run(1.2) },
+        ]
+    }
+
+    /// Loads the real runs. Panics if the file is missing or invalid.
+    pub fn recorded() -> Vec<BillingRun> {
+        load(Self::PATH)
+    }
+}
+
+fn report(lock: &str, work: Work, duration: &str) -> DesignReport {
+    let design = answers(lock, work, duration).design().expect("valid answers");
+    design.assess(Options::default(), Detail::Brief).expect("a valid design")
+}
+
+impl ReportCode {
+    /// Cuts the code out of a report's Markdown.
+    fn of(report: &DesignReport, fix_id: &str) -> Self {
         let fixes = &report.advice.as_ref().expect("a finished report").fixes;
-        let index = fixes.iter().position(|fix| fix.adds_protection).expect("a protecting fix");
+        let index = fixes.iter().position(|fix| fix.adds_protection && fix.id == fix_id);
+        let index = index.expect("a protecting fix");
 
         let markdown = report.to_markdown(None);
         let code_after =
@@ -100,17 +208,9 @@ impl PauseTrial {
                 fixed.push(block.clone());
             }
         }
-        ReportCode { fix: fixes[index].title.clone(), control, fixed }
+        Self { fix: fixes[index].title.clone(), control, fixed }
     }
 
-    /// Returns whether the counter is always right with the fix, and at least once wrong without it.
-    pub fn is_passed_by(&self, result: &PauseResult) -> bool {
-        let right = [self.job_count; STOP_POINTS.len()];
-        result.fixed == right && result.control != right
-    }
-}
-
-impl ReportCode {
     /// Returns a hash of all the code.
     pub fn fingerprint(&self) -> String {
         let blocks = self.control.iter().chain(&self.fixed);

@@ -7,7 +7,7 @@ use leaseline::sim::setting::SettingValue;
 use leaseline::sim::time::Duration;
 use leaseline::{Document, Errors, Scenario};
 use leaseline_verify::advice::{NO_SEARCH, changes};
-use leaseline_verify::conformance::pauses::{PauseResult, PauseTrial};
+use leaseline_verify::conformance::pauses::{BillingTrial, PauseResult, PauseTrial};
 use leaseline_verify::conformance::{TemplateCheck, TemplateResult};
 use leaseline_verify::files;
 use serde_json::{Value, json};
@@ -163,6 +163,7 @@ fn the_code_in_the_reports_is_that_which_survived_real_pauses() {
         );
         assert!(trial.is_passed_by(result), "{result:?}");
     }
+    assert_eq!(BillingTrial::recorded(), BillingTrial::from_report().predicted());
 }
 
 #[test]

@@ -8,6 +8,7 @@ use leaseline::scenario::Preset;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::plain;
+use leaseline_verify::files;
 use leaseline_verify::fixtures::answers;
 
 use crate::assessment::{assess, design_report, duration, fixes, text};
@@ -295,7 +296,7 @@ fn the_cost_of_a_fix_says_when_it_takes_a_longer_job() {
 
 #[test]
 fn a_design_that_drops_writes_comes_with_a_run_that_shows_it() {
-    let plain = answers("kafka-consumer session.timeout.ms=10s", Work::Effect, "8s");
+    let plain = answers("kafka-consumer session.timeout.ms=10s", Work::Overwrite, "8s");
     let safety = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain }).safety;
     assert!(
         safety.sentence.starts_with("Once the idle lock has been cleaned"),
@@ -380,7 +381,7 @@ fn a_rival_that_gives_up_does_not_repeat_a_finished_job_later() {
     let mut design = answers("dynamodb-lock-client", Work::Effect, "60s").design().unwrap();
     design.clients[1].starts = Some(Instant::ZERO + duration("2m"));
     let report = design.run().unwrap().report;
-    assert_eq!(report.history.writes.len(), 2);
+    assert_eq!(report.history.writes.len(), 1);
     assert_eq!(report.metrics.duplicate_effects, 0);
 }
 
@@ -395,4 +396,79 @@ fn a_lease_that_must_outlast_the_waiter_comes_with_a_longer_wait() {
         assert!(proposal.title.contains("WithTries"), "{}", proposal.title);
         assert_eq!(proposal.scenario.availability().unwrap().shortfalls(&design.needs).len(), 0);
     }
+}
+
+#[test]
+fn the_report_leads_with_the_plainest_fault() {
+    let lead = |lock, work, job| plain(&design_report(&answers(lock, work, job)).safety.sentence);
+    assert_eq!(
+        lead("redis-py timeout=30", Work::Effect, "4s"),
+        "A pause of 26 s can make the work happen twice."
+    );
+    assert_eq!(
+        lead("redsync WithExpiry=2s", Work::Update, "500ms"),
+        "A pause of 1.5 s can lose an update."
+    );
+    assert_eq!(lead("psycopg", Work::Update, "4s"), "A database crash can lose an update.");
+}
+
+#[test]
+fn a_queue_whose_job_overwrites_gets_a_fix() {
+    for lock in ["bullmq", "sqs"] {
+        assert!(fixes(&design_report(&answers(lock, Work::Overwrite, "4s")))[0].adds_protection);
+    }
+}
+
+fn saved(name: &str) -> Document {
+    let path = format!("crates/verify/tests/it/report_claims/{name}.json");
+    Document::parse(&files::read(&path)).expect("a valid file")
+}
+
+#[test]
+fn a_lost_grant_can_also_strand_the_lock_of_a_leader_that_never_releases() {
+    let report = assess(&saved("leader-stuck").scenario);
+    assert_eq!(report.figure(AvailabilityMetric::StuckLock).unwrap().text(), "Yes");
+}
+
+#[test]
+fn a_fix_that_keeps_the_lease_also_keeps_the_waiter() {
+    let report = assess(&saved("fix-starves-waiter").scenario);
+    for fix in fixes(&report) {
+        assert_eq!(fix.scenario.run().unwrap().writes().len(), 2, "{}", fix.title);
+    }
+}
+
+#[test]
+fn failover_covers_a_waiter_that_arrives_late_in_the_lock_delay() {
+    let figure = figure_of("consul-session", AvailabilityMetric::Failover);
+    // A real failover took this long.
+    assert!(figure.value.duration() >= Some(duration("49.7s")), "{}", figure.text());
+}
+
+#[test]
+fn what_a_figure_leaves_out_also_qualifies_the_need_that_it_meets() {
+    for lock in ["redis-py timeout=30", "curator-mutex"] {
+        let mut design = answers(lock, Work::Failover, "4s").design().unwrap();
+        design.needs.outage_tolerance = Some(duration("5s"));
+        let report = assess(&design);
+        let figure = report.figure(AvailabilityMetric::OutageTolerance).unwrap();
+        let omission = figure.omission.as_deref().expect(lock);
+        assert!(figure.sentence.ends_with(omission));
+        assert!(report.needs_met_sentence().ends_with(omission));
+    }
+}
+
+#[test]
+fn the_sql_has_the_placeholders_of_the_language_beside_it() {
+    let write = |lock| {
+        let design =
+            Questionnaire { guard: TargetCheck::TokenOnReads, ..answers(lock, Work::Update, "4s") };
+        design_report(&design).code.pop().unwrap().code
+    };
+    assert!(write("etcd-concurrency").contains("fence = $3 WHERE id = $1"));
+    assert!(write("psycopg").contains("fence = %(token)s WHERE id = %(id)s"));
+    assert!(write("curator").starts_with(
+        "-- 1: the new body\n-- 2 and 4: the token\n-- 3: the row's ID\n\
+         UPDATE report SET body = ?, fence = ? WHERE id = ? AND fence <= ?;"
+    ));
 }

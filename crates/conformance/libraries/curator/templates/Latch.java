@@ -30,6 +30,7 @@ class Latch {
   }
 
   static void run(String connectString) throws Exception {
+    var jobId = java.util.UUID.randomUUID();
     // template: Create the latch
     System.out.println("granted timeout " + client.getZookeeperClient().getZooKeeper().getSessionTimeout());
     boolean stepsDown = client.getConnectionStateErrorPolicy().isErrorState(ConnectionState.SUSPENDED);

@@ -29,6 +29,7 @@ class Mutex {
   }
 
   static void run(String connectString) throws Exception {
+    var jobId = java.util.UUID.randomUUID();
     // template: Create the lock
     System.out.println("granted timeout " + client.getZookeeperClient().getZooKeeper().getSessionTimeout());
     System.out.println("nodes " + client.getChildren().forPath("/report").size());

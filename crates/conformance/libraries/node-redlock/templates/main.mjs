@@ -19,6 +19,10 @@ export async function work() {
   console.log(`expires in ${await clients[0].ttl(key)} s`);
   await sleep(4000);
   console.log(`held after 4 s ${(await clients[0].exists(key)) === 1}`);
+  // with: retry_loop
+  // Losing the lock after the work must not look like a failed job.
+  await Promise.all(clients.map((client) => client.del(key)));
+  // end
 }
 
 // template: Take the lock

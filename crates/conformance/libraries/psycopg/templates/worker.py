@@ -17,19 +17,18 @@ def reach(point):
         signal.raise_signal(signal.SIGSTOP)
 
 
-def execute(name, *values):
-    # A raw cursor takes parameters such as $1.
-    with psycopg.connect(os.environ["DATABASE"], autocommit=True, cursor_factory=psycopg.RawCursor) as db:
-        cursor = db.execute(os.environ[name], ["example", *values])
+def execute(name, **values):
+    with psycopg.connect(os.environ["DATABASE"], autocommit=True) as db:
+        cursor = db.execute(os.environ[name], {"id": "example", **values})
         return cursor.fetchone() if name == "READ" else cursor.rowcount
 
 
-def run_job(conn, *token):
+def run_job(conn, token=None):
     global is_done
     reach("before-read")
-    row = execute("READ", *token)
+    row = execute("READ", token=token)
     reach("before-write")
-    is_done = row and execute("WRITE", str(int(row[0]) + 1), *token)
+    is_done = row and execute("WRITE", body=str(int(row[0]) + 1), token=token)
     reach("after-write")
 
 

@@ -16,19 +16,18 @@ def reach(point):
         signal.raise_signal(signal.SIGSTOP)
 
 
-def execute(name, *values):
-    # A raw cursor takes parameters such as $1.
-    with psycopg.connect(os.environ["DATABASE"], autocommit=True, cursor_factory=psycopg.RawCursor) as db:
-        cursor = db.execute(os.environ[name], ["example", *values])
+def execute(name, **values):
+    with psycopg.connect(os.environ["DATABASE"], autocommit=True) as db:
+        cursor = db.execute(os.environ[name], {"id": "example", **values})
         return cursor.fetchone() if name == "READ" else cursor.rowcount
 
 
 def run_job():
     while True:
         reach("before-read")
-        body, *version = execute("READ")
+        row = execute("READ")
         reach("before-write")
-        if execute("WRITE", str(int(body) + 1), *version):
+        if execute("WRITE", body=str(int(row[0]) + 1), version=row[-1]):
             return reach("after-write")
 
 

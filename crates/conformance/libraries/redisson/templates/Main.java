@@ -10,6 +10,8 @@ class Main {
 
   static void runJob(long token) {
     System.out.println("token " + token);
+    // Losing the lock after the work must not look like a failed job.
+    observer.forceUnlock();
   }
 
   static void runJob() throws InterruptedException {

@@ -239,7 +239,8 @@ impl Adviser {
             && solved.iter().all(|goal| *goal == Goal::HandOver);
 
         // The figure's row mentions a quicker handover, so it must not displace a real fix.
-        helpful.retain(|change| change.goal != Goal::HandOver || self.rating.is_safe());
+        let has_room = self.rating.is_safe() && advice.limits.is_empty();
+        helpful.retain(|change| change.goal != Goal::HandOver || has_room);
         helpful.sort_by_key(|change| (change.goal, change.breaks_job));
         let offered = choose(&helpful);
         for (index, Helpful { mut fix, breaks_job, .. }) in helpful.into_iter().enumerate() {
@@ -430,29 +431,43 @@ impl Adviser {
         Some(Attempt { goal, proposal, gain, breaks_job, trial })
     }
 
-    /// In a scenario from the three questions, the rival's start and job follow from the settings.
-    fn refitted(&self, mut proposal: Proposal) -> Option<Proposal> {
-        if self.is_from_questions {
-            proposal.scenario = Questionnaire::refit(&proposal.scenario)?;
+    /// Rebuilds a changed design from the three questions, if the original came from them.
+    fn refitted(&self, proposal: Proposal) -> Option<Proposal> {
+        if !self.is_from_questions {
+            return Some(proposal);
         }
-        Some(proposal)
+        let refit =
+            |it: Proposal| Some(Proposal { scenario: Questionnaire::refit(&it.scenario)?, ..it });
+        let was_guarded = is_guarded(&proposal.scenario);
+        let refitted = refit(proposal)?;
+        if !was_guarded || is_guarded(&refitted.scenario) {
+            return Some(refitted);
+        }
+
+        // A write that is now computed from a read must not count twice if its job is redelivered.
+        let mut extended = refitted.extensions(Role::Guard).into_iter().filter_map(refit);
+        extended.find(|it| is_guarded(&it.scenario)).or(Some(refitted))
     }
 
-    /// Returns whether, without any fault, `changed` finishes less work or newly loses its lease.
+    /// Returns whether, without any fault, `changed` finishes less work, newly outlasts a waiter's
+    /// patience, or newly loses its lease.
     fn breaks_job(&self, changed: &Scenario) -> bool {
         let has_other_lock = changed.service != self.scenario.service;
         let loses_lease = || {
             measure(changed, AvailabilityMetric::PauseTolerance)
                 .is_some_and(|figure| figure.value == FigureValue::Never)
         };
+        // A waiter may only have got its turn because the lease ended during the job.
+        let relies_on_expiry = self.loses_lease_without_fault() && self.impatient_waiter.is_none();
         finished_work(&without_faults(changed)) < self.calm_work
+            || (relies_on_expiry && ImpatientWaiter::find(changed).is_some())
             || (has_other_lock && !self.loses_lease_without_fault() && loses_lease())
     }
 
     /// Adds one or two changes to `proposal` so that it no longer breaks the job, if that is possible.
     fn completed(&self, proposal: &Proposal) -> Option<Proposal> {
-        let with_one = proposal.completions();
-        let with_two = with_one.iter().flat_map(Proposal::completions);
+        let with_one = proposal.extensions(Role::Completion);
+        let with_two = with_one.iter().flat_map(|it| it.extensions(Role::Completion));
         let candidates = with_one.iter().cloned().chain(with_two);
         candidates
             .filter_map(|candidate| self.refitted(candidate))

@@ -8,7 +8,7 @@ use crate::analysis::assessment::code::{change_code, design_code};
 use crate::analysis::assessment::fix::{new_risk, sentences};
 use crate::analysis::assessment::{Advice, DesignReport, Fact, Fix, Incident, design_facts};
 use crate::analysis::availability::{
-    Availability, AvailabilityMetric, Design, Figure, FigureValue, Proposal, Tuning,
+    Availability, AvailabilityMetric, Design, Figure, FigureValue, Proposal, Tuning, with_omissions,
 };
 use crate::analysis::explore::remedy::Role;
 use crate::analysis::explore::{
@@ -173,6 +173,10 @@ impl Assessor {
             Stage::Fixes => self.advise(execute),
             Stage::Needs => {
                 self.tuning = self.tune();
+                for proposal in self.tuning.iter_mut().flat_map(Tuning::proposals_mut) {
+                    let figures = &proposal.figures.figures;
+                    proposal.effect = with_omissions(&proposal.effect, figures, &self.needs);
+                }
                 Stage::Done
             }
             Stage::Done => Stage::Done,

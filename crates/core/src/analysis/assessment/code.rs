@@ -3,7 +3,7 @@
 //! The code that takes the lock comes from the library's preset. The code for the target's checks is
 //! SQL that suits any library.
 
-use super::sql::Table;
+use super::sql::{Placeholders, Table};
 use crate::analysis::explore::remedy::{any_step, is_blind};
 use crate::model::resource::{Check, ResourceKind};
 use crate::scenario::{Action, CodeBlock, FenceOn, Resource, Scenario, Step};
@@ -99,6 +99,11 @@ fn target_code(scenario: &Scenario, index: usize, checks: &[Check]) -> Vec<CodeB
             .then(|| token_name.unwrap_or("the number that came with the lock")),
         version: checks.contains(&Check::Version).then_some(service.system.vocabulary.version),
         has_key,
+        placeholders: service
+            .preset
+            .as_ref()
+            .map(|library| Placeholders::of(library.preset))
+            .unwrap_or_default(),
     };
     table.code()
 }

@@ -55,8 +55,8 @@ impl DesignReport {
         match tuning {
             Tuning::Met => vec![self.needs_met_sentence()],
             Tuning::Found(proposal) => {
-                if let Some(number) = self.fix_number(proposal) {
-                    return vec![format!("**To meet your needs,** apply fix {number}.")];
+                if let Some(reference) = self.fix_reference(proposal) {
+                    return vec![format!("**To meet your needs,** {reference}")];
                 }
                 let change = format!("**To meet your needs:** {}", summary(proposal));
                 [change].into_iter().chain(proposal.code.iter().map(fenced)).collect()

@@ -18,7 +18,7 @@ mod text;
 
 use serde::{Deserialize, Serialize};
 
-use crate::analysis::availability::{AvailabilityMetric, Figure, Proposal, Tuning};
+use crate::analysis::availability::{AvailabilityMetric, Figure, Proposal, Tuning, with_omissions};
 use crate::analysis::explore::{Rating, Safety};
 use crate::report::AvailabilityLimits;
 use crate::scenario::{CodeBlock, Scenario};
@@ -91,7 +91,7 @@ impl DesignReport {
     /// Returns the sentence for needs that are met, which must not hide a problem that remains.
     #[doc(hidden)]
     pub fn needs_met_sentence(&self) -> String {
-        match self.problem() {
+        let claim = match self.problem() {
             Some(card) => {
                 let problem = card.title.to_lowercase();
                 format!("The figures meet your needs, but {problem}.")
@@ -100,13 +100,16 @@ impl DesignReport {
                 "Your settings meet your needs. The failover time is for a crashed process, not a dead machine.".to_owned()
             }
             None => "Your settings meet your needs.".to_owned(),
-        }
+        };
+        with_omissions(&claim, &self.figures, &self.needs)
     }
 
-    /// Returns the number of the offered fix that makes the same change as `proposal`, from 1.
-    fn fix_number(&self, proposal: &Proposal) -> Option<usize> {
+    /// Returns "apply fix 2." if an offered fix makes the same change as `proposal`.
+    fn fix_reference(&self, proposal: &Proposal) -> Option<String> {
         let mut fixes = self.relevant_advice()?.fixes.iter();
-        fixes.position(|fix| fix.scenario == proposal.scenario).map(|index| index + 1)
+        let index = fixes.position(|fix| fix.scenario == proposal.scenario)?;
+        let claim = format!("apply fix {}.", index + 1);
+        Some(with_omissions(&claim, &proposal.figures.figures, &self.needs))
     }
 
     /// Returns the heading of the list of fixes.

@@ -3,7 +3,69 @@
 //! The read and the write are one statement each, whatever the checks. A client that paused inside a
 //! transaction would keep its row lock, and block its successor.
 
-use crate::scenario::CodeBlock;
+use crate::scenario::{CodeBlock, Preset};
+
+/// The way in which a language's PostgreSQL driver marks parameters.
+#[derive(Clone, Copy, Default)]
+pub(super) enum Placeholders {
+    /// `$1`, as in Go, JavaScript and PostgreSQL itself.
+    #[default]
+    Numbered,
+    /// `%(id)s`, as in psycopg.
+    Named,
+    /// `?`, as in JDBC.
+    Positional,
+}
+
+struct Parameter<'a> {
+    name: &'static str,
+    meaning: &'a str,
+}
+
+const ID: Parameter<'_> = Parameter { name: "id", meaning: "the row's ID" };
+
+impl Placeholders {
+    /// Returns the style for the language of a library's own code.
+    pub(super) fn of(preset: &Preset) -> Self {
+        let style = preset.templates.iter().find_map(|template| match template.language.as_str() {
+            "python" => Some(Self::Named),
+            "java" | "properties" => Some(Self::Positional),
+            _ => None,
+        });
+        style.unwrap_or_default()
+    }
+
+    /// Returns a comment for each parameter that `statement` has as `:name`, and then the statement
+    /// in this style.
+    fn bind(self, statement: &str, parameters: &[Parameter<'_>]) -> Vec<String> {
+        let mut lines = Vec::new();
+        let mut bound = statement.to_owned();
+        for Parameter { name, meaning } in parameters {
+            let uses = statement.split(':').enumerate().filter(|(_, rest)| rest.starts_with(name));
+            let positions: Vec<_> = uses.map(|(position, _)| position.to_string()).collect();
+            if positions.is_empty() {
+                continue;
+            }
+            let placeholder = match self {
+                Self::Numbered => format!("${}", lines.len() + 1),
+                Self::Named => format!("%({name})s"),
+                Self::Positional => "?".to_owned(),
+            };
+            let label = match self {
+                Self::Numbered => &placeholder,
+                Self::Named => *name,
+                Self::Positional => &positions.join(" and "),
+            };
+            lines.push(format!("-- {label}: {meaning}"));
+            bound = bound.replace(&format!(":{name}"), &placeholder);
+        }
+        if matches!(self, Self::Positional) {
+            lines.sort();
+        }
+        lines.push(bound);
+        lines
+    }
+}
 
 /// The table that stands for a resource.
 pub(super) struct Table<'a> {
@@ -16,6 +78,7 @@ pub(super) struct Table<'a> {
     pub(super) version: Option<&'static str>,
     /// Whether the table records an idempotency key with each write.
     pub(super) has_key: bool,
+    pub(super) placeholders: Placeholders,
 }
 
 impl Table<'_> {
@@ -40,7 +103,7 @@ impl Table<'_> {
             format!("ALTER TABLE {name} ADD IF NOT EXISTS {column} bigint NOT NULL DEFAULT 0;")
         };
         let mut lines = vec![
-            format!("-- For PostgreSQL. {name} stands for your own table. The row must exist."),
+            format!("-- For PostgreSQL with autocommit. {name} is your table. The row must exist."),
             format!("CREATE TABLE IF NOT EXISTS {name} (id text PRIMARY KEY, body text);"),
             format!(
                 "INSERT INTO {name} (id, body) VALUES ('example', '0') ON CONFLICT DO NOTHING;"
@@ -64,17 +127,18 @@ impl Table<'_> {
     fn read(&self) -> Vec<String> {
         let name = &self.name;
         let columns = if self.version.is_some() { "body, version" } else { "body" };
-        let mut lines = vec!["-- Use autocommit. $1: the row's ID".to_owned()];
         let Some(source) = self.token else {
-            lines.push(format!("SELECT {columns} FROM {name} WHERE id = $1;"));
-            return lines;
+            let select = format!("SELECT {columns} FROM {name} WHERE id = :id;");
+            return self.placeholders.bind(&select, &[ID]);
         };
 
-        let update = format!("UPDATE {name} SET fence = $2 WHERE id = $1 AND fence <= $2");
+        let update = format!(
+            "UPDATE {name} SET fence = :token WHERE id = :id AND fence <= :token RETURNING {columns};"
+        );
+        let token = Parameter { name: "token", meaning: &format!("the token ({source})") };
+        let mut lines = self.placeholders.bind(&update, &[ID, token]);
         lines.extend([
-            format!("-- $2: the token ({source})"),
             "-- This raises the fence, so no earlier holder can write after your read.".to_owned(),
-            format!("{update} RETURNING {columns};"),
             "-- 0 rows: a later holder took over. Take the lock again, for a new token.".to_owned(),
         ]);
         lines
@@ -82,35 +146,34 @@ impl Table<'_> {
 
     fn write(&self) -> Vec<String> {
         let name = &self.name;
-        let mut lines = Vec::new();
-        // The first lines describe one parameter each.
-        let mut parameter = |meaning: &str| {
-            let placeholder = format!("${}", lines.len() + 1);
-            lines.push(format!("-- {placeholder}: {meaning}"));
-            placeholder
-        };
-
-        let mut conditions = format!("id = {}", parameter("the row's ID"));
-        let mut assignments = format!("body = {}", parameter("the new body"));
+        let mut conditions = "id = :id".to_owned();
+        let mut assignments = "body = :body".to_owned();
         if self.token.is_some() {
-            let token = parameter("the token");
-            conditions += &format!(" AND fence <= {token}");
-            assignments += &format!(", fence = {token}");
+            conditions += " AND fence <= :token";
+            assignments += ", fence = :token";
         }
         if self.version.is_some() {
-            conditions += &format!(" AND version = {}", parameter("the version that you read"));
+            conditions += " AND version = :version";
             assignments += ", version = version + 1";
         }
 
         let update = format!("UPDATE {name} SET {assignments} WHERE {conditions}");
-        if self.has_key {
-            let key =
-                parameter("a key that only this job has, and that is the same on every attempt");
-            lines.push(format!("WITH written AS (\n  {update}\n  RETURNING id)"));
-            lines.push(format!("INSERT INTO {name}_applied SELECT id, {key} FROM written;"));
+        let statement = if self.has_key {
+            format!(
+                "WITH written AS (\n  {update}\n  RETURNING id)\n\
+                 INSERT INTO {name}_applied SELECT id, :key FROM written;"
+            )
         } else {
-            lines.push(format!("{update};"));
-        }
+            format!("{update};")
+        };
+        let parameters = [
+            ID,
+            Parameter { name: "body", meaning: "the new body" },
+            Parameter { name: "token", meaning: "the token" },
+            Parameter { name: "version", meaning: "the version that you read" },
+            Parameter { name: "key", meaning: "unique to this job, and the same on every attempt" },
+        ];
+        let mut lines = self.placeholders.bind(&statement, &parameters);
         lines.extend(self.outcomes().into_iter().map(|outcome| format!("-- {outcome}")));
         lines
     }
@@ -127,7 +190,8 @@ impl Table<'_> {
         if self.has_key {
             outcomes.push("Unique violation (23505): it was done before, so report success.");
         } else {
-            outcomes.push("No response: it may have been applied, so do not simply redo the job.");
+            outcomes
+                .push("An error: it may have been applied, so do not resend it or redo the job.");
         }
         outcomes
     }

@@ -54,7 +54,7 @@ impl DesignReport {
             lines.extend(section(&format!("Code for fix {}", index + 1), code_lines(&fix.code)));
         }
         if let Some(Tuning::Found(proposal)) = &self.tuning
-            && self.fix_number(proposal).is_none()
+            && self.fix_reference(proposal).is_none()
         {
             lines.extend(section("Code to meet your needs", code_lines(&proposal.code)));
         }
@@ -68,8 +68,8 @@ impl DesignReport {
         match tuning {
             Tuning::Met => lines.push(self.needs_met_sentence()),
             Tuning::Found(proposal) => {
-                if let Some(number) = self.fix_number(proposal) {
-                    lines.push(format!("To meet your needs, apply fix {number}."));
+                if let Some(reference) = self.fix_reference(proposal) {
+                    lines.push(format!("To meet your needs, {reference}"));
                 } else {
                     lines.push(format!("To meet your needs: {}", proposal.title));
                     lines.push(format!("  {}", proposal.effect));

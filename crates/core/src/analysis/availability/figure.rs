@@ -168,11 +168,26 @@ pub struct Figure {
     pub sentence: String,
     /// A sentence in Markdown that states the answer and can stand alone.
     pub consequence: String,
+    /// The end of `sentence`, if that says why a real system may do worse.
+    pub omission: Option<String>,
     /// The facts from which both sentences are made.
     #[doc(hidden)]
     pub explanation: Explanation,
     /// The worst schedule. For a finite tolerance, the schedule's fault is just too long.
     pub schedule: Option<Scenario>,
+}
+
+/// Appends to `claim`, which says that `needs` are met, what the needed `figures` leave out.
+pub(crate) fn with_omissions(
+    claim: &str,
+    figures: &[Figure],
+    needs: &AvailabilityLimits,
+) -> String {
+    let needed = figures.iter().filter(|figure| figure.metric.need(needs).is_some());
+    let mut sentences = vec![claim];
+    sentences.extend(needed.filter_map(|figure| figure.omission.as_deref()));
+    sentences.dedup();
+    sentences.join(" ")
 }
 
 /// Returns a sentence as plain text.
@@ -193,6 +208,7 @@ impl Figure {
             value,
             sentence: String::new(),
             consequence: String::new(),
+            omission: None,
             explanation: explanation.into(),
             schedule: Some(schedule),
         }

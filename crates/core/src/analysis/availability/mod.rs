@@ -16,6 +16,7 @@ mod tune;
 mod watch;
 mod wording;
 
+pub(crate) use figure::with_omissions;
 pub use figure::{Availability, AvailabilityMetric, Figure, FigureValue};
 pub use tune::{Proposal, Tuning};
 
@@ -87,6 +88,7 @@ impl Design {
             value,
             sentence: sentence.to_owned(),
             consequence: sentence.to_owned(),
+            omission: None,
             explanation: reason::Explanation::default(),
             schedule: None,
         };

@@ -50,6 +50,20 @@ impl<'a> Names<'a> {
         }
     }
 
+    pub(super) fn is_leader(&self) -> bool {
+        matches!(self.holder, "leader" | "primary" | "controller")
+    }
+
+    /// Says what the model leaves out that can make a real tolerance lower than `figure`.
+    fn omission(&self, figure: &Figure) -> Option<String> {
+        let service = self.service.filter(|_| figure.metric.is_tolerance() && !figure.is_bad())?;
+        if figure.metric == AvailabilityMetric::OutageTolerance && service.resolved().is_volatile()
+        {
+            return Some("A server crash can still erase the lock.".to_owned());
+        }
+        service.preset.as_ref()?.preset.tolerance_omission.clone()
+    }
+
     /// Fills in the texts of a figure. Without a reason, its sentence only states the result.
     pub(super) fn word(&self, mut figure: Figure) -> Figure {
         let Explanation { reason, disruption, ref caveats, .. } = figure.explanation;
@@ -62,11 +76,14 @@ impl<'a> Names<'a> {
         // Without a reason, the result has already spoken of the connection.
         let untold = caveats.iter().filter(|it| reason.is_some() || **it != Caveat::OpenConnection);
         sentences.extend(untold.map(|caveat| self.caveat(*caveat) + "."));
+        figure.omission = self.omission(&figure);
         if figure.value == FigureValue::Unlimited
             && let Some(limits) = self.service.and_then(|it| it.system.vocabulary.tolerance_limits)
         {
-            sentences = vec![limits.to_owned()];
+            sentences.clear();
+            figure.omission = Some(limits.to_owned());
         }
+        sentences.extend(figure.omission.clone());
         figure.sentence = sentences.join(" ");
 
         if let Some(schedule) = &mut figure.schedule {
@@ -317,6 +334,10 @@ impl<'a> Names<'a> {
                 format!("But a waiter tries for at most {}", amount(patience))
             }
             Caveat::OpenConnection => "Assumes that the connection stays open".to_owned(),
+            // A session is already being renewed while its client waits.
+            Caveat::LongerJob if self.service.is_some_and(|it| it.features().has_sessions) => {
+                "Assumes a longer job or a wait".to_owned()
+            }
             Caveat::LongerJob => "Assumes a longer job than yours".to_owned(),
             Caveat::PromptAcknowledgment => {
                 "Assumes that the acknowledgment is sent as soon as the outage ends".to_owned()
@@ -325,7 +346,7 @@ impl<'a> Names<'a> {
                 format!("Measured with retries {} apart", amount(interval))
             }
             Caveat::WithoutRestart(limit) => format!(
-                "If the server stays up, a long job survives {}",
+                "If the server stays up, it survives {}",
                 AvailabilityMetric::OutageTolerance.format(limit)
             ),
             Caveat::BlockedWrite(slack) => format!(

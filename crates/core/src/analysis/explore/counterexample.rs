@@ -33,6 +33,8 @@ pub(super) struct Counterexample {
 /// How far a schedule is from the original scenario. The fields are compared in order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Distance<'a> {
+    /// One fault is plainer than two, whatever its kind.
+    has_several_faults: bool,
     /// A write that arrives twice ranks last, because it does its harm with any lock.
     repeats_write: bool,
     /// Lock service faults rank next to last, because they would suggest that a more reliable
@@ -45,8 +47,10 @@ pub(super) struct Distance<'a> {
     change_count: usize,
     /// The sum of [`Move::rarity`].
     rarity: u8,
+    /// A pause explains the same harm more simply, even if it has to be a little longer.
+    has_other_than_pause: bool,
     /// The number of messages that are lost, or are delayed on their way to or from the lock
-    /// service. A pause explains the same harm more simply, even if it has to be a little longer.
+    /// service. A late read or write is easier to follow.
     lock_message_count: usize,
     /// The number of moves that add a fault, rather than resize one of the scenario's pauses.
     ///
@@ -104,6 +108,10 @@ impl Counterexample {
             _ => matches!(mv, Move::Drop { .. }),
         };
         Distance {
+            has_several_faults: moves.len() > 1,
+            has_other_than_pause: moves
+                .iter()
+                .any(|mv| !matches!(mv, Move::Pause { .. } | Move::Resize { .. })),
             repeats_write: self.repeats_write(),
             keeps_lease: self.keeps_lease && !moves.is_empty(),
             has_service_fault: moves.iter().any(|mv| matches!(mv, Move::Service { .. })),
@@ -139,7 +147,7 @@ impl Counterexample {
         // Shrink an existing pause toward its original duration, and anything else toward 1 ms.
         let target = match self.moves[index] {
             Move::Resize { original, .. } => original.micros(),
-            _ => MILLISECOND_MICROS.min(duration),
+            _ => MILLISECOND_MICROS,
         };
         if self.try_duration(runner, harness, index, target) {
             return;

@@ -213,7 +213,7 @@ impl<'a> Describer<'a> {
         for (resource, original) in staged.resources.iter().zip(&scenario.resources) {
             if let (Some(retention), None) = (resource.retention, original.retention) {
                 let retention = describe::duration(retention);
-                changes.push(format!("keys at {} expire after {retention}", resource.name));
+                changes.push(format!("{} forgets its keys after {retention}", resource.name));
             }
         }
 
@@ -254,8 +254,13 @@ impl<'a> Describer<'a> {
                 format!("{} is delivered again after {duration}", self.message(message))
             }
             Move::Crash { process, at, restart_after } => {
-                let restart = restart_after
-                    .map_or(String::new(), |_| format!(" and restarts after {duration}"));
+                let restart = match restart_after {
+                    None => "",
+                    Some(downtime) if downtime <= Duration::from_millis(1) => {
+                        " and restarts at once"
+                    }
+                    Some(_) => &format!(" and restarts after {duration}"),
+                };
                 format!("{} crashes at {}{restart}", self.name(process), time(at))
             }
             Move::Cut { between, at, .. } => {
@@ -367,7 +372,7 @@ impl<'a> Describer<'a> {
             FindingId::StaleWriteAccepted => format!("{owner} stale write is accepted"),
             FindingId::LostUpdate => format!("{owner} write causes a lost update"),
             FindingId::DuplicateEffect if self.is_addition(harm) => {
-                format!("{owner} addition is applied twice")
+                format!("{owner} update is applied twice")
             }
             FindingId::DuplicateEffect => format!("{owner} write repeats an earlier effect"),
             FindingId::OwnWritesReordered => format!("{owner} older write lands after a newer one"),
@@ -448,11 +453,11 @@ impl<'a> Describer<'a> {
         );
         match harm.id {
             FindingId::StaleWriteAccepted if is_about_write => "overwrite newer data",
-            FindingId::DuplicateEffect if is_about_write => "take effect twice",
+            FindingId::DuplicateEffect if example.repeats_write() => "take effect twice",
             FindingId::StaleWriteAccepted => "let a stale write overwrite newer data",
             FindingId::LostUpdate => "lose an update",
-            FindingId::DuplicateEffect if self.is_addition(harm) => "apply an addition twice",
-            FindingId::DuplicateEffect => "make the effect happen twice",
+            FindingId::DuplicateEffect if self.is_addition(harm) => "apply an update twice",
+            FindingId::DuplicateEffect => "make the work happen twice",
             FindingId::OwnWritesReordered => "let an older write land after a newer one",
             FindingId::StaleRead => "make a read stale",
             FindingId::WrittenWithoutLock => {

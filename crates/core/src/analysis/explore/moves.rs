@@ -4,7 +4,7 @@
 //! `harness`). Only a schedule that is shown to the user is written back into a scenario, with
 //! names in place of the IDs.
 
-use crate::model::service::ROUTINE_FAULTS;
+use crate::model::service::{MANUAL_FAULTS, ROUTINE_FAULTS};
 use crate::scenario::{Cut, Fault, Pause, PauseStart, Scenario, Transfer, step_names};
 use crate::sim::id::{ProcessId, StepId};
 use crate::sim::protocol::MessageName;
@@ -96,6 +96,7 @@ impl Move {
             Self::Duplicate { .. } | Self::Crash { .. } | Self::Transfer { .. } => 1,
             Self::Suspend { .. } | Self::Drift { .. } => 2,
             Self::Service { fault, .. } if ROUTINE_FAULTS.contains(fault) => 2,
+            Self::Service { fault, .. } if MANUAL_FAULTS.contains(fault) => 4,
             Self::Service { .. } | Self::ForgetFence { .. } => 3,
         }
     }

@@ -7,6 +7,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::analysis::explore::TestedAssumption;
 use crate::analysis::explore::counterexample::Counterexample;
+use crate::analysis::explore::harness::Harness;
+use crate::analysis::explore::moves::Move;
 use crate::analysis::explore::progress::Blocked;
 use crate::analysis::explore::search::{Baseline, Search};
 use crate::analysis::guarantee::Gap;
@@ -211,7 +213,9 @@ impl Search {
         // A fault alone does not say why a guard that is present fails. The gaps listed here mean
         // that there is no guard, which needs no explanation.
         match self.first_gap() {
-            None | Some(Gap::Unchecked | Gap::NotDeduplicated | Gap::UnconfirmedRead) => weakness,
+            None | Some(Gap::Unchecked | Gap::NotDeduplicated | Gap::UnconfirmedRead) => {
+                weakness + self.session_remark(example)
+            }
             Some(Gap::OwnWritesUnordered | Gap::ReadNotFenced)
                 if example.harm.id == FindingId::DuplicateEffect =>
             {
@@ -222,6 +226,17 @@ impl Search {
             }
             Some(_) => format!("{weakness} {}", self.guarantee.reason),
         }
+    }
+
+    /// A session is renewed from the start of the wait for the lock, so even a short job can meet its
+    /// worst moment. The search never lets the holder wait.
+    fn session_remark(&self, example: &Counterexample) -> &'static str {
+        let Harness { scenario, plan, .. } = self.original();
+        let job = Some(scenario.longest_job());
+        let applies = matches!(example.moves[..], [Move::Pause { .. }])
+            && scenario.service.features().has_sessions
+            && plan.clients.iter().all(|client| client.lease.renew_every > job);
+        if applies { " Queuing for the lock may shorten that." } else { "" }
     }
 
     /// Returns whether each grant in the run of `example` has a higher token than the one before.

@@ -6,13 +6,12 @@
 //! The length of the work is an upper bound, so it also tries work that ends just before a renewal.
 
 use super::counterexample::Counterexample;
-use super::harness::Harness;
+use super::harness::{Harness, takeover_time};
 use super::moves::{Move, Start};
 use super::runner::Runner;
 use super::search::{Baseline, Search};
 use super::staging::{Instance, with_lineup};
 use crate::Run;
-use crate::check::FindingId;
 use crate::scenario::{Action, Scenario};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{MessageName, RequestKind};
@@ -27,32 +26,35 @@ const MILLISECOND: Duration = Duration::from_millis(1);
 const MAX_RECORDS: u64 = 400_000;
 
 impl Search {
-    /// Looks for a shorter version of the nearest counterexample, if that is one pause or one late write.
+    /// Looks for the shortest harmful pause, or else for a shorter version of one late write.
     ///
-    /// A late copy of a write may only be nearest because the rival comes at the wrong time for a pause.
-    /// If a pause does harm with another arrival, that pause becomes the nearest.
+    /// Another fault may only be nearest because the rival comes at the wrong time for a pause. If a
+    /// pause does harm with another arrival, that pause becomes the nearest.
     pub(super) fn find_shortest(&mut self) {
-        let Some(nearest) = &self.stats.nearest else { return };
-        let [fault] = nearest.moves[..] else { return };
-        let is_late_copy = nearest.repeats_write() && nearest.harm.id != FindingId::DuplicateEffect;
-        let late_write = match fault {
-            Move::Pause { .. } => None,
-            Move::Delay { message, .. } if message.kind == RequestKind::Write => Some(message),
-            _ if is_late_copy => None,
-            _ => return,
-        };
-        let design = self.original().scenario.clone();
-        if self.has_faults() || design.group.is_some() {
+        let Some(nearest) = self.stats.nearest.clone() else { return };
+        let Harness { scenario, plan, .. } = self.original();
+        if nearest.moves.is_empty() || self.has_faults() || scenario.group.is_some() {
+            return;
+        }
+        if let [Move::Pause { duration, .. }] = nearest.moves[..] {
+            self.shortest = self.shorten(None, duration);
             return;
         }
 
-        let length = if is_late_copy {
-            // The pause must outlast the rival's job, and some services wait for more than two TTLs.
-            let ttl = self.original().plan.ttl.unwrap_or_default();
-            nearest.harm.at.since(Instant::ZERO) + ttl.times(3)
-        } else {
-            fault.magnitude()
-        };
+        // The pause must outlast the lease and the rival's job, even from the start of its own job.
+        self.shortest = self.shorten(None, takeover_time(plan).times(2));
+        if self.shortest.is_some() {
+            self.stats.nearest.clone_from(&self.shortest);
+        } else if let [Move::Delay { message, by }] = nearest.moves[..]
+            && message.kind == RequestKind::Write
+        {
+            self.shortest = self.shorten(Some(message), by);
+        }
+    }
+
+    /// Returns the shortest harmful pause, or delay of `late_write`, that it finds below `length`.
+    fn shorten(&self, late_write: Option<MessageName>, length: Duration) -> Option<Counterexample> {
+        let design = &self.original().scenario;
         let mut shortener = Shortener {
             design: design.clone(),
             runner: Runner::new(&self.guarantee, &[]),
@@ -63,11 +65,6 @@ impl Search {
         for holder in 0..design.clients.len() {
             shortener.try_holder(holder);
         }
-        if is_late_copy {
-            let Some(pause) = &shortener.best else { return };
-            self.stats.nearest = Some(pause.clone());
-        }
-
         for holder in 0..design.clients.len() {
             shortener.design = design.clone();
             if let Some(limit) = shortener.work_before_renewal(holder) {
@@ -75,7 +72,7 @@ impl Search {
                 shortener.try_holder(holder);
             }
         }
-        self.shortest = shortener.best;
+        shortener.best
     }
 }
 

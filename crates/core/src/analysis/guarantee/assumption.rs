@@ -99,8 +99,11 @@ impl Assumption {
             Breach::ResourceRestart(resource) => {
                 format!("the fence at {} survives every restart", name(resource))
             }
+            Breach::KeysExpire(_) if scenario.resources.len() == 1 => {
+                "idempotency keys are never forgotten".to_owned()
+            }
             Breach::KeysExpire(resource) => {
-                format!("the idempotency keys at {} are never forgotten", name(resource))
+                format!("{} never forgets an idempotency key", name(resource))
             }
             Breach::OwnWritesReordered(resource) => format!(
                 "each holder's writes reach {} in order: the check does not order one holder's \
@@ -111,9 +114,7 @@ impl Assumption {
                 "each lock request uses a new owner ID and is delivered only once".to_owned()
             }
             Breach::WriteDuplicated => "the network never delivers a write twice".to_owned(),
-            Breach::Rerun => {
-                "no crash or shutdown makes a client redo an update that it already sent".to_owned()
-            }
+            Breach::Rerun => "no restart or resend makes a client redo an update".to_owned(),
             Breach::ClockDrift { allowance_ppm } => format!(
                 "no replica's clock runs more than {}% faster than another's",
                 percent(allowance_ppm)

@@ -69,6 +69,9 @@ mod zookeeper;
 
 /// The keywords of the service faults that need no failure and no administrator.
 pub(crate) const ROUTINE_FAULTS: [&str; 1] = [kafka_group::REBALANCE.keyword];
+/// The faults that only an administrator causes.
+pub(crate) const MANUAL_FAULTS: [&str; 2] =
+    [record::ADMIN_RELEASE.keyword, record::DELETE_RECORD.keyword];
 
 impl System {
     /// Every lock service, in menu order. The first is the default.

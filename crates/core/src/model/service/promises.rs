@@ -164,6 +164,11 @@ impl ServiceSettings {
             || (fault.keyword == advisory::CRASH.keyword && self.commits_automatically());
         !is_prevented && !matches!(fault.token_reset, TokenReset::Exceptional(_))
     }
+
+    /// Returns whether an ordinary crash of a server erases its locks.
+    pub(crate) fn is_volatile(&self) -> bool {
+        self.system.fault(RESTART_WITHOUT_STATE.keyword).is_some_and(|it| self.is_ordinary(it))
+    }
 }
 
 /// The owner ID and token of every grant of a single-node service, in order.

@@ -55,6 +55,8 @@ pub struct Preset {
     pub summary: String,
     /// The behavior of the library that the preset leaves out.
     pub not_modeled: String,
+    /// A sentence on why real clients survive shorter pauses and outages than simulated ones.
+    pub tolerance_omission: Option<String>,
     /// Real settings of the library that are not simulated. They are accepted with a warning.
     pub ignored_settings: Vec<String>,
     /// The library's settings.

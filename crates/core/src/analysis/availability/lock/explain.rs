@@ -7,6 +7,7 @@ use crate::analysis::availability::reason::{
 };
 use crate::analysis::availability::search::Runner;
 use crate::analysis::availability::watch::{Loss, Watch};
+use crate::analysis::availability::wording::Names;
 use crate::analysis::availability::{AvailabilityMetric, FigureValue};
 use crate::scenario::{Scenario, Service};
 use crate::sim::protocol::{GrantEnd, LossSignal, Ttl};
@@ -335,6 +336,8 @@ impl Pair<'_> {
     /// Returns a caveat if the user's job ends before `needed`.
     fn longer_job(&self, needed: Option<Duration>) -> Option<Caveat> {
         let usage = &self.holder.usage;
-        (usage.releases && usage.unpolled_for < needed?).then_some(Caveat::LongerJob)
+        // A leader keeps its lease between jobs.
+        let has_job = usage.releases && !Names::of(&self.base.service).is_leader();
+        (has_job && usage.unpolled_for < needed?).then_some(Caveat::LongerJob)
     }
 }

@@ -280,9 +280,13 @@ impl Pair<'_> {
         if has_jitter && self.has_client_side_expiry && alone.freed.is_none() {
             return self.with_worst_jitter(steady, starts, &mut search);
         }
-        if has_jitter && let Some(takeover_at) = steady.takeover_at() {
-            // If the service denies requests for a while after the lock is free, jitter can put an
-            // attempt just before the end of that period.
+        let lock_delay = self.base.service.features().capped_setting.map(|it| it.effective);
+        let has_lock_delay = stop == Stop::Crash && lock_delay > Some(Duration::ZERO);
+        if (has_jitter || has_lock_delay)
+            && let Some(takeover_at) = steady.takeover_at()
+        {
+            // If the service denies requests for a while after the lock is free, jitter or a late
+            // arrival can put an attempt just before the end of that period.
             let last_period =
                 TimeRange::new((takeover_at - self.retry_period()).max(starts), takeover_at);
             let late_start = search.worst_start(last_period)?;
@@ -470,14 +474,18 @@ impl Pair<'_> {
             experiments.push((Mishap::OpenTransaction, self.dying_before_commit()));
         }
 
+        // A client that times the lease itself reads the lock record before it writes it.
+        let has_two_steps = self.has_client_side_expiry || has_transactions;
+        let grant = if has_two_steps { "acquire#1.try2.reply" } else { "acquire#1.reply" };
+        let asks_again = !self.holder.usage.gives_up && self.lease.retry.request_timeout.is_some();
+        if !asks_again {
+            experiments.push((Mishap::LostGrant, self.losing(grant)));
+        }
+        // The other faults only defeat a release.
         if self.holder.usage.releases {
-            // A client that times the lease itself reads the lock record before it writes it.
-            let has_two_steps = self.has_client_side_expiry || has_transactions;
-            let grant = if has_two_steps { "acquire#1.try2.reply" } else { "acquire#1.reply" };
-            let asks_again =
-                !self.holder.usage.gives_up && self.lease.retry.request_timeout.is_some();
-            let mishap = if asks_again { Mishap::RepeatedGrant } else { Mishap::LostGrant };
-            experiments.push((mishap, self.losing(grant)));
+            if asks_again {
+                experiments.push((Mishap::RepeatedGrant, self.losing(grant)));
+            }
             experiments.push((Mishap::LostRelease, self.losing("release#1")));
         }
         experiments

@@ -37,9 +37,9 @@ impl Proposal {
         Self { id, title, label, note: None, scenario }
     }
 
-    /// Returns this proposal together with each change that may help its jobs to finish, unless that
-    /// change costs it its protection.
-    pub(crate) fn completions(&self) -> Vec<Self> {
+    /// Returns this proposal together with each change that has `role`, unless that change costs it
+    /// its protection.
+    pub(crate) fn extensions(&self, role: Role) -> Vec<Self> {
         let Ok(compiled) = compile(&self.scenario) else { return Vec::new() };
         let planner = Planner {
             scenario: &self.scenario,
@@ -53,7 +53,7 @@ impl Proposal {
         let is_redundant = |id| {
             id == self.id || [id, self.id].iter().all(|id| catalog::has_role(id, Role::Mitigation))
         };
-        let changes = planner.single_changes(&[Role::Completion]).into_iter();
+        let changes = planner.single_changes(&[role]).into_iter();
         changes
             .filter(|change| {
                 !is_redundant(change.id) && (!protects || is_covered(&change.scenario))

@@ -247,15 +247,16 @@ fn key_additions(editor: &mut Editor<'_>) -> Option<String> {
         .filter(|check| !check.is_noop() && *check != Check::IdempotencyKey);
     resource.check =
         Some(iter::once(Check::IdempotencyKey).chain(others).collect::<Vec<_>>().into());
-    let title = if is_queue {
-        format!("Send {} an idempotency key that names the job and its addition", resource.name)
+    let work = if is_queue {
+        "job"
     } else if is_consumer {
-        format!("Send {} an idempotency key that names the record and its addition", resource.name)
+        "record"
     } else {
-        format!("Send {} a separate idempotency key for each addition", resource.name)
+        "update"
     };
+    let title = format!("Send an idempotency key that names the {work}{}", editor.destination());
     editor.note =
-        Some("Every attempt sends the same key, but each round of a loop has its own.".to_owned());
+        Some("Every attempt sends the same key, but each separate update has its own.".to_owned());
     Some(title)
 }
 

@@ -21,7 +21,7 @@ use crate::analysis::explore::search::{Baseline, Search};
 use crate::analysis::explore::{Explorer, Options, Safety, SearchTask, without_faults};
 use crate::analysis::guarantee::{Gap, store_caveat};
 use crate::scenario::Scenario;
-use crate::sim::protocol::Outcome;
+use crate::sim::protocol::{Note, Outcome};
 use crate::sim::time::Duration;
 use crate::trace::describe::capitalized;
 
@@ -56,7 +56,10 @@ pub(crate) fn finished_work(scenario: &Scenario) -> usize {
     let has_own_job = !scenario.service.is_job_queue();
     let distinct: BTreeSet<_> =
         good.map(|write| (has_own_job.then_some(write.client), write.n)).collect();
-    distinct.len()
+    // A client that finds its work done has finished too, like one whose write is deduplicated.
+    let notes = report.history.clients.iter().flat_map(|client| &client.notes);
+    let unneeded = notes.filter(|it| has_own_job && matches!(it.note, Note::WriteNotNeeded { .. }));
+    distinct.len() + unneeded.count()
 }
 
 impl Explorer {
