@@ -1,9 +1,9 @@
 //! The entries of the Examples page: the gallery, and the incidents that the site lists.
 
 use crate::app::Command;
-use leaseline::course::gallery::{Entry, gallery};
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{Document, Scenario};
+use leaseline_course::gallery::{Entry, gallery};
 use serde_json::Value;
 use std::rc::Rc;
 

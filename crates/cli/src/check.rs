@@ -8,12 +8,13 @@ use std::path::Path;
 use leaseline::analysis::explore::{Explorer, Phase, format_count};
 use leaseline::analysis::guarantee::assumption_ids;
 use leaseline::check::FindingId;
-use leaseline::course::judge::verify_lesson;
 use leaseline::report::{Expectation, Protection};
 use leaseline::run::write_outcome;
 use leaseline::scenario::Variant;
 use leaseline::trace::describe;
 use leaseline::{Answer, Conclusion, Document, Options, Run, Scenario};
+use leaseline_course::judge::verify_lesson;
+use leaseline_design::availability;
 use leaseline_draw::figure::is_svg;
 
 use crate::explore::run_in_parallel;
@@ -292,6 +293,6 @@ fn availability_shortfalls(
     if limits.is_empty() {
         return Ok(Vec::new());
     }
-    let availability = scenario.availability().map_err(|errors| input.invalid(&errors))?;
+    let availability = availability::measure(scenario).map_err(|errors| input.invalid(&errors))?;
     Ok(availability.shortfalls(&limits))
 }

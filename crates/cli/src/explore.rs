@@ -7,8 +7,6 @@
 
 use std::io::ErrorKind;
 
-use leaseline::analysis::assessment::{Assessor, DesignReport, Detail, Fix, Stage};
-use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, Proposal, Tuning};
 use leaseline::analysis::explore::{
     Budget, Clocks, Coverage, Rating, Safety, SearchTask, TestedAssumption,
 };
@@ -17,6 +15,9 @@ use leaseline::scenario::{Keyword as _, parse_duration};
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
 use leaseline::{Options, Scenario};
+use leaseline_design::assessment::{Assessor, DesignReport, Detail, Fix, Stage};
+use leaseline_design::availability::{AvailabilityMetric, Design, Figure, Proposal, Tuning};
+use leaseline_design::remedy::patch_between;
 use rayon::prelude::*;
 use serde::Serialize;
 use serde_json::{Value, json};
@@ -346,7 +347,7 @@ fn fix_json(kind: &str, fix: &Fix, scenario: &Scenario) -> Value {
         "answer": fix.rating,
         "title": plain(&fix.title),
         "sentence": plain(&format!("{}. {}", fix.title, fix.explanation())),
-        "patch": scenario.patch_to(&fix.scenario),
+        "patch": patch_between(scenario, &fix.scenario),
         "code": fix.code,
     })
 }
@@ -366,7 +367,7 @@ fn tuning_json(tuning: &Tuning, scenario: &Scenario) -> Value {
         json!({
             "title": plain(&option.title),
             "effect": plain(&option.effect),
-            "patch": scenario.patch_to(&option.scenario),
+            "patch": patch_between(scenario, &option.scenario),
             "code": option.code,
         })
     };

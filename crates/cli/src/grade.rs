@@ -1,6 +1,6 @@
 //! `leaseline grade`: reruns students' solutions against an exercise.
 
-use leaseline::course::judge::{Grade, Grader, grades_to_csv, parse_submissions, summarize_grades};
+use leaseline_course::judge::{Grade, Grader, grades_to_csv, parse_submissions, summarize_grades};
 
 use crate::input::{Input, read_submissions};
 use crate::output::Output;

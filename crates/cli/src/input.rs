@@ -5,12 +5,12 @@ use std::fs::File;
 use std::io::{self, Read};
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use leaseline::course::gallery::{gallery, gallery_entry};
-use leaseline::course::judge::MAX_SUBMISSIONS_BYTES;
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{self, Variant};
 use leaseline::sim::setting::Keyword;
 use leaseline::{Document, Errors, Run, Scenario};
+use leaseline_course::gallery::{gallery, gallery_entry};
+use leaseline_course::judge::MAX_SUBMISSIONS_BYTES;
 use leaseline_draw::figure::{FigureSource, is_svg};
 
 use crate::{Error, Result};

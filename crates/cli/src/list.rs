@@ -1,6 +1,6 @@
 //! `leaseline list`: lists the gallery.
 
-use leaseline::course::gallery::gallery;
+use leaseline_course::gallery::gallery;
 use serde::Serialize;
 
 use crate::Result;

@@ -4,11 +4,11 @@ use std::ffi::OsString;
 use std::path::PathBuf;
 
 use leaseline::Scenario;
-use leaseline::analysis::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use leaseline::model::service::System;
 use leaseline::scenario::{Keyword as _, Preset, Service, closest, parse_duration, print};
 use leaseline::sim::protocol::LeaseOverrides;
 use leaseline::sim::time::Duration;
+use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use serde_json::{Value, json};
 
 use crate::input::keyword;

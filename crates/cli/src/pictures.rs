@@ -3,8 +3,8 @@
 use std::path::{Path, PathBuf};
 use std::rc::Rc;
 
-use leaseline::course::gallery::{gallery, picture_name};
 use leaseline::scenario::{PictureTheme, ViewMode};
+use leaseline_course::gallery::{gallery, picture_name};
 use leaseline_draw::Width;
 use leaseline_draw::pictures::Picture;
 use rayon::prelude::*;

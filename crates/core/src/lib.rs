@@ -40,10 +40,12 @@
 //! | Simulate one run | [`Scenario::run`] | A [`Run`], whose [`Report`] has a [`Verdict`] and [`Finding`]s |
 //! | Test that run | [`Run::check`] | Each [`Mismatch`] with the expectation |
 //! | Ask whether it was luck | [`Scenario::explore`] | A [`Conclusion`], with a counterexample if there is one |
-//! | Review the design | [`Scenario::assess`] | A [`DesignReport`], with availability figures and fixes |
 //!
 //! The [`scenario`] module has the types that make up a scenario. Invalid input gives [`Errors`],
 //! each with a path and an [`ErrorKind`].
+//!
+//! Availability figures and fixes are in the crate `leaseline-design`, and the built-in scenarios are
+//! in `leaseline-course`.
 //!
 //! # Stability
 //!
@@ -63,8 +65,8 @@ pub mod analysis;
 #[doc(hidden)]
 pub mod check;
 mod codec;
-#[doc(hidden)]
-pub mod course;
+#[cfg(test)]
+mod fixtures;
 #[doc(hidden)]
 pub mod model;
 #[doc(hidden)]
@@ -79,7 +81,6 @@ pub mod trace;
 // Reading a scenario.
 #[doc(inline)]
 pub use {
-    course::gallery::{Entry, gallery, gallery_entry},
     scenario::{Document, Error, ErrorKind, Errors, Scenario, Variant},
     sim::time::{Duration, Instant, Offset, TimeRange},
 };
@@ -105,13 +106,9 @@ pub use report::{
     ExpectedRead, ExpectedWrite, Mismatch, Protection,
 };
 
-// Exploring and assessing the design.
+// Exploring the design.
 #[doc(inline)]
-pub use analysis::{
-    assessment::{Advice, DesignReport, Detail, Fact, Fix},
-    availability::{AvailabilityMetric, Figure, FigureValue},
-    explore::{
-        Answer, Budget, Clocks, Conclusion, Coverage, FaultBounds, Options, Rating, Safety,
-        TestedAssumption,
-    },
+pub use analysis::explore::{
+    Answer, Budget, Clocks, Conclusion, Coverage, FaultBounds, Options, Rating, Safety,
+    TestedAssumption,
 };

@@ -7,9 +7,9 @@
 
 use fastrand::Rng;
 use leaseline::analysis::explore::{Budget, Options};
-use leaseline::course::gallery::gallery;
 use leaseline::scenario::{Document, Errors, Scenario};
 use leaseline::sim::time::Duration;
+use leaseline_course::gallery::gallery;
 use leaseline_verify::brute_force::{
     BruteForce, Change, ChangeSpace, Grid, MutablePlan, without_faults,
 };

@@ -8,6 +8,7 @@ use std::num::ParseIntError;
 use std::ops::Range;
 use std::process::ExitCode;
 
+use leaseline_design::availability;
 use leaseline_verify::guarantees::{
     check_monitors, check_soundness, check_stable_analysis, check_stable_answer,
     check_thorough_answer, harms_uncovered_design,
@@ -54,7 +55,7 @@ fn main() -> Result<ExitCode, ParseIntError> {
                 check_run(&scenario, &scenario.explain().map_err(|errors| errors.to_string())?)
             }),
             "figures" => run("The reasons for the figures hold", &|seed| {
-                let availability = random_lock_design(seed).availability();
+                let availability = availability::measure(&random_lock_design(seed));
                 check_figures(&availability.map_err(|errors| errors.to_string())?.figures)
             }),
             "reports" => run("The pause and the fixes of a report hold", &|seed| {

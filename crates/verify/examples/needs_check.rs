@@ -7,13 +7,13 @@
 
 use std::process::ExitCode;
 
-use leaseline::analysis::assessment::Detail;
-use leaseline::analysis::availability::{Availability, AvailabilityMetric, Tuning};
 use leaseline::analysis::explore::Options;
-use leaseline::analysis::questionnaire::Work;
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::Scenario;
 use leaseline::sim::time::Duration;
+use leaseline_design::assessment::{Detail, assess};
+use leaseline_design::availability::{self, Availability, AvailabilityMetric, Tuning, tune};
+use leaseline_design::questionnaire::Work;
 use leaseline_verify::fixtures::answers;
 
 /// Settings that an operator might have, each after the name of its library or lock service.
@@ -95,13 +95,13 @@ fn needs(
 
 /// Searches for settings. After a conflict, asks for the slower report, which can add a fix to them.
 fn answer(design: &Scenario, needs: &AvailabilityLimits, figures: &Availability) -> Tuning {
-    let tuning = design.tune(needs, figures).expect("a valid design");
+    let tuning = tune(design, needs, figures).expect("a valid design");
     if !matches!(tuning, Tuning::Conflict { .. }) {
         return tuning;
     }
     let mut design = design.clone();
     design.needs = *needs;
-    let report = design.assess(Options::default(), Detail::Brief).expect("a valid design");
+    let report = assess(&design, Options::default(), Detail::Brief).expect("a valid design");
     report.tuning.unwrap_or(tuning)
 }
 
@@ -109,9 +109,9 @@ fn main() -> ExitCode {
     let mut need_count = 0;
     let mut refusal_count = 0;
     for known in KNOWN {
-        let known_figures = design(known).availability().expect("a valid design");
+        let known_figures = availability::measure(&design(known)).expect("a valid design");
         let start = design(known.split(' ').next().expect("a name"));
-        let figures = start.availability().expect("a valid design");
+        let figures = availability::measure(&start).expect("a valid design");
         for metrics in COMBINATIONS {
             // Relaxing a need must not turn its answer into a conflict.
             for slack_percent in [0, 3, 10, 30] {
@@ -120,7 +120,8 @@ fn main() -> ExitCode {
                 match answer(&start, &needs, &figures) {
                     Tuning::Met => {}
                     Tuning::Found(proposal) => {
-                        let measured = proposal.scenario.availability().expect("valid settings");
+                        let measured =
+                            availability::measure(&proposal.scenario).expect("valid settings");
                         assert_eq!(measured.shortfalls(&needs), [""; 0], "{}", proposal.title);
                     }
                     Tuning::Conflict { sentence, .. } => {

@@ -1,8 +1,8 @@
 //! Shorthands for tests of design changes.
 
 use leaseline::Scenario;
-use leaseline::analysis::assessment::{Detail, Fix};
 use leaseline::analysis::explore::{Budget, Options};
+use leaseline_design::assessment::{Detail, Fix, assess};
 
 /// A budget without any search. It is enough to rate a change by the guarantee analysis and by a
 /// run without faults.
@@ -15,6 +15,6 @@ pub const NO_SEARCH: Budget = Budget { singles: 0, pairs: 0, shards: 1 };
 /// Panics if the scenario is invalid.
 pub fn changes(scenario: &Scenario, budget: Budget) -> Vec<Fix> {
     let options = Options::default().with_moves(1).with_budget(budget);
-    let report = scenario.assess(options, Detail::Brief).expect("the scenario is valid");
+    let report = assess(scenario, options, Detail::Brief).expect("the scenario is valid");
     report.advice.expect("a finished report has advice").changes().cloned().collect()
 }

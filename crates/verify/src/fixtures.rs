@@ -1,14 +1,13 @@
 //! Loads and runs scenarios for tests. These functions panic if a scenario is invalid.
 
-use leaseline::analysis::assessment::{Assessor, Detail, Stage};
-use leaseline::analysis::explore::Explorer;
-use leaseline::analysis::explore::Safety;
-use leaseline::analysis::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
+use leaseline::analysis::explore::{Explorer, Safety};
 use leaseline::check::FindingId;
-use leaseline::course::gallery::{gallery, gallery_entry};
 use leaseline::report::Expectation;
 use leaseline::scenario::{Library, Preset, parse_duration, print};
 use leaseline::{Answer, Conclusion, Document, Options, Report, Run, Scenario};
+use leaseline_course::gallery::{gallery, gallery_entry};
+use leaseline_design::assessment::{Assessor, Detail, Stage};
+use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use serde_json::{Map, Value, json};
 
 use crate::files;

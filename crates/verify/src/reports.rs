@@ -1,13 +1,14 @@
 //! Checks what a design's report promises, by running ordinary scenarios instead of the search.
 
 use fastrand::Rng;
-use leaseline::analysis::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use leaseline::model::service::System;
 use leaseline::scenario::{Library, Pause, PauseStart, Preset, Service, parse_duration};
 use leaseline::sim::protocol::{Outcome, Ttl};
 use leaseline::sim::setting::SettingValue;
 use leaseline::sim::time::{Duration, Instant};
-use leaseline::{DesignReport, Detail, Options, Scenario, Verdict};
+use leaseline::{Options, Scenario, Verdict};
+use leaseline_design::assessment::{DesignReport, Detail, assess};
+use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 
 /// Returns a valid design that somebody could enter in *Check my design*.
 pub fn random_design(seed: u64) -> Scenario {
@@ -63,8 +64,7 @@ fn random_library(rng: &mut Rng) -> Library {
 ///
 /// Describes the first promise that does not hold.
 pub fn check_report(design: &Scenario) -> Result<(), String> {
-    let report = design
-        .assess(Options::default().with_moves(1), Detail::Brief)
+    let report = assess(design, Options::default().with_moves(1), Detail::Brief)
         .map_err(|errors| errors.to_string())?;
     let refuted = |claim: &str, scenario: &Scenario| {
         format!("{claim} is false in {}", leaseline::scenario::print(scenario))

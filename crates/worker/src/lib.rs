@@ -13,9 +13,9 @@ mod report;
 use std::rc::Rc;
 
 use leaseline::analysis::explore::{Explorer, Phase};
-use leaseline::analysis::questionnaire::most_instructive;
 use leaseline::analysis::sweep::Sweeper;
 use leaseline::{Answer, Conclusion, Options, Scenario};
+use leaseline_design::questionnaire::most_instructive;
 
 use exercise::Grading;
 use report::ReportJob;

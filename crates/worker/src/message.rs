@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use leaseline::analysis::assessment::DesignReport;
 use leaseline::analysis::explore::TestedAssumption;
 use leaseline::analysis::sweep::{Stretch, Sweep};
-use leaseline::course::judge::Grade;
 use leaseline::{Answer, Scenario};
+use leaseline_course::judge::Grade;
+use leaseline_design::assessment::DesignReport;
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 

@@ -6,8 +6,8 @@
 
 use std::rc::Rc;
 
-use leaseline::analysis::assessment::{Assessor, Detail, Stage};
 use leaseline::{Options, Scenario};
+use leaseline_design::assessment::{Assessor, Detail, Stage};
 
 use crate::{RequestId, STEP_RECORDS, WorkerResponse};
 

@@ -1,10 +1,10 @@
 //! Drives a [`Worker`] as the page would. The first field of a message is its request ID.
 
-use leaseline::analysis::assessment::{DesignReport, Detail};
 use leaseline::analysis::sweep::{Parameter, Sweep};
-use leaseline::course::gallery::{gallery, gallery_entry};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Document, Scenario, Verdict};
+use leaseline_course::gallery::{gallery, gallery_entry};
+use leaseline_design::assessment::{DesignReport, Detail, assess};
 
 use super::*;
 
@@ -105,7 +105,7 @@ fn a_report_arrives_in_two_updates_and_is_reused_for_a_new_need() {
     let WorkerResponse::Report(1, last) = page.receive() else { panic!("expected a report") };
     assert_eq!(first.cards(), last.cards());
     assert!(first.advice.is_none());
-    assert_eq!(*last, scenario.assess(Options::default(), Detail::Full).unwrap());
+    assert_eq!(*last, assess(&scenario, Options::default(), Detail::Full).unwrap());
     assert!(!page.worker.is_busy());
 
     // With only a new need, a single update has both the old advice and the settings that meet it.

@@ -1,9 +1,9 @@
 //! Drags knobs through real scenes and checks the scenarios that result.
 
 use super::*;
-use leaseline::course::gallery::gallery;
 use leaseline::scenario::{Document, print};
 use leaseline::sim::time::Instant;
+use leaseline_course::gallery::gallery;
 use leaseline_draw::view::control::{Emphasis, Knob, KnobDrag};
 use leaseline_draw::view::{Layout, Scene, SceneOptions, SwitchSlot, px};
 use serde_json::json;
@@ -224,7 +224,7 @@ fn a_switch_finds_room_on_each_lane_except_on_a_phone() {
 
 #[test]
 fn a_knob_that_avoids_text_stays_inside_the_drawing() {
-    let entry = leaseline::course::gallery::gallery_entry("kubernetes-split-brain").unwrap();
+    let entry = leaseline_course::gallery::gallery_entry("kubernetes-split-brain").unwrap();
     let shown = show(Document::parse(entry.json).unwrap().scenario);
     let sliders = &playground_sliders(&shown, Some(Tab::Process(0)));
     let options = SceneOptions { sliders, emphasis: Emphasis::Quiet, ..SceneOptions::default() };

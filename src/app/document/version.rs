@@ -4,9 +4,9 @@
 //! built-in gallery, or else it is *custom*: the user loaded it from a file, a link or the editor.
 
 use crate::app::report::WorstCase;
-use leaseline::course::gallery::{self, Entry};
 use leaseline::scenario::json::pretty_print;
 use leaseline::scenario::{self, Document, Errors, Scenario};
+use leaseline_course::gallery::{self, Entry};
 use serde_json::Value;
 use std::rc::Rc;
 

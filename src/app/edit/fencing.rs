@@ -13,6 +13,7 @@ use leaseline::model::client::TokenChoice;
 use leaseline::model::resource::{Check, Checks, ResourceKind};
 use leaseline::scenario::{FenceOn, Resource, Scenario, Service, Write};
 use leaseline::sim::protocol::{Outcome, ReadMode};
+use leaseline_design::remedy::with_keyed_additions;
 
 use crate::app::describe::list;
 use crate::app::edit::operation::{for_each_write, writes};
@@ -270,7 +271,7 @@ pub(super) fn set_keys(
 
     if resource.initial.is_some() {
         let refusal = "The rounds of a periodic loop cannot have separate keys.";
-        *scenario = scenario.with_keyed_additions(index).ok_or(EditError(refusal.to_owned()))?;
+        *scenario = with_keyed_additions(scenario, index).ok_or(EditError(refusal.to_owned()))?;
     }
     add_check(scenario, index, Check::IdempotencyKey);
     send_keys(scenario, index);
@@ -384,9 +385,9 @@ pub(crate) fn side_effects(before: &Scenario, after: &Scenario) -> Option<String
 mod tests {
     use super::*;
     use crate::app::{Command, Edit, page};
-    use leaseline::course::gallery::gallery;
     use leaseline::model::service::System;
     use leaseline::scenario::Document;
+    use leaseline_course::gallery::gallery;
 
     fn with_checks(checks: &[Check]) -> Scenario {
         let mut scenario = Scenario::clone(page("paused-holder").scenario());

@@ -60,8 +60,8 @@ fn replace(value: &mut Value, field: Field, old: &str, new: &str) {
 #[cfg(test)]
 mod tests {
     use crate::app::{App, Command, Edit, Path, ValueEdit, page};
-    use leaseline::course::gallery::gallery;
     use leaseline::scenario::{Document, print};
+    use leaseline_course::gallery::gallery;
 
     const SCENARIO: &str = r#"{
         "leaseline": 1, "title": "t",

@@ -223,7 +223,7 @@ fn make_object(node: &mut Value, field: Field) -> Option<&mut Map<String, Value>
 #[cfg(test)]
 mod tests {
     use super::*;
-    use leaseline::course::gallery::gallery_entry;
+    use leaseline_course::gallery::gallery_entry;
     use serde_json::json;
 
     fn default_scenario() -> Scenario {

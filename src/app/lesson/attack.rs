@@ -7,9 +7,9 @@
 use crate::app::describe::typeset;
 use crate::app::run::ShownScenario;
 use leaseline::analysis::explore::format_count;
-use leaseline::course::judge::{Attack, Trial, Volley, describe_schedule};
 use leaseline::scenario::Scenario;
 use leaseline::sim::protocol::Outcome;
+use leaseline_course::judge::{Attack, Trial, Volley, describe_schedule};
 use leaseline_draw::Shared;
 use std::rc::Rc;
 

@@ -332,9 +332,9 @@ fn run_with(values: &Values, scenario: &Scenario) -> Option<Run> {
 mod tests {
     use super::*;
     use crate::app::page;
-    use leaseline::course::gallery::gallery;
-    use leaseline::course::judge::verify_lesson;
     use leaseline::scenario::Document;
+    use leaseline_course::gallery::gallery;
+    use leaseline_course::judge::verify_lesson;
 
     #[test]
     fn every_exercise_that_the_form_builds_passes_its_check() {

@@ -3,9 +3,9 @@
 use crate::app::LessonPosition;
 use crate::app::document::version::Source;
 use crate::app::share::snippet::LinkTarget;
-use leaseline::course::judge::{WorkBudget, requires_progress};
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{Document, Lesson, LessonStep};
+use leaseline_course::judge::{WorkBudget, requires_progress};
 use serde_json::Value;
 
 impl Source {
@@ -101,7 +101,7 @@ mod tests {
 
     #[test]
     fn stripping_the_answer_preserves_the_rest_of_a_task() {
-        for entry in leaseline::course::gallery::course() {
+        for entry in leaseline_course::gallery::course() {
             let source = built_in(entry.name).source;
             let steps = &source.document.lesson.as_ref().unwrap().steps;
             for (index, step) in steps.iter().enumerate().filter(|(_, step)| step.task.is_some()) {

@@ -32,7 +32,7 @@ use leaseline_worker::DesignState;
 use serde_json::Value;
 use std::rc::Rc;
 
-pub(crate) use leaseline::course::gallery::{COURSE_LENGTH, LESSONS};
+pub(crate) use leaseline_course::gallery::{COURSE_LENGTH, LESSONS};
 
 /// A user action in a lesson.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -118,6 +118,6 @@ mod tests {
 
     #[test]
     fn valid_scenario_has_no_problems() {
-        assert!(SourceText::new(leaseline::course::gallery::gallery()[0].json).problems.is_empty());
+        assert!(SourceText::new(leaseline_course::gallery::gallery()[0].json).problems.is_empty());
     }
 }

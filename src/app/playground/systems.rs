@@ -169,13 +169,12 @@ fn dropped_settings(before: &Scenario, after: &Scenario) -> Vec<&'static str> {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::app::edit;
-    use crate::app::{Command, Edit, page};
-    use leaseline::course::gallery::gallery;
+    use crate::app::{Command, Edit, edit, page};
     use leaseline::model::resource::Check;
     use leaseline::model::service::System;
     use leaseline::scenario::Document;
     use leaseline::sim::setting::SettingValue;
+    use leaseline_course::gallery::gallery;
     use serde_json::{Value, json};
 
     fn run_with(scenario: &Scenario, system: System) -> Result<Run, String> {

@@ -5,7 +5,6 @@
 //! into a scenario, and [`DesignForm::describing`] goes the other way.
 
 use crate::app::describe::{parse_duration_input, with_decimal_point};
-use leaseline::analysis::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use leaseline::model::service::System;
 use leaseline::scenario::{
     Check, Library, Node, Preset, PresetSetting, Scenario, Service, default_nodes,
@@ -13,6 +12,7 @@ use leaseline::scenario::{
 use leaseline::sim::protocol::{LeaseOverrides, OnLoss, Ttl};
 use leaseline::sim::setting::{Keyword as _, SettingType as _, SettingValue};
 use leaseline::sim::time::Duration;
+use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use std::collections::BTreeMap;
 
 /// The answer to "What do you lock with?".

@@ -32,9 +32,9 @@ impl Version {
 mod tests {
     use crate::app::route::Route;
     use crate::app::{App, Command, Draft, Edit, Place, page};
-    use leaseline::analysis::availability::{AvailabilityMetric, Design};
     use leaseline::sim::protocol::Ttl;
     use leaseline::sim::time::Duration;
+    use leaseline_design::availability::{AvailabilityMetric, Design};
 
     #[test]
     fn worst_cases_lead_back_to_the_edited_scenario() {

@@ -63,10 +63,10 @@ mod tests {
     use super::*;
     use crate::app::{App, Command, PauseEdit, PauseRef, Route};
     use leaseline::check::Verdict;
-    use leaseline::course::gallery::gallery;
     use leaseline::scenario::Document;
     use leaseline::sim::protocol::Ttl;
     use leaseline::sim::time::Duration;
+    use leaseline_course::gallery::gallery;
     use std::rc::Rc;
 
     fn page(scenario: &str, variant: Option<&str>) -> App {

@@ -87,10 +87,10 @@ pub(super) fn slug(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use crate::app::{Command, DesignForm, Version, page};
-    use leaseline::analysis::availability::AvailabilityMetric;
-    use leaseline::analysis::questionnaire::Work;
     use leaseline::scenario::Document;
     use leaseline::sim::time::Duration;
+    use leaseline_design::availability::AvailabilityMetric;
+    use leaseline_design::questionnaire::Work;
     use serde_json::json;
     use std::rc::Rc;
 

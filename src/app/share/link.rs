@@ -10,9 +10,9 @@ use crate::app::lesson::LessonCommand;
 use crate::app::place::Place;
 use crate::app::share::snippet::LinkTarget;
 use crate::app::state::App;
-use leaseline::course::gallery::gallery;
 use leaseline::scenario::link::{self, LinkError};
 use leaseline::scenario::{Document, Errors};
+use leaseline_course::gallery::gallery;
 use std::rc::Rc;
 
 impl Version {

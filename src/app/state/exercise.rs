@@ -6,8 +6,8 @@
 use crate::app::document::OpenDocument;
 use crate::app::document::version::{Source, Version};
 use crate::app::{App, Card, Command, LessonCommand, SourceText};
-use leaseline::course::judge::parse_submissions;
 use leaseline::scenario::Document;
+use leaseline_course::judge::parse_submissions;
 use serde_json::Value;
 use std::rc::Rc;
 

@@ -5,10 +5,10 @@ use crate::app::{
     App, Command, Edit, ExerciseCommand, LESSONS, LessonCommand, LessonPosition, Problem, Route,
     TaskCommand, TaskStatus, plain_text,
 };
-use leaseline::course::gallery::course;
-use leaseline::course::judge::{Grade, GradeStatus, Grader, parse_submissions, verify_lesson};
 use leaseline::scenario::link::{Attempt, Solution, encode_solution};
 use leaseline::scenario::{Changes, Control, Document, Lesson, LessonStep, Scenario, Task};
+use leaseline_course::gallery::course;
+use leaseline_course::judge::{Grade, GradeStatus, Grader, parse_submissions, verify_lesson};
 use leaseline_verify::files;
 use serde_json::{Value, json};
 use std::rc::Rc;
@@ -180,8 +180,7 @@ fn design_is_graded_from_an_embed_that_starts_at_a_later_step() {
 /// Returns a grader for a lesson that consists of `step`, with a task that has only `controls`.
 /// Without goals, every permitted attempt solves that task.
 fn grader_without_goals(mut document: Document, step: &LessonStep, controls: &[Control]) -> Grader {
-    let mut task = Task::default();
-    task.controls = controls.to_vec();
+    let task = Task { controls: controls.to_vec(), ..Default::default() };
     let steps = vec![LessonStep { task: Some(task), then: Vec::new(), ..step.clone() }];
     document.lesson = Some(Lesson { steps, ..Lesson::default() });
     Grader::new(document).unwrap()

@@ -13,7 +13,7 @@ use crate::app::place::Place;
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
 use crate::app::{Command, Edit};
-use leaseline::course::gallery::resolve_step;
+use leaseline_course::gallery::resolve_step;
 use leaseline_draw::Shared;
 use std::rc::Rc;
 

@@ -15,8 +15,6 @@ mod task_tests;
 #[cfg(test)]
 mod tests;
 
-use crate::app::LessonPosition;
-use crate::app::Tab;
 use crate::app::document::OpenDocument;
 use crate::app::document::version::{Version, built_in};
 use crate::app::lesson::course_progress::CourseProgress;
@@ -28,8 +26,9 @@ use crate::app::route::{FigureControls, Route, Settings};
 use crate::app::run::ShownScenario;
 use crate::app::state::exercise::SavedEditor;
 use crate::app::viewport::Viewport;
-use leaseline::course::gallery::DEFAULT_SCENARIO;
+use crate::app::{LessonPosition, Tab};
 use leaseline::scenario::Scenario;
+use leaseline_course::gallery::DEFAULT_SCENARIO;
 use leaseline_draw::Shared;
 use std::rc::Rc;
 

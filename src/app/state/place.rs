@@ -7,11 +7,11 @@
 
 use std::rc::Rc;
 
-use leaseline::analysis::availability::AvailabilityMetric;
-use leaseline::course::gallery::DEFAULT_SCENARIO;
 use leaseline::model::client::OpKind;
 use leaseline::scenario::{self, Scenario};
 use leaseline::sim::time::Duration;
+use leaseline_course::gallery::DEFAULT_SCENARIO;
+use leaseline_design::availability::AvailabilityMetric;
 
 use crate::app::document::OpenDocument;
 use crate::app::document::version::built_in;

@@ -12,9 +12,9 @@ use crate::app::{
     editable_processes, page, write_entries,
 };
 use leaseline::Verdict;
-use leaseline::course::gallery::gallery;
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::time::Instant;
+use leaseline_course::gallery::gallery;
 use leaseline_draw::view::Stroke;
 use std::rc::Rc;
 

@@ -8,11 +8,11 @@ use crate::app::{
     App, Command, Draft, Edit, FrameOutcome, LessonCommand, OpenLesson, PauseEdit, PauseRef, Route,
     TaskCommand, TaskStatus, count_attacks,
 };
-use leaseline::course::gallery::gallery_entry;
-use leaseline::course::judge::describe_schedule;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Answer, Scenario, Verdict};
+use leaseline_course::gallery::gallery_entry;
+use leaseline_course::judge::describe_schedule;
 use leaseline_worker::DesignState;
 use serde_json::{Value, json};
 use std::rc::Rc;

@@ -8,11 +8,11 @@ use crate::ui::dialogs::figure::FigureExport;
 use crate::ui::dialogs::standalone::standalone_form;
 use crate::ui::widgets::{close_dialog, dialog};
 use crate::web;
-use leaseline::analysis::availability::AvailabilityMetric;
 use leaseline::analysis::explore::Answer;
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::Errors;
 use leaseline::trace::describe::short_duration;
+use leaseline_design::availability::AvailabilityMetric;
 use yew::prelude::*;
 
 /// The repository URL from `Cargo.toml`. May be empty.

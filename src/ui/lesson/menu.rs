@@ -7,7 +7,7 @@ use crate::app::{
 };
 use crate::ui::widgets::{Icon, click, icon};
 use crate::web;
-use leaseline::course::gallery::course;
+use leaseline_course::gallery::course;
 use leaseline_draw::part::part;
 use yew::prelude::*;
 

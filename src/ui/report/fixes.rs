@@ -9,8 +9,9 @@ use super::code::{change_code, show_applied_change};
 use crate::app::{App, Command, Edit, describe};
 use crate::ui::widgets::with_code;
 use leaseline::Answer;
-use leaseline::analysis::assessment::{DesignReport, Fix, READ_FIRST_ID};
 use leaseline::analysis::explore::Rating;
+use leaseline_design::assessment::{DesignReport, Fix};
+use leaseline_design::remedy::READ_FIRST_ID;
 use yew::prelude::*;
 
 /// Renders the fixes, with everything else that was tried folded into one line.

@@ -17,8 +17,8 @@ use crate::app::{App, Command, ShownScenario};
 use crate::ui::shell::{PageContext, ShownReport};
 use crate::ui::widgets::with_code;
 use crate::web;
-use leaseline::analysis::assessment::DesignReport;
 use leaseline::analysis::explore::Rating;
+use leaseline_design::assessment::DesignReport;
 use leaseline_draw::Shared;
 use yew::prelude::*;
 

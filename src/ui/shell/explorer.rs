@@ -8,9 +8,9 @@
 
 use crate::app::{App, Card, OpenLesson, Place};
 use crate::ui::worker::{self, Listener, Sender};
-use leaseline::analysis::assessment::DesignReport;
 use leaseline::analysis::sweep::{Stretch, Sweep};
 use leaseline::scenario::Scenario;
+use leaseline_design::assessment::DesignReport;
 use leaseline_draw::Shared;
 use leaseline_draw::view::Strip;
 use leaseline_worker::{DesignState, RequestId, WorkerRequest, WorkerResponse, decode};

@@ -6,7 +6,7 @@ use crate::ui::RELOAD_ADVICE;
 use crate::ui::dialogs::blocked_download_notice;
 use crate::ui::request::{Reply, use_reply};
 use crate::ui::widgets::{close_dialog, dialog, input_text, table_head};
-use leaseline::course::judge::{Grade, GradeStatus, grades_to_csv, summarize_grades};
+use leaseline_course::judge::{Grade, GradeStatus, grades_to_csv, summarize_grades};
 use leaseline_worker::{WorkerRequest, WorkerResponse};
 use std::rc::Rc;
 use web_sys::HtmlTextAreaElement;

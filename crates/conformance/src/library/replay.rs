@@ -7,8 +7,6 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context as _, Result, bail};
-use leaseline::analysis::assessment::Detail;
-use leaseline::analysis::availability::{AvailabilityMetric, Design};
 use leaseline::analysis::explore::Rating;
 use leaseline::run::compile;
 use leaseline::scenario::{Action, Fault, PauseStart, Step};
@@ -16,6 +14,8 @@ use leaseline::sim::protocol::Note;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
 use leaseline::{Document, Options, Run, Scenario};
+use leaseline_design::assessment::{Detail, assess};
+use leaseline_design::availability::{AvailabilityMetric, Design};
 use leaseline_verify::conformance::{Behavior, Replay};
 use serde_json::{Value, json};
 
@@ -43,7 +43,7 @@ pub fn scenario_and_title(behavior: &Behavior) -> Result<(Value, String)> {
     let (mut scenario, title) = match replay {
         Replay::Counterexample => (adapt_pauses(counterexample(&design)?, margin)?, title),
         Replay::Remedy => {
-            let report = counterexample(&design)?.assess(Options::default(), Detail::Brief)?;
+            let report = assess(&counterexample(&design)?, Options::default(), Detail::Brief)?;
             let fixes = report.advice.unwrap_or_default().fixes;
             let protective = fixes.into_iter().find(|fix| fix.rating == Rating::Protected);
             let remedy = protective.context("there is no remedy")?;

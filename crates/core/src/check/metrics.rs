@@ -34,7 +34,6 @@ pub struct Metrics {
 
 keyword_enums! {
     /// One of the [`Metrics`], by name.
-    #[non_exhaustive]
     pub enum Metric {
         /// The number of `stale-write-accepted` findings.
         StaleWritesAccepted = "stale_writes_accepted",

@@ -67,7 +67,7 @@ pub(crate) fn quoted_list(items: &[&str], conjunction: &str) -> String {
 }
 
 /// Describes a value in an error message.
-pub(crate) fn describe_value(value: &Value) -> String {
+pub fn describe_value(value: &Value) -> String {
     match value {
         Value::Null => "null".into(),
         Value::Bool(flag) => flag.to_string(),
@@ -79,7 +79,7 @@ pub(crate) fn describe_value(value: &Value) -> String {
 }
 
 /// Quotes a string, truncating it and escaping control characters.
-pub(crate) fn quoted(text: &str) -> String {
+pub fn quoted(text: &str) -> String {
     const MAX_CHARS: usize = 40;
     let prefix: String = text.chars().take(MAX_CHARS).collect();
     // Unlike `char::escape_debug`, `str::escape_debug` keeps the combining marks that many scripts

@@ -21,7 +21,8 @@ use serde_json::Value;
 
 pub(crate) use de::{Segment, from_value};
 pub use message::closest;
-pub(crate) use message::{describe_value, one_of, quoted, quoted_list, unknown};
+pub use message::{describe_value, quoted};
+pub(crate) use message::{one_of, quoted_list, unknown};
 
 /// The name of a field whose keys appear directly in the enclosing object.
 pub(crate) const FLATTEN: &str = "$flatten";

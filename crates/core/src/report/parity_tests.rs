@@ -3,7 +3,7 @@
 use serde_json::{Value, json};
 
 use crate::check::{FindingId, Monitors, Verdict};
-use crate::course::gallery::gallery_entry;
+use crate::fixtures;
 use crate::report::Report;
 use crate::run::Simulator;
 use crate::scenario::Document;
@@ -96,7 +96,7 @@ fn a_fault_applies_once_to_a_forwarded_write() {
 }
 
 fn gallery(name: &str) -> Value {
-    serde_json::from_str(gallery_entry(name).unwrap().json).unwrap()
+    fixtures::document(name).value
 }
 
 #[test]

@@ -38,9 +38,10 @@ impl Coordinator {
     /// Returns zero for a lock without a `ttl`: it never expires, so waiting would not help.
     pub(crate) fn failover_time(&self, ttl: Option<Duration>) -> Duration {
         match self {
-            Self::Lock(service) => service.idle_timeout().or(ttl).map_or(Duration::ZERO, |ttl| {
-                (service.system.machine)().failover_time(service, ttl)
-            }),
+            Self::Lock(service) => service
+                .idle_timeout()
+                .or(ttl)
+                .map_or(Duration::ZERO, |ttl| service.failover_time(ttl)),
             // A follower picks its timeout at random, up to twice the minimum.
             Self::Raft(group) => group.election_timeout.times(2),
         }

@@ -77,14 +77,14 @@ impl Scenario {
     /// # Examples
     ///
     /// ```
-    /// use leaseline::{Document, Verdict, gallery_entry};
+    /// use leaseline::{Document, Verdict};
     ///
-    /// let entry = gallery_entry("paused-holder").expect("a built-in scenario");
-    /// let document = Document::parse(entry.json)?;
+    /// let json = std::fs::read_to_string("tests/paused-holder.json")?;
+    /// let document = Document::parse(&json)?;
     /// let run = document.scenario.run()?;
     /// assert_eq!(run.report.verdict, Verdict::Safe);
     /// assert_eq!(run.report.headline.outcome, "Storage rejected A's late write.");
-    /// # Ok::<(), leaseline::Errors>(())
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub fn run(&self) -> Result<Run, Errors> {
         let Compiled { plan, warnings, simulated_records } = compile(self)?;
@@ -137,11 +137,11 @@ impl Run {
     /// # Examples
     ///
     /// ```
-    /// use leaseline::{Document, gallery_entry};
+    /// use leaseline::Document;
     ///
-    /// let entry = gallery_entry("paused-holder").expect("a built-in scenario");
-    /// let mut document = Document::parse(entry.json)?;
-    /// let expected = document.expect.expect("built-in scenarios state their outcome");
+    /// let json = std::fs::read_to_string("tests/paused-holder.json")?;
+    /// let mut document = Document::parse(&json)?;
+    /// let expected = document.expect.expect("the file states its outcome");
     /// assert!(document.scenario.run()?.check(&expected).is_empty());
     ///
     /// // Without its fence, the storage accepts a write that it should reject.
@@ -151,7 +151,7 @@ impl Run {
     ///
     /// let stale = run.writes().iter().find(|write| write.stale).expect("a stale write");
     /// assert_eq!(run.name(stale.client), "A");
-    /// # Ok::<(), leaseline::Errors>(())
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub fn check(&self, expected: &Expectation) -> Vec<Mismatch> {
         compare(expected, &self.report, &self.plan.run_info)

@@ -106,7 +106,7 @@ impl Simulator {
 
     /// Continues the current run until the observer satisfies `is_done`. Returns the time of the
     /// event that satisfied it, or `None` if the run ended first.
-    pub(crate) fn run_until_done<O: Observer<Payload, Note>>(
+    pub fn run_until_done<O: Observer<Payload, Note>>(
         &mut self,
         plan: &Plan,
         observer: &mut O,

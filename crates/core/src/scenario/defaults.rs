@@ -14,7 +14,8 @@ use crate::sim::setting::{SettingType as _, SettingValue};
 use crate::sim::time::Duration;
 
 pub(crate) const ELECTION_TIMEOUT: Duration = Duration::from_seconds(1);
-pub(crate) const HEARTBEAT: Duration = Duration::from_millis(100);
+#[doc(hidden)]
+pub const HEARTBEAT: Duration = Duration::from_millis(100);
 /// The clock drift that a leader's lease tolerates, in parts per million.
 pub(crate) const DRIFT_ALLOWANCE_PPM: u32 = 100_000;
 /// The time a replica takes to serve a read.
@@ -27,7 +28,8 @@ const THROTTLE_STALL: Duration = Duration::from_millis(90);
 
 impl Network {
     /// Returns the one-way delay of links that are not listed.
-    pub(crate) fn default_one_way(&self) -> Duration {
+    #[doc(hidden)]
+    pub fn default_one_way(&self) -> Duration {
         self.one_way.unwrap_or(ONE_WAY)
     }
 }
@@ -85,7 +87,8 @@ impl Service {
     }
 
     /// Sets system-specific settings to keywords. Returns whether any value changed.
-    pub(crate) fn configure(&mut self, settings: &[KeywordSetting]) -> bool {
+    #[doc(hidden)]
+    pub fn configure(&mut self, settings: &[KeywordSetting]) -> bool {
         let mut changed = false;
         for &KeywordSetting { key, keyword } in settings {
             let default = self.system.setting(key).map(|entry| entry.default);
@@ -127,14 +130,16 @@ impl Service {
     }
 
     /// Returns the settings with defaults filled in, for queries that do not depend on the nodes.
-    pub(crate) fn resolved(&self) -> ServiceSettings {
+    #[doc(hidden)]
+    pub fn resolved(&self) -> ServiceSettings {
         let first_node = ProcessId(0);
         let node_count = 1;
         service(self, first_node, node_count)
     }
 
     /// Sets a system-specific setting. The settings stay in the order that parsing gives them.
-    pub(crate) fn set_setting(&mut self, key: &'static str, value: SettingValue) {
+    #[doc(hidden)]
+    pub fn set_setting(&mut self, key: &'static str, value: SettingValue) {
         self.settings.retain(|(other, _)| *other != key);
 
         // Parsing sorts the settings by their position in the system's table.
@@ -145,7 +150,8 @@ impl Service {
     }
 
     /// Returns the capabilities of the service as it is configured.
-    pub(crate) fn features(&self) -> Features {
+    #[doc(hidden)]
+    pub fn features(&self) -> Features {
         (self.system.machine)().features(&self.resolved())
     }
 
@@ -156,13 +162,15 @@ impl Service {
     }
 
     /// Returns the TTL that the service grants to a client that requests `ttl`.
-    pub(crate) fn granted_ttl(&self, ttl: Ttl) -> Ttl {
+    #[doc(hidden)]
+    pub fn granted_ttl(&self, ttl: Ttl) -> Ttl {
         (self.system.machine)().granted_ttl(&self.resolved(), ttl)
     }
 }
 
 /// Returns a client's lease settings with defaults filled in.
-pub(crate) fn lease_settings(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseSettings {
+#[doc(hidden)]
+pub fn lease_settings(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseSettings {
     let ttl = overrides.ttl.unwrap_or(scenario.service.effective_ttl());
     let mut lease = overrides.or(&scenario.service.default_client(ttl));
 

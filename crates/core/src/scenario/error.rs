@@ -44,7 +44,8 @@ pub struct Errors(pub Vec<Error>);
 
 impl Errors {
     /// Creates a list with one [`ErrorKind::Invalid`] error.
-    pub(crate) fn single(path: impl fmt::Display, message: impl Into<String>) -> Self {
+    #[doc(hidden)]
+    pub fn single(path: impl fmt::Display, message: impl Into<String>) -> Self {
         let mut errors = Self::default();
         errors.add(path, message);
         errors
@@ -88,11 +89,8 @@ impl Errors {
 }
 
 impl Error {
-    pub(crate) fn new(
-        kind: ErrorKind,
-        path: impl fmt::Display,
-        message: impl Into<String>,
-    ) -> Self {
+    #[doc(hidden)]
+    pub fn new(kind: ErrorKind, path: impl fmt::Display, message: impl Into<String>) -> Self {
         Self { kind, path: path.to_string(), message: message.into(), range: None }
     }
 

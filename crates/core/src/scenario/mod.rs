@@ -3,7 +3,8 @@
 //! A file becomes a [`Document`] in three passes: parsing the JSON, deserializing it into a
 //! [`Scenario`], and validating names and limits.
 
-pub(crate) mod defaults;
+#[doc(hidden)]
+pub mod defaults;
 mod document;
 mod duration;
 pub(crate) mod error;
@@ -64,7 +65,7 @@ pub mod lease {
 // For the page and the command line tool.
 #[doc(hidden)]
 pub use {
-    crate::codec::closest,
+    crate::codec::{closest, describe_value, quoted},
     crate::sim::setting::Keyword,
     duration::spaced_duration as parse_duration,
     figure::{FigureOptions, PictureTheme},
@@ -79,7 +80,7 @@ pub use {
     validate::{MAX_FAULTS, MAX_STEPS, SettingsError, settings_error},
 };
 
-pub(crate) use names::{Names, SERVICE};
-pub(crate) use validate::MAX_RATE_PPM;
-
-use crate::codec::quoted;
+#[doc(hidden)]
+pub use names::{Names, SERVICE};
+#[doc(hidden)]
+pub use validate::MAX_RATE_PPM;

@@ -65,7 +65,7 @@ impl fmt::Display for ProcessName {
 }
 
 /// The reserved name of the lock service.
-pub(crate) const SERVICE: &str = "service";
+pub const SERVICE: &str = "service";
 
 /// The default node names, used when a scenario gives only a count.
 pub(crate) const NODE_NAMES: [&str; 9] =
@@ -84,12 +84,13 @@ fn default_node_names(count: usize) -> &'static [&'static str] {
 
 /// The names of a scenario's processes.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Names<'a> {
+pub struct Names<'a> {
     scenario: &'a Scenario,
 }
 
 impl<'a> Names<'a> {
-    pub(crate) const fn new(scenario: &'a Scenario) -> Self {
+    #[doc(hidden)]
+    pub const fn new(scenario: &'a Scenario) -> Self {
         Self { scenario }
     }
 
@@ -120,7 +121,8 @@ impl<'a> Names<'a> {
     }
 
     /// Parses a message name such as `A.write#1.try2.reply`.
-    pub(crate) fn message(self, text: &str) -> Result<MessageName, String> {
+    #[doc(hidden)]
+    pub fn message(self, text: &str) -> Result<MessageName, String> {
         const SYNTAX_ERROR: &str =
             "must name a message as in \"A.write#1\", \"A.renew#2.reply\" or \"A.check#1.try2\"";
         let (request, rest) = text.split_once('#').ok_or(SYNTAX_ERROR)?;

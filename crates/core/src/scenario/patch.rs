@@ -194,7 +194,8 @@ pub(super) fn apply(
 
 impl Scenario {
     /// Estimates the size of the scenario's JSON in bytes. Editing it takes proportional time.
-    pub(crate) fn printed_size(&self) -> usize {
+    #[doc(hidden)]
+    pub fn printed_size(&self) -> usize {
         size(&print(self), MAX_DEPTH).unwrap_or(MAX_FILE_BYTES)
     }
 }

@@ -4,7 +4,7 @@
 //! switch.
 
 use leaseline::Run;
-use leaseline::course::gallery::{gallery, gallery_entry};
+use leaseline_course::gallery::{gallery, gallery_entry};
 use serde_json::{Value, json};
 
 use super::gesture::TimelineItem;

@@ -361,7 +361,8 @@ fn draw_pointer(canvas: &mut Canvas<'_>, strip: &Strip, tip: Point) {
 
 #[cfg(test)]
 mod tests {
-    use leaseline::{Document, gallery_entry};
+    use leaseline::Document;
+    use leaseline_course::gallery::gallery_entry;
 
     use super::*;
 

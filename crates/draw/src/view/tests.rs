@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use leaseline::Run;
-use leaseline::course::gallery::{gallery, gallery_entry};
 use leaseline::scenario::Document;
 use leaseline::sim::time::Instant;
+use leaseline_course::gallery::{gallery, gallery_entry};
 
 use super::{Area, Class, Depth, Lane, Layout, Point, Scene, Shape, px};
 

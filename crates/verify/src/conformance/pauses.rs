@@ -2,9 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::analysis::questionnaire::Work;
+use leaseline::Options;
 use leaseline::scenario::CodeBlock;
-use leaseline::{DesignReport, Detail, Options};
+use leaseline_design::assessment::{DesignReport, Detail, assess};
+use leaseline_design::questionnaire::Work;
 use pulldown_cmark::{CodeBlockKind, Event, Parser, Tag, TagEnd};
 use serde::{Deserialize, Serialize};
 
@@ -188,7 +189,7 @@ impl BillingTrial {
 
 fn report(lock: &str, work: Work, duration: &str) -> DesignReport {
     let design = answers(lock, work, duration).design().expect("valid answers");
-    design.assess(Options::default(), Detail::Brief).expect("a valid design")
+    assess(&design, Options::default(), Detail::Brief).expect("a valid design")
 }
 
 impl ReportCode {

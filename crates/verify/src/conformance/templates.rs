@@ -3,8 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use leaseline::scenario::Check;
-use leaseline::scenario::{Library, Preset};
+use leaseline::scenario::{Check, Library, Preset};
 use serde::{Deserialize, Serialize};
 
 use super::recording::load;
@@ -14,7 +13,7 @@ use crate::files;
 #[derive(Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct TemplateCheck {
-    /// The name of the preset, or of a file in `crates/core/snippets/`.
+    /// The name of the preset, or of a file in `crates/design/snippets/`.
     pub name: String,
     /// The suite that provides the library and the server.
     pub suite: String,
@@ -65,7 +64,7 @@ impl TemplateCheck {
     /// Returns the code to run in a case, by title. Panics if a setting is invalid.
     pub fn code(&self, case: &TemplateCase) -> BTreeMap<String, String> {
         let Some(preset) = Preset::named(&self.name) else {
-            let code = files::read(&format!("crates/core/snippets/{}", self.name));
+            let code = files::read(&format!("crates/design/snippets/{}", self.name));
             return BTreeMap::from([(self.name.clone(), code)]);
         };
         let mut library = Library::new(preset);

@@ -2,8 +2,6 @@
 //!
 //! A check returns `None` if its evidence is missing, which counts as false.
 
-use leaseline::analysis::availability::reason::{Disruption, FigureReason, Lifetime, RenewalGap};
-use leaseline::analysis::availability::{Figure, FigureValue};
 use leaseline::scenario::{Fault, print};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{
@@ -12,6 +10,8 @@ use leaseline::sim::protocol::{
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
 use leaseline::{Run, Scenario};
+use leaseline_design::availability::reason::{Disruption, FigureReason, Lifetime, RenewalGap};
+use leaseline_design::availability::{Figure, FigureValue};
 
 use super::records::{Entry, life_of, notes, sent_name};
 

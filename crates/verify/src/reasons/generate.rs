@@ -1,11 +1,11 @@
 //! Random input on which most kinds of reason occur.
 
 use fastrand::Rng;
-use leaseline::analysis::questionnaire::Work;
 use leaseline::scenario::{Preset, System};
 use leaseline::sim::protocol::Ttl;
 use leaseline::sim::time::Duration;
 use leaseline::{Document, Scenario};
+use leaseline_design::questionnaire::Work;
 use serde_json::{Value, json};
 
 use crate::fixtures::answers;

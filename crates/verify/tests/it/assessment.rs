@@ -6,10 +6,7 @@
 use std::collections::BTreeSet;
 use std::sync::LazyLock;
 
-use leaseline::analysis::assessment::{DesignReport, Detail, Fix, MAX_FIXES, Question, Stage};
-use leaseline::analysis::availability::{AvailabilityMetric, Design, FigureValue, Tuning};
 use leaseline::analysis::explore::{Budget, Options, Rating};
-use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::model::resource::Check;
 use leaseline::model::service::System;
 use leaseline::report::AvailabilityLimits;
@@ -18,6 +15,9 @@ use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Report, Verdict};
+use leaseline_design::assessment::{self, DesignReport, Detail, Fix, MAX_FIXES, Question, Stage};
+use leaseline_design::availability::{self, AvailabilityMetric, Design, FigureValue, Tuning};
+use leaseline_design::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline_verify::fixtures::{answers, gallery_document, gallery_variant, load, safety_after};
 use leaseline_verify::{files, reports};
 use regex::Regex;
@@ -29,7 +29,7 @@ const MAX_LINES: usize = 24;
 
 pub(crate) fn assess(scenario: &Scenario) -> DesignReport {
     let options = Options::default().with_moves(1).with_budget(BUDGET);
-    scenario.assess(options, Detail::Brief).expect("the scenario is valid")
+    assessment::assess(scenario, options, Detail::Brief).expect("the scenario is valid")
 }
 
 pub(crate) fn duration(text: &str) -> Duration {
@@ -247,7 +247,7 @@ fn needs_are_met_exactly_if_the_check_passes() {
     }
     for design in designs {
         let report = assess(&design);
-        let passes = design.availability().unwrap().shortfalls(&design.needs).is_empty();
+        let passes = availability::measure(&design).unwrap().shortfalls(&design.needs).is_empty();
         assert_eq!(report.tuning == Some(Tuning::Met), passes, "{}", text(&report));
 
         let has_problem = report
@@ -699,7 +699,7 @@ fn a_job_that_outlasts_its_lease_gets_the_change_that_stops_that_first() {
 
 #[test]
 fn a_preset_declares_only_remedies_that_exist() {
-    let catalog = files::read("crates/core/src/analysis/explore/remedy/catalog.rs");
+    let catalog = files::read("crates/design/src/remedy/catalog.rs");
     for preset in Preset::all() {
         for remedy in &preset.remedies {
             // The catalog is private, so look for an entry such as `("renew", Role::` in its

@@ -5,7 +5,6 @@
 //! positions of the fault and the clients within a renewal cycle. No phase may be worse than the
 //! figure.
 
-use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, FigureValue};
 use leaseline::model::service::System;
 use leaseline::run::{compile, simulate};
 use leaseline::scenario::{Preset, print};
@@ -14,6 +13,7 @@ use leaseline::sim::protocol::{BeliefEnd, Note, RaftNote, ReplicaRole};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::{Record, RecordKind};
 use leaseline::{Document, Scenario};
+use leaseline_design::availability::{AvailabilityMetric, Design, Figure, FigureValue};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::parse;
 use serde_json::{Value, json};

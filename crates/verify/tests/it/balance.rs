@@ -3,14 +3,14 @@
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::analysis::assessment::{Detail, Stage};
 use leaseline::analysis::explore::{Rating, Safety};
-use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::analysis::sweep::{OutcomeClass, RunOutcome};
 use leaseline::sim::protocol::{Note, Outcome};
 use leaseline::sim::time::Duration;
 use leaseline::trace::RecordKind;
 use leaseline::{Options, Run, Scenario, Verdict};
+use leaseline_design::assessment::{Detail, Stage, assess};
+use leaseline_design::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline_verify::cases;
 use leaseline_verify::fixtures::{
     answers, documents_in, gallery_variant, load, parse, replay, run, safety_after, versions,
@@ -212,7 +212,7 @@ fn a_run_that_ends_before_a_write_is_not_fine() {
 #[test]
 fn only_a_key_is_offered_against_a_rerun() {
     let report =
-        example("crash-before-confirmation").assess(Options::default(), Detail::Full).unwrap();
+        assess(&example("crash-before-confirmation"), Options::default(), Detail::Full).unwrap();
     let ids: Vec<_> = report.advice.unwrap().fixes.into_iter().map(|fix| fix.id).collect();
     assert_eq!(ids, ["idempotency-key"]);
 }

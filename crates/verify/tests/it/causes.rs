@@ -1,12 +1,12 @@
 //! Explanations name the faults and settings that the outcome depends on, and no others.
 
-use leaseline::analysis::questionnaire::most_instructive;
 use leaseline::check::FindingId;
-use leaseline::course::gallery::gallery;
 use leaseline::report::CauseKind;
 use leaseline::trace::ascii;
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Run, Verdict};
+use leaseline_course::gallery::gallery;
+use leaseline_design::questionnaire::most_instructive;
 use leaseline_verify::files;
 use leaseline_verify::fixtures::{has_finding, parse};
 use serde_json::{Value, json};

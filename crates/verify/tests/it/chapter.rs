@@ -3,8 +3,8 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::course::gallery::gallery_entry;
 use leaseline::scenario::{Document, FigureOptions, PictureTheme, print};
+use leaseline_course::gallery::gallery_entry;
 use leaseline_draw::figure::FigureFile;
 use leaseline_verify::files;
 use serde_json::Value;

@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 
 use leaseline::Verdict;
-use leaseline::analysis::availability::{AvailabilityMetric, Design};
 use leaseline::scenario::Fault;
+use leaseline_design::availability::{AvailabilityMetric, Design};
 use leaseline_verify::conformance::{
     Behavior, EXEMPTIONS, Observation, Recording, Response, STANDARD_BEHAVIORS, Snippet, document,
     model_differences, recorded_systems,

@@ -12,9 +12,9 @@ use std::sync::LazyLock;
 
 use leaseline::Verdict;
 use leaseline::analysis::explore::{Budget, Options};
-use leaseline::course::gallery::course;
-use leaseline::course::judge::{attack, judge};
 use leaseline::scenario::{Changes, Document, LessonStep, Scenario, Span, Task};
+use leaseline_course::gallery::course;
+use leaseline_course::judge::{attack, judge};
 use serde_json::{Value, json};
 
 // JSON Pointers to the values that the handles of several tasks change.

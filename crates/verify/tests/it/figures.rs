@@ -1,9 +1,9 @@
 //! Figure files: their round trip, their errors, and whether they are fit to publish.
 
 use leaseline::Document;
-use leaseline::course::gallery::gallery_entry;
 use leaseline::scenario::{ViewMode, print};
 use leaseline::sim::protocol::RequestKind;
+use leaseline_course::gallery::gallery_entry;
 use leaseline_draw::Width;
 use leaseline_draw::figure::{FigureFile, FigureSource};
 use leaseline_draw::view::Subject;

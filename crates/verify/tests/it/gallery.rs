@@ -2,12 +2,12 @@
 
 use leaseline::Run;
 use leaseline::check::Severity;
-use leaseline::course::gallery::gallery;
 use leaseline::model::resource::Check;
 use leaseline::report::{Expectation, compare};
 use leaseline::run::{compile, unmatched_faults, write_outcome};
 use leaseline::scenario::{Document, Scenario};
 use leaseline::sim::time::{Duration, Instant};
+use leaseline_course::gallery::gallery;
 use leaseline_verify::fixtures::{
     NamedDocument, Version, documents_in, gallery_documents, versions,
 };

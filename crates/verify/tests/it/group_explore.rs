@@ -2,10 +2,10 @@
 
 use leaseline::analysis::explore::{Answer, Budget, Clocks, Conclusion, Options};
 use leaseline::check::{FindingId, Verdict};
-use leaseline::course::gallery::gallery_entry;
 use leaseline::report::Report;
 use leaseline::scenario::{Document, Scenario};
 use leaseline::sim::protocol::ReadMode;
+use leaseline_course::gallery::gallery_entry;
 use leaseline_verify::advice::changes;
 use leaseline_verify::fixtures::{gallery_document, has_finding, load, parse, replay};
 use serde_json::json;

@@ -2,9 +2,9 @@
 
 use leaseline::Document;
 use leaseline::check::FindingId;
-use leaseline::course::judge::{Grader, grades_to_csv, parse_submissions};
 use leaseline::scenario::link::decode;
 use leaseline::sim::time::{Instant, TimeRange};
+use leaseline_course::judge::{Grader, grades_to_csv, parse_submissions};
 use leaseline_draw::view::{Folding, Layout, Scene, ViewMode};
 use leaseline_verify::fixtures::run;
 use leaseline_verify::fuzz::{assert_draws, assert_judges};

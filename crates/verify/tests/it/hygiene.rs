@@ -90,7 +90,14 @@ fn no_source_file_is_too_long() {
 fn lock_services_are_named_only_in_the_service_module() {
     let names = System::ALL.iter().flat_map(|system| [system.keyword, system.name, system.title]);
     let names: Vec<_> = names.collect();
-    let source_dirs = ["src", "crates/core/src", "crates/draw/src", "crates/cli/src"];
+    let source_dirs = [
+        "src",
+        "crates/core/src",
+        "crates/course/src",
+        "crates/design/src",
+        "crates/draw/src",
+        "crates/cli/src",
+    ];
 
     let mut violations = Vec::new();
     for file in source_dirs.into_iter().flat_map(files::walk) {

@@ -7,11 +7,10 @@ use leaseline_verify::files;
 use regex::Regex;
 
 /// The modules that every layer above them may use, lowest first.
-const BASE: [&str; 9] =
-    ["csv", "sort", "codec", "time", "id", "copy", "setting", "kernel", "protocol"];
+const BASE: [&str; 8] = ["sort", "codec", "time", "id", "copy", "setting", "kernel", "protocol"];
 
 /// Matches the folders of the core crate whose children are layers of their own.
-const GROUPS: &str = "sim|model|analysis|course";
+const GROUPS: &str = "sim|model|analysis";
 
 /// Returns whether one layer of the core crate may use another.
 fn may_use(module: &str, dependency: &str) -> bool {
@@ -19,12 +18,6 @@ fn may_use(module: &str, dependency: &str) -> bool {
         return BASE[..index].contains(&dependency);
     }
     match module {
-        // The top layer may use anything, and nothing may use it.
-        "assessment" => true,
-        _ if dependency == "assessment" => false,
-        // These two come right below it.
-        "judge" | "questionnaire" => true,
-        _ if matches!(dependency, "judge" | "questionnaire") => false,
         // These modules share only `BASE`, so a simulated process cannot inspect another's state.
         "client" | "service" | "raft" | "resource" => BASE.contains(&dependency),
         // A trace describes each resource's checks.
@@ -32,11 +25,10 @@ fn may_use(module: &str, dependency: &str) -> bool {
         // Findings come from the trace, never from the state of a process.
         "check" => may_use("trace", dependency) || dependency == "trace",
         "report" => may_use("check", dependency) || dependency == "check",
-        "gallery" => false,
-        // The rest are ordered: `scenario`, `run`, the four analyses, and `explore`.
+        // The rest are ordered: `scenario`, `run`, the three analyses, and `explore`.
         "scenario" => may_use("run", dependency) && dependency != "run",
-        "run" => !["availability", "cause", "guarantee", "sweep", "explore"].contains(&dependency),
-        "availability" | "cause" | "guarantee" | "sweep" => dependency != "explore",
+        "run" => !["cause", "guarantee", "sweep", "explore"].contains(&dependency),
+        "cause" | "guarantee" | "sweep" => dependency != "explore",
         "explore" => true,
         _ => panic!("add the module `{module}` to the layers in {}", file!()),
     }
@@ -116,7 +108,9 @@ fn module_path(file: &str) -> Option<Vec<&str>> {
     }
 
     let is_root = path.is_empty() || path == ["lib"];
-    let is_test = path.iter().any(|module| module.ends_with("tests") || *module == "trace_builder");
+    let is_test = path
+        .iter()
+        .any(|module| module.ends_with("tests") || ["trace_builder", "fixtures"].contains(module));
     (!is_root && !is_test).then_some(path)
 }
 

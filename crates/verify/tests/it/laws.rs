@@ -1,7 +1,6 @@
 //! Laws that hold for every design, checked on generated ones.
 
 use fastrand::Rng;
-use leaseline::analysis::assessment::Stage;
 use leaseline::analysis::explore::{Budget, Rating};
 use leaseline::model::service::System;
 use leaseline::run::{compile, simulate};
@@ -12,6 +11,7 @@ use leaseline::sim::protocol::{BeliefEnd, LeaseOverrides, Note};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::{Record, RecordKind};
 use leaseline::{Document, Options, Run, Scenario, Verdict};
+use leaseline_design::assessment::Stage;
 use leaseline_verify::fixtures::{parse, replay, run, safety_after};
 use leaseline_verify::guarantees::random_design;
 use leaseline_verify::random::{self, Coordinator};

@@ -1,10 +1,10 @@
 //! Names may contain spaces, punctuation and any script.
 
 use leaseline::analysis::explore::Budget;
-use leaseline::course::judge::verify_lesson_with_budget;
 use leaseline::scenario::print;
 use leaseline::trace::ascii;
 use leaseline::{Document, Errors};
+use leaseline_course::judge::verify_lesson_with_budget;
 use serde_json::json;
 
 const NAMES: [&str; 8] = [

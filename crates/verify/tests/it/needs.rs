@@ -3,14 +3,15 @@
 //! A *need* is such a limit, as in "fail over within 22 s". A *figure* is the design's actual worst
 //! case. Tuning finds settings whose figures meet all needs, or else reports a conflict.
 
-use leaseline::analysis::availability::{
-    Availability, AvailabilityMetric, Design, FigureValue, Proposal, Tuning,
-};
-use leaseline::analysis::questionnaire::Work;
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::{Preset, print};
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Scenario};
+use leaseline_design::availability;
+use leaseline_design::availability::{
+    Availability, AvailabilityMetric, Design, FigureValue, Proposal, Tuning,
+};
+use leaseline_design::questionnaire::Work;
 use leaseline_verify::fixtures;
 use leaseline_verify::fixtures::parse;
 use serde_json::{Value, json};
@@ -26,12 +27,13 @@ struct Measured {
 impl Measured {
     fn new(file: &Value) -> Self {
         let scenario = parse(file);
-        let availability = scenario.availability().expect("a valid scenario");
+        let availability = availability::measure(&scenario).expect("a valid scenario");
         Self { scenario, availability }
     }
 
     fn tune(&self, needs: &Value) -> Tuning {
-        self.scenario.tune(&limits(needs), &self.availability).expect("a valid scenario")
+        availability::tune(&self.scenario, &limits(needs), &self.availability)
+            .expect("a valid scenario")
     }
 
     /// Returns the title of the proposal, or the sentence and the titles of a conflict.
@@ -235,7 +237,9 @@ fn needs_that_leave_little_room_are_met() {
         ("node-redlock", json!({ "failover": "61s", "pause_tolerance": "50s" })),
     ] {
         let design = fixtures::answers(preset, Work::Failover, "4s").design().unwrap();
-        let tuning = design.tune(&limits(&needs), &design.availability().unwrap()).unwrap();
+        let tuning =
+            availability::tune(&design, &limits(&needs), &availability::measure(&design).unwrap())
+                .unwrap();
         assert!(matches!(tuning, Tuning::Found(_)), "{preset}: {tuning:?}");
     }
 }
@@ -244,7 +248,8 @@ fn needs_that_leave_little_room_are_met() {
 fn a_long_session_raises_the_servers_maximum_and_leaves_its_tick_alone() {
     let design = fixtures::answers("curator", Work::Failover, "4s").design().unwrap();
     let needs = limits(&json!({ "outage_tolerance": "5m" }));
-    let tuning = design.tune(&needs, &design.availability().unwrap()).unwrap();
+    let tuning =
+        availability::tune(&design, &needs, &availability::measure(&design).unwrap()).unwrap();
     let Tuning::Found(proposal) = tuning else { panic!("{tuning:?}") };
     assert!(proposal.title.contains("maxSessionTimeout"), "{}", proposal.title);
     assert!(!proposal.title.contains("tickTime"), "{}", proposal.title);

@@ -2,14 +2,14 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::analysis::availability::{AvailabilityMetric, Design};
 use leaseline::analysis::explore::{Rating, TestedAssumption};
-use leaseline::analysis::questionnaire::most_instructive;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::Note;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
 use leaseline::{Answer, Document, Options, Scenario, Verdict};
+use leaseline_design::availability::{AvailabilityMetric, Design};
+use leaseline_design::questionnaire::most_instructive;
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::brute_force::without_faults;
 use leaseline_verify::conformance::{Recording, recorded_systems};

@@ -3,12 +3,12 @@
 //! A holder *steps down* when it gives up its lease. A *remedy* is a design change that the report
 //! proposes.
 
-use leaseline::analysis::assessment::Fix;
-use leaseline::analysis::availability::{AvailabilityMetric, Design};
 use leaseline::analysis::explore::Rating;
 use leaseline::check::{FindingId, Verdict};
 use leaseline::report::Report;
 use leaseline::scenario::{Document, Scenario};
+use leaseline_design::assessment::Fix;
+use leaseline_design::availability::{AvailabilityMetric, Design};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::{has_finding, parse};

@@ -1,10 +1,10 @@
 //! Tests the scenarios that "Check my design" builds.
 
 use leaseline::analysis::guarantee::Gap;
-use leaseline::analysis::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use leaseline::scenario::{Fault, Library, Preset, Service};
 use leaseline::sim::protocol::Ttl;
 use leaseline::{Answer, Options, Verdict};
+use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use leaseline_verify::fixtures::explore_until_known;
 
 fn answers(preset: &'static Preset, work: Work, guard: TargetCheck) -> Questionnaire {

@@ -1,10 +1,11 @@
 //! Every reason is supported by its evidence. `./dev guarantee-check` tests many more.
 
-use leaseline::analysis::availability::reason::{FigureReason, Lifetime};
-use leaseline::analysis::questionnaire::Work;
 use leaseline::analysis::sweep::RunOutcome;
 use leaseline::report::evidence::{Circumstance, Event, HolderFate};
 use leaseline::{Run, Scenario};
+use leaseline_design::availability;
+use leaseline_design::availability::reason::{FigureReason, Lifetime};
+use leaseline_design::questionnaire::Work;
 use leaseline_verify::files::walk;
 use leaseline_verify::fixtures::{answers, load, versions};
 use leaseline_verify::reasons::{check_figures, check_run, random_lock_design, random_run};
@@ -38,7 +39,7 @@ fn the_reasons_of_generated_runs_hold() {
 fn the_reasons_for_the_figures_of_generated_designs_hold() {
     // The last three retry a renewal after a timeout, or renew by taking a new grant.
     for seed in (0..40).chain([645, 891, 1464]) {
-        let figures = random_lock_design(seed).availability().unwrap().figures;
+        let figures = availability::measure(&random_lock_design(seed)).unwrap().figures;
         check_figures(&figures).unwrap_or_else(|claim| panic!("{claim}"));
     }
 }
@@ -97,7 +98,9 @@ fn a_read_of_another_resource_does_not_pass_for_a_fresh_one() {
 #[test]
 fn a_doubled_ttl_does_not_pass_for_a_plain_one() {
     let mut figures =
-        answers("consul", Work::Update, "2s").design().unwrap().availability().unwrap().figures;
+        availability::measure(&answers("consul", Work::Update, "2s").design().unwrap())
+            .unwrap()
+            .figures;
     if let Some(FigureReason::Expiry { lifetime, .. }) = &mut figures[0].explanation.reason {
         *lifetime = Lifetime::Ttl(lifetime.length().divided_by(2));
     }

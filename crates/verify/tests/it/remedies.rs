@@ -1,11 +1,12 @@
 //! Tests which design changes the report offers, and what it says about them.
 
-use leaseline::analysis::assessment::{Detail, Fix};
 use leaseline::analysis::explore::{Budget, Options, Rating};
-use leaseline::course::gallery::gallery_entry;
 use leaseline::model::service::System;
 use leaseline::scenario::{Document, print};
 use leaseline::trace::describe::plain;
+use leaseline_course::gallery::gallery_entry;
+use leaseline_design::assessment::{Detail, Fix, assess};
+use leaseline_design::remedy::patch_between;
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::{gallery_document, parse};
@@ -53,7 +54,8 @@ fn remedies(file: &Value, budget: Budget) -> Vec<Fix> {
     for remedy in &remedies {
         // A remedy can be saved as a variant.
         let mut file = file.clone();
-        file["variants"] = json!({ "changed": { "patch": scenario.patch_to(&remedy.scenario) } });
+        file["variants"] =
+            json!({ "changed": { "patch": patch_between(&scenario, &remedy.scenario) } });
         let patched = Document::from_value(file)
             .expect("the scenario is valid")
             .variant("changed")
@@ -242,7 +244,7 @@ fn a_protected_design_lists_only_the_safeguards_that_it_needs() {
     ] {
         let file = design("generic", &resource, &read_modify_write());
         let options = Options::default().with_moves(1).with_budget(NO_SEARCH);
-        let report = parse(&file).assess(options, Detail::Full);
+        let report = assess(&parse(&file), options, Detail::Full);
         let safeguards = report.unwrap().advice.unwrap().safeguards;
         assert_eq!(safeguards.iter().map(|safeguard| &safeguard.id).collect::<Vec<_>>(), expected);
     }

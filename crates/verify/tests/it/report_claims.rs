@@ -1,13 +1,14 @@
 //! Tests that the sentences and the code in a report are true, also for unusual designs.
 
 use leaseline::Document;
-use leaseline::analysis::availability::{AvailabilityMetric, Design, Figure, Tuning};
 use leaseline::analysis::explore::Rating;
-use leaseline::analysis::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline::scenario::Preset;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::plain;
+use leaseline_design::availability;
+use leaseline_design::availability::{AvailabilityMetric, Design, Figure, Tuning};
+use leaseline_design::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::answers;
 
@@ -34,7 +35,10 @@ fn needs_that_take_a_fix_and_new_settings_get_both() {
     let report = assess(&design);
     let Some(Tuning::Found(proposal)) = &report.tuning else { panic!("{}", text(&report)) };
     assert!(proposal.title.starts_with("Keep working while"), "{}", proposal.title);
-    assert_eq!(proposal.scenario.availability().unwrap().shortfalls(&design.needs).len(), 0);
+    assert_eq!(
+        availability::measure(&proposal.scenario).unwrap().shortfalls(&design.needs).len(),
+        0
+    );
 }
 
 #[test]
@@ -394,7 +398,10 @@ fn a_lease_that_must_outlast_the_waiter_comes_with_a_longer_wait() {
         let report = assess(&design);
         let Some(Tuning::Found(proposal)) = &report.tuning else { panic!("{}", text(&report)) };
         assert!(proposal.title.contains("WithTries"), "{}", proposal.title);
-        assert_eq!(proposal.scenario.availability().unwrap().shortfalls(&design.needs).len(), 0);
+        assert_eq!(
+            availability::measure(&proposal.scenario).unwrap().shortfalls(&design.needs).len(),
+            0
+        );
     }
 }
 

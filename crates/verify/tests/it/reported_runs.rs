@@ -1,6 +1,7 @@
 //! Runs the public bug reports in `reports/`, each with the reporter's settings and the real fix.
 
 use leaseline::trace::describe::plain;
+use leaseline_design::availability;
 use leaseline_verify::fixtures::{NamedDocument, Version, documents_in, load, versions};
 
 const DIRECTORY: &str = "crates/verify/tests/it/reports";
@@ -15,7 +16,7 @@ fn every_report_and_its_fixes_run_as_expected() {
             let mismatches = run.check(expect);
             failures.extend(mismatches.iter().map(|text| format!("{name} {variant}: {text}")));
             if !expect.availability.is_empty() {
-                let figures = scenario.availability().expect("a valid scenario");
+                let figures = availability::measure(scenario).expect("a valid scenario");
                 let shortfalls = figures.shortfalls(&expect.availability);
                 failures.extend(shortfalls.iter().map(|text| format!("{name} {variant}: {text}")));
             }

@@ -1,15 +1,15 @@
 //! Scenarios in which two copies of one rule once disagreed. `laws.rs` generalizes several of them.
 
-use leaseline::analysis::assessment::Stage;
-use leaseline::analysis::availability::{AvailabilityMetric, Design};
 use leaseline::analysis::explore::{Rating, Safety};
 use leaseline::analysis::guarantee::assumption_ids;
-use leaseline::course::judge::verify_lesson;
 use leaseline::scenario::Keyword as _;
 use leaseline::sim::protocol::{GrantEnd, Note};
 use leaseline::sim::time::Duration;
 use leaseline::trace::RecordKind;
 use leaseline::{Options, Run, Scenario, Verdict};
+use leaseline_course::judge::verify_lesson;
+use leaseline_design::assessment::Stage;
+use leaseline_design::availability::{AvailabilityMetric, Design};
 use leaseline_verify::fixtures::{load, parse, replay, safety_after};
 use serde_json::{Value, json};
 

@@ -5,12 +5,11 @@ use std::sync::LazyLock;
 
 use jsonschema::Validator;
 use leaseline::check::FindingId;
-use leaseline::course::gallery::gallery;
-use leaseline::course::judge::verify_lesson;
 use leaseline::scenario::{Document, print, schema};
-use leaseline_verify::cases;
+use leaseline_course::gallery::gallery;
+use leaseline_course::judge::verify_lesson;
 use leaseline_verify::strategy::scenarios;
-use leaseline_verify::{files, fuzz};
+use leaseline_verify::{cases, files, fuzz};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 

@@ -5,9 +5,9 @@
 //! trace *records*. The [parent module](super) describes the searches themselves.
 
 use crate::analysis::explore::race::Races;
-use crate::analysis::explore::remedy::design_of;
 use crate::analysis::explore::sampler::Sampler;
 use crate::analysis::explore::search::Search;
+use crate::analysis::explore::trial::design_of;
 use crate::analysis::explore::{
     Answer, Conclusion, Coverage, Options, Rating, Safety, TestedAssumption,
 };
@@ -17,8 +17,7 @@ use crate::scenario::{Errors, Scenario};
 const STEP_RECORDS: u64 = 1_000_000;
 
 impl Scenario {
-    /// Decides whether the scenario is protected or only lucky. [`Scenario::assess`] adds the
-    /// availability figures and the fixes.
+    /// Decides whether the scenario is protected or only lucky.
     ///
     /// The result is deterministic.
     ///
@@ -30,16 +29,17 @@ impl Scenario {
     ///
     /// ```
     /// use leaseline::scenario::Check;
-    /// use leaseline::{Answer, Document, Options, gallery_entry};
+    /// use leaseline::{Answer, Document, Options};
     ///
-    /// let entry = gallery_entry("paused-holder").expect("a built-in scenario");
-    /// let document = Document::parse(entry.json)?;
+    /// let json = std::fs::read_to_string("tests/paused-holder.json")?;
+    /// let document = Document::parse(&json)?;
     /// // Without the pause and the fence, this run does no harm, but another schedule would.
-    /// let mut scenario = document.variant("no pause")?.scenario;
+    /// let mut scenario = document.scenario;
+    /// scenario.clients[0].pauses.clear();
     /// scenario.resources[0].check = Some(Check::None.into());
     /// let conclusion = scenario.explore(Options::default().with_moves(1))?;
     /// assert_eq!(conclusion.answer, Answer::Lucky);
-    /// # Ok::<(), leaseline::Errors>(())
+    /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub fn explore(&self, options: Options) -> Result<Conclusion, Errors> {
         let mut explorer = Explorer::new(self, options)?;
@@ -109,7 +109,7 @@ impl Explorer {
 
     /// Starts rating a scenario's design. A protected design leaves part of its budget to the rest
     /// of the report.
-    pub(crate) fn for_design(scenario: &Scenario, options: Options) -> Result<Self, Errors> {
+    pub fn for_design(scenario: &Scenario, options: Options) -> Result<Self, Errors> {
         let mut explorer = Self::new(&design_of(scenario), options)?;
         explorer.search.shorten_cross_check();
         explorer.rates_design = true;
@@ -147,7 +147,7 @@ impl Explorer {
     }
 
     /// Returns the answer so far, without the cost of explaining it.
-    pub(crate) fn answer(&self) -> Answer {
+    pub fn answer(&self) -> Answer {
         self.search.answer()
     }
 
@@ -159,24 +159,24 @@ impl Explorer {
     }
 
     /// Returns whether some client's writes never take effect, even without a fault.
-    pub(crate) fn drops_writes(&self) -> bool {
+    pub fn drops_writes(&self) -> bool {
         self.search.dropped_writes().is_some()
     }
 
     /// Returns the rating of the design so far.
-    pub(crate) fn rating(&self) -> Rating {
+    pub fn rating(&self) -> Rating {
         self.search.rating()
     }
 
     /// Returns the results so far as a judgment of the design.
-    pub(crate) fn safety(&self) -> Safety {
+    pub fn safety(&self) -> Safety {
         let mut safety = self.search.safety();
         self.add_counterexamples(&mut safety.assumes);
         safety
     }
 
     /// Returns a sentence about clients that never get the lock, although nobody crashes.
-    pub(crate) fn starvation(&self) -> Option<String> {
+    pub fn starvation(&self) -> Option<String> {
         self.search.starvation()
     }
 

@@ -413,9 +413,8 @@ mod tests {
     use crate::analysis::explore::families::{Family, families};
     use crate::analysis::explore::runner::Runner;
     use crate::analysis::explore::{Clocks, Options};
-    use crate::course::gallery::gallery;
+    use crate::fixtures;
     use crate::run::simulate;
-    use crate::scenario::Document;
 
     /// The number of variants of [`Move`], except `SlowLink` and `ForgetFence`, which only races
     /// use.
@@ -453,8 +452,8 @@ mod tests {
         let options =
             Options { resets_tokens: true, clocks: Some(Clocks::BAD), ..Options::default() };
         let mut kinds = BTreeSet::new();
-        for entry in gallery() {
-            let document = Document::parse(entry.json).unwrap();
+        for name in fixtures::names() {
+            let document = fixtures::document(&name);
             let variants = document.variants.iter().map(|variant| &variant.scenario);
             for scenario in variants.chain([&document.scenario]) {
                 let mut harness = Harness::new(scenario.clone()).unwrap();
@@ -467,7 +466,7 @@ mod tests {
                     let edited = compile(&harness.to_scenario(&moves)).unwrap().plan;
                     harness.apply(&moves);
                     let is_same_trace = simulate(&harness.plan) == simulate(&edited);
-                    assert!(is_same_trace, "{}: {moves:?}", entry.name);
+                    assert!(is_same_trace, "{name}: {moves:?}");
                 }
             }
         }

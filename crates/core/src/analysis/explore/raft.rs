@@ -119,17 +119,12 @@ pub(super) fn rate_limits(plan: &Plan, replica: ProcessId, drift_ppm: u32) -> Ra
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::fixtures;
     use crate::run::compile;
-    use crate::scenario::Document;
 
     #[test]
     fn drift_uses_the_whole_allowance() {
-        let text = include_str!(concat!(
-            "../../../",
-            env!("SCENARIO_DIR"),
-            "/drift-within-allowance.json"
-        ));
-        let scenario = Document::parse(text).unwrap().scenario;
+        let scenario = fixtures::document("drift-within-allowance").scenario;
         let plan = compile(&scenario).unwrap().plan;
         let replica_a = plan.run_info.nodes().next().unwrap();
         // C is correct and B runs 5% fast. With 10% of drift, A's speed may range from 1.05 / 1.1

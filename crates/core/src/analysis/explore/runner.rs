@@ -335,13 +335,12 @@ mod tests {
     use super::*;
     use crate::analysis::explore::Options;
     use crate::analysis::explore::families::families;
-    use crate::course::gallery::gallery;
-    use crate::scenario::Document;
+    use crate::fixtures;
 
     #[test]
     fn resuming_from_a_checkpoint_matches_a_full_run() {
-        for entry in gallery() {
-            let scenario = Document::parse(entry.json).expect("the gallery is valid").scenario;
+        for name in fixtures::names() {
+            let scenario = fixtures::document(&name).scenario;
             let mut harness = Harness::new(scenario.clone()).unwrap();
             let options = Options { resets_tokens: true, ..Options::default() };
             let bounds = options.bounds(&scenario).unwrap();
@@ -360,12 +359,12 @@ mod tests {
                     full.run(&mut harness, &moves);
                     resuming.run_from(&mut harness, &moves, family.from);
                     let state = |runner: &Runner| format!("{:?}", runner.observers);
-                    assert!(state(&full) == state(&resuming), "{}: {moves:?}", entry.name);
+                    assert!(state(&full) == state(&resuming), "{name}: {moves:?}");
                 }
             }
 
             let full_records = full.record_count - setup_records;
-            assert!(resuming.record_count < full_records, "{}: no work was saved", entry.name);
+            assert!(resuming.record_count < full_records, "{name}: no work was saved");
         }
     }
 }

@@ -9,7 +9,7 @@ use crate::scenario::{Action, Client, Link, ProcessName, Scenario, Step};
 use crate::sim::time::{Duration, Instant};
 
 /// Returns the scenario without its own pauses and faults.
-pub(crate) fn without_faults(scenario: &Scenario) -> Scenario {
+pub fn without_faults(scenario: &Scenario) -> Scenario {
     let mut scenario = scenario.clone();
     scenario.faults.clear();
     scenario.clients.iter_mut().for_each(|client| client.pauses.clear());

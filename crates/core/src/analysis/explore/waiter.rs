@@ -16,7 +16,7 @@ const WAITER: ProcessId = ProcessId(1);
 
 /// A waiter that gives up before a healthy holder has finished.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct ImpatientWaiter {
+pub struct ImpatientWaiter {
     /// The time for which it tried.
     patience: Duration,
     /// The holder's work.
@@ -27,7 +27,7 @@ pub(crate) struct ImpatientWaiter {
 
 impl ImpatientWaiter {
     /// Lets each client that can give up arrive just after the longest job has started.
-    pub(crate) fn find(scenario: &Scenario) -> Option<Self> {
+    pub fn find(scenario: &Scenario) -> Option<Self> {
         let plan = compile(scenario).ok()?.plan;
         let clients = 0..scenario.clients.len();
         let holders = clients.clone().filter(|index| plan.clients[*index].behavior.acquires);
@@ -61,12 +61,12 @@ impl ImpatientWaiter {
     }
 
     /// Returns the time for which the waiter tried.
-    pub(crate) const fn patience(self) -> Duration {
+    pub const fn patience(self) -> Duration {
         self.patience
     }
 
     /// Returns a sentence in Markdown.
-    pub(crate) fn sentence(self) -> String {
+    pub fn sentence(self) -> String {
         let setting = self.setting.map(|name| format!(" (`{name}`)")).unwrap_or_default();
         format!(
             "A waiter gives up after about {}{setting}, but the job takes up to {}.",

@@ -199,8 +199,7 @@ impl Sweeper {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::gallery::gallery_entry;
-    use crate::scenario::Document;
+    use crate::fixtures;
 
     fn millis(count: u64) -> Instant {
         Instant::ZERO + Duration::from_millis(count)
@@ -208,7 +207,7 @@ mod tests {
 
     /// Returns the sweep of the end of A's pause in a variant of the bank account.
     fn pause_end(variant: Option<&str>) -> Sweep {
-        let document = Document::parse(gallery_entry("two-deposits").unwrap().json).unwrap();
+        let document = fixtures::document("two-deposits");
         let variant = variant.map(|name| document.variant(name).unwrap().scenario);
         let scenario = variant.unwrap_or(document.scenario);
         Sweep {

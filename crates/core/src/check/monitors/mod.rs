@@ -43,9 +43,9 @@ pub use linearizable::is_linearizable;
 
 /// The records that prove a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Evidence {
+pub struct Evidence {
     /// The earlier event, such as the update that a write overwrote, or the start of a period.
-    pub(crate) earlier: Option<RecordId>,
+    pub earlier: Option<RecordId>,
     /// The offending event, such as the write that overwrote an update, or the end of a period.
     pub(crate) offending: Option<RecordId>,
 }
@@ -61,11 +61,11 @@ impl Evidence {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct RawFinding {
     /// The kind of finding.
-    pub(crate) id: FindingId,
+    pub id: FindingId,
     /// The time at which it occurred or started.
     pub(crate) at: Instant,
     /// The duration; `None` if it is instantaneous.
-    pub(crate) duration: Option<Duration>,
+    pub duration: Option<Duration>,
     /// The clients involved.
     pub(crate) clients: ClientSet,
     /// The grant involved, if any.
@@ -73,7 +73,7 @@ pub struct RawFinding {
     /// The offending read or write, such as `B.write#2`.
     pub(crate) request: Option<MessageName>,
     /// The records that prove it.
-    pub(crate) evidence: Evidence,
+    pub evidence: Evidence,
 }
 
 /// All monitors, reusable across runs.
@@ -152,7 +152,7 @@ impl Monitors {
     }
 
     /// Checks a stored run, and sorts its findings by time.
-    pub(crate) fn replay(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
+    pub fn replay(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
         let mut monitors = Self::new(run_info, config);
         trace.records.iter().for_each(|record| monitors.observe(record));
         monitors.finish();
@@ -203,7 +203,7 @@ impl Monitors {
     }
 
     /// Returns all findings, in no particular order.
-    pub(crate) fn findings(&self) -> &[RawFinding] {
+    pub fn findings(&self) -> &[RawFinding] {
         &self.findings
     }
 

@@ -28,7 +28,7 @@ mod steps;
 pub use behavior::Behavior;
 pub(crate) use behavior::{Background, Surroundings};
 pub(crate) use context::Wiring;
-pub(crate) use program::MAX_REPEAT_DEPTH;
+pub use program::MAX_REPEAT_DEPTH;
 pub use settings::{
     ClientSettings, Condition, Else, Op, OpKind, PinnedPause, TokenChoice, WriteElse, WriteOp,
 };

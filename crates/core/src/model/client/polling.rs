@@ -122,7 +122,7 @@ impl Client {
 
 impl OpKind {
     /// Returns whether the program polls its library during this operation.
-    pub(crate) const fn polls(&self) -> bool {
+    pub const fn polls(&self) -> bool {
         matches!(
             self,
             Self::Acquire { .. }

@@ -13,7 +13,7 @@ use crate::sim::protocol::{ExitCause, InFlight, MessageName, Note, Payload, Requ
 use crate::sim::time::{Duration, Instant, LocalTime};
 
 /// The maximum nesting depth of periodic repeats.
-pub(crate) const MAX_REPEAT_DEPTH: usize = 8;
+pub const MAX_REPEAT_DEPTH: usize = 8;
 
 /// The stage that a program has reached.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]

@@ -18,7 +18,7 @@ pub struct Description {
     /// The name used in sentences, after "the".
     pub title: &'static str,
     /// The name of the server in sentences. Defaults to "the lock service".
-    pub(crate) server: Option<&'static str>,
+    pub server: Option<&'static str>,
     /// A Markdown summary of how the system grants, renews and ends leases.
     pub description: &'static str,
     /// The default TTL.
@@ -34,13 +34,13 @@ pub struct Description {
     /// The kind of entity that owns a lock.
     pub(crate) owner: Owner,
     /// Whether the lock is released when the holder's connection closes.
-    pub(crate) releases_on_disconnect: bool,
+    pub releases_on_disconnect: bool,
     /// The errors that the standard client library reports.
     pub(crate) errors: ErrorNames,
     /// Returns the defaults of the standard client library, given the TTL that the server grants.
     pub client_defaults: fn(Ttl) -> LeaseSettings,
     /// Returns the error with which the server or client library would reject these settings.
-    pub(crate) validate: fn(&LeaseSettings) -> Option<ConfigError>,
+    pub validate: fn(&LeaseSettings) -> Option<ConfigError>,
     /// System-specific settings.
     pub settings: &'static [SystemSetting],
     /// System-specific faults.
@@ -50,7 +50,7 @@ pub struct Description {
     /// Creates the state machine of one node.
     pub(crate) machine: fn() -> Box<dyn Machine>,
     /// The wording that remedies use for this system.
-    pub(crate) vocabulary: Vocabulary,
+    pub vocabulary: Vocabulary,
 }
 
 /// A setting that only some lock services have.
@@ -96,7 +96,7 @@ pub enum Owner {
 
 /// A configuration error reported by a lock service or its client library.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct ConfigError {
+pub struct ConfigError {
     /// The keys involved. The error points at the first one that the client sets, or else at the
     /// service's TTL.
     pub(crate) settings: &'static [&'static str],

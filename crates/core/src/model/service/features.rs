@@ -5,15 +5,15 @@ use crate::sim::time::Duration;
 
 /// The optional behavior of a lock service. Using an unsupported feature causes a warning.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Features {
+pub struct Features {
     /// Whether a lock can expire.
-    pub(crate) has_ttl: bool,
+    pub has_ttl: bool,
     /// Whether clients, rather than the server, decide that a lock has expired.
-    pub(crate) has_client_side_expiry: bool,
+    pub has_client_side_expiry: bool,
     /// Whether the server waits for twice the TTL.
-    pub(crate) doubles_ttl: bool,
+    pub doubles_ttl: bool,
     /// Whether every lock request is granted at once, which displaces the holder.
-    pub(crate) always_grants: bool,
+    pub always_grants: bool,
     /// Whether grants carry a token.
     pub(crate) has_tokens: bool,
     /// Whether the tokens start at a value that the scenario cannot choose.
@@ -29,19 +29,19 @@ pub(crate) struct Features {
     /// Whether a denial tells the client when to retry.
     pub(crate) reports_remaining_ttl: bool,
     /// Whether the server can notify a holder of a lost lock.
-    pub(crate) has_events: bool,
+    pub has_events: bool,
     /// Whether a lock request opens a session, which the client must keep alive from then on.
-    pub(crate) has_sessions: bool,
+    pub has_sessions: bool,
     /// Whether a lock request opens a transaction, which ends with a commit or a disconnect.
-    pub(crate) has_transactions: bool,
+    pub has_transactions: bool,
     /// Whether each renewal changes a version, which the next renewal or release must present.
-    pub(crate) has_versions: bool,
+    pub has_versions: bool,
     /// Whether a holder is told the wall clock timestamp from which its expiry counts.
     pub(crate) has_timestamp: bool,
     /// Whether the stored expiry comes from the requesting client's wall clock.
-    pub(crate) stores_client_clocks: bool,
+    pub stores_client_clocks: bool,
     /// Whether a lock request compares the stored expiry with the requesting client's wall clock.
-    pub(crate) compares_client_clocks: bool,
+    pub compares_client_clocks: bool,
     /// Whether all nodes use one record and one token counter.
     pub(crate) is_shared: bool,
     /// The kinds of renewal that a client can choose from. Empty if there is no choice.
@@ -51,18 +51,18 @@ pub(crate) struct Features {
     /// Whether a former holder's release reports success, which hides the loss from that client.
     pub(crate) confirms_stale_release: bool,
     /// Whether a release marks the work as done, so that nobody is granted the lock again.
-    pub(crate) release_completes_job: bool,
+    pub release_completes_job: bool,
     /// The interval at which the server deletes an unused lock, if it does. That can reset its
     /// token.
     pub(crate) cleanup_interval: Option<Duration>,
     /// The system-specific setting that the server caps, if any.
-    pub(crate) capped_setting: Option<CappedSetting>,
+    pub capped_setting: Option<CappedSetting>,
 }
 
 /// A duration setting that the server may lower.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct CappedSetting {
+pub struct CappedSetting {
     pub(crate) key: &'static str,
     /// The value that the server uses.
-    pub(crate) effective: Duration,
+    pub effective: Duration,
 }

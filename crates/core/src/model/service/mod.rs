@@ -31,12 +31,13 @@ pub use description::{
     ClusterSize, Description, FaultEffect, Owner, ServiceFault, System, SystemSetting,
 };
 pub(crate) use features::{CappedSetting, Features};
-pub(crate) use node::{AUTOCOMMIT, IDLE_TIMEOUT, MIN_HOLD, Prober};
+pub(crate) use node::{AUTOCOMMIT, Prober};
+pub use node::{IDLE_TIMEOUT, MIN_HOLD};
 pub use node::{ScheduledFault, ServiceSettings};
 pub(crate) use promises::Change;
 pub use promises::{ComparedValue, Precondition, Promises, TokenReset, Tokens};
 pub use raft_term::systems_using;
-pub(crate) use vocabulary::{KeywordSetting, Vocabulary};
+pub use vocabulary::{KeywordSetting, Vocabulary};
 
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{GrantId, ProcessId};

@@ -15,11 +15,11 @@ use crate::sim::setting::{SettingType as _, SettingValue};
 use crate::sim::time::Duration;
 
 /// The key of the setting that takes the place of a TTL if a lock belongs to a connection.
-pub(crate) const IDLE_TIMEOUT: &str = "idle_timeout";
+pub const IDLE_TIMEOUT: &str = "idle_timeout";
 /// The key of the setting that says whether each statement commits by itself.
 pub(crate) const AUTOCOMMIT: &str = "autocommit";
 /// The key of the setting for the time after a grant in which a release does not free the lock.
-pub(crate) const MIN_HOLD: &str = "min_hold";
+pub const MIN_HOLD: &str = "min_hold";
 
 /// The key of the setting for the interval at which the server deletes unused locks.
 pub(super) const CLEANUP_INTERVAL_KEY: &str = "cleanup_interval";
@@ -118,6 +118,11 @@ pub struct ServiceSettings {
 }
 
 impl ServiceSettings {
+    /// Returns the longest time until the service can grant an abandoned lease of `ttl` again.
+    pub fn failover_time(&self, ttl: Duration) -> Duration {
+        (self.system.machine)().failover_time(self, ttl)
+    }
+
     /// Returns the time after which the server closes a silent holder's connection, if it does.
     pub fn idle_timeout(&self) -> Option<Duration> {
         // A connection with an open transaction does not count as idle.
@@ -130,12 +135,12 @@ impl ServiceSettings {
     }
 
     /// Returns the time after a grant in which a release does not free the lock, if there is one.
-    pub(crate) fn min_hold(&self) -> Option<Duration> {
+    pub fn min_hold(&self) -> Option<Duration> {
         self.duration(MIN_HOLD).filter(|duration| *duration > Duration::ZERO)
     }
 
     /// Returns the system-specific durations that can delay a failover.
-    pub(crate) fn timeouts(&self) -> impl Iterator<Item = Duration> {
+    pub fn timeouts(&self) -> impl Iterator<Item = Duration> {
         let keys = self.system.settings.iter().map(|entry| entry.setting.key);
         // These two only decide when an unused lock is forgotten.
         let cleanup = [CLEANUP_INTERVAL_KEY, ID_EXPIRY_KEY];

@@ -166,7 +166,7 @@ impl ServiceSettings {
     }
 
     /// Returns whether an ordinary crash of a server erases its locks.
-    pub(crate) fn is_volatile(&self) -> bool {
+    pub fn is_volatile(&self) -> bool {
         self.system.fault(RESTART_WITHOUT_STATE.keyword).is_some_and(|it| self.is_ordinary(it))
     }
 }

@@ -60,7 +60,7 @@ pub(super) const DESCRIPTION: Description = Description {
         })
     },
     vocabulary: Vocabulary {
-        own_store_script: Some(include_str!("../../../snippets/lock-key.lua")),
+        runs_lua_scripts: true,
         own_store_advice: "Keep the data in Redis, and write with a script that checks the lock's \
             random value",
         own_store_settings: &[KeywordSetting { key: "lock_value", keyword: "random" }],

@@ -2,50 +2,50 @@
 
 /// The names, phrases and settings that remedies and figures use for one lock service.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Vocabulary {
+pub struct Vocabulary {
     /// The name of the TTL, or `None` if locks cannot be made to expire.
-    pub(crate) ttl: Option<&'static str>,
+    pub ttl: Option<&'static str>,
     /// The word for the client that has the lock.
-    pub(crate) holder: &'static str,
+    pub holder: &'static str,
     /// The word for a client that waits for the lock.
-    pub(crate) successor: &'static str,
+    pub successor: &'static str,
     /// The name of the process that clients talk to, if the system's name is too vague.
-    pub(crate) endpoint: Option<&'static str>,
+    pub endpoint: Option<&'static str>,
     /// The advice to renew, which is followed by the interval.
-    pub(crate) renew: &'static str,
+    pub renew: &'static str,
     /// Whether the real system has a request that tells a client if it still holds the lock.
-    pub(crate) can_check: bool,
+    pub can_check: bool,
     /// The best fencing token, or `None` if an application cannot obtain a token.
-    pub(crate) token: Option<BestToken>,
+    pub token: Option<BestToken>,
     /// The advice to protect data with the system's own check (`lock-key`), if it has one.
-    pub(crate) own_store_advice: &'static str,
-    /// A Lua script that makes the `lock-key` check with any client library.
-    pub(crate) own_store_script: Option<&'static str>,
+    pub own_store_advice: &'static str,
+    /// Whether a write to its own store checks the lock in a Lua script.
+    pub runs_lua_scripts: bool,
     /// The service settings that make the system's own check reliable.
-    pub(crate) own_store_settings: &'static [KeywordSetting],
+    pub own_store_settings: &'static [KeywordSetting],
     /// The service settings that keep clients' clocks out of the expiry.
-    pub(crate) server_clock_settings: &'static [KeywordSetting],
+    pub server_clock_settings: &'static [KeywordSetting],
     /// The name of the value that compare-and-set compares.
-    pub(crate) version: &'static str,
+    pub version: &'static str,
     /// A sentence that qualifies an unlimited tolerance with limits the experiments do not reach.
-    pub(crate) tolerance_limits: Option<&'static str>,
+    pub tolerance_limits: Option<&'static str>,
     /// Whether the service deliberately lets a lease last for twice its TTL.
-    pub(crate) doubles_ttl: bool,
+    pub doubles_ttl: bool,
 }
 
 /// The most reliable source of fencing tokens in a lock service.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct BestToken {
+pub struct BestToken {
     /// A noun phrase for the token, or `None` if the system just calls it a token.
-    pub(crate) name: Option<&'static str>,
+    pub name: Option<&'static str>,
     /// The service settings that select this source.
-    pub(crate) settings: &'static [KeywordSetting],
+    pub settings: &'static [KeywordSetting],
 }
 
 /// A system-specific setting, set to one of its keywords.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct KeywordSetting {
-    pub(crate) key: &'static str,
+pub struct KeywordSetting {
+    pub key: &'static str,
     pub(crate) keyword: &'static str,
 }
 
@@ -60,7 +60,7 @@ impl Vocabulary {
         can_check: true,
         token: Some(BestToken { name: None, settings: &[] }),
         own_store_advice: "Keep the data in the lock service's own store",
-        own_store_script: None,
+        runs_lua_scripts: false,
         own_store_settings: &[],
         server_clock_settings: &[],
         version: "version",
@@ -69,7 +69,7 @@ impl Vocabulary {
     };
 
     /// Returns the name of the TTL in Markdown, without an article.
-    pub(crate) fn ttl_term(self) -> String {
+    pub fn ttl_term(self) -> String {
         let name = self.ttl.unwrap_or("TTL");
         // A term such as "session timeout" is prose, but one such as `SessionTTL` is code.
         let is_identifier = name != "TTL" && !name.contains(' ');

@@ -65,7 +65,7 @@ impl Bounds {
 }
 
 impl<T: Copy + Eq> Bounds<T> {
-    pub(crate) fn describe(self, format_value: impl Fn(T) -> String) -> String {
+    pub fn describe(self, format_value: impl Fn(T) -> String) -> String {
         match (self.min, self.max) {
             (Some(min), Some(max)) if min == max => format_value(min),
             (Some(min), Some(max)) => format!("{} to {}", format_value(min), format_value(max)),

@@ -17,7 +17,6 @@ use crate::sim::time::{Duration, Instant};
 /// The expected outcome of a run. Omitted keys are not compared, and times may differ by 1 ms.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Expectation {
     /// The verdict.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -107,7 +106,6 @@ impl AvailabilityLimits {
 /// The expected findings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
-#[non_exhaustive]
 pub struct ExpectedFindings {
     /// Findings that must be reported.
     #[serde(default, skip_serializing_if = "is_default")]
@@ -237,7 +235,7 @@ struct Range<T> {
 
 impl<T: Copy> Bounds<T> {
     /// Returns bounds that contain only `value`.
-    pub(crate) const fn exactly(value: T) -> Self {
+    pub const fn exactly(value: T) -> Self {
         Self { min: Some(value), max: Some(value) }
     }
 

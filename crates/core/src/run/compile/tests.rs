@@ -39,7 +39,7 @@ fn one_way(plan: &Plan, from: &str, to: &str) -> Duration {
 #[test]
 fn compiles_the_paused_holder() {
     let Compiled { plan, warnings, .. } =
-        compiled(include_str!(concat!("../../../", env!("SCENARIO_DIR"), "/paused-holder.json")));
+        compiled(&crate::fixtures::document("paused-holder").value.to_string());
     assert!(warnings.is_empty());
     assert_eq!(plan.run_info.names, ["A", "B", "service", "storage"]);
     assert_eq!(plan.run_info.client_count, 2);

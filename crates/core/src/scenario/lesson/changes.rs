@@ -92,7 +92,8 @@ impl Changes {
     }
 
     /// Fails if a JSON Pointer has an unknown key or an index that a scenario has no place for.
-    pub(crate) fn check_target(pointer: &str, scenario: &Scenario) -> Result<(), Errors> {
+    #[doc(hidden)]
+    pub fn check_target(pointer: &str, scenario: &Scenario) -> Result<(), Errors> {
         // Defaults are not printed, so write an arbitrary value and ignore errors about its type.
         let mut json = print(scenario);
         set(&mut json, pointer, &Value::Bool(true))?;

@@ -100,7 +100,8 @@ impl Control {
     }
 
     /// Returns whether the control can get from its value in `start` to its value in `scenario`.
-    pub(crate) fn can_reach(&self, start: &Scenario, scenario: &Scenario) -> bool {
+    #[doc(hidden)]
+    pub fn can_reach(&self, start: &Scenario, scenario: &Scenario) -> bool {
         if self.is_switch() {
             return self.selected_index(scenario).is_some();
         }
@@ -121,12 +122,14 @@ impl Control {
     }
 
     /// Returns the label, or else the JSON Pointer.
-    pub(crate) fn name(&self) -> &str {
+    #[doc(hidden)]
+    pub fn name(&self) -> &str {
         self.label.as_deref().or(self.path.as_deref()).unwrap_or("Switch")
     }
 
     /// Describes the limit that a handle's new value exceeds, as in `at most "15s"`.
-    pub(crate) fn exceeded_limit(&self, start: &Scenario, scenario: &Scenario) -> Option<String> {
+    #[doc(hidden)]
+    pub fn exceeded_limit(&self, start: &Scenario, scenario: &Scenario) -> Option<String> {
         let value = self.value_in(scenario)?;
         if self.value_in(start).as_ref() == Some(&value) {
             return None;

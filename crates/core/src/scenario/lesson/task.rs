@@ -50,7 +50,8 @@ pub struct Task<Line: Default = Paragraph> {
     pub claim: Option<Claim>,
     /// The scenario of the task's step, before any edits.
     #[serde(skip)]
-    pub(crate) original: Arc<Scenario>,
+    #[doc(hidden)]
+    pub original: Arc<Scenario>,
 }
 
 /// A condition that the student's attempt must meet.
@@ -142,7 +143,8 @@ impl Task {
     }
 
     /// Returns whether solving the task depends on the student's edits.
-    pub(crate) fn has_goals(&self) -> bool {
+    #[doc(hidden)]
+    pub fn has_goals(&self) -> bool {
         self.expect != Expectation::default() || !self.goals.is_empty()
     }
 }

@@ -243,10 +243,10 @@ fn excerpt(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::course::gallery::gallery_entry;
+    use crate::fixtures;
 
     fn paused_holder() -> Scenario {
-        Document::parse(gallery_entry("paused-holder").unwrap().json).unwrap().scenario
+        fixtures::document("paused-holder").scenario
     }
 
     fn link_from_bytes(bytes: &[u8]) -> String {

@@ -163,7 +163,8 @@ impl Scenario {
     }
 
     /// Returns the clocks of the clients, the lock service and the nodes or replicas.
-    pub(crate) fn clocks_mut(&mut self) -> impl Iterator<Item = &mut Clock> {
+    #[doc(hidden)]
+    pub fn clocks_mut(&mut self) -> impl Iterator<Item = &mut Clock> {
         let replicas = self.group.iter_mut().flat_map(|group| &mut group.replicas);
         let nodes = self.service.nodes.iter_mut().chain(replicas).map(|node| &mut node.clock);
         let clients = self.clients.iter_mut().map(|client| &mut client.clock);
@@ -171,7 +172,8 @@ impl Scenario {
     }
 
     /// Returns the longest time that one client spends on work steps. A loop counts once.
-    pub(crate) fn longest_job(&self) -> Duration {
+    #[doc(hidden)]
+    pub fn longest_job(&self) -> Duration {
         self.clients.iter().map(Client::job).max().unwrap_or_default()
     }
 

@@ -108,7 +108,8 @@ impl Library {
 
 impl Client {
     /// Returns whether the client's program has a step that requests the lock.
-    pub(crate) fn acquires(&self) -> bool {
+    #[doc(hidden)]
+    pub fn acquires(&self) -> bool {
         acquires(&self.steps)
     }
 }

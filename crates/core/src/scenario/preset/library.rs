@@ -100,13 +100,15 @@ impl Library {
 
     /// Returns a setting and its value in the library's notation as Markdown code, such as
     /// "`ttl=30`", or `None` if the setting is unknown.
-    pub(crate) fn assignment(&self, name: &str) -> Option<String> {
+    #[doc(hidden)]
+    pub fn assignment(&self, name: &str) -> Option<String> {
         let setting = self.preset.setting(name)?;
         Some(format!("`{name}={}`", setting.format(self.get_or_default(name)?)))
     }
 
     /// Replaces the value of a setting, which must suit the setting. `None` selects the default.
-    pub(crate) fn replace(&mut self, name: &str, value: Option<SettingValue>) {
+    #[doc(hidden)]
+    pub fn replace(&mut self, name: &str, value: Option<SettingValue>) {
         if let Some(index) = self.preset.index_of(name) {
             self.values[index] = value;
             self.formulas = Arc::default();
@@ -170,7 +172,8 @@ impl Library {
     }
 
     /// Returns the library's name for the general setting `key`, if the library has that setting.
-    pub(crate) fn name_of(&self, key: &str) -> Option<&'static str> {
+    #[doc(hidden)]
+    pub fn name_of(&self, key: &str) -> Option<&'static str> {
         // The library has the setting if the formula is just the name of one of its own settings.
         let name = self.formula(key)?.text;
         self.preset.index_of(name).is_some().then_some(name)
@@ -211,7 +214,8 @@ impl Library {
     }
 
     /// Returns the count or duration that affects nothing but the general setting `key`, if any.
-    pub(crate) fn dedicated_setting(&self, key: &str) -> Option<&'static str> {
+    #[doc(hidden)]
+    pub fn dedicated_setting(&self, key: &str) -> Option<&'static str> {
         let settings = self.preset.settings.iter().filter(|setting| setting.choices.is_empty());
         settings.map(|setting| setting.name.as_str()).find(|name| {
             let keys = self.keys_depending_on(name);
@@ -220,13 +224,15 @@ impl Library {
     }
 
     /// Returns whether one of the library's own settings affects the general setting `key`.
-    pub(crate) fn lets_user_choose(&self, key: &str) -> bool {
+    #[doc(hidden)]
+    pub fn lets_user_choose(&self, key: &str) -> bool {
         let mut settings = self.preset.settings.iter();
         settings.any(|setting| self.keys_depending_on(&setting.name).contains(&key))
     }
 
     /// Returns the first of the library's own rules that the settings break.
-    pub(crate) fn broken_rule(&self) -> Option<&'static PresetRule> {
+    #[doc(hidden)]
+    pub fn broken_rule(&self) -> Option<&'static PresetRule> {
         let applies = |rule: &'static PresetRule| rule.when.iter().all(|when| self.holds(when));
         self.preset.rules.iter().find(|rule| applies(rule) && !self.holds(&rule.requires))
     }

@@ -197,7 +197,8 @@ impl Preset {
     }
 
     /// Returns the reason that no check can be added to the library's writes, if there is one.
-    pub(crate) fn check_limit(&self) -> Option<&str> {
+    #[doc(hidden)]
+    pub fn check_limit(&self) -> Option<&str> {
         // Of all checks, compare-and-set asks the least of a library.
         self.remedy("compare-and-set")?.limit.as_deref()
     }

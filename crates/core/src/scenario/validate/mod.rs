@@ -44,7 +44,7 @@ const MAX_LABEL_CHARS: usize = 60;
 /// The maximum length of a process name, in characters. It must fit in a lane's label.
 pub(in crate::scenario) const MAX_NAME_CHARS: usize = 40;
 /// The maximum clock drift in either direction, in parts per million.
-pub(crate) const MAX_RATE_PPM: i32 = 500_000;
+pub const MAX_RATE_PPM: i32 = 500_000;
 /// The maximum magnitude of a register's initial number, and of an amount added to it.
 pub(crate) const MAX_AMOUNT: i64 = 1_000_000_000;
 /// The maximum token in a scenario. Larger integers lose precision in JavaScript.

@@ -26,7 +26,7 @@ pub struct Setup {
     /// The processes, by [`ProcessId`].
     pub processes: Vec<ProcessSetup>,
     /// The latency from process `i` to process `j`, at index `i * processes.len() + j`.
-    pub(crate) one_way: Vec<Duration>,
+    pub one_way: Vec<Duration>,
     /// The pauses of all processes.
     pub pauses: Vec<PauseSetup>,
     /// The faults that start at a fixed time.

@@ -117,7 +117,7 @@ macro_rules! lease_overrides {
             }
 
             /// Sets `key`, if it exists. A value of the wrong type clears the setting.
-            pub(crate) fn set(&mut self, key: &str, value: SettingValue) {
+            pub fn set(&mut self, key: &str, value: SettingValue) {
                 match key {
                     $(stringify!($key) => self.$key = SettingType::from_value(value),)*
                     _ => {}
@@ -546,7 +546,7 @@ impl Retry {
     }
 
     /// Returns the longest finite timeout of a request, plus the backoff before all of its retries.
-    pub(crate) fn timeout_with_backoff(&self) -> Duration {
+    pub fn timeout_with_backoff(&self) -> Duration {
         let reconnects = self.connect_attempts.saturating_sub(1);
         self.request_timeout.unwrap_or(DEFAULT_TIMEOUT)
             + self.retry_backoff.times(u64::from(self.retries.max(reconnects)))

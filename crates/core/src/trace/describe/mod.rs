@@ -39,7 +39,7 @@ pub fn list<S: AsRef<str>>(names: &[S]) -> String {
 }
 
 /// Joins clauses like [`list`], but with semicolons if a clause has a comma of its own.
-pub(crate) fn clauses<S: AsRef<str>>(clauses: &[S]) -> String {
+pub fn clauses<S: AsRef<str>>(clauses: &[S]) -> String {
     let clauses: Vec<_> = clauses.iter().map(AsRef::as_ref).collect();
     let has_comma = clauses.iter().any(|clause| clause.contains(','));
     match clauses.as_slice() {
@@ -91,7 +91,7 @@ pub fn plain(text: &str) -> String {
 }
 
 /// Puts "the" before the name of a setting, unless the name is code: "the TTL", but "`ttl`".
-pub(crate) fn with_article(name: &str) -> String {
+pub fn with_article(name: &str) -> String {
     if name.starts_with('`') { name.to_owned() } else { format!("the {name}") }
 }
 

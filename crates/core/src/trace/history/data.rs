@@ -218,7 +218,7 @@ impl History {
     }
 
     /// Returns how often one effect happens in the whole run, given its name or one of its values.
-    pub(crate) fn tally(&self, resource: ProcessId, name: &str) -> u64 {
+    pub fn tally(&self, resource: ProcessId, name: &str) -> u64 {
         let mut writes = self.writes.iter().filter(|write| write.resource == resource);
         let effect = writes.find(|write| write.value == name).map_or(name, |write| &write.effect);
         self.accepted_writes(resource).filter(|write| write.effect == effect).count() as u64

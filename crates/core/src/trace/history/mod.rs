@@ -37,7 +37,7 @@ pub struct History {
     /// The time at which the run ended.
     pub end: Instant,
     /// Whether the run ended early because it reached the record limit.
-    pub(crate) is_truncated: bool,
+    pub is_truncated: bool,
     /// All grants. Grant `n` is at index `n - 1`.
     pub grants: Vec<Grant>,
     /// The keys of the nodes, in the order they were set. Empty unless a grant needs a quorum.

@@ -1,7 +1,7 @@
 //! The timeline of the gallery's Raft groups.
 
 use leaseline::Run;
-use leaseline::course::gallery::gallery_entry;
+use leaseline_course::gallery::gallery_entry;
 use serde_json::{Value, json};
 
 use crate::view::gesture::TimelineItem;

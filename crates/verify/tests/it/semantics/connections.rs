@@ -1,11 +1,11 @@
 //! Retransmission, refused connections and backoff.
 
-use leaseline::analysis::availability::{AvailabilityMetric, Design, FigureValue};
 use leaseline::run::compile;
 use leaseline::sim::protocol::{Note, RequestError};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
 use leaseline::{Run, Verdict};
+use leaseline_design::availability::{AvailabilityMetric, Design, FigureValue};
 use leaseline_verify::fixtures::{parse, run};
 use serde_json::{Value, json};
 

@@ -1,7 +1,7 @@
 //! A lease row that clients acquire in a transaction and check against their own clocks.
 
 use leaseline::Verdict;
-use leaseline::analysis::availability::{AvailabilityMetric, Design, FigureValue};
+use leaseline_design::availability::{AvailabilityMetric, Design, FigureValue};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::fixtures::parse;
 use serde_json::{Value, json};

@@ -269,22 +269,22 @@ impl LeaseSettings {
 impl LeaseOverrides {
     /// Makes a client whose settings are `current` detect a loss at least by `level`, and keeps its
     /// other overrides from changing that.
-    pub(crate) fn detect_at_least(&mut self, current: &LeaseSettings, level: LossDetection) {
+    pub fn detect_at_least(&mut self, current: &LeaseSettings, level: LossDetection) {
         self.loss_detection = Some(current.loss.loss_detection.max(level));
     }
 
     /// Makes a client detect a loss by `level`, unless it has its own way.
-    pub(crate) fn detect_by_default(&mut self, level: LossDetection) {
+    pub fn detect_by_default(&mut self, level: LossDetection) {
         self.loss_detection.get_or_insert(level);
     }
 
     /// Removes what [`Self::detect_by_default`] has added.
-    pub(crate) fn forget_detection(&mut self, level: LossDetection) {
+    pub fn forget_detection(&mut self, level: LossDetection) {
         self.loss_detection.take_if(|own| *own == level);
     }
 
     /// Keeps a client's way of detecting a loss, which an explicit deadline would change.
-    pub(crate) fn keep_detection(&mut self, current: &LeaseSettings) {
+    pub fn keep_detection(&mut self, current: &LeaseSettings) {
         self.detect_at_least(current, LossDetection::Never);
     }
 }

@@ -1,0 +1,225 @@
+//! Attacks a student's attempt with a task's own schedules, and then with the search.
+//!
+//! An attack looks for a schedule of pauses and faults under which the attempt does harm. Its
+//! meaning depends on the task:
+//!
+//! - If the task asks for protection, harm fails the attempt, and only a Protected answer passes
+//!   it.
+//! - Otherwise, the task is to expose a weakness, and harm solves it.
+
+use leaseline::analysis::explore::{Answer, Conclusion, Options};
+use leaseline::check::{FindingId, Verdict};
+use leaseline::run::Run;
+use leaseline::scenario::{Errors, Scenario, Task};
+use leaseline::sim::protocol::Outcome;
+use leaseline::trace::describe::quoted;
+
+use crate::judge::WorkBudget;
+
+/// The result of an attack.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Attack {
+    /// Whether the task is solved.
+    pub passed: bool,
+    /// A description of the harm, or the reason that there is none.
+    pub feedback: String,
+    /// The student's design under a schedule that does harm.
+    pub replay: Option<Scenario>,
+    /// The scenario that the student keeps editing. It is the replay only if one of the task's own
+    /// schedules solved the task, because the search may remove the values that controls point to.
+    pub next: Scenario,
+}
+
+/// The parts of a finished search that decide an attack. The page gets them from its worker.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SearchResult {
+    /// Whether the design is protected.
+    pub answer: Answer,
+    /// The reason for the answer.
+    pub sentence: String,
+    /// The harmful schedule closest to the attempt.
+    pub counterexample: Option<Scenario>,
+    /// The assumptions of a protected design.
+    pub assumes: Vec<StatedAssumption>,
+}
+
+/// A condition that a protected design relies on.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StatedAssumption {
+    /// A stable identifier, such as `durable-fence`.
+    pub id: String,
+    /// The condition, as a clause.
+    pub sentence: String,
+    /// A scenario that breaks the assumption and does harm.
+    pub counterexample: Option<Scenario>,
+}
+
+impl SearchResult {
+    /// Runs the playground's search on this thread.
+    ///
+    /// # Errors
+    ///
+    /// Returns the validation errors of an invalid scenario.
+    pub fn find(scenario: &Scenario) -> Result<Self, Errors> {
+        scenario.explore(Options::default()).map(Self::from)
+    }
+}
+
+impl From<Conclusion> for SearchResult {
+    fn from(Conclusion { answer, sentence, counterexample, assumes, .. }: Conclusion) -> Self {
+        let assumes = assumes.into_iter().map(|assumed| StatedAssumption {
+            id: assumed.id.to_owned(),
+            sentence: assumed.sentence,
+            counterexample: assumed.counterexample,
+        });
+        Self { answer, sentence, counterexample, assumes: assumes.collect() }
+    }
+}
+
+/// Finished searches, by the scenario that was searched.
+#[derive(Debug, Default)]
+pub(super) struct SearchCache {
+    entries: Vec<(Scenario, SearchResult)>,
+}
+
+impl SearchCache {
+    pub(super) fn get(&self, scenario: &Scenario) -> Option<&SearchResult> {
+        self.entries.iter().find(|(searched, _)| searched == scenario).map(|(_, result)| result)
+    }
+
+    pub(super) fn insert(&mut self, scenario: &Scenario, result: SearchResult) {
+        self.entries.push((scenario.clone(), result));
+    }
+}
+
+/// Attacks an attempt that [`judge`](super::judge) has accepted. An attempt never counts as
+/// protected if one of the task's schedules cannot be applied to the attempt.
+///
+/// Returns `None` if the result depends on a search of the attempt and `search` is `None`.
+pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) -> Option<Attack> {
+    attack_with_budget(task, attempt, search, &mut WorkBudget::task())
+}
+
+/// Works like [`attack`], but takes its work out of `budget`.
+pub(super) fn attack_with_budget(
+    task: &Task,
+    attempt: &Scenario,
+    search: Option<&SearchResult>,
+    budget: &mut WorkBudget,
+) -> Option<Attack> {
+    let failure =
+        |feedback| Attack { passed: false, feedback, replay: None, next: attempt.clone() };
+
+    // Try the task's schedules, and then the attempt's own.
+    let task_schedules = task.attack.iter().flatten().map(|schedule| schedule.apply(attempt));
+    let mut first_errors = None;
+    for schedule in task_schedules.chain([Ok(attempt.clone())]) {
+        let schedule = match schedule {
+            Ok(schedule) => schedule,
+            Err(errors) => {
+                first_errors.get_or_insert(errors);
+                continue;
+            }
+        };
+        let run = match budget.run(&schedule) {
+            Ok(run) => run,
+            Err(unmet) if budget.is_exhausted() => return Some(failure(unmet.feedback)),
+            // A schedule that cannot run shows no harm.
+            Err(_) => continue,
+        };
+        if let Some(feedback) = describe_harm(&run) {
+            let passed = !task.wants_protection();
+            let next = if passed { schedule.clone() } else { attempt.clone() };
+            return Some(Attack { passed, feedback, replay: Some(schedule), next });
+        }
+    }
+
+    if let Some(errors) = first_errors
+        && task.wants_protection()
+    {
+        let feedback = format!("One of the attacks cannot run against this design: {errors}");
+        return Some(failure(feedback));
+    }
+
+    search.map(|search| judge_search(task, attempt, search))
+}
+
+/// Decides an attack in which none of the fixed schedules did harm.
+fn judge_search(task: &Task, attempt: &Scenario, search: &SearchResult) -> Attack {
+    let next = attempt.clone();
+    if let Some(assumed) = disallowed_assumption(task, search) {
+        let feedback = format!("This design is safe only if {}.", assumed.sentence);
+        return Attack { passed: false, feedback, replay: assumed.counterexample.clone(), next };
+    }
+    let passed = if task.wants_protection() {
+        search.answer == Answer::Protected
+    } else {
+        search.answer.is_harmful()
+    };
+    Attack {
+        passed,
+        feedback: search.sentence.clone(),
+        replay: search.counterexample.clone(),
+        next,
+    }
+}
+
+/// Returns an assumption that the task does not allow, preferably one with a counterexample.
+fn disallowed_assumption<'a>(
+    task: &Task,
+    search: &'a SearchResult,
+) -> Option<&'a StatedAssumption> {
+    let allowed = task.expect.protected.as_ref()?.assumes.as_ref()?;
+    let mut disallowed = search.assumes.iter().filter(|assumed| !allowed.contains(&assumed.id));
+    let with_example = disallowed.clone().find(|assumed| assumed.counterexample.is_some());
+    with_example.or_else(|| disallowed.next())
+}
+
+/// Describes the harm that a run does, if any.
+fn describe_harm(run: &Run) -> Option<String> {
+    if run.report.verdict != Verdict::Violated {
+        return None;
+    }
+    // A duplicate gets its own wording. The headline describes any other harm.
+    let Some(repeat) = describe_repeat(run) else { return Some(run.report.headline.to_string()) };
+    Some(match describe_loss(run) {
+        Some(loss) => format!("{loss} {repeat}"),
+        None => repeat,
+    })
+}
+
+/// Describes the first balance that ends lower than it should.
+fn describe_loss(run: &Run) -> Option<String> {
+    let info = &run.plan.run_info;
+    let history = &run.report.history;
+    info.resources().find_map(|resource| {
+        let numeric = info.numeric(resource)?;
+        let balance = history.balance_at(resource, history.end)?;
+        let loss = balance.expected - balance.actual;
+        (loss > 0).then(|| format!("An update was lost: {} is missing.", numeric.format(loss)))
+    })
+}
+
+/// Describes the first duplicate effect in a student's words.
+fn describe_repeat(run: &Run) -> Option<String> {
+    let mut findings = run.report.findings.iter();
+    let finding = findings.find(|finding| finding.id == FindingId::DuplicateEffect)?;
+    let history = &run.report.history;
+    let write = history.writes.iter().find(|write| {
+        write.decided_at == finding.at && history.tally(write.resource, &write.effect) > 1
+    })?;
+    let effect = quoted(&write.effect);
+    let client = run.plan.run_info.name(write.client);
+    let repeat = format!("{effect} had already gone through, and {client} sent it again.");
+
+    let had_seen_key = history.writes.iter().any(|earlier| {
+        earlier.resource == write.resource
+            && earlier.record < write.record
+            && earlier.outcome == Outcome::Accepted
+            && earlier.key.is_some_and(|key| write.key == Some(key))
+    });
+    if had_seen_key && run.plan.run_info.checks_keys(write.resource) {
+        return Some(format!("{repeat} By then, its key had been forgotten."));
+    }
+    Some(repeat)
+}

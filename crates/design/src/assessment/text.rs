@@ -1,0 +1,157 @@
+//! Renders a report as plain text for a terminal.
+
+use leaseline::scenario::CodeBlock;
+use leaseline::trace::describe;
+
+use crate::assessment::{Advice, DesignReport, Detail, Fix, Question};
+use crate::availability::{Figure, Tuning};
+
+/// The length of the longest label of a figure.
+const LABEL_WIDTH: usize = 25;
+
+impl DesignReport {
+    /// Renders the two answers as plain text.
+    pub fn answers_text(&self) -> String {
+        let width = Question::Availability.text().len();
+        let mut text = String::new();
+        for card in self.cards() {
+            text += &format!("{:width$}  {}\n", card.question.text(), card.title);
+            text += &format!("  {}\n", card.sentence);
+        }
+        unmarked(&text)
+    }
+
+    /// Renders everything that follows [`DesignReport::answers_text`]. With [`Detail::Brief`], both
+    /// together take at most 25 lines.
+    pub fn details_text(&self, detail: Detail) -> String {
+        let mut lines = self.tuning_lines();
+        if let Some(advice) = self.relevant_advice() {
+            lines.extend(self.advice_lines(advice, detail));
+        }
+
+        // The figures form a table with aligned columns.
+        lines.push(String::new());
+        let values: Vec<_> = self.figures.iter().map(Figure::short_text).collect();
+        let width = values.iter().map(|value| value.chars().count()).max().unwrap_or(0);
+        for (figure, value) in self.figures.iter().zip(values) {
+            let label = figure.metric.label();
+            lines.push(format!("{label:LABEL_WIDTH$}  {value:width$}  {}", figure.sentence));
+        }
+
+        if detail == Detail::Full {
+            lines.extend(self.evidence_lines());
+        }
+        let text = unmarked(&(lines.join("\n") + "\n"));
+        if detail == Detail::Full { text + &self.code_text() } else { text }
+    }
+
+    /// Renders the code for each proposed change, and for the design itself.
+    fn code_text(&self) -> String {
+        let mut lines = Vec::new();
+        let fixes = self.relevant_advice().map_or(&[][..], |advice| &advice.fixes);
+        for (index, fix) in fixes.iter().enumerate() {
+            lines.extend(section(&format!("Code for fix {}", index + 1), code_lines(&fix.code)));
+        }
+        if let Some(Tuning::Found(proposal)) = &self.tuning
+            && self.fix_reference(proposal).is_none()
+        {
+            lines.extend(section("Code to meet your needs", code_lines(&proposal.code)));
+        }
+        lines.extend(section("Code for this design", code_lines(&self.code)));
+        lines.into_iter().map(|line| line + "\n").collect()
+    }
+
+    fn tuning_lines(&self) -> Vec<String> {
+        let Some(tuning) = &self.tuning else { return Vec::new() };
+        let mut lines = vec![String::new()];
+        match tuning {
+            Tuning::Met => lines.push(self.needs_met_sentence()),
+            Tuning::Found(proposal) => {
+                if let Some(reference) = self.fix_reference(proposal) {
+                    lines.push(format!("To meet your needs, {reference}"));
+                } else {
+                    lines.push(format!("To meet your needs: {}", proposal.title));
+                    lines.push(format!("  {}", proposal.effect));
+                }
+            }
+            Tuning::Conflict { sentence, closest } => {
+                lines.push(sentence.clone());
+                for option in closest {
+                    lines.push(format!("  {}. {}", option.title, option.effect));
+                }
+            }
+        }
+        lines
+    }
+
+    fn advice_lines(&self, advice: &Advice, detail: Detail) -> Vec<String> {
+        let mut lines = Vec::new();
+        for (index, fix) in advice.fixes.iter().enumerate() {
+            lines.push(format!("  {}. {}", index + 1, fix.title));
+            lines.push(match detail {
+                Detail::Brief => format!("     {}", fix.summary()),
+                Detail::Full => format!("     {}", fix.explanation()),
+            });
+        }
+        if !advice.limits.is_empty() {
+            lines.push(format!(
+                "  {}",
+                super::fix::sentences(advice.limits.iter().map(|it| Some(it.text.clone())))
+            ));
+        }
+        if detail == Detail::Brief {
+            lines.extend(advice.others_line().map(|line| format!("  {line}")));
+        }
+
+        let mut lines = section(self.fixes_heading(), lines);
+        if detail == Detail::Full {
+            let entry =
+                |fix: &Fix| [format!("  {}", fix.title), format!("    {}", fix.explanation())];
+            let safeguards = ("What protects it", advice.safeguards.iter().collect());
+            for (heading, changes) in advice.others().into_iter().chain([safeguards]) {
+                lines.extend(section(heading, changes.into_iter().flat_map(entry).collect()));
+            }
+        }
+        lines
+    }
+
+    fn evidence_lines(&self) -> Vec<String> {
+        let indented = |text: &String| format!("  {text}");
+        let facts = self.facts.iter().map(|fact| format!("  {}: {}", fact.topic, fact.text));
+        let assumptions = self.safety.assumes.iter().map(|assumed| {
+            // `leaseline explore --why ID` shows the counterexample of an assumption.
+            if assumed.is_simulated {
+                format!("  {} (--why {})", assumed.sentence, assumed.id)
+            } else {
+                format!("  {} ({}, not simulated)", assumed.sentence, assumed.id)
+            }
+        });
+        [
+            section("How it breaks", self.timing().iter().map(indented).collect()),
+            section("It assumes that", assumptions.collect()),
+            section("The design", facts.collect()),
+            section("How this was checked", self.coverage.iter().map(indented).collect()),
+            section("Not modeled", self.not_modeled.iter().map(indented).collect()),
+        ]
+        .concat()
+    }
+}
+
+fn code_lines(blocks: &[CodeBlock]) -> Vec<String> {
+    let mut lines = Vec::new();
+    for block in blocks {
+        lines.push(format!("  {}:", block.title));
+        lines.extend(block.code.lines().map(|line| format!("    {line}").trim_end().to_owned()));
+    }
+    lines
+}
+
+/// Puts a blank line and a heading before `lines`, unless there are none.
+fn section(heading: &str, lines: Vec<String>) -> Vec<String> {
+    if lines.is_empty() { lines } else { [vec![String::new(), heading.to_owned()], lines].concat() }
+}
+
+/// Removes the backticks around settings, and the non-breaking spaces.
+fn unmarked(text: &str) -> String {
+    describe::plain(&text.replace('`', ""))
+}
