@@ -4,10 +4,10 @@
 use crate::model::service::connections::{
     Connection, Connections, KEEPALIVE_COUNT, KEEPALIVE_IDLE, KEEPALIVE_INTERVAL, Probe,
 };
+use crate::model::service::lease::faults::{ADMIN_RELEASE, FAILOVER};
 use crate::model::service::promises::{
     Change, ComparedValue, Precondition, Promises, TokenReset, Tokens, Violation,
 };
-use crate::model::service::record::{ADMIN_RELEASE, FAILOVER};
 use crate::model::service::{
     AUTOCOMMIT, ClusterSize, Description, Effects, FaultEffect, Features, IDLE_TIMEOUT,
     KeywordSetting, Machine, Node, Owner, Requester, ServiceFault, ServiceSettings, SystemSetting,

@@ -1,8 +1,9 @@
 //! A lease on an Azure Storage blob (the Lease Blob operation). The blob checks the lease id on
 //! every write.
 
+use crate::model::service::lease::LeaseServer;
+use crate::model::service::lease::rules::{AtExpiry, Hooks, Rules};
 use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Tokens};
-use crate::model::service::record::{AtExpiry, Hooks, Record, Rules};
 use crate::model::service::{
     ClusterSize, ConfigError, Description, Effects, FaultEffect, Node, Owner, ServiceFault,
     SystemSetting, Vocabulary,
@@ -72,7 +73,7 @@ pub(super) const DESCRIPTION: Description = Description {
     faults: &[BREAK_LEASE],
     nodes: ClusterSize::ONE,
     machine: || {
-        Record::machine(|_| Rules {
+        LeaseServer::machine(|_| Rules {
             is_writable_when_free: true,
             has_tokens: false,
             at_expiry: AtExpiry::Revivable,
@@ -94,13 +95,13 @@ struct Blob;
 
 impl Hooks for Blob {
     /// A broken lease lasts until its expiry or the end of the break period, whichever is first.
-    fn on_fault(&self, record: &mut Record, node: &Node<'_>, fault: &str, out: &mut Effects) {
+    fn on_fault(&self, server: &mut LeaseServer, node: &Node<'_>, fault: &str, out: &mut Effects) {
         if fault != BREAK_LEASE.keyword {
             return;
         }
         // Only a valid lease can be broken. An expired one is dropped.
-        record.lease = record.live_lease(node.now).copied();
-        let Some(lease) = &mut record.lease else { return };
+        server.lease = server.live_lease(node.now).copied();
+        let Some(lease) = &mut server.lease else { return };
 
         let now = node.now.monotonic;
         let period_end = node.settings.duration(BREAK_PERIOD).map(|period| now + period);
@@ -108,8 +109,8 @@ impl Hooks for Blob {
         let ends_at = [period_end, lease.expires].into_iter().flatten().min().unwrap_or(now);
         lease.expires = Some(ends_at);
         lease.is_broken = true;
-        record.set_alarm(Some(ends_at), out);
-        record.note_expiry(node.now, out);
+        server.set_alarm(Some(ends_at), out);
+        server.note_expiry(node.now, out);
     }
 }
 

@@ -4,8 +4,8 @@
 //! A client reads the record, and then writes it on the condition that its version is unchanged.
 //! The store does not judge whether the previous lease had run out, so it allows any such write.
 
+use crate::model::service::lease::faults::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::model::service::promises::Credentials;
-use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::model::service::{
     Effects, Features, Machine, Node, Requester, ServiceSettings, note_until,
 };

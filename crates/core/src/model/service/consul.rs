@@ -2,8 +2,8 @@
 //!
 //! Sources: `session_ttl.go` and `kvs_endpoint.go` in `agent/consul`.
 
+use crate::model::service::lease::faults::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
-use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::model::service::sessions::{
     ExpiredWaiter, Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource,
 };

@@ -3,8 +3,9 @@
 //! By default, each statement compares the expiry with the database's wall clock, like
 //! `clock_timestamp()` in PostgreSQL.
 
+use crate::model::service::lease::faults::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER};
+use crate::model::service::lease::rules::{NotReentrant, Rules};
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
-use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD, FAILOVER, NotReentrant, Rules};
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
 use crate::model::service::transactions::Transactions;
 use crate::model::service::{

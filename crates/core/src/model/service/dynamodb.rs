@@ -1,8 +1,8 @@
 //! A DynamoDB item managed by the AWS lock client for Java, version 1.4.
 
 use crate::model::service::cas_store::{CasStore, Rules};
+use crate::model::service::lease::faults::DELETE_RECORD;
 use crate::model::service::promises::{ComparedValue, Promises, SINGLE_LOCK_REQUEST, Tokens};
-use crate::model::service::record::DELETE_RECORD;
 use crate::model::service::{
     ClusterSize, ConfigError, Description, KeywordSetting, Owner, SystemSetting, Vocabulary,
 };

@@ -2,8 +2,8 @@
 //!
 //! Source: `server/lease/lessor.go`.
 
+use crate::model::service::lease::faults::{ADMIN_RELEASE, EVICT};
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
-use crate::model::service::record::{ADMIN_RELEASE, EVICT};
 use crate::model::service::sessions::{
     ExpiredWaiter, Hooks, LEADER_CHANGE, OLD_LEADER, Rules, Sessions, TokenSource,
 };

@@ -1,9 +1,11 @@
 //! The textbook lock service: a holder, an expiry and a counter. It does not model a real product.
 
-use crate::model::service::promises::{ComparedValue, Promises, Tokens};
-use crate::model::service::record::{
-    ADMIN_RELEASE, DELETE_RECORD, EVICT, RESTART_WITHOUT_STATE, Record, Rules,
+use crate::model::service::lease::LeaseServer;
+use crate::model::service::lease::faults::{
+    ADMIN_RELEASE, DELETE_RECORD, EVICT, RESTART_WITHOUT_STATE,
 };
+use crate::model::service::lease::rules::Rules;
+use crate::model::service::promises::{ComparedValue, Promises, Tokens};
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
 use crate::model::service::{ClusterSize, Description, Owner, Vocabulary};
 use crate::sim::protocol::{ErrorNames, LeaseSettings, Transport, Ttl};
@@ -37,6 +39,6 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[STAMPED_BY, COMPARED_BY],
     faults: &[RESTART_WITHOUT_STATE, EVICT, ADMIN_RELEASE, DELETE_RECORD],
     nodes: ClusterSize::ONE,
-    machine: || Record::machine(|settings| Rules::DEFAULT.with_timestamp(settings)),
+    machine: || LeaseServer::machine(|settings| Rules::DEFAULT.with_timestamp(settings)),
     vocabulary: Vocabulary { server_clock_settings: SERVER_CLOCK_SETTINGS, ..Vocabulary::DEFAULT },
 };

@@ -3,9 +3,9 @@
 //! There is no lease and no waiting. The model matches Kafka 4.4. On 3.9, a commit does not raise
 //! the epoch.
 
+use crate::model::service::lease::faults::ADMIN_RELEASE;
 use crate::model::service::node::ID_EXPIRY_KEY;
 use crate::model::service::promises::{ComparedValue, Precondition, Promises, TokenReset, Tokens};
-use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::{
     ClusterSize, Description, Effects, FaultEffect, Features, Machine, Node, Owner, Requester,
     ServiceFault, ServiceSettings, SystemSetting, Vocabulary,

@@ -1,8 +1,8 @@
 //! Kafka's controller election in ZooKeeper mode: the owner of the ephemeral `/controller` node
 //! leads.
 
+use crate::model::service::lease::faults::ADMIN_RELEASE;
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
-use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::sessions::{LEADER_CHANGE, Rules, Sessions, SharedIdentity};
 use crate::model::service::zookeeper;
 use crate::model::service::{ClusterSize, Description, Owner, Vocabulary};

@@ -2,11 +2,11 @@
 //! generation is the token.
 
 use crate::model::service::kafka::READ_COMMITTED;
+use crate::model::service::lease::faults::ADMIN_RELEASE;
 use crate::model::service::node::CLEANUP_INTERVAL_KEY;
 use crate::model::service::promises::{
     Change, ComparedValue, Precondition, Promises, TokenReset, Tokens, Violation,
 };
-use crate::model::service::record::ADMIN_RELEASE;
 use crate::model::service::sessions::{Hooks, LEADER_CHANGE, Rules, Sessions, SharedIdentity};
 use crate::model::service::{
     ClusterSize, ConfigError, Description, Effects, FaultEffect, KeywordSetting, Node, Owner,

@@ -1,8 +1,8 @@
 //! A Kubernetes Lease with the `leaderelection` package of client-go 0.37.
 
 use crate::model::service::cas_store::{CasStore, Counts, Rules};
+use crate::model::service::lease::faults::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Tokens};
-use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD};
 use crate::model::service::{
     ClusterSize, ConfigError, Description, KeywordSetting, Owner, ServiceFault, ServiceSettings,
     SystemSetting, Vocabulary,

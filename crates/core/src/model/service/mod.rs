@@ -3,7 +3,7 @@
 //! Each system has one file, with a [`Description`] that is listed in [`System::ALL`]. The rest of
 //! the program knows a system only through that description.
 //!
-//! Most systems share one of three state machines: `record` (the server checks an expiry time),
+//! Most systems share one of three state machines: `lease` (the server checks an expiry time),
 //! `sessions` (the lock belongs to a session) and `cas_store` (clients decide when the lock has
 //! expired). A system configures its state machine with `Rules`, and implements `Hooks` for any
 //! behavior of its own.
@@ -13,9 +13,9 @@ mod cas_store;
 mod connections;
 mod description;
 mod features;
+mod lease;
 mod node;
 mod promises;
-mod record;
 mod sessions;
 #[cfg(test)]
 mod tests;
@@ -72,7 +72,7 @@ mod zookeeper;
 pub(crate) const ROUTINE_FAULTS: [&str; 1] = [kafka_group::REBALANCE.keyword];
 /// The faults that only an administrator causes.
 pub(crate) const MANUAL_FAULTS: [&str; 2] =
-    [record::ADMIN_RELEASE.keyword, record::DELETE_RECORD.keyword];
+    [lease::faults::ADMIN_RELEASE.keyword, lease::faults::DELETE_RECORD.keyword];
 
 impl System {
     /// Every lock service, in menu order. The first is the default.

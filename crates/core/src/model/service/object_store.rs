@@ -2,10 +2,10 @@
 //!
 //! A read followed by a write with `If-Match` is simulated as one request.
 
+use crate::model::service::lease::LeaseServer;
+use crate::model::service::lease::faults::{ADMIN_RELEASE, DELETE_RECORD};
+use crate::model::service::lease::rules::{AtExpiry, NotReentrant, Rules};
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
-use crate::model::service::record::{
-    ADMIN_RELEASE, AtExpiry, DELETE_RECORD, NotReentrant, Record, Rules,
-};
 use crate::model::service::timestamp::{COMPARED_BY, SERVER_CLOCK_SETTINGS, STAMPED_BY};
 use crate::model::service::{
     ClusterSize, Description, KeywordSetting, Owner, ServiceSettings, SystemSetting, Vocabulary,
@@ -51,7 +51,7 @@ pub(super) const DESCRIPTION: Description = Description {
     faults: &[ADMIN_RELEASE, DELETE_RECORD],
     nodes: ClusterSize::ONE,
     machine: || {
-        Record::machine(|settings| {
+        LeaseServer::machine(|settings| {
             Rules {
                 clock: ClockKind::Wall,
                 identifies_grant: true,

@@ -1,6 +1,6 @@
 //! The promises that a lock service makes about its tokens and its `lock-key` check.
 
-use crate::model::service::record::RESTART_WITHOUT_STATE;
+use crate::model::service::lease::faults::RESTART_WITHOUT_STATE;
 use crate::model::service::{
     KeywordSetting, ServiceFault, ServiceSettings, advisory, kafka, kafka_group,
 };

@@ -1,8 +1,10 @@
 //! Raft leadership as a lock, with the term as the token. One node represents the whole group;
 //! [`crate::model::raft`] models the individual replicas.
 
+use crate::model::service::lease::LeaseServer;
+use crate::model::service::lease::faults::ADMIN_RELEASE;
+use crate::model::service::lease::rules::{AtExpiry, Rules};
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
-use crate::model::service::record::{ADMIN_RELEASE, AtExpiry, Record, Rules};
 use crate::model::service::{ClusterSize, Description, Owner, Vocabulary};
 use crate::sim::protocol::{ErrorNames, LeaseSettings, LossDetection, ReadMode, Transport, Ttl};
 use crate::sim::time::Duration;
@@ -44,7 +46,9 @@ pub(super) const DESCRIPTION: Description = Description {
     settings: &[],
     faults: &[ADMIN_RELEASE],
     nodes: ClusterSize::ONE,
-    machine: || Record::machine(|_| Rules { at_expiry: AtExpiry::Preemptible, ..Rules::DEFAULT }),
+    machine: || {
+        LeaseServer::machine(|_| Rules { at_expiry: AtExpiry::Preemptible, ..Rules::DEFAULT })
+    },
     vocabulary: Vocabulary {
         ttl: Some("election timeout"),
         holder: "leader",

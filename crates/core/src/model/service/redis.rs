@@ -2,11 +2,12 @@
 //!
 //! The random value identifies the grant. Scripts compare it before they extend or delete the key.
 
-use crate::model::service::promises::{ComparedValue, Promises, SINGLE_LOCK_REQUEST, Tokens};
-use crate::model::service::record::{
-    ADMIN_RELEASE, AtExpiry, DELETE_RECORD, EVICT, FAILOVER, NotReentrant, RESTART_WITHOUT_STATE,
-    Record, Rules,
+use crate::model::service::lease::LeaseServer;
+use crate::model::service::lease::faults::{
+    ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, RESTART_WITHOUT_STATE,
 };
+use crate::model::service::lease::rules::{AtExpiry, NotReentrant, Rules};
+use crate::model::service::promises::{ComparedValue, Promises, SINGLE_LOCK_REQUEST, Tokens};
 use crate::model::service::{
     ClusterSize, Description, KeywordSetting, Owner, ServiceSettings, SystemSetting, Vocabulary,
 };
@@ -53,7 +54,7 @@ pub(super) const DESCRIPTION: Description = Description {
     ],
     nodes: ClusterSize::ONE,
     machine: || {
-        Record::machine(|settings| Rules {
+        LeaseServer::machine(|settings| Rules {
             hooks: &NotReentrant,
             identifies_grant: has_random_value(settings),
             ..rules(settings)

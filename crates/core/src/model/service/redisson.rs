@@ -1,9 +1,11 @@
 //! Redisson's `RLock` and `RFencedLock`: a reentrant Redis lock that a watchdog thread renews.
 
-use crate::model::service::promises::{ComparedValue, Promises};
-use crate::model::service::record::{
-    ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, Hooks, RESTART_WITHOUT_STATE, Record, Rules,
+use crate::model::service::lease::LeaseServer;
+use crate::model::service::lease::faults::{
+    ADMIN_RELEASE, DELETE_RECORD, EVICT, FAILOVER, RESTART_WITHOUT_STATE,
 };
+use crate::model::service::lease::rules::{Hooks, Rules};
+use crate::model::service::promises::{ComparedValue, Promises};
 use crate::model::service::redis::{APPENDONLY, TOKEN, promises, rules};
 use crate::model::service::{ClusterSize, Description, KeywordSetting, Owner, Vocabulary};
 use crate::sim::id::ProcessId;
@@ -77,7 +79,7 @@ pub(super) const DESCRIPTION: Description = Description {
         FAILOVER.into_ordinary(),
     ],
     nodes: ClusterSize::ONE,
-    machine: || Record::machine(|settings| Rules { hooks: &Redisson, ..rules(settings) }),
+    machine: || LeaseServer::machine(|settings| Rules { hooks: &Redisson, ..rules(settings) }),
     vocabulary: Vocabulary {
         ttl: Some("lock timeout"),
         own_store_advice: "Keep the data in Redis, and write with a script that checks the lock",
@@ -104,12 +106,12 @@ impl Hooks for Redisson {
     }
 
     /// The lock script returns the remaining TTL, and the client subscribes to unlock messages.
-    fn on_contention(&self, record: &mut Record, now: Readings, client: ProcessId) -> Payload {
-        let Some(expires) = record.lease.and_then(|lease| lease.expires) else {
+    fn on_contention(&self, server: &mut LeaseServer, now: Readings, client: ProcessId) -> Payload {
+        let Some(expires) = server.lease.and_then(|lease| lease.expires) else {
             return Payload::Denied { reason: DenialReason::Held };
         };
-        if !record.subscribers.contains(&client) {
-            record.subscribers.push(client);
+        if !server.subscribers.contains(&client) {
+            server.subscribers.push(client);
         }
         Payload::HeldFor { remaining: expires.since(now.wall) }
     }

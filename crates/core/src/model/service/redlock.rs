@@ -6,8 +6,8 @@
 //!
 //! The 1% allowance for clock drift matches node-redlock and redsync.
 
+use crate::model::service::lease::faults::{EVICT, RESTART_WITHOUT_STATE};
 use crate::model::service::promises::{ComparedValue, Promises, Tokens};
-use crate::model::service::record::{EVICT, RESTART_WITHOUT_STATE};
 use crate::model::service::redis::APPENDONLY;
 use crate::model::service::{
     ClusterSize, Description, Effects, Features, Machine, Node, Owner, Requester, ServiceSettings,

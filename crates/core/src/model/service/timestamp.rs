@@ -3,7 +3,7 @@
 //! The machine that writes the timestamp need not be the one that compares it. If their clocks
 //! disagree, the lease ends early or late by the difference.
 
-use crate::model::service::record::Rules;
+use crate::model::service::lease::rules::Rules;
 use crate::model::service::{KeywordSetting, ServiceSettings, SystemSetting};
 use crate::sim::protocol::ClockKind;
 use crate::sim::setting::{Setting, SettingKind, SettingValue};

@@ -7,16 +7,18 @@ use std::collections::VecDeque;
 
 use crate::model::service::connections::{Connection, Connections};
 use crate::model::service::description::RESTART;
-use crate::model::service::record::{FAILOVER, Record, Rules};
+use crate::model::service::lease::LeaseServer;
+use crate::model::service::lease::faults::FAILOVER;
+use crate::model::service::lease::rules::Rules;
 use crate::model::service::{Effects, Features, Machine, Node, Requester, ServiceSettings};
 use crate::sim::id::{GrantId, ProcessId};
 use crate::sim::kernel::{Effect, Readings, Wake};
 use crate::sim::protocol::{DenialReason, MessageName, Note, Payload, RequestKind};
 
-/// A [`Record`] that uses transactions if the setting `autocommit` is `no`.
+/// A [`LeaseServer`] that uses transactions if the setting `autocommit` is `no`.
 #[derive(Clone, Debug)]
 pub(super) struct Transactions {
-    record: Record,
+    server: LeaseServer,
     connections: Connections,
     open: Option<Transaction>,
     /// The requests that are waiting for the row.
@@ -46,7 +48,7 @@ struct Transaction {
 impl Transactions {
     pub(super) fn machine(make_rules: fn(&ServiceSettings) -> Rules) -> Box<dyn Machine> {
         Box::new(Self {
-            record: Record::new(make_rules),
+            server: LeaseServer::new(make_rules),
             connections: Connections::default(),
             open: None,
             blocked: VecDeque::new(),
@@ -117,7 +119,7 @@ impl Transactions {
         {
             let BlockedRequest { requester, payload, .. } = next;
             match payload {
-                Payload::Acquire { wall, .. } if self.record.is_free(node.now, wall) => {
+                Payload::Acquire { wall, .. } if self.server.is_free(node.now, wall) => {
                     self.begin(node.now, next, out);
                 }
                 // A lock request that finds a valid lease is decided without a transaction.
@@ -170,7 +172,7 @@ impl Transactions {
     /// Passes a request on to the record.
     fn forward(&mut self, node: &Node<'_>, from: Requester, payload: Payload, out: &mut Effects) {
         let Requester { client, thread, label } = from;
-        self.record.wake(node, Wake::Message { from: client, thread, label, payload }, out);
+        self.server.wake(node, Wake::Message { from: client, thread, label, payload }, out);
     }
 
     /// Rolls back the open transaction and fails the blocked requests.
@@ -190,14 +192,14 @@ fn uses_transactions(settings: &ServiceSettings) -> bool {
 
 impl Machine for Transactions {
     fn features(&self, settings: &ServiceSettings) -> Features {
-        Features { has_transactions: uses_transactions(settings), ..self.record.features(settings) }
+        Features { has_transactions: uses_transactions(settings), ..self.server.features(settings) }
     }
 
     fn reset(&mut self, node: &Node<'_>, out: &mut Effects) {
         self.connections.reset(node.settings);
         self.open = None;
         self.blocked.clear();
-        self.record.reset(node, out);
+        self.server.reset(node, out);
     }
 
     fn wake(&mut self, node: &Node<'_>, wake: Wake<Payload>, out: &mut Effects) {
@@ -215,19 +217,19 @@ impl Machine for Transactions {
             Wake::Crashed => self.close_connections(out),
             _ => {}
         }
-        self.record.wake(node, wake, out);
+        self.server.wake(node, wake, out);
     }
 
     fn holds(&self, node: &Node<'_>, grant: GrantId) -> bool {
-        self.record.holds(node, grant)
+        self.server.holds(node, grant)
     }
 
     fn store_changed(&mut self, now: Readings) {
-        self.record.store_changed(now);
+        self.server.store_changed(now);
     }
 
     fn is_shared(&self) -> bool {
-        self.record.is_shared()
+        self.server.is_shared()
     }
 }
 

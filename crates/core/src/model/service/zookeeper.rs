@@ -5,8 +5,8 @@
 //!
 //! Sources: `ZooKeeperServer.java` and `ClientCnxn.java`.
 
+use crate::model::service::lease::faults::EVICT;
 use crate::model::service::promises::{ComparedValue, Promises, TokenReset, Tokens};
-use crate::model::service::record::EVICT;
 use crate::model::service::sessions::{
     Hooks, LEADER_CHANGE, Rules, Session, Sessions, TokenSource,
 };

@@ -2,8 +2,8 @@
 
 use super::{Sessions, Status, slot, timer};
 use crate::model::service::description::RESTART;
+use crate::model::service::lease::faults::{ADMIN_RELEASE, DELETE_RECORD, EVICT};
 use crate::model::service::promises::TokenReset;
-use crate::model::service::record::{ADMIN_RELEASE, DELETE_RECORD, EVICT};
 use crate::model::service::{Effects, FaultEffect, Node, ServiceFault};
 use crate::sim::protocol::{GrantEnd, Note};
 use crate::sim::time::Duration;
