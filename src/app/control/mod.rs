@@ -16,8 +16,8 @@ use leaseline::model::resource::Check;
 use leaseline::scenario::{Changes, Control, Scenario, parse_duration};
 use leaseline::sim::protocol::{GrantEnd, Note};
 use leaseline::sim::time::{HORIZON, Offset};
-use leaseline_draw::view::control::{Complement, ENDLESS, Slider, Target};
-use leaseline_draw::view::gesture::Precision;
+use leaseline_draw::view::interaction::control::{Complement, ENDLESS, Slider, Target};
+use leaseline_draw::view::interaction::gesture::Precision;
 use serde_json::Value;
 use slider::slider;
 

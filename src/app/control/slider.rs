@@ -10,8 +10,8 @@ use leaseline::scenario::{Action, Client, Fault, FaultTime, step_path};
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::capitalized;
-use leaseline_draw::view::control::{ENDLESS, Slider, Target};
-use leaseline_draw::view::gesture::{TimelineItem, default_tick};
+use leaseline_draw::view::interaction::control::{ENDLESS, Slider, Target};
+use leaseline_draw::view::interaction::gesture::{TimelineItem, default_tick};
 
 /// Returns the slider for a value, with default limits, or `None` if the value has no handle.
 pub(super) fn slider(pointer: &str, shown: &ShownScenario) -> Option<Slider> {

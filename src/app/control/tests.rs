@@ -4,7 +4,7 @@ use super::*;
 use leaseline::scenario::{Document, print};
 use leaseline::sim::time::Instant;
 use leaseline_course::gallery::gallery;
-use leaseline_draw::view::control::{Emphasis, Knob, KnobDrag};
+use leaseline_draw::view::interaction::control::{Emphasis, Knob, KnobDrag};
 use leaseline_draw::view::{Layout, Scene, SceneOptions, SwitchSlot, px};
 use serde_json::json;
 use std::rc::Rc;

@@ -12,7 +12,7 @@ use leaseline::sim::protocol::RequestKind;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Duration, Instant, Offset};
 use leaseline::trace::describe::lower_first;
-use leaseline_draw::view::gesture::default_tick;
+use leaseline_draw::view::interaction::gesture::default_tick;
 use leaseline_draw::view::{Stroke, snap};
 
 use crate::app::edit::pause::{clamp_duration, clamp_instant};

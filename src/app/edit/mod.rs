@@ -37,7 +37,7 @@ use leaseline::scenario::{Errors, Fault, FaultTime, Preset, Scenario};
 use leaseline::sim::id::StepId;
 use leaseline::sim::protocol::{MessageName, Ttl};
 use leaseline::sim::time::Instant;
-use leaseline_draw::view::control::Slider;
+use leaseline_draw::view::interaction::control::Slider;
 use std::rc::Rc;
 
 /// A change to a scenario.

@@ -9,7 +9,7 @@ use crate::ui::lesson::LessonDrawing;
 use leaseline::Verdict;
 use leaseline::scenario::{AnswerStyle, ViewMode, link};
 use leaseline::sim::time::{Duration, Instant};
-use leaseline_draw::view::control::Emphasis;
+use leaseline_draw::view::interaction::control::Emphasis;
 use leaseline_draw::view::{Layout, SceneOptions};
 
 /// A step number past the end of every lesson, which opens the last step.

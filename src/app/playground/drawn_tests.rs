@@ -13,8 +13,10 @@ use leaseline::trace::RecordKind;
 use leaseline::trace::describe::{plain, short_duration};
 use leaseline::trace::history::Operation;
 use leaseline::{Fate, Headline, Run, Scenario};
-use leaseline_draw::view::control::KnobDrag;
-use leaseline_draw::view::gesture::{Grip, Part, Precision, TimelineItem, default_tick};
+use leaseline_draw::view::interaction::control::KnobDrag;
+use leaseline_draw::view::interaction::gesture::{
+    Grip, Part, Precision, TimelineItem, default_tick,
+};
 use leaseline_draw::view::{Layout, Scene, SceneOptions, Stroke, ViewMode};
 use leaseline_verify::cases;
 use proptest::prelude::*;

@@ -5,16 +5,15 @@
 //!
 //! A *process index* counts the clients first, and then the replicas of a Raft group.
 
-use crate::app::Tab;
 use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
-use crate::app::{ShownScenario, move_transfer, remove_transfer};
+use crate::app::{ShownScenario, Tab, move_transfer, remove_transfer};
 use leaseline::scenario::{Fault, Scenario, Transfer};
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe;
-use leaseline_draw::view::control::{Knob, Target};
-use leaseline_draw::view::gesture::{Change, Part, TimelineItem};
+use leaseline_draw::view::interaction::control::{Knob, Target};
+use leaseline_draw::view::interaction::gesture::{Change, Part, TimelineItem};
 use std::ops::Range;
 
 /// One part of a scenario.

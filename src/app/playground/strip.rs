@@ -11,9 +11,10 @@ use leaseline::run::Extent;
 use leaseline::scenario::Scenario;
 use leaseline::sim::id::StepId;
 use leaseline_draw::Shared;
-use leaseline_draw::view::control::{Slider, Target};
-use leaseline_draw::view::gesture::{Part, TimelineItem, default_tick};
-use leaseline_draw::view::{Stroke, strip};
+use leaseline_draw::view::Stroke;
+use leaseline_draw::view::interaction::control::{Slider, Target};
+use leaseline_draw::view::interaction::gesture::{Part, TimelineItem, default_tick};
+use leaseline_draw::view::interaction::strip;
 
 use crate::app::edit::Insertion;
 use crate::app::{App, Edit, FaultEdit, MessageEdit, PauseEdit, Place, ShownScenario, Tool};

@@ -3,7 +3,7 @@
 use leaseline::model::service::FaultEffect;
 use leaseline::scenario::{Fault, Scenario};
 use leaseline::trace::describe::{capitalized, lower_first};
-use leaseline_draw::view::gesture::TimelineItem;
+use leaseline_draw::view::interaction::gesture::TimelineItem;
 
 use crate::app::ShownScenario;
 

@@ -6,7 +6,7 @@
 use crate::ui::lesson::drawing::find_process;
 use leaseline::scenario::Mark;
 use leaseline::trace::RunInfo;
-use leaseline_draw::view::gesture::TimelineItem;
+use leaseline_draw::view::interaction::gesture::TimelineItem;
 use leaseline_draw::view::{Area, Point, Px, Scene, Span, Subject, px};
 use yew::prelude::*;
 

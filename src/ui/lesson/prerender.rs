@@ -8,7 +8,7 @@ use leaseline::sim::time::Instant;
 use leaseline_draw::Shared;
 use leaseline_draw::part::{part, render_to_string};
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::control::Emphasis;
+use leaseline_draw::view::interaction::control::Emphasis;
 use leaseline_draw::view::{Layout, Scene, SceneOptions};
 use serde_json::{Value, json};
 use std::io;

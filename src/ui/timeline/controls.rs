@@ -7,7 +7,7 @@ use super::StageProps;
 use crate::app::{Command, Switch, control};
 use crate::ui::widgets::option_switch;
 use leaseline::scenario::Control;
-use leaseline_draw::view::control::{Emphasis, Slider};
+use leaseline_draw::view::interaction::control::{Emphasis, Slider};
 use leaseline_draw::view::{Area, Scene, SwitchSlot, px};
 use yew::prelude::*;
 

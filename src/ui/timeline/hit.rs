@@ -7,7 +7,7 @@ use crate::web;
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::kernel::Label;
 use leaseline::sim::protocol::MessageName;
-use leaseline_draw::view::gesture::{Part, TimelineItem};
+use leaseline_draw::view::interaction::gesture::{Part, TimelineItem};
 use std::str::FromStr;
 use web_sys::Element;
 

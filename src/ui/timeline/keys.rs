@@ -8,8 +8,8 @@ use crate::app::{Command, Direction};
 use crate::ui::widgets::{PAN_EARLIER, PAN_LATER, ZOOM_IN, ZOOM_OUT};
 use crate::web;
 use leaseline::sim::time::{Duration, Instant};
-use leaseline_draw::view::control::{Knob, Slider};
-use leaseline_draw::view::gesture::{Change, Grip, Part, Precision};
+use leaseline_draw::view::interaction::control::{Knob, Slider};
+use leaseline_draw::view::interaction::gesture::{Change, Grip, Part, Precision};
 use yew::prelude::KeyboardEvent;
 
 /// The number of steps by which a knob moves with Shift, Page Up or Page Down.
@@ -131,7 +131,7 @@ impl Key {
 mod tests {
     use super::*;
     use leaseline::sim::id::ProcessId;
-    use leaseline_draw::view::gesture::TimelineItem;
+    use leaseline_draw::view::interaction::gesture::TimelineItem;
     use std::ops::Range;
 
     const fn at(millis: u64) -> Instant {

@@ -19,8 +19,10 @@ use crate::ui::timeline::touch::blocks_scrolling;
 use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline_draw::view::control::{Knob, KnobDrag};
-use leaseline_draw::view::gesture::{Gesture, Grip, Part, Precision, TimelineItem, default_tick};
+use leaseline_draw::view::interaction::control::{Knob, KnobDrag};
+use leaseline_draw::view::interaction::gesture::{
+    Gesture, Grip, Part, Precision, TimelineItem, default_tick,
+};
 use leaseline_draw::view::{Folding, Point, Scene, StrokeDrag};
 use std::cell::RefCell;
 use std::rc::Rc;

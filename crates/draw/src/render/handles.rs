@@ -14,9 +14,10 @@ use yew::{AttrValue, Html, classes, html};
 
 use super::shape::{plain, rect};
 use crate::Shared;
-use crate::view::control::{Emphasis, Knob, SliderValues, Target};
-use crate::view::gesture::{Part, TimelineItem, default_tick};
-use crate::view::{Area, Frame, Handle, Px, Shape, Span, px, size};
+use crate::view::geometry::size;
+use crate::view::interaction::control::{Emphasis, Knob, SliderValues, Target};
+use crate::view::interaction::gesture::{Part, TimelineItem, default_tick};
+use crate::view::{Area, Frame, Handle, Px, Shape, Span, px};
 
 const MIN_TARGET: Px = Handle::MIN_TARGET;
 /// The corner radius that makes the handle of a step or a message round.

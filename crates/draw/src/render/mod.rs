@@ -22,8 +22,9 @@ use yew::{AttrValue, Html, html};
 
 use crate::Shared;
 use crate::part::{keyed, part};
-use crate::view::gesture::TimelineItem;
-use crate::view::{Area, Depth, Figure, Lane, OriginalOverlay, Scene, Shape, Subject, size};
+use crate::view::geometry::size;
+use crate::view::interaction::gesture::TimelineItem;
+use crate::view::{Area, Depth, Figure, Lane, OriginalOverlay, Scene, Shape, Subject};
 use handles::{KnobProps, LaneProps, PauseProps};
 use playhead::{AxisProps, ChipProps, TickLabelProps};
 use shape::Renderer;

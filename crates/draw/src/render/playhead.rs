@@ -8,8 +8,9 @@ use yew::{AttrValue, Html, html};
 
 use super::handles::{make_time_slider, within_run};
 use super::shape::{plain, rect, text};
-use crate::view::control::SliderValues;
-use crate::view::{Area, Frame, Label, Px, Shape, Span, px, size};
+use crate::view::geometry::size;
+use crate::view::interaction::control::SliderValues;
+use crate::view::{Area, Frame, Label, Px, Shape, Span, px};
 
 #[derive(PartialEq)]
 pub(super) struct TickLabelProps {

@@ -1,10 +1,15 @@
 //! Lays out a run as a [`Scene`]: lanes of [`Shape`]s and drag [`Handle`]s.
 //!
-//! A scene is plain data that [`crate::render`] turns into SVG; [`gesture`] maps pointer positions
+//! A scene is plain data that [`crate::render`] turns into SVG; [`interaction`] maps pointer positions
 //! back to times. Coordinates are whole tenths of a pixel ([`Px`]), so scenes can be compared and
 //! are identical natively and in WebAssembly.
 //!
 //! Time runs to the right, along x. The lanes are stacked from the top down, along y.
+//!
+//! # Floors
+//!
+//! Each folder imports only from those before it: `geometry`, `interaction`, `scene`, `canvas`,
+//! `lanes`, `build` and `story`. The exports below are for code outside this module.
 //!
 //! # Vocabulary
 //!
@@ -27,77 +32,43 @@ macro_rules! texts {
     ($($text:literal),* $(,)?) => { vec![$(format!($text)),*] };
 }
 
-mod axis;
+mod build;
 mod canvas;
-mod clock;
-pub mod control;
-mod excerpt;
-mod fault;
-mod fold;
-mod frame;
-mod gaps;
-pub mod gesture;
-mod heading;
-mod labels;
-mod layout;
-mod lock;
-mod mark;
-mod metrics;
-mod motion;
-mod original;
-mod pause;
-mod px;
-mod raft;
-mod resource;
-mod scale;
+pub(crate) mod geometry;
+pub mod interaction;
+mod lanes;
 mod scene;
-mod series;
-mod shape;
-mod site;
-pub(crate) mod size;
-mod slides;
 mod story;
-mod story_range;
-pub mod strip;
-mod stroke;
-mod summary;
-mod text;
-mod ticks;
-mod unsent;
-mod widescreen;
 
 #[cfg(test)]
 mod playground_tests;
 #[cfg(test)]
 pub(crate) mod tests;
 
-pub use fold::{Bracket, Fold, FoldKind, FoldMatch, Folds};
-pub use frame::Frame;
-pub use gaps::Gaps;
-pub use labels::{Anchor, Label, Tone};
-pub use layout::{Density, Folding, Layers, Layout};
+pub use build::idle_gaps;
+pub use build::summary::Summary;
+pub use canvas::fold::{Bracket, Fold, FoldKind, FoldMatch, Folds};
+pub use canvas::options::{LeaseBars, SceneOptions, SwitchSlot};
+pub use geometry::frame::Frame;
+pub use geometry::gaps::Gaps;
+pub use geometry::labels::{Anchor, Label, Tone};
+pub use geometry::layout::{Density, Folding, Layers, Layout};
+pub use geometry::px::{Area, Point, Px, Span, px};
+pub use geometry::scale::{TimeScale, snap, tick_for_range};
+pub use geometry::shape::{
+    Appearance, Arrow, Class, Delivery, Figure, Hatch, Shape, Sign, Subject,
+};
+pub(crate) use geometry::story_range::picture_range;
+pub use geometry::story_range::story_range;
+pub use interaction::strip::Strip;
 pub use leaseline::scenario::ViewMode;
-pub use original::OriginalOverlay;
-pub use px::{Area, Point, Px, Span, px};
-pub use scale::{TimeScale, snap, tick_for_range};
-pub use scene::{ExtraLane, Handle, Lane, LeaseBars, Scene, SceneOptions, SwitchSlot, idle_gaps};
-pub use shape::{Appearance, Arrow, Class, Delivery, Figure, Hatch, Shape, Sign, Subject};
-pub use slides::Slide;
-pub(crate) use slides::slides;
+pub use scene::original::OriginalOverlay;
+pub use scene::stroke::{Stroke, StrokeDrag};
+pub use scene::{ExtraLane, Handle, Lane, Scene};
+pub use story::slides::Slide;
+pub(crate) use story::slides::slides;
 pub use story::{Beat, Story};
-pub(crate) use story_range::picture_range;
-pub use story_range::story_range;
-pub use strip::Strip;
-pub use stroke::{Stroke, StrokeDrag};
-pub use summary::Summary;
 
-pub(crate) use shape::Depth;
-pub(crate) use text::Font;
-pub(crate) use widescreen::Widescreen;
-
-use canvas::{Canvas, LabelAction, Priority};
-use heading::Heading;
-use labels::{CENTER_TO_BASELINE, LabelRequest, Placement, Placer};
-use mark::{Mark, MarkKind, Moment, Outline};
-use metrics::{Metrics, Room};
-use site::Site;
+pub(crate) use build::widescreen::Widescreen;
+pub(crate) use geometry::shape::Depth;
+pub(crate) use geometry::text::Font;

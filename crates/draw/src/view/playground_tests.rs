@@ -4,14 +4,20 @@
 //! switch.
 
 use leaseline::Run;
+use leaseline::scenario::ViewMode;
 use leaseline_course::gallery::{gallery, gallery_entry};
 use serde_json::{Value, json};
 
-use super::gesture::TimelineItem;
-use super::tests::{gallery_run, gallery_runs, has_text, label_defects, paused_holder, run_json};
-use super::{
-    Area, Folding, Handle, Lane, Layout, Px, Scene, SceneOptions, Shape, Subject, Tone, ViewMode,
-    px, story_range,
+use crate::view::canvas::options::SceneOptions;
+use crate::view::geometry::labels::Tone;
+use crate::view::geometry::layout::{Folding, Layout};
+use crate::view::geometry::px::{Area, Px, px};
+use crate::view::geometry::shape::{Shape, Subject};
+use crate::view::geometry::story_range::story_range;
+use crate::view::interaction::gesture::TimelineItem;
+use crate::view::scene::{Handle, Lane, Scene};
+use crate::view::tests::{
+    gallery_run, gallery_runs, has_text, label_defects, paused_holder, run_json,
 };
 
 const VIEWS: [ViewMode; 2] = [ViewMode::Simple, ViewMode::Detailed];

@@ -7,7 +7,10 @@ use leaseline::scenario::Document;
 use leaseline::sim::time::Instant;
 use leaseline_course::gallery::{gallery, gallery_entry};
 
-use super::{Area, Class, Depth, Lane, Layout, Point, Scene, Shape, px};
+use crate::view::geometry::layout::Layout;
+use crate::view::geometry::px::{Area, Point, px};
+use crate::view::geometry::shape::{Class, Depth, Shape};
+use crate::view::scene::{Lane, Scene};
 
 /// Creates an instant from tenths of a second.
 pub(crate) const fn tenths(tenths: u64) -> Instant {

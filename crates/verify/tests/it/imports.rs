@@ -142,6 +142,24 @@ fn core_modules_use_only_lower_layers() {
 }
 
 #[test]
+fn the_drawing_uses_only_lower_floors() {
+    const VIEW: &str = "crates/draw/src/view/";
+    let floors = ["geometry", "interaction", "scene", "canvas", "lanes", "build", "story"];
+    let scanner = Scanner::new();
+    for file in files::walk(VIEW) {
+        let Some(path) = module_path(&file[VIEW.len()..]).filter(|it| *it != ["mod"]) else {
+            continue;
+        };
+        let floor = floors.iter().position(|floor| *floor == path[0]).expect("a known floor");
+        // A name that comes through `view/mod.rs` is no floor, so it fails too.
+        let source = files::read(&file).replace("crate::view::", "crate::");
+        for dependency in scanner.imports(&source, path.len()) {
+            assert!(floors[..=floor].contains(&&*dependency), "{file} must not use `{dependency}`");
+        }
+    }
+}
+
+#[test]
 fn app_state_does_not_depend_on_the_browser() {
     assert_layers("src/", |module, dependency| {
         module != "app" || !matches!(dependency, "ui" | "web")

@@ -4,6 +4,7 @@
 //! time is the [`Duration`] for which the viewer has watched. Keyframes tie them together.
 
 mod beats;
+pub(super) mod slides;
 
 #[cfg(test)]
 mod tests;

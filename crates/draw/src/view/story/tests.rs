@@ -3,14 +3,18 @@
 use std::collections::BTreeSet;
 
 use leaseline::Run;
+use leaseline::scenario::ViewMode;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Duration, Instant};
 
 use super::Story;
+use crate::view::canvas::options::SceneOptions;
+use crate::view::geometry::layout::Layout;
+use crate::view::geometry::px::{Point, Px, px};
+use crate::view::geometry::shape::{Class, Shape, Subject};
+use crate::view::geometry::story_range::story_range;
+use crate::view::scene::Scene;
 use crate::view::tests::{gallery_run, gallery_runs, paused_holder, run_json};
-use crate::view::{
-    Class, Layout, Point, Px, Scene, SceneOptions, Shape, Subject, ViewMode, px, story_range,
-};
 
 fn story(run: &Run) -> Story {
     Story::new(run, story_range(run))

@@ -1,0 +1,103 @@
+//! The size and level of detail of a drawing.
+
+use leaseline::scenario::ViewMode;
+use leaseline::sim::time::TimeRange;
+
+/// The settings for laying out a run.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Layout {
+    /// The width in pixels. The drawing exceeds it if the lanes do not fit.
+    pub width: u32,
+    /// The level of detail.
+    pub density: Density,
+    /// Whether the drawing is edited in place. Its lanes are then short enough for a laptop screen,
+    /// and keep their size whatever happens in the run.
+    pub steady: bool,
+    /// The visible time range, or `None` for the [`story_range`](crate::view::geometry::story_range::story_range).
+    pub range: Option<TimeRange>,
+    /// Whether to collapse long idle intervals.
+    pub collapse: bool,
+    /// The optional content to draw.
+    pub layers: Layers,
+}
+
+/// The optional content of a drawing. Lessons hide concepts that they have yet to introduce.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+pub struct Layers {
+    /// Fencing tokens, and each resource's token check.
+    pub tokens: bool,
+    /// The versions that a resource counts and that writes expect.
+    pub versions: bool,
+    /// The lock's requests and responses, or Raft's.
+    pub messages: bool,
+    /// The band in which several clients think that they hold the lock.
+    pub beliefs: bool,
+    /// Secondary labels, such as latencies.
+    pub remarks: bool,
+    /// The repeated requests to fold.
+    pub folds: Folding,
+}
+
+/// Whether a series of like requests is drawn as one.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Folding {
+    /// Every request has its arrow.
+    #[default]
+    Nothing,
+    /// One arrow stands for each series.
+    Repeats,
+}
+
+/// The level of detail of a drawing.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+pub enum Density {
+    /// Full detail.
+    #[default]
+    Full,
+    /// Reduced detail, for embeds.
+    Min,
+}
+
+/// The minimum width at which a drawing is magnified, in pixels.
+const MIN_MAGNIFIED_WIDTH: u32 = 700;
+
+impl Layers {
+    /// Everything but the messages.
+    pub const DEFAULT: Self = Self {
+        tokens: true,
+        versions: true,
+        messages: false,
+        beliefs: true,
+        remarks: true,
+        folds: Folding::Repeats,
+    };
+}
+
+impl Layout {
+    /// Creates a fully detailed layout, `width` pixels wide.
+    pub const fn full(width: u32) -> Self {
+        Self::new(width, Density::Full)
+    }
+
+    /// Creates a layout for an embed, `width` pixels wide.
+    pub const fn minimal(width: u32) -> Self {
+        Self::new(width, Density::Min)
+    }
+
+    /// Turns [`Layers::messages`] on or off, as the setting `view` asks.
+    pub const fn with_view(mut self, view: ViewMode) -> Self {
+        self.layers.messages = matches!(view, ViewMode::Detailed);
+        self
+    }
+
+    /// Returns the magnification in percent. A wide drawing has room for larger text and shapes.
+    pub(crate) fn zoom(&self) -> i32 {
+        let has_room = self.density == Density::Full && self.width >= MIN_MAGNIFIED_WIDTH;
+        if has_room { 125 } else { 100 }
+    }
+
+    const fn new(width: u32, density: Density) -> Self {
+        let layers = Layers::DEFAULT;
+        Self { width, density, steady: false, range: None, collapse: false, layers }
+    }
+}

@@ -1,0 +1,222 @@
+//! The *strip* below the time axis, which shows the outcome for every position of one handle.
+//!
+//! Besides its color, each class of outcome has its own words, and its own height or outline.
+
+use std::rc::Rc;
+
+use leaseline::analysis::sweep::{Edge, OutcomeClass, Parameter, RunOutcome, Stretch, Sweep};
+use leaseline::run::Extent;
+use leaseline::scenario::Fault;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::time::Instant;
+use leaseline::trace::describe::{self, TimeFormat};
+use leaseline::{Run, Scenario};
+
+use crate::view::geometry::story_range::story_range;
+use crate::view::interaction::control::lease_countdown_start;
+use crate::view::interaction::gesture::{Precision, default_tick};
+
+/// The content of a strip. The default is an empty one, which takes the same space.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Strip {
+    /// The question that the strip answers, such as "If A wakes here".
+    pub(crate) heading: String,
+    pub(crate) stretches: Rc<Vec<Stretch>>,
+    /// The handle's current position.
+    pub(crate) pointer: Option<Instant>,
+    /// The outcome of the run on display.
+    actual: Option<RunOutcome>,
+    /// The process on whose lane the handle is.
+    pub(crate) process: Option<ProcessId>,
+    /// Whether the stretches are about to be replaced.
+    pub(crate) is_pending: bool,
+}
+
+impl Strip {
+    /// Creates the strip of a sweep, pointing at the handle's position in `scenario`.
+    pub fn new(sweep: &Sweep, stretches: Rc<Vec<Stretch>>, scenario: &Scenario, run: &Run) -> Self {
+        let process = match sweep.parameter {
+            Parameter::Pause { process, .. } | Parameter::Start { client: process } => {
+                Some(ProcessId(process as u8))
+            }
+            Parameter::Fault { index, .. } => {
+                let mut faults = run.plan.run_info.faults.iter();
+                faults.rfind(|fault| fault.index == index).and_then(|fault| fault.crashed)
+            }
+            Parameter::Delay { .. } | Parameter::Ttl { .. } => None,
+        };
+        let pointer = sweep.position_in(scenario);
+        let actual = RunOutcome::of(run);
+        Self {
+            heading: heading(sweep, run),
+            stretches,
+            pointer,
+            actual,
+            process,
+            is_pending: false,
+        }
+    }
+
+    /// Marks the stretches as those of an earlier scenario, or as not computed yet.
+    #[must_use]
+    pub fn pending(self) -> Self {
+        Self { is_pending: true, ..self }
+    }
+
+    /// Simplifies a strip that stands without its run. It has no pointer, and a late write that does
+    /// no harm counts as part of the harmless stretch before it.
+    #[must_use]
+    pub fn standing_alone(self) -> Self {
+        let class = |stretch: &Stretch| stretch.outcome.as_ref().map(|outcome| outcome.class);
+        let mut stretches = Vec::clone(&self.stretches);
+        stretches.dedup_by(|next, kept| {
+            let is_merged =
+                class(kept) == Some(OutcomeClass::Fine) && class(next) == Some(OutcomeClass::Late);
+            if is_merged {
+                kept.to = next.to;
+            }
+            is_merged
+        });
+        Self { pointer: None, stretches: Rc::new(stretches), ..self }
+    }
+
+    /// Computes the strip for the end of a scenario's first pause. It is empty if there is none.
+    pub fn of_first_pause(scenario: &Scenario, run: &Run) -> Self {
+        let sweep = first_pause_end(run).and_then(|parameter| sweep(scenario, run, parameter));
+        let Some(sweep) = sweep else { return Self::default() };
+        Self::new(&sweep, Rc::new(sweep.clone().run()), scenario, run)
+    }
+
+    /// Returns the run's own outcome as a stretch of no length, if the stretch at the pointer has
+    /// another. A sweep can miss a narrow range, and a pause that follows a step has an outcome that
+    /// no pause at a fixed time has.
+    pub(crate) fn exception(&self) -> Option<Stretch> {
+        let at = self.pointer.filter(|_| !self.is_pending)?;
+        let swept =
+            self.stretches.iter().find(|stretch| (stretch.from..stretch.to).contains(&at))?;
+        let class = |outcome: &Option<RunOutcome>| outcome.as_ref().map(|outcome| outcome.class);
+        let differs = self.actual.is_some() && class(&swept.outcome) != class(&self.actual);
+        differs.then(|| Stretch { from: at, to: at, outcome: self.actual.clone() })
+    }
+
+    /// Describes the strip for screen readers. Returns `None` if it has nothing current to say.
+    pub(crate) fn description(&self, time: TimeFormat) -> Option<String> {
+        let clauses: Vec<_> = self.stretches.iter().map(|it| stretch_clause(it, time)).collect();
+        let now = self.pointer.map_or(String::new(), |at| format!(", now {}", time.instant(at)));
+        let question = self.heading.trim_end_matches(" here");
+        (!self.is_pending && !clauses.is_empty())
+            .then(|| format!("{question} at another time{now}: {}.", clauses.join("; ")))
+    }
+}
+
+/// Returns the end of the pause that starts first.
+pub fn first_pause_end(run: &Run) -> Option<Parameter> {
+    let info = &run.plan.run_info.pauses[usize::from(run.report.history.pauses.first()?.pause)];
+    Some(Parameter::Pause { process: info.process.index(), index: info.index, edge: Edge::End })
+}
+
+/// Returns the sweep of a parameter over the run's time axis, or `None` if the run does not show
+/// that parameter. Like a drag in the playground, the sweep extends a run that it would cut off.
+pub fn sweep(scenario: &Scenario, run: &Run, parameter: Parameter) -> Option<Sweep> {
+    let info = &run.plan.run_info;
+    let history = &run.report.history;
+    let axis_end = story_range(run).to;
+    let mut sweep = Sweep {
+        scenario: scenario.clone(),
+        parameter,
+        span: [Instant::ZERO; 2],
+        axis_end,
+        step: Precision::Fine.scale(default_tick(axis_end)),
+        extent: Some(Extent::of(scenario, run)),
+    };
+    // From an origin of zero, the position of a duration is that duration.
+    let length = sweep.position_in(scenario).map(|end| end.since(Instant::ZERO));
+
+    sweep.span = match parameter {
+        Parameter::Pause { process, index, .. } => {
+            let mut spans = history.pauses_of(ProcessId(process as u8));
+            let span = spans.find(|span| info.pauses[usize::from(span.pause)].index == index)?;
+            [span.range.from, span.ends_at]
+        }
+        Parameter::Fault { index, .. } => {
+            let time = scenario.faults.get(index)?.time()?;
+            [time.start, time.start + time.duration.unwrap_or_default()]
+        }
+        Parameter::Delay { .. } => {
+            let name = parameter.message().filter(|name| name.is_addressable())?;
+            let arrival = history.messages.iter().find(|it| it.name == name)?.arrives_at?;
+            [arrival - length?, arrival]
+        }
+        Parameter::Start { client } => {
+            [scenario.clients.get(client)?.starts.unwrap_or_default(); 2]
+        }
+        Parameter::Ttl { client } => {
+            let start = lease_countdown_start(run, ProcessId(client as u8), length)?;
+            [start, start + length.unwrap_or_default()]
+        }
+    };
+    Some(sweep)
+}
+
+fn heading(sweep: &Sweep, run: &Run) -> String {
+    let info = &run.plan.run_info;
+    let name = |index: usize| info.names.get(index).map_or("", String::as_str);
+    let is_stand_in = |process: usize, index: usize| {
+        let mut pauses = info.pauses.iter();
+        pauses.any(|it| it.process.index() == process && it.index == index && it.label.is_some())
+    };
+    let event = match sweep.parameter {
+        Parameter::Pause { process, index, edge } if is_stand_in(process, index) => {
+            if edge == Edge::End { "the fault ends" } else { "the fault starts" }.to_owned()
+        }
+        Parameter::Pause { process, edge: Edge::End, .. } => format!("{} wakes", name(process)),
+        Parameter::Pause { process, edge: Edge::Start, .. } => format!("{} pauses", name(process)),
+        Parameter::Pause { process, .. } => format!("{}'s pause moves", name(process)),
+        Parameter::Fault { index, edge } => match (sweep.scenario.faults.get(index), edge) {
+            (Some(Fault::Crash { process, .. } | Fault::Shutdown { process, .. }), Edge::End) => {
+                format!("{process} restarts")
+            }
+            (Some(Fault::Crash { process, .. }), _) => format!("{process} crashes"),
+            (Some(Fault::Shutdown { process, .. }), _) => format!("{process} stops"),
+            (_, Edge::End) => "the fault ends".to_owned(),
+            _ => "the fault starts".to_owned(),
+        },
+        Parameter::Delay { .. } => match sweep.parameter.message().filter(|it| !it.reply) {
+            Some(it) => {
+                format!("{}'s {} arrives", info.name(it.client), describe::request(it.kind))
+            }
+            None => "the response arrives".to_owned(),
+        },
+        Parameter::Start { client } => format!("{} starts", name(client)),
+        Parameter::Ttl { .. } => "the lease ends".to_owned(),
+    };
+    format!("If {event} here")
+}
+
+pub(crate) fn stretch_clause(stretch: &Stretch, time: TimeFormat) -> String {
+    let label = stretch.outcome.as_ref().map_or("not known", |outcome| &outcome.label);
+    format!("from {} to {}, {label}", time.instant(stretch.from), time.instant(stretch.to))
+}
+
+#[cfg(test)]
+mod tests {
+    use leaseline::Document;
+    use leaseline_course::gallery::gallery_entry;
+
+    use super::*;
+
+    #[test]
+    fn the_pointer_shows_the_run_even_if_no_swept_position_has_its_outcome() {
+        // The leader pauses right after a check, which no pause at a fixed time does.
+        let document = Document::parse(gallery_entry("leader-paused").unwrap().json).unwrap();
+        let scenario = &document.scenario;
+        let run = &scenario.run().unwrap();
+        assert_eq!(Strip::of_first_pause(scenario, run).exception(), None);
+
+        let Some(Parameter::Pause { process, index, .. }) = first_pause_end(run) else { panic!() };
+        let start = Parameter::Pause { process, index, edge: Edge::Start };
+        let sweep = sweep(scenario, run, start).unwrap();
+        let strip = Strip::new(&sweep, Rc::new(sweep.clone().run()), scenario, run);
+        assert_eq!(strip.exception().unwrap().outcome.unwrap().class, OutcomeClass::Harm);
+    }
+}

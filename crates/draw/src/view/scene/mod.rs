@@ -1,0 +1,258 @@
+//! The finished layout of a run, and what can be asked of it.
+
+pub(super) mod original;
+pub(super) mod stroke;
+
+use std::rc::Rc;
+
+use leaseline::sim::id::{ProcessId, RecordId};
+use leaseline::sim::protocol::MessageName;
+use leaseline::sim::time::{Duration, Instant, TimeRange};
+
+use crate::view::geometry::frame::Frame;
+use crate::view::geometry::labels::Label;
+use crate::view::geometry::px::{Area, Point, Px, px};
+use crate::view::geometry::shape::{Appearance, Arrow, Depth, Figure, Shape, Subject};
+use crate::view::geometry::size;
+use crate::view::interaction::control::Knob;
+use crate::view::interaction::gesture::TimelineItem;
+
+/// Everything that is drawn for one run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Scene {
+    /// The coordinate system.
+    pub frame: Frame,
+    /// Clients, then the lock service or the replicas, then resources.
+    pub lanes: Vec<Lane>,
+    /// The lanes that [`SceneOptions::extra_lanes`] asks for.
+    pub extra_lanes: Vec<ExtraLane>,
+    /// The handles of the sliders that are in view.
+    pub knobs: Vec<Knob>,
+    /// The space reserved for [`SceneOptions::switch`], if the switch fits on its lane.
+    pub switch_area: Option<Area>,
+    /// Shapes that belong to no lane.
+    pub(crate) background: Stack,
+    /// The labels of the time axis, stored separately because the playhead hides some of them.
+    pub(crate) tick_labels: Rc<Vec<Label>>,
+    /// A description for screen readers.
+    pub(crate) summary: String,
+}
+
+/// A thin, empty lane that belongs to no process.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ExtraLane {
+    /// The heading.
+    pub name: String,
+    /// The area, from one edge of the drawing to the other.
+    pub area: Area,
+}
+
+/// The part of a scene that belongs to one process.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Lane {
+    /// The process that the lane shows.
+    pub process: ProcessId,
+    /// The name used in test ids and to match lanes between scenes.
+    pub name: String,
+    /// The whole lane, including its heading.
+    pub(crate) area: Area,
+    /// The button around the lane's name and badge, unless there was no room for it.
+    pub(crate) name_area: Option<Area>,
+    /// The vertical position of the lane's main line.
+    pub line: Px,
+    /// Whether the lane belongs to a client or a replica, on which a drag draws a pause.
+    pub can_pause: bool,
+    pub(crate) stack: Stack,
+    pub(crate) handles: Rc<Vec<Handle>>,
+    pub(crate) captions: Vec<MessageCaption>,
+}
+
+/// A label or tag that describes a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct MessageCaption {
+    pub area: Area,
+    pub message: MessageName,
+}
+
+/// A target for dragging an item along the time axis.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Handle {
+    /// The item that a drag edits.
+    pub(crate) item: TimelineItem,
+    /// The item's bounding box.
+    pub area: Area,
+    /// The time that the item covers in this run. Empty for a point in time.
+    pub range: TimeRange,
+    /// The configured duration, if it can be changed. It may extend past the end of the run.
+    pub(crate) duration: Option<Duration>,
+    pub(crate) record: Option<RecordId>,
+    pub(crate) test_id: String,
+    /// The accessible name, if the handle is a slider.
+    pub(crate) name: Option<String>,
+    pub(crate) title: String,
+    /// The color of the circle that makes a client's start visible.
+    pub(crate) ring: Option<Appearance>,
+    /// A thin extension of the target, which joins it to the client's line.
+    pub(crate) stem: Option<Area>,
+    /// The center of the grip that shows that a delayed message can be dragged.
+    pub(crate) grip: Option<Point>,
+}
+
+/// The shapes of a lane, indexed by [`Depth`]. Each list has its own `Rc`, so that scenes can share
+/// the lists that are equal.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct Stack([Option<Rc<Vec<Shape>>>; Depth::Folds as usize + 1]);
+
+impl Scene {
+    /// Reuses the unchanged parts of an earlier scene, so that rendering can skip them by
+    /// comparing pointers.
+    pub fn sharing(mut self, earlier: &Self) -> Self {
+        share(&mut self.tick_labels, &earlier.tick_labels);
+        self.background.share(&earlier.background);
+        for (new, old) in self.lanes.iter_mut().zip(&earlier.lanes) {
+            new.stack.share(&old.stack);
+            share(&mut new.handles, &old.handles);
+        }
+        self
+    }
+
+    /// Returns the lane of a process, if it has one.
+    pub fn lane(&self, process: ProcessId) -> Option<&Lane> {
+        self.lanes.iter().find(|lane| lane.process == process)
+    }
+
+    /// Returns the lane that contains a point.
+    pub fn lane_at(&self, at: Point) -> Option<&Lane> {
+        let point = Area::around(at, Px::ZERO);
+        self.lanes.iter().find(|lane| lane.area.covers(point))
+    }
+
+    /// Returns the first handle of an item, if it is visible.
+    pub fn handle(&self, item: TimelineItem) -> Option<&Handle> {
+        self.lanes.iter().flat_map(|lane| lane.handles.iter()).find(|handle| handle.item == item)
+    }
+
+    /// Returns the first arrow of a message, if it is visible.
+    pub fn message(&self, name: MessageName) -> Option<Arrow> {
+        self.lane(name.client)?.figures().find_map(|figure| match figure.subject {
+            Subject::Message(arrow) if arrow.name == name => Some(arrow),
+            _ => None,
+        })
+    }
+
+    /// Returns the message whose label, tag or arrow is at a point.
+    pub fn message_at(&self, at: Point) -> Option<MessageName> {
+        let mut captions = self.lanes.iter().flat_map(|lane| &lane.captions);
+        if let Some(caption) = captions.find(|it| it.area.overlaps(Area::around(at, size::GAP_XS)))
+        {
+            return Some(caption.message);
+        }
+
+        let reach = Area::around(at, size::GAP_M);
+        let arrows = self.figures().filter_map(|figure| match figure.subject {
+            Subject::Message(arrow) if reach.intersects_line(arrow.from, arrow.to) => Some(arrow),
+            _ => None,
+        });
+        let distance = |arrow: &Arrow| Px::nearest(at.distance(at.projected(arrow.from, arrow.to)));
+        arrows.min_by_key(distance).map(|arrow| arrow.name)
+    }
+
+    /// Iterates over all figures, starting with those of the background.
+    pub fn figures(&self) -> impl Iterator<Item = &Figure> {
+        self.stacks().flat_map(Stack::iter).filter_map(Shape::as_figure)
+    }
+
+    /// Iterates over all shapes, replacing each figure with its parts.
+    pub fn shapes(&self) -> impl Iterator<Item = &Shape> {
+        self.stacks().flat_map(Stack::iter).flat_map(Shape::parts)
+    }
+
+    /// Iterates over all text.
+    pub fn labels(&self) -> impl Iterator<Item = &Label> {
+        self.shapes().filter_map(Shape::as_label).chain(self.tick_labels.iter())
+    }
+
+    pub(crate) fn stacks(&self) -> impl Iterator<Item = &Stack> {
+        [&self.background].into_iter().chain(self.lanes.iter().map(|lane| &lane.stack))
+    }
+}
+
+impl Lane {
+    /// Iterates over the lane's figures, from back to front.
+    pub fn figures(&self) -> impl Iterator<Item = &Figure> {
+        self.stack.iter().filter_map(Shape::as_figure)
+    }
+
+    /// Iterates over the lane's text, starting with its heading.
+    pub fn labels(&self) -> impl Iterator<Item = &Label> {
+        self.stack.iter().flat_map(Shape::parts).filter_map(Shape::as_label)
+    }
+
+    /// Iterates over the handles of the lane's visible pauses.
+    pub fn pauses(&self) -> impl Iterator<Item = &Handle> {
+        self.handles.iter().filter(|handle| handle.is_pause())
+    }
+}
+
+impl Handle {
+    /// The minimum size of a pointer target.
+    pub(crate) const MIN_TARGET: Px = px(24);
+    /// The distance from the center of an operation's sign to the edge of its handle.
+    pub(crate) const SIGN_REACH: Px = px(13);
+
+    /// Creates a handle for a point in time.
+    pub(crate) fn point(
+        item: TimelineItem,
+        test_id: String,
+        title: String,
+        record: RecordId,
+        time: Instant,
+        area: Area,
+    ) -> Self {
+        let range = TimeRange::new(time, time);
+        let record = Some(record);
+        Self {
+            item,
+            area,
+            range,
+            duration: None,
+            record,
+            test_id,
+            name: None,
+            title,
+            ring: None,
+            stem: None,
+            grip: None,
+        }
+    }
+
+    pub(crate) const fn is_pause(&self) -> bool {
+        matches!(self.item, TimelineItem::Pause { .. })
+    }
+}
+
+impl Stack {
+    pub(crate) const fn get(&self, depth: Depth) -> Option<&Rc<Vec<Shape>>> {
+        self.0[depth as usize].as_ref()
+    }
+
+    pub(crate) fn push(&mut self, depth: Depth, shape: Shape) {
+        Rc::make_mut(self.0[depth as usize].get_or_insert_default()).push(shape);
+    }
+
+    /// Iterates over the shapes from back to front.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Shape> {
+        self.0.iter().flatten().flat_map(|shapes| shapes.iter())
+    }
+
+    fn share(&mut self, earlier: &Self) {
+        self.0.iter_mut().zip(&earlier.0).for_each(|(new, old)| share(new, old));
+    }
+}
+
+/// Replaces `new` with a clone of `old` if they are equal, so that their `Rc`s point to one value.
+fn share<T: Clone + PartialEq>(new: &mut T, old: &T) {
+    if new == old {
+        new.clone_from(old);
+    }
+}
