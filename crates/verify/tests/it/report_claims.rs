@@ -473,7 +473,7 @@ fn the_sql_has_the_placeholders_of_the_language_beside_it() {
         design_report(&design).code.pop().unwrap().code
     };
     assert!(write("etcd-concurrency").contains("fence = $3 WHERE id = $1"));
-    assert!(write("psycopg").contains("fence = %(token)s WHERE id = %(id)s"));
+    assert!(write("psycopg autocommit=true").contains("fence = %(token)s WHERE id = %(id)s"));
     assert!(write("curator").starts_with(
         "-- 1: the new body\n-- 2 and 4: the token\n-- 3: the row's ID\n\
          UPDATE report SET body = ?, fence = ? WHERE id = ? AND fence <= ?;"
