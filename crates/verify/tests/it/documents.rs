@@ -7,6 +7,7 @@ use leaseline::scenario::json::pretty_print;
 use leaseline::sim::protocol::{LeaseOverrides, LeaseSettings};
 use leaseline::sim::setting::{Setting, SettingValue};
 use leaseline_verify::files;
+use regex::Regex;
 use serde_json::Value;
 
 const SCHEMA: &str = "docs/scenario.schema.json";
@@ -20,6 +21,17 @@ pub(crate) fn assert_up_to_date(file: &str, text: &str) {
         let update = std::env::var_os("UPDATE_DOCS").is_some_and(|value| value == "1");
         assert!(update, "{file} is out of date; run `./dev docs`");
         fs::write(files::root().join(file), text).expect("the document is writable");
+    }
+}
+
+#[test]
+fn each_stop_of_the_tour_names_a_real_function() {
+    let text = files::read("ARCHITECTURE.md");
+    let (tour, _) = text.split_once("## Overview").unwrap();
+    let stop = Regex::new(r"`(\w+)` in \[.*\]\((.*)\)").unwrap();
+    assert_eq!(stop.find_iter(tour).count(), tour.matches(". **").count());
+    for (_, [function, file]) in stop.captures_iter(tour).map(|it| it.extract()) {
+        assert!(files::read(file).contains(&format!("fn {function}(")), "{function} in {file}");
     }
 }
 
