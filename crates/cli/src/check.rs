@@ -246,10 +246,10 @@ impl CheckResult {
     /// Adds a run's warnings, and a note if the run ended before its clients had finished.
     fn add_warnings(&mut self, run: &Run, variant: Option<&Variant>) {
         let cut_off_warning = run.report.cut_off_clause.as_deref().map(describe::plain);
-        for warning in run.warnings.iter().chain(&cut_off_warning) {
+        for warning in run.warnings.iter().map(ToString::to_string).chain(cut_off_warning) {
             self.warnings.push(match variant {
                 Some(variant) => format!("{}: {warning}", variant.name),
-                None => warning.clone(),
+                None => warning,
             });
         }
     }

@@ -90,6 +90,7 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
 
     let mut output = Output::default();
     let warnings = scenario.run().map_err(invalid)?.warnings;
+    let warnings: Vec<_> = warnings.iter().map(ToString::to_string).collect();
     output.warn(lock, &in_users_terms(warnings.iter().map(String::as_str)));
     match &arguments.output {
         Some(file) => write_file(file, &text)?,

@@ -44,7 +44,7 @@ impl Output {
     }
 
     /// Adds warnings about the input `name` to standard error.
-    pub(crate) fn warn(&mut self, name: &str, warnings: &[String]) {
+    pub(crate) fn warn(&mut self, name: &str, warnings: &[impl std::fmt::Display]) {
         self.stderr.extend(warnings.iter().map(|warning| format!("{name}: warning: {warning}\n")));
     }
 

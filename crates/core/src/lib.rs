@@ -91,7 +91,7 @@ pub use {
     check::{FindingId, Metric, Metrics, Severity, Verdict},
     report::{
         Cause, CauseKind, ChainLink, Fate, FaultImpact, Finding, Headline, MissingWrites, Overlap,
-        Report,
+        Report, Warning,
     },
     run::Run,
     sim::id::{FencingToken, ProcessId, RecordId},

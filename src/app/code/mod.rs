@@ -178,12 +178,10 @@ impl Tab {
     /// Returns the warnings about the tab's settings, without their paths.
     pub(crate) fn warnings(self, shown: &ShownScenario) -> Vec<String> {
         let prefix = self.path(&shown.scenario).to_string();
-        let warnings = shown
-            .run()
-            .warnings
-            .iter()
-            .filter_map(|warning| warning.strip_prefix(&prefix)?.split_once(": "));
-        warnings.map(|(path, message)| describe::problem(path, message)).collect()
+        let texts = shown.run().warnings.iter().filter_map(|warning| {
+            Some(describe::problem(warning.path.strip_prefix(&prefix)?, &warning.message))
+        });
+        texts.collect()
     }
 }
 

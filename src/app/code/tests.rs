@@ -120,7 +120,8 @@ fn changing_the_contents_converts_the_writes() {
     let text = bank([Edit::Contents(0, Contents::Text)]);
     assert!(listing(&text, 1)[3].starts_with("write(\"B's data\", token)"));
     let back = bank([Contents::Charges, Contents::Balance].map(|it| Edit::Contents(0, it)));
-    assert_eq!(back.scenario(), bank([]).scenario());
+    // The old amounts are gone, but every write is a deposit again, which the pause can erase.
+    assert_eq!(back.shown().run().report.metrics.lost_updates, 1);
 
     let keyed = bank([Edit::Keys(0, true), Edit::Contents(0, Contents::Charges)]);
     assert_eq!(keyed.line_notes(0)[3].text(), "skipped");

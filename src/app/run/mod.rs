@@ -7,6 +7,7 @@ mod tests;
 use crate::app::explanation::event::Events;
 use crate::app::run::alternatives::CutOff;
 use leaseline::ChainLink;
+use leaseline::Warning;
 use leaseline::run::Plan;
 use leaseline::scenario::{Errors, Scenario};
 use leaseline::sim::id::ProcessId;
@@ -35,7 +36,7 @@ pub(crate) struct ShownScenario {
     /// The scenario.
     pub scenario: Rc<Scenario>,
     plan: Plan,
-    warnings: Vec<String>,
+    warnings: Vec<Warning>,
     run: OnceCell<Shared<Run>>,
     cut_off: OnceCell<Option<CutOff>>,
 }
@@ -99,7 +100,7 @@ impl ShownScenario {
         Ok(Self::from_plan(scenario, plan, warnings))
     }
 
-    fn from_plan(scenario: Rc<Scenario>, plan: Plan, warnings: Vec<String>) -> Self {
+    fn from_plan(scenario: Rc<Scenario>, plan: Plan, warnings: Vec<Warning>) -> Self {
         Self { scenario, plan, warnings, run: OnceCell::new(), cut_off: OnceCell::new() }
     }
 

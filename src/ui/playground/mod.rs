@@ -151,7 +151,7 @@ pub(super) fn warnings(app: &App) -> Html {
             // A file's author needs the paths in these messages. After an edit, they can wait.
             <details class="warnings" data-testid="warnings" open={!app.document.is_edited()}>
                 <summary>{ format!("Notes on the settings ({})", warnings.len()) }</summary>
-                { for warnings.iter().map(|warning| html! { <p>{ warning }</p> }) }
+                { for warnings.iter().map(|warning| html! { <p>{ warning.to_string() }</p> }) }
             </details>
         }
     }

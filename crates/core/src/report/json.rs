@@ -6,7 +6,7 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 
 use crate::check::Metric;
-use crate::report::Report;
+use crate::report::{Report, Warning};
 use crate::sim::id::ProcessId;
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::describe::plain;
@@ -20,7 +20,7 @@ pub struct ReportHeader<'a> {
     /// The variant's name; `None` for the base scenario.
     pub variant: Option<&'a str>,
     /// Warnings about the scenario.
-    pub warnings: &'a [String],
+    pub warnings: &'a [Warning],
 }
 
 #[derive(Serialize)]
@@ -46,7 +46,7 @@ struct Output<'a> {
     metrics: Map<String, Value>,
     records: usize,
     trace_hash: String,
-    warnings: &'a [String],
+    warnings: Vec<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     group: Option<Group<'a>>,
 }
@@ -238,7 +238,7 @@ impl Report {
             metrics: metrics.collect(),
             records: trace.records.len(),
             trace_hash: format!("{:016x}", trace.fingerprint()),
-            warnings: header.warnings,
+            warnings: header.warnings.iter().map(Warning::to_string).collect(),
             group: history.group.as_ref().map(|history| group(run_info, history)),
         };
         serde_json::to_value(output).expect("all keys are strings")

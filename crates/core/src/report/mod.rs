@@ -18,6 +18,7 @@ mod missing;
 mod parity_tests;
 #[cfg(test)]
 mod tests;
+mod warning;
 
 pub use answer::Answer;
 pub use cause::{Cause, CauseKind};
@@ -33,6 +34,7 @@ pub use headline::{Focus, Headline};
 pub use impact::FaultImpact;
 pub use json::ReportHeader;
 pub use missing::{Fate, MissingWrites};
+pub use warning::Warning;
 
 use std::cell::OnceCell;
 

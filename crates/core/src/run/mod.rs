@@ -20,7 +20,7 @@ pub use outcome::write_outcome;
 pub use plan::Plan;
 pub use simulate::{Quiescence, Simulator, simulate};
 
-use crate::report::{Expectation, Mismatch, Report, compare};
+use crate::report::{Expectation, Mismatch, Report, Warning, compare};
 use crate::run::ending::cut_off_clients;
 use crate::scenario::{Errors, Scenario, Timestamp};
 use crate::sim::id::{ProcessId, RecordId};
@@ -51,7 +51,7 @@ pub struct Run {
     /// The verdict, the findings and their explanation.
     pub report: Report,
     /// Likely mistakes that do not make the scenario invalid.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Warning>,
     /// The number of records simulated, including those that only looked past the end of the run.
     pub simulated_records: u32,
     /// The pairs of scenarios that prove the causes in the report.

@@ -2,10 +2,10 @@
 //!
 //! A check returns `None` if its evidence is missing, which counts as false.
 
-use leaseline::scenario::{Fault, print};
+use leaseline::scenario::{Clock, Fault, print};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{
-    BeliefEnd, GrantEnd, LossSignal, Note, OnLoss, RaftNote, ReplicaRole, RequestKind,
+    BeliefEnd, GrantEnd, LossSignal, Note, OnLoss, ReplicaRole, RequestKind,
 };
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
@@ -116,7 +116,10 @@ impl Experiment<'_> {
     fn has_gap(self, gap: RenewalGap) -> bool {
         let interval = self.run.plan.clients[0].lease.renew_every;
         match gap {
-            RenewalGap::Job(_) => interval.is_none(),
+            RenewalGap::Job(length) => {
+                let job = self.schedule.clients[0].job();
+                interval.is_none() && job <= length + self.slack() && length <= job + self.slack()
+            }
             RenewalGap::Step(length) => interval.is_some_and(|interval| interval < length),
             RenewalGap::Interval(length) => interval == Some(length),
         }
@@ -133,13 +136,8 @@ impl Experiment<'_> {
         let takeover = self.time_of(SUCCESSOR, |note| matches!(note, Note::BeliefStarted { .. }));
         let crashed =
             run.trace.records.iter().find(|it| it.kind == RecordKind::Crashed).map(|it| it.at);
-        let has_new_leader = notes(run).any(|it| {
-            it.at > Instant::ZERO
-                && matches!(
-                    it.note,
-                    Note::Raft(RaftNote::RoleChanged { role: ReplicaRole::Leader, .. })
-                )
-        });
+        let has_new_leader =
+            notes(run).any(|it| it.at > Instant::ZERO && it.role() == Some(ReplicaRole::Leader));
         let election_timeout = run.plan.coordinator.raft().map(|group| group.election_timeout);
 
         Some(match reason {
@@ -211,8 +209,11 @@ impl Experiment<'_> {
                     && self.unrenewed_at_loss()? + slack >= lifetime.length()
             }
             FigureReason::ClockSkew(lifetime) => {
+                let mut corrected = schedule.clone();
+                corrected.clocks_mut().for_each(|clock| *clock = Clock::default());
+                let lost_at = first_loss(run)?.at;
                 self.unrenewed_at_loss()? < lifetime.length()
-                    && print(schedule).to_string().contains("\"clock\"")
+                    && first_loss(&corrected.run().ok()?).is_none_or(|loss| loss.at > lost_at)
             }
             FigureReason::Timeout { timeout, length } => {
                 let lost_at = first_loss(run)?.at;
@@ -268,7 +269,15 @@ impl Experiment<'_> {
             FigureReason::Transfer => {
                 has_new_leader && !schedule.group.as_ref()?.transfers.is_empty()
             }
-            FigureReason::MissedHeartbeats => time? <= election_timeout? + slack,
+            FigureReason::MissedHeartbeats => {
+                let leader = notes(run).find(|it| it.role() == Some(ReplicaRole::Leader))?;
+                let steps_down = notes(run).any(|it| {
+                    it.process == leader.process
+                        && it.at > leader.at
+                        && it.role() == Some(ReplicaRole::Follower)
+                });
+                steps_down && time? <= election_timeout? + slack
+            }
         })
     }
 

@@ -2,7 +2,7 @@
 
 use leaseline::Run;
 use leaseline::sim::id::{GrantId, ProcessId, RecordId};
-use leaseline::sim::protocol::{Decision, MessageName, Note};
+use leaseline::sim::protocol::{Decision, MessageName, Note, RaftNote, ReplicaRole};
 use leaseline::sim::time::Instant;
 use leaseline::trace::{Record, RecordKind};
 
@@ -51,6 +51,11 @@ pub(super) fn life_of(run: &Run, id: GrantId) -> impl DoubleEndedIterator<Item =
 }
 
 impl Entry {
+    pub(super) fn role(&self) -> Option<ReplicaRole> {
+        let Note::Raft(RaftNote::RoleChanged { role, .. }) = self.note else { return None };
+        Some(role)
+    }
+
     pub(super) fn ends_grant(&self) -> bool {
         matches!(self.note, Note::GrantEnded { .. })
     }

@@ -2,6 +2,8 @@
 //!
 //! A check returns `None` if its evidence is missing, which counts as false.
 
+use std::collections::BTreeSet;
+
 use leaseline::report::evidence::{
     Circumstance, Consequence, Event, Flaw, HolderFate, IdleState, Proof, Succession, WriteStatus,
 };
@@ -11,11 +13,11 @@ use leaseline::scenario::print;
 use leaseline::sim::id::{GrantId, ProcessId, RecordId};
 use leaseline::sim::kernel::Hop;
 use leaseline::sim::protocol::{
-    BeliefEnd, Decision, ExitCause, GrantEnd, MessageName, Note, Outcome, RaftNote, ReplicaRole,
+    BeliefEnd, Decision, ExitCause, GrantEnd, MessageName, Note, Outcome, ReplicaRole, RequestKind,
 };
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::{Record, RecordKind, WriteStep};
-use leaseline::{Run, Scenario, Verdict};
+use leaseline::{Run, Scenario, Severity, Verdict};
 
 use super::records::{Entry, entry, life_of, notes, sent_name};
 use crate::fixtures::{has_finding, parse};
@@ -44,15 +46,49 @@ pub fn check_run(scenario: &Scenario, run: &Run) -> Result<(), String> {
             )?;
         }
     }
-    run.report
-        .causes
-        .iter()
-        .try_for_each(|cause| require(is_proven(cause, scenario, run), format!("“{cause}”")))
+    run.report.causes.iter().try_for_each(|cause| {
+        require(is_proven(cause, scenario, run), format!("{}: “{cause}”", cause.path))
+    })
+}
+
+fn pointer(path: &str) -> String {
+    format!("/{}", path.replace(['.', '['], "/").replace(']', ""))
+}
+
+/// Returns whether the two sides of `contrast` differ in what `scenario` has at `path`.
+fn differs_in(contrast: &Contrast, scenario: &Scenario, path: &str) -> Option<bool> {
+    let [file, with, without] = [scenario, &contrast.with, &contrast.without].map(print);
+    let pointer = pointer(path);
+    if !path.ends_with(']') {
+        let differs = |pointer: &str| with.pointer(pointer) != without.pointer(pointer);
+        // A limit that the job exceeded is lifted by a lease setting instead.
+        let is_lifted = |limit, key| {
+            let name = scenario.service.setting_name(limit).unwrap_or(limit);
+            let mut clients = 0..scenario.clients.len();
+            (path.ends_with(limit) || path.ends_with(name))
+                && clients.any(|client| differs(&format!("/clients/{client}/lease/{key}")))
+        };
+        return Some(
+            differs(&pointer)
+                || is_lifted("ttl", "renew_every")
+                || is_lifted("idle_timeout", "renew_every")
+                || is_lifted("work_limit", "work_limit"),
+        );
+    }
+
+    // Other items may be missing from both sides, so this one need not be at its index.
+    let item = file.pointer(&pointer)?;
+    let (list, _) = pointer.rsplit_once('/')?;
+    let count = |side: &serde_json::Value| {
+        let items = side.pointer(list).and_then(|it| it.as_array());
+        items.into_iter().flatten().filter(|other| *other == item).count()
+    };
+    Some(count(&without) < count(&with))
 }
 
 /// Removes the list item at a path such as `clients[0].pauses[1]`.
 fn without(scenario: &Scenario, path: &str) -> Option<Scenario> {
-    let pointer = format!("/{}", path.replace(['.', '['], "/").replace(']', ""));
+    let pointer = pointer(path);
     let (list, index) = pointer.rsplit_once('/')?;
     let mut file = print(scenario);
     file.pointer_mut(list)?.as_array_mut()?.remove(index.parse().ok()?);
@@ -114,7 +150,7 @@ impl<'a> During<'a> {
             Circumstance::Idle { client, state } => self.idle_state(client)? == state,
             Circumstance::Leader { replica, next } => {
                 let elected = notes(run)
-                    .find(|it| it.at > period.from && role(it) == Some(ReplicaRole::Leader));
+                    .find(|it| it.at > period.from && it.role() == Some(ReplicaRole::Leader));
                 self.leads(replica)
                     && next.map(|it| (it.process, it.event.at))
                         == elected.map(|it| (it.process, it.at))
@@ -139,7 +175,7 @@ impl<'a> During<'a> {
         let earlier = notes(self.run).filter(|it| {
             it.process == replica && (it.at < self.period.from || it.at == Instant::ZERO)
         });
-        let roles: Vec<_> = earlier.filter_map(|it| role(&it).map(|role| (role, it.at))).collect();
+        let roles: Vec<_> = earlier.filter_map(|it| it.role().map(|role| (role, it.at))).collect();
         roles.last().is_some_and(|&(role, since)| {
             let mut records = self
                 .run
@@ -197,7 +233,7 @@ impl<'a> During<'a> {
             HolderFate::KeptAlive { renewal } => {
                 let sent = run.trace.get(renewal);
                 sent.process == client
-                    && sent_name(sent).is_some()
+                    && sent_name(sent)?.kind == RequestKind::Renew
                     && period.contains(sent.at)
                     && !life.any(|it| it.ends_grant() && period.contains(it.at))
             }
@@ -242,11 +278,6 @@ impl<'a> During<'a> {
             }
         })
     }
-}
-
-fn role(entry: &Entry) -> Option<ReplicaRole> {
-    let Note::Raft(RaftNote::RoleChanged { role, .. }) = entry.note else { return None };
-    Some(role)
 }
 
 /// Returns the earlier reads of the same resource by the client that made `write`.
@@ -295,7 +326,19 @@ fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> 
     Some(match consequence {
         Consequence::CausedHarm(id) => has_finding(&run.report, id) && !does_harm(rerun),
         Consequence::PreventedHarm(id) => has_finding(&rerun.report, id) && !does_harm(run),
-        Consequence::OtherHarm => does_harm(run) && does_harm(rerun),
+        Consequence::OtherHarm => {
+            let harms = |run: &Run| {
+                let findings = run.report.findings.iter().map(|finding| finding.id);
+                let writes = notes(run).filter_map(|it| step_of(it.decision()?));
+                (
+                    BTreeSet::from_iter(findings.filter(|id| id.severity() == Severity::Harm)),
+                    BTreeSet::from_iter(
+                        writes.filter(|it| status(run, *it) == WriteStatus::Harmful),
+                    ),
+                )
+            };
+            does_harm(run) && does_harm(rerun) && harms(run) != harms(rerun)
+        }
         Consequence::Write { write, actual, otherwise } => {
             actual != otherwise && status(run, write) == actual && status(rerun, write) == otherwise
         }
@@ -330,7 +373,8 @@ fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> 
 fn is_proven(cause: &Cause, scenario: &Scenario, run: &Run) -> Option<bool> {
     match cause.proof.as_ref()? {
         Proof::Rerun { finding, client, contrast } => {
-            let Contrast { with, without } = run.contrasts.get(*contrast)?;
+            let contrast = run.contrasts.get(*contrast)?;
+            let Contrast { with, without } = contrast;
             let size = |scenario: &Scenario| {
                 let mut findings = scenario.run().ok()?.report.findings;
                 findings.retain(|it| {
@@ -340,7 +384,11 @@ fn is_proven(cause: &Cause, scenario: &Scenario, run: &Run) -> Option<bool> {
             };
             // A setting must matter in the user's own run. A fault may be one of several that suffice.
             let is_relevant = cause.kind == CauseKind::Fault || with == scenario;
-            Some(is_relevant && size(without)? < size(with)?)
+            Some(
+                is_relevant
+                    && differs_in(contrast, scenario, &cause.path)?
+                    && size(without)? < size(with)?,
+            )
         }
         Proof::Flaw { flaw, write } => has_flaw(run, *flaw, entry(run.trace.get(*write))?),
     }
@@ -362,7 +410,12 @@ fn has_flaw(run: &Run, flaw: Flaw, write: Entry) -> Option<bool> {
         Flaw::SameWork { rival } => {
             let mut others =
                 notes(run).filter(|it| it.process == write.process).filter_map(|it| it.decision());
-            others.any(|it| it.client == rival && it.is_write && it.outcome == Outcome::Accepted)
+            let is_same = |it: Decision| {
+                it.value == decision.value || (it.key.is_some() && it.key == decision.key)
+            };
+            others.any(|it| {
+                it.client == rival && it.is_write && it.outcome == Outcome::Accepted && is_same(it)
+            })
         }
     })
 }

@@ -395,7 +395,7 @@ fn a_lock_that_ignores_its_ttl_is_not_said_to_expire() {
 fn a_stated_reaction_to_a_lost_lease_takes_effect_and_comes_back_from_the_design() {
     let answers = answers("dynamodb on_loss=restart", Work::Overwrite, "4s");
     let design = answers.design().unwrap();
-    assert_eq!(design.run().unwrap().warnings, [""; 0]);
+    assert_eq!(design.run().unwrap().warnings, []);
     assert_eq!(Questionnaire::describing(&design), Some(answers));
 }
 

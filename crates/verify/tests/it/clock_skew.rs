@@ -283,7 +283,7 @@ fn assert_warnings_are_true(scenario: &Scenario) -> usize {
     let mut count = 0;
     let mut correct = |path: String, clock: &mut Clock| {
         let prefix = format!("{path}.clock.offset: has no effect");
-        if compiled.warnings.iter().any(|warning| warning.starts_with(&prefix)) {
+        if compiled.warnings.iter().any(|warning| warning.to_string().starts_with(&prefix)) {
             clock.offset = None;
             count += 1;
         }
@@ -341,6 +341,8 @@ fn a_jump_of_a_clock_that_the_client_never_reads_gets_a_warning() {
         });
         parse(&json!({ "leaseline": 1, "clients": [client] })).run().unwrap().warnings
     };
-    assert!(warnings(json!({}))[0].starts_with("clients[0].clock.steps: has no effect"));
-    assert_eq!(warnings(json!({ "deadline_clock": "wall" })), Vec::<String>::new());
+    assert!(
+        warnings(json!({}))[0].to_string().starts_with("clients[0].clock.steps: has no effect")
+    );
+    assert_eq!(warnings(json!({ "deadline_clock": "wall" })), []);
 }

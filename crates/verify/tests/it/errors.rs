@@ -119,7 +119,7 @@ fn errors_have_a_kind() {
 #[test]
 fn valid_file_compiles_without_warnings() {
     let document = Document::from_value(valid_file()).unwrap();
-    assert_eq!(compile(&document.scenario).unwrap().warnings, Vec::<String>::new());
+    assert_eq!(compile(&document.scenario).unwrap().warnings, []);
 }
 
 #[test]

@@ -17,7 +17,7 @@ pub(crate) fn differences(scenario: &Scenario, expect: Option<&Expectation>) -> 
     let Run { plan, trace, report, .. } = scenario.run().expect("a valid scenario");
     let mismatches = compare(expect.expect("an `expect` block"), &report, &plan.run_info);
     let mut differences: Vec<String> = mismatches.iter().map(ToString::to_string).collect();
-    differences.extend(unmatched_faults(&plan, &trace));
+    differences.extend(unmatched_faults(&plan, &trace).iter().map(ToString::to_string));
     differences
 }
 

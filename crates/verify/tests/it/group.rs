@@ -15,7 +15,7 @@ use crate::golden::snapshot_settings;
 
 fn run(scenario: &Scenario) -> Run {
     let run = scenario.run().expect("the scenario compiles");
-    assert_eq!(run.warnings, Vec::<String>::new());
+    assert_eq!(run.warnings, []);
     run
 }
 

@@ -142,7 +142,7 @@ fn check_ineffective_settings(scenario: &Scenario) -> usize {
     for index in 0..scenario.clients.len() {
         for key in LeaseOverrides::KEYS {
             let warning = format!("clients[{index}].lease.{key}: has no effect");
-            if !compiled.warnings.iter().any(|text| text.starts_with(&warning)) {
+            if !compiled.warnings.iter().any(|it| it.to_string().starts_with(&warning)) {
                 continue;
             }
             let mut changed = scenario.clone();

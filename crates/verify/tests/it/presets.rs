@@ -43,7 +43,8 @@ fn plan_text(scenario: &Scenario) -> String {
 }
 
 fn warnings(scenario: &Scenario) -> String {
-    compile(scenario).expect("a valid scenario").warnings.join("\n")
+    let warnings = compile(scenario).expect("a valid scenario").warnings;
+    Vec::from_iter(warnings.iter().map(ToString::to_string)).join("\n")
 }
 
 #[test]
@@ -171,7 +172,10 @@ fn a_real_setting_that_is_not_simulated_is_kept_with_a_warning() {
     for preset in Preset::all() {
         for name in &preset.ignored_settings {
             let scenario = with_preset(&json!({ "name": preset.name, name: 3 }));
-            assert!(scenario.run().unwrap().warnings.iter().any(|it| it.contains(name)), "{name}");
+            assert!(
+                scenario.run().unwrap().warnings.iter().any(|it| it.path.contains(name)),
+                "{name}"
+            );
             assert_eq!(json!(scenario)["service"]["preset"][name], "3");
             assert!(
                 leaseline::scenario::Library::new(preset).set(&format!("{name}x"), "3").is_err()

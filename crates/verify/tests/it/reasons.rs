@@ -1,14 +1,18 @@
 //! Every reason is supported by its evidence. `./dev guarantee-check` tests many more.
 
+use std::collections::BTreeSet;
+
 use leaseline::analysis::sweep::RunOutcome;
 use leaseline::report::evidence::{Circumstance, Event, HolderFate};
-use leaseline::{Run, Scenario};
+use leaseline::scenario::Preset;
+use leaseline::{Offset, Run, Scenario};
 use leaseline_design::availability;
-use leaseline_design::availability::reason::{FigureReason, Lifetime};
+use leaseline_design::availability::reason::{FigureReason, Lifetime, RenewalGap};
 use leaseline_design::questionnaire::Work;
-use leaseline_verify::files::walk;
+use leaseline_verify::files::{read, walk};
 use leaseline_verify::fixtures::{answers, load, versions};
 use leaseline_verify::reasons::{check_figures, check_run, random_lock_design, random_run};
+use regex::Regex;
 
 const DIRECTORY: &str = "crates/verify/tests/it/sentences";
 
@@ -16,32 +20,91 @@ fn example(name: &str) -> Scenario {
     load(&format!("{DIRECTORY}/{name}.json")).scenario
 }
 
-fn assert_supported(scenario: &Scenario) {
-    check_run(scenario, &scenario.explain().expect("a valid scenario"))
-        .unwrap_or_else(|claim| panic!("{claim}"));
+/// Asserts that each variant of the `enums` in the file at `path` occurs in `seen`, a debug output.
+/// Otherwise a producer could stop giving some reason, and its check would never run.
+fn assert_each_kind_occurs(path: &str, enums: &[&str], seen: &str) {
+    let words = BTreeSet::from_iter(seen.split(|c: char| !c.is_alphanumeric()));
+    let source = read(path);
+    let variant = Regex::new(r"(?m)^    ([A-Z]\w+)").expect("a valid pattern");
+    let mut missing = Vec::new();
+    for name in enums {
+        let (_, rest) = source.split_once(&format!("enum {name} {{")).expect("a known enum");
+        let (body, _) = rest.split_once("\n}").expect("the end of the enum");
+        let kinds = variant.find_iter(body).map(|hit| hit.as_str().trim());
+        missing.extend(kinds.filter(|kind| !words.contains(kind)));
+    }
+    assert!(missing.is_empty(), "no case has these kinds: {missing:?}");
 }
 
 #[test]
-fn the_reasons_of_shipped_and_reported_runs_hold() {
+fn every_kind_of_reason_for_a_run_occurs_and_holds() {
+    let mut scenarios = Vec::from_iter((0..400).map(random_run));
     for path in
         ["scenarios", DIRECTORY].into_iter().flat_map(walk).filter(|it| it.ends_with(".json"))
     {
-        versions(&load(&path)).for_each(|version| assert_supported(version.scenario));
+        scenarios.extend(versions(&load(&path)).map(|version| version.scenario.clone()));
     }
+
+    let mut seen = String::new();
+    for scenario in scenarios {
+        let run = scenario.explain().unwrap();
+        check_run(&scenario, &run).unwrap_or_else(|claim| panic!("{claim}"));
+        for fault in &run.report.fault_impacts {
+            seen += &format!("{:?} {:?} ", fault.circumstance, fault.consequence);
+        }
+        seen.extend(run.report.causes.iter().map(|cause| format!("{:?} ", cause.proof)));
+    }
+    let enums = ["Circumstance", "IdleState", "HolderFate", "Consequence", "Proof", "Flaw"];
+    assert_each_kind_occurs("crates/core/src/report/evidence.rs", &enums, &seen);
 }
 
 #[test]
-fn the_reasons_of_generated_runs_hold() {
-    (0..400).for_each(|seed| assert_supported(&random_run(seed)));
-}
+fn every_kind_of_reason_for_a_figure_occurs_and_holds() {
+    // The last four retry a renewal after a timeout, or renew by taking a new grant.
+    let generated = (0..40).chain([92, 645, 891, 1464]).map(random_lock_design);
+    let locks = [
+        "shedlock lockAtLeastFor=10s",
+        "dynamodb-lock-client shouldSkipBlockingWait=true",
+        "kafka-group renew_every=never",
+        "etcd doubt_timeout=5s on_doubt=loss",
+    ];
+    let presets = Preset::names()
+        .into_iter()
+        .chain(locks)
+        .map(|lock| answers(lock, Work::Failover, "4s").design().unwrap());
+    let raft = load("scenarios/leader-paused.json").scenario;
+    let mut skewed = answers("shedlock", Work::Failover, "4s").design().unwrap();
+    skewed.clients[1].clock.offset = Some(Offset::from_micros(300_000_000));
 
-#[test]
-fn the_reasons_for_the_figures_of_generated_designs_hold() {
-    // The last three retry a renewal after a timeout, or renew by taking a new grant.
-    for seed in (0..40).chain([645, 891, 1464]) {
-        let figures = availability::measure(&random_lock_design(seed)).unwrap().figures;
+    let mut seen = String::new();
+    for design in generated.chain(presets).chain([raft, skewed]) {
+        let figures = availability::measure(&design).unwrap().figures;
         check_figures(&figures).unwrap_or_else(|claim| panic!("{claim}"));
+        seen.extend(figures.iter().map(|figure| format!("{:?} ", figure.explanation.reason)));
     }
+    assert_each_kind_occurs("crates/design/src/availability/reason.rs", &["FigureReason"], &seen);
+}
+
+#[test]
+fn a_rerun_does_not_prove_a_cause_that_it_leaves_in_place() {
+    let scenario = load("scenarios/two-deposits.json").scenario;
+    for path in ["service.ttl", "clients[1].steps[0]"] {
+        let mut run = scenario.explain().unwrap();
+        run.report.causes[0].path = path.to_owned();
+        assert!(check_run(&scenario, &run).is_err(), "{path}");
+    }
+}
+
+#[test]
+fn a_job_of_another_length_does_not_pass() {
+    let design = answers("redis ttl=1s", Work::Update, "2s").design().unwrap();
+    let mut figures = availability::measure(&design).unwrap().figures;
+    for figure in &mut figures {
+        if let Some(FigureReason::Overrun { gap, .. }) = &mut figure.explanation.reason {
+            *gap = RenewalGap::Job(gap.length().times(2));
+        }
+    }
+    assert!(check_figures(&figures).is_err());
 }
 
 /// Asserts that the checker objects once `falsify` has changed the circumstances of a run.

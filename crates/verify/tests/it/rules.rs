@@ -67,7 +67,7 @@ fn a_pause_after_a_step_without_a_name_replays() {
 #[test]
 fn a_client_that_acquires_twice_uses_its_safety_margin() {
     let warnings = run("acquire-twice").warnings;
-    assert!(!warnings.iter().any(|text| text.contains("safety_margin")), "{warnings:?}");
+    assert!(!warnings.iter().any(|it| it.to_string().contains("safety_margin")), "{warnings:?}");
 }
 
 #[test]

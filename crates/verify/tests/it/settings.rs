@@ -94,7 +94,7 @@ struct Design {
     name: String,
     file: Value,
     /// The warnings that the design has before any setting is changed.
-    warnings: Vec<String>,
+    warnings: Vec<leaseline::Warning>,
     situations: Vec<Situation>,
 }
 
@@ -124,9 +124,9 @@ impl Design {
         };
 
         let new_warning =
-            warnings.iter().find(|text| text.contains(key) && !self.warnings.contains(text));
+            warnings.iter().find(|it| it.to_string().contains(key) && !self.warnings.contains(it));
         let complaint = if let Some(warning) = new_warning {
-            let claims_no_effect = warning.contains(&format!("{key}: has no effect"));
+            let claims_no_effect = warning.to_string().contains(&format!("{key}: has no effect"));
             // Only the first situation is tried, to keep the test fast.
             let is_wrong = claims_no_effect && self.situations[0].is_affected_by(&edit);
             is_wrong.then_some("has an effect despite its warning")

@@ -16,6 +16,7 @@ pub(crate) use fault::service_fault;
 use crate::model::client::ClientSettings;
 use crate::model::resource::{Numeric, ResourceSettings};
 use crate::model::service::{ComparedValue, ServiceSettings};
+use crate::report::Warning;
 use crate::run::compile::network::is_hosted;
 use crate::run::{Coordinator, Plan, Simulator};
 use crate::scenario::names::Names;
@@ -33,7 +34,7 @@ pub struct Compiled {
     /// The input for the simulator.
     pub plan: Plan,
     /// Likely mistakes, such as settings and faults that can never take effect.
-    pub warnings: Vec<String>,
+    pub warnings: Vec<Warning>,
     /// The number of records that were simulated to find the default end of the run.
     pub(crate) simulated_records: u32,
 }
@@ -63,7 +64,7 @@ pub fn compile(scenario: &Scenario) -> Result<Compiled, Errors> {
 }
 
 /// Returns a warning for each message fault that matched no message in `trace`.
-pub fn unmatched_faults(plan: &Plan, trace: &Trace) -> Vec<String> {
+pub fn unmatched_faults(plan: &Plan, trace: &Trace) -> Vec<Warning> {
     // Cross off each fault that a sent message triggered.
     let mut faults = plan.kernel.message_faults.clone();
     for record in &trace.records {
@@ -79,7 +80,8 @@ pub fn unmatched_faults(plan: &Plan, trace: &Trace) -> Vec<String> {
     let unmatched = |entry: MessageFaultSetup| {
         let name = MessageName::from_label(entry.label);
         let text = name.format(plan.run_info.name(name.client));
-        format!("the fault on {text} matches nothing: that message was never sent")
+        let message = format!("the fault on {text} matches nothing: that message was never sent");
+        Warning { path: String::new(), message }
     };
     faults.into_iter().map(unmatched).collect()
 }
@@ -92,7 +94,7 @@ struct Compiler<'a> {
     kernel: kernel::Setup,
     /// The settings of the lock service. The plan of a Raft group discards them.
     service: ServiceSettings,
-    warnings: Vec<String>,
+    warnings: Vec<Warning>,
 }
 
 impl<'a> Compiler<'a> {
@@ -222,7 +224,7 @@ impl<'a> Compiler<'a> {
     }
 
     fn warn(&mut self, path: &str, message: &str) {
-        self.warnings.push(format!("{path}: {message}"));
+        self.warnings.push(Warning { path: path.to_owned(), message: message.to_owned() });
     }
 }
 

@@ -3,6 +3,7 @@
 use crate::model::client::{OpKind, PinnedPause};
 use crate::model::resource::Check;
 use crate::model::service::ScheduledFault;
+use crate::report::Warning;
 use crate::run::{Compiled, Plan, compile, unmatched_faults};
 use crate::scenario::Document;
 use crate::sim::id::{ProcessId, ValueId};
@@ -34,6 +35,10 @@ fn one_way(plan: &Plan, from: &str, to: &str) -> Duration {
     let names = &plan.run_info.names;
     let index = |name| names.iter().position(|known| known == name).unwrap();
     plan.kernel.one_way[index(from) * names.len() + index(to)]
+}
+
+fn texts(warnings: &[Warning]) -> Vec<String> {
+    warnings.iter().map(Warning::to_string).collect()
 }
 
 #[test]
@@ -250,7 +255,7 @@ fn message_faults_become_labels_and_those_that_match_nothing_become_warnings() {
     );
 
     assert_eq!(
-        warnings,
+        texts(&warnings),
         [
             "faults[3].drop.message: \"A.write#2\" matches nothing: A never sends write#2 \
              (write requests in its program: 1)",
@@ -262,7 +267,7 @@ fn message_faults_become_labels_and_those_that_match_nothing_become_warnings() {
 
     let unmatched = unmatched_faults(&plan, &Trace::default());
     assert_eq!(unmatched.len(), 3);
-    assert!(unmatched[0].contains("A.acquire#1.try3.reply"), "{}", unmatched[0]);
+    assert!(unmatched[0].message.contains("A.acquire#1.try3.reply"), "{}", unmatched[0]);
 }
 
 #[test]
@@ -304,7 +309,7 @@ fn warns_about_a_fault_after_the_end() {
         .replace("FAULTS", r#"{ "at": "9s", "service": "stall" }"#)
         .replace(r#""leaseline": 1,"#, r#""leaseline": 1, "until": "9s","#);
     let warnings = compiled(&text).warnings;
-    assert_eq!(warnings, ["faults[0].at: matches nothing: the run ends at 9s"]);
+    assert_eq!(texts(&warnings), ["faults[0].at: matches nothing: the run ends at 9s"]);
 }
 
 #[test]
@@ -315,13 +320,13 @@ fn explicit_deadline_is_enforced_or_produces_a_warning() {
 
     let enforced = with_lease(r#""safety_margin": "1s""#);
     assert_eq!(enforced.plan.clients[0].lease.loss.loss_detection, LossDetection::Deadline);
-    assert_eq!(enforced.warnings, Vec::<String>::new());
+    assert_eq!(enforced.warnings, []);
 
     let ignored = with_lease(r#""renew_deadline": "5s", "loss_detection": "reply""#);
     assert_eq!(ignored.plan.clients[0].lease.loss.loss_detection, LossDetection::Reply);
     let warning = "clients[0].lease.renew_deadline: has no effect: the client never checks its \
         deadline; set loss_detection to \"deadline\" or add a local check";
-    assert_eq!(ignored.warnings, [warning]);
+    assert_eq!(texts(&ignored.warnings), [warning]);
 
     let neither = with_lease(r#""safety_margin": "0s""#);
     assert_eq!(neither.plan.clients[0].lease.loss.loss_detection, LossDetection::Reply);
@@ -336,7 +341,7 @@ fn lock_settings_in_a_raft_group_are_warnings() {
              "clients": [{ "name": "P",
                            "steps": [{ "write": { "value": "x", "token": "reread" } }] }] }"#,
     );
-    let paths: Vec<_> = warnings.iter().filter_map(|warning| warning.split(':').next()).collect();
+    let paths: Vec<_> = warnings.iter().map(|warning| &warning.path).collect();
     assert_eq!(paths, ["clients[0].steps", "resources[0].check"]);
 
     // The scenario must still run without panicking.

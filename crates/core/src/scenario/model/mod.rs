@@ -186,7 +186,8 @@ impl Scenario {
 
 impl Client {
     /// Returns the total duration of the `work` steps, counting each `repeat` once.
-    pub(crate) fn job(&self) -> Duration {
+    #[doc(hidden)]
+    pub fn job(&self) -> Duration {
         fn total_work(steps: &[Step]) -> Duration {
             steps.iter().fold(Duration::ZERO, |total, step| match &step.action {
                 Action::Work(duration) => total + *duration,

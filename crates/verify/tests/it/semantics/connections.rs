@@ -189,7 +189,7 @@ fn a_step_cannot_set_the_retry_interval_of_a_client_that_is_told_when_to_retry()
     let scenario = parse(&file);
     let warnings = compile(&scenario).unwrap().warnings;
     assert!(
-        matches!(&warnings[..], [only] if only.contains("acquire.retry_every")),
+        matches!(&warnings[..], [only] if only.path.contains("acquire.retry_every")),
         "{warnings:?}"
     );
 }

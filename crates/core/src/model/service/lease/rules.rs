@@ -3,7 +3,7 @@
 use std::fmt;
 
 use super::LeaseServer;
-use crate::model::service::{Effects, Machine, Node};
+use crate::model::service::{Effects, Node};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::Readings;
 use crate::sim::protocol::{ClockKind, DenialReason, Payload};
