@@ -265,9 +265,6 @@ impl Client {
         let kind = request.name.kind;
         request.name = self.program.next_message_name(cx, kind);
         if let Some(&OpKind::FenceOut { client, from }) = self.program.op(cx) {
-            // Calling `next_message_name` a second time numbers fence-out retries 3, 5, and so on.
-            // Removing the call would change trace fingerprints.
-            request.name = self.program.next_message_name(cx, kind);
             self.fence_out(cx, request, client, from);
         } else if let Some((to, payload)) = self.build_request(cx, kind) {
             self.program.send(cx, to, request, payload);

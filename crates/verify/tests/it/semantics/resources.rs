@@ -399,3 +399,23 @@ fn a_register_keeps_the_last_value_and_a_log_keeps_all() {
     run("register", json!(["2"]));
     run("log", json!(["1", "2"]));
 }
+
+#[test]
+fn the_attempts_to_fence_a_client_out_are_numbered_without_gaps() {
+    let scenario = leaseline_verify::fixtures::parse(&json!({
+        "leaseline": 1,
+        "resources": [{ "name": "storage" }],
+        "clients": [
+            { "name": "A", "steps": [] },
+            {
+                "name": "B",
+                "lease": { "request_timeout": "1s", "retries": 2 },
+                "steps": [{ "fence_out": { "client": "A" } }],
+            },
+        ],
+        "faults": [{ "at": "0s", "partition": { "between": ["B", "storage"] } }],
+        "until": "10s",
+    }));
+    let messages = scenario.run().unwrap().report.history.messages;
+    assert_eq!(Vec::from_iter(messages.iter().map(|it| it.name.attempt)), [1, 2, 3]);
+}
