@@ -3,7 +3,7 @@
 use fastrand::Rng;
 use leaseline::model::service::System;
 use leaseline::scenario::{Library, Pause, PauseStart, Preset, Service, parse_duration};
-use leaseline::sim::protocol::{Outcome, Ttl};
+use leaseline::sim::protocol::{Note, Outcome, Ttl};
 use leaseline::sim::setting::SettingValue;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::{Options, Scenario, Verdict};
@@ -146,16 +146,17 @@ fn shorter_harmful_pause(design: &Scenario, reported: Duration) -> Option<Scenar
     None
 }
 
-/// Counts the jobs whose one write succeeds, less one if the run does harm.
+/// Counts the jobs whose one write succeeds or is found done, less one if the run does harm.
 fn finished_jobs(design: &Scenario) -> usize {
     let report = design.run().expect("a valid design").report;
-    let succeeds = |client: &usize| {
-        report
-            .history
-            .writes
-            .iter()
-            .any(|write| write.client.index() == *client && write.outcome != Outcome::Rejected)
-    };
+    let succeeds =
+        |client: &usize| {
+            let mut notes = report.history.clients[*client].notes.iter();
+            notes.any(|it| matches!(it.note, Note::WriteNotNeeded { .. }))
+                || report.history.writes.iter().any(|write| {
+                    write.client.index() == *client && write.outcome != Outcome::Rejected
+                })
+        };
     let job_count = if design.service.system.keyword == "job-queue" { 1 } else { 2 };
     let written_count = (0..design.clients.len()).filter(succeeds).take(job_count).count();
     written_count.saturating_sub(usize::from(report.verdict == Verdict::Violated))

@@ -460,9 +460,11 @@ impl Adviser {
                 .is_some_and(|figure| figure.value == FigureValue::Never)
         };
         // A waiter may only have got its turn because the lease ended during the job.
-        let relies_on_expiry = self.loses_lease_without_fault() && self.impatient_waiter.is_none();
+        let relies_on_expiry = self.loses_lease_without_fault();
         finished_work(&without_faults(changed)) < self.calm_work
-            || (relies_on_expiry && ImpatientWaiter::find(changed).is_some())
+            || (relies_on_expiry
+                && ImpatientWaiter::find(changed).is_some()
+                && keeps_lease(changed))
             || (has_other_lock && !self.loses_lease_without_fault() && loses_lease())
     }
 

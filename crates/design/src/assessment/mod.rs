@@ -88,16 +88,16 @@ impl DesignReport {
 
     /// Returns the sentence for needs that are met, which must not hide a problem that remains.
     pub fn needs_met_sentence(&self) -> String {
-        let claim = match self.problem() {
+        let mut claim = match self.problem() {
             Some(card) => {
                 let problem = card.title.to_lowercase();
                 format!("The figures meet your needs, but {problem}.")
             }
-            None if self.ends_with_connection && self.needs.failover.is_some() => {
-                "Your settings meet your needs. The failover time is for a crashed process, not a dead machine.".to_owned()
-            }
             None => "Your settings meet your needs.".to_owned(),
         };
+        if self.ends_with_connection && self.needs.failover.is_some() {
+            claim += " The failover time is for a crashed process, not a dead machine.";
+        }
         with_omissions(&claim, &self.figures, &self.needs)
     }
 

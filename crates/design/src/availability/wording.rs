@@ -337,7 +337,7 @@ impl<'a> Names<'a> {
             Caveat::OpenConnection => "Assumes that the connection stays open".to_owned(),
             // A session is already being renewed while its client waits.
             Caveat::LongerJob if self.service.is_some_and(|it| it.features().has_sessions) => {
-                "Assumes a longer job or a wait".to_owned()
+                "Assumes a longer job, or queuing first".to_owned()
             }
             Caveat::LongerJob => "Assumes a longer job than yours".to_owned(),
             Caveat::PromptAcknowledgment => {

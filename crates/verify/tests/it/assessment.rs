@@ -449,6 +449,11 @@ fn no_much_shorter_pause_does_harm_and_no_fix_breaks_the_job() {
         answers("node-redlock duration=60000", Work::Update, "2m"),
         answers("bullmq", Work::Update, "4s"),
         answers("psycopg idle_session_timeout=2s", Work::Update, "3s"),
+        answers("zookeeper ttl=18s renew_every=16.2s", Work::Update, "45s"),
+        Questionnaire {
+            guard: TargetCheck::LockKey,
+            ..answers("kafka-group ttl=53s renew_every=15.9s", Work::Update, "12s")
+        },
     ];
     let reported = reported.map(|answers| answers.design().unwrap());
     for design in reported.into_iter().chain((0..6).map(reports::random_design)) {

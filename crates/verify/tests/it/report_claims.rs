@@ -443,6 +443,16 @@ fn a_fix_that_keeps_the_lease_also_keeps_the_waiter() {
     for fix in fixes(&report) {
         assert_eq!(fix.scenario.run().unwrap().writes().len(), 2, "{}", fix.title);
     }
+    let report = design_report(&answers("redsync", Work::Effect, "20s"));
+    assert_eq!(assess(&fixes(&report)[0].scenario).impatience, None);
+}
+
+#[test]
+fn settings_that_make_failover_outlast_a_waiter_say_so() {
+    let mut design =
+        answers("redis ttl=30s acquire_timeout=40s", Work::Effect, "4s").design().unwrap();
+    design.needs.pause_tolerance = Some(duration("60s"));
+    assert!(text(&assess(&design)).contains("A waiter may give up"));
 }
 
 #[test]

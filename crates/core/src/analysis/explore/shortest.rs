@@ -171,6 +171,10 @@ impl Shortener {
         if features.has_client_side_expiry || features.always_grants || arrivals.is_empty() {
             arrivals.push(renewed_at);
         }
+        // A rival's own session can decide the outcome, so let it also queue throughout the pause.
+        if features.has_sessions {
+            arrivals.extend(history.pauses.first().map(|pause| pause.range.from));
+        }
         // A job is done twice if the rival gets it between the write and the acknowledgment.
         if features.release_completes_job {
             arrivals.extend(history.writes.first().map(|write| write.decided_at));
@@ -229,6 +233,11 @@ fn worst_pauses(calm: &Run, is_queue: bool) -> Vec<Move> {
         if let [.., previous, own] = steps[..started_count] {
             starts.push(Start::After(previous.step));
             starts.extend(is_queue.then_some(Start::After(own.step)));
+            // Some checks let a write pass only once its client has noticed the loss.
+            let notice_time = MILLISECOND.times(10);
+            starts.extend(
+                (previous.at + notice_time < own.at).then(|| Start::At(own.at - notice_time)),
+            );
         }
     }
     starts.dedup();

@@ -134,7 +134,9 @@ fn describe_guard(guard: Guard, resources: &str) -> Option<GuardWording> {
             harm: STALE_WRITE,
         },
         Guard::IdempotencyKey => GuardWording {
-            clause: format!("each effect at {resources} always has the same idempotency key"),
+            clause: format!(
+                "every repeat of a request to {resources} has the same idempotency key"
+            ),
             harm: "repeat an effect",
         },
         Guard::Consensus => GuardWording {

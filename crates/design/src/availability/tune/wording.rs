@@ -58,11 +58,14 @@ pub(super) fn effect(needs: &[Need], before: &Availability, after: &Availability
     let is_crash_worse = worse.iter().any(|figure| figure.metric == AvailabilityMetric::Failover);
     let verb =
         if follows_shutdown && is_crash_worse { "after a crash then takes" } else { "then takes" };
+    let outlasts_waiter = |it: &Availability| it.figures.iter().any(Figure::outlasts_waiter);
+    let loses_waiter = outlasts_waiter(after) && !outlasts_waiter(before);
     let sentences = [
         mentions_sticking.then(|| "The lock cannot get stuck.".to_owned()),
         failovers(&needed, "takes"),
         tolerances(&needed, |_| "").map(|faults| format!("Survives {faults}.")),
         failovers(&worse, verb),
+        loses_waiter.then(|| "A waiter may give up before it can take over.".to_owned()),
         lower_tolerances(&worse),
     ];
     sentences.into_iter().flatten().collect::<Vec<_>>().join(" ")
