@@ -74,7 +74,7 @@ test("a translated report stops saying Protected when the check is gone", (t) =>
   return compare(t, { query: "?scenario=two-deposits", searches: true, region }, [
     async (page) => {
       await press(page, "fencing");
-      await press(page, "answer");
+      await page.getByRole("link", { name: "Check my design" }).first().click();
       await page.locator(`${region}[data-answer=protected]`).waitFor();
     },
     async (page) => {
