@@ -382,7 +382,7 @@ impl Adviser {
             Goal::Protect => is_guarded(&proposal.scenario),
             _ => true,
         };
-        if breaks_job
+        if (breaks_job || self.starves_waiter(&proposal.scenario))
             && has_own_merit
             && let Some(completed) = self.completed(&proposal)
         {
@@ -459,13 +459,16 @@ impl Adviser {
             measure(changed, AvailabilityMetric::PauseTolerance)
                 .is_some_and(|figure| figure.value == FigureValue::Never)
         };
-        // A waiter may only have got its turn because the lease ended during the job.
-        let relies_on_expiry = self.loses_lease_without_fault();
         finished_work(&without_faults(changed)) < self.calm_work
-            || (relies_on_expiry
-                && ImpatientWaiter::find(changed).is_some()
-                && keeps_lease(changed))
+            || (self.impatient_waiter.is_none() && self.starves_waiter(changed))
             || (has_other_lock && !self.loses_lease_without_fault() && loses_lease())
+    }
+
+    /// Returns whether a waiter gives up in `changed`, where the lease no longer ends during the job.
+    fn starves_waiter(&self, changed: &Scenario) -> bool {
+        self.loses_lease_without_fault()
+            && ImpatientWaiter::find(changed).is_some()
+            && keeps_lease(changed)
     }
 
     /// Adds one or two changes to `proposal` so that it no longer breaks the job, if that is possible.
@@ -473,9 +476,9 @@ impl Adviser {
         let with_one = proposal.extensions(Role::Completion);
         let with_two = with_one.iter().flat_map(|it| it.extensions(Role::Completion));
         let candidates = with_one.iter().cloned().chain(with_two);
-        candidates
-            .filter_map(|candidate| self.refitted(candidate))
-            .find(|candidate| !self.breaks_job(&candidate.scenario))
+        candidates.filter_map(|candidate| self.refitted(candidate)).find(|candidate| {
+            !self.breaks_job(&candidate.scenario) && !self.starves_waiter(&candidate.scenario)
+        })
     }
 
     /// Returns whether `changed` ends the harm in the user's own run, and not by leaving work undone.

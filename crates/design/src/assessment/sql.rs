@@ -61,6 +61,8 @@ impl Placeholders {
         }
         if matches!(self, Self::Positional) {
             lines.sort();
+            // JDBC would run a comment after the semicolon as a second statement.
+            bound.retain(|character| character != ';');
         }
         lines.push(bound);
         lines

@@ -445,6 +445,9 @@ fn a_fix_that_keeps_the_lease_also_keeps_the_waiter() {
     }
     let report = design_report(&answers("redsync", Work::Effect, "20s"));
     assert_eq!(assess(&fixes(&report)[0].scenario).impatience, None);
+    // No wait that we try is long enough here, but the lease still needs its fix.
+    let report = design_report(&answers("redsync", Work::Effect, "5m"));
+    assert!(fixes(&report)[0].effect.starts_with("The lease then lasts"));
 }
 
 #[test]
@@ -486,6 +489,6 @@ fn the_sql_has_the_placeholders_of_the_language_beside_it() {
     assert!(write("psycopg autocommit=true").contains("fence = %(token)s WHERE id = %(id)s"));
     assert!(write("curator").starts_with(
         "-- 1: the new body\n-- 2 and 4: the token\n-- 3: the row's ID\n\
-         UPDATE report SET body = ?, fence = ? WHERE id = ? AND fence <= ?;"
+         UPDATE report SET body = ?, fence = ? WHERE id = ? AND fence <= ?\n"
     ));
 }
