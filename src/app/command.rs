@@ -10,9 +10,10 @@ use crate::app::state::ExerciseCommand;
 use crate::app::{DesignForm, Place, Tool};
 use leaseline::Scenario;
 use leaseline::analysis::sweep::Parameter;
+use leaseline::scenario::ViewMode;
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline_draw::view::{Folding, ViewMode};
+use leaseline_draw::view::Folding;
 use std::rc::Rc;
 
 /// A state change requested by the pointer, keyboard, a menu, a link or a test.

@@ -3,9 +3,9 @@
 use crate::app::lesson::LessonPosition;
 use crate::app::place::Place;
 use leaseline::scenario;
+use leaseline::scenario::ViewMode;
 use leaseline::sim::setting::{Keyword, keyword_enums};
 use leaseline::sim::time::Instant;
-use leaseline_draw::view::ViewMode;
 
 keyword_enums! {
     /// The color theme.

@@ -5,12 +5,11 @@
 use std::path::{Path, PathBuf};
 
 use leaseline::Run;
-use leaseline::scenario::{self, FigureOptions, PictureTheme, Scenario};
+use leaseline::scenario::{self, FigureOptions, PictureTheme, Scenario, ViewMode};
 use leaseline::sim::time::Instant;
 use leaseline_draw::Width;
 use leaseline_draw::figure::{FigureFile, is_svg};
 use leaseline_draw::pictures::Picture;
-use leaseline_draw::view::ViewMode;
 
 use crate::input::{Input, keyword, read_editable};
 use crate::output::{Output, create_directory, write_file};

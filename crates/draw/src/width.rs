@@ -11,9 +11,8 @@ use std::str::FromStr;
 use leaseline::Run;
 use leaseline::sim::time::Instant;
 
-use crate::view::{
-    Font, Layout, Scene, SceneOptions, Slide, ViewMode, Widescreen, picture_range, slides,
-};
+use crate::view::{Font, Layout, Scene, SceneOptions, Slide, Widescreen, picture_range, slides};
+use leaseline::scenario::ViewMode;
 
 const PIXELS_PER_INCH: f64 = 96.0;
 const POINTS_PER_INCH: f64 = 72.0;

@@ -4,12 +4,11 @@
 //! ties labels to marks, and tell what a label describes from its words.
 
 use leaseline::Run;
+use leaseline::scenario::ViewMode;
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::history::Operation;
-use leaseline_draw::view::{
-    Area, Label, Layout, Point, Px, Scene, Shape, Sign, Subject, ViewMode, px,
-};
+use leaseline_draw::view::{Area, Label, Layout, Point, Px, Scene, Shape, Sign, Subject, px};
 
 /// The layouts of a laptop's playground, of an embed and of a phone.
 pub fn layouts(view: ViewMode) -> [Layout; 3] {

@@ -6,6 +6,7 @@ use std::collections::BTreeSet;
 use leaseline::analysis::sweep::{RunOutcome, Stretch, Sweep};
 use leaseline::model::client::OpKind;
 use leaseline::model::service::System;
+use leaseline::scenario::ViewMode;
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::protocol::{Note, Outcome, RequestKind};
 use leaseline::sim::time::{Duration, Instant};
@@ -17,7 +18,7 @@ use leaseline_draw::view::interaction::control::KnobDrag;
 use leaseline_draw::view::interaction::gesture::{
     Grip, Part, Precision, TimelineItem, default_tick,
 };
-use leaseline_draw::view::{Layout, Scene, SceneOptions, Stroke, ViewMode};
+use leaseline_draw::view::{Layout, Scene, SceneOptions, Stroke};
 use leaseline_verify::cases;
 use proptest::prelude::*;
 use proptest::sample::Index;

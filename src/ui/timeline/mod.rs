@@ -25,9 +25,8 @@ mod transcript;
 
 pub(crate) use size::{use_scaled_width, use_width};
 
-use crate::app::Tab;
 use crate::app::code::Spot;
-use crate::app::{Command, ComparedRun, FigureControls, Selection, ShownScenario, Tool};
+use crate::app::{Command, ComparedRun, FigureControls, Selection, ShownScenario, Tab, Tool};
 use crate::ui::lesson::LessonDrawing;
 use crate::web;
 use causal_links::use_causal_links;
@@ -35,12 +34,13 @@ use comparison::{comparison_view, use_comparison, use_outlines};
 use controls::Controls;
 use drag::Drag;
 use focus::{use_focus_recovery, use_gesture_cleanup};
+use leaseline::scenario::ViewMode;
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{Folding, Layers, Layout, Strip, ViewMode, story_range};
+use leaseline_draw::view::{Folding, Layers, Layout, Strip, story_range};
 use pointer::{StageState, use_wheel};
 use scene::{use_handle_scene, use_scene};
 use std::rc::Rc;

@@ -2,8 +2,8 @@
 
 use crate::app::Command;
 use crate::ui::widgets::{Icon, icon};
+use leaseline::scenario::ViewMode;
 use leaseline::sim::setting::Keyword;
-use leaseline_draw::view::ViewMode;
 use web_sys::HtmlSelectElement;
 use yew::prelude::*;
 

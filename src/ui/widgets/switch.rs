@@ -2,7 +2,7 @@
 
 use crate::app::{Command, Edit, Switch, SwitchButton};
 use crate::ui::widgets::click;
-use leaseline_draw::view::ViewMode;
+use leaseline::scenario::ViewMode;
 use yew::prelude::*;
 
 /// Renders the fencing switch.

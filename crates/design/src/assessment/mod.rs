@@ -3,8 +3,8 @@
 //! The page, the Markdown export and `leaseline explore` all render one [`DesignReport`]. Its texts
 //! are in Markdown, in which backticks mark the names of settings.
 //!
-//! [`assess`] builds a report in one call. Use an [`Assessor`]
-//! to build it in slices or on several threads.
+//! [`assess`] builds a report in one call. Use an [`Assessor`] to build it in slices or on several
+//! threads.
 
 mod advice;
 mod assessor;

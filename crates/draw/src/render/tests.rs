@@ -31,7 +31,7 @@ fn render_picture(layout: Layout) -> String {
 #[test]
 fn test_ids_are_present_and_unique() {
     for layout in [Layout::full(1034), Layout::full(390), Layout::minimal(760)] {
-        let svg = render_editable(layout.with_view(crate::view::ViewMode::Detailed));
+        let svg = render_editable(layout.with_view(leaseline::scenario::ViewMode::Detailed));
         for id in [
             "timeline",
             "lane-A",

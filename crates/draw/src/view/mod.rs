@@ -6,7 +6,7 @@
 //!
 //! Time runs to the right, along x. The lanes are stacked from the top down, along y.
 //!
-//! # Floors
+//! # Layers
 //!
 //! Each folder imports only from those before it: `geometry`, `interaction`, `scene`, `canvas`,
 //! `lanes`, `build` and `story`. The exports below are for code outside this module.
@@ -61,7 +61,6 @@ pub use geometry::shape::{
 pub(crate) use geometry::story_range::picture_range;
 pub use geometry::story_range::story_range;
 pub use interaction::strip::Strip;
-pub use leaseline::scenario::ViewMode;
 pub use scene::original::OriginalOverlay;
 pub use scene::stroke::{Stroke, StrokeDrag};
 pub use scene::{ExtraLane, Handle, Lane, Scene};

@@ -11,13 +11,13 @@ use std::rc::Rc;
 use fastrand::Rng;
 use leaseline::analysis::explore::{Budget, Options};
 use leaseline::report::{Expectation, ReportHeader, compare};
-use leaseline::scenario::{link, print};
+use leaseline::scenario::{ViewMode, link, print};
 use leaseline::trace::{ascii, listing};
 use leaseline::{Document, Run, Scenario};
 use leaseline_course::judge::{WorkBudget, judge_with_budget, verify_lesson_with_budget};
 use leaseline_draw::figure::{FigureFile, FigureSource, TOO_LARGE};
 use leaseline_draw::pictures::Picture;
-use leaseline_draw::view::{Layout, Scene, ViewMode};
+use leaseline_draw::view::{Layout, Scene};
 
 /// The number of trace records that the search may simulate per phase.
 const EXPLORE_BUDGET: u64 = 2_000;

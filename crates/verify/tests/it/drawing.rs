@@ -2,12 +2,12 @@
 
 use fastrand::Rng;
 use leaseline::Scenario;
-use leaseline_draw::view::{Scene, ViewMode};
-use leaseline_verify::cases;
+use leaseline::scenario::ViewMode;
+use leaseline_draw::view::Scene;
 use leaseline_verify::drawing::{defects, layouts};
-use leaseline_verify::files;
 use leaseline_verify::fixtures::{load, versions};
 use leaseline_verify::random::{self, Coordinator};
+use leaseline_verify::{cases, files};
 use serde_json::{Value, json};
 
 fn all_defects(name: &str, scenario: &Scenario) -> Vec<String> {

@@ -2,10 +2,11 @@
 
 use leaseline::Document;
 use leaseline::check::FindingId;
+use leaseline::scenario::ViewMode;
 use leaseline::scenario::link::decode;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline_course::judge::{Grader, grades_to_csv, parse_submissions};
-use leaseline_draw::view::{Folding, Layout, Scene, ViewMode};
+use leaseline_draw::view::{Folding, Layout, Scene};
 use leaseline_verify::fixtures::run;
 use leaseline_verify::fuzz::{assert_draws, assert_judges};
 use leaseline_verify::{files, hostile_links};

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::harness::Harness;
+use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::progress::find_blocked;
 use crate::analysis::explore::search::{Baseline, Search};
 use crate::analysis::explore::{Explorer, Options, Safety, SearchTask, without_faults};

@@ -258,6 +258,7 @@ impl ResourceMachine {
         }
     }
 
+    /// The fence: rejects a token that is lower than the highest one seen.
     fn check_fence(&self, check: Check, client: ProcessId, token: FencingToken) -> Option<Reason> {
         if token < self.highest_token {
             return Some(Reason::StaleToken);

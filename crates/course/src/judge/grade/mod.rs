@@ -3,6 +3,7 @@
 //! A link is untrusted. The tasks and goals come from the teacher's copy, and an attempt is run
 //! only if it differs from that copy solely in the values that the task lets students edit.
 
+mod csv;
 mod edits;
 mod report;
 mod submissions;

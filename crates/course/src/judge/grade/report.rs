@@ -4,7 +4,7 @@ use leaseline::sim::setting::{Keyword as _, keyword_enums};
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use crate::csv;
+use super::csv;
 use crate::judge::Submission;
 
 keyword_enums! {

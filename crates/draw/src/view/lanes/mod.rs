@@ -39,7 +39,7 @@ pub(crate) trait CoordinatorLanes {
     fn draw(&self, canvas: &mut Canvas<'_>, resources: &[ResourceTrack]);
 }
 
-/// The space that the layout sets aside for an [`ExtraLane`].
+/// The space that the layout sets aside for an [`ExtraLane`](crate::view::scene::ExtraLane).
 pub(crate) struct ExtraTrack {
     pub name: String,
     /// The vertical extent.

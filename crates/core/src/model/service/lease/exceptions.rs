@@ -3,7 +3,7 @@
 
 use super::requests::notify_loss;
 use super::rules::AtExpiry;
-use super::{Expiry, Lease, LeaseServer, Request};
+use super::{Lease, LeaseServer, Request};
 use crate::model::service::{Effects, Requester};
 use crate::sim::id::GrantId;
 use crate::sim::kernel::{Label, Readings};
@@ -11,24 +11,6 @@ use crate::sim::protocol::{GrantEnd, MessageName, Note, Payload, ReleaseChecks, 
 use crate::sim::time::LocalTime;
 
 impl LeaseServer {
-    /// Returns the end of the lease that `request` would start now.
-    pub(super) fn expiry(&self, now: Readings, request: &Request) -> Expiry {
-        let Some(ttl) = request.ttl.duration() else {
-            return Expiry { expires: None, stamp: None };
-        };
-        let by_server = self.rules.clock.read(now) + ttl;
-        let stamp = if self.rules.is_stamped_by_client {
-            request.wall + ttl
-        } else if self.rules.is_compared_by_client {
-            now.wall + ttl
-        } else {
-            by_server
-        };
-        // If clients compare the stamp, the server's own expiry serves only the trace.
-        let expires = if self.rules.is_compared_by_client { by_server } else { stamp };
-        Expiry { expires: Some(expires), stamp: Some(stamp) }
-    }
-
     /// Returns the lease if it is valid for a request that was sent at the client's `wall` time.
     pub(super) fn lease_seen_by(&self, now: Readings, wall: LocalTime) -> Option<Lease> {
         if self.rules.is_compared_by_client {

@@ -145,6 +145,24 @@ impl LeaseServer {
         }
     }
 
+    /// Returns the end of the lease that `request` would start now.
+    fn expiry(&self, now: Readings, request: &Request) -> Expiry {
+        let Some(ttl) = request.ttl.duration() else {
+            return Expiry { expires: None, stamp: None };
+        };
+        let by_server = self.rules.clock.read(now) + ttl;
+        let stamp = if self.rules.is_stamped_by_client {
+            request.wall + ttl
+        } else if self.rules.is_compared_by_client {
+            now.wall + ttl
+        } else {
+            by_server
+        };
+        // If clients compare the stamp, the server's own expiry serves only the trace.
+        let expires = if self.rules.is_compared_by_client { by_server } else { stamp };
+        Expiry { expires: Some(expires), stamp: Some(stamp) }
+    }
+
     /// Returns the lease if it is still valid.
     pub(super) fn live_lease(&self, now: Readings) -> Option<&Lease> {
         let outlives_ttl = self.rules.at_expiry == AtExpiry::Preemptible;

@@ -1,8 +1,7 @@
 //! The marks that show the outcome of each read and write.
 //!
 //! A sign stands where its arrow meets the resource's lane, and has a short label beside it.
-//! [`Signs`] keeps signs from
-//! covering each other.
+//! [`Signs`] keeps signs from covering each other.
 
 use leaseline::check::FindingId;
 use leaseline::report::Harm;

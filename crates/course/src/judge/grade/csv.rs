@@ -10,11 +10,7 @@ const FORMULA_STARTS: [char; 8] = ['=', '+', '-', '@', '＝', '＋', '－', '＠
 ///
 /// Wherever a cell could start with a formula, an apostrophe keeps a spreadsheet from running it,
 /// as OWASP recommends under "CSV Injection".
-///
-/// ```
-/// assert_eq!(crate::csv::field("=1;=2"), r#""'=1;'=2""#);
-/// ```
-pub fn field(text: &str) -> String {
+pub(super) fn field(text: &str) -> String {
     let mut field = String::from('"');
     for cell in text.split_inclusive(SEPARATORS) {
         // Spreadsheets can strip spaces and quotes before they look for a formula.
@@ -35,6 +31,7 @@ mod tests {
     #[test]
     fn no_separator_exposes_a_formula() {
         for (text, expected) in [
+            ("=1;=2", r#""'=1;'=2""#),
             ("a;=1;b", r#""a;'=1;b""#),
             ("a,+1\t-1\n@b", "\"a,'+1\t'-1\n'@b\""),
             ("a; \"=1", r#""a;' ""=1""#),
