@@ -20,8 +20,8 @@ import {
 const open = useBrowser();
 /** Returns the time at which a client's write was accepted or rejected, in seconds. */
 const decisionTime = async (page, client) => {
-  const entry = page.getByTestId("writes").getByRole("button", { name: ` ${client}, token` });
-  return Number(/at ([\d.]+)/.exec(await entry.innerText())[1]);
+  const row = page.getByTestId("write-row").filter({ hasText: `${client} writes` });
+  return Number.parseFloat(await row.first().locator(".time").innerText());
 };
 
 test("shortening the pause gets the late write accepted during the drag", async (t) => {

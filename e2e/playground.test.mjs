@@ -32,7 +32,7 @@ const POINTERS = [
 const pauseCount = (page) => page.locator("[data-testid^=pause-][data-testid$=-body]").count();
 const isUnedited = (page) => page.getByTestId("undo").isDisabled();
 const status = (page) => page.getByTestId("status").innerText();
-const writes = (page) => page.getByTestId("writes").getByRole("listitem").allInnerTexts();
+const writes = (page) => page.getByTestId("write-row").allInnerTexts();
 
 /** Asserts a pause's start and end to within `tolerance` seconds, which is a pixel or two on a phone. */
 async function assertPeriod(page, pause, expected, tolerance = 0.25) {
@@ -76,7 +76,7 @@ function measureClutter() {
   };
 }
 
-test("the first screen has at most 130 words and 26 controls, and nothing in it scrolls", async (t) => {
+test("the first screen has at most 145 words and 26 controls, and nothing in it scrolls", async (t) => {
   const page = await open(t, {
     query: "?page=playground",
     firstVisit: true,
@@ -85,11 +85,19 @@ test("the first screen has at most 130 words and 26 controls, and nothing in it 
   });
   await page.locator(".strip:not(.is-pending) .harm").waitFor();
   const { words, controls, scrolling } = await page.evaluate(measureClutter);
-  assert.ok(words > 50 && words <= 130, `${words} words`);
+  assert.ok(words > 50 && words <= 145, `${words} words`);
   assert.ok(controls > 10 && controls <= 26, `${controls} controls`);
   assert.deepEqual(scrolling, []);
   await press(page, "open-story");
   assert.deepEqual((await page.evaluate(measureClutter)).scrolling, [], "with the story open");
+
+  for (const viewport of [{ width: 1366, height: 768 }, PHONE]) {
+    await page.setViewportSize(viewport);
+    await page.evaluate(() => scrollTo(0, 0));
+    await idle(page);
+    const { y, height } = await page.getByTestId("write-row").nth(1).boundingBox();
+    assert.ok(y + height <= viewport.height, `both rows are in view at ${viewport.width} px`);
+  }
 });
 
 for (const [method, input, screen] of POINTERS) {
@@ -313,7 +321,7 @@ test("the fencing switch says why it cannot be turned on, and offers something t
   assert.equal(await page.getByTestId("no-fencing").count(), 0);
 });
 
-test("the popover opens next to its item without covering it, and from the list of writes", async (t) => {
+test("the popover opens next to its item without covering it, and from a row, which lights up its arrow", async (t) => {
   const page = await open(t, { query: OPENING });
   for (const testId of ["pause-A-1-body", "head-B.write#1"]) {
     await select(page, testId);
@@ -330,7 +338,13 @@ test("the popover opens next to its item without covering it, and from the list 
   }
 
   await deselect(page);
-  await mouse.press(page, page.getByTestId("writes").getByRole("button", { name: /^Rejected/ }));
+  const row = page.getByTestId("write-row").last();
+  await row.hover();
+  const glow = await page.getByTestId("spotlight").locator("path").boundingBox();
+  const arrow = await page.getByTestId("message-A.write#1").boundingBox();
+  assert.ok(Math.abs(glow.x + glow.width / 2 - arrow.x - arrow.width / 2) < 2, "A's arrow glows");
+  await mouse.press(page, row);
+  assert.match(await page.getByTestId("effect").innerText(), /^(Accepted|Rejected) at /);
   assert.equal(await page.getByTestId("selected").getByRole("heading").innerText(), "A’s write");
 });
 

@@ -65,7 +65,8 @@ test("a run that is too long to draw shows its beginning and a part of its write
   const page = await open(t, { hash: `#1.${link}` });
   assert.match(await page.getByTestId("too-long").textContent(), /too long to draw/);
   await press(page, "all-writes");
-  assert.equal(await page.locator("button.write").count(), 200);
+  const rowCount = await page.getByTestId("write-row").count();
+  assert.ok(rowCount >= 200 && rowCount < 210, `${rowCount} rows`);
   const elements = await page.evaluate(() => document.querySelectorAll("*").length);
   assert.ok(elements < 30_000, `${elements} elements`);
 });

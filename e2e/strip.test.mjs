@@ -36,7 +36,7 @@ test("the strip follows the handle that is held or focused, and shows what fenci
   await stripLabels(page, /If the lease\s*ends/);
   await select(page, "pause-A-1-body");
   await stripLabels(page, /If A’s\s*pause\s*moves/);
-  assert.match(await page.getByTestId("effect").innerText(), /^A’s write arrived /);
+  assert.match(await page.getByTestId("effect").innerText(), /^The pause made /);
 });
 
 test("an embed has the strip only on request", async (t) => {

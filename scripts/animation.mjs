@@ -12,7 +12,7 @@ const sharp = createRequire(new URL("../.tools/sharp/", import.meta.url))("sharp
 
 const FILE = "docs/drag.gif";
 const PREVIEW = { file: "www/preview.png", width: 1200, height: 630 };
-const VIEWPORT = { width: 1340, height: 780 };
+const VIEWPORT = { width: 1340, height: 900 };
 
 /** Draws a mouse pointer in the page, because screenshots omit the real pointer. */
 function showPointer() {
@@ -40,8 +40,10 @@ try {
 
   // Show everything from the headline to the bottom of the code panel, with a small margin.
   const top = (await page.getByTestId("attack").boundingBox()).y - 8;
-  const panel = await page.getByTestId("code-panel").boundingBox();
-  const clip = { x: 0, y: top, width: VIEWPORT.width, height: panel.y + panel.height + 10 - top };
+  const table = await page.getByTestId("writes").boundingBox();
+  // The step that the animation adds pushes the table down.
+  const bottom = table.y + table.height + 45;
+  const clip = { x: 0, y: top, width: VIEWPORT.width, height: bottom - top };
   const [frames, delay] = [[], []];
   const record = async (milliseconds) => {
     await idle(page);

@@ -93,6 +93,8 @@ pub(crate) enum Command {
     Highlight(Option<RecordId>),
     /// Highlights what the line of code at an index did, or clears that highlight.
     PointAt(Option<usize>),
+    /// Highlights the arrow of the row with this record in the table of writes, or clears that highlight.
+    PointAtRow(Option<RecordId>),
     /// Sets the visible time range. `None` shows the whole run.
     SetWindow(Option<TimeRange>),
     /// Zooms around the playhead. A factor above 1 zooms in.

@@ -62,7 +62,7 @@ pub(crate) use playground::selection::{
 pub(crate) use playground::source::{Problem, SourceText};
 pub(crate) use playground::strip::{item_parameter, slider_parameter};
 pub(crate) use playground::tool::Tool;
-pub(crate) use playground::writes::{WriteEntry, write_entries};
+
 pub(crate) use report::checklist::Advice;
 pub(crate) use report::{Basic, DesignForm, Extras, Lock};
 pub(crate) use route::{FigureControls, Route, Theme};

@@ -131,7 +131,7 @@ pub(crate) struct PanelState {
     pub shares_edits: bool,
     /// Whether the step-by-step account of the run is open.
     pub story: bool,
-    /// Whether a long list of writes is unfolded.
+    /// Whether a long table of writes is unfolded.
     pub all_writes: bool,
     /// The search on the Examples page.
     pub search: String,

@@ -33,6 +33,8 @@ pub(crate) struct Viewport {
     pub highlighted: Option<RecordId>,
     /// The index of the line of code under the pointer.
     pub(super) pointed_line: Option<usize>,
+    /// The record of the row under the pointer in the table of writes.
+    pub pointed_row: Option<RecordId>,
     /// Whether long idle periods are shortened.
     pub collapses_gaps: bool,
     /// The kinds of repeated requests that are drawn as one bracket.
@@ -63,6 +65,7 @@ impl Viewport {
             playback: Playback::default(),
             highlighted: None,
             pointed_line: None,
+            pointed_row: None,
             collapses_gaps: false,
             folding: Folding::Repeats,
             followed: None,

@@ -1,12 +1,14 @@
 //! Formats a report for the terminal.
 
+use std::collections::BTreeSet;
+
 use leaseline::report::ReportHeader;
+use leaseline::report::table::{Cells, Length, Line, Row};
 use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
-use leaseline::trace::history::{Grant, GrantEnding, Operation, RegisterOperation, RoleSpan};
-use leaseline::{MissingWrites, Run};
+use leaseline::trace::history::{Grant, GrantEnding, RoleSpan};
+use leaseline::{Finding, FindingId, Run};
 
 /// Formats a run's report, omitting empty sections.
 pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
@@ -15,6 +17,8 @@ pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
     let variant = header.variant.map_or(String::new(), |name| format!(" ({name})"));
     let mut text = format!("{}{variant}\n", header.title);
     text += &format!("{}: {}\n", report.title(), report.headline);
+
+    text += &section("Writes", table_lines(run).into_iter());
 
     let causes = report.causes.iter().map(|cause| format!("{cause} ({})", cause.path));
     let untested = report
@@ -26,24 +30,68 @@ pub(crate) fn report_text(run: &Run, header: &ReportHeader<'_>) -> String {
 
     if let Some(group) = &history.group {
         text += &section("Leaders", group.leaders().map(|leader| leader_line(run, leader)));
-        let operations = group.operations.iter().map(|operation| register_line(run, operation));
-        text += &section("Register", operations);
     }
     text += &section("Grants", history.grants.iter().map(|grant| grant_line(run, grant)));
-    let handled = history.writes.iter().map(|write| operation_line(run, write));
-    let mut missing: Vec<_> = report.missing_writes.iter().collect();
-    missing.sort_by_key(|writes| writes.at);
-    let missing = missing.into_iter().map(|writes| missing_line(run, writes));
-    text += &section("Writes", handled.chain(missing));
-    text += &section("Reads", history.reads.iter().map(|read| operation_line(run, read)));
-
     let resources = run.plan.run_info.resources();
     text += &section("Final data", resources.map(|resource| final_data_line(run, resource)));
+    // The table has already told what became of each read and write.
+    let in_table: BTreeSet<_> = report.table.rows.iter().map(|row| row.record).collect();
+    let is_about_row = |it: &Finding| {
+        it.duration.is_none() && it.records.last().is_some_and(|last| in_table.contains(last))
+    };
     let findings = report
         .findings
         .iter()
-        .map(|finding| format!("{}: {}", finding.id.keyword(), finding.sentence));
+        .filter(|finding| finding.id == FindingId::HalfDone || !is_about_row(finding));
+    let findings =
+        findings.map(|finding| format!("{}: {}", finding.id.keyword(), finding.sentence));
     text + &section("Findings", findings)
+}
+
+/// Formats the table of writes in aligned columns.
+fn table_lines(run: &Run) -> Vec<String> {
+    let run_info = &run.plan.run_info;
+    let table = &run.report.table;
+    if table.rows.is_empty() {
+        return Vec::new();
+    }
+    let headings = table.headings(run_info);
+    let header = [
+        "Time".to_owned(),
+        headings.request.to_owned(),
+        headings.lease.unwrap_or_default().to_owned(),
+        headings.decision,
+        "Because".to_owned(),
+        headings.data.unwrap_or_default(),
+        String::new(),
+    ];
+    let columns = |row: &Row| {
+        let Cells { time, client, action, lease, decision, because, data, remark } =
+            row.cells(run_info);
+        [time, client + &action, lease, decision.to_owned(), because, data, remark]
+    };
+
+    let lines = Length::Summary.lines(&table.rows);
+    let mut widths = header.each_ref().map(|heading| heading.chars().count());
+    for line in &lines {
+        let Line::Row(row) = line else { continue };
+        let cells = columns(row);
+        // The last cell of a row may run on, so that one long reason does not widen its column.
+        let last = cells.iter().rposition(|cell| !cell.is_empty()).unwrap_or_default();
+        for (width, cell) in widths.iter_mut().zip(&cells[..last]) {
+            *width = cell.chars().count().max(*width);
+        }
+    }
+    let aligned = |cells: &[String]| {
+        let used = cells.iter().zip(widths).filter(|(cell, width)| *width > 0 || !cell.is_empty());
+        let text: String = used.map(|(cell, width)| format!("{cell:width$}  ")).collect();
+        text.trim_end().to_owned()
+    };
+    let body = lines.iter().map(|line| match line {
+        Line::Row(row) => aligned(&columns(row)),
+        Line::Fold(rows) => format!("… {}", Row::summary(rows)),
+    });
+    [aligned(&header)].into_iter().chain(body).collect()
 }
 
 /// Formats a title and its indented lines, or nothing if there are no lines.
@@ -66,25 +114,6 @@ fn leader_line(run: &Run, leader: &RoleSpan) -> String {
     format!("term {}  {}  from {from} to {to}", leader.term, run_info.name(leader.replica))
 }
 
-/// Formats a read or a write of a Raft group's register, with its latency.
-fn register_line(run: &Run, operation: &RegisterOperation) -> String {
-    let run_info = &run.plan.run_info;
-    let client = run_info.name(operation.client);
-    let verb = if operation.is_write { "writes" } else { "reads" };
-    let at = run_info.time.hundredths(operation.sent_at);
-    let value = describe::quoted(&operation.value);
-    let Some(completed_at) = operation.completed_at else {
-        let value = if operation.is_write { format!(" {value}") } else { String::new() };
-        return format!("{at:>8}  {client} {verb}{value}: no response");
-    };
-
-    let latency = describe::duration(completed_at.since(operation.sent_at));
-    let replica = operation.responder.map_or("", |replica| run_info.name(replica));
-    let used_quorum = operation.is_write || operation.quorum_confirmed;
-    let method = if used_quorum { "confirmed by a majority" } else { "served locally" };
-    format!("{at:>8}  {client} {verb} {value}: {replica} responds after {latency}; {method}")
-}
-
 fn grant_line(run: &Run, grant: &Grant) -> String {
     let run_info = &run.plan.run_info;
     let token = grant.token.map_or("no token".to_owned(), |token| format!("token {token}"));
@@ -102,41 +131,4 @@ fn grant_line(run: &Run, grant: &Grant) -> String {
         [_, later @ ..] => format!("; revived {} times", later.len()),
     };
     format!("{token}  {}  from {from} {end}{revivals}", run_info.name(grant.client))
-}
-
-fn missing_line(run: &Run, writes: &MissingWrites) -> String {
-    let at = run.plan.run_info.time.instant(writes.at);
-    format!("{at:>8}  {}: {}", writes.clause(), writes.reason)
-}
-
-/// Formats a read or a write of a resource.
-fn operation_line(run: &Run, operation: &Operation) -> String {
-    let run_info = &run.plan.run_info;
-    let token = match operation.token {
-        _ if !run_info.sees_tokens(operation.resource) => String::new(),
-        Some(token) => format!(", token {token}"),
-        None => ", no token".to_owned(),
-    };
-    let outcome = match (operation.outcome, operation.reason) {
-        (Outcome::Rejected, Some(reason)) => format!("rejected: {}", reason.keyword()),
-        (outcome, _) => outcome.keyword().to_owned(),
-    };
-    // A late operation arrives after its lease has ended. It is also stale if a newer holder
-    // got there first.
-    let marks = if operation.stale {
-        " (stale)"
-    } else if operation.late {
-        " (late)"
-    } else {
-        ""
-    };
-
-    let at = run_info.time.instant(operation.decided_at);
-    let client = run_info.name(operation.client);
-    let resource = run_info.name(operation.resource);
-    let is_local_read = operation.sent_record.is_none();
-    if is_local_read {
-        return format!("{at:>8}  {client}  local copy of {resource}{marks}");
-    }
-    format!("{at:>8}  {client} to {resource}{token}: {outcome}{marks}")
 }

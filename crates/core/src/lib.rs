@@ -90,7 +90,7 @@ pub use {
 pub use {
     check::{FindingId, Metric, Metrics, Severity, Verdict},
     report::{
-        Cause, CauseKind, ChainLink, Fate, FaultImpact, Finding, Headline, MissingWrites, Overlap,
+        Cause, CauseKind, ChainLink, Fate, FaultEvent, Finding, Headline, MissingWrites, Overlap,
         Report, Warning,
     },
     run::Run,

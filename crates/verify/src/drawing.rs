@@ -176,16 +176,8 @@ impl<'a> Picture<'a> {
         let is_own = |label: &Label| {
             self.apparent_owner(label, glyph).is_some_and(|symbol| symbol.center == center)
         };
-        let cost = run.report.harm(write.record).map(|harm| harm.cost.as_str());
-        let describes = |label: &&Label| {
-            let text = label.whole_text();
-            described_glyph(text) == Some(glyph)
-                || cost.is_some_and(|cost| text.contains(cost))
-                || matches!(
-                    text,
-                    "late" | "late, but accepted" | "harm" | "stale" | "stale, but accepted"
-                )
-        };
+        // However much it is shortened, the label keeps the decision.
+        let describes = |label: &&Label| label.whole_text().contains(write.outcome.keyword());
         if !self.scene.labels().filter(describes).any(is_own) {
             defects.push(format!("the headline's write ({glyph:?}) has no label"));
         }

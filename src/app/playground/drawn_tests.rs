@@ -8,7 +8,7 @@ use leaseline::model::client::OpKind;
 use leaseline::model::service::System;
 use leaseline::scenario::ViewMode;
 use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::protocol::{Note, Outcome, RequestKind};
+use leaseline::sim::protocol::{MessageName, Note, Outcome, RequestKind};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
 use leaseline::trace::describe::{plain, short_duration};
@@ -28,7 +28,7 @@ use proptest::test_runner::TestRunner;
 use crate::app::edit::Insertion;
 use crate::app::{
     App, Command, Edit, PauseRef, Selection, Tool, control, editable_processes, gesture_edit,
-    item_parameter, item_span, page, slider_parameter, write_entries,
+    item_parameter, item_span, page, slider_parameter,
 };
 
 /// What a user does, starting from a new scenario.
@@ -156,7 +156,7 @@ fn write_number(run: &Run, write: &Operation) -> Option<u16> {
 
 fn check_writes(app: &App) -> Result<(), String> {
     let run = app.shown().run();
-    let entries = write_entries(run);
+
     for (client, settings) in run.plan.run_info.clients().zip(&run.plan.clients) {
         let write_ops = settings.program.iter().filter(|op| matches!(op.kind, OpKind::Write(_)));
         for n in 1..=write_ops.count() as u16 {
@@ -170,11 +170,9 @@ fn check_writes(app: &App) -> Result<(), String> {
 
             let was_sent = missing.iter().all(|it| matches!(it.fate, Fate::Lost | Fate::InFlight));
             ensure(was_sent == has_sent(run, client, Some(n)), "a fate agrees with the trace")?;
-            // The writes that were not sent share the entry of the first.
-            let listed_n = if was_sent { n } else { missing[0].numbers[0] };
-            let is_listed =
-                entries.iter().any(|it| it.message.client == client && it.message.n == listed_n);
-            ensure(is_listed, "every write is in the list")?;
+            let request = MessageName::new(client, RequestKind::Write, n);
+            let is_listed = run.report.table.rows_of(request).next().is_some();
+            ensure(is_listed, "every write has a row")?;
         }
     }
     Ok(())
@@ -194,11 +192,13 @@ fn check_faults(app: &App) -> Result<(), String> {
     for fault in &faults {
         let effects = fault.effects(app.shown());
         ensure(effects.len() == 1 && !effects[0].is_empty(), "a fault's popover has its effect")?;
-        let is_told = run.story().iter().any(|link| link.text.contains(&effects[0]));
-        ensure(is_told, "a fault is in the story")?;
     }
-    let is_generic = run.report.headline.to_string().contains("came from the lock's holder");
-    ensure(faults.is_empty() || !is_generic, "the headline says what the faults did")
+    for fault in &run.report.faults {
+        ensure(run.story().iter().any(|link| link.at >= fault.at), "a fault is in the story")?;
+    }
+    let told = run.story().iter().map(|link| link.text.clone());
+    let mut told = told.chain([run.report.headline.to_string()]).chain(run.report.notes.clone());
+    ensure(!told.any(|it| it.contains("Without") || it.contains("changed no")), "no speculation")
 }
 
 /// Checks each phrase of the headline that makes a claim. Clients have one-letter names.
@@ -271,12 +271,11 @@ fn lease_left(run: &Run, write: &Operation) -> Option<Duration> {
     Some(expiry.since(write.decided_at))
 }
 
-/// Returns the verdict and the decision on each write, regardless of when. With `tells_late`, a
-/// late write differs from one that is in time.
-fn outcomes(run: &Run, tells_late: bool) -> Vec<String> {
+/// Returns the verdict and the decision on each write, and whether it was late.
+fn outcomes(run: &Run) -> Vec<String> {
     let writes = run.writes().iter().map(|write| {
         let n = write_number(run, write);
-        format!("{:?} {n:?} {:?} {}", write.client, write.outcome, tells_late && write.late)
+        format!("{:?} {n:?} {:?} {}", write.client, write.outcome, write.late)
     });
     let mut outcomes: Vec<_> = writes.chain([run.report.verdict.keyword().to_owned()]).collect();
     outcomes.sort();
@@ -294,17 +293,14 @@ fn check_against_calm_run(app: &App) -> Result<(), String> {
     }
     let calm = calm.explain().unwrap();
 
-    let is_same = outcomes(run, false) == outcomes(&calm, false);
-    ensure(is_same || run.report.headline != calm.report.headline, "a difference is headlined")?;
-    if let [only] = &run.report.fault_impacts[..] {
-        let is_same = outcomes(run, true) == outcomes(&calm, true);
+    if let [only] = &run.report.faults[..] {
+        let effect = run.fault_impact(app.scenario(), &only.path).unwrap().text;
+        let is_same = outcomes(run) == outcomes(&calm);
         let times = |run: &Run| run.writes().iter().map(|it| it.decided_at).collect::<Vec<_>>();
-        let says_nothing = only.effect.contains("changed no");
+        let says_nothing = effect.contains("changed no");
         ensure(!says_nothing || (is_same && times(run) == times(&calm)), "it changed nothing")?;
         ensure(
-            !only.effect.contains("Without the")
-                || !is_same
-                || run.report.harms != calm.report.harms,
+            !effect.contains("Without the") || !is_same || run.report.harms != calm.report.harms,
             "no fault is blamed in vain",
         )?;
     }
@@ -319,9 +315,9 @@ fn check_order_of_edits(app: &App) -> Result<(), String> {
     let other = reversed.explain().unwrap();
 
     // Faults that start at the same instant take effect in the order of the file.
-    let mut starts: Vec<_> = run.report.fault_impacts.iter().map(|fault| fault.at).collect();
+    let mut starts: Vec<_> = run.report.faults.iter().map(|fault| fault.at).collect();
     starts.dedup();
-    let has_tie = starts.len() < run.report.fault_impacts.len();
+    let has_tie = starts.len() < run.report.faults.len();
     ensure(has_tie || other.report.headline == run.report.headline, "the order does not matter")
 }
 
@@ -394,7 +390,11 @@ fn drag_to(app: &App, handle: &Handle, sweep: &Sweep, target: Instant) -> Option
     dragged.apply(Command::Drag((handle.drag)(target.micros() as f64 - start.micros() as f64)?));
     assert_eq!(dragged.sweep_source(), app.sweep_source(), "a drag needs no new sweep");
     let position = sweep.position_in(dragged.scenario()).filter(|position| *position != start)?;
-    Some(Dragged { position, outcome: RunOutcome::of(dragged.shown().run()) })
+    let run = dragged.shown().run();
+    Some(Dragged {
+        position,
+        outcome: RunOutcome::of(run, sweep.parameter.subject(&run.plan.run_info)),
+    })
 }
 
 #[test]

@@ -1,4 +1,4 @@
-//! The model behind the playground: the selection, the tools, the text editor, the list of writes,
+//! The model behind the playground: the selection, the tools, the text editor,
 //! the strip of outcomes, edits to a Raft group, and comparisons with other runs and lock services.
 
 pub(super) mod attack;
@@ -12,4 +12,3 @@ pub(super) mod source;
 pub(super) mod strip;
 pub(super) mod systems;
 pub(super) mod tool;
-pub(super) mod writes;

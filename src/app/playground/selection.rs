@@ -7,11 +7,11 @@
 
 use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
 use crate::app::{ShownScenario, Tab, move_transfer, remove_transfer};
+use leaseline::report::table::Row;
 use leaseline::scenario::{Fault, Scenario, Transfer};
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::describe;
 use leaseline_draw::view::interaction::control::{Knob, Target};
 use leaseline_draw::view::interaction::gesture::{Change, Part, TimelineItem};
 use std::ops::Range;
@@ -146,36 +146,33 @@ impl Selection {
         }
     }
 
-    /// Returns what the selected pause or fault did, as full sentences. For a message, these are
-    /// about its faults, or say why it was not sent.
+    /// Returns what became of the selected item, as paragraphs: the rows of a read or write, and then
+    /// the difference that each of the item's faults makes. That takes a rerun for each fault.
     pub(crate) fn effects(self, shown: &ShownScenario) -> Vec<String> {
+        // A client that starts over for ever would fill the popover.
+        const MAX_ROWS: usize = 3;
+
         let scenario = &shown.scenario;
         let run = shown.run();
         let mut paths = Vec::new();
-        let mut sentences = Vec::new();
+        let mut paragraphs = Vec::new();
         match self {
             Self::Message(name) => {
                 let faults = edit::message_fault_indexes(scenario, name).into_iter();
                 paths.extend(faults.map(|index| Self::Fault(index).path(scenario)));
-                let missing = run.report.missing_writes.iter().find(|writes| {
-                    let is_write = name.kind == RequestKind::Write && !name.reply;
-                    is_write && writes.client == name.client && writes.numbers.contains(&name.n)
-                });
-                sentences.extend(missing.map(|writes| {
-                    let clause = format!("{}: {}", writes.clause(), writes.reason);
-                    describe::sentence(&run.plan.run_info, &clause)
-                }));
+                let mut rows = run.report.table.rows_of(name).filter(|_| !name.reply);
+                let sentences = |row: &Row| row.sentences(&run.plan.run_info);
+                paragraphs.extend(rows.by_ref().take(MAX_ROWS).map(sentences));
+                paragraphs.extend(rows.next().map(|_| "The table has more.".to_owned()));
             }
             Self::Pause(_) | Self::Fault(_) | Self::Transfer(_) | Self::ClockJump { .. } => {
                 paths.push(self.path(scenario))
             }
             Self::Lane(_) => {}
         }
-
-        let paths: Vec<_> = paths.iter().map(Path::to_string).collect();
-        let faults = run.report.fault_impacts.iter().filter(|fault| paths.contains(&fault.path));
-        sentences.extend(faults.map(|fault| fault.effect.clone()));
-        sentences
+        let impacts = paths.iter().filter_map(|it| run.fault_impact(scenario, &it.to_string()));
+        paragraphs.extend(impacts.map(|impact| impact.text));
+        paragraphs
     }
 
     /// Returns the timeline item, or `None` if a whole lane is selected.

@@ -119,9 +119,9 @@ impl ShownScenario {
     /// Returns the run, simulating it on first use.
     pub(crate) fn run(&self) -> &Shared<Run> {
         self.run.get_or_init(|| {
-            let mut run = self.plan.clone().run().with_causes(&self.scenario);
+            let mut run = self.plan.clone().run();
             run.warnings.clone_from(&self.warnings);
-            Shared::new(run.into())
+            Shared::new(run.with_causes(&self.scenario).into())
         })
     }
 

@@ -101,6 +101,7 @@ impl App {
                 viewport.highlighted = record.filter(|record| record.index() < records.len());
             }
             Command::PointAt(line) => viewport.pointed_line = line,
+            Command::PointAtRow(record) => viewport.pointed_row = record,
             Command::SetWindow(window) => viewport.set_window(window),
             Command::Zoom(factor) => viewport.zoom(factor),
             Command::Pan(fraction) => viewport.pan(fraction),

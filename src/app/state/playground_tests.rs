@@ -9,7 +9,7 @@
 use crate::app::edit::Insertion;
 use crate::app::{
     App, Command, DesignForm, Edit, Path, PauseRef, Place, Route, Selection, Tool, ValueEdit,
-    editable_processes, page, write_entries,
+    editable_processes, page,
 };
 use leaseline::Verdict;
 use leaseline::sim::id::{ProcessId, StepId};
@@ -42,23 +42,24 @@ fn rename(app: &mut App, client: usize, name: &str) {
     app.apply(Command::Edit(Edit::Value(path, ValueEdit::Put(name.into()))));
 }
 
-/// Returns the list of writes, as in "Accepted: A, token 33".
+/// Returns the rows of the table of writes, as in "Accepted: A, token 33 ≥ 33".
 fn writes(app: &App) -> Vec<String> {
-    let entries = write_entries(app.shown().run());
-    entries.iter().map(|entry| format!("{}: {}", entry.outcome, entry.sender)).collect()
+    let run = app.shown().run();
+    let rows = run.report.table.rows.iter().map(|row| row.cells(&run.plan.run_info));
+    rows.map(|row| format!("{}: {}, {}", row.decision, row.client, row.because)).collect()
 }
 
 #[test]
 fn fencing_and_one_pause_turn_a_new_scenario_into_the_textbook_figure() {
     let mut app = new_scenario();
     app.apply(Command::Edit(Edit::Fencing(true)));
-    assert_eq!(writes(&app), ["Accepted: A, token 33", "Accepted: B, token 34"]);
+    assert_eq!(writes(&app), ["Accepted: A, token 33 ≥ 33", "Accepted: B, token 34 ≥ 34"]);
     rename(&mut app, 0, "Client 1");
     rename(&mut app, 1, "クライアント 2");
     draw(&mut app, Tool::Pause, A, 3000, 15_000);
     assert_eq!(
         writes(&app),
-        ["Accepted: クライアント 2, token 34", "Rejected, stale: Client 1, token 33"]
+        ["Accepted: クライアント 2, token 34 ≥ 34", "Rejected: Client 1, token 33 < 34"]
     );
 }
 
@@ -67,7 +68,7 @@ fn a_late_write_is_accepted_if_the_new_holder_is_paused_too() {
     let mut app = page("paused-holder");
     // The drag goes from right to left.
     draw(&mut app, Tool::Pause, B, 17_000, 11_400);
-    assert_eq!(writes(&app), ["Accepted, but late: A, token 33", "Accepted: B, token 34"]);
+    assert_eq!(writes(&app), ["Accepted: A, token 33 ≥ 32", "Accepted: B, token 34 ≥ 33"]);
     assert_eq!(app.selection(), Some(Selection::Pause(PauseRef { process: 1, index: 0 })));
 }
 

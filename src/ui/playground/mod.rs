@@ -1,6 +1,6 @@
 //! The playground: one run, edited on its timeline.
 //!
-//! Only the headline, the drawing and the list of writes follow a drag. Everything else renders
+//! Only the headline, the drawing and the table of writes follow a drag. Everything else renders
 //! from `settled`, the state before the drag, and catches up when it ends.
 
 mod attack;
@@ -99,6 +99,7 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
                 selection={app.selection()}
                 tab={app.code_tab()}
                 spots={app.pointed_spots().unwrap_or_default()}
+                pointed_row={viewport.pointed_row}
                 tool={viewport.tool}
                 strip={context.explorer.strip.clone()}
                 compared={context.compared.clone()}

@@ -47,6 +47,9 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
     });
     use_clearance(&node, selection.filter(|_| !is_hidden));
     use_focus(&node, selection);
+    let effects = use_memo((app.shown().clone(), selection), |(shown, selection)| {
+        selection.map(|selection| selection.effects(shown)).unwrap_or_default()
+    });
 
     let Some(selection) = selection else { return Html::default() };
     let is_compact = selection.pause().is_some();
@@ -56,7 +59,7 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
         is_compact.then_some("is-compact"),
         is_hidden.then_some("is-hidden")
     );
-    let effect = typeset(&selection.effects(app.shown()).join(" "));
+
     let onclose = click(dispatch, Command::Select(None));
     html! {
         <div ref={node} {class} role="dialog" aria-labelledby="popover-title"
@@ -65,7 +68,11 @@ pub(super) fn Popover(PopoverProps { app, is_hidden, dispatch }: &PopoverProps) 
                 <h2 id="popover-title">{ title(app.shown(), selection) }</h2>
                 { close_button("close-popover", onclose) }
             </div>
-            if !effect.is_empty() { <p class="effect" data-testid="effect">{ effect }</p> }
+            if !effects.is_empty() {
+                <div class="effect" data-testid="effect">
+                    { for effects.iter().map(|text| html! { <p>{ typeset(text) }</p> }) }
+                </div>
+            }
             { inspector(app, selection, dispatch) }
         </div>
     }

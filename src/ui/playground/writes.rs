@@ -1,115 +1,186 @@
-//! The list of writes below the timeline.
+//! The table of writes below the timeline.
 
-use crate::app::{App, Command, Selection, WriteEntry, write_entries};
+use crate::app::{App, Command, Selection};
 use crate::ui::widgets::click;
-use leaseline::sim::sort::SortCompact as _;
-use leaseline::trace::describe::TimeFormat;
+use leaseline::report::table::{Cells, Headings, Length, Line, Row, Status};
+use leaseline::trace::describe::typeset;
+use leaseline::{Instant, Outcome, RecordId};
 use leaseline_draw::part::part;
 use leaseline_draw::render::sign_icon;
-use leaseline_draw::view::Sign;
+use leaseline_draw::view::{Appearance, Sign};
 use yew::prelude::*;
 
-/// The number of writes that are listed without folding.
-const MAX_UNFOLDED: usize = 4;
-/// The maximum number of writes to render.
-const MAX_LISTED: usize = 200;
+/// The number of cells in a row that has every column.
+const MAX_COLUMNS: &str = "7";
 
+/// Everything that a row shows. During a drag, most rows stay the same and are not rendered again.
 #[derive(PartialEq)]
-struct EntryProps {
-    entry: WriteEntry,
-    time: TimeFormat,
-    can_edit: bool,
+struct RowProps {
+    cells: Cells,
+    record: RecordId,
+    status: Status,
+    is_harmful: bool,
+    hue: u8,
+    is_late: bool,
+    has_lease_column: bool,
+    has_data_column: bool,
+    /// Whether the cell of the lease needs a subject on a phone, which shows no headings.
+    is_lease_unnamed: bool,
+    target: Target,
     dispatch: Callback<Command>,
 }
 
-/// Renders the writes. A long list is folded to those that did not simply succeed.
+/// What a click on a row does.
+#[derive(Clone, Copy, PartialEq)]
+enum Target {
+    Select(Selection),
+    Playhead(Instant),
+}
+
+/// Renders the table, as far as the playhead has come. A run without writes has none.
 pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
     let run = app.shown().run();
-    let mut entries = write_entries(run);
-    // During playback, list only the writes that have happened.
-    if app.now().is_some() {
-        entries.retain(|entry| entry.at <= app.viewport.playhead);
+    let run_info = &run.plan.run_info;
+    let table = &run.report.table;
+    if table.rows.is_empty() {
+        return Html::default();
     }
 
-    let count = entries.len();
-    let is_long = count > MAX_UNFOLDED;
     let is_unfolded = app.panels.layout.all_writes;
-    // In a folded list, the button that unfolds it takes the place of one write.
-    let max_listed = if is_long && !is_unfolded { MAX_UNFOLDED - 1 } else { MAX_LISTED };
-    if count > max_listed {
-        // Keep the most important writes, and then restore the chronological order.
-        entries.sort_compact_by_key(WriteEntry::rank);
-        entries.truncate(max_listed);
-        entries.sort_compact_by_key(|entry| entry.at);
+    let length = if is_unfolded { Length::Full } else { Length::Summary };
+    let has_happened = |row: &Row| app.now().is_none_or(|now| row.at <= now);
+    let mut rows = &table.rows[..];
+    let so_far: Vec<Row>;
+    if !rows.iter().all(has_happened) {
+        so_far = rows.iter().filter(|row| has_happened(row)).cloned().collect();
+        rows = &so_far;
     }
 
-    let items = entries.into_iter().map(|entry| {
-        let props = EntryProps {
-            entry,
-            time: run.plan.run_info.time,
-            can_edit: app.settings.edit,
-            dispatch: dispatch.clone(),
-        };
-        html! { <li>{ part(props, write) }</li> }
-    });
-
-    let toggle_label = if is_unfolded {
-        "Show fewer".to_owned()
-    } else if count > MAX_LISTED {
-        format!("Show {MAX_LISTED} of {count}")
-    } else {
-        format!("Show all {count}")
+    let headings = table.headings(run_info);
+    let toggle = click(dispatch, app.panels.layout.update(|it| it.all_writes = !is_unfolded));
+    let line = |line: Line<'_>| match line {
+        Line::Row(row) => part(row_props(app, row, &headings, dispatch), table_row),
+        Line::Fold(hidden) if is_unfolded => note(html! { { Row::summary(hidden) } }),
+        Line::Fold(hidden) => note(html! {
+            <button type="button" class="plain-text" data-testid="all-writes" aria-expanded="false"
+                onclick={&toggle}>{ Row::summary(hidden) }</button>
+        }),
     };
-    let toggle = app.panels.layout.update(|panels| panels.all_writes = !is_unfolded);
-    let empty_text = if app.now().is_some() { "None yet" } else { "None" };
+    let can_fold = is_unfolded && Length::Summary.lines(rows).len() < rows.len();
     html! {
-        <section class="writes" aria-labelledby="writes-title" data-testid="writes">
-            <h2 id="writes-title">{ "Writes" }</h2>
-            <ul>
-                { for items }
-                if count == 0 { <li class="none">{ empty_text }</li> }
-                if is_unfolded && count > MAX_LISTED {
-                    <li class="none">{ format!("… and {} more", count - MAX_LISTED) }</li>
-                }
-                if is_long {
-                    <li>
-                        <button type="button" class="quiet-button" data-testid="all-writes"
-                            aria-expanded={is_unfolded.to_string()}
-                            onclick={click(dispatch, toggle)}>
-                            { toggle_label }
-                        </button>
-                    </li>
-                }
-            </ul>
+        <section class="card writes" data-testid="writes">
+            <table aria-label="Writes">
+                { part(headings.clone(), head) }
+                <tbody onpointerleave={dispatch.reform(|_| Command::PointAtRow(None))}
+                    onfocusout={dispatch.reform(|_| Command::PointAtRow(None))}>
+                    { for length.lines(rows).into_iter().map(line) }
+                    if rows.is_empty() { { note(html! { { "None yet" } }) } }
+                    if can_fold {
+                        { note(html! {
+                            <button type="button" class="plain-text" data-testid="all-writes"
+                                aria-expanded="true" onclick={&toggle}>{ "Show fewer" }</button>
+                        }) }
+                    }
+                </tbody>
+            </table>
         </section>
     }
 }
 
-fn write(EntryProps { entry, time, can_edit, dispatch }: &EntryProps) -> Html {
-    let class = match entry.sign {
-        Some(Sign::Accepted) => "is-accepted",
-        Some(Sign::Late) => "is-late",
-        Some(Sign::Harmful) => "is-harmful",
-        Some(_) => "is-rejected",
-        None if entry.unsent_reason.is_some() => "is-missing",
-        None => "is-undecided",
-    };
-    let command = if *can_edit {
-        Command::Select(Some(Selection::Message(entry.message)))
-    } else {
-        Command::SetPlayhead(entry.at)
-    };
+fn head(Headings { request, lease, decision, data }: &Headings) -> Html {
     html! {
-        <button type="button" class={classes!("write", class)} onclick={click(dispatch, command)}>
-            { for entry.sign.map(sign_icon) }
-            <span>
-                <b>{ &entry.outcome }</b>{ " " }{ &entry.sender }
-                if let Some(reason) = &entry.unsent_reason {
-                    { format!(": {reason}") }
-                } else {
-                    { " " }<span class="time">{ "at " }{ time.instant(entry.at) }</span>
-                }
-            </span>
-        </button>
+        <thead>
+            <tr>
+                <th scope="col" class="time">{ "Time" }</th>
+                <th scope="col" class="request">{ request }</th>
+                if let Some(lease) = lease { <th scope="col" class="lease">{ lease }</th> }
+                <th scope="col" class="decision">{ decision }</th>
+                <th scope="col" class="because">{ "Because" }</th>
+                if let Some(data) = data { <th scope="col" colspan="2">{ data }</th> }
+            </tr>
+        </thead>
+    }
+}
+
+/// Renders a line that spans all columns.
+fn note(content: Html) -> Html {
+    html! { <tr class="note"><td colspan={MAX_COLUMNS}>{ content }</td></tr> }
+}
+
+fn row_props(app: &App, row: &Row, headings: &Headings, dispatch: &Callback<Command>) -> RowProps {
+    // A read of a local copy has no request whose settings could open.
+    let request = row.request.filter(|_| app.settings.edit);
+    RowProps {
+        cells: row.cells(&app.shown().plan().run_info),
+        record: row.record,
+        status: row.status,
+        is_harmful: row.is_harmful(),
+        hue: Appearance::for_client(row.client).hue,
+        is_late: row.is_late(),
+        has_lease_column: headings.lease.is_some(),
+        has_data_column: headings.data.is_some(),
+        is_lease_unnamed: row.lease.is_some() && row.replica.is_none(),
+        target: request
+            .map_or(Target::Playhead(row.at), |it| Target::Select(Selection::Message(it))),
+        dispatch: dispatch.clone(),
+    }
+}
+
+fn table_row(props: &RowProps) -> Html {
+    let RowProps { cells, record, is_harmful, dispatch, .. } = props;
+    // The sign is that of the decision alone. The lease and the harm have cells of their own.
+    let (class, sign) = match props.status {
+        Status::Decided(Outcome::Accepted) => ("is-accepted", Some(Sign::Accepted)),
+        Status::Decided(Outcome::Rejected) => ("is-rejected", Some(Sign::Rejected)),
+        Status::Decided(Outcome::Deduplicated) => ("is-rejected", Some(Sign::Deduplicated)),
+        Status::Answered if *is_harmful => ("is-stale", Some(Sign::Harmful)),
+        Status::Answered => ("is-accepted", Some(Sign::Accepted)),
+        Status::Unanswered | Status::NotNeeded | Status::Missing(_) => ("is-undecided", None),
+    };
+    let command = match props.target {
+        Target::Select(selection) => Command::Select(Some(selection)),
+        Target::Playhead(at) => Command::SetPlayhead(at),
+    };
+    let record = *record;
+    let point = dispatch.reform(move |()| Command::PointAtRow(Some(record)));
+    // Of an effect that has happened twice, the count itself is what is wrong.
+    let has_warning = *is_harmful && props.status != Status::Answered;
+    let warning = |is_here: bool| (has_warning && is_here).then(|| sign_icon(Sign::Harmful));
+    html! {
+        <tr class={classes!(class, is_harmful.then_some("is-harmful"))} data-testid="write-row"
+            onclick={click(dispatch, command)}
+            onpointerenter={point.reform(|_| ())} onfocusin={point.reform(|_| ())}>
+            <td class="time">{ &cells.time }</td>
+            <td class="request">
+                // The row handles the click, which a key press on this button makes too.
+                <button type="button" class="plain-text">
+                    <b data-hue={props.hue.to_string()} translate="no">{ &cells.client }</b>
+                    { typeset(&cells.action) }
+                </button>
+            </td>
+            if props.has_lease_column {
+                <td class="lease">
+                    if !cells.lease.is_empty() {
+                        <span class={classes!(props.is_late.then_some("is-late"))}>
+                            if props.is_lease_unnamed { <span class="subject">{ "Lease " }</span> }
+                            { typeset(&cells.lease) }
+                        </span>
+                    }
+                </td>
+            }
+            <td class="decision">
+                { sign.map_or_else(|| html! { <span class="no-sign" /> }, sign_icon) }
+                { cells.decision }
+            </td>
+            <td class="because">{ typeset(&cells.because) }</td>
+            if props.has_data_column {
+                <td class={classes!("content", cells.remark.is_empty().then_some("is-last"))}>
+                    { warning(cells.remark.is_empty()) }{ typeset(&cells.data) }
+                </td>
+                <td class="remark">
+                    if !cells.remark.is_empty() { { warning(true) }{ typeset(&cells.remark) } }
+                </td>
+            }
+        </tr>
     }
 }

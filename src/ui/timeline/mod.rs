@@ -86,6 +86,9 @@ pub(crate) struct StageProps {
     /// The parts of the drawing that belong to the line of code under the pointer.
     #[prop_or_default]
     pub spots: Vec<Spot>,
+    /// The record of the row under the pointer in the table of writes.
+    #[prop_or_default]
+    pub pointed_row: Option<RecordId>,
     /// The thing that a drag on a lane draws.
     #[prop_or(Tool::Pause)]
     pub tool: Tool,
@@ -311,6 +314,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
             { part(timeline_props, timeline) }
             { ghost.unwrap_or_default() }
             { spotlight::spotlight(&scene, &props.spots) }
+            { spotlight::pointed_row(&scene, props) }
             { lesson_overlay.unwrap_or_default() }
             { lane_switch.unwrap_or_default() }
             { other_timeline.unwrap_or_default() }

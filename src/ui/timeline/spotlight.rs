@@ -1,10 +1,12 @@
-//! The outline around what one line of code did.
+//! Highlights what the line of code or the row of the table under the pointer stands for.
 
+use super::StageProps;
 use crate::app::code::Spot;
+use leaseline_draw::render::plain;
 use leaseline_draw::view::{Area, Point, Scene, px};
 use yew::prelude::*;
 
-/// Renders the outlines in an overlay that scales with the drawing.
+/// Renders outlines around what one line of code did.
 pub(super) fn spotlight(scene: &Scene, spots: &[Spot]) -> Html {
     let frame = &scene.frame;
     let visible = frame.scale.range();
@@ -19,12 +21,27 @@ pub(super) fn spotlight(scene: &Scene, spots: &[Spot]) -> Html {
         Some(html! { <rect {x} {y} width={w} height={h} rx="12" /> })
     };
     html! {
-        if !spots.is_empty() {
-            <svg class="pointed" data-testid="spotlight" aria-hidden="true"
-                preserveAspectRatio="xMidYMin"
-                viewBox={format!("0 0 {} {}", frame.size.x, frame.size.y)}>
-                { for spots.iter().filter_map(outline) }
-            </svg>
-        }
+        if !spots.is_empty() { { overlay(scene, "pointed", spots.iter().filter_map(outline).collect()) } }
+    }
+}
+
+/// Renders a glow around the arrow and the sign of a row.
+pub(super) fn pointed_row(scene: &Scene, props: &StageProps) -> Html {
+    let record = props.pointed_row.filter(|_| !props.previewing);
+    let rows = &props.shown.run().report.table.rows;
+    let row = record.and_then(|record| rows.iter().find(|row| row.record == record));
+    html! {
+        if let Some(row) = row { { overlay(scene, "pointed is-row", plain(&scene.glow(row))) } }
+    }
+}
+
+/// Renders a layer that scales with the drawing.
+fn overlay(scene: &Scene, class: &'static str, content: Html) -> Html {
+    let size = scene.frame.size;
+    html! {
+        <svg {class} data-testid="spotlight" aria-hidden="true" preserveAspectRatio="xMidYMin"
+            viewBox={format!("0 0 {} {}", size.x, size.y)}>
+            { content }
+        </svg>
     }
 }

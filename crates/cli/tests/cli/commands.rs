@@ -145,6 +145,7 @@ fn json_has_exactly_the_documented_keys() {
         "chain",
         "notes",
         "faults",
+        "table",
         "grants",
         "writes",
         "missing_writes",

@@ -59,6 +59,8 @@ pub struct Cause {
     /// The length of an ordinary pause, by which several are listed after one verb.
     pub(crate) pause_length: Option<Duration>,
     pub(crate) topic: Topic,
+    /// Whether naming it alone, as a headline does, would give a wrong idea of the run.
+    pub(crate) is_misleading: bool,
     /// The start of the clause: "A". It is empty if `predicate` is a label from the scenario.
     pub(crate) subject: String,
     /// The rest of the clause: "was paused for 15 s".
@@ -78,6 +80,7 @@ impl Cause {
             path,
             topic,
             proof: None,
+            is_misleading: false,
             pause_length: None,
             subject: subject.into(),
             predicate: predicate.into(),
@@ -96,20 +99,17 @@ impl fmt::Display for Cause {
     }
 }
 
-/// The harm or hindrance that a headline describes, or else an overlap.
+/// The harm, hindrance, overlap or missing write that a headline describes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Problem {
-    pub(crate) finding: RawFinding,
+    /// `None` for a missing write.
+    pub(crate) finding: Option<RawFinding>,
+    /// The one of the report's claims that a cause would explain.
+    pub(crate) claim: String,
     /// How telling the headline's own reason is. Only a more telling cause replaces it.
     pub(crate) reason_topic: Option<Topic>,
     /// The headline's second sentence as a clause, if it gives a wait to which a cause can be added.
     pub(crate) wait_clause: Option<String>,
     /// The client whose stop the headline already tells of.
     pub(crate) stopped: Option<ProcessId>,
-}
-
-impl Problem {
-    pub(crate) const fn new(finding: RawFinding, reason_topic: Option<Topic>) -> Self {
-        Self { finding, reason_topic, wait_clause: None, stopped: None }
-    }
 }

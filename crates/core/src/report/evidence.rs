@@ -4,80 +4,9 @@
 //! `leaseline_verify::reasons` tests each kind against the trace or a rerun.
 
 use crate::check::{FindingId, Verdict};
-use crate::sim::id::{GrantId, ProcessId, RecordId};
-use crate::sim::kernel::Hop;
-use crate::sim::protocol::{GrantEnd, MessageName};
-use crate::sim::time::{Duration, Instant};
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::time::Duration;
 use crate::trace::WriteStep;
-
-/// A record and its time.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Event {
-    pub record: RecordId,
-    pub at: Instant,
-}
-
-/// The event with which a client got the lock, or a replica became the leader.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Succession {
-    pub process: ProcessId,
-    pub event: Event,
-}
-
-/// What a fault met. It is true of the run whether or not the fault mattered.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Circumstance {
-    /// The fault starts after the end of the run.
-    AfterEnd,
-    /// The message that it targets was never sent.
-    NeverSent(MessageName),
-    /// No message was on these links during the fault.
-    UnusedLinks(Vec<Hop>),
-    /// A partition lost the message that was `sent`. `retry` is the next attempt of the same request.
-    Lost { name: MessageName, sent: Event, retry: Option<Event> },
-    /// The client was running no step when the fault started.
-    Idle { client: ProcessId, state: IdleState },
-    /// The replica was the leader when the fault started, and `next` led after it.
-    Leader { replica: ProcessId, next: Option<Succession> },
-    /// The replica was not the leader when the fault started.
-    Follower(ProcessId),
-    /// No grant of this client, or of any client, was active during the fault.
-    NotHeld(Option<ProcessId>),
-    /// The fault met the client's `grant`, or a write under it.
-    Holder { client: ProcessId, grant: GrantId, fate: HolderFate },
-}
-
-/// The state of a client that is running no step.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum IdleState {
-    NotStarted,
-    Waiting,
-    Finished,
-    Quit,
-    Down,
-}
-
-/// What became of a grant that a fault met, or of the next write under it.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum HolderFate {
-    /// The holder went down, and this was the next grant.
-    Replaced(Option<Succession>),
-    /// The holder sent this renewal during its pause, and the grant outlasted the pause.
-    KeptAlive { renewal: RecordId },
-    /// The last write under the grant arrived before the fault.
-    HadWritten { write: RecordId },
-    /// The grant ended without a release. `fresh_read` is the holder's first read of the resource
-    /// that it then wrote without harm, if that read was sent after the fault.
-    Ended { cause: GrantEnd, end: Event, fresh_read: Option<RecordId> },
-    /// The holder concluded during the fault that it had lost the lease.
-    GaveUp(RecordId),
-    /// The write arrived after the grant's `end`.
-    LateWrite { write: Event, end: Event },
-    /// The write arrived before `expiry`, and the grant had never ended.
-    TimelyWrite { write: Event, expiry: Instant },
-    /// The write arrived after the grant had outlived an expiry without ever ending.
-    OutlivedTtl { write: RecordId },
-}
 
 /// The most important difference between a run and its rerun without one fault.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -98,6 +27,8 @@ pub enum Consequence {
     Timing { write: WriteStep, by: Duration, is_later: bool },
     /// The writes are the same, but the rerun has this other verdict.
     OtherVerdict(Verdict),
+    /// The writes and the verdict are the same, but only the run with the fault has an overlap.
+    CausedOverlap,
     /// The verdict is the same, and so are the outcome and the first arrival of each write.
     Nothing,
 }
@@ -116,6 +47,8 @@ pub enum WriteStatus {
 /// The evidence for a [`Cause`](super::Cause).
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Proof {
+    /// In the entry of `Run::contrasts` at this index, only the run with the fault reports `claim`.
+    Claim { claim: String, contrast: usize },
     /// In the entry of `Run::contrasts` at this index, the run without the cause has fewer or shorter
     /// findings of this kind, counting only those about `client` if it is set.
     Rerun { finding: FindingId, client: Option<ProcessId>, contrast: usize },

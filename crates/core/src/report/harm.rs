@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 
 use crate::check::{FindingId, Monitors, RawFinding};
 use crate::report::Report;
+use crate::report::table::Table;
 use crate::sim::id::RecordId;
 use crate::sim::protocol::{MessageName, RequestKind};
 use crate::trace::RunInfo;
@@ -33,7 +34,12 @@ impl Report {
 }
 
 /// Returns one entry for each harmful operation, ordered by record.
-pub(super) fn harms(run_info: &RunInfo, history: &History, monitors: &Monitors) -> Vec<Harm> {
+pub(super) fn harms(
+    run_info: &RunInfo,
+    history: &History,
+    monitors: &Monitors,
+    table: &Table,
+) -> Vec<Harm> {
     let mut findings: BTreeMap<RecordId, FindingId> = BTreeMap::new();
     for finding in monitors.harms() {
         let Some(record) = drawn_record(history, finding) else { continue };
@@ -42,19 +48,21 @@ pub(super) fn harms(run_info: &RunInfo, history: &History, monitors: &Monitors) 
         *id = finding.id.max(*id);
     }
 
-    let mut amounts = balance_errors(run_info, history);
+    let mut amounts = balance_errors(run_info, history, table);
     let mut harms = Vec::new();
     for (record, finding) in findings {
+        // A log or a list of effects loses nothing.
+        let only_grows =
+            history.operation(record).is_some_and(|it| !run_info.keeps_one_value(it.resource));
         let general_label = match finding {
+            FindingId::LostUpdate if only_grows => "based on an old read",
             FindingId::LostUpdate => "update lost",
             FindingId::DuplicateEffect => "done twice",
             FindingId::StaleRead => "stale read",
             FindingId::WrittenWithoutLock => "written without the lock",
             // The only other harm is a stale write.
-            _ => match history.operation(record) {
-                Some(write) if run_info.keeps_one_value(write.resource) => "overwrites newer data",
-                _ => "out of order",
-            },
+            _ if only_grows => "out of order",
+            _ => "overwrites newer data",
         };
         let cost = amounts.remove(&record).unwrap_or_else(|| general_label.to_owned());
         harms.push(Harm { record, finding, cost });
@@ -83,29 +91,34 @@ fn first_request(history: &History, name: MessageName) -> Option<RecordId> {
 }
 
 /// Labels each write that lost an amount, or that added an amount a second time.
-fn balance_errors(run_info: &RunInfo, history: &History) -> BTreeMap<RecordId, String> {
+fn balance_errors(
+    run_info: &RunInfo,
+    history: &History,
+    table: &Table,
+) -> BTreeMap<RecordId, String> {
     let shortfall = |balance: Balance| balance.expected - balance.actual;
+    // The amount that each write erased for good.
+    let mut losses = BTreeMap::<RecordId, i64>::new();
+    for erasure in &table.erasures {
+        *losses.entry(erasure.by).or_default() += erasure.update.amount.unwrap_or(0);
+    }
     let mut labels = BTreeMap::new();
     for (resource, numeric) in &run_info.numeric {
-        let lost_additions = history.lost_additions(*resource);
         let is_oversold = history.oversale(run_info, *resource, history.end).is_some();
         for &[before, after] in history.balances(*resource).array_windows() {
             let Some(write) = after.write else { continue };
-            // The amount that this write lost. It is negative if the write added too much.
-            let mut loss = shortfall(after) - shortfall(before);
-            let mut is_undone = false;
-            if let Some(lost) = &lost_additions {
-                let erased = || lost.iter().filter(|addition| addition.erased_by == write);
-                is_undone = loss != 0 && erased().next().is_none();
-                loss = erased().map(|addition| addition.amount).sum();
-            }
+            // This is negative if the write added too much.
+            let change = shortfall(after) - shortfall(before);
+            let loss = losses.get(&write).copied();
             let repeat = history.operation(write).filter(|operation| operation.is_redundant);
             let label = match repeat.and_then(|operation| operation.addition) {
-                Some(addition) if loss == -addition.amount => {
+                Some(addition) if loss.is_none() && change == -addition.amount => {
                     format!("{} added twice", numeric.format(addition.amount))
                 }
-                _ if loss > 0 => format!("{} lost", numeric.format(loss)),
-                _ if is_undone => "overwrites an update".to_owned(),
+                _ if let Some(loss @ 1..) = loss => format!("{} lost", numeric.format(loss)),
+                // A later write brings the amount back.
+                _ if loss.is_none() && change > 0 => format!("erases {}", numeric.format(change)),
+                _ if loss.is_none() && change < 0 => "erases an update".to_owned(),
                 _ if is_oversold && after.expected < 0 => {
                     if numeric.is_money() { "overdrawn" } else { "oversold" }.to_owned()
                 }

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::id::RecordId;
 
 /// What happened in a run, and at most one reason. Displays as one or two sentences: "Storage
 /// rejected A's late write. Token 33 is lower than 34."
@@ -32,19 +32,6 @@ impl Focus {
     pub fn contains(self, record: RecordId) -> bool {
         [self.main, self.earlier].contains(&Some(record))
     }
-}
-
-/// What a headline is about, as far as the search for causes needs to know.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Lead {
-    /// A write that was rejected, late or never made. The second sentence gives a wait.
-    WriteAndWait,
-    /// A client's missing writes, in a run without a wait.
-    Missing(ProcessId),
-    /// A run with a lock service in which nothing went wrong, except perhaps for an overlap.
-    Nothing,
-    /// Anything else.
-    Other,
 }
 
 impl Headline {

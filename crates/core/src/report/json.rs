@@ -6,11 +6,11 @@ use serde::Serialize;
 use serde_json::{Map, Value};
 
 use crate::check::Metric;
-use crate::report::{Report, Warning};
+use crate::report::{Report, Warning, table};
 use crate::sim::id::ProcessId;
 use crate::sim::time::{Instant, TimeRange};
 use crate::trace::describe::plain;
-use crate::trace::{RunInfo, Trace, history};
+use crate::trace::{Role, RunInfo, Trace, history};
 
 /// The scenario metadata that `run --json` prints with the report.
 #[derive(Clone, Copy, Debug)]
@@ -34,7 +34,8 @@ struct Output<'a> {
     causes: Vec<Cause<'a>>,
     chain: Vec<Link>,
     notes: Vec<String>,
-    faults: Vec<FaultImpact<'a>>,
+    faults: Vec<FaultEvent<'a>>,
+    table: Vec<Row<'a>>,
     grants: Vec<Grant<'a>>,
     writes: Vec<Operation<'a>>,
     missing_writes: Vec<MissingWrites<'a>>,
@@ -72,11 +73,25 @@ struct Link {
 }
 
 #[derive(Serialize)]
-struct FaultImpact<'a> {
+struct FaultEvent<'a> {
     path: &'a str,
     at_us: u64,
     event: String,
-    effect: String,
+}
+
+/// The cells of a row, as `leaseline run` prints them. An empty one is `null`.
+#[derive(Serialize)]
+struct Row<'a> {
+    at_us: Option<u64>,
+    client: &'a str,
+    resource: Option<&'a str>,
+    request: String,
+    lease: Option<String>,
+    decision: String,
+    because: String,
+    data: Option<String>,
+    remark: Option<String>,
+    harm: Option<&'a str>,
 }
 
 #[derive(Serialize)]
@@ -175,11 +190,10 @@ impl Report {
             sentence: plain(&link.sentence),
             record: link.record.0.get(),
         });
-        let faults = self.fault_impacts.iter().map(|fault| FaultImpact {
+        let faults = self.faults.iter().map(|fault| FaultEvent {
             path: &fault.path,
             at_us: fault.at.micros(),
             event: plain(&fault.event),
-            effect: plain(&fault.effect),
         });
         let missing_writes = self.missing_writes.iter().map(|writes| MissingWrites {
             client: run_info.name(writes.client),
@@ -227,6 +241,7 @@ impl Report {
             chain: chain.collect(),
             notes: self.notes.iter().map(|note| plain(note)).collect(),
             faults: faults.collect(),
+            table: self.table.rows.iter().map(|it| row(run_info, it)).collect(),
             grants: grants.collect(),
             writes: history.writes.iter().map(|write| operation(run_info, write)).collect(),
             missing_writes: missing_writes.collect(),
@@ -242,6 +257,24 @@ impl Report {
             group: history.group.as_ref().map(|history| group(run_info, history)),
         };
         serde_json::to_value(output).expect("all keys are strings")
+    }
+}
+
+fn row<'a>(run_info: &'a RunInfo, row: &table::Row) -> Row<'a> {
+    let cells = row.cells(run_info);
+    let unless_empty = |text: &str| (!text.is_empty()).then(|| plain(text));
+    let is_resource = matches!(run_info.role(row.resource), Role::Resource(_));
+    Row {
+        at_us: row.has_time().then_some(row.at.micros()),
+        client: run_info.name(row.client),
+        resource: is_resource.then(|| run_info.name(row.resource)),
+        request: plain(&(cells.client + &cells.action)),
+        lease: unless_empty(&cells.lease),
+        decision: cells.decision.to_lowercase(),
+        because: plain(&cells.because),
+        data: unless_empty(&cells.data),
+        remark: unless_empty(&cells.remark),
+        harm: row.finding.filter(|_| row.is_harmful()).map(|id| id.keyword()),
     }
 }
 

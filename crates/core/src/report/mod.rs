@@ -16,6 +16,8 @@ mod json;
 mod missing;
 #[cfg(test)]
 mod parity_tests;
+#[doc(hidden)]
+pub mod table;
 #[cfg(test)]
 mod tests;
 mod warning;
@@ -29,9 +31,9 @@ pub use expectation::{
 };
 pub use explain::LeaderChange;
 pub use harm::Harm;
-pub(crate) use headline::Lead;
+
 pub use headline::{Focus, Headline};
-pub use impact::FaultImpact;
+pub use impact::{FaultEvent, FaultImpact};
 pub use json::ReportHeader;
 pub use missing::{Fate, MissingWrites};
 pub use warning::Warning;
@@ -40,6 +42,7 @@ use std::cell::OnceCell;
 
 use crate::check::{FindingId, Metrics, Monitors, Verdict};
 use crate::report::explain::{Explanation, Facts};
+use crate::report::table::Table;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::{Note, Outcome};
 use crate::sim::sort::SortCompact as _;
@@ -118,19 +121,24 @@ pub struct Report {
     pub(crate) cause_clause: Option<String>,
     /// Whether the scenario was too large to test every possible cause.
     pub has_untested_causes: bool,
-    /// The headline's harm or hindrance, or else an overlap. The search for causes consumes it.
+    /// What the headline complains of. The search for causes consumes it.
     pub(crate) problem: Option<Problem>,
-    /// What the headline is about, which decides how the search for causes may change it.
-    pub(crate) lead: Lead,
+    /// What the run reports, as clauses: the headline's outcome, and how the work was held up if it
+    /// was. A fault is a cause only if a rerun without it reports something else.
+    #[doc(hidden)]
+    pub claims: Vec<String>,
+    /// What became of each write, and why.
+    #[doc(hidden)]
+    pub table: Table,
     /// The events that led to the verdict, in at most seven sentences.
     pub chain: Vec<ChainLink>,
     /// The writes that no resource handled, in the order of their clients.
     pub missing_writes: Vec<MissingWrites>,
-    /// What each pause and fault did, in chronological order. Only
-    /// [`Run::with_causes`](crate::Run::with_causes) finds that out.
-    pub fault_impacts: Vec<FaultImpact>,
-    /// Sentences that conclude the chain with what the headline leaves out, such as further
-    /// causes, repetitions and a wrong balance.
+    /// The pauses and faults that happened, in chronological order. Only
+    /// [`Run::with_causes`](crate::Run::with_causes) lists them.
+    pub faults: Vec<FaultEvent>,
+    /// Sentences that conclude the chain with what the headline leaves out, such as repetitions and
+    /// a wrong balance.
     pub notes: Vec<String>,
     /// The indexed events of the run.
     #[doc(hidden)]
@@ -197,8 +205,9 @@ impl Report {
         let facts =
             Facts { run_info, config, trace, history: &history, monitors, cut_off, counterexample };
         let missing_writes = facts.missing_writes();
-        let Explanation { headline, focus, chain, mut notes, problem, lead } =
-            facts.explain_verdict(&missing_writes);
+        let table = Table::new(facts, &missing_writes);
+        let Explanation { headline, focus, chain, mut notes, problem, claims } =
+            facts.explain_verdict(&missing_writes, &table);
         notes.extend(harm::describe_wrong_balances(run_info, &history));
         notes.retain(|note| *note != headline.outcome && Some(note) != headline.reason.as_ref());
         let overlaps = monitors
@@ -210,15 +219,16 @@ impl Report {
             verdict: monitors.verdict(),
             headline,
             focus,
-            harms: harm::harms(run_info, &history, monitors),
+            harms: harm::harms(run_info, &history, monitors, &table),
             causes: Vec::new(),
             cause_clause: None,
             has_untested_causes: false,
             problem,
-            lead,
+            claims,
+            table,
             chain,
             missing_writes,
-            fault_impacts: Vec::new(),
+            faults: Vec::new(),
             notes,
             findings: facts.explain_findings(),
             overlaps: overlaps.collect(),
@@ -260,7 +270,7 @@ impl Report {
         if self.verdict == Verdict::Safe {
             let old_reason = self.headline.reason.replace(caveat);
             self.notes.extend(old_reason);
-            self.lead = Lead::Other;
+            self.problem = None;
         }
     }
 
@@ -280,12 +290,10 @@ impl Report {
     #[doc(hidden)]
     pub fn story(&self, run_info: &RunInfo) -> Vec<ChainLink> {
         let mut links = self.chain.clone();
-        for fault in &self.fault_impacts {
-            // A link about the fault gains the fault's effect.
+        for fault in &self.faults {
             let position = self.chain.iter().position(|link| fault.records.contains(&link.record));
             let own_link = ChainLink::new(run_info, fault.at, fault.record, &fault.event);
-            let index = position.unwrap_or(links.len());
-            match links.get_mut(index) {
+            match position.map(|index| &mut links[index]) {
                 None => links.push(own_link),
                 // The chain of a lock only has the title of a fault.
                 Some(link) if run_info.group.is_none() && self.starts_fault(link.record) => {
@@ -293,8 +301,6 @@ impl Report {
                 }
                 Some(_) => {}
             }
-            links[index].text += &format!(" {}", fault.effect);
-            links[index].sentence += &format!(" {}", fault.effect);
         }
         // The writes of a loop would bury the story.
         const MAX_WRITES: usize = 8;
@@ -329,7 +335,7 @@ impl Report {
         let verb = match write.outcome {
             Outcome::Accepted => "accepted",
             Outcome::Rejected => "rejected",
-            Outcome::Deduplicated => "ignored",
+            Outcome::Deduplicated => "skipped",
         };
         let resource = run_info.name(write.resource);
         let client = run_info.name(write.client);
@@ -341,9 +347,8 @@ impl Report {
     /// Returns whether the pause or fault that starts with `record` is one of the causes.
     #[doc(hidden)]
     pub fn blames(&self, record: RecordId) -> bool {
-        let mut impacts = self.fault_impacts.iter();
-        let impact = impacts.find(|impact| impact.records.contains(&record));
-        impact.is_some_and(|impact| self.causes.iter().any(|cause| cause.path == impact.path))
+        let fault = self.faults.iter().find(|fault| fault.records.contains(&record));
+        fault.is_some_and(|fault| self.causes.iter().any(|cause| cause.path == fault.path))
     }
 
     fn starts_fault(&self, record: RecordId) -> bool {

@@ -57,15 +57,13 @@ pub(super) fn sign(sign: Sign, at: Point, radius: Px) -> [Shape; 2] {
     let disc = |percent, class| Shape::circle(at, scaled(percent), class);
     let dash = |dy| (point(-45, dy), point(45, dy));
 
+    let check_mark =
+        |class| Shape::polyline(vec![point(-46, 2), point(-12, 38), point(48, -36)], class);
+
     match sign {
-        Sign::Accepted => {
-            let check_mark = vec![point(-46, 2), point(-12, 38), point(48, -36)];
-            [disc(100, "ok"), Shape::polyline(check_mark, "ok-line")]
-        }
-        Sign::Late => {
-            let clock_hands = vec![point(0, -55), point(0, 5), point(42, 30)];
-            [disc(95, "overdue"), Shape::polyline(clock_hands, "overdue-line")]
-        }
+        Sign::Accepted => [disc(100, "ok"), check_mark("ok-line")],
+        // Besides its color, the outline tells it from a write that was in time.
+        Sign::Late => [disc(95, "overdue"), check_mark("overdue-line")],
         Sign::Rejected => [disc(100, "no"), Shape::cross(at, scaled(38), "no-line")],
         Sign::Deduplicated => [disc(100, "same"), Shape::lines([dash(-22), dash(22)], "same-line")],
         Sign::Read => [disc(75, "same"), disc(27, "dot")],

@@ -96,8 +96,8 @@ impl TimelineProps {
 /// Renders a timeline.
 pub fn timeline(props: &TimelineProps) -> Html {
     use Depth::{
-        Activity, BackLines, Backdrop, BarText, Bars, Folds, Grid, Guides, Heading, Lines, Marks,
-        Pauses, Shading, Text,
+        Activity, Arrows, BackLines, Backdrop, BarText, Bars, Folds, Grid, Guides, Heading, Lines,
+        Marks, Pauses, Shading, Text,
     };
     let TimelineProps { scene, playhead, original, editable, id, .. } = props;
     let frame = &scene.frame;
@@ -127,7 +127,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
             { part(renderer.clone(), defs::hatches) }
             <g aria-hidden={mute}>{ draw(&[Grid, Backdrop, Heading, Shading]) }</g>
             if let Some(at) = *playhead { { playhead::line(frame, at) } }
-            <g aria-hidden={mute}>{ draw(&[Activity, BackLines, Bars, Lines, BarText, Pauses]) }</g>
+            <g aria-hidden={mute}>{ draw(&[Activity, BackLines, Bars, Lines, BarText, Pauses, Arrows]) }</g>
             { markers(props) }
             <g aria-hidden={mute}>{ draw(&[Marks]) }</g>
             <g class="quiet" aria-hidden={mute}>{ draw(&[Guides, Text]) }</g>

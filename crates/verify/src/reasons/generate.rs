@@ -1,6 +1,7 @@
 //! Random input on which most kinds of reason occur.
 
 use fastrand::Rng;
+use leaseline::model::resource::Check;
 use leaseline::scenario::{Preset, System};
 use leaseline::sim::protocol::Ttl;
 use leaseline::sim::time::Duration;
@@ -40,7 +41,8 @@ pub fn random_run(seed: u64) -> Scenario {
 fn booking(rng: &mut Rng) -> Value {
     let names = &["A", "B", "C"][..rng.usize(2..=3)];
     let clients: Vec<_> = names.iter().map(|name| client(rng, name)).collect();
-    let faults: Vec<_> = (0..rng.u8(..4)).map(|_| fault(rng, names)).collect();
+    let faults: Vec<_> =
+        (0..rng.u8(..4)).map(|_| fault(rng, names, &["service", "bank", "hall"])).collect();
     let checks = ["none", "none", "token", "version"];
     json!({
         "leaseline": 1,
@@ -83,9 +85,9 @@ fn client(rng: &mut Rng, name: &str) -> Value {
     json!({ "name": name, "starts": time(rng, 4), "lease": lease, "steps": steps, "pauses": pauses })
 }
 
-fn fault(rng: &mut Rng, clients: &[&str]) -> Value {
+fn fault(rng: &mut Rng, clients: &[&str], servers: &[&str]) -> Value {
     let client = pick(rng, clients);
-    let link = [client, pick(rng, &["service", "bank", "hall"])];
+    let link = [client, pick(rng, servers)];
     let kind = pick(rng, &["acquire", "renew", "read", "write", "release"]);
     let message = format!("{client}.{kind}#1{}", pick(rng, &["", ".reply"]));
     let at = time(rng, 12);
@@ -100,6 +102,75 @@ fn fault(rng: &mut Rng, clients: &[&str]) -> Value {
         7 => json!({ "duplicate": { "message": message, "after": length } }),
         _ => json!({ "drop": { "message": message } }),
     }
+}
+
+/// Returns a run of the kind that users draw: two to five clients take turns on one resource of any
+/// kind and check, and up to five pauses and faults get in their way.
+pub fn crowded_run(seed: u64) -> Scenario {
+    let rng = &mut Rng::with_seed(seed);
+    // Some lock services reject some of the settings.
+    loop {
+        if let Ok(document) = Document::from_value(crowd(rng)) {
+            return document.scenario;
+        }
+    }
+}
+
+fn crowd(rng: &mut Rng) -> Value {
+    let names = &["A", "B", "C", "D", "E"][..rng.usize(2..=5)];
+    let data = pick(rng, &["money", "money", "money", "seats", "register", "log", "effects"]);
+    let mut resource = match data {
+        "money" => json!({ "initial": 100, "unit": "$" }),
+        "seats" => json!({ "initial": rng.u8(1..5), "unit": "seats" }),
+        kind => json!({ "kind": kind }),
+    };
+    let check =
+        if rng.bool() { pick(rng, &[Check::None, Check::Token]) } else { pick(rng, &Check::ALL) };
+    resource["name"] = json!("storage");
+    resource["check"] = json!(check.keyword());
+    if check.is_fence() && rng.bool() {
+        resource["fence_on"] = json!("reads-and-writes");
+    }
+
+    let mut clients = Vec::new();
+    for name in names {
+        let mut write = match data {
+            "money" => json!({ "add": 10 * rng.u8(1..9) }),
+            "seats" => json!({ "add": -1, "if": "enough-left" }),
+            "effects" => json!({ "value": "charge", "if": "not-done" }),
+            _ => json!({ "value": format!("from {name}"), "depends_on_read": rng.bool() }),
+        };
+        if check == Check::IdempotencyKey {
+            write["idempotency_key"] = json!(if data == "effects" { "invoice" } else { name });
+        }
+        let steps = json!([{ "acquire": {} }, { "read": {} }, { "work": time(rng, 4) }, { "write": write }, { "release": {} }]);
+        let lease = json!({ "retries": pick(rng, &[0, 0, 1]) });
+        clients.push(json!({ "name": name, "starts": time(rng, 4), "lease": lease, "steps": steps, "pauses": [] }));
+    }
+
+    let mut faults = Vec::new();
+    for _ in 0..rng.u8(1..=5) {
+        if rng.u8(..5) < 3 {
+            let mut pause = json!({ "for": time(rng, 25) });
+            match rng.bool() {
+                true => pause["after"] = json!("read"),
+                false => pause["at"] = json!(time(rng, 15)),
+            }
+            let pauses = clients[rng.usize(..names.len())]["pauses"].as_array_mut();
+            pauses.expect("each client has a list of pauses").push(pause);
+        } else {
+            faults.push(fault(rng, names, &["service", "storage"]));
+        }
+    }
+    let system = if rng.bool() { "generic" } else { pick(rng, System::ALL).keyword };
+    json!({
+        "leaseline": 1,
+        "service": { "system": system, "ttl": "10s" },
+        "network": { "one_way": "100ms" },
+        "resources": [resource],
+        "clients": clients,
+        "faults": faults,
+    })
 }
 
 /// Returns a design without faults. Two in three use a library, with a random job and TTL.

@@ -9,5 +9,5 @@ mod records;
 mod run;
 
 pub use figure::check_figures;
-pub use generate::{random_lock_design, random_run};
+pub use generate::{crowded_run, random_lock_design, random_run};
 pub use run::check_run;

@@ -4,19 +4,12 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::report::evidence::{
-    Circumstance, Consequence, Event, Flaw, HolderFate, IdleState, Proof, Succession, WriteStatus,
-};
-use leaseline::report::{Cause, CauseKind};
+use leaseline::report::evidence::{Consequence, Flaw, Proof, WriteStatus};
+use leaseline::report::{Cause, CauseKind, FaultEvent};
 use leaseline::run::Contrast;
 use leaseline::scenario::print;
-use leaseline::sim::id::{GrantId, ProcessId, RecordId};
-use leaseline::sim::kernel::Hop;
-use leaseline::sim::protocol::{
-    BeliefEnd, Decision, ExitCause, GrantEnd, MessageName, Note, Outcome, ReplicaRole, RequestKind,
-};
-use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::{Record, RecordKind, WriteStep};
+use leaseline::sim::protocol::{BeliefEnd, Decision, Note, Outcome};
+use leaseline::trace::WriteStep;
 use leaseline::{Run, Scenario, Severity, Verdict};
 
 use super::records::{Entry, entry, life_of, notes, sent_name};
@@ -33,22 +26,51 @@ pub fn check_run(scenario: &Scenario, run: &Run) -> Result<(), String> {
         Some(true) => Ok(()),
         _ => Err(format!("{claim} is false in {}", print(scenario))),
     };
-    for fault in &run.report.fault_impacts {
-        if let Some(circumstance) = &fault.circumstance {
-            let holds = During { run, period: fault.period }.shows(circumstance);
-            require(holds, format!("{}: {circumstance:?}", fault.path))?;
-        }
-        if let Some(consequence) = fault.consequence {
-            let rerun = without(scenario, &fault.path).and_then(|changed| changed.run().ok());
+    for fault in &run.report.faults {
+        let impact = run.fault_impact(scenario, &fault.path);
+        // The raw records of a Raft group's own register are no decisions of a resource.
+        let has_register = run.plan.run_info.group.as_ref().is_some_and(|it| !it.writes_externally);
+        if let Some(consequence) = impact.and_then(|it| it.consequence).filter(|_| !has_register) {
+            let rerun = without(scenario, &[&fault.path]).and_then(|changed| changed.run().ok());
             require(
                 rerun.and_then(|rerun| differs_by(consequence, run, &rerun)),
                 format!("{}: {consequence:?}", fault.path),
             )?;
         }
+        require(is_blamed_rightly(fault, scenario, run), format!("“{}”", run.report.headline))?;
     }
     run.report.causes.iter().try_for_each(|cause| {
         require(is_proven(cause, scenario, run), format!("{}: “{cause}”", cause.path))
     })
+}
+
+/// Returns whether the headline either does not give `fault` as its reason, or has the right to.
+fn is_blamed_rightly(fault: &FaultEvent, scenario: &Scenario, run: &Run) -> Option<bool> {
+    let headline = &run.report.headline;
+    let reason = headline.reason.clone().unwrap_or_default().to_lowercase();
+    let is_cause = run.report.causes.iter().any(|cause| cause.path == fault.path);
+    let is_named = is_cause && reason.contains(&fault.event.to_lowercase());
+    let plain = scenario.run().ok()?.report;
+    if !is_named || plain.headline == *headline {
+        return Some(true);
+    }
+
+    // A reason of its own is about the outcome. One that continues a wait is about that wait.
+    let is_about_outcome = reason.trim_end_matches('.') == fault.event.to_lowercase();
+    let claim = if is_about_outcome { plain.claims.first() } else { plain.claims.last() }?;
+    let reports_it = |removed: &[&str]| {
+        Some(without(scenario, removed)?.run().ok()?.report.claims.contains(claim))
+    };
+    let paths = run.report.faults.iter().map(|other| other.path.as_str());
+    let others: Vec<_> = paths.filter(|path| *path != fault.path).collect();
+
+    let item = print(scenario).pointer(&pointer(&fault.path))?.clone();
+    let crashed = item["crash"]["process"].as_str();
+    let is_ordinary = (fault.path.starts_with("clients") && fault.path.contains("pauses"))
+        || scenario.clients.iter().any(|client| Some(client.name.as_str()) == crashed)
+        || !item["partition"].is_null();
+    let must_suffice = is_ordinary || run.report.verdict == Verdict::Degraded;
+    Some(!reports_it(&[&fault.path])? && (!must_suffice || reports_it(&others)?))
 }
 
 fn pointer(path: &str) -> String {
@@ -86,198 +108,19 @@ fn differs_in(contrast: &Contrast, scenario: &Scenario, path: &str) -> Option<bo
     Some(count(&without) < count(&with))
 }
 
-/// Removes the list item at a path such as `clients[0].pauses[1]`.
-fn without(scenario: &Scenario, path: &str) -> Option<Scenario> {
-    let pointer = pointer(path);
-    let (list, index) = pointer.rsplit_once('/')?;
+/// Removes the list items at paths such as `clients[0].pauses[1]`.
+fn without(scenario: &Scenario, paths: &[&str]) -> Option<Scenario> {
     let mut file = print(scenario);
-    file.pointer_mut(list)?.as_array_mut()?.remove(index.parse().ok()?);
+    // Removing an item at once would renumber the others.
+    for path in paths {
+        *file.pointer_mut(&pointer(path))? = serde_json::Value::Null;
+    }
+    for path in paths {
+        let pointer = pointer(path);
+        let (list, _) = pointer.rsplit_once('/')?;
+        file.pointer_mut(list)?.as_array_mut()?.retain(|item| !item.is_null());
+    }
     Some(parse(&file))
-}
-
-/// A run, and the period of one of its faults.
-#[derive(Clone, Copy)]
-struct During<'a> {
-    run: &'a Run,
-    period: TimeRange,
-}
-
-impl<'a> During<'a> {
-    fn record(self, event: Event) -> Option<&'a Record> {
-        Some(self.run.trace.get(event.record)).filter(|record| record.at == event.at)
-    }
-
-    fn includes(self, at: Instant) -> bool {
-        (self.period.from..=self.period.to).contains(&at)
-    }
-
-    fn deliveries(self, sent: RecordId) -> impl Iterator<Item = &'a Record> {
-        self.run.trace.records.iter().filter(
-            move |it| matches!(it.kind, RecordKind::Delivered { message, .. } if message == sent),
-        )
-    }
-
-    fn shows(self, circumstance: &Circumstance) -> Option<bool> {
-        let Self { run, period } = self;
-        let mut records = run.trace.records.iter();
-        Some(match *circumstance {
-            Circumstance::AfterEnd => records.all(|record| record.at < period.from),
-            Circumstance::NeverSent(name) => records.all(|record| sent_name(record) != Some(name)),
-            Circumstance::UnusedLinks(ref links) => {
-                !records.filter(|it| period.contains(it.at)).any(|record| match record.kind {
-                    RecordKind::Sent { to, .. } => {
-                        links.contains(&Hop { from: record.process, to })
-                    }
-                    RecordKind::Lost { from, .. } => {
-                        links.contains(&Hop { from, to: record.process })
-                    }
-                    _ => false,
-                })
-            }
-            Circumstance::Lost { name, sent, retry } => {
-                let is_attempt = |other: MessageName| {
-                    other == MessageName { attempt: other.attempt, reply: false, ..name }
-                };
-                let next = records
-                    .skip(sent.record.index() + 1)
-                    .find(|it| sent_name(it).is_some_and(is_attempt));
-                sent_name(self.record(sent)?) == Some(name)
-                    && self.deliveries(sent.record).next().is_none()
-                    && retry.is_none_or(|retry| {
-                        retry.at >= period.from && next.is_some() && self.record(retry) == next
-                    })
-            }
-            Circumstance::Idle { client, state } => self.idle_state(client)? == state,
-            Circumstance::Leader { replica, next } => {
-                let elected = notes(run)
-                    .find(|it| it.at > period.from && it.role() == Some(ReplicaRole::Leader));
-                self.leads(replica)
-                    && next.map(|it| (it.process, it.event.at))
-                        == elected.map(|it| (it.process, it.at))
-            }
-            Circumstance::Follower(replica) => !self.leads(replica),
-            Circumstance::NotHeld(client) => {
-                notes(run).filter_map(|it| it.grant_to(client)).all(|grant| {
-                    let before = life_of(run, grant).rfind(|it| it.at < period.from);
-                    before.is_none_or(|it| it.ends_grant())
-                        && !life_of(run, grant).any(|it| period.contains(it.at))
-                })
-            }
-            Circumstance::Holder { client, grant, fate } => {
-                life_of(run, grant).next()?.grant_to(Some(client)).is_some()
-                    && self.has_fate(client, grant, fate)?
-            }
-        })
-    }
-
-    fn leads(self, replica: ProcessId) -> bool {
-        // The first leader's role is noted at time zero.
-        let earlier = notes(self.run).filter(|it| {
-            it.process == replica && (it.at < self.period.from || it.at == Instant::ZERO)
-        });
-        let roles: Vec<_> = earlier.filter_map(|it| it.role().map(|role| (role, it.at))).collect();
-        roles.last().is_some_and(|&(role, since)| {
-            let mut records = self
-                .run
-                .trace
-                .records
-                .iter()
-                .filter(|it| (since..self.period.from).contains(&it.at));
-            role == ReplicaRole::Leader
-                && !records.any(|it| it.process == replica && it.kind == RecordKind::Crashed)
-        })
-    }
-
-    fn idle_state(self, client: ProcessId) -> Option<IdleState> {
-        let mut state = Some(IdleState::NotStarted);
-        for record in self
-            .run
-            .trace
-            .records
-            .iter()
-            .filter(|it| it.process == client && it.at < self.period.from)
-        {
-            state = match entry(record).map(|entry| entry.note) {
-                Some(Note::StepStarted { .. }) => None,
-                Some(Note::WaitEnded) if state == Some(IdleState::Waiting) => None,
-                Some(Note::WaitStarted) => Some(IdleState::Waiting),
-                Some(Note::ProgramEnded | Note::Exited { reason: ExitCause::Step }) => {
-                    Some(IdleState::Finished)
-                }
-                Some(Note::Exited { .. }) => Some(IdleState::Quit),
-                None if record.kind == RecordKind::Crashed => Some(IdleState::Down),
-                None if record.kind == RecordKind::Restarted => None,
-                _ => state,
-            };
-        }
-        state
-    }
-
-    fn has_fate(self, client: ProcessId, grant: GrantId, fate: HolderFate) -> Option<bool> {
-        let Self { run, period } = self;
-        let mut life = life_of(run, grant);
-        let life_before = |write: RecordId| life_of(run, grant).filter(move |it| it.record < write);
-        let mut writes = notes(run)
-            .filter(|it| it.decision().is_some_and(|it| it.is_write && it.grant == Some(grant)));
-        Some(match fate {
-            HolderFate::Replaced(next) => {
-                let own = life.next()?.record;
-                let granted = notes(run).find(|it| it.record > own && it.grant_to(None).is_some());
-                match next {
-                    Some(Succession { process, event }) => {
-                        granted?.at == event.at && granted?.grant_to(Some(process)).is_some()
-                    }
-                    None => granted.is_none(),
-                }
-            }
-            HolderFate::KeptAlive { renewal } => {
-                let sent = run.trace.get(renewal);
-                sent.process == client
-                    && sent_name(sent)?.kind == RequestKind::Renew
-                    && period.contains(sent.at)
-                    && !life.any(|it| it.ends_grant() && period.contains(it.at))
-            }
-            HolderFate::HadWritten { write } => {
-                writes.next_back().is_some_and(|last| last.record == write && last.at < period.from)
-            }
-            HolderFate::Ended { cause, end, fresh_read } => {
-                // The lock service takes a work limit for a release.
-                let by = if cause == GrantEnd::WorkLimit { GrantEnd::Release } else { cause };
-                let next_write = writes.find(|write| write.at >= period.from);
-                let first_read = next_write.and_then(|write| reads_before(run, write).next());
-                entry(self.record(end)?)?.note == Note::GrantEnded { grant, by }
-                    && self.includes(end.at)
-                    && fresh_read.is_none_or(|read| {
-                        first_read.is_some_and(|it| it.record == read && it.at >= period.to)
-                    })
-            }
-            HolderFate::GaveUp(record) => {
-                let entry = entry(run.trace.get(record))?;
-                entry.process == client
-                    && self.includes(entry.at)
-                    && matches!(entry.note, Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. })
-            }
-            HolderFate::LateWrite { write, end } => {
-                let last = life_before(write.record).next_back()?;
-                writes.any(|it| it.at == write.at) && last.ends_grant() && last.at == end.at
-            }
-            HolderFate::TimelyWrite { write, expiry } => {
-                writes.any(|it| it.at == write.at)
-                    && write.at < expiry
-                    && !life_before(write.record).any(|it| it.ends_grant())
-                    && life.rfind(|it| it.at <= write.at && !it.ends_grant())?.expiry
-                        == Some(expiry)
-            }
-            HolderFate::OutlivedTtl { write } => {
-                let at = writes.find(|it| it.record == write)?.at;
-                let next_times = life_before(write).skip(1).map(|it| it.at).chain([at]);
-                !life_before(write).any(|it| it.ends_grant())
-                    && life_before(write)
-                        .zip(next_times)
-                        .any(|(it, next)| it.expiry.is_some_and(|expiry| expiry <= next))
-            }
-        })
-    }
 }
 
 /// Returns the earlier reads of the same resource by the client that made `write`.
@@ -360,6 +203,9 @@ fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> 
         Consequence::OtherVerdict(verdict) => {
             rerun.report.verdict == verdict && run.report.verdict != verdict
         }
+        Consequence::CausedOverlap => {
+            !run.report.overlaps.is_empty() && rerun.report.overlaps.is_empty()
+        }
         Consequence::Nothing => {
             let fate = |run, write| (status(run, write), arrival(run, write), landings(run, write));
             let mut writes =
@@ -372,6 +218,17 @@ fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> 
 
 fn is_proven(cause: &Cause, scenario: &Scenario, run: &Run) -> Option<bool> {
     match cause.proof.as_ref()? {
+        Proof::Claim { claim, contrast } => {
+            let contrast = run.contrasts.get(*contrast)?;
+            let reports_it =
+                |scenario: &Scenario| Some(scenario.run().ok()?.report.claims.contains(claim));
+            Some(
+                differs_in(contrast, scenario, &cause.path)?
+                    && reports_it(scenario)?
+                    && reports_it(&contrast.with)?
+                    && !reports_it(&contrast.without)?,
+            )
+        }
         Proof::Rerun { finding, client, contrast } => {
             let contrast = run.contrasts.get(*contrast)?;
             let Contrast { with, without } = contrast;

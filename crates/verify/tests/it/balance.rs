@@ -206,7 +206,10 @@ fn a_design_whose_writes_are_all_rejected_fails_in_normal_operation() {
 fn a_run_that_ends_before_a_write_is_not_fine() {
     let mut scenario = gallery_variant("two-deposits", "pause before the check");
     scenario.clients[0].pauses[0].duration = Duration::from_seconds(17);
-    assert_eq!(RunOutcome::of(&scenario.run().unwrap()).unwrap().class, OutcomeClass::Unfinished);
+    assert_eq!(
+        RunOutcome::of(&scenario.run().unwrap(), None).unwrap().class,
+        OutcomeClass::Unfinished
+    );
 }
 
 #[test]
@@ -226,11 +229,11 @@ fn a_design_whose_reads_are_all_rejected_is_degraded() {
 }
 
 #[test]
-fn the_headline_is_about_the_deposit_that_never_landed() {
+fn the_headline_counts_a_rejection_that_was_redone_along_with_others() {
     let mut file = json!(example("rejected-then-redone"));
     assert!(run(&file).report.headline.to_string().ends_with("A tried again and succeeded."));
     file["clients"][1]["pauses"] = json!([{ "at": "12s", "for": "11s" }]);
-    assert_eq!(run(&file).report.headline.outcome, "Storage rejected B's late write.");
+    assert_eq!(run(&file).report.headline.outcome, "Storage accepted 1 of 3 writes.");
 }
 
 #[test]
@@ -249,6 +252,6 @@ fn a_deposit_that_is_skipped_for_another_deposits_key_is_not_fine() {
     for client in 0..2 {
         file["clients"][client]["steps"][4]["write"]["idempotency_key"] = json!("shared");
     }
-    let outcome = RunOutcome::of(&run(&file)).unwrap();
+    let outcome = RunOutcome::of(&run(&file), None).unwrap();
     assert_eq!(outcome.label, "A's write is wrongly skipped");
 }

@@ -58,7 +58,6 @@ fn irrelevant_faults_and_settings_are_not_named() {
     scenario["clients"][1]["clock"] = json!({ "offset": "3s" });
     let run = explain(scenario);
     assert_eq!(paths(&run), ["clients[0].pauses[0]"]);
-    assert_says(&run, "This happened because A was paused for 15 s.");
 }
 
 #[test]
@@ -75,7 +74,6 @@ fn a_pause_is_not_blamed_if_the_work_outlasts_the_lease_anyway() {
     scenario["clients"][0]["pauses"][0]["for"] = json!("1s");
     let run = explain(scenario);
     assert_eq!(paths(&run), ["service.ttl"]);
-    assert_says(&run, "even without faults");
 }
 
 #[test]
@@ -87,10 +85,7 @@ fn a_lost_renewal_is_named() {
         "steps": [{ "acquire": {} }, { "work": "12s" }, { "write": "a" }],
     });
     scenario["faults"] = json!([{ "drop": { "message": "A.renew#1" } }]);
-    assert_says(
-        &explain(scenario),
-        "because A's renewal was lost, and A had no deadline of its own.",
-    );
+    assert_eq!(paths(&explain(scenario)), ["faults[0]", "clients[0].lease.loss_detection"]);
 }
 
 #[test]
@@ -100,7 +95,7 @@ fn reruns_are_limited_and_the_report_says_so() {
     scenario["faults"] = vec![json!({ "at": "2s", "for": "1s", "partition": "B" }); 60].into();
     let run = explain(scenario);
     assert!(run.report.has_untested_causes);
-    assert!(!run.report.description().contains("without faults"));
+    assert!(!paths(&run).contains(&"service.ttl"));
 }
 
 #[test]
@@ -126,8 +121,8 @@ fn a_lease_revived_by_an_overwriting_renewal_has_one_end() {
         "clients": [client("A", "0s"), client("B", "1s")],
         "faults": [{ "partition": "A", "at": "6s", "for": "16s" }],
     }));
-    assert_says(&run, "A was cut off by a partition");
-    assert_says(&run, "A overwrote the lock when it renewed");
+    assert!(paths(&run).contains(&"faults[0]"));
+    assert!(paths(&run).contains(&"clients[0].lease.renewal_mode"));
     assert_says(&run, "renewed until 15.0 s");
     assert_says(&run, "At 15.0 s A's lease expired");
     assert!(run.report.findings.iter().all(|finding| !finding.sentence.contains("a newer one")));

@@ -189,10 +189,7 @@ fn a_token_or_a_lock_check_rejects_a_holder_that_a_fast_clock_replaced() {
         set_clock(&mut file, RIVAL, json!({ "offset": "10s" }));
         let story = story(&parse(&file));
         assert!(story.starts_with("Storage rejected A's late write."), "{story}");
-        assert!(
-            story.contains("The overlap happened because B's clock was 10 s ahead."),
-            "{story}"
-        );
+        assert!(story.contains("which had expired by B's clock"), "{story}");
     }
 }
 

@@ -227,5 +227,5 @@ fn the_exam_question_blames_the_pause_for_the_wait_and_credits_the_guard() {
     let report = scenario.explain().expect("a valid scenario").report;
     let text = plain(&report.headline.to_string());
     assert!(text.contains("for 11 s") && text.contains("paused"), "{text}");
-    assert!(text.starts_with("znode A rejected S1's late write."), "{text}");
+    assert!(text.starts_with("2 late writes by S1 were rejected."), "{text}");
 }

@@ -104,13 +104,13 @@ fn a_crash_is_degraded_only_if_nobody_takes_over() {
 }
 
 #[test]
-fn pauses_that_do_harm_only_together_are_named_together() {
+fn pauses_that_do_harm_only_together_are_not_blamed() {
     let mut file = bank();
     file["clients"][0]["pauses"] =
         json!([{ "at": "1.5s", "for": "3.5s" }, { "at": "6s", "for": "6s" }]);
     assert_eq!(
         headline(&explain(&parse(&file))),
-        "A's update was lost. A was paused for 3.5 s and for 6 s."
+        "A's update was lost. B wrote without having read A's update."
     );
 }
 
@@ -136,7 +136,7 @@ fn several_lost_updates_are_summed_up_by_what_is_missing_at_the_end() {
     let run = explain(&parse(&file));
     assert_eq!(run.report.headline.outcome, "A's update was lost.");
     let costs: Vec<_> = run.report.harms.iter().map(|harm| &harm.cost).collect();
-    assert_eq!(costs, ["overwrites an update", "$50 lost"]);
+    assert_eq!(costs, ["erases $20", "$50 lost"]);
 }
 
 #[test]

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use leaseline::analysis::sweep::RunOutcome;
-use leaseline::report::evidence::{Circumstance, Event, HolderFate};
+
+use leaseline::Offset;
 use leaseline::scenario::Preset;
-use leaseline::{Offset, Run, Scenario};
 use leaseline_design::availability;
 use leaseline_design::availability::reason::{FigureReason, Lifetime, RenewalGap};
 use leaseline_design::questionnaire::Work;
@@ -15,10 +15,6 @@ use leaseline_verify::reasons::{check_figures, check_run, random_lock_design, ra
 use regex::Regex;
 
 const DIRECTORY: &str = "crates/verify/tests/it/sentences";
-
-fn example(name: &str) -> Scenario {
-    load(&format!("{DIRECTORY}/{name}.json")).scenario
-}
 
 /// Asserts that each variant of the `enums` in the file at `path` occurs in `seen`, a debug output.
 /// Otherwise a producer could stop giving some reason, and its check would never run.
@@ -49,12 +45,13 @@ fn every_kind_of_reason_for_a_run_occurs_and_holds() {
     for scenario in scenarios {
         let run = scenario.explain().unwrap();
         check_run(&scenario, &run).unwrap_or_else(|claim| panic!("{claim}"));
-        for fault in &run.report.fault_impacts {
-            seen += &format!("{:?} {:?} ", fault.circumstance, fault.consequence);
+        for fault in &run.report.faults {
+            seen +=
+                &format!("{:?} ", run.fault_impact(&scenario, &fault.path).unwrap().consequence);
         }
         seen.extend(run.report.causes.iter().map(|cause| format!("{:?} ", cause.proof)));
     }
-    let enums = ["Circumstance", "IdleState", "HolderFate", "Consequence", "Proof", "Flaw"];
+    let enums = ["Consequence", "Proof", "Flaw"];
     assert_each_kind_occurs("crates/core/src/report/evidence.rs", &enums, &seen);
 }
 
@@ -107,57 +104,6 @@ fn a_job_of_another_length_does_not_pass() {
     assert!(check_figures(&figures).is_err());
 }
 
-/// Asserts that the checker objects once `falsify` has changed the circumstances of a run.
-fn assert_caught(scenario: &Scenario, falsify: fn(&mut Circumstance, &Run)) {
-    let original = scenario.explain().expect("a valid scenario");
-    let mut run = scenario.explain().expect("a valid scenario");
-    for circumstance in run.report.fault_impacts.iter_mut().flat_map(|it| &mut it.circumstance) {
-        falsify(circumstance, &original);
-    }
-    assert!(check_run(scenario, &run).is_err());
-}
-
-#[test]
-fn a_revived_lease_does_not_pass_for_one_that_was_kept() {
-    let path = walk("scenarios").into_iter().find(|path| path.contains("altinn-18506")).unwrap();
-    assert_caught(&load(&path).scenario, |circumstance, run| {
-        if let Circumstance::Holder { client, fate, .. } = circumstance {
-            let write = run.report.history.writes.iter().rfind(|write| write.client == *client);
-            *fate = HolderFate::OutlivedTtl { write: write.unwrap().record };
-        }
-    });
-}
-
-#[test]
-fn another_write_does_not_pass_for_a_retry() {
-    assert_caught(&example("never-retried"), |circumstance, run| {
-        if let Circumstance::Lost { name, sent, retry } = circumstance {
-            let mut messages = run.report.history.messages.iter();
-            let next = messages.find(|it| {
-                it.record > sent.record && it.from == name.client && it.name.kind == name.kind
-            });
-            *retry = next.map(|it| Event { record: it.record, at: it.sent_at });
-        }
-    });
-}
-
-#[test]
-fn a_read_of_another_resource_does_not_pass_for_a_fresh_one() {
-    assert_caught(&example("read-before-the-pause"), |circumstance, run| {
-        if let Circumstance::Holder { client, fate: HolderFate::Ended { fresh_read, .. }, .. } =
-            circumstance
-        {
-            *fresh_read = run
-                .report
-                .history
-                .reads
-                .iter()
-                .rfind(|it| it.client == *client)
-                .map(|it| it.record);
-        }
-    });
-}
-
 #[test]
 fn a_doubled_ttl_does_not_pass_for_a_plain_one() {
     let mut figures =
@@ -175,7 +121,7 @@ fn reported_runs_read_well() {
     let mut lines = Vec::new();
     for path in walk(DIRECTORY) {
         let run = load(&path).scenario.explain().expect("a valid scenario");
-        let strip = RunOutcome::of(&run).unwrap().label;
+        let strip = RunOutcome::of(&run, None).unwrap().label;
         lines.push(format!("{} ({strip}): {}", &path[DIRECTORY.len() + 1..], run.report.headline));
         let story = run.report.story(&run.plan.run_info);
         lines.extend(story.iter().map(|link| format!("  {}", link.text)));

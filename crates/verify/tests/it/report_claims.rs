@@ -2,7 +2,6 @@
 
 use leaseline::Document;
 use leaseline::analysis::explore::Rating;
-use leaseline::scenario::Preset;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::plain;
@@ -227,25 +226,6 @@ fn a_change_that_is_not_enough_comes_without_instructions() {
     let report = design_report(&answers("redis-py timeout=30s", Work::Update, "2s"));
     let changes = report.advice.unwrap().insufficient;
     assert!(!changes.is_empty() && changes.iter().all(|change| change.note.is_none()));
-}
-
-#[test]
-fn the_schedule_of_a_tolerance_never_says_that_the_holder_kept_its_lease() {
-    let others = [
-        "kubernetes ttl=10s renew_every=5s renew_deadline=8s",
-        "redis ttl=60s",
-        "dynamodb ttl=60s",
-    ];
-    for lock in Preset::names().into_iter().chain(others) {
-        for metric in [AvailabilityMetric::OutageTolerance, AvailabilityMetric::PauseTolerance] {
-            let figure = figure_of(lock, metric);
-            if figure.value.duration().is_some() {
-                let run = figure.schedule.unwrap().explain().unwrap();
-                let story = format!("{:?}", run.report.fault_impacts);
-                assert!(!story.contains("holder kept its lease"), "{lock}, {metric:?}: {story}");
-            }
-        }
-    }
 }
 
 #[test]

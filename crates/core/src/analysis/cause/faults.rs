@@ -1,7 +1,7 @@
 //! A scenario's faults, pauses and clock errors as possible causes.
 
 use crate::analysis::cause::Suspect;
-use crate::analysis::cause::circumstance::{Incident, IncidentKind, Noun};
+
 use crate::analysis::cause::wording;
 use crate::model::service::FaultEffect;
 use crate::report::{Cause, CauseKind, Topic};
@@ -9,10 +9,42 @@ use crate::run::Run;
 use crate::scenario::{Clock, Cut, Fault, Names, SERVICE, Scenario};
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::Thread;
-use crate::sim::protocol::Note;
-use crate::sim::time::{Duration, Instant, Offset, TimeRange};
+use crate::sim::protocol::{MessageName, Note, RequestKind};
+use crate::sim::time::{Duration, Instant, Offset};
 use crate::trace::describe::{self, short_duration};
+use crate::trace::history::PauseSpan;
 use crate::trace::{RecordKind, Role};
+
+/// A pause or a fault that happens at some point of a run, unlike the drift of a clock.
+pub(super) struct Incident {
+    pub(super) kind: IncidentKind,
+    /// The word for it, such as "pause".
+    pub(super) noun: &'static str,
+    /// The client or Raft replica that it affects, if there is just one.
+    pub(super) process: Option<ProcessId>,
+    pub(super) has_started: bool,
+    /// The records of its start.
+    pub(super) records: Vec<RecordId>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum IncidentKind {
+    Pause,
+    /// A crash or a shutdown.
+    Termination,
+    /// The loss of one message.
+    Drop,
+    /// A partition, a slow link, or a delay or duplicate of one message.
+    Network,
+    Other,
+}
+
+impl Incident {
+    /// Creates an incident that has started, without a process or records.
+    const fn new(kind: IncidentKind, noun: &'static str) -> Self {
+        Self { kind, noun, process: None, has_started: true, records: Vec::new() }
+    }
+}
 
 /// Returns all faults, including those that never started.
 ///
@@ -95,88 +127,62 @@ fn apply_label(label: Option<&str>, cause: &mut Cause, incident: &mut Incident) 
         topic => topic,
     };
     *cause = Cause::new(CauseKind::Fault, topic, cause.path.clone(), "", label);
-    incident.noun = Noun::the("fault");
+    incident.noun = "fault";
 }
 
 /// Returns the incident for the scenario's fault at `index`, which starts `at`.
 fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> Incident {
-    let run_info = &run.plan.run_info;
+    use IncidentKind::{Network, Other, Termination};
     let history = &run.report.history;
     let names = Names::new(scenario);
-    // A fault of the lock service can compile to several timed faults. The last one stands for it.
-    let info = run_info.faults.iter().rfind(|info| info.index == index);
-    let end = match info {
-        Some(info) if !info.is_instantaneous => info.duration.map_or(Instant::MAX, |it| at + it),
-        _ => at,
-    };
     // Only the members of a Raft group matter one by one. The nodes of a lock service do not.
     let member = |name: &str| {
         names.client(name).or_else(|| names.node(name).filter(|_| scenario.group.is_some()))
     };
     let incident = |kind, noun, process| Incident {
+        kind,
+        noun,
         process,
+        has_started: at <= history.end,
         records: start_records(run, index),
-        ..Incident::new(kind, noun, TimeRange::new(at, end), history.end)
     };
 
     match &scenario.faults[index] {
         fault @ (Fault::Delay { message, .. }
         | Fault::Drop { message, .. }
         | Fault::Duplicate { message, .. }) => {
-            let noun = Noun::the(match fault {
+            let noun = match fault {
                 Fault::Delay { .. } => "delay",
                 Fault::Drop { .. } => "lost message",
                 _ => "duplicate",
-            });
-            let Ok(name) = names.message(message) else {
-                return incident(IncidentKind::Other, noun, None);
             };
-            let is_lost = matches!(fault, Fault::Drop { .. });
-            let incident =
-                incident(IncidentKind::Message { name, is_lost }, noun, Some(name.client));
-            match history.messages.iter().find(|sent| sent.name == name) {
-                Some(sent) => {
-                    let arrival = sent.arrivals().map(|arrival| arrival.at).max();
-                    let range = TimeRange::new(at, arrival.unwrap_or(at));
-                    let mut incident = Incident { range, ..incident };
-                    // The story may already tell of the loss.
-                    incident
-                        .records
-                        .extend(sent.arrivals().filter(|_| is_lost).map(|it| it.record));
-                    incident
-                }
-                None => {
-                    incident.never_started(format!("the run ended without the fault of {message}"))
-                }
-            }
+            let name = names.message(message).ok();
+            let sent = history.messages.iter().find(|sent| Some(sent.name) == name);
+            let is_drop = matches!(fault, Fault::Drop { .. });
+            let kind = if is_drop { IncidentKind::Drop } else { Network };
+            let mut incident = incident(kind, noun, name.map(|name| name.client));
+            incident.has_started = sent.is_some();
+            // The story may already tell of the loss.
+            let lost = sent.filter(|_| is_drop);
+            incident.records.extend(lost.iter().flat_map(|it| it.arrivals()).map(|it| it.record));
+            incident
         }
         Fault::Partition { cut, .. } => {
             let process = match cut {
                 Cut::All(name) => member(name),
                 Cut::Between([from, to]) | Cut::OneWay { from, to } => member(from).or(member(to)),
             };
-            let cuts = info.map(|info| info.cuts.clone()).unwrap_or_default();
-            incident(IncidentKind::Partition(cuts), Noun::the("partition"), process)
+            incident(Network, "partition", process)
         }
         Fault::Slow { between: [one, other], .. } => {
-            incident(IncidentKind::Other, Noun::the("slow link"), member(one).or(member(other)))
+            incident(Network, "slow link", member(one).or(member(other)))
         }
-        Fault::Crash { process, .. } => {
-            let noun = Noun::of(&process_name(run, process), "crash");
-            incident(IncidentKind::Termination, noun, member(process))
-        }
-        Fault::Shutdown { process, .. } => {
-            incident(IncidentKind::Termination, Noun::of(process, "shutdown"), member(process))
-        }
-        Fault::ForgetFence { .. } => {
-            incident(IncidentKind::ForgottenFence, Noun::the("restart"), None)
-        }
+        Fault::Crash { process, .. } => incident(Termination, "crash", member(process)),
+        Fault::Shutdown { process, .. } => incident(Termination, "shutdown", member(process)),
+        Fault::ForgetFence { .. } => incident(Other, "restart", None),
         Fault::Service { fault, .. } => {
-            let word = match scenario.service.system.fault(fault) {
-                Some(fault) => fault.short_title.unwrap_or(fault.title),
-                None => "fault",
-            };
-            incident(IncidentKind::Other, Noun::the(word), None)
+            let fault = scenario.service.system.fault(fault);
+            incident(Other, fault.map_or("fault", |it| it.short_title.unwrap_or(it.title)), None)
         }
     }
 }
@@ -219,11 +225,11 @@ fn transfer_suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
                 group.transfers.remove(index);
             }
         });
-        let range = TimeRange::new(transfer.at, transfer.at);
-        let noun = Noun::the("transfer");
-        let incident = Incident::new(IncidentKind::Other, noun, range, run.report.history.end);
-        let process = Names::new(scenario).node(&transfer.from);
-        suspects.push(suspect.with_incident(Incident { process, ..incident }));
+        suspects.push(suspect.with_incident(Incident {
+            process: Names::new(scenario).node(&transfer.from),
+            has_started: transfer.at <= run.report.history.end,
+            ..Incident::new(IncidentKind::Other, "transfer")
+        }));
     }
     suspects
 }
@@ -270,17 +276,17 @@ fn pause_suspects(scenario: &Scenario, run: &Run, process: usize, path: &str) ->
         let mut cause = Cause::new(CauseKind::Fault, topic, path, subject, predicate);
         cause.pause_length = (is_ordinary && info.slices.is_none()).then_some(pause.duration);
 
-        let noun = Noun::of(name, "pause");
-        let range = TimeRange::new(at, at + pause.duration);
         let mut incident = Incident {
             process: is_member.then_some(id),
+            has_started: span.is_some(),
             records: Vec::from_iter(span.map(|span| span.start_record)),
-            ..Incident::new(IncidentKind::Pause, noun, range, history.end)
+            ..Incident::new(IncidentKind::Pause, "pause")
         };
         apply_label(pause.label.as_deref(), &mut cause, &mut incident);
-        if span.is_none() {
-            incident = incident.never_started(format!("a pause of {name} did not happen"));
-        }
+        // "A was paused for 60 s" explains nothing if A went down long before that.
+        let is_down_in =
+            |span: &PauseSpan| history.outages_of(id).any(|it| it.range.overlaps(span.range));
+        cause.is_misleading = span.is_some_and(is_down_in);
         let suspect = Suspect::new(cause, at, move |scenario| {
             if let Some(pauses) = scenario.pauses_mut(process) {
                 pauses.remove(index);
@@ -339,11 +345,12 @@ fn clock_step_incident(run: &Run, owner: &str, at: Instant) -> Incident {
     let history = &run.report.history;
     let is_owner = |process: &ProcessId| describe::process(run_info, *process) == owner;
     let jumps = history.clock_steps.iter().filter(|jump| jump.at == at && is_owner(&jump.process));
-    let noun = Noun::of(owner, "clock jump");
+
     Incident {
         process: run_info.clients().find(is_owner),
         records: jumps.map(|jump| jump.record).collect(),
-        ..Incident::new(IncidentKind::Other, noun, TimeRange::new(at, at), history.end)
+        has_started: at <= history.end,
+        ..Incident::new(IncidentKind::Other, "clock jump")
     }
 }
 
@@ -384,7 +391,17 @@ fn describe_fault(scenario: &Scenario, run: &Run, fault: &Fault) -> Option<Event
         let history = &run.report.history;
         let message = history.messages.iter().find(|message| message.name == name);
         let at = message.map_or(history.end, |message| message.sent_at);
-        event(&at, wording::message(&run.plan.run_info, name), predicate)
+        let retry = MessageName { attempt: name.attempt.saturating_add(1), ..name };
+        let has_retry = history.messages.iter().any(|message| message.name == retry);
+        let subject = wording::message(&run.plan.run_info, name);
+        // "A's write was lost" would contradict a retry that landed.
+        let subject = match name.attempt {
+            _ if name.reply || name.kind != RequestKind::Write => subject,
+            2.. => format!("a retry of {subject}"),
+            _ if has_retry => format!("the first attempt at {subject}"),
+            _ => subject,
+        };
+        event(&at, subject, predicate)
     };
 
     match fault {

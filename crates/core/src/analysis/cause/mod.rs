@@ -1,17 +1,16 @@
 //! Finds the faults and settings that cause a run's harm or long wait, by rerunning the scenario
 //! without them.
 //!
-//! Faults are removed one by one, latest first, and a fault stays removed if the outcome persists.
+//! The *problem* is the finding in the headline, and its *claim* is what the headline reports of it.
+//! A *suspect* is a fault or setting that may have caused it.
+//!
+//! Faults are removed one by one, latest first, and a fault stays removed if the problem persists.
 //! The remaining faults are enough to produce the outcome, even if the scenario has several faults
 //! that could each produce it. Then each risky setting is replaced with a safer value, one at a
 //! time.
 //!
-//! The *problem* is the finding in the headline, and a *suspect* is a fault or setting that may
-//! have caused it. An overlap that did no harm is explained only if wrong clocks caused it.
-//!
-//! Whether or not the run has a problem, `effects` then accounts for each fault by itself.
+//! A headline has room for one cause, so it asks more of a fault: see [`Search::is_to_blame`].
 
-mod circumstance;
 mod effects;
 mod faults;
 mod program;
@@ -21,16 +20,16 @@ mod wording;
 
 use std::cmp::Reverse;
 
-use crate::analysis::cause::circumstance::Incident;
+use crate::analysis::cause::faults::{Incident, IncidentKind};
 use crate::analysis::cause::rerun::{RerunError, Reruns};
-use crate::check::{FindingId, RawFinding};
+use crate::check::{FindingId, RawFinding, Severity};
 use crate::report::evidence::Proof;
-use crate::report::{Cause, CauseKind, Lead, Problem, Topic};
+use crate::report::{Cause, CauseKind, FaultEvent, Headline, Problem, Topic, Warning};
 use crate::run::{Contrast, Run};
 use crate::scenario::{Errors, Scenario};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant};
-use crate::trace::describe;
+use crate::trace::{Role, RunInfo, describe};
 
 /// The length in bytes beyond which a clause names no further causes.
 const MAX_CLAUSE_LENGTH: usize = 125;
@@ -48,93 +47,64 @@ impl Scenario {
 }
 
 impl Run {
-    /// Fills in the report's causes and the effect of each fault, and gives the most telling of them
-    /// as the headline's reason. `scenario` must be the scenario that produced this run.
+    /// Fills in the report's faults and causes, and gives the most telling cause as the headline's
+    /// reason. Warns about each fault that never happened. `scenario` must be the scenario that
+    /// produced this run.
     #[must_use]
     pub fn with_causes(mut self, scenario: &Scenario) -> Self {
         // Removing a fault must not move the default end of the run.
         let scenario = &Scenario { until: Some(self.plan.until()), ..scenario.clone() };
-        let faults = faults::suspects(scenario, &self);
-        let reruns = &mut Reruns::default();
-        let problem = self.report.problem.take();
-        let names_fault = problem.is_some_and(|it| self.add_causes(scenario, &faults, &it, reruns));
-        self.add_fault_impacts(scenario, &faults, reruns, names_fault);
+        let (faults, unused): (Vec<_>, Vec<_>) =
+            faults::suspects(scenario, &self).into_iter().partition(Suspect::has_started);
+        self.warnings.extend(unused.iter().filter_map(Suspect::warning));
+
+        let mut in_order: Vec<_> = faults.iter().collect();
+        in_order.sort_compact_by_key(|fault| fault.order());
+        self.report.faults = in_order.iter().filter_map(|fault| fault.event(&self)).collect();
+        if let Some(problem) = self.report.problem.take() {
+            self.add_causes(scenario, &faults, &problem);
+        }
         self
     }
 
-    /// Finds the causes of a harm, a long wait, or an overlap due to wrong clocks. Returns whether
-    /// the headline then names a fault.
-    fn add_causes(
-        &mut self,
-        scenario: &Scenario,
-        faults: &[Suspect],
-        problem: &Problem,
-        reruns: &mut Reruns,
-    ) -> bool {
-        let mut search = Search::new(self, problem.finding, reruns);
-        let told_fault = faults.iter().find(|fault| {
-            fault
-                .incident
-                .as_ref()
-                .zip(problem.stopped)
-                .is_some_and(|(it, client)| it.is_self_evident_for(client))
-        });
-        let faults: Vec<_> = faults.iter().filter(|fault| fault.has_started()).collect();
-        // Ignore faults that apply from time zero, such as clock drift: readers do not see them as
-        // events.
-        let has_timed_faults = faults.iter().any(|fault| fault.at > Instant::ZERO);
-        let is_overlap = problem.finding.id == FindingId::Overlap;
-
-        // Whether the problem is known to occur without any of the faults.
-        let mut is_fault_free = false;
-        let causes = if is_overlap {
-            search.blame_clocks(scenario, faults)
-        } else {
-            let mut causes = search.reduce_faults(scenario, &faults);
-            is_fault_free = causes.is_empty() && !search.has_untested_suspects;
-            let suspects = settings::suspects(scenario, self, &problem.finding, is_fault_free);
+    /// Finds the causes of a harm, a long wait, an overlap or a missing write.
+    fn add_causes(&mut self, scenario: &Scenario, faults: &[Suspect], problem: &Problem) {
+        let mut search = Search::new(self, problem);
+        let run_info = &self.plan.run_info;
+        let mut causes = match problem.finding {
+            Some(_) => search.blame_faults(scenario, faults, run_info),
+            None => Vec::from_iter(search.blame_one_fault(scenario, faults)),
+        };
+        // Almost any setting can shift an overlap that does no harm.
+        if let Some(finding) = problem.finding.filter(|it| it.id != FindingId::Overlap) {
+            let suspects = settings::suspects(scenario, self, &finding, search.is_fault_free);
             causes.extend(search.try_settings(scenario, suspects));
             causes.extend(search.blame_programs(scenario, self, &causes));
-            causes
-        };
+        }
 
         // "A crashed and never wrote" has named its cause already.
-        let is_told = told_fault
-            .zip(main_cause(&causes))
-            .is_some_and(|(told, main)| told.cause.path == main.path);
-        let is_in_headline = is_told || self.use_main_cause_as_reason(&causes, problem);
-        let headline_says_all = is_in_headline && necessary(&causes).count() == 1;
-
-        let report = &mut self.report;
-        report.cause_clause = join_causes(&causes);
-        if let Some(clause) = &report.cause_clause
-            && !headline_says_all
-        {
-            let subject = match report.lead {
-                _ if is_overlap => "The overlap",
-                Lead::WriteAndWait => "The wait",
-                _ => "This",
-            };
-            report.notes.push(format!("{subject} happened because {clause}."));
+        let main_fault = main_cause(&causes)
+            .and_then(|main| faults.iter().find(|fault| fault.cause.path == main.path));
+        let is_told = main_fault.and_then(|fault| fault.incident.as_ref()).is_some_and(|it| {
+            matches!(it.kind, IncidentKind::Termination | IncidentKind::Drop)
+                && it.process.is_some()
+                && it.process == problem.stopped
+        });
+        if !is_told {
+            self.use_main_cause_as_reason(&causes, problem);
         }
-        if let Some(cause) = causes.iter().find(|cause| cause.kind == CauseKind::Aggravating) {
-            report.notes.push(format!("It was worse because {cause}."));
-        } else if is_fault_free && has_timed_faults {
-            report.notes.push("The problem occurs even without faults.".to_owned());
-        }
-
-        let names_fault = is_in_headline && main_cause(&causes).is_some_and(Cause::is_fault);
-        report.causes = causes;
-        report.has_untested_causes = search.has_untested_suspects;
+        causes.retain(|cause| !(cause.is_misleading && search.is_other_problem));
+        self.report.cause_clause = join_causes(&causes);
+        self.report.causes = causes;
+        self.report.has_untested_causes = search.has_untested_suspects;
         self.contrasts = search.contrasts;
-        names_fault
     }
 
     /// Makes the main cause the headline's reason, if that cause fits and is more telling than the
     /// current reason. Returns whether it did.
     fn use_main_cause_as_reason(&mut self, causes: &[Cause], problem: &Problem) -> bool {
         let Some(cause) = main_cause(causes) else { return false };
-        // One of several pauses would not have been enough, so it must not stand alone.
+        // One of several clocks or programs would not have been enough, so it must not stand alone.
         let clauses = joint_clauses(causes, cause).unwrap_or_else(|| vec![cause.to_string()]);
 
         let Some(wait) = &problem.wait_clause else {
@@ -143,13 +113,25 @@ impl Run {
         };
 
         // Name the fault behind a wait, so that nobody blames the check that rejected the write.
-        if problem.finding.id == FindingId::WorkStopped {
+        if problem.finding.is_some_and(|finding| finding.id == FindingId::WorkStopped) {
             // A fault of the lock service stops the holder, but is not why nobody takes over.
             return cause.topic == Topic::Surprise
                 && self.try_reason(&format!("{cause}, and {wait}"));
         }
         cause.is_fault()
             && clauses.iter().any(|it| self.try_reason(&format!("{wait}, because {it}")))
+    }
+
+    /// Makes a clause the headline's reason if it fits. Returns whether it did.
+    fn try_reason(&mut self, clause: &str) -> bool {
+        let reason = describe::sentence(&self.plan.run_info, clause);
+        let outcome = self.report.headline.outcome.clone();
+        let headline = Headline { outcome, reason: Some(reason) };
+        let fits = headline.word_count() <= Headline::MAX_WORDS;
+        if fits {
+            self.report.headline = headline;
+        }
+        fits
     }
 }
 
@@ -174,40 +156,105 @@ impl Suspect {
 
     /// Returns a key for sorting by time, in which the order of the file does not matter.
     fn order(&self) -> impl Ord + use<> {
-        (self.at, self.cause.topic, self.incident.as_ref().map(|it| (it.process, it.range.to)))
+        (self.at, self.cause.topic, self.cause.to_string())
     }
 
     fn has_started(&self) -> bool {
-        self.incident.as_ref().is_none_or(Incident::has_started)
+        self.incident.as_ref().is_none_or(|incident| incident.has_started)
     }
+
+    /// Returns the warning about a pause that never started. Other faults have one from the
+    /// compiler, or from [`unmatched_faults`](crate::run::unmatched_faults).
+    fn warning(&self) -> Option<Warning> {
+        self.incident.as_ref().filter(|incident| incident.kind == IncidentKind::Pause)?;
+        let message = "has no effect: the pause does not happen in this run".to_owned();
+        Some(Warning { path: self.cause.path.clone(), message })
+    }
+
+    /// Returns the fault as an event of the story. A clock that is wrong throughout is none.
+    fn event(&self, run: &Run) -> Option<FaultEvent> {
+        let incident = self.incident.as_ref()?;
+        let records = &run.trace.records;
+        let earlier = &records[..records.partition_point(|it| it.at <= self.at)];
+        let nearest = earlier.last().or(records.first()).map(|record| record.number);
+        Some(FaultEvent {
+            path: self.cause.path.clone(),
+            at: self.at,
+            event: self.cause.to_string(),
+            record: incident.records.first().copied().or(nearest)?,
+            records: incident.records.clone(),
+        })
+    }
+
+    /// Returns whether it happens to a client or to the network, rather than to a clock, the lock
+    /// service or a resource.
+    fn is_ordinary(&self, run_info: &RunInfo) -> bool {
+        self.incident.as_ref().is_some_and(|incident| match incident.kind {
+            IncidentKind::Pause | IncidentKind::Termination => {
+                incident.process.is_some_and(|it| run_info.role(it) == Role::Client)
+            }
+            IncidentKind::Drop | IncidentKind::Network => true,
+            IncidentKind::Other => false,
+        })
+    }
+}
+
+/// Returns the indexes of the faults, latest first.
+fn latest_first(faults: &[Suspect]) -> Vec<usize> {
+    let mut indexes: Vec<usize> = (0..faults.len()).collect();
+    indexes.sort_compact_by_key(|index| Reverse(faults[*index].order()));
+    indexes
+}
+
+/// Returns a scenario without the `faults` whose index `is_removed` accepts.
+fn without(
+    scenario: &Scenario,
+    faults: &[Suspect],
+    is_removed: impl Fn(usize) -> bool,
+) -> Scenario {
+    let mut trial = scenario.clone();
+    // Remove from the back, so that the indexes of the other faults stay valid.
+    for (_, fault) in faults.iter().enumerate().rev().filter(|(index, _)| is_removed(*index)) {
+        (fault.remove)(&mut trial);
+    }
+    trial
 }
 
 /// Measures the problem in variations of a scenario.
 struct Search<'a> {
-    /// The problem in the original run.
-    finding: RawFinding,
-    /// The size of the problem with the faults that remain: the number of findings, or the longest
-    /// wait in microseconds.
+    /// The problem in the original run, unless it is a missing write.
+    finding: Option<RawFinding>,
+    claim: &'a str,
+    /// The size of the problem: the number of findings, or the longest wait in microseconds.
     size: u64,
-    reruns: &'a mut Reruns,
+    reruns: Reruns,
     /// Whether a suspect went untested because a limit was reached.
     has_untested_suspects: bool,
+    /// Whether the problem is known to occur without any of the faults.
+    is_fault_free: bool,
+    /// Whether the faults that the problem depends on give a different claim by themselves.
+    is_other_problem: bool,
     contrasts: Vec<Contrast>,
 }
 
 impl<'a> Search<'a> {
-    fn new(run: &Run, finding: RawFinding, reruns: &'a mut Reruns) -> Self {
-        reruns.renew_budget(run);
+    fn new(run: &Run, problem: &'a Problem) -> Self {
+        let finding = problem.finding;
         let similar = run.report.findings.iter().filter(|other| {
-            other.id == finding.id
-                && (!is_client_specific(&finding)
-                    || finding.clients.iter().eq(other.clients.clone()))
+            finding.is_some_and(|finding| {
+                other.id == finding.id
+                    && (!is_client_specific(&finding)
+                        || finding.clients.iter().eq(other.clients.clone()))
+            })
         });
         Self {
             finding,
             size: problem_size(similar.map(|other| other.duration)),
-            reruns,
+            claim: &problem.claim,
+            reruns: Reruns::new(run),
             has_untested_suspects: false,
+            is_fault_free: false,
+            is_other_problem: false,
             contrasts: Vec::new(),
         }
     }
@@ -215,12 +262,12 @@ impl<'a> Search<'a> {
     /// Returns the size of the problem in `scenario`, or `None` if the scenario is invalid or
     /// cannot be run to its end within the limits.
     fn measure(&mut self, scenario: &Scenario) -> Option<u64> {
-        let rerun = self.reruns.run(scenario).inspect_err(|error| {
+        let finding = &self.finding?;
+        let findings = self.reruns.findings(scenario).inspect_err(|error| {
             self.has_untested_suspects |= *error == RerunError::TooLarge;
         });
-        let rerun = rerun.ok()?;
-        let finding = &self.finding;
-        let similar = rerun.findings.iter().filter(|other| {
+
+        let similar = findings.ok()?.iter().filter(|other| {
             other.id == finding.id
                 && (!is_client_specific(finding) || other.clients == finding.clients)
         });
@@ -230,65 +277,120 @@ impl<'a> Search<'a> {
     /// Returns whether a rerun's `size` means that the problem is gone. A wait counts as gone if it
     /// is at least a quarter shorter, because the headline explains the length of the wait.
     fn is_resolved(&self, size: u64) -> bool {
-        size == 0 || (is_wait(&self.finding) && size <= self.size / 4 * 3)
+        size == 0 || (self.is_about_wait() && size <= self.size / 4 * 3)
+    }
+
+    fn is_about_wait(&self) -> bool {
+        self.finding.as_ref().is_some_and(is_wait)
+    }
+
+    /// Returns whether `scenario` gives the problem's claim too, or `None` if that is not known.
+    fn repeats_claim(&mut self, scenario: &Scenario) -> Option<bool> {
+        let run = self.reruns.run(scenario).inspect_err(|error| {
+            self.has_untested_suspects |= *error == RerunError::TooLarge;
+        });
+        Some(run.ok()?.report.claims.iter().any(|claim| claim == self.claim))
     }
 
     /// Removes each fault that the problem does not depend on, latest first, and returns the others.
-    fn reduce_faults(&mut self, scenario: &Scenario, faults: &[&Suspect]) -> Vec<Cause> {
-        let mut latest_first: Vec<usize> = (0..faults.len()).collect();
-        latest_first.sort_compact_by_key(|index| Reverse(faults[*index].order()));
+    fn blame_faults(
+        &mut self,
+        scenario: &Scenario,
+        faults: &[Suspect],
+        run_info: &RunInfo,
+    ) -> Vec<Cause> {
+        let calm = without(scenario, faults, |_| true);
+        let Some(calm_size) = self.measure(&calm) else { return Vec::new() };
+        self.is_fault_free = !self.is_resolved(calm_size);
+        if self.is_fault_free {
+            return Vec::new();
+        }
 
         let mut is_removed = vec![false; faults.len()];
-        let original_size = self.size;
         let mut reduced = scenario.clone();
-        let mut causes = Vec::new();
-        for tested in latest_first {
-            let mut trial = scenario.clone();
-            // Remove from the back, so that the indexes of the other faults stay valid.
-            for (index, fault) in faults.iter().enumerate().rev() {
-                if index == tested || is_removed[index] {
-                    (fault.remove)(&mut trial);
-                }
-            }
-
-            let Some(size) = self.measure(&trial) else { continue };
-            if self.is_resolved(size) {
-                causes.insert(0, self.proven(&faults[tested].cause, &reduced, trial));
+        let mut needed = Vec::new();
+        for tested in latest_first(faults) {
+            let trial = without(scenario, faults, |index| index == tested || is_removed[index]);
+            let size = if trial == calm { Some(calm_size) } else { self.measure(&trial) };
+            let Some(size) = size else { continue };
+            if self.is_resolved(size) || (!self.is_about_wait() && size < self.size) {
+                needed.insert(0, (tested, self.proven(&faults[tested].cause, &reduced, trial)));
             } else {
                 is_removed[tested] = true;
                 reduced = trial;
-                self.size = size;
             }
         }
-        self.size = original_size;
+
+        // The faults that are left may do as much harm, but to other writes.
+        self.is_other_problem = !needed.is_empty()
+            && reduced != *scenario
+            && self.repeats_claim(&reduced) != Some(true);
+
+        let severity = self.finding.map(|finding| finding.id.severity());
+        let incident_count =
+            needed.iter().filter(|(index, _)| faults[*index].incident.is_some()).count();
+        let mut causes = Vec::new();
+        for (index, cause) in needed {
+            let fault = &faults[index];
+            let must_suffice = severity == Some(Severity::Hindrance) || fault.is_ordinary(run_info);
+            let needs_company = incident_count > usize::from(fault.incident.is_some());
+            let is_to_blame = !(must_suffice && (needs_company || self.is_other_problem))
+                && self.is_to_blame(scenario, faults, index, must_suffice);
+            // Nearly every fault shifts a wait, so one that only has a share in it is no cause.
+            if is_to_blame || severity == Some(Severity::Harm) {
+                causes.push(Cause { is_misleading: !is_to_blame, ..cause });
+            }
+        }
         causes
+    }
+
+    /// Returns the latest fault that is needed and enough for the claim. Without a finding, there is
+    /// no size that several faults could share in.
+    fn blame_one_fault(&mut self, scenario: &Scenario, faults: &[Suspect]) -> Option<Cause> {
+        let mut candidates = latest_first(faults).into_iter();
+        let blamed = candidates.find(|index| self.is_to_blame(scenario, faults, *index, true))?;
+        let claim = self.claim.to_owned();
+        let proof = Some(Proof::Claim { claim, contrast: self.contrasts.len() });
+        let without = without(scenario, faults, |index| index == blamed);
+        self.contrasts.push(Contrast { with: scenario.clone(), without });
+        Some(Cause { proof, ..faults[blamed].cause.clone() })
+    }
+
+    /// Returns whether a headline may name the fault at `index`. The claim must change without it.
+    /// With `must_suffice`, the claim must also hold with no other fault, apart from wrong clocks.
+    fn is_to_blame(
+        &mut self,
+        scenario: &Scenario,
+        faults: &[Suspect],
+        index: usize,
+        must_suffice: bool,
+    ) -> bool {
+        if faults[index].cause.is_misleading {
+            return false;
+        }
+        // Few faults are enough alone, and such a run is short, so this test comes first.
+        let is_other = |other: usize| other != index && faults[other].incident.is_some();
+        if must_suffice
+            && (0..faults.len()).any(is_other)
+            && self.repeats_claim(&without(scenario, faults, is_other)) != Some(true)
+        {
+            return false;
+        }
+        let rest = without(scenario, faults, |other| other == index);
+        let is_shorter =
+            !self.is_about_wait() || self.measure(&rest).is_some_and(|it| self.is_resolved(it));
+        is_shorter && self.repeats_claim(&rest) == Some(false)
     }
 
     /// Adds the two runs that confirm a suspect to its cause.
     fn proven(&mut self, cause: &Cause, with: &Scenario, without: Scenario) -> Cause {
-        let client =
-            self.finding.clients.iter().next().filter(|_| is_client_specific(&self.finding));
-        let proof =
-            Proof::Rerun { finding: self.finding.id, client, contrast: self.contrasts.len() };
+        let proof = self.finding.map(|finding| Proof::Rerun {
+            finding: finding.id,
+            client: finding.clients.iter().next().filter(|_| is_client_specific(&finding)),
+            contrast: self.contrasts.len(),
+        });
         self.contrasts.push(Contrast { with: with.clone(), without });
-        Cause { proof: Some(proof), ..cause.clone() }
-    }
-
-    /// Returns the clock errors among `faults` that the problem depends on. There are none unless
-    /// correct clocks would at least halve the problem.
-    fn blame_clocks(&mut self, scenario: &Scenario, mut faults: Vec<&Suspect>) -> Vec<Cause> {
-        faults.retain(|fault| fault.cause.topic == Topic::Clock);
-        if faults.is_empty() {
-            return Vec::new();
-        }
-        let mut trial = scenario.clone();
-        for fault in faults.iter().rev() {
-            (fault.remove)(&mut trial);
-        }
-        match self.measure(&trial) {
-            Some(size) if size <= self.size / 2 => self.reduce_faults(scenario, &faults),
-            _ => Vec::new(),
-        }
+        Cause { proof, ..cause.clone() }
     }
 
     /// Returns the settings without which the problem disappears or happens at most half as often.
@@ -343,14 +445,15 @@ fn main_cause(causes: &[Cause]) -> Option<&Cause> {
     // No lease setting protects a paused client, so blaming one would suggest a false fix.
     let has_pause =
         causes.iter().any(|cause| matches!(cause.topic, Topic::Pause | Topic::LabeledPause));
-    let topics = necessary(causes).map(|cause| cause.topic);
+    let fitting = || necessary(causes).filter(|cause| !cause.is_misleading);
+    let topics = fitting().map(|cause| cause.topic);
     let topic = topics.filter(|topic| !has_pause || *topic != Topic::LeaseSetting).max()?;
-    let mut candidates = necessary(causes).filter(|cause| cause.topic == topic);
+    let mut candidates = fitting().filter(|cause| cause.topic == topic);
     // Lease settings are listed by importance. Otherwise, the last cause is closest to the outcome.
     if topic == Topic::LeaseSetting { candidates.next() } else { candidates.last() }
 }
 
-/// Returns a long and a short clause for all necessary pauses, clocks or programs, if `main` is one
+/// Returns a long and a short clause for all necessary clocks or programs, if `main` is one
 /// of several.
 fn joint_clauses(causes: &[Cause], main: &Cause) -> Option<Vec<String>> {
     if main.kind == CauseKind::Program {
@@ -362,25 +465,10 @@ fn joint_clauses(causes: &[Cause], main: &Cause) -> Option<Vec<String>> {
         return (names.len() > 1)
             .then(|| vec![format!("{} each {}", describe::clients(&names), main.predicate)]);
     }
-    if main.topic == Topic::Clock {
-        let clocks: Vec<_> =
-            necessary(causes).filter(|it| it.topic == Topic::Clock).cloned().collect();
-        let summary = (clocks.len() > 1).then(|| "the clocks disagreed".to_owned())?;
-        return Some(join_causes(&clocks).into_iter().chain([summary]).collect());
-    }
-    let pauses: Vec<_> = necessary(causes).filter(|it| it.topic == Topic::Pause).cloned().collect();
-    if main.topic != Topic::Pause || pauses.len() < 2 {
-        return None;
-    }
-    let mut subjects: Vec<_> = pauses.iter().map(|pause| pause.subject.as_str()).collect();
-    subjects.sort_compact_by_key(|subject| *subject);
-    subjects.dedup();
-    let short = match subjects[..] {
-        [only] if pauses.len() == 2 => format!("{only} was paused twice"),
-        [only] => format!("{only} was paused {} times", describe::count(pauses.len())),
-        _ => format!("{} were paused", describe::clients(&subjects)),
-    };
-    Some(join_causes(&pauses).into_iter().chain([short]).collect())
+    let clocks: Vec<_> = necessary(causes).filter(|it| it.topic == Topic::Clock).cloned().collect();
+    (main.topic == Topic::Clock && clocks.len() > 1).then(|| {
+        join_causes(&clocks).into_iter().chain(["the clocks disagreed".to_owned()]).collect()
+    })
 }
 
 /// Joins the causes into one clause that is short enough for a sentence.

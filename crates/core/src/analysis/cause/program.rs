@@ -30,7 +30,7 @@ impl Search<'_> {
     ) -> Vec<Cause> {
         use FindingId::{DuplicateEffect, LostUpdate, StaleWriteAccepted};
         let history = &run.report.history;
-        let finding = self.finding;
+        let Some(finding) = self.finding else { return Vec::new() };
         let is_about_lock = scenario.group.is_none()
             && matches!(finding.id, StaleWriteAccepted | LostUpdate | DuplicateEffect);
         let harmful = finding.evidence.offending.and_then(|record| history.operation(record));

@@ -143,7 +143,13 @@ impl Suspects<'_> {
         let history = &self.run.report.history;
         let grants = history.grants.iter().filter(|grant| grant.client == client);
         let endings: Vec<_> = grants.filter_map(|grant| grant.first_period().ended).collect();
-        if endings.is_empty() {
+        // A client whose lease was valid for as long as it relied on it is the victim. Its settings
+        // can only stop it from working at all.
+        let mut operations = history.writes.iter().chain(&history.reads);
+        let was_late = operations.any(|it| it.client == client && it.late);
+        let beliefs = history.clients[client.index()].beliefs.iter();
+        let was_wrong = beliefs.flat_map(|it| history.belief_parts(it)).any(|it| !it.is_correct);
+        if endings.is_empty() || !(was_late || was_wrong) {
             return;
         }
 

@@ -157,7 +157,7 @@ impl Sweeper {
         if let Some(longer) = extent.and_then(|extent| extent.extend(&edited, &run)) {
             run = run_and_count(&longer)?;
         }
-        RunOutcome::of(&run)
+        RunOutcome::of(&run, parameter.subject(&run.plan.run_info))
     }
 
     /// Returns what is known so far. The stretches cover all positions, in order.

@@ -7,7 +7,7 @@ use crate::report::Fate;
 use crate::run::Run;
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::Outcome;
-use crate::trace::describe;
+use crate::trace::{Role, describe};
 
 /// The kind of a run's outcome, from the worst to the best. A run is in the first class that fits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -39,14 +39,27 @@ pub struct RunOutcome {
 
 impl RunOutcome {
     /// Classifies a run. Returns `None` if it reached the record limit before it did any harm.
-    pub fn of(run: &Run) -> Option<Self> {
+    ///
+    /// `subject` is the process that the reader is asking about. A short label names no client only
+    /// if it is about that one.
+    pub fn of(run: &Run, subject: Option<ProcessId>) -> Option<Self> {
         let report = &run.report;
         let writes = &report.history.writes;
         let outcome = |class, label: &str, short_label: &str| {
             Some(Self { class, label: label.to_owned(), short_label: short_label.to_owned() })
         };
+        let about = |class, client: ProcessId, label: &str, short_label: &str| {
+            let name = run.name(client);
+            let prefix = if Some(client) == subject { "" } else { &format!("{name}: ") };
+            outcome(class, label, &format!("{prefix}{short_label}"))
+        };
         let stopped = |client: ProcessId, fate: &str| {
-            outcome(OutcomeClass::Stopped, &format!("{}'s write is {fate}", run.name(client)), fate)
+            about(
+                OutcomeClass::Stopped,
+                client,
+                &format!("{}'s write is {fate}", run.name(client)),
+                fate,
+            )
         };
 
         if report.verdict == Verdict::Violated {
@@ -73,11 +86,7 @@ impl RunOutcome {
         match Vec::from_iter(failed.iter())[..] {
             [] => {}
             [client] => return stopped(client, "rejected"),
-            ref clients => {
-                let names: Vec<_> = clients.iter().map(|client| run.name(*client)).collect();
-                let label = format!("writes by {} are rejected", describe::clients(&names));
-                return outcome(OutcomeClass::Stopped, &label, "rejected");
-            }
+            ref clients => return Some(Self::rejection(run, clients, subject)),
         }
         if let Some(missing) = report.missing_writes.iter().find(|it| it.fate.is_failure()) {
             let client = missing.client;
@@ -87,7 +96,7 @@ impl RunOutcome {
             if has_only_waited && missing.fate == Fate::NeverSent && report.history.group.is_none()
             {
                 let label = format!("{} never gets the lock", run.name(client));
-                return outcome(OutcomeClass::Stopped, &label, "no lock");
+                return about(OutcomeClass::Stopped, client, &label, "no lock");
             }
             let fate = if missing.fate == Fate::Lost { "lost" } else { "never sent" };
             return stopped(missing.client, fate);
@@ -95,22 +104,16 @@ impl RunOutcome {
         if let Some(write) = writes.iter().find(|write| write.outcome == Outcome::Rejected) {
             let client = run.name(write.client);
             return if report.history.was_redone(write) {
-                outcome(
-                    OutcomeClass::Stopped,
-                    &format!("{client}'s write is rejected, then redone"),
-                    "redone",
-                )
+                let label = format!("{client}'s write is rejected, then redone");
+                about(OutcomeClass::Stopped, write.client, &label, "redone")
             } else {
-                outcome(
-                    OutcomeClass::Stopped,
-                    &format!("a repeat of {client}'s write is rejected"),
-                    "rejected",
-                )
+                let label = format!("a repeat of {client}'s write is rejected");
+                about(OutcomeClass::Stopped, write.client, &label, "repeat rejected")
             };
         }
         if let Some(write) = writes.iter().find(|it| it.late && it.outcome == Outcome::Accepted) {
             let label = format!("{}'s write is late, but accepted", run.name(write.client));
-            return outcome(OutcomeClass::Late, &label, "late");
+            return about(OutcomeClass::Late, write.client, &label, "late");
         }
 
         let has = |id| report.has_finding(id);
@@ -132,6 +135,33 @@ impl RunOutcome {
             }
             _ => outcome(OutcomeClass::Fine, fine_label(run), "fine"),
         }
+    }
+
+    /// Describes a run in which writes by several `clients` are rejected for good.
+    fn rejection(run: &Run, clients: &[ProcessId], subject: Option<ProcessId>) -> Self {
+        let others = clients.iter().filter(|client| Some(**client) != subject);
+        let others: Vec<_> = others.map(|client| run.name(*client)).collect();
+        let count = others.len();
+        let subject = subject.filter(|it| run.plan.run_info.role(*it) == Role::Client);
+        let (label, short_label) = match subject.map(|it| (run.name(it), clients.contains(&it))) {
+            Some((name, true)) => {
+                let others =
+                    if let [only] = others[..] { only } else { &format!("{count} others") };
+                (
+                    format!("writes by {name} and {others} are rejected"),
+                    format!("{name} + {count} rejected"),
+                )
+            }
+            Some((name, false)) => (
+                format!("writes by {} are rejected, but not {name}'s", describe::clients(&others)),
+                format!("{count} others rejected"),
+            ),
+            None => (
+                format!("writes by {} are rejected", describe::clients(&others)),
+                format!("{count} rejected"),
+            ),
+        };
+        Self { class: OutcomeClass::Stopped, label, short_label }
     }
 }
 

@@ -6,9 +6,11 @@
 use serde::{Deserialize, Serialize};
 
 use crate::scenario::{Changes, Fault, Names, PauseStart, Scenario};
+use crate::sim::id::ProcessId;
 use crate::sim::kernel::Label;
 use crate::sim::protocol::MessageName;
 use crate::sim::time::{Duration, Instant, TimeRange};
+use crate::trace::RunInfo;
 
 /// A value of a scenario that has a place on the time axis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -67,6 +69,20 @@ impl Parameter {
     pub fn message(self) -> Option<MessageName> {
         let Self::Delay { label } = self else { return None };
         Some(MessageName::from_label(Label(label)))
+    }
+
+    /// Returns the process that a question about the parameter names, as in "If A wakes here".
+    pub fn subject(self, run_info: &RunInfo) -> Option<ProcessId> {
+        match self {
+            Self::Pause { process, .. } | Self::Start { client: process } => {
+                Some(ProcessId(process as u8))
+            }
+            Self::Fault { index, .. } => {
+                run_info.faults.iter().rfind(|it| it.index == index)?.crashed
+            }
+            Self::Delay { .. } => self.message().map(|name| name.client),
+            Self::Ttl { .. } => None,
+        }
     }
 
     /// Returns the parameter's position in a scenario, or `None` if it has none there. `origin` is

@@ -663,7 +663,7 @@ impl<'a> Facts<'a> {
         self.decision(record)?.key.map(|key| self.run_info.key(key))
     }
 
-    pub(super) fn decision(&self, record: RecordId) -> Option<&'a Decision> {
+    pub(crate) fn decision(&self, record: RecordId) -> Option<&'a Decision> {
         match &self.trace.get(record).kind {
             RecordKind::Note { note: Note::Decided(decision), .. } => Some(decision),
             _ => None,

@@ -25,6 +25,8 @@ use crate::trace::{RecordKind, WriteStep};
 /// A headline as clauses, without capitalization or final periods.
 pub(super) struct Draft {
     pub(super) outcome: String,
+    /// What to report instead if a wait displaces a `reason` that completes the outcome.
+    pub(super) standalone_outcome: Option<String>,
     pub(super) reason: Option<String>,
     /// How telling `reason` is. `None` lets any cause replace it.
     pub(super) reason_topic: Option<Topic>,
@@ -34,7 +36,13 @@ pub(super) struct Draft {
 
 impl Draft {
     pub(super) fn new(outcome: impl Into<String>) -> Self {
-        Self { outcome: outcome.into(), reason: None, reason_topic: None, explains_wait: false }
+        Self {
+            outcome: outcome.into(),
+            standalone_outcome: None,
+            reason: None,
+            reason_topic: None,
+            explains_wait: false,
+        }
     }
 
     pub(super) fn because(self, reason: impl Into<String>) -> Self {
@@ -42,7 +50,7 @@ impl Draft {
     }
 
     /// Keeps the reason unless a cause is more telling than `topic`.
-    const fn ranked_as(mut self, topic: Topic) -> Self {
+    pub(super) const fn ranked_as(mut self, topic: Topic) -> Self {
         self.reason_topic = Some(topic);
         self
     }
@@ -83,12 +91,13 @@ impl Facts<'_> {
             Subject::SkippedRuns => self.skipped_runs_headline(),
             Subject::Nothing => {
                 let draft = match self.raft() {
-                    Some(raft) => raft.uneventful(),
+                    // The reason that a read was not stale says more than any fault.
+                    Some(raft) => raft.uneventful().ranked_as(Topic::Flaw),
                     None => self.uneventful(missing),
                 };
                 // Reordered writes would be the subject, so any caveat is a repeated write.
                 match self.caveat() {
-                    Some(_) => draft.because("one value was written twice"),
+                    Some(_) => draft.because("one value was written twice").ranked_as(Topic::Flaw),
                     None => draft,
                 }
             }
@@ -126,7 +135,9 @@ impl Facts<'_> {
         if let Some(sale) =
             resources.find_map(|it| history.oversale(self.run_info, it, history.end))
         {
-            return Some(Draft::new("no update was lost").because(sale.clause()));
+            return Some(
+                Draft::new("no update was lost").because(sale.clause()).ranked_as(Topic::Flaw),
+            );
         }
 
         let landed = (!history.writes.is_empty()).then(|| self.accepted_writes(missing));
@@ -135,7 +146,9 @@ impl Facts<'_> {
             .map(|(client, cause)| format!("{} saw that {}", self.name(client), cause.clause()));
         let restart = self.run_info.clients().find_map(|client| self.first_restart(client));
         match restart {
-            Some(restart) => Some(Draft::new(restart).because(skip.or(landed)?)),
+            Some(restart) => {
+                Some(Draft::new(restart).because(skip.or(landed)?).ranked_as(Topic::Flaw))
+            }
             None => {
                 Some(Draft::new(landed.as_deref().unwrap_or("nothing was written")).because(skip?))
             }
@@ -242,12 +255,9 @@ impl Facts<'_> {
                 .because("the write was based on an older value");
         };
 
-        let draft = match sale.or_else(|| self.several_lost_updates(write, rival)) {
-            Some(outcome) => Draft::new(outcome)
-                .because(format!("{client} wrote without having read {rival}'s update")),
-            None => Draft::new(format!("{rival}'s update was lost"))
-                .because(format!("{client} overwrote it without having read it")),
-        };
+        // The table knows whose updates are missing in the end, so `Summary` revises this outcome.
+        let draft = Draft::new(sale.unwrap_or(format!("{rival}'s update was lost")))
+            .because(format!("{client} wrote without having read {rival}'s update"));
         if self.history.grants.is_empty() && self.raft().is_none() {
             return draft.because("nobody held the lock");
         }
@@ -265,42 +275,6 @@ impl Facts<'_> {
         let Some(RecordKind::Sent { label, .. }) = request.map(|it| it.kind) else { return false };
         MessageName::has_kind(label, RequestKind::Renew)
             && self.history.read_before(write).is_some_and(|read| read.record < grant.record)
-    }
-
-    /// Sums up the lost updates of a run that has several. `write` overwrote that of `rival`.
-    fn several_lost_updates(&self, write: &Operation, rival: &str) -> Option<String> {
-        if let Some(lost) = self.history.lost_additions(write.resource) {
-            return (lost.len() >= 2).then(|| format!("{} updates were lost", lost.len()));
-        }
-        let findings = self.monitors.findings().iter();
-        let count = findings.filter(|finding| finding.id == FindingId::LostUpdate).count();
-        if count < 2 {
-            // One write can wipe out several updates.
-            let count = self.unread_update_count(write);
-            return (count >= 2).then(|| format!("{count} updates were lost"));
-        }
-        // A later overwrite can bring an update back, so only the total is certain.
-        if let Some(numeric) = self.run_info.numeric(write.resource)
-            && let Some(last) = self.history.balances(write.resource).pop()
-            && last.actual < last.expected
-        {
-            let shortfall = numeric.format(last.expected - last.actual);
-            return Some(format!("lost updates left the {} {shortfall} short", numeric.noun()));
-        }
-        let others = if count == 2 { "other" } else { "others" };
-        Some(format!("{rival}'s update and {} {others} were lost", count - 1))
-    }
-
-    /// Counts the writes of other clients that were accepted between a write and its client's read.
-    fn unread_update_count(&self, write: &Operation) -> usize {
-        let Some(read) = self.history.read_before(write) else { return 0 };
-        let is_unread = |other: &&Operation| {
-            other.client != write.client
-                && other.resource == write.resource
-                && other.outcome == Outcome::Accepted
-                && (read.record..write.record).contains(&other.record)
-        };
-        self.history.writes.iter().filter(is_unread).count()
     }
 
     /// Describes an accepted stale write. The reason says why no check stopped it.
@@ -377,10 +351,10 @@ impl Facts<'_> {
         let clients = self.run_info.clients().filter(has_repeated);
         let names: Vec<_> = clients.map(|client| self.name(client)).collect();
         if let [only] = names[..] {
-            return Draft::new(format!("{resource} ignored {only}'s repeated write"))
+            return Draft::new(format!("{resource} skipped {only}'s repeated write"))
                 .because("it recognized the idempotency key");
         }
-        Draft::new(format!("{resource} ignored repeated writes by {}", describe::clients(&names)))
+        Draft::new(format!("{resource} skipped repeated writes by {}", describe::clients(&names)))
             .because("it recognized the idempotency keys")
     }
 
@@ -473,8 +447,15 @@ impl Facts<'_> {
         match finding.id {
             FindingId::Overlap => {
                 let all = if names.len() == 2 { "both" } else { "each" };
-                Draft::new(format!("{clients} {all} believed they held the lock"))
-                    .because("no write was late")
+                let belief = format!("{clients} {all} believed they held");
+                if let Some((releaser, grant)) = self.foreign_release_before(finding) {
+                    let holder = self.name(grant.client);
+                    return Draft::new(format!("{} released {holder}'s lock", self.name(releaser)))
+                        .because(format!("then {belief} it"))
+                        .ranked_as(Topic::Flaw);
+                }
+                let reason = (!self.history.writes.is_empty()).then(|| "no write was late".into());
+                Draft { reason, ..Draft::new(format!("{belief} the lock")) }
             }
             FindingId::NeedlessStepDown if let Some(overlap) = self.unnoticed_overlap(finding) => {
                 let duration = short_duration(overlap.range().duration());
@@ -509,7 +490,8 @@ impl Facts<'_> {
                     Some(verb) => format!("{clients} {verb} with its work unfinished"),
                     None => format!("{clients} gave up: {}", self.stop_reason(finding)),
                 };
-                Draft::new(outcome).because(self.wait_clause(finding)).ranked_as(Topic::Flaw)
+                let reason = (!self.is_lone_stop(finding)).then(|| self.wait_clause(finding));
+                Draft { reason, ..Draft::new(outcome) }.ranked_as(Topic::Flaw)
             }
             FindingId::OrphanedLock => {
                 let verb = self.last_termination(finding);
@@ -518,7 +500,10 @@ impl Facts<'_> {
                         .because(format!("{clients} {verb} while holding it, and it has no TTL"))
                         .ranked_as(Topic::Flaw)
                 } else {
-                    let reason = |lease| format!("{clients} {verb} without releasing {lease}");
+                    let reason = |lease| match self.prolongation(finding) {
+                        Some(prolongation) => format!("{clients} {verb}, and {prolongation}"),
+                        None => format!("{clients} {verb} without releasing {lease}"),
+                    };
                     self.unused_lease(finding, reason).ranked_as(Topic::Pause)
                 }
             }
@@ -526,8 +511,15 @@ impl Facts<'_> {
                 self.unused_lease(finding, |lease| format!("{clients} held {lease} while paused"))
             }
             FindingId::UnawareHolder => {
-                let idle = format!("the lock sat unused for {duration}");
+                let unused = self.unused_period(finding);
+                let idle = format!("the lock sat unused for {}", short_duration(unused.duration()));
+                let client = finding.clients.iter().next();
+                let end =
+                    client.and_then(|it| self.terminations(it, unused.from, finding.at).next());
                 let reason = match self.step_down_before(finding) {
+                    _ if let Some(end) = end => {
+                        format!("{clients} {} without releasing it", end.verb)
+                    }
                     Some(_) => format!("{clients} stepped down but still held it"),
                     None if self.was_granted_while_paused(finding) => {
                         format!("{clients} got it while paused, and did not know")
@@ -549,6 +541,30 @@ impl Facts<'_> {
                 .ranked_as(Topic::Flaw),
             _ => self.unavailability(finding, &clients),
         }
+    }
+
+    /// Returns the client that released the lock of one party to an overlap, and that party's grant.
+    pub(super) fn foreign_release_before(
+        &self,
+        overlap: &RawFinding,
+    ) -> Option<(ProcessId, &Grant)> {
+        let beliefs = self.history.beliefs().filter(|it| it.range.overlaps(overlap.range()));
+        beliefs.filter_map(|belief| self.history.grant(belief.grant)).find_map(|grant| {
+            let release = grant.foreign_release(self.trace)?;
+            (grant.ended_at()? <= overlap.at).then_some((release.process, grant))
+        })
+    }
+
+    /// Returns the time for which a holder did not know of its lease. The finding covers only the
+    /// part in which somebody waited.
+    fn unused_period(&self, finding: &RawFinding) -> TimeRange {
+        let wait = finding.range();
+        let is_own = |grant: &&Grant| finding.clients.contains(grant.client);
+        let grant = self.history.grants.iter().filter(is_own).rfind(|it| it.holds_at(wait.from));
+        let Some(grant) = grant else { return wait };
+        let beliefs = self.history.beliefs().filter(|belief| belief.grant == grant.id);
+        let last_use = beliefs.map(|belief| belief.range.to).filter(|end| *end <= wait.from).max();
+        TimeRange::new(last_use.unwrap_or(grant.at), wait.to)
     }
 
     /// Returns the overlap that followed the end of a lease, if its holder never learned of that end.
@@ -577,6 +593,29 @@ impl Facts<'_> {
             Draft::new(outcome).because(reason("it"))
         } else {
             self.no_work(wait).because(reason("the lock"))
+        }
+    }
+
+    /// Says what happened to the lock service's timer for the lease that others waited for.
+    fn prolongation(&self, finding: &RawFinding) -> Option<String> {
+        let grant = self.history.holder_at(finding.at)?;
+        let period = TimeRange::new(grant.at, finding.range().to);
+        let service = describe::service(self.run_info);
+        let resets = self.trace.records.iter().filter(|record| {
+            matches!(record.kind, RecordKind::Note { note: Note::TtlReset { grant: id }, .. } if id == grant.id)
+                && period.contains(record.at)
+        });
+        let mut steps = self.history.clock_steps.iter().filter(|step| period.contains(step.at));
+        let setback =
+            steps.find(|step| step.process == self.run_info.service() && step.by.micros() < 0);
+        match (setback, resets.count()) {
+            (Some(step), _) => {
+                Some(format!("{service}'s clock jumped {}", describe::clock_step(step.by)))
+            }
+            (None, 0) => None,
+            (None, 1) => Some(format!("{service} restarted its TTL")),
+            (None, 2) => Some(format!("{service} restarted its TTL twice")),
+            (None, count) => Some(format!("{service} restarted its TTL {count} times")),
         }
     }
 
@@ -645,6 +684,11 @@ impl Facts<'_> {
             Some(client) if finding.id == FindingId::WorkStopped && !is_named => {
                 let verb = self.stop_verb(finding).unwrap_or("stopped");
                 format!("{} {verb} and {wait}", self.name(client))
+            }
+            _ if finding.id == FindingId::OrphanedLock
+                && let Some(prolongation) = self.prolongation(finding) =>
+            {
+                format!("{prolongation}, and {wait}")
             }
             _ => wait,
         }
@@ -726,7 +770,8 @@ impl Facts<'_> {
         let history = self.history;
         if let Some(write) = history.writes.iter().find(|write| write.grant.is_none()) {
             let client = self.name(write.client);
-            return Draft::new(format!("{client} wrote without the lock, but did no harm"));
+            return Draft::new(format!("{client} wrote without the lock, but did no harm"))
+                .ranked_as(Topic::Flaw);
         }
         if !history.writes.is_empty() {
             let reason = match self.quiet_step_down() {
@@ -739,6 +784,9 @@ impl Facts<'_> {
         }
 
         let has_write_steps = self.run_info.programs.iter().any(|it| !it.writes.is_empty());
+        if let Some(draft) = self.interrupted_work().filter(|_| !has_write_steps) {
+            return draft;
+        }
         let draft = match self.workers().filter(|_| !has_write_steps) {
             Some(workers) => Draft::new(workers),
             None if has_write_steps => Draft::new("nothing was written"),
@@ -769,6 +817,18 @@ impl Facts<'_> {
             _ => format!("all {}", describe::count(writes.len())),
         };
         format!("{count} {noun}s landed")
+    }
+
+    /// Describes the first holder that stopped in the middle of its work and was replaced.
+    fn interrupted_work(&self) -> Option<Draft> {
+        let stops = self.run_info.clients().filter_map(|client| Some((client, self.stop(client)?)));
+        let interruptions =
+            stops.filter(|(_, stop)| stop.fate == Fate::NeverSent && !stop.is_blocked);
+        let drafts = interruptions.filter_map(|(client, stop)| {
+            let takeover = self.takeover(client, self.trace.get(stop.record).at)?;
+            Some((stop.record, Draft::new(stop.event).because(takeover).ranked_as(Topic::Flaw)))
+        });
+        drafts.min_by_key(|(record, _)| *record).map(|(_, draft)| draft)
     }
 
     /// Says who held the lock, in order. Returns `None` if nobody did.

@@ -79,15 +79,14 @@ impl<'a> Facts<'a> {
         attempts
     }
 
-    /// Returns the numbers of a client's writes that a resource handled or a Raft group confirmed.
+    /// Returns the numbers of a client's writes that a resource handled or a Raft group committed.
     pub(super) fn handled_writes(&self, client: ProcessId) -> BTreeSet<u16> {
         let history = self.history;
         let decided = history.writes.iter().filter(|write| write.client == client);
         let requests = decided.filter_map(|write| history.message(write.sent_record?));
-        let operations = history.group.iter().flat_map(|group| &group.operations);
-        let confirmed =
-            operations.filter(|op| op.client == client && op.is_write && op.completed_at.is_some());
-        requests.map(|request| request.name.n).chain(confirmed.map(|op| op.n)).collect()
+        let committed = history.group.iter().flat_map(|group| &group.writes);
+        let committed = committed.filter(|write| write.client == client);
+        requests.map(|request| request.name.n).chain(committed.map(|write| write.n)).collect()
     }
 
     /// Returns an entry for the client's lost writes, and one for those that are on their way.

@@ -15,8 +15,10 @@ mod findings;
 mod headline;
 mod missing;
 mod raft;
+mod summary;
 mod verdict;
 
 pub(super) use facts::Facts;
 pub use raft::LeaderChange;
+pub(super) use raft::RaftFacts;
 pub(super) use verdict::Explanation;

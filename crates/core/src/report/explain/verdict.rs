@@ -4,11 +4,15 @@
 //! late or never made; and otherwise a *hindrance*, which is something that kept clients from
 //! working.
 
+use std::collections::BTreeSet;
+
 use crate::check::{FindingId, RawFinding, Severity, Verdict};
 use crate::report::explain::findings::FindingFormatter;
+use crate::report::explain::summary::Summary;
 use crate::report::explain::{Facts, chain};
 use crate::report::harm::drawn_record;
-use crate::report::{ChainLink, Fate, Focus, Headline, Lead, MissingWrites, Problem, Topic};
+use crate::report::table::Table;
+use crate::report::{ChainLink, Fate, Focus, Headline, MissingWrites, Problem, Topic};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::Outcome;
 use crate::trace::describe;
@@ -36,24 +40,24 @@ pub(crate) struct Explanation {
     pub(crate) focus: Focus,
     pub(crate) chain: Vec<ChainLink>,
     pub(crate) notes: Vec<String>,
-    /// The harm or hindrance that the headline describes, or else an overlap.
+
     pub(crate) problem: Option<Problem>,
-    pub(crate) lead: Lead,
+    pub(crate) claims: Vec<String>,
 }
 
 impl Facts<'_> {
     /// Returns the headline, the chain and the notes.
-    pub(crate) fn explain_verdict(&self, missing: &[MissingWrites]) -> Explanation {
+    pub(crate) fn explain_verdict(&self, missing: &[MissingWrites], table: &Table) -> Explanation {
         let hindrance =
             self.main_hindrance().filter(|_| self.monitors.verdict() == Verdict::Degraded);
-        let subject = self.select_subject(hindrance, missing);
+        let subject = self.select_subject(hindrance, missing, table);
         let is_uneventful = matches!(
             subject,
             Subject::Nothing | Subject::Finding(RawFinding { id: FindingId::Overlap, .. })
         );
         let decision = is_uneventful.then(|| self.decision_headline(missing)).flatten();
-        let tells_decision = decision.is_some();
-        let mut draft = decision.unwrap_or_else(|| self.draft_headline(subject, missing));
+        let draft = decision.unwrap_or_else(|| self.draft_headline(subject, missing));
+        let mut draft = Summary { facts: *self, table, missing }.revise(subject, draft);
 
         // If a write takes the place of the hindrance, the second sentence gives the hindrance.
         let is_hindrance =
@@ -62,7 +66,9 @@ impl Facts<'_> {
         let mut is_wait_the_reason = false;
         if let Some(wait) = wait
             && !draft.explains_wait
+            && !self.is_lone_stop(wait)
         {
+            draft.outcome = draft.standalone_outcome.take().unwrap_or(draft.outcome);
             let mut clause = self.wait_after(wait, subject);
             let both = Headline { outcome: draft.outcome.clone(), reason: Some(clause.clone()) };
             if both.word_count() > Headline::MAX_WORDS {
@@ -72,34 +78,41 @@ impl Facts<'_> {
             is_wait_the_reason = true;
         }
 
+        let headline = Headline { outcome: draft.outcome.clone(), reason: draft.reason.clone() };
+        if headline.word_count() > Headline::MAX_WORDS {
+            draft.reason = None;
+        }
+
+        let stopped = if let Subject::Missing(it) = subject { Some(it.client) } else { None };
+        let wait_claim = hindrance.map(|hindrance| self.wait_clause(hindrance));
+        let about_outcome = |finding: Option<&RawFinding>| Problem {
+            finding: finding.copied(),
+            claim: draft.outcome.clone(),
+            reason_topic: draft.reason_topic,
+            wait_clause: None,
+            stopped,
+        };
         let problem = match (wait, subject) {
-            (_, Subject::StepDown(finding, _)) => Some(Problem::new(*finding, draft.reason_topic)),
+            (_, Subject::StepDown(finding, _)) => Some(about_outcome(Some(finding))),
             (Some(wait), _) => Some(Problem {
+                finding: Some(*wait),
+                claim: self.wait_clause(wait),
+                reason_topic: Some(Topic::Flaw),
                 // A stuck lock has its reason already.
                 wait_clause: draft
                     .reason
                     .clone()
                     .filter(|_| is_wait_the_reason && self.stuck_grant(wait).is_none()),
-                stopped: if let Subject::Missing(writes) = subject {
-                    Some(writes.client)
-                } else {
-                    None
-                },
-                ..Problem::new(*wait, Some(Topic::Flaw))
+                stopped,
             }),
-            (None, Subject::Finding(finding)) if finding.id.severity() != Severity::Remark => {
-                Some(Problem::new(*finding, draft.reason_topic))
+            (None, Subject::Missing(_)) => Some(about_outcome(None)),
+            (None, Subject::Finding(finding))
+                if finding.id.severity() != Severity::Remark
+                    || finding.id == FindingId::Overlap =>
+            {
+                Some(about_outcome(Some(finding)))
             }
-            _ => self.overlap_problem(subject),
-        };
-        let lead = match subject {
-            _ if is_wait_the_reason => Lead::WriteAndWait,
-            Subject::Missing(writes) if wait.is_none() => Lead::Missing(writes.client),
-            _ if tells_decision || self.caveat().is_some() => Lead::Other,
-            Subject::Finding(raw) if raw.id == FindingId::Overlap => Lead::Nothing,
-            // For a Raft group, the reason that a read was not stale says more than any fault.
-            Subject::Nothing if self.raft().is_none() => Lead::Nothing,
-            _ => Lead::Other,
+            _ => None,
         };
         let sentence = |clause: &String| describe::sentence(self.run_info, clause);
         Explanation {
@@ -111,7 +124,7 @@ impl Facts<'_> {
             chain: chain::explain(*self, subject, wait),
             notes: self.notes(subject, wait).iter().map(sentence).collect(),
             problem,
-            lead,
+            claims: [draft.outcome].into_iter().chain(wait_claim).collect(),
         }
     }
 
@@ -130,12 +143,11 @@ impl Facts<'_> {
         }
     }
 
-    /// Returns the first overlap. Its cause can be the reason only in a headline about the overlap.
-    fn overlap_problem(&self, subject: Subject<'_>) -> Option<Problem> {
-        let finding = *self.monitors.findings().iter().find(|raw| raw.id == FindingId::Overlap)?;
-        let is_subject = matches!(subject, Subject::Finding(raw) if raw.id == FindingId::Overlap);
-        // No topic outranks a flaw, so no cause replaces the reason of another headline.
-        Some(Problem::new(finding, (!is_subject).then_some(Topic::Flaw)))
+    /// Returns whether a finding is about the stop of the only client, which nobody could replace.
+    pub(super) fn is_lone_stop(&self, finding: &RawFinding) -> bool {
+        finding.id == FindingId::WorkStopped
+            && self.run_info.client_count == 1
+            && self.time_to_takeover(finding).is_none()
     }
 
     /// Returns clauses for what neither the headline nor the chain is sure to say.
@@ -215,6 +227,7 @@ impl<'a> Facts<'a> {
         &self,
         hindrance: Option<&'a RawFinding>,
         missing: &'a [MissingWrites],
+        table: &Table,
     ) -> Subject<'a> {
         let finding = |ids: &[FindingId]| self.first_finding(ids).map(Subject::Finding);
         let write = |outcome: Outcome| {
@@ -254,7 +267,7 @@ impl<'a> Facts<'a> {
         let harmless_write =
             || write(Outcome::Deduplicated).or_else(|| finding(&[FindingId::LateWriteAccepted]));
 
-        self.main_harm()
+        self.main_harm(table)
             .map(Subject::Finding)
             .or_else(|| finding(&[FindingId::HalfDone]))
             .or_else(|| finding(&[FindingId::KeyCollision, FindingId::ValidWriteRejected]))
@@ -267,7 +280,7 @@ impl<'a> Facts<'a> {
             .or_else(|| has_skipped_runs.then_some(Subject::SkippedRuns))
             .or(first_failure.map(about_missing))
             .or(hindrance.map(Subject::Finding))
-            .or_else(|| finding(&[FindingId::Overlap]))
+            .or_else(|| self.main_overlap().map(Subject::Finding))
             .unwrap_or(Subject::Nothing)
     }
 
@@ -278,7 +291,7 @@ impl<'a> Facts<'a> {
     }
 
     /// Returns the harm that the headline describes.
-    fn main_harm(&self) -> Option<&'a RawFinding> {
+    fn main_harm(&self, table: &Table) -> Option<&'a RawFinding> {
         let findings = self.monitors.findings();
         let harms = || findings.iter().filter(|harm| harm.id.severity() == Severity::Harm);
 
@@ -288,9 +301,8 @@ impl<'a> Facts<'a> {
         let is_victim = |harm: &RawFinding| {
             self.grant(harm.grant).is_some_and(|grant| grant.foreign_release(self.trace).is_some())
         };
-        // An overwritten addition may come back, so a write that erased one for good comes first.
-        let lost = self.run_info.resources().filter_map(|it| self.history.lost_additions(it));
-        let erasers: Vec<_> = lost.flatten().map(|addition| Some(addition.erased_by)).collect();
+        // An overwritten update may come back, so a write that erased one for good comes first.
+        let erasers: BTreeSet<_> = table.erasures.iter().map(|erasure| Some(erasure.by)).collect();
         let lasts = |harm: &RawFinding| erasers.contains(&harm.evidence.offending);
         let first = harms().min_by_key(|harm| (!lasts(harm), harm.id, !is_victim(harm)))?;
         let operation = first.evidence.offending;
@@ -298,6 +310,13 @@ impl<'a> Facts<'a> {
         // One write can cause several findings. Prefer its consequence, such as a lost update, to
         // the fact that it was stale. Consequences come later in `FindingId`.
         harms().filter(|harm| harm.evidence.offending == operation).max_by_key(|harm| harm.id)
+    }
+
+    /// Returns the first overlap, unless one follows from a release of another client's lock.
+    fn main_overlap(&self) -> Option<&'a RawFinding> {
+        let findings = self.monitors.findings().iter();
+        let overlaps = findings.filter(|finding| finding.id == FindingId::Overlap);
+        overlaps.min_by_key(|overlap| self.foreign_release_before(overlap).is_none())
     }
 
     /// Returns the hindrance that best explains why the work was held up.

@@ -1,7 +1,9 @@
 //! Tracks each client's activity over time.
 
-use crate::sim::id::StepId;
+use crate::sim::id::{ProcessId, StepId};
 use crate::sim::protocol::{ExitCause, MessageName, Note, RequestKind};
+use crate::sim::time::{Duration, Instant};
+use crate::trace::history::History;
 use crate::trace::{Record, RecordKind};
 
 /// A client's activity at one instant.
@@ -31,6 +33,41 @@ pub enum ClientStatus {
     Finished,
     /// The process has crashed and not restarted.
     Down,
+}
+
+/// The state of a client that has nothing to do.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum IdleState {
+    NotStarted,
+    Waiting,
+    Finished,
+}
+
+impl IdleState {
+    /// Says that a pause started in this state.
+    pub(crate) fn pause_clause(self, name: &str) -> String {
+        match self {
+            Self::NotStarted => format!("{name} had not started when it was paused"),
+            Self::Waiting => format!("{name} was waiting for the lock when it was paused"),
+            Self::Finished => format!("{name} had finished when it was paused"),
+        }
+    }
+}
+
+impl History {
+    /// Returns a client's state just before `at`, if it had nothing to do. Other processes have none.
+    pub(crate) fn idle_state(&self, client: ProcessId, at: Instant) -> Option<IdleState> {
+        let has_been_down = self.outages_of(client).any(|outage| outage.range.from < at);
+        self.clients.get(client.index()).filter(|_| at > Instant::ZERO)?;
+        match self.activity_at(client, at - Duration::from_micros(1)).status {
+            ClientStatus::NotStarted if !has_been_down => Some(IdleState::NotStarted),
+            ClientStatus::WaitingForLock => Some(IdleState::Waiting),
+            ClientStatus::Finished | ClientStatus::Exited(ExitCause::Step) => {
+                Some(IdleState::Finished)
+            }
+            _ => None,
+        }
+    }
 }
 
 /// The state needed to derive one client's [`Activity`] from its records.

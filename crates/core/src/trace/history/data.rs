@@ -77,13 +77,6 @@ impl Oversale<'_> {
     }
 }
 
-/// An accepted addition that a register's final number does not include.
-pub(crate) struct LostAddition {
-    pub(crate) amount: i64,
-    /// The write that erased it for good.
-    pub(crate) erased_by: RecordId,
-}
-
 impl History {
     /// Returns the sales up to `at`, if they exceed the stock and no write has set the number.
     pub fn oversale<'a>(
@@ -104,22 +97,6 @@ impl History {
             }
         }
         (sale.sold > sale.stock).then_some(sale)
-    }
-
-    /// Returns the additions that are missing in the end. One that is overwritten comes back if a
-    /// later write builds on it. Returns `None` unless every write is a new addition.
-    pub(crate) fn lost_additions(&self, resource: ProcessId) -> Option<Vec<LostAddition>> {
-        let writes: Vec<_> = self.accepted_writes(resource).collect();
-        // For each version, the last version that builds on it. `writes[v]` replaces version `v`.
-        let mut last_heir: Vec<_> = (0..=writes.len()).collect();
-        let mut lost = Vec::new();
-        for (index, write) in writes.iter().enumerate().rev() {
-            let Addition { base, amount } = write.addition.filter(|_| !write.is_redundant)?;
-            let heir = last_heir[index + 1];
-            last_heir[base as usize] = heir.max(last_heir[base as usize]);
-            lost.extend(writes.get(heir).map(|it| LostAddition { amount, erased_by: it.record }));
-        }
-        Some(lost)
     }
 
     /// Returns why a client decided not to send its `n`th write, if it did since it last started over.

@@ -209,7 +209,7 @@ fn resource_tracks(
     let info = &run.plan.run_info;
     // The clients of a Raft group can also write to a resource themselves.
     let uses_resources = info.group.as_ref().is_none_or(|group| group.writes_externally)
-        || !complete.report.history.writes.is_empty();
+        || complete.report.table.rows.iter().any(|row| row.resource != info.service());
     let is_hidden = |id: &ProcessId| options.hidden_lanes.contains(id);
     info.resources()
         .filter(|resource| uses_resources && !is_hidden(resource))

@@ -51,17 +51,15 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) {
 
     let class = if strip.is_pending { "strip is-pending" } else { "strip" };
     let mut figures = vec![Figure::new(heading_labels(canvas, strip, bar)).test_id("strip")];
-    for stretch in strip.stretches.iter() {
-        let area = area(TimeRange::new(stretch.from, stretch.to));
-        if area.w > Px::ZERO {
-            let title = describe::capitalized(&stretch_clause(stretch, frame.time_format));
-            figures.push(Figure::new(stretch_shapes(stretch, area)).title(title));
-        }
+    for bar in bars(&strip.stretches, area) {
+        let clauses = bar.stretches.iter().map(|it| stretch_clause(it, frame.time_format));
+        let title = describe::capitalized(&Vec::from_iter(clauses).join("; "));
+        figures.push(Figure::new(bar.shapes()).title(title));
     }
     if let Some(stretch) = strip.exception().filter(|stretch| frame.is_on_axis(stretch.from)) {
         let point = area(TimeRange::new(stretch.from, stretch.to));
         let sliver = Area { x: point.x - px(3), w: px(7), ..point };
-        figures.push(Figure::new(stretch_shapes(&stretch, sliver)).test_id("strip-exception"));
+        figures.push(Figure::new(Bar::new(&stretch, sliver).shapes()).test_id("strip-exception"));
     }
     canvas.extend(Depth::Bars, figures.into_iter().map(|figure| figure.class(class)));
 
@@ -100,36 +98,84 @@ fn heading_labels(canvas: &Canvas<'_>, strip: &Strip, bar: Span) -> Vec<Shape> {
     }
 }
 
-/// Returns the bar of a stretch, with the longest label that fits on it.
-fn stretch_shapes(stretch: &Stretch, area: Area) -> Vec<Shape> {
-    let Some(outcome) = &stretch.outcome else {
-        let bar = Shape::hatched(area, Hatch::Pause, "unknown");
-        return [bar]
-            .into_iter()
-            .chain(fitting_label(&["not known", "?"].map(str::to_owned), area, "on-pause"))
-            .collect();
-    };
-
-    let Look { class, text_class, inset } = Look::of(outcome.class);
-    // Adjacent bars of one class stay apart, unless that would hide a narrow one.
-    let gap = if area.w > px(4) { px(1) } else { Px::ZERO };
-    let bar = Area { y: area.y + inset, w: area.w - gap, h: area.h - inset * 2, ..area };
-    let RunOutcome { label, short_label, .. } = outcome;
-    let texts = match outcome.class {
-        OutcomeClass::Harm => [label.clone(), short_label.clone(), "!".to_owned()].to_vec(),
-        OutcomeClass::Stopped => texts!["× {label}", "× {short_label}", "×"].to_vec(),
-        OutcomeClass::Late | OutcomeClass::Degraded => vec![label.clone(), short_label.clone()],
-        OutcomeClass::Unfinished => vec![label.clone(), short_label.clone(), "?".to_owned()],
-        OutcomeClass::Fine => texts!["✓ {label}", "✓ {short_label}", "✓"].to_vec(),
-    };
-    let bar_shape = Shape::rounded(bar, px(2).min(bar.w.half()), class);
-    [bar_shape].into_iter().chain(fitting_label(&texts, bar, text_class)).collect()
+/// One or more neighboring stretches that look the same.
+struct Bar<'a> {
+    stretches: Vec<&'a Stretch>,
+    area: Area,
+    /// `None` if the outcome is not known.
+    class: Option<OutcomeClass>,
+    /// The labels that are true of all of the stretches, longest first.
+    texts: Vec<String>,
 }
 
-fn fitting_label(texts: &[String], area: Area, class: &'static str) -> Option<Shape> {
-    let text = texts.iter().find(|text| Tone::Strong.font().width(text) + px(4) <= area.w)?;
-    let at = area.middle().shifted(Px::ZERO, CENTER_TO_BASELINE);
-    Some(Label::new(text, at, Anchor::Middle, Tone::Strong).with_class(class).into())
+/// Returns the bars of the visible stretches. Neighbors that a reader could not tell apart, because
+/// there is no room for the words in which they differ, share one.
+fn bars(stretches: &[Stretch], area: impl Fn(TimeRange) -> Area) -> Vec<Bar<'_>> {
+    let mut bars = Vec::<Bar<'_>>::new();
+    for stretch in stretches {
+        let mut bar = Bar::new(stretch, area(TimeRange::new(stretch.from, stretch.to)));
+        if bar.area.w <= Px::ZERO {
+            continue;
+        }
+        // A merged bar has another label, which may be that of the bar before it.
+        while let Some(last) = bars.pop_if(|it| it.class == bar.class && it.text() == bar.text()) {
+            bar = last.joined(bar);
+        }
+        bars.push(bar);
+    }
+    bars
+}
+
+impl<'a> Bar<'a> {
+    fn new(stretch: &'a Stretch, area: Area) -> Self {
+        let texts = match &stretch.outcome {
+            None => texts!["not known", "?"],
+            Some(RunOutcome { class, label, short_label }) => match class {
+                OutcomeClass::Harm => texts!["{label}", "{short_label}", "!"],
+                OutcomeClass::Stopped => texts!["× {label}", "× {short_label}", "×"],
+                OutcomeClass::Late | OutcomeClass::Degraded => texts!["{label}", "{short_label}"],
+                OutcomeClass::Unfinished => texts!["{label}", "{short_label}", "?"],
+                OutcomeClass::Fine => texts!["✓ {label}", "✓ {short_label}", "✓"],
+            },
+        };
+        let class = stretch.outcome.as_ref().map(|outcome| outcome.class);
+        Self { stretches: vec![stretch], area, class, texts }
+    }
+
+    fn joined(mut self, next: Self) -> Self {
+        self.stretches.extend(next.stretches);
+        self.texts.retain(|text| next.texts.contains(text));
+        Self { area: self.area.union(next.area), ..self }
+    }
+
+    /// Returns the painted part of the bar's area.
+    fn painted(&self) -> Area {
+        let area = self.area;
+        let Some(class) = self.class else { return area };
+        let inset = Look::of(class).inset;
+        // A gap separates neighbors of one color.
+        let gap = if area.w > px(4) { px(1) } else { Px::ZERO };
+        Area { y: area.y + inset, w: area.w - gap, h: area.h - inset * 2, ..area }
+    }
+
+    /// Returns the longest label that fits.
+    fn text(&self) -> Option<&String> {
+        let room = self.painted().w - px(4);
+        self.texts.iter().find(|text| Tone::Strong.font().width(text) <= room)
+    }
+
+    fn shapes(&self) -> Vec<Shape> {
+        let area = self.painted();
+        let look = self.class.map(Look::of);
+        let bar = match &look {
+            Some(look) => Shape::rounded(area, px(2).min(area.w.half()), look.class),
+            None => Shape::hatched(area, Hatch::Pause, "unknown"),
+        };
+        let text_class = look.map_or("on-pause", |look| look.text_class);
+        let at = area.middle().shifted(Px::ZERO, CENTER_TO_BASELINE);
+        let label = self.text().map(|text| Label::new(text, at, Anchor::Middle, Tone::Strong));
+        [bar].into_iter().chain(label.map(|label| label.with_class(text_class).into())).collect()
+    }
 }
 
 /// The appearance of a class of outcomes.
@@ -166,5 +212,41 @@ fn draw_pointer(canvas: &mut Canvas<'_>, strip: &Strip, tip: Point) {
         // The line stops at the axis, because it would cross the axis's labels.
         let line = (Point::new(tip.x, lane.line), Point::new(tip.x, canvas.frame.axis));
         canvas.add(Depth::BackLines, Shape::lines([line], "plumb"));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::view::tests::tenths;
+
+    /// Returns the labels of stretches that are each `width` pixels wide, and in which the writes of
+    /// different clients are rejected.
+    fn labels(width: i32) -> Vec<Option<String>> {
+        let stretch = |(name, index): (&str, u64)| Stretch {
+            from: tenths(index),
+            to: tenths(index + 1),
+            outcome: Some(RunOutcome {
+                class: OutcomeClass::Stopped,
+                label: format!("{name}'s write is rejected"),
+                short_label: format!("{name}: rejected"),
+            }),
+        };
+        let stretches: Vec<_> = ["A", "B", "C"].into_iter().zip(0..).map(stretch).collect();
+        let area = |range: TimeRange| {
+            let index = (range.from.micros() / tenths(1).micros()) as i32;
+            Area { x: px(width * index), y: Px::ZERO, w: px(width), h: BAR_HEIGHT }
+        };
+        bars(&stretches, area).iter().map(|bar| bar.text().cloned()).collect()
+    }
+
+    #[test]
+    fn neighbors_differ_in_their_labels_or_are_one_bar() {
+        for width in 1..300 {
+            let labels = labels(width);
+            assert!(labels.array_windows().all(|[one, next]| one != next), "{width}: {labels:?}");
+        }
+        assert_eq!(labels(200).len(), 3);
+        assert_eq!(labels(30), [Some("×".to_owned())]);
     }
 }

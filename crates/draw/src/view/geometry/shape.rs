@@ -130,6 +130,8 @@ pub enum Subject {
         /// Whether the client's grant had already ended.
         late: bool,
     },
+    /// The mark of a write that was never sent, with its center.
+    Unsent(Point),
     /// The label of a series of requests, which unfolds them.
     Fold,
     /// An interval in which several clients believe they hold the lease.
@@ -212,12 +214,14 @@ pub(crate) enum Depth {
     BackLines,
     /// Leases, promises and roles.
     Bars,
-    /// Lines and arrows in front of the bars.
+    /// Lines in front of the bars.
     Lines,
     /// Text that a pause may cover.
     BarText,
     /// Pauses and faults.
     Pauses,
+    /// Reads and writes. Behind another client's pause, an arrow would seem to end there.
+    Arrows,
     /// Steps, and the signs of operations.
     Marks,
     /// The axis, and the lines that connect labels to the things they annotate.

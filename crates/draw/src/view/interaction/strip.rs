@@ -35,18 +35,11 @@ pub struct Strip {
 impl Strip {
     /// Creates the strip of a sweep, pointing at the handle's position in `scenario`.
     pub fn new(sweep: &Sweep, stretches: Rc<Vec<Stretch>>, scenario: &Scenario, run: &Run) -> Self {
-        let process = match sweep.parameter {
-            Parameter::Pause { process, .. } | Parameter::Start { client: process } => {
-                Some(ProcessId(process as u8))
-            }
-            Parameter::Fault { index, .. } => {
-                let mut faults = run.plan.run_info.faults.iter();
-                faults.rfind(|fault| fault.index == index).and_then(|fault| fault.crashed)
-            }
-            Parameter::Delay { .. } | Parameter::Ttl { .. } => None,
-        };
+        let subject = sweep.parameter.subject(&run.plan.run_info);
+        // The handle of a delay is at the end of its arrow.
+        let process = subject.filter(|_| sweep.parameter.message().is_none());
         let pointer = sweep.position_in(scenario);
-        let actual = RunOutcome::of(run);
+        let actual = RunOutcome::of(run, subject);
         Self {
             heading: heading(sweep, run),
             stretches,

@@ -10,7 +10,7 @@ use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::{Anchor, LabelRequest, Tone};
 use crate::view::geometry::mark::{MarkKind, Moment, Outline};
 use crate::view::geometry::px::{Area, Px, px};
-use crate::view::geometry::shape::{Depth, Figure, Shape};
+use crate::view::geometry::shape::{Depth, Figure, Shape, Subject};
 use crate::view::geometry::site::Site;
 use crate::view::geometry::size;
 
@@ -50,7 +50,8 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
 
     let stub = Shape::lines([(tail, at.toward(tail, size::DOT.get()))], "unsent");
     let title = format!("{}: {}", writes.clause(), writes.reason);
-    let figure = Figure::new(vec![stub, Shape::circle(at, size::DOT, "unsent")]);
+    let figure = Figure::new(vec![stub, Shape::circle(at, size::DOT, "unsent")])
+        .subject(Subject::Unsent(at));
     canvas.select_lane(Some(writes.client));
     canvas.add(Depth::Marks, figure.test_id(test_id).title(title).record(writes.record));
 

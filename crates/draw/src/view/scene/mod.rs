@@ -5,6 +5,7 @@ pub(super) mod stroke;
 
 use std::rc::Rc;
 
+use leaseline::report::table::Row;
 use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::protocol::MessageName;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
@@ -155,6 +156,34 @@ impl Scene {
         });
         let distance = |arrow: &Arrow| Px::nearest(at.distance(at.projected(arrow.from, arrow.to)));
         arrows.min_by_key(distance).map(|arrow| arrow.name)
+    }
+
+    /// Returns shapes that cover the arrow and the sign of a row in the table of writes.
+    pub fn glow(&self, row: &Row) -> Vec<Shape> {
+        let ring = |at| Shape::circle(at, size::HOVER, "");
+        let mut shapes = Vec::new();
+        let mut arrows = Vec::new();
+        for figure in self.figures() {
+            let is_own = figure.record == Some(row.record);
+            match figure.subject {
+                Subject::Message(arrow)
+                    if figure.record.is_some() && figure.record == row.sent_record =>
+                {
+                    arrows.push(arrow);
+                }
+                // A fast read is drawn as its response, under the name of the request.
+                Subject::Message(arrow) if Some(arrow.name) == row.request && row.is_read() => {
+                    arrows.push(arrow)
+                }
+                Subject::Operation { at, .. } if is_own => shapes.push(ring(at)),
+                Subject::Unsent(at) if is_own => shapes.push(ring(at)),
+                _ => {}
+            }
+        }
+        // Each delivery of a duplicated request has an arrow, and a row.
+        let arrow = if row.is_duplicate { arrows.last() } else { arrows.first() };
+        shapes.extend(arrow.map(|arrow| Shape::lines([(arrow.from, arrow.to)], "")));
+        shapes
     }
 
     /// Iterates over all figures, starting with those of the background.

@@ -117,7 +117,11 @@ impl<'a> Chain<'a> {
         let Some(record) = belief.end_record else { return };
         let name = self.facts.name(belief.client);
         if matches!(self.facts.trace.get(record).kind, RecordKind::Crashed) {
-            return self.add(priority, record, format!("{name} crashed"));
+            // Another link may say more about the crash.
+            if self.candidates.iter().all(|candidate| candidate.link.record != record) {
+                self.add(priority, record, format!("{name} crashed"));
+            }
+            return;
         }
         let reason = self.facts.belief_end_reason(record);
         self.add(priority, record, format!("{name} stopped believing it held the lease: {reason}"));
@@ -187,6 +191,7 @@ impl<'a> Chain<'a> {
                     "{successor} was granted {name}'s lease, because both have the same identity"
                 )
             }
+            GrantEnd::Takeover if successor == name => format!("{name} replaced its own old lease"),
             GrantEnd::Takeover if facts.is_expired_by_rival_clock(record) => {
                 format!(
                     "{successor} took over {name}'s lease, which had expired by {successor}'s clock"

@@ -203,6 +203,9 @@ impl Chain<'_> {
             (_, Some(StaleRead)) => {
                 format!("{name} read its own copy of {resource}, which missed that write")
             }
+            (_, Some(LostUpdate)) if !facts.run_info.keeps_one_value(operation.resource) => {
+                format!("{accepted}, because {reason}; it was based on an outdated read")
+            }
             (_, Some(LostUpdate)) => {
                 format!("{accepted}, because {reason}; the update in between was lost")
             }

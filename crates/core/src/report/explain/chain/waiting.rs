@@ -42,7 +42,8 @@ impl Chain<'_> {
         let was_held = |grant: &&Grant| grant.held.iter().any(|held| held.overlaps(wait));
         for grant in self.facts.history.grants.iter().filter(was_held).take(MAX_HOLDERS) {
             self.add_idle_holder(grant, wait);
-            if finding.id == FindingId::UnawareHolder && finding.clients.contains(grant.client) {
+            let is_subject = finding.clients.contains(grant.client) && grant.at <= wait.from;
+            if finding.id == FindingId::UnawareHolder && is_subject {
                 self.add_unaware_holder(grant, wait);
             }
             self.add_grant_end(Optional, grant);
@@ -91,7 +92,9 @@ impl Chain<'_> {
         let history = self.facts.history;
         if let Some(next) = history.grants.iter().find(|grant| grant.at >= wait.to) {
             self.add_grant(Helpful, next);
-        } else if let Some(last) = self.facts.trace.records.last() {
+        } else if let Some(last) = self.facts.trace.records.last()
+            && history.grants.iter().all(|grant| grant.at <= wait.from)
+        {
             let clause = "the run ended, and nobody else had been granted the lease".to_owned();
             self.add_at(Helpful, history.end, last.number, clause);
         }

@@ -55,9 +55,9 @@ impl LeaderChange {
 /// The facts of a run with a Raft group.
 #[derive(Clone, Copy)]
 pub(crate) struct RaftFacts<'a> {
-    facts: Facts<'a>,
-    pub(super) info: &'a GroupInfo,
-    pub(super) group: &'a GroupHistory,
+    pub(crate) facts: Facts<'a>,
+    pub(crate) info: &'a GroupInfo,
+    pub(crate) group: &'a GroupHistory,
 }
 
 /// A read of the register that returned an outdated value.
@@ -128,7 +128,7 @@ impl<'a> RaftFacts<'a> {
     }
 
     /// Returns the replica that a read was sent to, if every attempt was lost.
-    pub(super) fn unreachable_replica(self, read: &RegisterOperation) -> Option<ProcessId> {
+    pub(crate) fn unreachable_replica(self, read: &RegisterOperation) -> Option<ProcessId> {
         let messages = || self.facts.history.messages.iter();
         let first = messages().find(|message| message.record == read.sent_record)?;
         // Retries have the same name, apart from the number of the attempt.
@@ -164,7 +164,7 @@ impl<'a> RaftFacts<'a> {
     }
 
     /// Returns the time at which a replica sent the response to `operation`.
-    pub(super) fn response_sent_at(self, operation: &RegisterOperation) -> Option<Instant> {
+    pub(crate) fn response_sent_at(self, operation: &RegisterOperation) -> Option<Instant> {
         let delivery = self.facts.trace.get(operation.response_record?);
         let RecordKind::Delivered { message, .. } = delivery.kind else { return None };
         Some(self.facts.trace.get(message).at)

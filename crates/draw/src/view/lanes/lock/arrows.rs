@@ -366,23 +366,18 @@ fn fault_text(fault: MessageFault) -> String {
 
 impl Style {
     fn new(canvas: &Canvas<'_>, request: &Message, op: Option<&Operation>) -> Self {
-        match op.map(|op| Sign::from_operation(&canvas.run.report, op)) {
-            Some(Sign::Harmful) => Self {
-                arrow: ArrowClasses { shaft: "m op loud bad".into(), head: "tip bad".into() },
-                tone: Tone::BadStrong,
-            },
-            Some(Sign::Rejected) => Self {
-                arrow: ArrowClasses { shaft: "m op loud barred".into(), head: "tip barred".into() },
-                tone: Tone::Fence,
-            },
-            _ => {
-                let appearance = Appearance::for_client(request.from);
-                let is_write = matches!(request.payload, Payload::Write(_));
-                let shaft = appearance.stroke().with(if is_write { "m op" } else { "m thin" });
-                let arrow = ArrowClasses { shaft, head: appearance.arrowhead() };
-                Self { arrow, tone: Tone::Holder(appearance.hue) }
+        let appearance = Appearance::for_client(request.from);
+        let (weight, tone) = match op.map(|op| Sign::from_operation(&canvas.run.report, op)) {
+            Some(Sign::Harmful) => ("m op loud", Tone::BadStrong),
+            Some(Sign::Rejected) => ("m op loud", Tone::Fence),
+            _ if matches!(request.payload, Payload::Write(_)) => {
+                ("m op", Tone::Holder(appearance.hue))
             }
-        }
+            _ => ("m thin", Tone::Holder(appearance.hue)),
+        };
+        // Among several clients, only its color says whose arrow it is.
+        let shaft = appearance.stroke().with(weight);
+        Self { arrow: ArrowClasses { shaft, head: appearance.arrowhead() }, tone }
     }
 
     fn is_harmful(self) -> bool {
@@ -528,7 +523,7 @@ impl Link<'_> {
         }
     }
 
-    /// Draws the extra deliveries of a duplicated request, each in the color of its own outcome.
+    /// Draws the extra deliveries of a duplicated request, each up to its own sign.
     fn draw_duplicates(&self, canvas: &mut Canvas<'_>, request: &Message) {
         for (duplicate, flight_index) in request.duplicates.iter().zip(1..) {
             let op = canvas.history.writes.iter().rfind(|op| {
@@ -862,7 +857,7 @@ impl<'a> ArrowSpec<'a> {
         let arrow = if is_in_view { arrow } else { message::clip(frame, arrow, flight.end)? };
         let figure = message::figure(canvas, message, arrow, flight, classes);
         if involves_resource {
-            canvas.add(Depth::Lines, figure);
+            canvas.add(Depth::Arrows, figure);
             canvas.placer.add_mark(arrow_mark(arrow));
         } else {
             // Behind another client's pause, the arrow would seem to end there.

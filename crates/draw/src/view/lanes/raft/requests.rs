@@ -187,11 +187,9 @@ impl RequestPath {
         let is_answer = !op.is_write && is_completed;
         let (from, to) =
             if is_answer { (on_replica, client_end) } else { (client_end, replica_end) };
-        let mut shapes = arrow(canvas, from, to, replica);
+        let mut shapes = Vec::from(arrow(canvas, from, to, replica));
         let mut mark = canvas.add_mark(MarkKind::Request, Outline::Line { from, to });
         if caption.is_harmful {
-            // Redraw the arrow in the color of harm.
-            shapes = Shape::arrow(from, to, "m op bad".into(), "tip bad".into());
             let outline = Outline::Disc { center: on_client, radius: size::SIGN + px(1) };
             mark = canvas.add_mark(MarkKind::Outcome, outline);
             let sign = Shape::Sign { at: on_client, radius: size::SIGN, sign: Sign::Harmful };
@@ -202,7 +200,6 @@ impl RequestPath {
             );
         }
 
-        let mut shapes = Vec::from(shapes);
         if is_lost {
             // A cross replaces the arrowhead.
             shapes[1] = Shape::cross(to, size::CROSS, "lost");
@@ -213,7 +210,7 @@ impl RequestPath {
             .subject(message_subject(name, from, to))
             .title(caption.texts[0].clone())
             .record(op.sent_record);
-        canvas.add(Depth::Lines, figure);
+        canvas.add(Depth::Arrows, figure);
         mark
     }
 }
@@ -447,7 +444,7 @@ fn draw_forwarded_write(
         // Behind another replica's bar, the arrow would seem to start there.
         let mut shapes = vec![Shape::lines([(from, to)], "m-halo")];
         shapes.extend(arrow(canvas, from, to, leader));
-        canvas.add(Depth::Lines, Figure::new(shapes).record(message.record));
+        canvas.add(Depth::Arrows, Figure::new(shapes).record(message.record));
 
         let term = write.token.unwrap_or_default();
         let name = canvas.info.name(leader.process);
@@ -496,7 +493,7 @@ fn draw_request_to_forward(
     canvas.select_lane(Some(client));
     let (from, to) = frame.line_at(request.sent_at, Span::new(row.line, leader.role_bar.start));
     let figure = Figure::new(arrow(canvas, from, to, leader).into());
-    canvas.add(Depth::Lines, figure.subject(message_subject(request.name, from, to)));
+    canvas.add(Depth::Arrows, figure.subject(message_subject(request.name, from, to)));
 
     let near_tail = from.toward(to, LABEL_DISTANCE);
     let tone = Tone::Holder(leader.appearance().hue);

@@ -13,9 +13,7 @@ use super::{DataDisplay, ResourceTrack};
 use crate::view::canvas::series::Member;
 use crate::view::canvas::{Canvas, LabelAction, Priority};
 use crate::view::geometry::labels::Anchor::Middle;
-use crate::view::geometry::labels::{
-    CENTER_TO_BASELINE, LINE_HEIGHT, LabelRequest, Placement, Tone,
-};
+use crate::view::geometry::labels::{CENTER_TO_BASELINE, LabelRequest, Placement, Tone};
 use crate::view::geometry::mark::{Mark, MarkKind, Moment, Outline};
 use crate::view::geometry::px::{Area, Point, Px, Span, px};
 use crate::view::geometry::shape::{Depth, Figure, Shape, Sign, Subject};
@@ -73,7 +71,7 @@ impl ResourceTrack {
         canvas: &mut Canvas<'_>,
         sign: &PlacedSign<'_>,
         is_below: bool,
-        mut texts: Vec<String>,
+        texts: Vec<String>,
     ) {
         let Canvas { run, frame, .. } = *canvas;
         let PlacedSign { op, at, mark } = *sign;
@@ -84,83 +82,63 @@ impl ResourceTrack {
             _ if op.late => (Tone::Strong, Priority::State),
             _ => (Tone::Plain, Priority::Repetition),
         };
-        let mut placements = self.mark_placements(op, at, is_below);
+        let placements = self.mark_placements(op, at, is_below);
         let to_right_edge = Span::new(frame.scale.start(), frame.size.x - size::GAP_XS);
-
-        // Before the sign, a label would seem to describe the value that the write has replaced.
-        // Two lines after the sign are better.
-        if tone == Tone::BadStrong && self.has_cells() {
-            let mut after = placements[0];
-            let room = to_right_edge.end - after.at.x;
-            let lines = texts.first().map(|text| tone.font().wrap(text, room)).unwrap_or_default();
-            if lines.len() == 2 {
-                if !is_below {
-                    after.at = after.at.shifted(Px::ZERO, -LINE_HEIGHT);
-                }
-                texts.insert(0, lines.join("\n"));
-                placements.insert(0, after);
-            }
-        }
 
         let within = Area::from_spans(to_right_edge, frame.lanes);
         let request = LabelRequest { texts, tone, placements, within, max_crossings: 0 };
         canvas.queue(label_priority(canvas, op, priority), request, Some(mark));
     }
 
-    /// Returns the alternative labels of a mark.
+    /// Returns the alternative labels of a mark. Even the shortest gives the resource's decision.
     fn mark_texts(&self, canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
         let sign = Sign::from_operation(&canvas.run.report, op);
         let verb = canvas.info.effect_verb(self.process);
-        let remark = timing_remark(canvas, op);
 
         match (sign, canvas.run.report.harm(op.record)) {
+            (Sign::Harmful, _) if !op.is_write => texts!["stale read", "stale"],
             // The writes of a series differ in their costs.
             (Sign::Harmful, Some(harm)) if member(canvas, op).is_some() => match harm.finding {
-                FindingId::DuplicateEffect => texts!["all {verb} again", "again"],
-                _ if op.stale => texts!["all stale"],
-                _ => texts!["all harmful"],
+                FindingId::DuplicateEffect => accepted(&format!("all {verb} again")),
+                _ if op.stale => accepted("all stale"),
+                _ => accepted("all harmful"),
             },
             (Sign::Harmful, Some(harm)) => self.harm_texts(canvas, op, harm),
-            (Sign::Harmful, None) => texts!["stale"],
-            // With a remark and the resource's name, the label would reach other marks.
-            (Sign::Rejected, _) if has_several_resources(canvas) => rejection_texts(canvas, op),
-            (Sign::Rejected, _) => with_remark(remark, rejection_texts(canvas, op)),
+            (Sign::Rejected, _) => rejection_texts(canvas, op),
             (Sign::Deduplicated, _) => texts!["skipped"],
             // A series may be late only in part.
             _ if member(canvas, op).is_some() && !op.stale => Vec::new(),
-            _ if let Some(remark) = remark => texts!["{remark}, but accepted", "{remark}"],
+            // Lessons introduce "late" and "stale" one at a time, in their own text.
+            _ if let Some(timing) = op.timing().filter(|_| canvas.layout.layers.remarks) => {
+                accepted(timing)
+            }
             _ if matches!(self.data, DataDisplay::Effects(_)) => texts!["{verb}"],
             _ => Vec::new(),
         }
     }
 
-    /// Returns the alternative labels of an operation that did `harm`.
+    /// Returns the alternative labels of a write that did `harm`.
     fn harm_texts(&self, canvas: &Canvas<'_>, op: &Operation, harm: &Harm) -> Vec<String> {
         if harm.finding == FindingId::DuplicateEffect && op.addition.is_none() {
             let verb = canvas.info.effect_verb(self.process);
-            return texts!["{verb} again", "again"];
+            return texts!["accepted, {verb} again", "accepted again", "accepted"];
         }
-
-        let remark = timing_remark(canvas, op);
         // The entry of a log is labeled by its timing rather than by its cost.
         if matches!(self.data, DataDisplay::Entries)
             && let Some(timing) = op.timing()
         {
-            return match remark {
-                Some(_) => texts!["{timing}, but accepted", "{timing}"],
-                None => texts!["{timing}"],
-            };
+            return accepted(timing);
         }
 
         let cost = &harm.cost;
-        let mut texts = with_remark(remark, vec![cost.clone()]);
+        let mut texts = accepted(cost);
         if let Some(token) = op.token.filter(|token| *token == op.highest_before)
             && op.stale
             && canvas.info.compares_tokens(op.resource)
             && canvas.shows_tokens(op.resource)
         {
-            texts.insert(0, format!("{token} = {token}, so it passes: {cost}"));
-            texts.insert(1, format!("{token} = {token}: {cost}"));
+            texts.insert(0, format!("{token} = {token}: accepted, {cost}"));
+            texts.insert(2, format!("{token} = {token}: accepted"));
         }
         // The sign is on the write that erases the update, so the label says whose update it was.
         let mut writes = canvas.history.writes.iter();
@@ -169,14 +147,11 @@ impl ResourceTrack {
         });
         if let Some(previous) = previous.filter(|it| it.client != op.client)
             && harm.finding == FindingId::LostUpdate
+            && canvas.info.keeps_one_value(op.resource)
             && op.addition.is_none()
         {
-            texts.insert(0, format!("{}'s {cost}", canvas.info.name(previous.client)));
+            texts.insert(0, format!("accepted, {}'s {cost}", canvas.info.name(previous.client)));
         }
-        if harm.finding == FindingId::DuplicateEffect {
-            texts.push("again".to_owned());
-        }
-        texts.extend(op.timing().map(str::to_owned));
         texts
     }
 
@@ -218,17 +193,9 @@ impl ResourceTrack {
     }
 }
 
-/// Returns "stale" or "late" if that applies to an operation and the layout shows remarks. Lessons
-/// hide them, and introduce these words one at a time in their own text.
-fn timing_remark(canvas: &Canvas<'_>, op: &Operation) -> Option<&'static str> {
-    op.timing().filter(|_| canvas.layout.layers.remarks)
-}
-
-/// Offers each text with `remark` before it, and then without.
-fn with_remark(remark: Option<&str>, texts: Vec<String>) -> Vec<String> {
-    let Some(remark) = remark else { return texts };
-    let with = |text: &String| format!("{remark}, {text}");
-    texts.iter().flat_map(|text| [with(text), text.clone()]).collect()
+/// Offers "accepted" with a `detail`, and then without.
+fn accepted(detail: &str) -> Vec<String> {
+    texts!["accepted, {detail}", "accepted"]
 }
 
 /// Returns the alternative labels of a rejected operation.
