@@ -35,8 +35,8 @@ test("the strip follows the handle that is held or focused, and shows what fenci
   await page.getByTestId("control-service-ttl").first().focus();
   await stripLabels(page, /If the lease\s*ends/);
   await select(page, "pause-A-1-body");
-  await stripLabels(page, /If A’s\s*pause\s*moves/);
-  assert.match(await page.getByTestId("effect").innerText(), /^The pause made /);
+  await stripLabels(page, /If A’s\s*pause\s*starts/);
+  assert.match(await page.getByTestId("effect").innerText(), /^Without the pause, /);
 });
 
 test("an embed has the strip only on request", async (t) => {

@@ -20,7 +20,8 @@ struct RowProps {
     record: RecordId,
     status: Status,
     is_harmful: bool,
-    hue: u8,
+    /// The color of the client. In a Raft group, the colors belong to the replicas.
+    hue: Option<u8>,
     is_late: bool,
     has_lease_column: bool,
     has_data_column: bool,
@@ -60,27 +61,23 @@ pub(super) fn writes(app: &App, dispatch: &Callback<Command>) -> Html {
     let toggle = click(dispatch, app.panels.layout.update(|it| it.all_writes = !is_unfolded));
     let line = |line: Line<'_>| match line {
         Line::Row(row) => part(row_props(app, row, &headings, dispatch), table_row),
-        Line::Fold(hidden) if is_unfolded => note(html! { { Row::summary(hidden) } }),
-        Line::Fold(hidden) => note(html! {
-            <button type="button" class="plain-text" data-testid="all-writes" aria-expanded="false"
-                onclick={&toggle}>{ Row::summary(hidden) }</button>
-        }),
+        Line::Fold(hidden) => note(&Row::summary(hidden), (!is_unfolded).then(|| toggle.clone())),
     };
-    let can_fold = is_unfolded && Length::Summary.lines(rows).len() < rows.len();
+    let is_long = Length::Summary.lines(&table.rows).len() < table.rows.len();
     html! {
         <section class="card writes" data-testid="writes">
+            if is_long {
+                <button type="button" class="quiet-button" data-testid="all-writes"
+                    aria-expanded={is_unfolded.to_string()} onclick={&toggle}>
+                    { if is_unfolded { "Show fewer rows" } else { "Show more rows" } }
+                </button>
+            }
             <table aria-label="Writes">
                 { part(headings.clone(), head) }
                 <tbody onpointerleave={dispatch.reform(|_| Command::PointAtRow(None))}
                     onfocusout={dispatch.reform(|_| Command::PointAtRow(None))}>
                     { for length.lines(rows).into_iter().map(line) }
-                    if rows.is_empty() { { note(html! { { "None yet" } }) } }
-                    if can_fold {
-                        { note(html! {
-                            <button type="button" class="plain-text" data-testid="all-writes"
-                                aria-expanded="true" onclick={&toggle}>{ "Show fewer" }</button>
-                        }) }
-                    }
+                    if rows.is_empty() { { note("None yet", None) } }
                 </tbody>
             </table>
         </section>
@@ -103,8 +100,9 @@ fn head(Headings { request, lease, decision, data }: &Headings) -> Html {
 }
 
 /// Renders a line that spans all columns.
-fn note(content: Html) -> Html {
-    html! { <tr class="note"><td colspan={MAX_COLUMNS}>{ content }</td></tr> }
+fn note(text: &str, onclick: Option<Callback<MouseEvent>>) -> Html {
+    let class = classes!("note", onclick.is_some().then_some("is-fold"));
+    html! { <tr {class} {onclick}><td colspan={MAX_COLUMNS}>{ text }</td></tr> }
 }
 
 fn row_props(app: &App, row: &Row, headings: &Headings, dispatch: &Callback<Command>) -> RowProps {
@@ -115,7 +113,7 @@ fn row_props(app: &App, row: &Row, headings: &Headings, dispatch: &Callback<Comm
         record: row.record,
         status: row.status,
         is_harmful: row.is_harmful(),
-        hue: Appearance::for_client(row.client).hue,
+        hue: app.scenario().group.is_none().then(|| Appearance::for_client(row.client).hue),
         is_late: row.is_late(),
         has_lease_column: headings.lease.is_some(),
         has_data_column: headings.data.is_some(),
@@ -154,7 +152,7 @@ fn table_row(props: &RowProps) -> Html {
             <td class="request">
                 // The row handles the click, which a key press on this button makes too.
                 <button type="button" class="plain-text">
-                    <b data-hue={props.hue.to_string()} translate="no">{ &cells.client }</b>
+                    <b data-hue={props.hue.map(|hue| hue.to_string())} translate="no">{ &cells.client }</b>
                     { typeset(&cells.action) }
                 </button>
             </td>

@@ -15,7 +15,7 @@ pub enum Consequence {
     CausedHarm(FindingId),
     /// Only the rerun does harm.
     PreventedHarm(FindingId),
-    /// Both runs do harm, but not the same.
+    /// Both runs do harm, but they differ in its kind or in the status of a write.
     OtherHarm,
     /// A write's status is `actual` in the run and `otherwise` in the rerun.
     Write { write: WriteStep, actual: WriteStatus, otherwise: WriteStatus },

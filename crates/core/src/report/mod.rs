@@ -307,7 +307,7 @@ impl Report {
         let writes = &self.history.writes;
         for write in writes.iter().filter(|_| writes.len() <= MAX_WRITES) {
             if links.iter().all(|link| link.record != write.record) {
-                let clause = self.decision_clause(run_info, write);
+                let clause = Self::decision_clause(run_info, write);
                 links.push(ChainLink::new(run_info, write.decided_at, write.record, &clause));
             }
         }
@@ -324,14 +324,18 @@ impl Report {
         }
         for writes in self.missing_writes.iter().filter(|writes| writes.fate.is_failure()) {
             let clause = format!("{}: {}", writes.clause(), writes.reason);
+            // The fault that dropped a write tells of the same event.
+            if writes.fate == Fate::Lost {
+                links.retain(|link| link.record != writes.record);
+            }
             links.push(ChainLink::new(run_info, writes.at, writes.record, &clause));
         }
         links.sort_compact_by_key(|link| (link.at, link.record));
         links
     }
 
-    /// Returns "storage accepted C's stale write: $30 lost".
-    fn decision_clause(&self, run_info: &RunInfo, write: &Operation) -> String {
+    /// Returns "storage accepted C's stale write".
+    fn decision_clause(run_info: &RunInfo, write: &Operation) -> String {
         let verb = match write.outcome {
             Outcome::Accepted => "accepted",
             Outcome::Rejected => "rejected",
@@ -340,8 +344,7 @@ impl Report {
         let resource = run_info.name(write.resource);
         let client = run_info.name(write.client);
         let timing = write.timing().map_or(String::new(), |timing| format!("{timing} "));
-        let cost = self.harm(write.record).map_or(String::new(), |it| format!(": {}", it.cost));
-        format!("{resource} {verb} {client}'s {timing}write{cost}")
+        format!("{resource} {verb} {client}'s {timing}write")
     }
 
     /// Returns whether the pause or fault that starts with `record` is one of the causes.

@@ -175,9 +175,7 @@ fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> 
                 let writes = notes(run).filter_map(|it| step_of(it.decision()?));
                 (
                     BTreeSet::from_iter(findings.filter(|id| id.severity() == Severity::Harm)),
-                    BTreeSet::from_iter(
-                        writes.filter(|it| status(run, *it) == WriteStatus::Harmful),
-                    ),
+                    BTreeSet::from_iter(writes.map(|it| (it, status(run, it)))),
                 )
             };
             does_harm(run) && does_harm(rerun) && harms(run) != harms(rerun)

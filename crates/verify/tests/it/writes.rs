@@ -82,7 +82,9 @@ impl Reader {
     fn new() -> Self {
         let regex = |pattern| Regex::new(pattern).expect("a valid pattern");
         Self {
-            comparison: regex(r"^(?:token|term|version) (\d+) ([<≥=≠]) (\d+)$"),
+            comparison: regex(
+                r"^(?:token|term|version) (\d+) ([<≥=≠]) (\d+)(?: \(fence forgotten\))?$",
+            ),
             sum: regex(r"^ (?:writes|retries) (-?\$?\d+) ([+−]) \$?(\d+)"),
             amount: regex(r"(?:'s |\()([−+]?)\$?(\d+)"),
             counts: COUNTS.map(regex),
@@ -104,12 +106,25 @@ impl Reader {
             return ensure(is_true, clause).map(|()| decision);
         }
         let has = |phrases: &[&str]| phrases.iter().any(|phrase| clause.contains(phrase));
-        if has(&["is known"]) {
+        if has(&["was seen before"]) {
             Ok("Skipped")
-        } else if has(&["no token", "no term", "has used", "check failed", "fenced out"]) {
+        } else if has(&[
+            "no token",
+            "no term",
+            "has used",
+            "check failed",
+            "holds the lock",
+            "fenced out",
+        ]) {
             Ok("Rejected")
-        } else if has(&["nothing is checked", "is the first", "not known", "no key", "majority"])
-            || has(&["as its holder", "a member", "no successor"])
+        } else if has(&[
+            "nothing is checked",
+            "is the first",
+            "is new",
+            "has expired",
+            "no key",
+            "majority",
+        ]) || has(&["as its holder", "a member", "no successor"])
         {
             Ok("Accepted")
         } else {

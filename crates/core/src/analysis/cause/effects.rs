@@ -148,9 +148,16 @@ impl Consequence {
         let changed = writes.filter(|write| actual.status(**write) != rerun.status(**write));
         if let Some(&write) = changed.min_by_key(|write| (Some(write.client) != affected, **write))
         {
-            let otherwise = rerun.status(write);
-            if actual.status(write) == WriteStatus::Harmful && otherwise == WriteStatus::InTime {
+            // News about one write would suggest that the run is safe without the fault.
+            if actual.report.verdict == Verdict::Violated {
                 return Some(Self::OtherHarm);
+            }
+            // The other deliveries may have been in time in this run too.
+            let otherwise = rerun.status(write);
+            if otherwise == WriteStatus::InTime
+                && actual.accepted_count(write) > rerun.accepted_count(write)
+            {
+                return Some(Self::Repeat { write, is_caused: true });
             }
             return Some(Self::Write { write, actual: actual.status(write), otherwise });
         }

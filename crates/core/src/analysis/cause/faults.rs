@@ -187,8 +187,8 @@ fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> 
     }
 }
 
-/// Returns the records that start the scenario's fault at `index`, with the crash or the shutdown
-/// that follows from them.
+/// Returns the records that start the scenario's fault at `index`, with the crash, the shutdown or
+/// the loss of a fence that follows from them.
 fn start_records(run: &Run, index: usize) -> Vec<RecordId> {
     let faults = &run.plan.run_info.faults;
     let spans = run.report.history.faults.iter();
@@ -201,13 +201,17 @@ fn start_records(run: &Run, index: usize) -> Vec<RecordId> {
         let at_start = from_start.iter().take_while(|record| record.at == info.at);
         let terminations = at_start.filter(|record| {
             let is_termination = match record.kind {
+                RecordKind::Note { note: Note::FenceForgotten, .. } => {
+                    return records.iter().any(|start| record.cause == Some(*start));
+                }
                 RecordKind::Crashed => !info.is_shutdown,
                 RecordKind::Note { note: Note::ShutdownStarted, .. } => info.is_shutdown,
                 _ => false,
             };
             is_termination && info.crashed == Some(record.process)
         });
-        records.extend(terminations.map(|record| record.number));
+        let consequences: Vec<_> = terminations.map(|record| record.number).collect();
+        records.extend(consequences);
     }
     records
 }

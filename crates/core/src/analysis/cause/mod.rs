@@ -334,8 +334,14 @@ impl<'a> Search<'a> {
             let fault = &faults[index];
             let must_suffice = severity == Some(Severity::Hindrance) || fault.is_ordinary(run_info);
             let needs_company = incident_count > usize::from(fault.incident.is_some());
-            let is_to_blame = !(must_suffice && (needs_company || self.is_other_problem))
-                && self.is_to_blame(scenario, faults, index, must_suffice);
+            // The usual run has one fault, and no trace of the problem without it. That settles it.
+            let is_evident = faults.len() == 1 && calm_size == 0 && !self.is_about_wait();
+            let is_to_blame = if is_evident {
+                !cause.is_misleading
+            } else {
+                !(must_suffice && (needs_company || self.is_other_problem))
+                    && self.is_to_blame(scenario, faults, index, must_suffice)
+            };
             // Nearly every fault shifts a wait, so one that only has a share in it is no cause.
             if is_to_blame || severity == Some(Severity::Harm) {
                 causes.push(Cause { is_misleading: !is_to_blame, ..cause });

@@ -64,11 +64,8 @@ impl RunOutcome {
 
         if report.verdict == Verdict::Violated {
             let harm = report.harms.iter().map(|harm| harm.finding).max();
-            return outcome(
-                OutcomeClass::Harm,
-                harm.map_or("harm", |it| harm_label(run, it)),
-                "harm",
-            );
+            let [label, short_label] = harm.map_or(["harm"; 2], |it| harm_labels(run, it));
+            return outcome(OutcomeClass::Harm, label, short_label);
         }
         if report.history.is_truncated {
             return None;
@@ -166,22 +163,22 @@ impl RunOutcome {
 }
 
 /// Says what the lost updates did to the first number that they leave wrong.
-fn loss_label(run: &Run) -> Option<&'static str> {
+fn loss_labels(run: &Run) -> Option<[&'static str; 2]> {
     let info = &run.plan.run_info;
     let history = &run.report.history;
     info.numeric.iter().find_map(|(&resource, numeric)| {
         if history.oversale(info, resource, history.end).is_some() {
             return Some(if numeric.is_money() {
-                "too much is withdrawn"
+                ["too much is withdrawn", "overdrawn"]
             } else {
-                "too many are sold"
+                ["too many are sold", "oversold"]
             });
         }
         let last = history.balances(resource).pop().filter(|_| numeric.is_money())?;
         match last.expected - last.actual {
             0 => None,
-            1.. => Some("money is lost"),
-            _ => Some("the balance is too high"),
+            1.. => Some(["money is lost", "loss"]),
+            _ => Some(["the balance is too high", "too high"]),
         }
     })
 }
@@ -201,6 +198,9 @@ fn fine_label(run: &Run) -> &'static str {
         _ if !run.report.missing_writes.is_empty() => "nothing goes wrong",
         _ if history.first_skip().is_some() => "nothing goes wrong",
         0 | 1 => "nothing goes wrong",
+        _ if history.writes.iter().any(|it| it.outcome == Outcome::Deduplicated) => {
+            "repeats are skipped"
+        }
         2 if are_deposits => "both deposits land",
         2 => "both writes land",
         _ if are_deposits => "all deposits land",
@@ -208,12 +208,13 @@ fn fine_label(run: &Run) -> &'static str {
     }
 }
 
-fn harm_label(run: &Run, finding: FindingId) -> &'static str {
+/// Returns the label and the short label of a harm.
+fn harm_labels(run: &Run, finding: FindingId) -> [&'static str; 2] {
     match finding {
-        FindingId::LostUpdate => loss_label(run).unwrap_or("an update is lost"),
-        FindingId::DuplicateEffect => "work is done twice",
-        FindingId::StaleRead => "a read is stale",
-        FindingId::WrittenWithoutLock => "a write lacks the lock",
-        _ => "a stale write is accepted",
+        FindingId::LostUpdate => loss_labels(run).unwrap_or(["an update is lost", "loss"]),
+        FindingId::DuplicateEffect => ["work is done twice", "twice"],
+        FindingId::StaleRead => ["a read is stale", "stale"],
+        FindingId::WrittenWithoutLock => ["a write lacks the lock", "no lock"],
+        _ => ["a stale write is accepted", "stale"],
     }
 }

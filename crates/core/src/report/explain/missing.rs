@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::report::explain::Facts;
 use crate::report::{Fate, MissingWrites};
 use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::kernel::LossCause;
 use crate::sim::protocol::{
     BeliefEnd, ExitCause, GrantEnd, LossSignal, Note, Outcome, RequestKind,
 };
@@ -106,10 +107,11 @@ impl<'a> Facts<'a> {
 
         let mut entries = Vec::new();
         if let Some(first) = lost.first()
-            && let Some(arrival) = attempts[first].last().and_then(|request| request.arrival)
-            && let Some(loss) = arrival.loss
+            && let Some(request) = attempts[first].last()
+            && let Some(arrival) = request.arrival
+            && let Some(loss) = self.describe_loss(request, "it")
         {
-            let stop = self.stop_at(arrival.record, describe::loss(loss).to_owned());
+            let stop = self.stop_at(arrival.record, loss);
             entries.push(self.entry(client, lost, &stop.with_fate(Fate::Lost)));
         }
         if !on_the_way.is_empty() {
@@ -257,7 +259,10 @@ impl<'a> Facts<'a> {
                     Some(read) => {
                         stop("had its read rejected").because(self.short_rejection_reason(read))
                     }
-                    None => stop("got no response to its read"),
+                    None => Stop {
+                        detail: self.last_loss(client, RequestKind::Read),
+                        ..stop("got no response to its read")
+                    },
                 }
             }
             ExitCause::GaveUp => stop("gave up waiting").because(self.wait_limit(client, exit)),
@@ -368,7 +373,32 @@ impl<'a> Facts<'a> {
                 stop.because("its own earlier lease was still active")
             }
             Some(holder) => stop.because(self.describe_blocker(holder)),
+            None if let Some(loss) = self.last_loss(client, RequestKind::Acquire) => {
+                stop.because(loss)
+            }
             None => stop.because(format!("{} did not grant it", describe::service(self.run_info))),
+        })
+    }
+
+    /// Says how the last message of one kind to or from a client was lost, if it was.
+    fn last_loss(&self, client: ProcessId, kind: RequestKind) -> Option<String> {
+        let mut messages = self.history.messages.iter();
+        let last = messages
+            .rfind(|it| it.name.client == client && it.name.kind == kind && it.arrival.is_some())?;
+        let noun = if last.name.reply { "response" } else { "request" };
+        self.describe_loss(last, &format!("the {noun}"))
+    }
+
+    /// Says how a message was lost, given the words for it. Returns `None` if any copy arrived.
+    pub(crate) fn describe_loss(&self, message: &Message, noun: &str) -> Option<String> {
+        let cause =
+            message.arrival?.loss.filter(|_| message.arrivals().all(|it| it.loss.is_some()))?;
+        Some(match cause {
+            LossCause::Partition => format!("a partition blocked {noun}"),
+            LossCause::Dropped => format!("the network dropped {noun}"),
+            LossCause::ReceiverDown => {
+                format!("{} was down", describe::process(self.run_info, message.to))
+            }
         })
     }
 

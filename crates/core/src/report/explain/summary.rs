@@ -43,8 +43,8 @@ impl Summary<'_> {
             // The draft has counted them.
             Subject::Missing(writes) if self.are_all_failures(writes) => draft,
             _ if self.has_several_failures() => self.tally(subject),
-            Subject::Missing(writes) => {
-                Draft { reason: self.other_omissions(writes).or(draft.reason), ..draft }
+            Subject::Missing(writes) if let Some(others) = self.other_omissions(writes) => {
+                draft.because(others).ranked_as(Topic::Flaw)
             }
             Subject::Nothing if draft.reason_topic.is_none() => {
                 let reason = self.idle_pause().or_else(|| self.closest_call());
@@ -242,8 +242,12 @@ impl Summary<'_> {
             Some(_) if accepted + rejected == total => format!("it rejected {rejected}{defect}"),
             None if accepted + rejected == total => format!("{rejected} were rejected{defect}"),
             _ => {
-                let others = [(SKIPPED, "skipped"), (Status::Missing(Fate::InFlight), "undecided")];
-                fates(&[failures, others].concat())
+                let others = [
+                    (SKIPPED, "skipped"),
+                    (Status::Missing(Fate::InFlight), "undecided"),
+                    (Status::Unanswered, "not answered"),
+                ];
+                fates(&[&failures[..], &others].concat())
             }
         };
         let draft = Draft::new(share("accepted", accepted)).because(reason).ranked_as(Topic::Flaw);
@@ -267,7 +271,7 @@ impl Summary<'_> {
             [Ground::FirstToken { .. }] => Some(format!("a different {noun}")),
             [Ground::NoToken] => Some(format!("no {noun}")),
             [Ground::Version { .. }] => Some("an old version".to_owned()),
-            [Ground::Lock { .. }] if row.is_late() => Some("a lease that had ended".to_owned()),
+            [Ground::NotHolder(_)] if row.is_late() => Some("a lease that had ended".to_owned()),
             _ => None,
         }))?
     }

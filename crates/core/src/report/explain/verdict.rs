@@ -164,7 +164,8 @@ impl Facts<'_> {
                     notes.push(formatter.clause(finding));
                 }
                 let count = findings.iter().filter(|other| other.id == finding.id).count();
-                if count > 1 {
+                // The table and the headline count the reads and writes.
+                if count > 1 && finding.id.severity() != Severity::Harm && !is_told {
                     notes.push(format!("in all, {count} {}", plural(finding.id)));
                 }
             }
@@ -205,15 +206,8 @@ impl Facts<'_> {
 const fn plural(id: FindingId) -> &'static str {
     match id {
         FindingId::Overlap => "overlaps occurred",
-        FindingId::StaleWriteAccepted => "stale writes were accepted",
-        FindingId::StaleWriteRejected => "stale writes were rejected",
-        FindingId::LateWriteAccepted => "late writes were accepted",
-        FindingId::WrittenWithoutLock => "writes were made without the lock",
-        FindingId::LostUpdate => "writes overwrote an update",
-        FindingId::DuplicateEffect => "writes repeated an effect",
-        FindingId::StaleRead => "reads were stale",
         FindingId::KeyCollision => "writes were mistaken for duplicates",
-        FindingId::ValidWriteRejected => "rightful writes were rejected",
+
         FindingId::NeedlessStepDown => "leases ended needlessly",
         FindingId::HalfDone => "clients left a job half done",
         FindingId::WorkStopped => "such stops occurred",

@@ -1,20 +1,24 @@
 //! The rows of the requests to a Raft group's own register.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::report::explain::RaftFacts;
 use crate::report::table::ledger::{Entry, Ledger};
-use crate::report::table::resource::data_findings;
+use crate::report::table::resource::{data_findings, write_intent};
 use crate::report::table::{Content, Data, Ground, Intent, LeaseState, Row, Status, Table};
+use crate::report::{Fate, MissingWrites};
 use crate::sim::id::ProcessId;
-use crate::sim::protocol::{Payload, ReadMode, ReplicaRole};
+use crate::sim::protocol::{
+    Command, MessageName, Note, Outcome, Payload, RaftNote, ReadMode, ReplicaRole, RequestKind,
+};
 use crate::sim::time::Instant;
-use crate::trace::WriteStep;
-use crate::trace::history::RegisterOperation;
+use crate::trace::history::{Message, RegisterOperation};
+use crate::trace::{RecordKind, WriteStep};
 
 impl Table {
-    /// Adds a row for each committed write, and for each read.
-    pub(super) fn add_group_rows(&mut self, raft: RaftFacts<'_>) {
+    /// Adds a row for each write that was sent to the group, and for each read. A client tries one
+    /// replica after another, which makes one row. `missing` lists the writes that got nowhere.
+    pub(super) fn add_group_rows(&mut self, raft: RaftFacts<'_>, missing: &[MissingWrites]) {
         let RaftFacts { facts, info, group } = raft;
         let findings = data_findings(facts);
         let step = |op: &RegisterOperation| WriteStep { client: op.client, n: op.n };
@@ -47,6 +51,13 @@ impl Table {
             });
         }
         self.erasures.extend(ledger.erasures());
+        self.rows.extend(raft.repeated_entries(&requests, &versions));
+
+        let sent = missing.iter().filter(|it| matches!(it.fate, Fate::Lost | Fate::InFlight));
+        for MissingWrites { client, numbers, .. } in sent {
+            let steps = numbers.iter().map(|n| WriteStep { client: *client, n: *n });
+            self.rows.extend(steps.filter_map(|step| raft.unhandled_row(step)));
+        }
 
         for read in group.reads() {
             let finding = read.response_record.and_then(|record| findings.get(&record).copied());
@@ -55,7 +66,7 @@ impl Table {
     }
 }
 
-impl RaftFacts<'_> {
+impl<'a> RaftFacts<'a> {
     /// Returns the row of an operation at the time when it was first sent.
     fn request_row(self, operation: &RegisterOperation, intent: Intent) -> Row {
         let RegisterOperation { sent_at, sent_record, client, .. } = *operation;
@@ -64,6 +75,93 @@ impl RaftFacts<'_> {
             sent_record: Some(sent_record),
             ..Row::new(sent_at, sent_record, client, self.facts.run_info.service(), intent)
         }
+    }
+
+    /// Returns the rows of the log entries that the replicas ignored, because each repeats a write.
+    fn repeated_entries(
+        self,
+        requests: &BTreeMap<WriteStep, &RegisterOperation>,
+        versions: &[Data],
+    ) -> Vec<Row> {
+        let mut indexes: BTreeSet<_> = self.group.writes.iter().map(|write| write.index).collect();
+        let mut rows = Vec::new();
+        for record in &self.facts.trace.records {
+            if let RecordKind::Note { note: Note::Raft(RaftNote::Applied { index, entry }), .. } =
+                record.kind
+                && let Command::Write { client, n, .. } = entry.command
+                && indexes.insert(index)
+                && let Some(write) = requests.get(&WriteStep { client, n })
+            {
+                let version = self.group.writes.partition_point(|other| other.index < index);
+                rows.push(Row {
+                    at: record.at,
+                    record: record.number,
+                    replica: Some(record.process),
+                    is_duplicate: true,
+                    lease: Some(self.role_state(record.process, record.at)),
+                    status: Status::Decided(Outcome::Deduplicated),
+                    grounds: vec![Ground::Recorded("the same request was seen before".to_owned())],
+                    data: versions.get(version).cloned(),
+                    ..self.request_row(write, Intent::Set(write.value.clone()))
+                });
+            }
+        }
+        rows
+    }
+
+    /// Returns the row of a write that was sent, but neither committed nor handled by a resource.
+    fn unhandled_row(self, step: WriteStep) -> Option<Row> {
+        let facts = self.facts;
+        let name = MessageName::new(step.client, RequestKind::Write, step.n);
+        let first = self.attempts(name).next()?;
+        let Payload::Write(write) = first.payload else { return None };
+        let target = facts.run_info.write_info(step.client, step.n).map(|it| it.resource);
+        let resource = target.filter(|it| facts.run_info.resources().any(|other| other == *it));
+        let balances = resource.map(|it| facts.history.balances(it)).unwrap_or_default();
+        let intent = write_intent(facts, step, &write, &balances);
+        let resource = resource.unwrap_or(facts.run_info.service());
+        let row = Row::new(first.sent_at, first.record, step.client, resource, intent);
+        Some(self.unanswered(Row {
+            request: Some(first.name),
+            sent_record: Some(first.record),
+            ..row
+        }))
+    }
+
+    /// Returns the messages that carried a request, including those that a leader forwarded.
+    fn attempts(self, request: MessageName) -> impl DoubleEndedIterator<Item = &'a Message> {
+        let messages = self.facts.history.messages.iter();
+        messages.filter(move |it| MessageName { attempt: request.attempt, ..it.name } == request)
+    }
+
+    /// Completes the row of a request without a response, by what became of its last attempt.
+    fn unanswered(self, row: Row) -> Row {
+        let last = row.request.and_then(|request| self.attempts(request).next_back());
+        let Some(last) = last else { return row };
+        let receiver = self.facts.name(last.to);
+        let (status, reason) = match self.facts.describe_loss(last, "it") {
+            Some(loss) => (Status::Missing(Fate::Lost), loss),
+            None if last.arrival.is_none() => {
+                (Status::Missing(Fate::InFlight), "the run ended first".to_owned())
+            }
+            None => {
+                let response = self
+                    .facts
+                    .history
+                    .messages
+                    .iter()
+                    .find(|it| it.in_reply_to == Some(last.record));
+                let reason = match response.map(|response| response.payload) {
+                    None => format!("{receiver} received it, but never answered"),
+                    Some(Payload::Redirect { node }) => {
+                        format!("{receiver} redirected it to {}", self.facts.name(node))
+                    }
+                    Some(_) => format!("{receiver}'s response was lost or came too late"),
+                };
+                (Status::Unanswered, reason)
+            }
+        };
+        Row { status, grounds: vec![Ground::Recorded(reason)], ..row }
     }
 
     /// Returns the log index of the value from which a write was computed, if it depends on a read.
@@ -78,15 +176,7 @@ impl RaftFacts<'_> {
     fn read_row(self, read: &RegisterOperation, versions: &[Data]) -> Row {
         let name = |process| self.facts.name(process);
         let Some((replica, at)) = read.responder.zip(self.response_sent_at(read)) else {
-            let reason = match self.unreachable_replica(read) {
-                Some(target) => format!("{} could not reach {}", name(read.client), name(target)),
-                None => format!("no response reached {}", name(read.client)),
-            };
-            return Row {
-                status: Status::Unanswered,
-                grounds: vec![Ground::Recorded(reason)],
-                ..self.request_row(read, Intent::Read(None))
-            };
+            return self.unanswered(self.request_row(read, Intent::Read(None)));
         };
 
         let uses_lease = !read.quorum_confirmed && self.info.reads == ReadMode::Lease;

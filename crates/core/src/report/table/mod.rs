@@ -111,7 +111,7 @@ pub enum Status {
     Decided(Outcome),
     /// A read returned a value.
     Answered,
-    /// A read of a Raft group got no response.
+    /// A replica received the request, but the Raft group did not answer it.
     Unanswered,
     /// The client did not send the write, because its condition was false.
     NotNeeded,
@@ -130,6 +130,8 @@ pub enum Ground {
         token: FencingToken,
         /// The highest token that the resource had seen.
         highest: FencingToken,
+        /// What had set that token.
+        origin: FenceOrigin,
     },
     /// A token passes if it is the first that the resource sees, or equal to that one.
     FirstToken {
@@ -149,22 +151,35 @@ pub enum Ground {
         /// The resource's version.
         current: u32,
     },
-    /// A write is skipped if the resource knows its idempotency key.
-    Key {
-        /// The request's key.
-        key: Option<KeyId>,
-        /// Whether the resource had a result stored for it.
-        is_known: bool,
-    },
-    /// A write passes if the lock service vouches for its sender.
-    Lock {
-        /// Whether it did.
-        is_holder: bool,
-    },
+    /// The resource had a result stored for this idempotency key, and skipped the write.
+    KnownKey(KeyId),
+    /// No accepted write had had this idempotency key.
+    NewKey(KeyId),
+    /// The resource no longer remembered this idempotency key.
+    ExpiredKey(KeyId),
+    /// The resource checks idempotency keys, and the write had none.
+    NoKey,
+    /// The lock service vouched for the sender.
+    Holder,
+    /// It did not. This client held the lock, if any did.
+    NotHolder(Option<ProcessId>),
     /// The resource had been told to reject the client.
     FencedOut,
     /// A reason that is no comparison, as a clause: "A crashed".
     Recorded(String),
+}
+
+/// What last changed a resource's fence.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum FenceOrigin {
+    /// Nothing has.
+    Initial,
+    /// A read by this process.
+    Read(ProcessId),
+    /// A write by this process.
+    Write(ProcessId),
+    /// A restart, in which the resource forgot it.
+    Restart,
 }
 
 /// The state of a resource.
@@ -237,15 +252,12 @@ impl Table {
         let mut table = Self::default();
         table.add_resource_rows(facts);
         match facts.raft() {
-            Some(raft) => table.add_group_rows(raft),
+            Some(raft) => table.add_group_rows(raft, missing),
             None => table.add_undelivered_rows(facts),
         }
         table.add_unneeded_rows(facts);
-        // A client of a Raft group tries one replica after another, which makes one write.
-        let has_own_rows = |writes: &&MissingWrites| {
-            facts.raft().is_none() && matches!(writes.fate, Fate::Lost | Fate::InFlight)
-        };
-        table.rows.extend(missing.iter().filter(|it| !has_own_rows(it)).map(Row::missing));
+        let unsent = missing.iter().filter(|it| !matches!(it.fate, Fate::Lost | Fate::InFlight));
+        table.rows.extend(unsent.map(Row::missing));
         table.rows.sort_compact_by_key(|row| (!row.has_time(), row.at, row.record));
         table
     }

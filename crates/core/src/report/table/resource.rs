@@ -7,12 +7,14 @@ use crate::model::resource::{Check, ResourceKind};
 use crate::report::Fate;
 use crate::report::explain::Facts;
 use crate::report::table::ledger::{Entry, Ledger};
-use crate::report::table::{Content, Data, Ground, Intent, LeaseState, Row, Status, Table};
-use crate::sim::id::{ProcessId, RecordId};
+use crate::report::table::{
+    Content, Data, FenceOrigin, Ground, Intent, LeaseState, Row, Status, Table,
+};
+use crate::sim::id::{KeyId, ProcessId, RecordId};
 use crate::sim::protocol::{Note, Outcome, Payload, Reason, WriteRequest};
 use crate::sim::time::Instant;
 use crate::trace::history::{Balance, Operation};
-use crate::trace::{RecordKind, WriteStep, describe};
+use crate::trace::{RecordKind, WriteStep};
 
 /// One resource, as far as the trace has been read.
 #[derive(Default)]
@@ -24,6 +26,12 @@ struct ResourceState<'a> {
     entry_count: usize,
     duplicate_count: usize,
     effect_counts: BTreeMap<&'a str, usize>,
+    /// The read or write that last raised the fence.
+    raised_by: Option<&'a Operation>,
+    /// Whether the resource has forgotten its fence, and nothing has raised it since.
+    has_forgotten: bool,
+    /// The idempotency keys of all accepted writes.
+    keys: BTreeSet<KeyId>,
 }
 
 impl Table {
@@ -49,15 +57,25 @@ impl Table {
                     }
                     continue;
                 }
+                Note::FenceForgotten => {
+                    states[run_info.resource_index(record.process)].has_forgotten = true;
+                    continue;
+                }
                 Note::Decided(_) | Note::CacheRead { .. } => history.operation(record.number),
                 _ => continue,
             };
-            let has_row = |it: &&Operation| it.is_write || it.stale || it.reason.is_some();
-            let Some(operation) = operation.filter(has_row) else { continue };
-
+            let Some(operation) = operation else { continue };
             let state = &mut states[run_info.resource_index(operation.resource)];
+            let has_row = operation.is_write || operation.stale || operation.reason.is_some();
+            let row = has_row.then(|| state.row(facts, operation));
+            if operation.highest_after > operation.highest_before {
+                state.raised_by = Some(operation);
+                state.has_forgotten = false;
+            }
+            let Some(mut row) = row else { continue };
+
             let expiry = operation.grant.and_then(|grant| *expiries.get(grant.index())?);
-            let mut row = state.row(facts, operation);
+
             row.lease = lease_state(facts, operation, expiry);
             row.is_duplicate = operation.sent_record.is_some_and(|sent| !delivered.insert(sent));
             row.finding = findings.get(&operation.record).copied();
@@ -89,14 +107,11 @@ impl Table {
                 grounds: vec![Ground::Recorded("the run ended first".to_owned())],
                 ..Row::new(message.sent_at, message.record, message.from, message.to, intent)
             };
-            if message.arrivals().all(|arrival| arrival.loss.is_some())
-                && let Some(arrival) = message.arrival
-                && let Some(loss) = arrival.loss
-            {
+            if let Some((arrival, loss)) = message.arrival.zip(facts.describe_loss(message, "it")) {
                 row.at = arrival.at;
                 row.record = arrival.record;
                 row.status = Status::Missing(Fate::Lost);
-                row.grounds = vec![Ground::Recorded(describe::loss(loss).to_owned())];
+                row.grounds = vec![Ground::Recorded(loss)];
             }
             self.rows.push(row);
         }
@@ -152,9 +167,57 @@ impl<'a> ResourceState<'a> {
             request: Some(request.name),
             sent_record: Some(request.record),
             status: Status::Decided(operation.outcome),
-            grounds: grounds(facts, operation, &version),
+            grounds: self.grounds(facts, operation, &version),
             ..row
         }
+    }
+
+    /// Returns the checks that an operation passed, or the one that it failed. `version` is the
+    /// comparison that a version check makes.
+    fn grounds(&self, facts: Facts<'_>, operation: &Operation, version: &Ground) -> Vec<Ground> {
+        let token = operation.token.unwrap_or_default();
+        let highest = operation.highest_before;
+        let key = operation.key;
+        let origin = match self.raised_by {
+            _ if self.has_forgotten => FenceOrigin::Restart,
+            Some(raiser) if raiser.is_write => FenceOrigin::Write(raiser.sender),
+            Some(raiser) => FenceOrigin::Read(raiser.sender),
+            None => FenceOrigin::Initial,
+        };
+        let holder = facts.history.holder_at(operation.decided_at).map(|grant| grant.client);
+        if let Some(key) = key.filter(|_| operation.outcome == Outcome::Deduplicated) {
+            return vec![Ground::KnownKey(key)];
+        }
+        if let Some(reason) = operation.reason {
+            return vec![match reason {
+                Reason::StaleToken => Ground::Fence { token, highest, origin },
+                Reason::NoToken => Ground::NoToken,
+                Reason::TokenDiffers => Ground::FirstToken { token, first: Some(highest) },
+                Reason::VersionChanged => version.clone(),
+                Reason::NotTheHolder if facts.reuses_token(operation) => Ground::SharedToken(token),
+                Reason::NotTheHolder => Ground::NotHolder(holder),
+                Reason::FencedOut => Ground::FencedOut,
+            }];
+        }
+
+        let checks = facts.run_info.checks(operation.resource).iter();
+        let passed = checks.filter_map(|check| match check {
+            Check::None | Check::External => None,
+            Check::Token | Check::TokenOneWriter => Some(Ground::Fence { token, highest, origin }),
+            // A token that passes is either equal to the first, or is the first.
+            Check::TokenEqual => {
+                Some(Ground::FirstToken { token, first: (token == highest).then_some(token) })
+            }
+            Check::Version => Some(version.clone()),
+            Check::IdempotencyKey => Some(match key {
+                Some(key) if self.keys.contains(&key) => Ground::ExpiredKey(key),
+                Some(key) => Ground::NewKey(key),
+                None => Ground::NoKey,
+            }),
+            Check::LockKey => Some(Ground::Holder),
+        });
+        let passed: Vec<_> = passed.collect();
+        if passed.is_empty() { vec![Ground::Unchecked] } else { passed }
     }
 
     fn apply(&mut self, facts: Facts<'_>, write: &'a Operation, finding: Option<FindingId>) {
@@ -162,6 +225,7 @@ impl<'a> ResourceState<'a> {
         let base = facts.decision(write.record).and_then(|decision| decision.computed_from);
         self.entry_count += 1;
         self.value = Some(&write.value);
+        self.keys.extend(write.key);
         match kind(facts, write.resource) {
             ResourceKind::Register => self.ledger.apply(Entry {
                 record: write.record,
@@ -203,7 +267,7 @@ fn kind(facts: Facts<'_>, resource: ProcessId) -> ResourceKind {
 }
 
 /// Returns what a write asks for. `balances` are those of its resource.
-fn write_intent(
+pub(super) fn write_intent(
     facts: Facts<'_>,
     step: WriteStep,
     write: &WriteRequest,
@@ -241,41 +305,4 @@ fn lease_state(
         Some(expiry) => LeaseState::Overdue(at.since(expiry)),
         None => LeaseState::Held,
     })
-}
-
-/// Returns the checks that an operation passed, or the one that it failed. `version` is the
-/// comparison that a version check makes.
-fn grounds(facts: Facts<'_>, operation: &Operation, version: &Ground) -> Vec<Ground> {
-    let token = operation.token.unwrap_or_default();
-    let highest = operation.highest_before;
-    let key = operation.key;
-    if operation.outcome == Outcome::Deduplicated {
-        return vec![Ground::Key { key, is_known: true }];
-    }
-    if let Some(reason) = operation.reason {
-        return vec![match reason {
-            Reason::StaleToken => Ground::Fence { token, highest },
-            Reason::NoToken => Ground::NoToken,
-            Reason::TokenDiffers => Ground::FirstToken { token, first: Some(highest) },
-            Reason::VersionChanged => version.clone(),
-            Reason::NotTheHolder if facts.reuses_token(operation) => Ground::SharedToken(token),
-            Reason::NotTheHolder => Ground::Lock { is_holder: false },
-            Reason::FencedOut => Ground::FencedOut,
-        }];
-    }
-
-    let checks = facts.run_info.checks(operation.resource).iter();
-    let passed = checks.filter_map(|check| match check {
-        Check::None | Check::External => None,
-        Check::Token | Check::TokenOneWriter => Some(Ground::Fence { token, highest }),
-        // A token that passes is either equal to the first, or is the first.
-        Check::TokenEqual => {
-            Some(Ground::FirstToken { token, first: (token == highest).then_some(token) })
-        }
-        Check::Version => Some(version.clone()),
-        Check::IdempotencyKey => Some(Ground::Key { key, is_known: false }),
-        Check::LockKey => Some(Ground::Lock { is_holder: true }),
-    });
-    let passed: Vec<_> = passed.collect();
-    if passed.is_empty() { vec![Ground::Unchecked] } else { passed }
 }

@@ -3,7 +3,7 @@
 use crate::check::FindingId;
 use crate::model::resource::Numeric;
 use crate::report::table::{
-    Content, Data, Ground, Intent, LeaseState, Row, Status, Table, Update, Updates,
+    Content, Data, FenceOrigin, Ground, Intent, LeaseState, Row, Status, Table, Update, Updates,
 };
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::Outcome;
@@ -90,6 +90,7 @@ impl Row {
         let Cells { time, lease, decision, because, data, remark, .. } = self.cells(run_info);
         let at = if time.is_empty() { time } else { format!(" at {time}") };
         let mut clauses = vec![format!("{decision}{at}: {because}")];
+        clauses.extend(self.grounds.iter().find_map(|ground| ground.explanation(run_info)));
         match self.lease {
             None => {}
             Some(_) if self.replica.is_some() => clauses.push(lease),
@@ -203,11 +204,17 @@ impl Row {
     fn ground(&self, run_info: &RunInfo, ground: &Ground) -> String {
         let noun = if run_info.group.is_some() { "term" } else { "token" };
         let client = run_info.name(self.client);
+        let key = |id| describe::quoted(run_info.key(id));
         let equality = |is_equal| if is_equal { '=' } else { '≠' };
         match *ground {
             Ground::Unchecked => "nothing is checked".to_owned(),
-            Ground::Fence { token, highest } => {
-                format!("{noun} {token} {} {highest}", if token < highest { '<' } else { '≥' })
+            Ground::Fence { token, highest, origin } => {
+                let restart =
+                    if origin == FenceOrigin::Restart { " (fence forgotten)" } else { "" };
+                format!(
+                    "{noun} {token} {} {highest}{restart}",
+                    if token < highest { '<' } else { '≥' }
+                )
             }
             Ground::FirstToken { token, first: Some(first) } => {
                 format!("{noun} {token} {} {first}", equality(token == first))
@@ -218,20 +225,23 @@ impl Row {
             Ground::Version { expected, current } => {
                 format!("version {expected} {} {current}", equality(expected == current))
             }
-            Ground::Key { key: Some(key), is_known } => {
-                let state = if is_known { "is known" } else { "is not known" };
-                format!("key {} {state}", describe::quoted(run_info.key(key)))
-            }
-            Ground::Key { key: None, .. } => "it has no key".to_owned(),
-            Ground::Lock { is_holder: true } if run_info.checks_epoch => {
+            Ground::KnownKey(id) => format!("key {} was seen before", key(id)),
+            Ground::NewKey(id) => format!("key {} is new", key(id)),
+            Ground::ExpiredKey(id) => format!("key {} has expired", key(id)),
+            Ground::NoKey => "it has no key".to_owned(),
+            Ground::Holder if run_info.checks_epoch => {
                 "no successor has raised the epoch".to_owned()
             }
-            Ground::Lock { is_holder: true } if run_info.checks_membership => {
+            Ground::Holder if run_info.checks_membership => {
                 format!("{client} is a member of the group")
             }
-            Ground::Lock { is_holder: true } => format!("the lock names {client} as its holder"),
-            // The client may hold the lock again, under a newer lease than the write's.
-            Ground::Lock { is_holder: false } => "the lock check failed".to_owned(),
+            Ground::Holder => format!("the lock names {client} as its holder"),
+            Ground::NotHolder(None) => "nobody holds the lock".to_owned(),
+            Ground::NotHolder(Some(holder)) if holder != self.client => {
+                format!("{} holds the lock", run_info.name(holder))
+            }
+            // The client holds the lock again, under a newer lease than the write's.
+            Ground::NotHolder(Some(_)) => "the lock check failed".to_owned(),
             Ground::FencedOut => format!("{client} is fenced out"),
             Ground::Recorded(ref reason) => reason.clone(),
         }
@@ -292,6 +302,30 @@ impl Row {
     }
 }
 
+impl Ground {
+    /// Says what the numbers of a comparison stand for.
+    fn explanation(&self, run_info: &RunInfo) -> Option<String> {
+        let noun = if run_info.group.is_some() { "term" } else { "token" };
+        Some(match *self {
+            Self::Fence { highest, origin, .. } => match origin {
+                FenceOrigin::Initial => format!("the fence was still at {highest}"),
+                FenceOrigin::Restart => "the fence had been forgotten in a restart".to_owned(),
+                FenceOrigin::Read(by) => {
+                    format!("{}'s read had raised the fence to {highest}", run_info.name(by))
+                }
+                FenceOrigin::Write(by) => {
+                    format!("{}'s write had raised the fence to {highest}", run_info.name(by))
+                }
+            },
+            Self::FirstToken { first: Some(first), .. } => format!("the first {noun} was {first}"),
+            Self::Version { expected, current } => {
+                format!("it expected version {expected}, and the data had version {current}")
+            }
+            _ => return None,
+        })
+    }
+}
+
 impl Updates {
     /// Returns the start of a clause about the updates: "B's $20 and D's $10 are".
     fn subject(&self, run_info: &RunInfo, numeric: Option<&Numeric>) -> Option<String> {
@@ -300,7 +334,11 @@ impl Updates {
             1 => "is",
             _ => "are",
         };
-        if self.count > self.listed.len() {
+        // "B's $1 and B's $1" would look like a mistake.
+        let is_twin = |[one, next]: &[Update; 2]| {
+            one.step.client == next.step.client && one.amount.is_some() && one.amount == next.amount
+        };
+        if self.count > self.listed.len() || self.listed.array_windows().any(is_twin) {
             let total = numeric.filter(|_| self.total != 0);
             let total = total.map(|it| format!(" ({} in all)", change(it, self.total)));
             return Some(format!("{} updates{} are", self.count, total.unwrap_or_default()));

@@ -289,15 +289,6 @@ pub(crate) const fn loss_cause(cause: LossCause) -> &'static str {
     }
 }
 
-/// Describes how a message was lost, as a clause about "it".
-pub(crate) const fn loss(cause: LossCause) -> &'static str {
-    match cause {
-        LossCause::Partition => "a partition blocked it",
-        LossCause::Dropped => "the network dropped it",
-        LossCause::ReceiverDown => "its receiver was down",
-    }
-}
-
 /// Describes why a program exited early.
 pub(crate) const fn exit_cause(cause: ExitCause) -> &'static str {
     match cause {

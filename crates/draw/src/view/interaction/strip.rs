@@ -164,7 +164,7 @@ fn heading(sweep: &Sweep, run: &Run) -> String {
         }
         Parameter::Pause { process, edge: Edge::End, .. } => format!("{} wakes", name(process)),
         Parameter::Pause { process, edge: Edge::Start, .. } => format!("{} pauses", name(process)),
-        Parameter::Pause { process, .. } => format!("{}'s pause moves", name(process)),
+        Parameter::Pause { process, .. } => format!("{}'s pause starts", name(process)),
         Parameter::Fault { index, edge } => match (sweep.scenario.faults.get(index), edge) {
             (Some(Fault::Crash { process, .. } | Fault::Shutdown { process, .. }), Edge::End) => {
                 format!("{process} restarts")

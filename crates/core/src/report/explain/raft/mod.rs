@@ -128,7 +128,7 @@ impl<'a> RaftFacts<'a> {
     }
 
     /// Returns the replica that a read was sent to, if every attempt was lost.
-    pub(crate) fn unreachable_replica(self, read: &RegisterOperation) -> Option<ProcessId> {
+    pub(super) fn unreachable_replica(self, read: &RegisterOperation) -> Option<ProcessId> {
         let messages = || self.facts.history.messages.iter();
         let first = messages().find(|message| message.record == read.sent_record)?;
         // Retries have the same name, apart from the number of the attempt.

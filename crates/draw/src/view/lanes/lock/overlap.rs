@@ -29,16 +29,24 @@ pub(super) fn draw(
 
         let names: Vec<_> = overlap.clients.iter().map(|client| info.name(*client)).collect();
         let names = describe::list(&names);
+        // Three clients need not all have believed it at the same time.
+        let is_pair = overlap.clients.len() == 2;
+        let subject =
+            if is_pair { format!("{names} each") } else { format!("at least two of {names}") };
         let from = frame.time(overlap.range.from);
         let to = frame.time(overlap.range.to);
         let figure = Figure::new(vec![Shape::rect(area, "wash")])
             .subject(Subject::Overlap(area))
             .test_id("overlap")
-            .title(format!("From {from} to {to}, {names} each think that they hold the lock"));
+            .title(format!("From {from} to {to}, {subject} think that they hold the lock"));
         canvas.add(Depth::Backdrop, figure);
         canvas.register_shading(area, "on-wash");
 
-        let who = if info.client_count == 2 { "both" } else { &names };
+        let who = match info.client_count {
+            2 => "both",
+            _ if is_pair => &names,
+            _ => "at least two",
+        };
         let mut texts = texts![
             "{who} think they\nhold the lock",
             "{who} think\nthey hold\nthe lock",
