@@ -255,6 +255,7 @@ impl Reader {
             |id: &str| count(&|row| row.finding.is_some_and(|it| it.keyword() == id));
 
         let headline = plain(&format!(" {}", run.report.headline))
+            .replace("both writes", "2 of 2 writes")
             .replace("none of", "0 of")
             .replace("None of", "0 of")
             .replace("'s and", " 2 updates were lost ")

@@ -467,24 +467,7 @@ impl Facts<'_> {
                     ))
                     .ranked_as(Topic::Flaw)
             }
-            FindingId::NeedlessStepDown => {
-                let service = describe::service(self.run_info);
-                let verb = if self.gave_up(finding) { "gave up" } else { "lost" };
-                let has_carried_on = self.history.writes.iter().any(|write| {
-                    write.grant == finding.grant && write.sent_at > finding.at && !write.late
-                });
-                let has_stopped = finding
-                    .clients
-                    .iter()
-                    .filter_map(|it| self.stop(it))
-                    .any(|it| it.fate.is_failure());
-                Draft::new(if self.gave_up(finding) && has_carried_on && !has_stopped {
-                    format!("{clients} wrongly thought that it had lost its lease")
-                } else {
-                    format!("{clients} {verb} its lease needlessly")
-                })
-                .because(format!("{service} was reachable before the lease ran out"))
-            }
+            FindingId::NeedlessStepDown => self.needless_step_down(finding, &clients),
             FindingId::WorkStopped => {
                 let outcome = match self.stop_verb(finding) {
                     Some(verb) => format!("{clients} {verb} with its work unfinished"),
@@ -541,6 +524,24 @@ impl Facts<'_> {
                 .ranked_as(Topic::Flaw),
             _ => self.unavailability(finding, &clients),
         }
+    }
+
+    /// Describes a holder that lost or gave up a lease that it could have kept.
+    fn needless_step_down(&self, finding: &RawFinding, clients: &str) -> Draft {
+        let service = describe::service(self.run_info);
+        let verb = if self.gave_up(finding) { "gave up" } else { "lost" };
+        let has_carried_on =
+            self.history.writes.iter().any(|write| {
+                write.grant == finding.grant && write.sent_at > finding.at && !write.late
+            });
+        let has_stopped =
+            finding.clients.iter().filter_map(|it| self.stop(it)).any(|it| it.fate.is_failure());
+        Draft::new(if self.gave_up(finding) && has_carried_on && !has_stopped {
+            format!("{clients} wrongly thought that it had lost its lease")
+        } else {
+            format!("{clients} {verb} its lease needlessly")
+        })
+        .because(format!("{service} was reachable before the lease ran out"))
     }
 
     /// Returns the client that released the lock of one party to an overlap, and that party's grant.
@@ -662,6 +663,10 @@ impl Facts<'_> {
         match finding.id {
             FindingId::WorkStopped => match self.time_to_takeover(finding) {
                 Some(gap) => format!("nobody took the lock for {}", short_duration(gap)),
+                // The client may have lost the lock to another long before it stopped.
+                None if self.was_succeeded(finding) => {
+                    format!("nobody took over after {}", self.run_info.time.instant(finding.at))
+                }
                 None => "nobody took over".to_owned(),
             },
             FindingId::NeedlessStepDown | FindingId::ExpiredLate | FindingId::LockDelay => {
@@ -673,6 +678,12 @@ impl Facts<'_> {
             FindingId::UnawareHolder => self.lock_headline(finding).outcome,
             _ => self.no_work(self.whole_wait(finding)).outcome,
         }
+    }
+
+    /// Returns whether the lock's last holder before a finding is not the client that it is about.
+    fn was_succeeded(&self, finding: &RawFinding) -> bool {
+        let last = self.history.grants.iter().rfind(|grant| grant.at <= finding.at);
+        last.is_some_and(|grant| !finding.clients.contains(grant.client))
     }
 
     /// Like [`Self::wait_clause`], but also says who stopped, if the outcome is about another client.

@@ -196,6 +196,7 @@ impl Summary<'_> {
         let share = |verb: &str, count: usize| {
             let amount = match count {
                 0 => format!("none of {total} writes"),
+                2 if total == 2 => "both writes".to_owned(),
                 _ if count == total => format!("all {total} writes"),
                 _ => format!("{count} of {total} writes"),
             };

@@ -38,13 +38,17 @@ impl Table {
             ledger.apply(Entry { record, step, addition: None, base, is_outdated: false });
             let data = ledger.data(value(&operation.value));
             versions.push(data.clone());
+            let mut reason = "a majority stored it".to_owned();
+            if operation.completed_at.is_none() {
+                reason += &format!(", but {} has no response", facts.name(write.client));
+            }
 
             self.rows.push(Row {
                 at: write.at,
                 record,
                 replica: Some(write.replica),
                 lease: Some(raft.role_state(write.replica, write.at)),
-                grounds: vec![Ground::Recorded("a majority stored it".to_owned())],
+                grounds: vec![Ground::Recorded(reason)],
                 data: Some(data),
                 finding: findings.get(&record).copied(),
                 ..raft.request_row(operation, Intent::Set(operation.value.clone()))

@@ -26,7 +26,8 @@ pub(super) struct Entry {
 /// What makes two writes the same update.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum UpdateId {
-    Deposit(DepositId),
+    /// Two workers that do one job with different amounts do not count either amount twice.
+    Deposit(DepositId, i64),
     Step(WriteStep),
 }
 
@@ -90,7 +91,8 @@ impl Ledger {
 
     /// Returns the index of a write's update in `expected`, and adds it if it is new.
     fn expect(&mut self, Entry { step, addition, .. }: Entry) -> usize {
-        let id = addition.map_or(UpdateId::Step(step), |it| UpdateId::Deposit(it.deposit));
+        let id =
+            addition.map_or(UpdateId::Step(step), |it| UpdateId::Deposit(it.deposit, it.amount));
         *self.indexes.entry(id).or_insert_with(|| {
             let update = Update { step, amount: addition.map(|it| it.amount), times: 1 };
             self.expected.push(Expected { update, erased_by: None });

@@ -296,6 +296,9 @@ impl Row {
             Some(FindingId::LostUpdate) if data.missing.count == 0 => {
                 Some("it was based on an outdated read".to_owned())
             }
+            Some(FindingId::DuplicateEffect) if numeric.is_some() && data.repeated.count == 0 => {
+                Some("the job had already been done".to_owned())
+            }
             _ => None,
         });
         clauses.join("; ")

@@ -138,15 +138,15 @@ impl RegisterOperation {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct CommittedWrite {
     /// The log index.
-    pub(crate) index: u32,
+    pub index: u32,
     /// The requesting client.
-    pub(crate) client: ProcessId,
+    pub client: ProcessId,
     /// The request's sequence number, as in `A.write#2`.
-    pub(crate) n: u16,
+    pub n: u16,
     /// The time at which it was first applied.
     pub at: Instant,
     /// The first replica to apply it.
-    pub(crate) replica: ProcessId,
+    pub replica: ProcessId,
     /// That replica's record of applying it.
     pub(crate) record: RecordId,
 }

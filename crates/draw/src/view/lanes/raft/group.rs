@@ -7,6 +7,7 @@ use leaseline::sim::id::ProcessId;
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::GroupInfo;
+use leaseline::trace::history::RegisterOperation;
 use leaseline::trace::history::{GroupHistory, Promise, RoleSpan};
 
 use crate::view::geometry::px::{Px, Span};
@@ -109,25 +110,40 @@ impl<'a> Group<'a> {
             leader: first_leader.map(|span| span.replica),
         }];
 
-        let mut writes: Vec<_> = self.history.operations.iter().filter(|op| op.is_write).collect();
-        writes.sort_compact_by_key(|write| write.completed_at);
-        for write in writes {
-            let Some(confirmed_at) = write.completed_at else { continue };
-            let Some(version) = write.version else { continue };
+        let writes = self.history.operations.iter().filter(|op| op.is_write);
+        let mut confirmed: Vec<_> = writes.filter_map(|op| self.confirmation(op, until)).collect();
+        confirmed.sort_compact_by_key(|value| value.range.from);
+        for value in confirmed {
             // A late confirmation may be for a version that has already been replaced.
             if let Some(newest) = values.last_mut()
-                && version > newest.version
+                && value.version > newest.version
             {
-                newest.range.to = confirmed_at;
-                values.push(ConfirmedValue {
-                    value: &write.value,
-                    version,
-                    range: TimeRange::new(confirmed_at, until),
-                    leader: write.responder,
-                });
+                newest.range.to = value.range.from;
+                values.push(value);
             }
         }
         values
+    }
+
+    /// Returns the value of a write from the time at which its client got the response. If the client
+    /// never does, the value counts from when it was committed.
+    fn confirmation(
+        self,
+        write: &'a RegisterOperation,
+        until: Instant,
+    ) -> Option<ConfirmedValue<'a>> {
+        let from = |at, version, leader| ConfirmedValue {
+            value: &write.value,
+            version,
+            range: TimeRange::new(at, until),
+            leader,
+        };
+        if let Some(at) = write.completed_at {
+            return Some(from(at, write.version?, write.responder));
+        }
+        let commit =
+            self.history.writes.iter().find(|it| it.client == write.client && it.n == write.n)?;
+        Some(from(commit.at, commit.index, Some(commit.replica)))
     }
 }
 
