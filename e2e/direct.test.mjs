@@ -11,6 +11,7 @@ import {
   drag,
   fill,
   outcome,
+  paste,
   pixelsPerSecond,
   place,
   press,
@@ -199,12 +200,7 @@ test("long idle periods can be collapsed", async (t) => {
   scenario.clients[0].pauses[0].for = "1800s";
   delete scenario.expect;
   delete scenario.variants;
-  await page.evaluate((text) => {
-    const clipboardData = new DataTransfer();
-    clipboardData.setData("text/plain", text);
-    document.body.dispatchEvent(new ClipboardEvent("paste", { bubbles: true, clipboardData }));
-  }, JSON.stringify(scenario));
-  await idle(page);
+  await paste(page, JSON.stringify(scenario));
   assert.equal(await page.getByTestId("collapse").count(), 1);
   const distance = async () => {
     const [from, to] = [

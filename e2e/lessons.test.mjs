@@ -10,7 +10,7 @@ import {
   solve,
   taskState,
 } from "./support/course.mjs";
-import { touch, keyboard, mouse } from "./support/input.mjs";
+import { clicks, touch, keyboard, mouse } from "./support/input.mjs";
 import { labelDefects, LAPTOP, overflow } from "./support/layout.mjs";
 import { press, verdict } from "./support/leaseline.mjs";
 
@@ -27,7 +27,7 @@ const places = (page) =>
     }),
   );
 
-test("every task of the course can be solved with a mouse, and fits a laptop", async (t) => {
+test("every task of the course can be solved by clicks alone, and fits a laptop", async (t) => {
   const page = await open(t, { ...lesson(COURSE[0].name), viewport: LAPTOP, searches: true });
   const assertFits = async (current, when) => {
     if (!current.recap) assert.deepEqual(await labelDefects(page, when), []);
@@ -47,7 +47,7 @@ test("every task of the course can be solved with a mouse, and fits a laptop", a
         await assertFits(current, "at the start");
         if (!current.task) return;
         const before = await places(page);
-        await solve(page, mouse, current);
+        await solve(page, clicks, current);
         await assertFits(current, "when solved");
         assert.deepEqual(await places(page), before);
       });

@@ -42,7 +42,7 @@ try {
   const top = (await page.getByTestId("attack").boundingBox()).y - 8;
   const table = await page.getByTestId("writes").boundingBox();
   // The step that the animation adds pushes the table down.
-  const bottom = table.y + table.height + 45;
+  const bottom = table.y + table.height + 28;
   const clip = { x: 0, y: top, width: VIEWPORT.width, height: bottom - top };
   const [frames, delay] = [[], []];
   const record = async (milliseconds) => {

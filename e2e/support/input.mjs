@@ -31,6 +31,7 @@ async function approach(slider, target, nudge) {
 
 /** Builds the gestures of a pointer. `hold` presses it at a point and returns `{ move, release }`. */
 const gestures = (hold) => ({
+  hold,
   async slide(page, slider, target) {
     const at = await center(slider);
     const pointer = await hold(page, at);
@@ -92,6 +93,20 @@ export const mouse = {
     await locator.click();
     await idle(page);
   },
+};
+
+/** A mouse that never drags. It moves a handle by clicking on the handle's row. */
+export const clicks = {
+  press: mouse.press,
+  async slide(page, slider, target) {
+    let steps = 1;
+    await approach(slider, target, async (side, remaining) => {
+      steps = remaining * steps >= 5 ? 4 : 1;
+      const { x, y } = await center(slider.locator(".knob-target, .hit").last());
+      await mouse.pressAt(page, { x: x + (side * steps * page.viewportSize().width) / 40, y });
+    });
+  },
+  drop: (page, _piece, target) => mouse.press(page, target),
 };
 
 /** Presses Tab or Shift+Tab until the element has focus. Fails if it is unreachable. */

@@ -135,6 +135,16 @@ export async function place(page, tool, lane, time) {
   await idle(page);
 }
 
+/** Pastes a text onto the page, which loads it as a scenario. */
+export async function paste(page, text) {
+  await page.evaluate((text) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData("text/plain", text);
+    document.body.dispatchEvent(new ClipboardEvent("paste", { bubbles: true, clipboardData }));
+  }, text);
+  await idle(page);
+}
+
 /** Opens a gallery scenario from the Examples page. */
 export async function openExample(page, name) {
   await press(page, "gallery");

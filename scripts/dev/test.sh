@@ -54,7 +54,7 @@ quick_tests() {
 # Builds the page, and checks that WebAssembly produces the native traces. Both share one build of
 # the engine, and use the procedural macros of the native build.
 build_and_test_wasm() {
-  trunk build --offline --dist "$TEST_PAGE"
+  trunk build --offline --cargo-profile dev --dist "$TEST_PAGE"
   cargo test --target wasm32-unknown-unknown --test web
 }
 

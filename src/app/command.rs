@@ -89,6 +89,8 @@ pub(crate) enum Command {
     Follow(Parameter),
     /// Sets or clears the selection.
     Select(Option<Selection>),
+    /// Opens a resource's tab at the number that it starts with.
+    EditInitialValue(Selection),
     /// Highlights a record with its causes and effects, or clears the highlight.
     Highlight(Option<RecordId>),
     /// Highlights what the line of code at an index did, or clears that highlight.

@@ -52,15 +52,17 @@ pub(crate) use playground::attack::attack;
 pub(crate) use playground::compare::{ComparedRun, differing_writes};
 pub(crate) use playground::group::{
     PPM_PER_PERCENT, RateSetting, ReadSummary, describe_read_cost, describe_read_mode,
-    lease_check_instants, move_transfer, read_mode_runs, remove_transfer, set_read_mode,
-    summarize_reads, with_election_timeout,
+    move_transfer, read_mode_runs, remove_transfer, set_read_mode, summarize_reads,
+    with_election_timeout,
 };
+pub(crate) use playground::intent::{Intent, Surface};
 pub(crate) use playground::placement::{Obstacles, Rect};
 pub(crate) use playground::selection::{
-    Selection, editable_processes, gesture_edit, item_span, process_name, sending_step,
+    Selection, editable_processes, gesture_edit, process_name, sending_step,
 };
 pub(crate) use playground::source::{Problem, SourceText};
 pub(crate) use playground::strip::{item_parameter, slider_parameter};
+pub(crate) use playground::subject::Subject;
 pub(crate) use playground::tool::Tool;
 
 pub(crate) use report::checklist::Advice;

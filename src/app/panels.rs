@@ -25,6 +25,8 @@ pub(crate) struct Panels {
     pub notice: Option<String>,
     /// The form value that was last rejected.
     pub field_error: Option<FieldError>,
+    /// The number of clicks on a resource's first value. Each one gives its field the focus.
+    pub initial_value_clicks: usize,
     /// The reason that the fencing switch stayed off.
     pub fencing_refusal: Option<Refusal>,
     /// The answers of "Check my design" as they were typed.

@@ -130,6 +130,25 @@ pub(crate) fn focus_closest(element: &Element) {
     ok_or_log("move the focus", focusable.focus_with_options(&options));
 }
 
+/// Focuses the text field that matches `selector`, if there is one, and selects its text.
+pub(crate) fn select_field(selector: &str) {
+    if let Some(field) = find(selector).and_then(|it| it.dyn_into::<HtmlInputElement>().ok()) {
+        focus(&field);
+        field.select();
+    }
+}
+
+/// Scrolls the page by as much as the next render moves `element`.
+pub(crate) fn keep_in_place(element: Element) {
+    let before = element.get_bounding_client_rect().top();
+    let scroll = move || {
+        if let Some(window) = web_sys::window() {
+            window.scroll_by_with_x_and_y(0.0, element.get_bounding_client_rect().top() - before);
+        }
+    };
+    gloo_timers::callback::Timeout::new(0, scroll).forget();
+}
+
 /// Takes the focus out of a text field, which makes the field apply what was typed.
 pub(crate) fn leave_field() {
     if let Some(active) = active_element()

@@ -4,8 +4,8 @@ use super::*;
 use leaseline::scenario::{Document, print};
 use leaseline::sim::time::Instant;
 use leaseline_course::gallery::gallery;
-use leaseline_draw::view::interaction::control::{Emphasis, Knob, KnobDrag};
-use leaseline_draw::view::{Layout, Scene, SceneOptions, SwitchSlot, px};
+use leaseline_draw::view::interaction::control::{Emphasis, Knob};
+use leaseline_draw::view::{Layout, Px, Scene, SceneOptions, SwitchSlot, px};
 use serde_json::json;
 use std::rc::Rc;
 
@@ -64,9 +64,9 @@ fn edited(shown: &ShownScenario, edit: &Edit) -> ShownScenario {
 fn drag(shown: &ShownScenario, controls: &[Control], seconds: f64) -> ShownScenario {
     let frame = scene(shown, &[], Emphasis::Quiet).frame;
     let pixels_per_second = frame.x(Instant::from_micros(1_000_000)) - frame.scale.start();
-    let mut drag = KnobDrag::new(knob(shown, controls), 0.0);
-    let pixels = seconds * pixels_per_second.get();
-    let slider = drag.move_to(pixels, Precision::Normal, &frame.scale).unwrap();
+
+    let distance = Px::nearest(seconds * pixels_per_second.get());
+    let slider = knob(shown, controls).dragged(distance, Precision::Normal, &frame.scale);
     edited(shown, &Edit::Sliders(vec![slider]))
 }
 
@@ -122,8 +122,8 @@ fn the_far_end_is_endless_unless_there_is_a_maximum() {
         assert_ne!(value(&longest, pointer), endless);
         assert_eq!(knob(&longest, &controls).stepped(1).value, ENDLESS);
 
-        let limited = [Control { max: Some(json!("8s")), ..control(pointer) }];
-        assert_eq!(value(&drag(&shown, &limited, PAST_THE_END), pointer), "8s");
+        let limited = [Control { max: Some(json!("12s")), ..control(pointer) }];
+        assert_eq!(value(&drag(&shown, &limited, PAST_THE_END), pointer), "12s");
     }
 }
 

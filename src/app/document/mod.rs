@@ -197,6 +197,9 @@ impl OpenDocument {
         let preview = self.preview.as_ref()?;
         let pause = match &preview.edit {
             Edit::Pause(pause, _) if preview.gesture == Gesture::Drag => *pause,
+            Edit::MovePause { to, .. } => {
+                PauseRef { process: *to, index: self.version.scenario.pauses(*to).len() }
+            }
             Edit::Insert(insertion)
                 if let Some(Selection::Pause(pause)) = insertion.selection(&self.shown) =>
             {

@@ -10,7 +10,7 @@ use leaseline::scenario::{
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::RequestKind;
 use leaseline::sim::sort::SortCompact as _;
-use leaseline::sim::time::{Duration, Instant, Offset};
+use leaseline::sim::time::{Duration, Instant, Offset, TimeRange};
 use leaseline::trace::describe::lower_first;
 use leaseline_draw::view::interaction::gesture::default_tick;
 use leaseline_draw::view::{Stroke, snap};
@@ -133,6 +133,28 @@ impl Insertion {
             FaultEffect::Notify => at = self.stroke.to,
         }
         Ok(Fault::Service { fault: keyword.to_owned(), node: None, at, duration, by, label: None })
+    }
+
+    /// Returns the time that is covered by what a click adds. It is empty for a single event.
+    pub(crate) fn range_of_click(&self, shown: &ShownScenario) -> TimeRange {
+        let at = self.stroke.from;
+        let effect = match self.tool {
+            Tool::ServiceFault(keyword) => {
+                shown.scenario.service.system.fault(keyword).map(|it| it.effect)
+            }
+            _ => None,
+        };
+        let end = match (self.tool, effect) {
+            // A process that is only clicked stays down.
+            (Tool::Crash, _) => shown.axis_end(),
+            (Tool::ClockJump, _) | (_, Some(FaultEffect::StepClock)) => {
+                at + self.default_duration.divided_by(2)
+            }
+            (_, Some(FaultEffect::Restart)) => at,
+            (tool, _) if tool.has_length(shown) => at + self.default_duration,
+            _ => at,
+        };
+        TimeRange::new(at, end.max(at))
     }
 
     /// Returns the length of the drag, or `None` for a click.

@@ -23,6 +23,7 @@ pub(crate) use fault::FaultEdit;
 pub(crate) use insertion::Insertion;
 pub(crate) use message::{MessageEdit, is_same_message, message_fault_indexes, message_faults};
 pub(crate) use moment::{Moment, Period, TypedTime};
+pub(crate) use operation::{outside_pauses, stopped_ranges};
 pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef};
 pub(crate) use resource::Contents;
 pub(crate) use step::{ClientEdit, NewStep, StepEdit};
@@ -45,6 +46,15 @@ use std::rc::Rc;
 pub(crate) enum Edit {
     /// Changes a pause.
     Pause(PauseRef, PauseEdit),
+    /// Moves a pause to another client or replica.
+    MovePause {
+        /// The pause.
+        pause: PauseRef,
+        /// The index of the process that gets it.
+        to: usize,
+        /// Its new start.
+        at: Instant,
+    },
     /// Adds a pause, a fault, a read or a write.
     Insert(Insertion),
     /// Adds a client that works like the others.
@@ -134,6 +144,7 @@ impl Edit {
     pub(crate) fn apply(&self, scenario: &mut Scenario) -> Result<(), EditError> {
         match self {
             Self::Pause(target, edit) => edit.apply(target.get_mut(scenario)?),
+            Self::MovePause { pause, to, at } => pause.move_to(scenario, *to, *at)?,
             Self::Insert(insertion) => insertion.apply(scenario)?,
             Self::AddClient => client::add(scenario),
             Self::RemoveClient(index) => client::remove(scenario, *index)?,
@@ -187,6 +198,10 @@ impl Edit {
                     name_of(target.process),
                     describe::pause_edit(edit, scenario.time_format())
                 )
+            }
+            Self::MovePause { pause, to, at } => {
+                let at = scenario.time_format().instant(*at);
+                format!("Moved {}'s pause to {}, at {at}.", name_of(pause.process), name_of(*to))
             }
             Self::Insert(insertion) => insertion.describe(scenario),
             Self::AddClient => format!("Added the client {}.", name_of(scenario.clients.len() - 1)),
@@ -242,7 +257,10 @@ impl Edit {
     /// Returns `true` if both edits have the same target and so belong to one gesture.
     pub(crate) fn continues(&self, other: &Self) -> bool {
         match (self, other) {
-            (Self::Pause(one, _), Self::Pause(other, _)) => one == other,
+            (
+                Self::Pause(one, _) | Self::MovePause { pause: one, .. },
+                Self::Pause(other, _) | Self::MovePause { pause: other, .. },
+            ) => one == other,
             (Self::Message(one, _), Self::Message(other, _)) => one == other,
             (Self::Insert(one), Self::Insert(other)) => one.process == other.process,
             (

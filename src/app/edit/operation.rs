@@ -14,6 +14,7 @@ use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::kernel::Thread;
 use leaseline::sim::protocol::RequestKind;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline::trace::history::StepStart;
 
 use crate::app::edit::program::{self, StepPath, siblings_mut};
 use crate::app::edit::{EditError, not_found};
@@ -296,42 +297,49 @@ pub(super) fn move_step(
     let position = position.filter(|position| *position > 0).ok_or_else(|| not_found("step"))?;
     let current_start = starts[position].at;
     let previous = starts[position - 1];
+    if target == current_start {
+        return Ok(());
+    }
 
-    let is_moving_later = target > current_start;
-    let target = outside_pauses(&run, id, target, is_moving_later);
+    // A key that moves the step into a pause takes it to the other side.
+    let other_side = if target > current_start { Instant::MAX } else { Instant::ZERO };
+    let target = outside_pauses(&stopped_ranges(&run, id), target, other_side);
+
+    // In a loop, the change counts once in each round so far.
+    let is_same_step = |start: &&StepStart| step_path(owner, start.step).as_ref() == Some(&path);
+    let rounds = starts[..=position].iter().filter(is_same_step).count().max(1) as u64;
+    let resized = |old: Duration, wanted: Duration| {
+        let growth = wanted.saturating_sub(old).divided_by(rounds);
+        (old + growth).saturating_sub(old.saturating_sub(wanted).divided_by(rounds))
+    };
     let since_previous = TimeRange::new(previous.at, target.max(previous.at));
-    let delay = TimeRange::new(current_start, target.max(current_start));
+    let delay = running_time(&run, id, TimeRange::new(current_start, target.max(current_start)));
+
+    if let Some(previous_path) = step_path(owner, previous.step) {
+        let (steps, index) = siblings_mut(&mut scenario.clients[client], &previous_path)?;
+        let resized_action = match steps[index].action {
+            Action::Work(work) => {
+                Some(Action::Work(resized(work, running_time(&run, id, since_previous))))
+            }
+            Action::Wait(wait) => Some(Action::Wait(resized(wait, since_previous.duration()))),
+            Action::WaitUntil(_) => Some(Action::WaitUntil(target)),
+            _ => None,
+        };
+        if let Some(action) = resized_action {
+            steps[index].action = action;
+            return Ok(());
+        }
+    }
 
     // Without work or a wait to resize, the step can only move later, behind new work.
-    let Some(previous_path) = step_path(owner, previous.step) else {
-        return delay_step(scenario, &run, id, &path, delay);
-    };
-    let (steps, index) = siblings_mut(&mut scenario.clients[client], &previous_path)?;
-    match &mut steps[index].action {
-        Action::Work(work) => *work = running_time(&run, id, since_previous),
-        Action::Wait(wait) => *wait = since_previous.duration(),
-        Action::WaitUntil(until) => *until = target,
-        _ => return delay_step(scenario, &run, id, &path, delay),
-    }
-    Ok(())
-}
-
-/// Inserts the work that fills `range` before the step at `path`.
-fn delay_step(
-    scenario: &mut Scenario,
-    run: &Run,
-    client: ProcessId,
-    path: &[usize],
-    range: TimeRange,
-) -> Result<(), EditError> {
-    match running_time(run, client, range) {
+    match delay.divided_by(rounds) {
         Duration::ZERO => Ok(()),
-        work => program::insert(scenario, client.index(), path, vec![Action::Work(work)]),
+        work => program::insert(scenario, client, &path, vec![Action::Work(work)]),
     }
 }
 
 /// Returns the disjoint intervals in which a client's program cannot run, in order.
-fn pauses(run: &Run, client: ProcessId) -> Vec<TimeRange> {
+pub(crate) fn stopped_ranges(run: &Run, client: ProcessId) -> Vec<TimeRange> {
     let mut ranges = Vec::<TimeRange>::new();
     for pause in run.report.history.pauses_of(client) {
         // A pause of only the renewal thread lets the program run.
@@ -349,17 +357,16 @@ fn pauses(run: &Run, client: ProcessId) -> Vec<TimeRange> {
 
 /// Returns the part of `range` in which a client is not paused.
 fn running_time(run: &Run, client: ProcessId, range: TimeRange) -> Duration {
-    pauses(run, client).iter().fold(range.duration(), |rest, pause| {
+    stopped_ranges(run, client).iter().fold(range.duration(), |rest, pause| {
         let overlap = pause.to.min(range.to).since(pause.from.max(range.from));
         rest.saturating_sub(overlap)
     })
 }
 
-/// Moves an instant out of a pause, in the direction in which its step is being moved.
-fn outside_pauses(run: &Run, client: ProcessId, at: Instant, is_moving_later: bool) -> Instant {
-    let pauses = pauses(run, client);
+/// Moves an instant out of `pauses`, to the side on which `side` is.
+pub(crate) fn outside_pauses(pauses: &[TimeRange], at: Instant, side: Instant) -> Instant {
     match pauses.iter().find(|pause| pause.contains(at)) {
-        Some(pause) if is_moving_later => pause.to + PAUSE_CLEARANCE,
+        Some(pause) if side >= pause.to => pause.to + PAUSE_CLEARANCE,
         Some(pause) => pause.from - PAUSE_CLEARANCE,
         None => at,
     }

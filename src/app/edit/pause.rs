@@ -53,6 +53,20 @@ impl PauseRef {
         Ok(())
     }
 
+    /// Makes the pause the last one of another process, where it starts at `at`.
+    pub(super) fn move_to(
+        self,
+        scenario: &mut Scenario,
+        process: usize,
+        at: Instant,
+    ) -> Result<(), EditError> {
+        let mut pause = self.get_mut(scenario)?.clone();
+        PauseEdit::Move(at).apply(&mut pause);
+        self.remove(scenario)?;
+        scenario.pauses_mut(process).ok_or_else(|| not_found("process"))?.push(pause);
+        Ok(())
+    }
+
     /// Joins the pause with those that overlap it in `run` and differ only in their times. Returns
     /// the joined pause, or `None` if there are no others.
     pub(crate) fn merge(self, scenario: &mut Scenario, run: &Run) -> Option<Self> {

@@ -14,7 +14,7 @@ use leaseline::trace::RecordKind;
 use leaseline::trace::describe::{plain, short_duration};
 use leaseline::trace::history::Operation;
 use leaseline::{Fate, Headline, Run, Scenario};
-use leaseline_draw::view::interaction::control::KnobDrag;
+
 use leaseline_draw::view::interaction::gesture::{
     Grip, Part, Precision, TimelineItem, default_tick,
 };
@@ -26,9 +26,10 @@ use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
 
 use crate::app::edit::Insertion;
+use crate::app::playground::selection::item_span;
 use crate::app::{
     App, Command, Edit, PauseRef, Selection, Tool, control, editable_processes, gesture_edit,
-    item_parameter, item_span, page, slider_parameter,
+    item_parameter, page, slider_parameter,
 };
 
 /// What a user does, starting from a new scenario.
@@ -365,12 +366,10 @@ fn handles(app: &App) -> Vec<Handle> {
     for knob in &scene.knobs {
         let Some(parameter) = slider_parameter(&knob.slider) else { continue };
         let knob = knob.clone();
-        let scale = scene.frame.scale;
+
         let drag = move |by: f64| {
             let target = Instant::from_micros((knob.at.micros() as f64 + by) as u64);
-            let mut drag = KnobDrag::new(knob.clone(), scale.x_clamped(knob.at).get());
-            let slider = drag.move_to(scale.x_clamped(target).get(), Precision::Fine, &scale)?;
-            Some(Edit::Sliders(vec![slider]))
+            Some(Edit::Sliders(vec![knob.moved_to(target, Precision::Fine)]))
         };
         handles.push(Handle { follow: Command::Follow(parameter), drag: Box::new(drag) });
     }

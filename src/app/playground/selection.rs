@@ -93,14 +93,17 @@ impl Selection {
         selection: Option<Self>,
         edit: &Edit,
         before: &Scenario,
-        after: &ShownScenario,
     ) -> Option<Self> {
         let removes_selection =
             || selection.and_then(|item| item.removal(before)).as_ref() == Some(edit);
         match edit {
-            Edit::Insert(insertion) => insertion.selection(after),
+            // Settings would cover the result of what was just drawn.
+            Edit::Insert(_) => None,
             // The item's index may now belong to another item.
-            Edit::RemovePause(_) | Edit::RemoveFault(_) | Edit::AddClient => None,
+            Edit::RemovePause(_)
+            | Edit::MovePause { .. }
+            | Edit::RemoveFault(_)
+            | Edit::AddClient => None,
             _ if removes_selection() => None,
             _ => selection,
         }

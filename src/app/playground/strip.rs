@@ -9,11 +9,12 @@ use leaseline::analysis::sweep::{Edge, Parameter, Sweep};
 use leaseline::model::service::FaultEffect;
 use leaseline::run::Extent;
 use leaseline::scenario::Scenario;
-use leaseline::sim::id::StepId;
+use leaseline::sim::id::{ProcessId, StepId};
+use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::Shared;
 use leaseline_draw::view::Stroke;
 use leaseline_draw::view::interaction::control::{Slider, Target};
-use leaseline_draw::view::interaction::gesture::{Part, TimelineItem, default_tick};
+use leaseline_draw::view::interaction::gesture::{Grip, Part, TimelineItem, default_tick};
 use leaseline_draw::view::interaction::strip;
 
 use crate::app::edit::Insertion;
@@ -108,6 +109,40 @@ pub(crate) fn item_parameter(item: TimelineItem, part: Part) -> Option<Parameter
         }
         TimelineItem::Step { .. } | TimelineItem::Transfer(_) => None,
     }
+}
+
+/// Returns the grip that changes a parameter, whose span is from `start` to `end`. A TTL has a knob
+/// instead.
+pub(super) fn swept_grip(
+    parameter: Parameter,
+    [start, end]: [Instant; 2],
+    tick: Duration,
+) -> Option<Grip> {
+    let grip = |item, edge| {
+        let part = match edge {
+            Edge::Start => Part::Start,
+            Edge::End => Part::End,
+            Edge::Both => Part::Body,
+        };
+        Grip { item, part, start, duration: end.since(start), tick }
+    };
+    Some(match parameter {
+        Parameter::Pause { process, index, edge } => {
+            grip(TimelineItem::Pause { process: ProcessId(process as u8), index }, edge)
+        }
+        Parameter::Fault { index, edge } => grip(TimelineItem::Fault(index), edge),
+        Parameter::Delay { .. } => grip(TimelineItem::Message(parameter.message()?), Edge::End),
+        Parameter::Start { client } => {
+            // A step is dragged as the end of a span that starts with the run.
+            let item = TimelineItem::Step { process: ProcessId(client as u8), step: StepId(0) };
+            Grip {
+                start: Instant::ZERO,
+                duration: end.since(Instant::ZERO),
+                ..grip(item, Edge::End)
+            }
+        }
+        Parameter::Ttl { .. } => return None,
+    })
 }
 
 /// Returns the parameter that a slider changes, if a strip can follow it.

@@ -132,19 +132,25 @@ impl Tool {
         format!("{gesture} {lane} line to add a {label}")
     }
 
-    /// Says what the tool does on the lane called `name`.
-    pub(crate) fn hint(self, shown: &ShownScenario, name: &str) -> String {
-        match self {
-            Self::Pause => format!("Drag to pause {name}"),
-            Self::Crash => format!("Drag to crash {name}"),
-            Self::Partition | Self::CutFromLeader => format!("Drag to partition {name}"),
-            Self::Write => "Click to write here".to_owned(),
-            Self::Read => "Click to read here".to_owned(),
-            Self::SlowLink => format!("Drag to slow {name}’s link"),
-            Self::ClockJump => format!("Drag to set {name}’s clock"),
-            Self::Transfer => format!("Click to hand over to {name}"),
-            _ if self.has_length(shown) => "Drag to add it here".to_owned(),
-            _ => "Click to add it here".to_owned(),
-        }
+    /// Says what the tool does on the lane called `name`, at a place where a click may or may not add
+    /// something.
+    pub(crate) fn hint(self, shown: &ShownScenario, name: &str, can_click: bool) -> String {
+        let gesture = match (can_click, self.has_length(shown)) {
+            (true, true) => "Click or drag",
+            (true, false) => "Click",
+            (false, _) => "Drag",
+        };
+        let effect = match self {
+            Self::Pause => format!("pause {name}"),
+            Self::Crash => format!("crash {name}"),
+            Self::Partition | Self::CutFromLeader => format!("partition {name}"),
+            Self::Write => "write here".to_owned(),
+            Self::Read => "read here".to_owned(),
+            Self::SlowLink => format!("slow {name}’s link"),
+            Self::ClockJump => format!("set {name}’s clock"),
+            Self::Transfer => format!("hand over to {name}"),
+            Self::ForgetFence | Self::ServiceFault(_) => "add it here".to_owned(),
+        };
+        format!("{gesture} to {effect}")
     }
 }

@@ -15,6 +15,7 @@ use crate::app::playground::strip::edited_parameter;
 use crate::app::state::App;
 use crate::app::viewport::Viewport;
 use crate::app::{PanelState, Place, Playback, Run};
+use leaseline::analysis::sweep::{Edge, Parameter};
 use leaseline::scenario::{self, Document, Errors, Scenario};
 use leaseline_course::gallery::DEFAULT_SCENARIO;
 use leaseline_draw::figure::{FigureSource, is_svg};
@@ -95,6 +96,10 @@ impl App {
             }
             Command::Follow(parameter) => viewport.followed = Some(parameter),
             Command::Select(selection) => self.select(selection),
+            Command::EditInitialValue(lane) => {
+                panels.initial_value_clicks += 1;
+                self.select(Some(lane));
+            }
             Command::Highlight(record) => {
                 // During a drag, panels can still refer to records of an earlier run.
                 let records = &document.shown().run().trace.records;
@@ -335,6 +340,10 @@ impl App {
         *followed = match edit {
             // The handle's index may now belong to another item.
             Edit::RemovePause(_) | Edit::RemoveFault(_) | Edit::RemoveClient(_) => None,
+            Edit::MovePause { to, .. } => {
+                let index = self.document.version().scenario.pauses(*to).len();
+                Some(Parameter::Pause { process: *to, index, edge: Edge::Both })
+            }
             _ => edited_parameter(edit, &self.document.version().scenario).or(*followed),
         };
     }
@@ -358,8 +367,7 @@ impl App {
             self.document.version().lesson_value().is_none() && !self.settings.is_embedded();
         let merged = if can_merge { self.document.merge_drawn_pause() } else { None };
         let Some(edit) = self.document.commit() else { return };
-        let selection =
-            Selection::after_edit(self.viewport.selection, &edit, &before, self.document.shown());
+        let selection = Selection::after_edit(self.viewport.selection, &edit, &before);
         self.viewport.selection = selection.map(|item| merged.map_or(item, Selection::Pause));
         self.viewport.track_verdict(self.document.shown().run());
 

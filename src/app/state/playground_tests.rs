@@ -13,6 +13,7 @@ use crate::app::{
 };
 use leaseline::Verdict;
 use leaseline::sim::id::{ProcessId, StepId};
+use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::Instant;
 use leaseline_course::gallery::gallery;
 use leaseline_draw::view::Stroke;
@@ -69,7 +70,6 @@ fn a_late_write_is_accepted_if_the_new_holder_is_paused_too() {
     // The drag goes from right to left.
     draw(&mut app, Tool::Pause, B, 17_000, 11_400);
     assert_eq!(writes(&app), ["Accepted: A, token 33 ≥ 32", "Accepted: B, token 34 ≥ 33"]);
-    assert_eq!(app.selection(), Some(Selection::Pause(PauseRef { process: 1, index: 0 })));
 }
 
 #[test]
@@ -99,8 +99,7 @@ fn the_axis_follows_the_story_both_ways() {
     draw(&mut app, Tool::Pause, B, 11_400, 30_000);
     assert_eq!(writes(&app).len(), 2, "no write is cut off");
     assert!(app.shown().axis_end() > at(30_000));
-    let removal = app.selection().and_then(|pause| pause.removal(app.scenario()));
-    app.apply(Command::Edit(removal.unwrap()));
+    app.apply(Command::Edit(Edit::RemovePause(PauseRef { process: 1, index: 0 })));
     let a_quarter_longer = at(original.micros() / 1000 * 5 / 4);
     assert!(app.shown().axis_end() <= a_quarter_longer);
 }
@@ -119,7 +118,9 @@ fn a_write_can_be_added_moved_and_removed() {
     // 100 ms.
     app.apply(Command::Edit(Edit::MoveStep { client: 0, step: StepId(5), to: at(3000) }));
     assert_eq!(times_of_a(&app)[0], at(3100));
-    let removal = app.selection().and_then(|write| write.removal(app.scenario()));
+    let write = Selection::Message(MessageName::new(ProcessId(0), RequestKind::Write, 1));
+    app.apply(Command::Select(Some(write)));
+    let removal = write.removal(app.scenario());
     app.apply(Command::Edit(removal.unwrap()));
     assert_eq!(times_of_a(&app).len(), 1);
     assert_eq!(app.selection(), None);

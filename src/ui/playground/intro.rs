@@ -33,16 +33,10 @@ pub(super) fn intro(app: &App, context: &PageContext) -> Html {
         dispatch: context.dispatch.clone(),
     };
     let run = app.shown().run();
-    // During playback, captions replace the headline. They all have one size, so that the text does
-    // not jump from one to the next.
-    let size = match app.now() {
-        Some(_) => Some("is-long"),
-        None => size_class(run.report.headline.to_string().chars().count()),
-    };
     html! {
         <header class="intro">
             <div class="title-row">{ part(props, title_row) }</div>
-            <div class={classes!("headline", size)}>
+            <div class="headline">
                 { caption(app) }
                 if app.now().is_none() {
                     { part(run.clone(), headline) }
@@ -50,15 +44,6 @@ pub(super) fn intro(app: &App, context: &PageContext) -> Html {
             </div>
             { answer_chip(app, context) }
         </header>
-    }
-}
-
-/// Returns the class that shrinks a headline of this many characters to fit its box.
-const fn size_class(length: usize) -> Option<&'static str> {
-    match length {
-        ..=62 => None,
-        63..=104 => Some("is-long"),
-        _ => Some("is-very-long"),
     }
 }
 

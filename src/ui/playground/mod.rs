@@ -42,18 +42,32 @@ struct AppProps {
     dispatch: Callback<Command>,
 }
 
+/// Properties of the bars above and below the timeline.
+#[derive(PartialEq)]
+struct BarProps {
+    app: Shared<App>,
+    /// Whether to use the phone layout, whose upper bar has less room.
+    phone: bool,
+    dispatch: Callback<Command>,
+}
+
 /// Renders the playground.
 pub(super) fn playground(app: &Shared<App>, context: &PageContext) -> Html {
     let PageContext { settled, dispatch, .. } = context;
     let props = |app: &Shared<App>| AppProps { app: app.clone(), dispatch: dispatch.clone() };
+    let bar = |app: &Shared<App>| BarProps {
+        app: app.clone(),
+        phone: context.phone,
+        dispatch: dispatch.clone(),
+    };
     // Dragging the end of a lease changes the TTL in the toolbar.
     let is_same_lock = app.scenario().service == settled.scenario().service;
     let toolbar_app = if is_same_lock { settled } else { app };
     let timeline = html! {
         <section class="card timeline-card" id="timeline" aria-label="This run">
-            <div class="toolbar">{ part(props(toolbar_app), toolbar::toolbar) }</div>
+            <div class="toolbar">{ part(bar(toolbar_app), toolbar::toolbar) }</div>
             { editor(app, context) }
-            <div class="tools">{ part(props(settled), tools::tools) }</div>
+            <div class="tools">{ part(bar(settled), tools::tools) }</div>
         </section>
     };
     html! {

@@ -1,7 +1,8 @@
 //! The bar above the timeline: the lock, the fencing switch and the view.
 
-use super::AppProps;
+use super::BarProps;
 use super::code::{code_switch, group, service};
+use super::tools::add_client;
 use crate::app::Tab;
 use crate::app::describe::typeset;
 use crate::app::edit::fencing::{Refusal, is_fenced};
@@ -9,7 +10,7 @@ use crate::app::{App, Command, Edit, FieldError};
 use crate::ui::widgets::{click, close_button, fencing_switch, messages_switch};
 use yew::prelude::*;
 
-pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
+pub(super) fn toolbar(BarProps { app, phone, dispatch }: &BarProps) -> Html {
     let shown = app.shown();
     html! {
         <>
@@ -33,6 +34,8 @@ pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
             { fencing_control(app, dispatch) }
             <span class="grow" />
             <span class="row">
+                // Above the drawing, the button does not move when a lane is added.
+                if app.settings.edit && !phone { { add_client(dispatch) } }
                 { messages_switch(app.settings.view, dispatch) }
                 { code_switch(app, dispatch) }
             </span>

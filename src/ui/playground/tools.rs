@@ -2,12 +2,13 @@
 //!
 //! A *tool* is what a drag on a lane adds, such as a pause.
 
-use super::AppProps;
+use super::BarProps;
 use crate::app::{App, Command, Edit, Tool};
 use crate::ui::widgets::{Icon, click, icon, play_button};
+use crate::web;
 use yew::prelude::*;
 
-pub(super) fn tools(AppProps { app, dispatch }: &AppProps) -> Html {
+pub(super) fn tools(BarProps { app, phone, dispatch }: &BarProps) -> Html {
     let tool = app.viewport.tool;
     let button = |option: Tool| {
         html! {
@@ -27,17 +28,27 @@ pub(super) fn tools(AppProps { app, dispatch }: &AppProps) -> Html {
                     { for Tool::MAIN.map(button) }
                     { more_tools(app, dispatch) }
                 </div>
-                <button type="button" class="button" data-testid="add-client"
-                    aria-label="Add a client"
-                    onclick={click(dispatch, Command::Edit(Edit::AddClient))}>
-                    { "+ Client" }
-                </button>
+                if *phone { { add_client(dispatch) } }
             }
         </>
     }
 }
 
-/// Renders the menu of the other tools. Its button keeps its label, so that nothing moves.
+/// Renders the button that adds a client. It stays under the pointer while the drawing grows.
+pub(super) fn add_client(dispatch: &Callback<Command>) -> Html {
+    let onclick = dispatch.reform(|event: MouseEvent| {
+        if let Some(button) = event.target_dyn_into() {
+            web::keep_in_place(button);
+        }
+        Command::Edit(Edit::AddClient)
+    });
+    html! {
+        <button type="button" class="button" data-testid="add-client" aria-label="Add a client"
+            {onclick}>{ "+ Client" }</button>
+    }
+}
+
+/// Renders the menu of the other tools. Its button is named after the one that is in use.
 fn more_tools(app: &App, dispatch: &Callback<Command>) -> Html {
     let tool = app.viewport.tool;
     let item = |option: Tool| {
@@ -53,11 +64,13 @@ fn more_tools(app: &App, dispatch: &Callback<Command>) -> Html {
     };
     let has_current_tool = !Tool::MAIN.contains(&tool);
     let class = classes!("button", "more-tools", has_current_tool.then_some("primary"));
+    let current = has_current_tool.then(|| tool.label(app.shown()));
+    let name = current.as_ref().map_or(String::new(), |label| format!("{label}. "));
     html! {
         <>
-            <button type="button" {class}
-                popovertarget="more-tools" data-testid="more-tools" aria-label="More things to add">
-                <span class="wide-only">{ "More" }</span>{ icon(Icon::DOWN) }
+            <button type="button" {class} popovertarget="more-tools" data-testid="more-tools"
+                aria-label={format!("{name}More things to add")}>
+                <span class="wide-only">{ current.as_deref().unwrap_or("More") }</span>{ icon(Icon::DOWN) }
             </button>
             <div id="more-tools" popover="auto" class="card drop-menu">
                 { for Tool::more(app.shown()).into_iter().map(item) }

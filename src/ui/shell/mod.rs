@@ -103,7 +103,7 @@ pub fn Page() -> Html {
     let announcement = use_announcement(&app);
     use_place_change(app.place());
     use_lesson_focus(&app);
-    use_code_focus(app.code_tab());
+    use_code_focus(app.code_tab(), app.panels.initial_value_clicks);
     use_animation(&app, &context.dispatch);
     use_attack_search(&app, &context.explorer, &context.dispatch);
     use_clicker(&app, &context.dispatch);

@@ -1,6 +1,6 @@
 //! The state of a pointer or keyboard drag.
 //!
-//! A pointer drag starts as a [`Press`]. Once the press passes its [`Threshold`], its [`Subject`]
+//! A pointer drag starts as a [`Press`]. Once the press passes its [`Threshold`], its subject
 //! follows the pointer and previews an edit at each move. Releasing the pointer commits the
 //! preview, or runs the press's click command if nothing has moved.
 //!
@@ -10,16 +10,13 @@
 //! The functions that set timers take `this`, the shared cell, because their callbacks need the
 //! state later.
 
-use crate::app::edit::Insertion;
-use crate::app::{Command, Edit, gesture_edit};
+use crate::app::{Command, Edit, Intent};
 use crate::ui::pending::Scheduled;
 use crate::ui::screen::ScreenPoint;
 use gloo_render::{AnimationFrame, request_animation_frame};
 use gloo_timers::callback::Timeout;
-use leaseline::sim::time::Instant;
-use leaseline_draw::view::interaction::control::KnobDrag;
-use leaseline_draw::view::interaction::gesture::{Gesture, GestureOutcome, Precision};
-use leaseline_draw::view::{Point, Px, StrokeDrag, TimeScale, snap, tick_for_range};
+use leaseline_draw::view::interaction::gesture::Precision;
+use leaseline_draw::view::{Point, Px, TimeScale};
 use std::cell::RefCell;
 use std::rc::Rc;
 use yew::prelude::Callback;
@@ -34,8 +31,8 @@ const CLICK_RADIUS: f64 = 10.0;
 #[derive(Default)]
 pub(super) struct Drag {
     press: Option<Press>,
-    /// Whether the press has previewed an edit.
-    has_edited: bool,
+    /// The latest command of the press's subject.
+    last_command: Option<Command>,
     /// The latest pointer position, until it is applied.
     pending_position: Option<PointerPosition>,
     /// The animation frame that will apply `pending_position`.
@@ -46,8 +43,8 @@ pub(super) struct Drag {
 
 /// A position to move the subject of a drag to.
 struct PointerPosition {
-    /// The horizontal position, in drawing pixels.
-    x: f64,
+    /// The position in the drawing.
+    at: Point,
     precision: Precision,
 }
 
@@ -57,38 +54,21 @@ pub(super) struct Press {
     pub(super) screen_map: ScreenMap,
     /// The position of the press on the screen.
     pub(super) origin: ScreenPoint,
-    pub(super) subject: Subject,
+    pub(super) intent: Intent,
     pub(super) threshold: Threshold,
-    /// The command to run if the pointer is released where it was pressed.
-    pub(super) on_click: Option<Command>,
 }
 
-/// The thing that follows the pointer.
-pub(super) enum Subject {
-    /// Nothing does, so the press can only be a click.
-    Nothing,
-    Playhead,
-    /// The handle of one value, such as a TTL.
-    Knob(Box<KnobDrag>),
-    /// A pause, a message or another item of the timeline, whose start snaps to `snap_points`.
-    Item {
-        gesture: Gesture,
-        snap_points: Vec<Instant>,
-    },
-    /// Something new, which is being drawn on a lane.
-    Stroke {
-        drag: StrokeDrag,
-        insertion: Insertion,
-    },
-}
-
-/// The condition for a press to become a drag.
+/// The condition for a press to become a drag. Distances are in screen pixels.
 #[derive(Clone, Copy, PartialEq)]
 pub(super) enum Threshold {
-    /// The condition is met, or there is none, so the subject follows the pointer.
+    /// The condition is met, so the subject follows the pointer.
     Passed,
-    /// The pointer must move this many pixels, mostly in the direction of time.
-    Distance(f64),
+    /// The pointer must move this far.
+    AnyDirection(f64),
+    /// The pointer must move this far along the time axis.
+    Along(f64),
+    /// Like [`Self::Along`], and farther than it moves up or down.
+    Sideways(f64),
 }
 
 /// A mapping from screen to drawing coordinates. It is fixed for the duration of a drag, even if
@@ -103,11 +83,6 @@ pub(super) struct ScreenMap {
 }
 
 impl ScreenMap {
-    /// Returns the x of a screen point, in drawing pixels.
-    pub(super) fn x(&self, point: ScreenPoint) -> f64 {
-        (point.x - self.origin.x) * self.zoom
-    }
-
     /// Converts a screen point to drawing coordinates.
     pub(super) fn point(&self, ScreenPoint { x, y }: ScreenPoint) -> Point {
         let convert = |at: f64, origin: f64| Px::nearest((at - origin) * self.zoom);
@@ -121,56 +96,18 @@ impl Press {
         let dx = x - self.origin.x;
         let dy = y - self.origin.y;
         if dx.hypot(dy) > CLICK_RADIUS {
-            self.on_click = None;
+            self.intent.on_click = None;
         }
-        if let Threshold::Distance(distance) = self.threshold
-            && dx.abs() >= distance
-            && dx.abs() >= dy.abs()
-        {
+        let has_passed = match self.threshold {
+            Threshold::Passed => true,
+            Threshold::AnyDirection(distance) => dx.hypot(dy) >= distance,
+            Threshold::Along(distance) => dx.abs() >= distance,
+            Threshold::Sideways(distance) => dx.abs() >= distance.max(dy.abs()),
+        };
+        if has_passed {
             self.threshold = Threshold::Passed;
         }
-        self.threshold == Threshold::Passed
-    }
-}
-
-impl Subject {
-    /// Moves the subject to a position along the time axis, and returns the resulting command.
-    fn move_to(&mut self, x: f64, precision: Precision, scale: &TimeScale) -> Option<Command> {
-        let edit = match self {
-            Self::Nothing => return None,
-            Self::Playhead => {
-                let tick = tick_for_range(scale.range().duration());
-                return Some(Command::SetPlayhead(snap(scale.instant_from_x(x), tick)));
-            }
-            Self::Knob(knob) => Edit::Sliders(vec![knob.move_to(x, precision, scale)?]),
-            Self::Item { gesture, snap_points } => {
-                let change = gesture.move_to(x, precision, scale)?;
-                let part = gesture.grip()?.part;
-                // Fine precision disables snapping, so that an item can go close to a snap point.
-                let snap_points =
-                    if precision == Precision::Fine { &[] } else { snap_points.as_slice() };
-                gesture_edit(part, change.snapped_to(part, snap_points))
-            }
-            Self::Stroke { drag, insertion } => {
-                insertion.stroke = drag.move_to(x, precision, scale)?;
-                Edit::Insert(insertion.clone())
-            }
-        };
-        Some(Command::Drag(edit))
-    }
-
-    /// Ends the drag. Returns the command that settles its preview, if it has made one.
-    fn release(&mut self) -> Option<Command> {
-        match self {
-            Self::Nothing | Self::Playhead => None,
-            Self::Knob(knob) => knob.has_moved().then_some(Command::Commit),
-            Self::Stroke { drag, .. } => drag.has_moved().then_some(Command::Commit),
-            Self::Item { gesture, .. } => match gesture.release() {
-                GestureOutcome::Drag(_) => Some(Command::Commit),
-                GestureOutcome::Cancel(_) => Some(Command::Cancel),
-                GestureOutcome::Click(_) | GestureOutcome::Nothing => None,
-            },
-        }
+        has_passed
     }
 }
 
@@ -188,18 +125,17 @@ impl Drag {
     /// Returns whether something follows the pointer, in which case the page must not scroll.
     pub(super) fn is_following(&self) -> bool {
         self.press.as_ref().is_some_and(|press| {
-            press.threshold == Threshold::Passed && !matches!(press.subject, Subject::Nothing)
+            press.threshold == Threshold::Passed && press.intent.subject.is_some()
         })
+    }
+
+    /// Returns the cursor of the press, which stays the same while the drawing changes under it.
+    pub(super) fn cursor(&self) -> Option<&'static str> {
+        self.press.as_ref().map(|press| press.intent.cursor())
     }
 
     /// Starts tracking a press.
     pub(super) fn start(&mut self, press: Press) {
-        // A click on the axis moves the playhead, so leave a position for `release` to apply.
-        if matches!(press.subject, Subject::Playhead) {
-            let x = press.screen_map.x(press.origin);
-            self.pending_position = Some(PointerPosition { x, precision: Precision::Normal });
-        }
-
         self.press = Some(press);
     }
 
@@ -220,8 +156,8 @@ impl Drag {
             return;
         }
 
-        let x = press.screen_map.x(position);
-        drag.pending_position = Some(PointerPosition { x, precision });
+        let at = press.screen_map.point(position);
+        drag.pending_position = Some(PointerPosition { at, precision });
         let has_moved_in_this_frame = drag.frame.is_some();
         if has_moved_in_this_frame {
             return;
@@ -251,13 +187,19 @@ impl Drag {
         })
     }
 
-    /// Consumes the latest position and returns the resulting command, if any.
+    /// Consumes the latest position, and returns the resulting command if that is a new one.
     fn flush(&mut self) -> Option<Command> {
-        let PointerPosition { x, precision } = self.pending_position.take()?;
+        let PointerPosition { at, precision } = self.pending_position.take()?;
         let press = self.press.as_mut()?;
-        let command = press.subject.move_to(x, precision, &press.screen_map.scale)?;
-        self.has_edited |= matches!(command, Command::Drag(_));
-        Some(command)
+        let command =
+            press.intent.subject.as_mut()?.move_to(at, precision, &press.screen_map.scale)?;
+        let previous = self.last_command.replace(command.clone());
+        (previous != self.last_command).then_some(command)
+    }
+
+    /// Returns whether the press has previewed an edit.
+    const fn has_edited(&self) -> bool {
+        matches!(self.last_command, Some(Command::Drag(_)))
     }
 
     /// Ends a press as a drag or as a click. Returns whether this pointer was down.
@@ -269,8 +211,12 @@ impl Drag {
         // Apply a move that was still waiting for its frame. A press that has dragged nothing ends
         // as a click.
         let last_move = self.flush();
-        let ending =
-            self.end_press().and_then(|mut press| press.subject.release().or(press.on_click));
+        let ending = match self.last_command {
+            Some(Command::Drag(_)) => Some(Command::Commit),
+            Some(_) => None,
+            None => self.press.as_ref().and_then(|press| press.intent.on_click.clone()),
+        };
+        self.end_press();
         for command in [last_move, ending].into_iter().flatten() {
             dispatch.emit(command);
         }
@@ -291,7 +237,7 @@ impl Drag {
 
     fn cancel_gesture(&mut self, ends_press: bool, dispatch: &Callback<Command>) -> bool {
         let had_nudges = self.nudge_timer.take().is_some();
-        let has_preview = (ends_press && self.has_edited) || had_nudges;
+        let has_preview = (ends_press && self.has_edited()) || had_nudges;
         if has_preview {
             dispatch.emit(Command::Cancel);
         }
@@ -303,7 +249,7 @@ impl Drag {
 
     /// Returns whether the gesture in progress has previewed an edit.
     pub(super) fn has_previewed(&self) -> bool {
-        self.has_edited || self.nudge_timer.is_some()
+        self.has_edited() || self.nudge_timer.is_some()
     }
 
     /// Ends the drag without notifying the app, which has already discarded the preview.
@@ -315,7 +261,7 @@ impl Drag {
         self.pending_position = None;
         self.frame = None;
 
-        self.has_edited = false;
+        self.last_command = None;
         self.press.take()
     }
 

@@ -8,7 +8,7 @@ use crate::app::edit::Insertion;
 use crate::app::{Command, Direction, Edit, Selection, gesture_edit};
 use crate::ui::timeline::causal_links::next_mark;
 use crate::ui::timeline::drag::Drag;
-use crate::ui::timeline::hit::{Hit, hit_test, lane_line, lane_name};
+use crate::ui::timeline::element::{FocusedHandle, handle_of, lane_line, lane_name};
 use crate::ui::timeline::keys::{Key, item_key, knob_key, playhead_key, timeline_key};
 use crate::ui::timeline::pointer::StageState;
 use crate::web;
@@ -41,14 +41,16 @@ impl StageState {
 
     /// Moves the focused knob, item or playhead. Returns whether the key does that.
     fn adjust(&self, key: &Key, target: &Element) -> bool {
-        let edit = match (self.knob(target), hit_test(target)) {
+        let edit = match (self.knob(target), handle_of(target)) {
             (Some(knob), _) => knob_key(key, knob).map(|slider| Edit::Sliders(vec![slider])),
-            (None, Some(Hit::TimelineItem(item, part))) if self.can_edit_items() => {
-                let change =
-                    self.grip(item, part).and_then(|grip| item_key(key, grip, self.until()));
+            (None, Some(FocusedHandle::TimelineItem(item, part))) if self.can_edit_items() => {
+                let change = self
+                    .surface()
+                    .grip(item, part)
+                    .and_then(|grip| item_key(key, grip, self.until()));
                 change.map(|change| gesture_edit(part, change))
             }
-            (None, Some(Hit::Playhead)) => return self.adjust_playhead(key),
+            (None, Some(FocusedHandle::Playhead)) => return self.adjust_playhead(key),
             _ => None,
         };
 
@@ -120,8 +122,8 @@ impl StageState {
 
     /// Returns the command that a click on the focused element would run.
     fn activate(&self, target: &Element) -> Option<Command> {
-        if let Some(unfold) = self.unfold(target) {
-            return Some(unfold);
+        if web::is_inside(target, "[data-fold]") {
+            return Some(Command::Fold(Folding::Nothing));
         }
         if let Some(process) = lane_line(target) {
             return Some(self.insert(process));
@@ -132,9 +134,11 @@ impl StageState {
     /// Returns the part of the scenario that the focused element stands for.
     fn focused(&self, target: &Element) -> Option<Selection> {
         let shown = &self.props.shown;
-        match (self.knob(target), hit_test(target)) {
+        match (self.knob(target), handle_of(target)) {
             (Some(knob), _) => Some(Selection::from_knob(shown, knob)),
-            (_, Some(Hit::TimelineItem(item, _))) => Some(Selection::from_click(shown, item)),
+            (_, Some(FocusedHandle::TimelineItem(item, _))) => {
+                Some(Selection::from_click(shown, item))
+            }
             _ => lane_name(target).map(|process| Selection::from_lane(shown, process)),
         }
     }
@@ -143,7 +147,7 @@ impl StageState {
     fn insert(&self, process: ProcessId) -> Command {
         let shown = &self.props.shown;
         let at = self.props.playhead.unwrap_or_else(|| shown.busy_instant(process));
-        let stroke = Stroke::click(snap(at, self.tick()));
+        let stroke = Stroke::click(snap(at, self.surface().tick()));
         Command::Edit(Edit::Insert(Insertion::new(shown, self.props.tool, process, stroke)))
     }
 

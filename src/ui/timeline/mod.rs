@@ -11,9 +11,10 @@ mod causal_links;
 mod comparison;
 mod controls;
 mod drag;
+mod element;
+mod exits;
 mod focus;
-mod ghost;
-mod hit;
+mod hover;
 mod key_events;
 mod keys;
 mod pointer;
@@ -26,7 +27,9 @@ mod transcript;
 pub(crate) use size::{use_scaled_width, use_width};
 
 use crate::app::code::Spot;
-use crate::app::{Command, ComparedRun, FigureControls, Selection, ShownScenario, Tab, Tool};
+use crate::app::{
+    Command, ComparedRun, FigureControls, Intent, Selection, ShownScenario, Tab, Tool,
+};
 use crate::ui::lesson::LessonDrawing;
 use crate::web;
 use causal_links::use_causal_links;
@@ -40,7 +43,7 @@ use leaseline::sim::time::{Instant, TimeRange};
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{Folding, Layers, Layout, Strip, story_range};
+use leaseline_draw::view::{Folding, Layers, Layout, Pointer, Strip, story_range};
 use pointer::{StageState, use_wheel};
 use scene::{use_handle_scene, use_scene};
 use std::rc::Rc;
@@ -204,6 +207,7 @@ impl StageProps {
             range: pinned_range.or(self.window).or_else(|| self.common_range()),
             collapse: self.collapses_gaps,
             steady: self.lesson.is_none(),
+            grows: !self.magnified,
             layers: Layers { tokens: shows_tokens, folds: self.folding, ..Layers::DEFAULT },
             ..base
         };
@@ -226,9 +230,10 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let control_inputs =
         (props.shown.clone(), props.lesson.clone(), props.can_edit, props.is_edited, props.tab);
     let controls = use_memo(control_inputs, |_| Controls::new(props));
-    let scene = use_scene(props, &controls, layout);
+
     // Keys and fields preview edits too, but only a pointer pins the axis.
     let is_dragging = props.previewing && pinned_range.is_some();
+    let scene = use_scene(props, &controls, layout, is_dragging);
     let before_drag = use_handle_scene(is_dragging, &scene);
 
     // Handle the pointer, the keyboard and the focus.
@@ -246,10 +251,10 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     use_wheel(&node, &stage);
     use_causal_links(&node, props.shown.run(), props.highlighted);
     let focused = use_focus_recovery(&node, &scene);
-    let follow_focus = stage.callback(StageState::follow);
+    let follow_focus = stage.callback(StageState::follow_focus);
     let onfocusin = Callback::from(move |event: FocusEvent| {
         *focused.borrow_mut() = event.target_dyn_into();
-        follow_focus.emit(event.into());
+        follow_focus.emit(event);
     });
     use_gesture_cleanup(&stage);
 
@@ -281,10 +286,12 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         id: AttrValue::Static(DRAWING_ID),
     };
 
-    // Render what goes on top of the drawing and below it. The ghost previews a drag on a lane.
-    let ghost = hover
-        .filter(|_| !props.previewing && !props.playing)
-        .and_then(|hover| ghost::ghost(&scene, hover, props));
+    // Render what goes on top of the drawing and below it.
+    let held_cursor = stage.drag.borrow().cursor();
+    let hovered = hover.filter(|_| !is_dragging && !props.playing);
+    let intent = hovered.and_then(|at| stage.surface().intent(at, Pointer::Mouse));
+    let cursor = held_cursor.or(intent.as_ref().map(Intent::cursor));
+    let promise = intent.zip(hovered).map(|(it, at)| hover::promise(&scene, &props.shown, &it, at));
     let lesson = props.lesson.as_ref().filter(|_| !props.is_in_playback());
     let lesson_overlay =
         lesson.map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch));
@@ -300,7 +307,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         scaled_width.map(|_| "is-scaled"),
     );
     let drawing = html! {
-        <div ref={node} {class}
+        <div ref={node} {class} data-cursor={cursor}
             tabindex="-1" role="group" aria-label="Drawing"
             onpointerdown={stage.callback(StageState::pointer_down)}
             onpointermove={stage.callback(StageState::pointer_move)}
@@ -312,11 +319,12 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
             {onfocusin}
             onfocusout={stage.callback(StageState::focus_out)}>
             { part(timeline_props, timeline) }
-            { ghost.unwrap_or_default() }
+            { promise.unwrap_or_default() }
             { spotlight::spotlight(&scene, &props.spots) }
             { spotlight::pointed_row(&scene, props) }
             { lesson_overlay.unwrap_or_default() }
             { lane_switch.unwrap_or_default() }
+            { exits::exits(props) }
             { other_timeline.unwrap_or_default() }
             { event_list }
         </div>

@@ -6,24 +6,20 @@
 //! A *knob* is the handle of one value, such as a TTL. An *item* is a pause, a message, a step or a
 //! fault, and a *grip* is the part of an item that was grabbed: its start, its body or its end.
 
-use crate::app::edit::Insertion;
-use crate::app::{
-    Command, Edit, Selection, item_parameter, item_span, lease_check_instants, slider_parameter,
-};
+use crate::app::{Command, Intent, Subject, Surface, item_parameter, slider_parameter};
 use crate::ui::screen::ScreenPoint;
 use crate::ui::timeline::StageProps;
-use crate::ui::timeline::drag::{Drag, Press, ScreenMap, Subject, Threshold};
-use crate::ui::timeline::ghost::Hover;
-use crate::ui::timeline::hit::{Hit, hit_test, lane_name, number_of};
+use crate::ui::timeline::drag::{Drag, Press, ScreenMap, Threshold};
+use crate::ui::timeline::element::{FocusedHandle, handle_of, number_of, selector};
 use crate::ui::timeline::touch::blocks_scrolling;
 use crate::web;
 use gloo_events::{EventListener, EventListenerOptions};
-use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline_draw::view::interaction::control::{Knob, KnobDrag};
-use leaseline_draw::view::interaction::gesture::{
-    Gesture, Grip, Part, Precision, TimelineItem, default_tick,
-};
-use leaseline_draw::view::{Folding, Point, Scene, StrokeDrag};
+
+use leaseline::analysis::sweep::Parameter;
+use leaseline::sim::time::{Instant, TimeRange};
+use leaseline_draw::view::interaction::control::Knob;
+use leaseline_draw::view::interaction::gesture::Precision;
+use leaseline_draw::view::{Point, Pointer, PointerTarget, Scene};
 use std::cell::RefCell;
 use std::rc::Rc;
 use wasm_bindgen::JsCast as _;
@@ -33,10 +29,9 @@ use yew::prelude::*;
 /// The distance in pixels that a finger must move before it drags. Less may be a tap or a scroll.
 const TOUCH_SLOP: f64 = 8.0;
 /// The distance in pixels that a mouse must move before it draws. Less is an unsteady click.
-const MOUSE_SLOP: f64 = 5.0;
-
-/// The distance in drawing pixels from a line within which a click adds something to it.
-const LINE_REACH: f64 = 10.0;
+const DRAWING_SLOP: f64 = 5.0;
+/// The same distance for a mouse that moves something, which is often a small correction.
+const MOVING_SLOP: f64 = 3.0;
 
 /// The wheel distance that zooms by a factor of e, in pixels.
 const WHEEL_ZOOM_DISTANCE: f64 = 200.0;
@@ -51,23 +46,8 @@ pub(super) struct StageState {
     pub(super) drag: Rc<RefCell<Drag>>,
     /// The time range on display when the drag began.
     pub(super) pinned_range: UseStateHandle<Option<TimeRange>>,
-    /// Shows or hides the preview of what a drag would draw.
-    pub(super) hover: UseStateSetter<Option<Hover>>,
-}
-
-/// The meaning of a press at some position.
-struct Intent {
-    subject: Subject,
-    on_click: Option<Command>,
-}
-
-impl Intent {
-    /// Moves the playhead with the pointer.
-    const SCRUB: Self = Self { subject: Subject::Playhead, on_click: None };
-
-    const fn click(command: Command) -> Self {
-        Self { subject: Subject::Nothing, on_click: Some(command) }
-    }
+    /// Sets the position of the mouse over the drawing.
+    pub(super) hover: UseStateSetter<Option<Point>>,
 }
 
 impl StageState {
@@ -106,24 +86,19 @@ impl StageState {
         self.props.shown.plan().until()
     }
 
-    /// Returns a grip on part of an item. The duration comes from the scenario, because the drawing
-    /// may clip the item.
-    pub(super) fn grip(&self, item: TimelineItem, part: Part) -> Option<Grip> {
-        let range = self.scene.handle(item)?.range;
-        let (start, duration) = item_span(&self.props.shown.scenario, item, range.from)?;
-        Some(Grip { item, part, start, duration, tick: self.tick() })
-    }
-
-    /// Returns the step by which drags and arrow keys change a time.
-    pub(super) fn tick(&self) -> Duration {
-        default_tick(self.props.shown.axis_end())
-    }
-
-    /// Returns the instants that a pause's start snaps to.
-    fn snap_points(&self, item: TimelineItem) -> Vec<Instant> {
-        match item {
-            TimelineItem::Pause { process, .. } => lease_check_instants(&self.props.shown, process),
-            _ => Vec::new(),
+    /// Returns the drawing, with what the user may do there.
+    pub(super) fn surface(&self) -> Surface<'_> {
+        let props = &self.props;
+        Surface {
+            scene: &self.scene,
+            shown: &props.shown,
+            strip: props.strip.as_ref().filter(|_| props.can_edit),
+            tool: self.can_edit_items().then_some(props.tool),
+            // A click that closes a popover does nothing else. In an embed, a click may be meant only
+            // to focus the frame.
+            can_add_by_click: props.selection.is_none() && !props.embedded,
+            can_scrub: props.can_scrub(),
+            can_unfold: props.lesson.is_none(),
         }
     }
 
@@ -137,14 +112,17 @@ impl StageState {
         self.scene.knobs.get(number_of::<usize>(target, "data-knob")?)
     }
 
-    /// Makes the strip follow the handle that is the target of an event, if it can.
-    pub(super) fn follow(&self, event: &Event) {
+    /// Makes the strip follow the handle that has got the focus, if it can.
+    pub(super) fn follow_focus(&self, event: &FocusEvent) {
         let Some(target) = event.target_dyn_into::<Element>() else { return };
-        let parameter = match (self.knob(&target), hit_test(&target)) {
+        self.follow(match (self.knob(&target), handle_of(&target)) {
             (Some(knob), _) => slider_parameter(&knob.slider),
-            (None, Some(Hit::TimelineItem(item, part))) => item_parameter(item, part),
+            (None, Some(FocusedHandle::TimelineItem(item, part))) => item_parameter(item, part),
             _ => None,
-        };
+        });
+    }
+
+    fn follow(&self, parameter: Option<Parameter>) {
         if let Some(parameter) = parameter.filter(|_| self.props.strip.is_some()) {
             self.props.dispatch.emit(Command::Follow(parameter));
         }
@@ -152,167 +130,90 @@ impl StageState {
 
     pub(super) fn pointer_down(&self, event: &PointerEvent) {
         let Some(press) = self.press(event) else { return };
+        let Some(stage) = self.element() else { return };
         let dispatch = &self.props.dispatch;
 
         // Finish any edit that is being made with the keyboard.
         web::leave_field();
         self.drag.borrow_mut().commit_nudges(dispatch);
-        if self.closes_popover(&press) {
+        if self.closes_popover(&press.intent) {
             dispatch.emit(Command::Select(None));
         }
 
         // An edit can change the length of the run, so pin the axis under the pointer.
-        if matches!(press.subject, Subject::Knob(_) | Subject::Item { .. } | Subject::Stroke { .. })
-        {
+        if !matches!(press.intent.subject, None | Some(Subject::Playhead)) {
             self.pinned_range.set(Some(press.screen_map.scale.range()));
         }
-
+        let target = press.intent.target;
         self.drag.borrow_mut().start(press);
 
         // Prevent text selection. That also stops the browser from moving focus, so move it here.
         event.prevent_default();
-        if let Some(target) = event.target_dyn_into::<Element>() {
-            web::focus_closest(&target);
-        }
-        // Some handles cannot take the focus, or have it already.
-        self.follow(event);
+        let handle = selector(&self.scene, target).and_then(|it| web::find_in(&stage, &it));
+        web::focus_closest(handle.as_ref().unwrap_or(&stage));
+        // The handle may have had the focus already, or stand for several parts.
+        self.follow(match target {
+            PointerTarget::Knob(index) => slider_parameter(&self.scene.knobs[index].slider),
+            PointerTarget::Item(item, part) => item_parameter(item, part),
+            _ => None,
+        });
         // Capture now, because the pointer may leave the drawing before the next event.
-        if let Some(element) = self.element() {
-            web::capture_pointer(&element, event);
-        }
+        web::capture_pointer(&stage, event);
     }
 
     /// Interprets a press. Returns `None` if the timeline has no use for it.
     fn press(&self, event: &PointerEvent) -> Option<Press> {
-        let target = event.target_dyn_into::<Element>()?;
         let is_main_button = event.button() == 0;
         if !is_main_button || self.drag.borrow().is_active() {
             return None;
         }
-        let screen_map = self.screen_map()?;
-        let position = ScreenPoint::of(event);
-        let Intent { subject, on_click } = self.intent(&target, &screen_map, position)?;
+        let at = self.position(event)?;
+        let pointer =
+            if event.pointer_type() == "touch" { Pointer::Finger } else { Pointer::Mouse };
+        let mut intent = self.surface().intent(at, pointer)?;
 
-        let may_scroll = event.pointer_type() == "touch" && !blocks_scrolling(&target);
-        // In a lesson, a finger drags only the grips. Anywhere else, it scrolls the page.
-        if may_scroll && self.props.lesson.is_some() {
-            return None;
+        let may_scroll = pointer == Pointer::Finger && !blocks_scrolling(&event.target_dyn_into()?);
+        // In a lesson, a finger drags only the grips and the strip. Anywhere else, it taps or scrolls.
+        if may_scroll && self.props.lesson.is_some() && intent.target != PointerTarget::Strip {
+            intent.subject = None;
         }
-        let threshold = if may_scroll {
-            Threshold::Distance(TOUCH_SLOP)
-        } else if matches!(subject, Subject::Stroke { .. }) {
-            Threshold::Distance(MOUSE_SLOP)
-        } else {
-            Threshold::Passed
+        let threshold = match &intent.subject {
+            _ if may_scroll => Threshold::Sideways(TOUCH_SLOP),
+            Some(Subject::Stroke { .. }) => Threshold::Sideways(DRAWING_SLOP),
+            Some(subject) if subject.can_change_lanes() => Threshold::AnyDirection(MOVING_SLOP),
+            _ => Threshold::Along(MOVING_SLOP),
         };
 
-        let pointer_id = event.pointer_id();
-        Some(Press { pointer_id, screen_map, origin: position, subject, threshold, on_click })
+        Some(Press {
+            pointer_id: event.pointer_id(),
+            screen_map: self.screen_map()?,
+            origin: ScreenPoint::of(event),
+            intent,
+            threshold,
+        })
     }
 
-    /// Returns what dragging and clicking do at a position on the screen.
-    fn intent(
-        &self,
-        target: &Element,
-        screen_map: &ScreenMap,
-        position: ScreenPoint,
-    ) -> Option<Intent> {
-        let shown = &self.props.shown;
-        let x = screen_map.x(position);
-        let select = |selection| self.can_edit_items().then_some(Command::Select(Some(selection)));
-
-        if let Some(unfold) = self.unfold(target) {
-            return Some(Intent::click(unfold));
-        }
-        if let Some(knob) = self.knob(target) {
-            let subject = Subject::Knob(Box::new(KnobDrag::new(knob.clone(), x)));
-            return Some(Intent { subject, on_click: select(Selection::from_knob(shown, knob)) });
-        }
-        // Without items to drag, a press anywhere past the lanes' headings moves the playhead.
-        if !self.can_edit_items() {
-            let is_past_headings = x >= screen_map.scale.start().get();
-            let grabs_playhead = is_past_headings || hit_test(target) == Some(Hit::Playhead);
-            return (self.props.can_scrub() && grabs_playhead).then_some(Intent::SCRUB);
-        }
-
-        match hit_test(target) {
-            Some(Hit::Playhead) => Some(Intent::SCRUB),
-            Some(Hit::TimelineItem(item, Part::Body))
-                if self.props.tool.draws_over(item, &shown.scenario) =>
-            {
-                Some(self.lane_intent(target, screen_map.point(position), x))
-            }
-            Some(Hit::TimelineItem(item, part)) if let Some(grip) = self.grip(item, part) => {
-                let mut gesture = Gesture::default();
-                gesture.press(grip, x);
-                let subject = Subject::Item { gesture, snap_points: self.snap_points(item) };
-                Some(Intent { subject, on_click: select(Selection::from_click(shown, item)) })
-            }
-            _ => Some(self.lane_intent(target, screen_map.point(position), x)),
-        }
-    }
-
-    /// Returns what dragging and clicking do where there is no handle.
-    fn lane_intent(&self, target: &Element, point: Point, x: f64) -> Intent {
-        let StageProps { shown, tool, selection, embedded, .. } = &self.props;
-        if let Some(process) = lane_name(target) {
-            return Intent::click(Command::Select(Some(Selection::from_lane(shown, process))));
-        }
-
-        // A click that closes a popover does nothing else. In an embed, a click may be meant only
-        // to focus the frame.
-        let click_can_act = selection.is_none() && !embedded;
-        let message = self.scene.message_at(point).filter(|name| name.is_addressable());
-        let open = message.map(|name| Command::Select(Some(Selection::Message(name))));
-        if let Some(Hover { process, .. }) = self.drawable_at(point) {
-            let drag = StrokeDrag::new(x, self.tick(), &self.scene.frame.scale);
-            let insertion = Insertion::new(shown, *tool, process, drag.stroke());
-            // Far from a client's line, a click is more likely meant for the band or a label.
-            let is_aimed = self.scene.lane(process).is_some_and(|lane| {
-                !lane.can_pause || (point.y - lane.line).get().abs() <= LINE_REACH
-            });
-            let insert =
-                (click_can_act && is_aimed).then(|| Command::Edit(Edit::Insert(insertion.clone())));
-            let on_click = open.or(insert);
-            return Intent { subject: Subject::Stroke { drag, insertion }, on_click };
-        }
-        if let Some(open) = open {
-            return Intent::click(open);
-        }
-        // `Rest` hides the playhead.
-        Intent::click(Command::Rest)
-    }
-
-    /// Returns the position on a lane at `point`, if the current tool can draw there.
-    fn drawable_at(&self, point: Point) -> Option<Hover> {
-        let frame = &self.scene.frame;
-        let x = point.x;
-        let lane = self.scene.lane_at(point)?;
-        let is_on_axis = (frame.scale.start()..=frame.scale.end()).contains(&x);
-        let accepts_tool = lane.can_pause || self.props.tool.works_on_any_lane();
-        (self.can_edit_items() && is_on_axis && accepts_tool)
-            .then_some(Hover { process: lane.process, x })
+    /// Returns the position of a pointer in the drawing, unless it is on something that lies over that,
+    /// such as a button.
+    fn position(&self, event: &PointerEvent) -> Option<Point> {
+        let is_on_overlay =
+            web::is_inside(&event.target_dyn_into()?, ".stage > :not(:first-child)");
+        let screen_map = self.screen_map().filter(|_| !is_on_overlay)?;
+        Some(screen_map.point(ScreenPoint::of(event)))
     }
 
     /// Returns whether a press is on something other than the selection. Some knobs exist only
     /// while their lane is selected, so a knob never closes the popover.
-    fn closes_popover(&self, press: &Press) -> bool {
+    fn closes_popover(&self, intent: &Intent) -> bool {
         let selection = self.props.selection;
         selection.is_some()
-            && !matches!(press.subject, Subject::Knob(_))
-            && press.on_click != Some(Command::Select(selection))
-    }
-
-    /// Returns the command that unfolds the repeated requests at `target`.
-    pub(super) fn unfold(&self, target: &Element) -> Option<Command> {
-        web::closest(target, "[data-fold]")?;
-        self.props.lesson.is_none().then_some(Command::Fold(Folding::Nothing))
+            && !matches!(intent.target, PointerTarget::Knob(_))
+            && intent.on_click != Some(Command::Select(selection))
     }
 
     pub(super) fn pointer_move(&self, event: &PointerEvent) {
         if !self.drag.borrow().is_active() {
-            self.hover.set(self.hovered(event));
-            return;
+            return self.track_mouse(event);
         }
 
         let precision = if event.shift_key() {
@@ -327,21 +228,8 @@ impl StageState {
         Drag::pointer_moved(&self.drag, event.pointer_id(), position, precision, dispatch);
     }
 
-    /// Returns the position of a mouse that is over an empty stretch of a lane.
-    fn hovered(&self, event: &PointerEvent) -> Option<Hover> {
-        if event.pointer_type() == "touch" || !self.can_edit_items() {
-            return None;
-        }
-        let target = event.target_dyn_into::<Element>()?;
-        let screen_map = self.screen_map()?;
-        let position = ScreenPoint::of(event);
-        match self.intent(&target, &screen_map, position)? {
-            Intent { on_click: Some(Command::Select(_)), .. } => None,
-            Intent { subject: Subject::Stroke { .. }, .. } => {
-                self.drawable_at(screen_map.point(position))
-            }
-            _ => None,
-        }
+    fn track_mouse(&self, event: &PointerEvent) {
+        self.hover.set(self.position(event).filter(|_| event.pointer_type() != "touch"));
     }
 
     pub(super) fn pointer_up(&self, event: &PointerEvent) {
@@ -353,6 +241,7 @@ impl StageState {
             self.props.dispatch.emit(Command::Commit);
         }
         self.end_gesture();
+        self.track_mouse(event);
     }
 
     pub(super) fn pointer_cancel(&self, event: &PointerEvent) {
@@ -361,10 +250,9 @@ impl StageState {
         }
     }
 
-    /// Lets the axis fit the story again, and hides the preview.
+    /// Lets the axis fit the story again.
     pub(super) fn end_gesture(&self) {
         self.pinned_range.set(None);
-        self.hover.set(None);
     }
 
     pub(super) fn pointer_leave(&self, _: &PointerEvent) {
@@ -386,7 +274,7 @@ impl StageState {
             return;
         }
         let Some(screen_map) = self.screen_map() else { return };
-        let x = screen_map.x(ScreenPoint::of(event));
+        let x = screen_map.point(ScreenPoint::of(event)).x.get();
         let full_range = TimeRange::new(Instant::ZERO, self.props.shown.axis_end());
 
         // Browsers report a pinch as a wheel event with Ctrl held.

@@ -21,7 +21,7 @@ pub(super) fn spotlight(scene: &Scene, spots: &[Spot]) -> Html {
         Some(html! { <rect {x} {y} width={w} height={h} rx="12" /> })
     };
     html! {
-        if !spots.is_empty() { { overlay(scene, "pointed", spots.iter().filter_map(outline).collect()) } }
+        if !spots.is_empty() { { overlay(scene, "spotlight", "pointed", spots.iter().filter_map(outline).collect()) } }
     }
 }
 
@@ -31,15 +31,20 @@ pub(super) fn pointed_row(scene: &Scene, props: &StageProps) -> Html {
     let rows = &props.shown.run().report.table.rows;
     let row = record.and_then(|record| rows.iter().find(|row| row.record == record));
     html! {
-        if let Some(row) = row { { overlay(scene, "pointed is-row", plain(&scene.glow(row))) } }
+        if let Some(row) = row { { overlay(scene, "spotlight", "pointed is-row", plain(&scene.glow(row))) } }
     }
 }
 
 /// Renders a layer that scales with the drawing.
-fn overlay(scene: &Scene, class: &'static str, content: Html) -> Html {
+pub(super) fn overlay(
+    scene: &Scene,
+    test_id: &'static str,
+    class: &'static str,
+    content: Html,
+) -> Html {
     let size = scene.frame.size;
     html! {
-        <svg {class} data-testid="spotlight" aria-hidden="true" preserveAspectRatio="xMidYMin"
+        <svg {class} data-testid={test_id} aria-hidden="true" preserveAspectRatio="xMidYMin"
             viewBox={format!("0 0 {} {}", size.x, size.y)}>
             { content }
         </svg>

@@ -30,7 +30,7 @@ pub(super) fn use_touch_drag(node: &NodeRef, drag: &Rc<RefCell<Drag>>) {
                 prevent(&stage, "touchmove", is_dragging.clone()),
                 prevent(&stage, "contextmenu", is_dragging),
                 // The click that follows a tap would land on the popover that the tap has opened.
-                prevent(&stage, "touchend", |target| !is_inside(target, ".lesson")),
+                prevent(&stage, "touchend", |target| !is_inside(target, ".lesson, .exits")),
             ]
         });
         move || drop(listeners)

@@ -143,12 +143,11 @@ pub(crate) fn view_controls(app: &App, dispatch: &Callback<Command>) -> Html {
 
 /// Renders the button that starts and pauses playback.
 pub(crate) fn play_button(playing: bool, dispatch: &Callback<Command>) -> Html {
-    let label = if playing { "Pause" } else { "Play" };
-    // The playground also has a tool called Pause.
-    let name = if playing { "Pause playback" } else { label };
+    // The playground has a tool called Pause.
+    let label = if playing { "Stop" } else { "Play" };
     let symbol = if playing { Icon::PAUSE } else { Icon::PLAY };
     html! {
-        <button type="button" class="button play" aria-label={name} title={name}
+        <button type="button" class="button play" aria-label={label} title={label}
             data-testid="play" onclick={click(dispatch, Command::Play(!playing))}>
             { icon(symbol) }<span class="wide-only">{ label }</span>
         </button>

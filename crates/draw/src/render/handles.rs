@@ -1,4 +1,5 @@
-//! Drag handles. Their `data-*` attributes tell the page's event handlers what is being dragged.
+//! Drag handles. Their `data-*` attributes tell the page's key handlers what has the focus. A pointer
+//! goes by the scene's hit test instead.
 //!
 //! `data-grip` names the part of an item that a drag moves: its `start`, `end` or `body`. For
 //! keyboards and screen readers, each handle is also an ARIA slider. In the CSS classes, `hit` is
@@ -17,7 +18,7 @@ use crate::Shared;
 use crate::view::geometry::size;
 use crate::view::interaction::control::{Emphasis, Knob, SliderValues, Target};
 use crate::view::interaction::gesture::{Part, TimelineItem, default_tick};
-use crate::view::{Area, Frame, Handle, Px, Shape, Span, px};
+use crate::view::{Area, Edge, Frame, Handle, Px, Shape, Span, px};
 
 const MIN_TARGET: Px = Handle::MIN_TARGET;
 /// The corner radius that makes the handle of a step or a message round.
@@ -37,7 +38,7 @@ pub(super) struct LaneProps {
 }
 
 /// Renders a lane's name and line as buttons, and its handles other than pauses. All of them are
-/// invisible until hovered or focused.
+/// invisible until focused.
 pub(super) fn lane(props: &LaneProps) -> Html {
     let LaneProps { name, frame, .. } = props;
     let process = props.process.0.to_string();
@@ -79,7 +80,7 @@ pub(super) fn markers(handle: &Handle) -> Vec<Shape> {
     });
     let mut shapes = Vec::from_iter(ring);
     if let Some(center) = handle.grip {
-        shapes.extend(grip_shapes(Area::centered(center, size::GAP_S * 2, size::PILL)));
+        shapes.extend(grip_shapes(Handle::pill_at(center)));
     }
     shapes
 }
@@ -109,46 +110,31 @@ fn non_pause_handle(handle: &Handle, frame: &Frame) -> Html {
         group.add_attribute("tabindex", "-1");
     }
 
-    // Only faults and leader transfers have a name.
-    if handle.name.is_some() {
-        group.add_child(fault_grips(handle));
+    if let Some(body) = handle.body() {
+        group.add_child(fault_grips(handle, body, frame));
     } else {
         group.add_attribute("data-grip", "end");
         group.add_child(rect(handle.area, POINT_HANDLE_RADIUS, ""));
         let grip = handle.grip.map(|center| Area::around(center, MIN_TARGET.half()));
         group.add_children(grip.map(|grip| rect(grip, POINT_HANDLE_RADIUS, "")));
-        group.add_children(handle.stem.map(|stem| rect(stem, Px::ZERO, "stem")));
     }
     group.into()
 }
 
 /// Renders the targets that move a fault and, if it is long enough, those that resize it.
-fn fault_grips(handle: &Handle) -> Html {
-    /// A finger needs more than the few pixels of a thin bar.
-    const MIN_THICKNESS: Px = px(18);
-
-    let area = handle.area.grown(px(4));
-    let x_span = area.x_span();
-    let bar = area.y_span();
-    let y_span = Span::around(bar.center(), bar.length().max(MIN_THICKNESS).half());
-    let grip = |part: &'static str, class: Option<&'static str>, x_span, y_span| {
-        let Area { x, y, w, h } = Area::from_spans(x_span, y_span);
-        html! { <rect {class} data-grip={part} {x} {y} width={w} height={h} rx="3" /> }
+fn fault_grips(handle: &Handle, body: Area, frame: &Frame) -> Html {
+    let grip = |part: Part, class: Option<&'static str>, Area { x, y, w, h }| {
+        html! { <rect {class} data-grip={part.keyword()} {x} {y} width={w} height={h} rx="3" /> }
     };
 
     // A leader transfer is only a line, so it needs a visible grip.
     let is_line = handle.area.w.min(handle.area.h) == Px::ZERO;
-    let edge = |part, start: Px| grip(part, None, Span::with_length(start, size::GAP_L), y_span);
-    let pill = Span::around(y_span.center(), MIN_THICKNESS.half());
+    let edges = handle.edges(frame).into_iter().map(|edge| grip(edge.part, None, edge.target));
     html! {
         <>
-            { grip("body", None, x_span, y_span) }
-            if handle.duration.is_some() && x_span.length() > MIN_TARGET {
-                { edge("start", x_span.start) }
-                { edge("end", x_span.end - size::GAP_L) }
-            } else if is_line {
-                { grip("body", Some("pill"), x_span, pill) }
-            }
+            { grip(Part::Body, None, body) }
+            { for edges }
+            if is_line { { grip(Part::Body, Some("pill"), Area::centered(body.middle(), body.w, size::TAG)) } }
         </>
     }
 }
@@ -208,17 +194,18 @@ pub(super) fn pause(props: &PauseProps) -> Html {
             <title>{ &pause.title }</title>
             { body }
             if props.editable {
-                { for [Part::Start, Part::End].map(|part| pause_edge(pause, frame, name, part)) }
+                { for pause.edges(frame).into_iter().map(|edge| pause_edge(pause, frame, name, edge)) }
             }
         </g>
     }
 }
 
 /// Renders the slider at the start or the end of a pause.
-fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
+fn pause_edge(pause: &Handle, frame: &Frame, name: &str, edge: Edge) -> Html {
+    let Edge { part, pill, target } = edge;
     let range = pause.range;
     let is_start = part == Part::Start;
-    let edge = if is_start { "start" } else { "end" };
+    let edge = part.keyword();
     // A pause lasts at least one tick.
     let tick = default_tick(frame.until);
     let values = if is_start {
@@ -226,25 +213,13 @@ fn pause_edge(pause: &Handle, frame: &Frame, name: &str, part: Part) -> Html {
     } else {
         SliderValues { min: range.from + tick, now: range.to, max: frame.until }
     };
-    let at = frame.scale.x_from_instant(values.now);
-
-    // On a short pause the target extends outward, so that the body can still be grabbed.
-    let inward = MIN_TARGET.half().min(pause.area.x_span().length() / 4);
-    let outward = MIN_TARGET - inward;
-    let target = Span::with_length(at - if is_start { outward } else { inward }, MIN_TARGET);
-
-    let block = pause.area.y_span();
-    let centered = |thickness: Px| Span::around(block.center(), thickness.half());
-    let hit = Area::from_spans(target, centered(block.length().max(MIN_TARGET)));
-    let pill =
-        Area::from_spans(Span::around(at, size::GAP_S), centered(block.length().min(size::PILL)));
     let [body, grooves] = grip_shapes(pill);
 
-    let mut group = item_group(pause.item, "grip grip-edge", format!("{}-{edge}", pause.test_id));
+    let mut group = item_group(pause.item, "grip", format!("{}-{edge}", pause.test_id));
     make_time_slider(&mut group, frame, &format!("{name} {edge}"), values);
     group.add_attribute("data-grip", edge);
     group.add_child(plain(&[
-        Shape::rect(hit, "hit"),
+        Shape::rect(target, "hit"),
         body,
         grooves,
         Shape::rounded(pill.grown(px(3)), px(5), "ring"),

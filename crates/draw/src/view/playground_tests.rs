@@ -221,7 +221,6 @@ fn the_tail_of_a_write_leaves_the_line_and_the_mark_free() {
             let near_line = Area { x: Px::ZERO, y: line - px(8), w: scene.frame.size.x, h: px(16) };
             assert!(!tail.area.overlaps(near_line) && !tail.area.overlaps(handle(head_id).area));
             assert!(tail.area.w >= Handle::MIN_TARGET && tail.area.h >= px(16));
-            assert_eq!(tail.stem.unwrap().w, px(6));
         }
     }
 }

@@ -49,9 +49,10 @@ pub(super) fn code_switch(app: &App, dispatch: &Callback<Command>) -> Html {
     }
 }
 
-/// Brings a tab that the user has chosen into view, and gives it the keyboard's focus.
+/// Brings a tab that the user has chosen into view, and gives it the keyboard's focus. After a
+/// click on a resource's first value, the focus goes on to that field.
 #[hook]
-pub(crate) fn use_code_focus(tab: Option<Tab>) {
+pub(crate) fn use_code_focus(tab: Option<Tab>, initial_value_clicks: usize) {
     let previous = use_mut_ref(|| tab);
     use_effect_with(tab, move |&tab| {
         // A panel that is open from the start must not scroll the page around an embed.
@@ -67,6 +68,11 @@ pub(crate) fn use_code_focus(tab: Option<Tab>) {
             && let Some(opener) = web::find("[data-testid=code], .editor > .stage")
         {
             web::focus_closest(&opener);
+        }
+    });
+    use_effect_with(initial_value_clicks, |&clicks| {
+        if clicks > 0 {
+            web::select_field("[data-testid=resource-initial]");
         }
     });
 }
@@ -129,10 +135,14 @@ fn tabs(AppProps { app, dispatch }: &AppProps) -> Html {
     let buttons: Html = tabs.iter().map(button).collect();
 
     let current = tabs.iter().position(|tab| app.code_tab() == Some(*tab));
+    // A click on a lane's name leaves the focus here.
+    let removal = app.code_tab().and_then(|tab| Selection::Lane(tab).removal(scenario));
+    let removal = removal.filter(|_| app.can_edit_code()).map(Command::Edit);
     let step = dispatch.filter_reform(move |event: KeyboardEvent| {
         let direction = match event.key().as_str() {
             "ArrowLeft" => Direction::Back,
             "ArrowRight" => Direction::Forward,
+            "Delete" | "Backspace" => return removal.clone(),
             _ => return None,
         };
         event.prevent_default();

@@ -76,7 +76,7 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
     let y = rail.or(area.map(|area| area.middle().y)).unwrap_or(line);
 
     let mut x = frame.x(at);
-    let mut shapes = Vec::new();
+    let mut targets = Vec::new();
     if let Target::Start(item) = slider.target
         && let Some(block) = area
         && has_duration(canvas, item)
@@ -84,32 +84,35 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
         // The caption is at the start of the block, so the knob sits near the block's end.
         let span = block.x_span();
         x = (span.end - DISTANCE_FROM_BLOCK_END).max(span.center());
-        shapes.push(Shape::rect(block, "knob-target"));
+        targets.push(block);
     }
 
     // The knob may move away from this point to keep text readable.
     let symbol = Point::new(x, y);
-    let center = match Look::of(slider.target, emphasis) {
-        Look::Quiet => {
-            let center = move_off_text(canvas, symbol, SMALL_BODY);
-            shapes.extend(small_shapes(center));
-            center
-        }
+    let look = Look::of(slider.target, emphasis);
+    let center = match look {
+        Look::Quiet | Look::Ring => move_off_text(canvas, symbol, look.body()),
+        Look::Solid => symbol,
+    };
+    targets.push(match look {
+        Look::Quiet => area_around(center, SMALL_TARGET),
+        Look::Ring | Look::Solid => Area::around(center, size::PILL),
+    });
+
+    let mut shapes = Vec::from_iter(halo(center, emphasis));
+    shapes.extend(targets.iter().map(|area| Shape::rect(*area, "knob-target")));
+    match look {
+        Look::Quiet => shapes.extend(small_shapes(center)),
         Look::Ring => {
-            let center = move_off_text(canvas, symbol, RING_BODY);
             canvas.placer.block(area_around(center, RING_CLEARANCE));
             shapes.extend(tether(center, symbol));
-            shapes.extend(large_backdrop(center, emphasis));
             shapes.extend(ring_shapes(center));
-            center
         }
         Look::Solid => {
-            canvas.placer.block(area_around(symbol, LARGE_CLEARANCE));
-            shapes.extend(large_backdrop(symbol, emphasis));
-            shapes.extend(solid_shapes(symbol));
-            symbol
+            canvas.placer.block(area_around(center, LARGE_CLEARANCE));
+            shapes.extend(solid_shapes(center));
         }
-    };
+    }
     let tooltip = match emphasis {
         Emphasis::Quiet => tooltip_shapes(frame, center, &slider.text()).into(),
         Emphasis::Strong | Emphasis::Inviting => Vec::new(),
@@ -124,12 +127,15 @@ fn place_knob(canvas: &mut Canvas<'_>, slider: &Slider) -> Option<Knob> {
         center,
         emphasis,
         shapes,
+        body: area_around(center, look.body()),
+        targets,
         tooltip,
         motion,
         visible,
     })
 }
 
+#[derive(Clone, Copy)]
 enum Look {
     Quiet,
     /// A large knob that moves a whole symbol or block.
@@ -151,6 +157,14 @@ impl Look {
             | Target::ClockStep(..)
             | Target::Renewal(_) => Self::Ring,
             _ => Self::Solid,
+        }
+    }
+
+    const fn body(self) -> Size {
+        match self {
+            Self::Quiet => SMALL_BODY,
+            Self::Ring => RING_BODY,
+            Self::Solid => LARGE_BODY,
         }
     }
 }
@@ -199,16 +213,9 @@ fn tether(center: Point, symbol: Point) -> Option<Shape> {
     is_off_symbol.then(|| Shape::lines([(rim, symbol)], "knob-loop"))
 }
 
-/// Returns the halo of an inviting knob, and the pointer target of any large knob.
-fn large_backdrop(center: Point, emphasis: Emphasis) -> Vec<Shape> {
-    const HALO_RADIUS: Px = px(21);
-
-    let mut shapes = Vec::new();
-    if emphasis == Emphasis::Inviting {
-        shapes.push(Shape::circle(center, HALO_RADIUS, "knob-halo"));
-    }
-    shapes.push(Shape::rect(Area::around(center, size::PILL), "knob-target"));
-    shapes
+/// Returns the halo of an inviting knob.
+fn halo(center: Point, emphasis: Emphasis) -> Option<Shape> {
+    (emphasis == Emphasis::Inviting).then(|| Shape::circle(center, px(21), "knob-halo"))
 }
 
 /// Returns a circle with an arrowhead on each side, and its focus outline.
@@ -236,14 +243,10 @@ fn solid_shapes(center: Point) -> [Shape; 3] {
     ]
 }
 
-/// Returns the pointer target, the body and the focus outline of a quiet knob.
-fn small_shapes(center: Point) -> [Shape; 3] {
+/// Returns the body and the focus outline of a quiet knob.
+fn small_shapes(center: Point) -> [Shape; 2] {
     let body = area_around(center, SMALL_BODY);
-    [
-        Shape::rect(area_around(center, SMALL_TARGET), "knob-target"),
-        Shape::rounded(body, px(4), "knob-body"),
-        Shape::rounded(body.grown(px(2)), px(6), "ring"),
-    ]
+    [Shape::rounded(body, px(4), "knob-body"), Shape::rounded(body.grown(px(2)), px(6), "ring")]
 }
 
 /// Returns a box of text above a knob, moved as needed to stay inside the drawing.

@@ -32,7 +32,7 @@ use crate::view::geometry::size;
 use crate::view::geometry::story_range::story_range;
 use crate::view::geometry::text::Font;
 use crate::view::lanes::resource::ResourceTrack;
-use crate::view::lanes::{CoordinatorLanes, lock, motion, raft};
+use crate::view::lanes::{CoordinatorLanes, later, lock, motion, raft};
 use crate::view::scene::{ExtraLane, Lane, Scene};
 
 /// The part of a run that the time axis shows.
@@ -162,9 +162,11 @@ impl Scene {
             resource.draw(&mut canvas, |client| coordinator.follows_resources(client));
         }
         coordinator.draw(&mut canvas, &resources);
-        if let Some(strip) = options.strip {
-            strip::draw(&mut canvas, strip, timeline_size.y);
+        if options.marks_later_writes {
+            later::draw(&mut canvas);
         }
+        let strip_area =
+            options.strip.and_then(|strip| strip::draw(&mut canvas, strip, timeline_size.y));
         motion::draw(&mut canvas);
         let knobs = knobs::place_knobs(&mut canvas);
         let switch_area = knobs::reserve_switch_area(&mut canvas);
@@ -182,7 +184,17 @@ impl Scene {
                 area: Area::from_spans(frame.edge_to_edge(), track.y_span),
             })
             .collect();
-        Self { frame, lanes, knobs, switch_area, extra_lanes, background, tick_labels, summary }
+        Self {
+            frame,
+            lanes,
+            knobs,
+            switch_area,
+            strip_area,
+            extra_lanes,
+            background,
+            tick_labels,
+            summary,
+        }
     }
 }
 

@@ -30,8 +30,8 @@ fn has_gutter(scale: &TimeScale) -> bool {
     scale.start() >= px(100)
 }
 
-/// Draws a strip whose space starts at `top`.
-pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) {
+/// Draws a strip whose space starts at `top`. Returns the area of its bars, with their margins.
+pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) -> Option<Area> {
     let frame = canvas.frame;
     let bar_top = top + heading_height(&frame.scale) + TOP_MARGIN;
     let bar = Span::with_length(bar_top, BAR_HEIGHT);
@@ -46,7 +46,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) {
         .block(Area::between(Point::new(Px::ZERO, top), Point::new(frame.size.x, bar.end)));
     // During playback, the strip would give the ending away.
     if frame.is_in_progress {
-        return;
+        return None;
     }
 
     let class = if strip.is_pending { "strip is-pending" } else { "strip" };
@@ -66,6 +66,9 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) {
     if let Some(at) = strip.pointer.filter(|at| frame.is_on_axis(*at)) {
         draw_pointer(canvas, strip, Point::new(scale.x_clamped(at), bar.start));
     }
+
+    let covered = TimeRange::new(strip.stretches.first()?.from, strip.stretches.last()?.to);
+    Some(Area::from_spans(area(covered).x_span(), bar.inset(-TOP_MARGIN, -BOTTOM_MARGIN)))
 }
 
 /// Returns the heading, in the gutter if there is one and otherwise above the bar.

@@ -12,7 +12,7 @@ pub(super) mod options;
 pub(super) mod series;
 
 use crate::view::geometry::layout::Folding;
-use crate::view::scene::MessageCaption;
+use crate::view::scene::Caption;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 
@@ -95,11 +95,11 @@ struct ShadedArea {
     text_class: &'static str,
 }
 
-/// What a click on a label does.
+/// What a press on a label does.
 #[derive(Clone, Copy)]
 pub(crate) enum LabelAction {
-    /// Opens a message, as a click on its arrow does.
-    Open(MessageName),
+    /// Takes hold of the message, the pause or the fault that the label describes.
+    Grab(TimelineItem),
     /// Draws each of the messages that the label counts.
     Unfold,
 }
@@ -194,11 +194,14 @@ impl<'a> Canvas<'a> {
     /// Places the remaining labels and returns the background and the lanes.
     pub(crate) fn finish(mut self) -> (Stack, Vec<Lane>) {
         self.place_labels(Priority::Remark);
-        // A ring that peeks out from behind a symbol would look like a part of it.
+        // A ring that peeks out from behind a symbol or a grip would look like a part of it, and could
+        // not be grabbed. It moves up, out of the way.
         for lane in &mut self.lanes {
             for handle in Rc::make_mut(&mut lane.handles) {
                 let core = Area::around(handle.area.middle(), size::GAP_XS);
-                handle.ring = handle.ring.filter(|_| !self.symbols.overlaps(core));
+                if handle.ring.is_some() && self.symbols.overlaps(core) {
+                    handle.area.y = handle.area.y - size::PILL.half() - size::SMALL_SIGN;
+                }
             }
         }
         self.lanes.sort_compact_by_key(|lane| lane.process);
@@ -245,15 +248,27 @@ impl<'a> Canvas<'a> {
         mark
     }
 
-    /// Makes the labels of a mark respond to a click.
+    /// Makes the labels of a mark respond to a press.
     pub(crate) fn set_label_action(&mut self, mark: Mark, action: LabelAction) {
         self.active_marks.push(ActiveMark { mark, action });
     }
 
-    /// Makes a click on `area` open a message.
-    pub(crate) fn add_caption(&mut self, area: Area, message: MessageName) {
+    /// Makes the labels of a mark stand for a message.
+    pub(crate) fn set_message(&mut self, mark: Mark, message: MessageName) {
+        self.set_label_action(mark, LabelAction::Grab(TimelineItem::Message(message)));
+    }
+
+    /// Makes a press on `area` take hold of a message, as one on its arrow does.
+    pub(crate) fn add_token(&mut self, area: Area, message: MessageName) {
         if let Some(index) = self.current_lane {
-            self.lanes[index].captions.push(MessageCaption { area, message });
+            self.lanes[index].tokens.push(Caption { area, owner: TimelineItem::Message(message) });
+        }
+    }
+
+    /// Notes the cell of the number that the current lane's resource starts with.
+    pub(crate) fn set_initial_value(&mut self, area: Area) {
+        if let Some(index) = self.current_lane {
+            self.lanes[index].initial_value = Some(area);
         }
     }
 
@@ -332,6 +347,8 @@ impl<'a> Canvas<'a> {
             stack: Stack::default(),
             handles: Rc::default(),
             captions: Vec::new(),
+            tokens: Vec::new(),
+            initial_value: None,
         });
 
         let mut shapes = vec![Shape::rect(area, "ground")];
@@ -559,21 +576,25 @@ impl<'a> Canvas<'a> {
         let client = request.name.client;
         let Some(step) = self.movable_step(request) else { return };
 
+        // The first step already has the handle that moves the client.
+        let item = TimelineItem::Step { process: client, step: step.step };
+        if let Some(lane) = self.current_lane
+            && let Some(start) =
+                Rc::make_mut(&mut self.lanes[lane].handles).iter_mut().find(|it| it.item == item)
+        {
+            start.sends.get_or_insert(request.name);
+            return;
+        }
+
         let name = self.info.name(client);
         let kind = describe::request(request.name.kind);
         let sent = self.frame.time(step.at);
         let title = format!("{name} sends its {kind} at {sent}. Drag to change when");
 
-        let target = tail_target(tail, head);
-        // The target keeps its distance from the client's line. A thin stem bridges that gap.
-        let stem = target.map(|target| {
-            let y = target.middle().y;
-            let stem_end = Point::new(tail.x, y);
-            Area::between(tail, stem_end).grown(size::OVERHANG)
-        });
-        let area = target.unwrap_or(Area::centered(tail, Handle::MIN_TARGET, size::TAG));
+        let area =
+            tail_target(tail, head).unwrap_or(Area::centered(tail, Handle::MIN_TARGET, size::TAG));
         let handle = self.step_handle(client, step, title, area);
-        self.add_handle(Handle { stem, ..handle });
+        self.add_handle(Handle { sends: Some(request.name), ..handle });
     }
 
     /// Returns the step that sent a request, unless that step should get no handle here.
@@ -582,12 +603,10 @@ impl<'a> Canvas<'a> {
         let started_count = steps.partition_point(|step| step.record < request.record);
         let step = steps[..started_count].last()?;
 
-        // Each step gets one handle. The first step already has it, and both a retry and a
-        // restarted program repeat an earlier step.
-        let is_first_step = steps.first() == Some(step);
+        // Each step gets one handle. Both a retry and a restarted program repeat an earlier step.
         let is_retry = request.name.attempt > 1;
         let is_rerun = steps.iter().find(|other| other.step == step.step) != Some(step);
-        (!is_first_step && !is_retry && !is_rerun).then_some(step)
+        (!is_retry && !is_rerun).then_some(step)
     }
 
     /// Adds the handle that delays a message, centered on `at`.
@@ -745,8 +764,8 @@ impl<'a> Canvas<'a> {
                 let figure = Figure::new(lines).subject(Subject::Fold).test_id("fold");
                 self.add(Depth::Folds, figure.title(title));
             }
-            Some(LabelAction::Open(message)) => {
-                self.add_caption(area, message);
+            Some(LabelAction::Grab(owner)) if let Some(lane) = self.current_lane => {
+                self.lanes[lane].captions.push(Caption { area, owner });
                 self.extend(Depth::Text, lines);
             }
             _ => self.extend(Depth::Text, lines),

@@ -44,6 +44,8 @@ pub struct SceneOptions<'a> {
     pub extra_lanes: &'a [String],
     /// The strip below the time axis.
     pub strip: Option<&'a Strip>,
+    /// Whether the writes after the end of the time axis leave a mark there.
+    pub marks_later_writes: bool,
 }
 
 /// The bars that the timeline of a Raft group draws to explain a read.

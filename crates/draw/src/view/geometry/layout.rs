@@ -13,6 +13,8 @@ pub struct Layout {
     /// Whether the drawing is edited in place. Its lanes are then short enough for a laptop screen,
     /// and keep their size whatever happens in the run.
     pub steady: bool,
+    /// Whether the text and the shapes grow on a large screen. A file keeps their size.
+    pub grows: bool,
     /// The visible time range, or `None` for the [`story_range`](crate::view::geometry::story_range::story_range).
     pub range: Option<TimeRange>,
     /// Whether to collapse long idle intervals.
@@ -92,12 +94,19 @@ impl Layout {
 
     /// Returns the magnification in percent. A wide drawing has room for larger text and shapes.
     pub(crate) fn zoom(&self) -> i32 {
-        let has_room = self.density == Density::Full && self.width >= MIN_MAGNIFIED_WIDTH;
-        if has_room { 125 } else { 100 }
+        match self.width {
+            _ if self.density == Density::Min => 100,
+
+            2100.. if self.grows => 200,
+            1700.. if self.grows => 160,
+            1480.. if self.grows => 140,
+            MIN_MAGNIFIED_WIDTH.. => 125,
+            _ => 100,
+        }
     }
 
     const fn new(width: u32, density: Density) -> Self {
         let layers = Layers::DEFAULT;
-        Self { width, density, steady: false, range: None, collapse: false, layers }
+        Self { width, density, steady: false, grows: false, range: None, collapse: false, layers }
     }
 }

@@ -120,6 +120,10 @@ impl Span {
         self.end - self.start
     }
 
+    pub(crate) fn contains(self, position: Px) -> bool {
+        (self.start..=self.end).contains(&position)
+    }
+
     pub(crate) fn is_empty(self) -> bool {
         self.end <= self.start
     }

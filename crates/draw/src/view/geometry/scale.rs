@@ -84,7 +84,7 @@ impl TimeScale {
     }
 
     /// Converts a signed distance in pixels to microseconds, assuming it spans no gap.
-    pub(crate) fn micros_in(&self, pixels: f64) -> f64 {
+    pub fn micros_in(&self, pixels: f64) -> f64 {
         pixels / self.length.get() * self.compressed_duration()
     }
 

@@ -104,6 +104,13 @@ pub enum Subject {
     Heading(String),
     /// A message's arrow.
     Message(Arrow),
+    /// An arrow between two replicas.
+    Traffic {
+        /// The tail.
+        from: Point,
+        /// The head.
+        to: Point,
+    },
     /// A lease bar in the lock service's lane.
     Grant {
         /// The grant's id.

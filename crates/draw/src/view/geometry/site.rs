@@ -65,7 +65,7 @@ impl Frame {
     pub(crate) fn label_bounds(&self, lane: Span) -> Area {
         // If the run ends before the axis does, keep labels out of the blank space after the run.
         // Otherwise they may reach a little into the right margin.
-        const OVERHANG: Px = px(20);
+        const OVERHANG: Px = px(16);
 
         // During playback, a label takes the side on which it will stay.
         let run_end = if self.is_in_progress { self.scale.end() } else { self.x(self.until) };

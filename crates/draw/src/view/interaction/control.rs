@@ -10,10 +10,10 @@ use leaseline::sim::protocol::{GrantEnd, MessageName};
 use leaseline::sim::time::{Duration, Instant, Offset, TimeRange};
 use leaseline::trace::describe::{self, short_duration};
 
-use crate::view::geometry::px::Point;
+use crate::view::geometry::px::{Area, Point, Px};
 use crate::view::geometry::scale::TimeScale;
 use crate::view::geometry::shape::Shape;
-use crate::view::interaction::gesture::{DRAG_THRESHOLD, Precision, TimelineItem};
+use crate::view::interaction::gesture::{Precision, TimelineItem};
 
 /// The value of a lease that never expires, or of keys that are kept forever.
 pub const ENDLESS: i64 = i64::MAX;
@@ -109,8 +109,12 @@ pub struct Knob {
     pub center: Point,
     pub(crate) emphasis: Emphasis,
     pub(crate) shapes: Vec<Shape>,
+    /// The visible part.
+    pub(crate) body: Area,
+    /// The areas that take a press: the knob with a margin, and any block that it moves.
+    pub(crate) targets: Vec<Area>,
     /// The tooltip that shows the value of a quiet knob.
-    pub(crate) tooltip: Vec<Shape>,
+    pub tooltip: Vec<Shape>,
     pub(crate) motion: Motion,
     /// The range of the time axis.
     pub(crate) visible: TimeRange,
@@ -221,8 +225,23 @@ impl Knob {
         }
     }
 
-    /// Returns the slider after the knob was dragged to an instant.
-    fn moved_to(&self, at: Instant, precision: Precision) -> Slider {
+    /// Returns whether a point is on the knob itself.
+    pub fn is_at(&self, point: Point) -> bool {
+        self.body.nearest_point(point) == point
+    }
+
+    /// Returns the slider after the knob was dragged by a signed distance.
+    pub fn dragged(&self, distance: Px, precision: Precision, scale: &TimeScale) -> Slider {
+        let x = scale.x_from_instant(self.at) + distance;
+        let slider = self.moved_to(scale.instant_from_x(x.get()), precision);
+        // The nearest step may lie in the other direction.
+        let change = slider.value.cmp(&self.slider.value) as i64;
+        let is_along = change * self.direction() * i64::from(distance.tenths()) > 0;
+        if is_along { slider } else { self.slider.clone() }
+    }
+
+    /// Returns the slider after the knob was put at an instant.
+    pub fn moved_to(&self, at: Instant, precision: Precision) -> Slider {
         let Self { slider, visible, .. } = self;
         // The last hundredth of the axis counts as its end, so that a finger can reach the end.
         if slider.can_be_endless() && at >= visible.to - visible.duration().divided_by(100) {
@@ -312,42 +331,6 @@ impl Knob {
             Motion::Threshold(middle) if at < *middle => FENCE_ON_READS,
             Motion::Threshold(_) => FENCE_ON_WRITES,
         }
-    }
-}
-
-/// A pointer drag of a knob. Positions are in pixels along the time axis.
-#[derive(Clone, Debug)]
-pub struct KnobDrag {
-    /// The knob at the time of the press. Later runs may put the knob elsewhere, but the same
-    /// pointer position must keep giving the same value.
-    knob: Knob,
-    pressed_at: f64,
-    /// The latest value, once the pointer has moved far enough for a drag.
-    value: Option<i64>,
-}
-
-impl KnobDrag {
-    /// Starts tracking a press on `knob`.
-    pub const fn new(knob: Knob, pressed_at: f64) -> Self {
-        Self { knob, pressed_at, value: None }
-    }
-
-    /// Returns whether the press has become a drag.
-    pub const fn has_moved(&self) -> bool {
-        self.value.is_some()
-    }
-
-    /// Handles a pointer move. Returns the updated slider, or `None` if its value is unchanged.
-    pub fn move_to(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Option<Slider> {
-        let distance = at - self.pressed_at;
-        if !self.has_moved() && distance.abs() < DRAG_THRESHOLD {
-            return None;
-        }
-        let knob_position = scale.x_from_instant(self.knob.at).get() + distance;
-        let slider = self.knob.moved_to(scale.instant_from_x(knob_position), precision);
-        let has_changed = self.value != Some(slider.value);
-        self.value = Some(slider.value);
-        has_changed.then_some(slider)
     }
 }
 

@@ -1,16 +1,12 @@
-//! A state machine that turns pointer positions along the time axis into edits.
+//! Turns distances along the time axis into new times for an item.
 //!
-//! Every draggable item is a time interval. A press becomes a drag only after a few pixels, so a
-//! click selects an item without changing it. Times snap to multiples of a *tick*, which is
+//! Every draggable item is a time interval. Times snap to multiples of a *tick*, which is
 //! independent of the tick marks on the axis. An item's start never moves past its end.
 
-use crate::view::geometry::scale::{TimeScale, snap};
+use crate::view::geometry::scale::snap;
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::protocol::MessageName;
 use leaseline::sim::time::{Duration, Instant};
-
-/// The distance in pixels at which a press becomes a drag.
-pub(crate) const DRAG_THRESHOLD: f64 = 3.0;
 
 /// An item that can be selected and dragged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -86,47 +82,21 @@ pub struct Change {
     pub duration: Duration,
 }
 
-/// The state of a gesture.
-#[derive(Clone, Copy, Debug, Default, PartialEq)]
-pub enum Gesture {
-    /// No gesture is in progress.
-    #[default]
-    Idle,
-    /// The pointer is down but has not passed the drag threshold.
-    Pressed {
-        /// The pressed item.
-        grip: Grip,
-        /// The position of the press, in pixels along the time axis.
-        at: f64,
-    },
-    /// A drag is in progress.
-    Dragging {
-        /// The item before the drag.
-        grip: Grip,
-        /// The position of the press, in pixels along the time axis.
-        at: f64,
-        /// The item with its new times.
-        change: Change,
-    },
-}
-
-/// The result of a finished gesture.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum GestureOutcome {
-    /// No gesture was in progress.
-    Nothing,
-    /// The item was clicked and should be selected.
-    Click(Grip),
-    /// The item was dragged. The whole drag counts as one edit.
-    Drag(Change),
-    /// The drag was canceled. Applying the change restores the original times.
-    Cancel(Change),
-}
-
 /// Returns the snapping interval: 100 ms, or 10 ms for a run shorter than 5 s.
 pub const fn default_tick(until: Instant) -> Duration {
     const SHORT_RUN_MICROS: u64 = 5_000_000;
     Duration::from_millis(if until.micros() < SHORT_RUN_MICROS { 10 } else { 100 })
+}
+
+impl Part {
+    /// Returns the name of the part in the `data-grip` attribute.
+    pub const fn keyword(self) -> &'static str {
+        match self {
+            Self::Start => "start",
+            Self::End => "end",
+            Self::Body => "body",
+        }
+    }
 }
 
 impl Precision {
@@ -141,6 +111,10 @@ impl Precision {
 }
 
 impl Change {
+    /// Returns the new end time.
+    pub fn end(self) -> Instant {
+        self.start + self.duration
+    }
     /// Snaps the start to the nearest of `instants` within 15 ms. The window between a check and
     /// the action it guards is often narrower than a pixel, yet that is where a pause matters most.
     #[must_use]
@@ -151,7 +125,7 @@ impl Change {
         let nearest = instants.iter().copied().min_by_key(distance);
         let Some(start) = nearest.filter(|at| distance(at) <= SNAP_DISTANCE) else { return self };
 
-        let end = self.start + self.duration;
+        let end = self.end();
         match part {
             Part::Body => Self { start, ..self },
             Part::Start if start < end => Self { start, duration: end.since(start), ..self },
@@ -165,8 +139,13 @@ impl Grip {
         precision.scale(self.tick)
     }
 
+    /// Returns the original time of the grabbed part.
+    pub fn position(&self) -> Instant {
+        if self.part == Part::End { self.start + self.duration } else { self.start }
+    }
+
     /// Returns a change that keeps the original times.
-    pub(crate) const fn unchanged(&self) -> Change {
+    pub const fn unchanged(&self) -> Change {
         let Self { item, start, duration, .. } = *self;
         Change { item, start, duration }
     }
@@ -181,7 +160,10 @@ impl Grip {
         let tick = self.tick(precision);
         let shifted = |at: Instant| {
             let to = (at.micros() as f64 + micros).clamp(0.0, Instant::MAX.micros() as f64);
-            snap(Instant::from_micros(to as u64), tick)
+            let snapped = snap(Instant::from_micros(to as u64), tick);
+            // The nearest tick may lie in the other direction.
+            let is_along = (snapped > at && micros > 0.0) || (snapped < at && micros < 0.0);
+            if is_along { snapped } else { at }
         };
 
         let end = self.start + self.duration;
@@ -213,65 +195,10 @@ impl Grip {
     }
 }
 
-impl Gesture {
-    /// Starts a gesture at `at`, in pixels along the time axis.
-    pub fn press(&mut self, grip: Grip, at: f64) {
-        *self = Self::Pressed { grip, at };
-    }
-
-    /// Handles a pointer move. Returns the item's new times if they changed.
-    pub fn move_to(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Option<Change> {
-        let (grip, pressed_at, previous) = match *self {
-            Self::Idle => return None,
-            Self::Pressed { at: pressed_at, .. } if (at - pressed_at).abs() < DRAG_THRESHOLD => {
-                return None;
-            }
-            Self::Pressed { grip, at } => (grip, at, grip.unchanged()),
-            Self::Dragging { grip, at, change } => (grip, at, change),
-        };
-        let change = grip.moved(scale.micros_in(at - pressed_at), precision);
-        *self = Self::Dragging { grip, at: pressed_at, change };
-        (change != previous).then_some(change)
-    }
-
-    /// Ends the gesture when the pointer is released.
-    pub fn release(&mut self) -> GestureOutcome {
-        match std::mem::take(self) {
-            Self::Idle => GestureOutcome::Nothing,
-            Self::Pressed { grip, .. } => GestureOutcome::Click(grip),
-            Self::Dragging { change, .. } => GestureOutcome::Drag(change),
-        }
-    }
-
-    /// Cancels the gesture, on Escape or `pointercancel`.
-    pub fn cancel(&mut self) -> GestureOutcome {
-        match std::mem::take(self) {
-            Self::Idle => GestureOutcome::Nothing,
-            Self::Pressed { grip, .. } => GestureOutcome::Click(grip),
-            Self::Dragging { grip, .. } => GestureOutcome::Cancel(grip.unchanged()),
-        }
-    }
-
-    /// Returns the pressed or dragged item, if any.
-    pub const fn grip(&self) -> Option<&Grip> {
-        match self {
-            Self::Idle => None,
-            Self::Pressed { grip, .. } | Self::Dragging { grip, .. } => Some(grip),
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
-    use leaseline::sim::time::TimeRange;
-
     use super::*;
-    use crate::view::geometry::px::px;
     use crate::view::tests::tenths;
-
-    fn scale() -> TimeScale {
-        TimeScale::new(TimeRange::new(tenths(0), tenths(220)), px(132), px(880))
-    }
 
     /// Grabs an 11 s pause that starts at 4.2 s. The scale is 40 px per second.
     fn grip(part: Part) -> Grip {
@@ -282,22 +209,14 @@ mod tests {
     }
 
     fn drag(part: Part, pixels: f64, precision: Precision) -> Change {
-        let mut gesture = Gesture::default();
-        gesture.press(grip(part), 500.0);
-        gesture.move_to(500.0 + pixels, precision, &scale());
-        match gesture.release() {
-            GestureOutcome::Drag(change) => change,
-            other => panic!("{other:?}"),
-        }
+        grip(part).moved(pixels * 25_000.0, precision)
     }
 
     #[test]
-    fn small_movement_is_a_click() {
-        let mut gesture = Gesture::default();
-        gesture.press(grip(Part::Body), 500.0);
-        assert_eq!(gesture.move_to(502.0, Precision::Normal, &scale()), None);
-        assert_eq!(gesture.release(), GestureOutcome::Click(grip(Part::Body)));
-        assert_eq!(gesture, Gesture::Idle);
+    fn snapping_never_goes_against_the_drag() {
+        let grip = Grip { start: Instant::from_micros(4_210_000), ..grip(Part::Body) };
+        assert_eq!(grip.moved(20_000.0, Precision::Normal).start, grip.start);
+        assert_eq!(grip.moved(-20_000.0, Precision::Normal).start, tenths(42));
     }
 
     #[test]
@@ -359,15 +278,6 @@ mod tests {
         let short = Grip { tick: default_tick(tenths(21)), ..grip(Part::End) };
         assert_eq!(short.nudged(1, Precision::Normal).duration.micros(), 11_010_000);
         assert_eq!(short.nudged(1, Precision::Coarse).duration.micros(), 11_100_000);
-    }
-
-    #[test]
-    fn repeated_position_is_ignored_and_cancel_reverts() {
-        let mut gesture = Gesture::default();
-        gesture.press(grip(Part::End), 500.0);
-        assert!(gesture.move_to(540.0, Precision::Normal, &scale()).is_some());
-        assert_eq!(gesture.move_to(540.4, Precision::Normal, &scale()), None);
-        assert_eq!(gesture.cancel(), GestureOutcome::Cancel(grip(Part::End).unchanged()));
     }
 
     #[test]

@@ -8,7 +8,7 @@ use leaseline::analysis::sweep::{Edge, OutcomeClass, Parameter, RunOutcome, Stre
 use leaseline::run::Extent;
 use leaseline::scenario::Fault;
 use leaseline::sim::id::ProcessId;
-use leaseline::sim::time::Instant;
+use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::describe::{self, TimeFormat};
 use leaseline::{Run, Scenario};
 
@@ -22,6 +22,10 @@ pub struct Strip {
     /// The question that the strip answers, such as "If A wakes here".
     pub(crate) heading: String,
     pub(crate) stretches: Rc<Vec<Stretch>>,
+    /// The value that the strip varies.
+    pub parameter: Option<Parameter>,
+    /// The start and the end of the span that the value belongs to, such as a pause.
+    pub span: [Instant; 2],
     /// The handle's current position.
     pub(crate) pointer: Option<Instant>,
     /// The outcome of the run on display.
@@ -43,6 +47,8 @@ impl Strip {
         Self {
             heading: heading(sweep, run),
             stretches,
+            parameter: Some(sweep.parameter),
+            span: sweep.span,
             pointer,
             actual,
             process,
@@ -78,6 +84,11 @@ impl Strip {
         let sweep = first_pause_end(run).and_then(|parameter| sweep(scenario, run, parameter));
         let Some(sweep) = sweep else { return Self::default() };
         Self::new(&sweep, Rc::new(sweep.clone().run()), scenario, run)
+    }
+
+    /// Returns whether a stretch starts within `distance` of an instant.
+    pub fn changes_near(&self, at: Instant, distance: Duration) -> bool {
+        self.stretches.iter().any(|it| (at - distance..=at + distance).contains(&it.from))
     }
 
     /// Returns the run's own outcome as a stretch of no length, if the stretch at the pointer has

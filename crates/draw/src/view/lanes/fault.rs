@@ -9,9 +9,9 @@ use leaseline::sim::time::TimeRange;
 use leaseline::trace::history::FaultSpan;
 use leaseline::trace::{FaultInfo, Role, describe};
 
-use crate::view::canvas::{Canvas, Priority};
+use crate::view::canvas::{Canvas, LabelAction, Priority};
 use crate::view::geometry::labels::{Anchor, Tone};
-use crate::view::geometry::mark::{MarkKind, Moment, Outline};
+use crate::view::geometry::mark::{Mark, MarkKind, Moment, Outline};
 use crate::view::geometry::px::{Area, Span, px};
 use crate::view::geometry::shape::{Depth, Figure, Shape};
 use crate::view::geometry::site::Site;
@@ -231,8 +231,8 @@ impl Fault<'_> {
             let symbol = Area::around(at, size::SIGN + size::GAP_XS);
             let y_span = symbol.y_span();
             let downtime = self.info.duration.and_then(|_| frame.area(self.range, y_span));
-            self.add(canvas, shape, downtime.unwrap_or(symbol));
-            let mark = canvas.add_mark(MarkKind::Event, Outline::Box(symbol));
+            self.add(canvas, shape, downtime.map_or(symbol, |area| area.union(symbol)));
+            let mark = self.add_mark(canvas, MarkKind::Event, symbol);
             let priority = canvas.fault_priority(self.record);
             canvas.label_mark(mark, priority, Site::Around(symbol), Tone::BadStrong, texts);
         }
@@ -261,7 +261,7 @@ impl Fault<'_> {
             let (from, to) = canvas.frame.line_at(self.info.at, bar.grown(size::OVERHANG));
             let area = Area::between(from, to);
             self.add(canvas, Shape::lines([(from, to)], "lost crash"), area.grown(size::OVERHANG));
-            let mark = canvas.add_mark(MarkKind::Event, Outline::Box(area.grown(size::GAP_XS)));
+            let mark = self.add_mark(canvas, MarkKind::Event, area.grown(size::GAP_XS));
             let priority = canvas.fault_priority(self.record);
             canvas.label_mark(mark, priority, Site::Around(area), Tone::Bad, texts);
         }
@@ -285,7 +285,7 @@ impl Fault<'_> {
             })
             .min_by_key(|label| canvas.placer.crossings(label.area()));
 
-        let mark = canvas.add_mark(MarkKind::Interval, Outline::Box(area));
+        let mark = self.add_mark(canvas, MarkKind::Interval, area);
         match label {
             Some(label) => {
                 // The outline of a neighboring label would cut into the box.
@@ -297,6 +297,13 @@ impl Fault<'_> {
                 canvas.label_mark(mark, priority, Site::Fault(area), Tone::Bad, texts);
             }
         }
+    }
+
+    /// Adds a mark whose label moves the fault.
+    fn add_mark(&self, canvas: &mut Canvas<'_>, kind: MarkKind, area: Area) -> Mark {
+        let mark = canvas.add_mark(kind, Outline::Box(area));
+        canvas.set_label_action(mark, LabelAction::Grab(TimelineItem::Fault(self.info.index)));
+        mark
     }
 
     /// Adds the fault's shape, with a handle that covers `area`.
@@ -327,7 +334,7 @@ impl Fault<'_> {
             name: Some(name.clone()),
             title: format!("{title}. Drag to move or resize it"),
             ring: None,
-            stem: None,
+            sends: None,
             grip: None,
         });
     }

@@ -2,6 +2,7 @@
 
 pub(super) mod clock;
 pub(super) mod fault;
+pub(super) mod later;
 pub(super) mod lock;
 pub(super) mod motion;
 pub(super) mod pause;

@@ -8,7 +8,7 @@ use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::history::PauseSpan;
 use leaseline::trace::{PauseInfo, describe};
 
-use crate::view::canvas::{Canvas, Priority};
+use crate::view::canvas::{Canvas, LabelAction, Priority};
 use crate::view::geometry::labels::{Anchor, Tone};
 use crate::view::geometry::mark::{Mark, MarkKind, Moment, Outline};
 use crate::view::geometry::metrics::Room;
@@ -129,8 +129,10 @@ fn draw_block<'a>(
     let to = frame.time(ends_at);
     let title =
         format!("{subject} is {}, from {from} to {to}", describe::pause_effect(info, duration));
+    let item = TimelineItem::Pause { process, index: info.index };
+    canvas.set_label_action(mark, LabelAction::Grab(item));
     canvas.add_handle(Handle {
-        item: TimelineItem::Pause { process, index: info.index },
+        item,
         area,
         range,
         duration: Some(pause.ends_at.since(range.from)),
@@ -139,7 +141,7 @@ fn draw_block<'a>(
         name: Some(name),
         title,
         ring: None,
-        stem: None,
+        sends: None,
         grip: None,
     });
 

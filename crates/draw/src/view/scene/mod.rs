@@ -1,19 +1,23 @@
 //! The finished layout of a run, and what can be asked of it.
 
+mod handle;
 pub(super) mod original;
 pub(super) mod stroke;
+pub(super) mod target;
+
+pub(crate) use handle::Edge;
+pub use handle::Handle;
 
 use std::rc::Rc;
 
 use leaseline::report::table::Row;
-use leaseline::sim::id::{ProcessId, RecordId};
+use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::MessageName;
-use leaseline::sim::time::{Duration, Instant, TimeRange};
 
 use crate::view::geometry::frame::Frame;
 use crate::view::geometry::labels::Label;
-use crate::view::geometry::px::{Area, Point, Px, px};
-use crate::view::geometry::shape::{Appearance, Arrow, Depth, Figure, Shape, Subject};
+use crate::view::geometry::px::{Area, Point, Px};
+use crate::view::geometry::shape::{Arrow, Depth, Figure, Shape, Subject};
 use crate::view::geometry::size;
 use crate::view::interaction::control::Knob;
 use crate::view::interaction::gesture::TimelineItem;
@@ -31,6 +35,8 @@ pub struct Scene {
     pub knobs: Vec<Knob>,
     /// The space reserved for [`SceneOptions::switch`], if the switch fits on its lane.
     pub switch_area: Option<Area>,
+    /// The bars of the strip, if it has any.
+    pub strip_area: Option<Area>,
     /// Shapes that belong to no lane.
     pub(crate) background: Stack,
     /// The labels of the time axis, stored separately because the playhead hides some of them.
@@ -65,38 +71,18 @@ pub struct Lane {
     pub can_pause: bool,
     pub(crate) stack: Stack,
     pub(crate) handles: Rc<Vec<Handle>>,
-    pub(crate) captions: Vec<MessageCaption>,
+    pub(crate) captions: Vec<Caption>,
+    /// The tags on the lane's arrows.
+    pub(crate) tokens: Vec<Caption>,
+    /// The cell of the number that a resource starts with.
+    pub(crate) initial_value: Option<Area>,
 }
 
-/// A label or tag that describes a message.
+/// A label or tag, which stands for its owner under a pointer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct MessageCaption {
+pub(crate) struct Caption {
     pub area: Area,
-    pub message: MessageName,
-}
-
-/// A target for dragging an item along the time axis.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Handle {
-    /// The item that a drag edits.
-    pub(crate) item: TimelineItem,
-    /// The item's bounding box.
-    pub area: Area,
-    /// The time that the item covers in this run. Empty for a point in time.
-    pub range: TimeRange,
-    /// The configured duration, if it can be changed. It may extend past the end of the run.
-    pub(crate) duration: Option<Duration>,
-    pub(crate) record: Option<RecordId>,
-    pub(crate) test_id: String,
-    /// The accessible name, if the handle is a slider.
-    pub(crate) name: Option<String>,
-    pub(crate) title: String,
-    /// The color of the circle that makes a client's start visible.
-    pub(crate) ring: Option<Appearance>,
-    /// A thin extension of the target, which joins it to the client's line.
-    pub(crate) stem: Option<Area>,
-    /// The center of the grip that shows that a delayed message can be dragged.
-    pub(crate) grip: Option<Point>,
+    pub owner: TimelineItem,
 }
 
 /// The shapes of a lane, indexed by [`Depth`]. Each list has its own `Rc`, so that scenes can share
@@ -139,23 +125,6 @@ impl Scene {
             Subject::Message(arrow) if arrow.name == name => Some(arrow),
             _ => None,
         })
-    }
-
-    /// Returns the message whose label, tag or arrow is at a point.
-    pub fn message_at(&self, at: Point) -> Option<MessageName> {
-        let mut captions = self.lanes.iter().flat_map(|lane| &lane.captions);
-        if let Some(caption) = captions.find(|it| it.area.overlaps(Area::around(at, size::GAP_XS)))
-        {
-            return Some(caption.message);
-        }
-
-        let reach = Area::around(at, size::GAP_M);
-        let arrows = self.figures().filter_map(|figure| match figure.subject {
-            Subject::Message(arrow) if reach.intersects_line(arrow.from, arrow.to) => Some(arrow),
-            _ => None,
-        });
-        let distance = |arrow: &Arrow| Px::nearest(at.distance(at.projected(arrow.from, arrow.to)));
-        arrows.min_by_key(distance).map(|arrow| arrow.name)
     }
 
     /// Returns shapes that cover the arrow and the sign of a row in the table of writes.
@@ -220,43 +189,6 @@ impl Lane {
     /// Iterates over the handles of the lane's visible pauses.
     pub fn pauses(&self) -> impl Iterator<Item = &Handle> {
         self.handles.iter().filter(|handle| handle.is_pause())
-    }
-}
-
-impl Handle {
-    /// The minimum size of a pointer target.
-    pub(crate) const MIN_TARGET: Px = px(24);
-    /// The distance from the center of an operation's sign to the edge of its handle.
-    pub(crate) const SIGN_REACH: Px = px(13);
-
-    /// Creates a handle for a point in time.
-    pub(crate) fn point(
-        item: TimelineItem,
-        test_id: String,
-        title: String,
-        record: RecordId,
-        time: Instant,
-        area: Area,
-    ) -> Self {
-        let range = TimeRange::new(time, time);
-        let record = Some(record);
-        Self {
-            item,
-            area,
-            range,
-            duration: None,
-            record,
-            test_id,
-            name: None,
-            title,
-            ring: None,
-            stem: None,
-            grip: None,
-        }
-    }
-
-    pub(crate) const fn is_pause(&self) -> bool {
-        matches!(self.item, TimelineItem::Pause { .. })
     }
 }
 

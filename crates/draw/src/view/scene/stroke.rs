@@ -8,7 +8,7 @@ use crate::view::geometry::px::{Point, Px, Span, px};
 use crate::view::geometry::scale::{TimeScale, snap};
 use crate::view::geometry::shape::Shape;
 use crate::view::geometry::size;
-use crate::view::interaction::gesture::{DRAG_THRESHOLD, Precision};
+use crate::view::interaction::gesture::Precision;
 use crate::view::scene::{Lane, Scene};
 
 /// The two ends of a drag along the time axis. A click has the same instant at both ends.
@@ -35,7 +35,6 @@ impl Stroke {
 /// A press on a lane that may become a [`Stroke`]. Positions are in pixels along the time axis.
 #[derive(Clone, Copy, Debug)]
 pub struct StrokeDrag {
-    pressed_at: f64,
     tick: Duration,
     stroke: Stroke,
 }
@@ -44,7 +43,7 @@ impl StrokeDrag {
     /// Starts tracking a press. Times snap to multiples of `tick`.
     pub fn new(pressed_at: f64, tick: Duration, scale: &TimeScale) -> Self {
         let stroke = Stroke::click(snap(scale.instant_from_x(pressed_at), tick));
-        Self { pressed_at, tick, stroke }
+        Self { tick, stroke }
     }
 
     /// Returns the stroke so far.
@@ -52,45 +51,37 @@ impl StrokeDrag {
         self.stroke
     }
 
-    /// Returns whether the press has become a drag.
-    pub fn has_moved(&self) -> bool {
-        self.stroke.from != self.stroke.to
-    }
-
-    /// Handles a pointer move. Returns the stroke if it changed.
-    pub fn move_to(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Option<Stroke> {
-        if !self.has_moved() && (at - self.pressed_at).abs() < DRAG_THRESHOLD {
-            return None;
-        }
+    /// Handles a pointer move, and returns the stroke.
+    pub fn move_to(&mut self, at: f64, precision: Precision, scale: &TimeScale) -> Stroke {
         let tick = precision.scale(self.tick);
         let mut to = snap(scale.instant_from_x(at), tick);
         // A drag that returns to its start must not turn into a click, which adds a long pause.
         if to == self.stroke.from {
             to += tick;
         }
-        let has_changed = to != self.stroke.to;
+
         self.stroke.to = to;
-        has_changed.then_some(self.stroke)
+        self.stroke
     }
 }
 
 impl Scene {
-    /// Returns the preview of a stroke that starts at `x` on a lane, with a `hint` next to it.
-    /// The preview is a block if `has_length` is true, and otherwise a thin mark for an instant.
-    pub fn ghost(&self, lane: &Lane, x: Px, has_length: bool, hint: &str) -> Vec<Shape> {
-        const INTERVAL_LENGTH: Px = px(44);
-        const INSTANT_LENGTH: Px = px(3);
+    /// Returns the preview of a press at `x` on a lane, with a `hint`. It covers the time `added` by a
+    /// click. If a click adds nothing there, or nothing that lasts, the preview is a thin mark.
+    pub fn ghost(&self, lane: &Lane, x: Px, added: Option<TimeRange>, hint: &str) -> Vec<Shape> {
+        const MIN_LENGTH: Px = px(3);
 
         let frame = &self.frame;
-        let length = if has_length { INTERVAL_LENGTH } else { INSTANT_LENGTH };
-        let y_span = Span::around(lane.line, size::HOVER);
-        let outline = Area::from_spans(Span::with_length(x, length), y_span);
+        let x_span =
+            added.map_or(Span::at(x), |range| Span::new(frame.x(range.from), frame.x(range.to)));
+        let x_span = Span::with_length(x_span.start, x_span.length().max(MIN_LENGTH));
+        let outline = Area::from_spans(x_span, Span::around(lane.line, size::HOVER));
 
-        let baseline = outline.middle().y + CENTER_TO_BASELINE;
-        let after = Point::new(outline.right() + size::GAP_XL, baseline);
-        let before = Point::new(outline.x - size::GAP_XL, baseline);
+        // The hint stays near the pointer, but clear of the cursor.
+        let baseline = lane.line + CENTER_TO_BASELINE;
+        let after = Point::new(x + size::TAG, baseline);
+        let before = Point::new(x - size::TAG, baseline);
         let mut label = Label::new(hint, after, Anchor::Start, Tone::Strong);
-        // Near the right edge, the hint goes before the preview.
         if label.area().right() + size::GAP_S > frame.size.x {
             label = Label::new(hint, before, Anchor::End, Tone::Strong);
         }
@@ -122,11 +113,6 @@ mod tests {
     }
 
     #[test]
-    fn a_shaky_press_is_a_click() {
-        assert_eq!(drag(&[501.0, 498.0]).stroke(), Stroke::click(at(5000)));
-    }
-
-    #[test]
     fn a_drag_covers_its_range_in_either_direction() {
         assert_eq!(drag(&[812.0]).stroke().range(), TimeRange::new(at(5000), at(8100)));
         assert_eq!(drag(&[800.0, -40.0]).stroke().range(), TimeRange::new(at(0), at(5000)));
@@ -134,6 +120,6 @@ mod tests {
 
     #[test]
     fn a_drag_back_to_the_start_stays_a_drag() {
-        assert!(drag(&[800.0, 500.0]).has_moved());
+        assert!(!drag(&[800.0, 500.0]).stroke().range().is_empty());
     }
 }

@@ -15,7 +15,7 @@ use leaseline::trace::{Role, describe};
 
 use super::{ProgramTrack, leases};
 use crate::view::canvas::series::{Band, Member};
-use crate::view::canvas::{Canvas, LabelAction, Priority};
+use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::{Anchor, Label, LabelRequest, Placement, Tone};
 use crate::view::geometry::mark::{Mark, MarkKind, Outline};
 use crate::view::geometry::metrics::Room;
@@ -184,8 +184,8 @@ fn label_exchanges(canvas: &mut Canvas<'_>, link: &Link<'_>, drawn: Vec<DrawnExc
                     let on_arrow = tag.middle().projected(arrow.from, arrow.to);
                     let tag = tag.union(Area::around(on_arrow, px(1)));
                     let mark = Mark { kind: MarkKind::Request, outline: Outline::Box(tag) };
-                    canvas.add_caption(tag, request.name);
-                    canvas.set_label_action(mark, LabelAction::Open(request.name));
+                    canvas.add_token(tag, request.name);
+                    canvas.set_message(mark, request.name);
                     canvas.label_mark(mark, priority, site(tag), caption.tone, caption.texts);
                 }
                 // The lane of an outer client may be too thin for a label that matters.
@@ -868,7 +868,7 @@ impl<'a> ArrowSpec<'a> {
             let length = top.distance(bottom).min(size::ROW.get());
             canvas.placer.avoid_line(top, top.toward(bottom, length));
         }
-        canvas.set_label_action(arrow_mark(arrow), LabelAction::Open(name));
+        canvas.set_message(arrow_mark(arrow), name);
         Some(arrow)
     }
 }

@@ -18,6 +18,7 @@ use crate::view::scene::Scene;
 use crate::view::tests::{
     gallery_run, has_text, label_defects, paused_holder, points, rects, run_json, tenths,
 };
+use crate::view::{Pointer, PointerTarget};
 
 /// Additions to the scenario of [`bank_run`], as fragments of JSON.
 #[derive(Clone, Copy)]
@@ -373,12 +374,15 @@ fn the_arrow_and_the_labels_of_a_write_stand_for_it() {
     let scene = wide_scene(&bank_run(PAUSED));
     let write = arrows(&scene)[1];
     assert_eq!(write.name.kind, RequestKind::Write);
-    assert_eq!(scene.message_at(write.from.lerp(write.to, 0.7)), Some(write.name));
+    let target_at = |at| scene.targets_at(at, Pointer::Mouse)[0];
+    let message = PointerTarget::Message(write.name);
+    assert_eq!(target_at(write.from.lerp(write.to, 0.7)), message);
     for text in ["$100 + $50", "$20 lost"] {
         let label = scene.labels().find(|label| label.text.contains(text)).unwrap();
-        assert_eq!(scene.message_at(label.area().middle()), Some(write.name), "{text}");
+        assert_eq!(target_at(label.area().middle()), message, "{text}");
     }
-    assert_eq!(scene.message_at(scene.frame.point(tenths(60), scene.lanes[LANE_B].line)), None);
+    let on_line = target_at(scene.frame.point(tenths(60), scene.lanes[LANE_B].line));
+    assert!(matches!(on_line, PointerTarget::Lane { is_on_line: true, .. }));
 }
 
 #[test]

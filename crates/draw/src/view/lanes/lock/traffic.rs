@@ -165,8 +165,11 @@ fn label(
     let top = if arrow.from.y < arrow.to.y { arrow.from } else { arrow.to };
     let end = Area::between(top, top.shifted(px(1), size::TEXT_BOX));
     let mark = canvas.add_mark(MarkKind::Traffic, Outline::Box(end));
-    let action = if *count > 1 { LabelAction::Unfold } else { LabelAction::Open(arrow.name) };
-    canvas.set_label_action(mark, action);
+    if *count > 1 {
+        canvas.set_label_action(mark, LabelAction::Unfold);
+    } else {
+        canvas.set_message(mark, arrow.name);
+    }
 
     let row = |dy| [8, 14].map(|dx| Placement::either_side(top, dx, dy)).concat();
     let mut placements = [16, 12, 30, 38].map(row).concat();

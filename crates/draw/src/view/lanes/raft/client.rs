@@ -6,8 +6,9 @@ use crate::view::geometry::labels::CENTER_TO_BASELINE;
 use crate::view::geometry::px::{Point, Px, Span};
 use crate::view::geometry::size;
 use crate::view::lanes::pause;
-use leaseline::sim::id::ProcessId;
+use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::time::TimeRange;
+use std::collections::BTreeMap;
 
 /// Begins a client's lane, with its pauses and steps.
 pub(super) fn begin_lane(canvas: &mut Canvas<'_>, client: ProcessId, Row { lane, line }: Row) {
@@ -26,11 +27,13 @@ pub(super) fn begin_lane(canvas: &mut Canvas<'_>, client: ProcessId, Row { lane,
 }
 
 /// Adds the handles that move and delay a client's requests. `edge_of` returns the position at
-/// which a request reaches a replica.
+/// which a request reaches a replica, and `tips` has the signs and arrowheads that were drawn, by the
+/// record of their request.
 pub(super) fn add_request_handles(
     canvas: &mut Canvas<'_>,
     client: ProcessId,
     row: Row,
+    tips: &BTreeMap<RecordId, Point>,
     edge_of: impl Fn(ProcessId) -> Option<Px>,
 ) {
     let Canvas { frame, history, .. } = *canvas;
@@ -50,6 +53,7 @@ pub(super) fn add_request_handles(
             message.is_some_and(|message| message.name == request.name)
         });
         let mark = forwarded.and_then(|write| canvas.sign_of_request(write.sent_record?));
+        let mark = mark.or(tips.get(&request.record).copied());
         let arrival = request.arrives_at.unwrap_or(request.sent_at);
         let head = Point::new(frame.x(arrival), edge - size::SIGN);
         canvas.add_head_handle(request, mark.unwrap_or(head), size::GAP_XL);

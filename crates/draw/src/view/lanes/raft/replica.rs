@@ -53,7 +53,7 @@ pub(super) fn draw_transfers(canvas: &mut Canvas<'_>, group: Group<'_>, replica:
             let description = format!("{name} transfers leadership to {target}");
             canvas.add_handle(Handle {
                 ring: None,
-                stem: None,
+                sends: None,
                 grip: None,
                 item: TimelineItem::Transfer(index),
                 area: Area::between(top, bottom),

@@ -4,6 +4,8 @@
 //! majority whether it still leads before it answers, that *question* is drawn between the
 //! replicas.
 
+use std::collections::BTreeMap;
+
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::MessageName;
 use leaseline::sim::time::{Instant, TimeRange};
@@ -12,7 +14,7 @@ use leaseline::trace::history::{History, Message, Operation, RegisterOperation};
 
 use super::{ClientRow, Tracks, arrow, draw_bar, facing_edge, label_beside, label_mark_beside};
 use crate::view::canvas::heading::Heading;
-use crate::view::canvas::{Canvas, LabelAction, Priority};
+use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::{CENTER_TO_BASELINE, Tone};
 use crate::view::geometry::mark::{Mark, MarkKind, Moment, Outline};
 use crate::view::geometry::px::{Area, Point, Px, Span, px};
@@ -21,6 +23,7 @@ use crate::view::geometry::site::Site;
 use crate::view::geometry::size;
 use crate::view::lanes::raft::{ConfirmedValue, Group, Replica, Row, client};
 use crate::view::lanes::resource::ResourceTrack;
+use crate::view::scene::Handle;
 
 pub(super) fn draw(
     canvas: &mut Canvas<'_>,
@@ -30,11 +33,13 @@ pub(super) fn draw(
 ) {
     for &ClientRow { client, row } in &tracks.clients {
         canvas.select_lane(Some(client));
+        let mut tips = BTreeMap::new();
         for op in group.history.operations.iter().filter(|op| op.client == client) {
-            draw_request(canvas, group, tracks, row, op);
+            let tip = draw_request(canvas, group, tracks, row, op);
+            tips.extend(tip.map(|tip| (op.sent_record, tip)));
         }
         let edge_of = |replica| Some(tracks.replica(replica)?.role_bar.start);
-        client::add_request_handles(canvas, client, row, edge_of);
+        client::add_request_handles(canvas, client, row, &tips, edge_of);
     }
     for track in resources {
         for write in canvas.history.writes.iter().filter(|write| write.resource == track.process) {
@@ -46,19 +51,20 @@ pub(super) fn draw(
     }
 }
 
-/// Draws one arrow for a request: the answer to a read, or else the request itself.
+/// Draws one arrow for a request: the answer to a read, or else the request itself. Returns the
+/// place of its sign, or else of its end at the replica.
 fn draw_request(
     canvas: &mut Canvas<'_>,
     group: Group<'_>,
     tracks: &Tracks,
     row: Row,
     op: &RegisterOperation,
-) {
+) -> Option<Point> {
     let frame = canvas.frame;
-    let Some(message) = canvas.history.message(op.sent_record) else { return };
-    let Some(replica) = tracks.replica(op.responder.unwrap_or(message.to)) else { return };
+    let message = canvas.history.message(op.sent_record)?;
+    let replica = tracks.replica(op.responder.unwrap_or(message.to))?;
     if canvas.options.hidden_messages.contains(&message.name) {
-        return;
+        return None;
     }
 
     // The client's line shows how long it waits.
@@ -70,7 +76,7 @@ fn draw_request(
     // The arrow of a completed request stands at the time of the response.
     let at = op.completed_at.unwrap_or(op.sent_at);
     if !frame.shows(at) {
-        return;
+        return None;
     }
     let is_lost = op.completed_at.is_none() && never_arrives(canvas.history, message);
     let caption = if is_lost {
@@ -113,7 +119,7 @@ fn draw_request(
     };
     canvas.placer.block(Area::around(frame.point(op.sent_at, row.line), size::DOT));
     let points = label_points(tracks, row, on_client.x);
-    canvas.set_label_action(mark, LabelAction::Open(message.name));
+    canvas.set_message(mark, message.name);
     label_mark_beside(canvas, Some(mark), priority, &points, caption.tone, caption.texts);
 
     if op.quorum_confirmed {
@@ -121,6 +127,11 @@ fn draw_request(
     } else if group.change.reads_without_quorum.contains(&op.sent_record) {
         draw_lost_question(canvas, tracks, replica, message.arrives_at.unwrap_or(op.sent_at));
     }
+    Some(if caption.is_harmful {
+        on_client
+    } else {
+        on_replica.toward(on_client, size::SIGN.get())
+    })
 }
 
 /// Returns whether a stale read was answered at a time that looks the same as `at`.
@@ -444,14 +455,18 @@ fn draw_forwarded_write(
         // Behind another replica's bar, the arrow would seem to start there.
         let mut shapes = vec![Shape::lines([(from, to)], "m-halo")];
         shapes.extend(arrow(canvas, from, to, leader));
-        canvas.add(Depth::Arrows, Figure::new(shapes).record(message.record));
+        // The client's request stands for both arrows.
+        let name = request.unwrap_or(message).name;
+        let figure = Figure::new(shapes).subject(message_subject(name, from, to));
+        canvas.add(Depth::Arrows, figure.record(message.record));
+        let mark = canvas.add_mark(MarkKind::Request, Outline::Line { from, to });
+        canvas.set_message(mark, name);
 
         let term = write.token.unwrap_or_default();
         let name = canvas.info.name(leader.process);
         let texts = texts!["{name} writes, term {term}", "writes, term {term}", "term {term}"];
         let below_replicas = Point::new(to.x, tracks.end - LABEL_ROW_RISE);
         let near_tail = from.toward(to, LABEL_DISTANCE);
-        let mark = canvas.add_mark(MarkKind::Request, Outline::Line { from, to });
         let points = [below_replicas, near_tail];
         label_mark_beside(canvas, Some(mark), Priority::State, &points, tone, texts);
     }
@@ -470,7 +485,13 @@ fn draw_direct_write(
     let to = Point::new(sign.x, track.arrow_endpoint(Some(write), from.y));
     canvas.select_lane(Some(sender.client));
     canvas.placer.avoid_line(from, to);
-    canvas.extend(Depth::BackLines, Shape::arrow(from, to, "asks".into(), "dot".into()));
+    let mut figure = Figure::new(Shape::arrow(from, to, "asks".into(), "dot".into()).into());
+    if let Some(request) = write.sent_record.and_then(|sent| canvas.history.message(sent)) {
+        figure = figure.subject(message_subject(request.name, from, to));
+        canvas.add_tail_handle(request, from, sign);
+        canvas.add_head_handle(request, sign, Handle::SIGN_REACH);
+    }
+    canvas.add(Depth::BackLines, figure);
 }
 
 /// Draws the arrow with which a client asks a leader to write to a resource.
@@ -497,10 +518,19 @@ fn draw_request_to_forward(
 
     let near_tail = from.toward(to, LABEL_DISTANCE);
     let tone = Tone::Holder(leader.appearance().hue);
-    label_beside(canvas, Priority::Event, &[near_tail], tone, texts!["asks to write"]);
+    let mark = canvas.add_mark(MarkKind::Traffic, Outline::Line { from, to });
+    canvas.set_message(mark, request.name);
+    label_mark_beside(
+        canvas,
+        Some(mark),
+        Priority::Event,
+        &[near_tail],
+        tone,
+        texts!["asks to write"],
+    );
 }
 
-/// Draws the newest value that any writer knows to be committed.
+/// Draws the newest value that is known to be committed.
 fn draw_values(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks, y_span: Span) {
     /// The number of values that are always shown: the old one, and the one that a read may miss.
     const MAX_CALLOUTS: usize = 2;

@@ -6,7 +6,7 @@ use crate::view::canvas::{Canvas, LabelAction, Priority};
 use crate::view::geometry::labels::Tone;
 use crate::view::geometry::layout::Folding;
 use crate::view::geometry::mark::{MarkKind, Outline};
-use crate::view::geometry::shape::{Depth, Figure, Shape};
+use crate::view::geometry::shape::{Depth, Figure, Shape, Subject};
 use crate::view::geometry::size;
 use leaseline::sim::protocol::{Payload, RaftMessage};
 use leaseline::trace::history::Message;
@@ -105,7 +105,8 @@ fn draw_fold(canvas: &mut Canvas<'_>, tracks: &Tracks, fold: &Fold<'_>) {
     let route = format!("{} to {}", info.name(first.from), info.name(first.to));
     let title = format!("{time}, {route}, term {term}: {}", texts[0]);
     canvas.select_lane(Some(first.from));
-    canvas.add(Depth::Lines, Figure::new(shapes.into()).title(title).record(first.record));
+    let figure = Figure::new(shapes.into()).subject(Subject::Traffic { from: tail, to: head });
+    canvas.add(Depth::Lines, figure.title(title).record(first.record));
     canvas.placer.avoid_line(tail, head);
 
     // A response stands right beside its request, whose label serves for both.

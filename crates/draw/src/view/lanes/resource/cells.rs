@@ -139,6 +139,9 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, resource: ProcessId, band: Span) {
             cell.range.is_empty() && cell.writer.is_some() && frame.shows(cell.range.from);
         let sliver = is_instant.then(|| Area::from_spans(frame.span(cell.range), band));
         if let Some(area) = frame.area(cell.range, band).or(sliver) {
+            if cell.writer.is_none() && canvas.info.numeric(resource).is_some() {
+                canvas.set_initial_value(area);
+            }
             let is_short_number = cell.value.chars().count() <= MAX_LARGE_CHARS
                 && cell.value.contains(char::is_numeric)
                 && canvas.info.keeps_one_value(resource);

@@ -11,7 +11,7 @@ use leaseline::trace::history::Operation;
 
 use super::{DataDisplay, ResourceTrack};
 use crate::view::canvas::series::Member;
-use crate::view::canvas::{Canvas, LabelAction, Priority};
+use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::Anchor::Middle;
 use crate::view::geometry::labels::{CENTER_TO_BASELINE, LabelRequest, Placement, Tone};
 use crate::view::geometry::mark::{Mark, MarkKind, Moment, Outline};
@@ -292,7 +292,7 @@ impl<'a> Signs<'a> {
         let mark = canvas
             .add_mark(MarkKind::Outcome, Outline::Disc { center: at, radius: radius + px(1) });
         if let Some(request) = op.sent_record.and_then(|record| canvas.history.message(record)) {
-            canvas.set_label_action(mark, LabelAction::Open(request.name));
+            canvas.set_message(mark, request.name);
         }
         self.0.push(CountedSign { placed: PlacedSign { op, at, mark }, sign, count: 1 });
     }

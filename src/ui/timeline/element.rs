@@ -1,4 +1,4 @@
-//! Hit testing: maps DOM elements to timeline items.
+//! Maps between the elements that can have the focus and the timeline items that they stand for.
 //!
 //! The renderer in `leaseline_draw` describes each element with `data-*` attributes, which this
 //! module reads back. `data-grip` names the part of an item that an element drags.
@@ -8,6 +8,7 @@ use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::kernel::Label;
 use leaseline::sim::protocol::MessageName;
 use leaseline_draw::view::interaction::gesture::{Part, TimelineItem};
+use leaseline_draw::view::{PointerTarget, Scene};
 use std::str::FromStr;
 use web_sys::Element;
 
@@ -17,22 +18,22 @@ const ITEM_SELECTOR: &str = "[data-message],[data-step],[data-place],[data-fault
 
 /// A part of the drawing that can be dragged.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Hit {
+pub(super) enum FocusedHandle {
     TimelineItem(TimelineItem, Part),
     Playhead,
 }
 
 /// Returns the draggable part that contains `element`.
-pub(super) fn hit_test(element: &Element) -> Option<Hit> {
+pub(super) fn handle_of(element: &Element) -> Option<FocusedHandle> {
     let grip = web::closest(element, "[data-grip],.handle")?;
     let part = match grip.get_attribute("data-grip").as_deref() {
         Some("start") => Part::Start,
         Some("end") => Part::End,
         Some("body") | None => Part::Body,
         // The only other grip is the playhead's.
-        Some(_) => return Some(Hit::Playhead),
+        Some(_) => return Some(FocusedHandle::Playhead),
     };
-    item(&grip).map(|item| Hit::TimelineItem(item, part))
+    item(&grip).map(|item| FocusedHandle::TimelineItem(item, part))
 }
 
 /// Returns the timeline item that contains `element`.
@@ -54,6 +55,35 @@ fn item(element: &Element) -> Option<TimelineItem> {
     }
     let index = parse_attribute(&owner, "data-place")?;
     Some(TimelineItem::Pause { process, index })
+}
+
+/// Returns a CSS selector for the element that gets the focus when a pointer presses on `target`.
+pub(super) fn selector(scene: &Scene, target: PointerTarget) -> Option<String> {
+    let of_item = |item, part: Part| match item {
+        TimelineItem::Pause { process, index } => {
+            format!(
+                "[data-process='{}'][data-place='{index}'][data-grip={}]",
+                process.0,
+                part.keyword()
+            )
+        }
+        TimelineItem::Step { process, step } => {
+            format!("[data-process='{}'][data-step='{}']", process.0, step.0)
+        }
+        TimelineItem::Message(name) => format!("[data-message='{}']", name.label().0),
+        TimelineItem::Fault(index) => format!("[data-fault='{index}']"),
+        TimelineItem::Transfer(index) => format!("[data-transfer='{index}']"),
+    };
+    Some(match target {
+        PointerTarget::Item(item, part) => of_item(item, part),
+        PointerTarget::Message(name) => {
+            of_item(scene.sending_step(name).unwrap_or(TimelineItem::Message(name)), Part::End)
+        }
+        PointerTarget::Knob(index) => format!("[data-knob='{index}']"),
+        PointerTarget::Name(process) => format!("[data-lane='{}']", process.0),
+        PointerTarget::Axis => "[data-grip=playhead]".to_owned(),
+        _ => return None,
+    })
 }
 
 /// Returns the process whose name contains `element`.

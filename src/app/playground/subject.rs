@@ -1,0 +1,223 @@
+//! The things that follow a pointer, and the edit that each position makes.
+
+use leaseline::sim::id::{ProcessId, StepId};
+use leaseline::sim::time::{Duration, Instant, TimeRange};
+use leaseline_draw::view::interaction::control::Knob;
+use leaseline_draw::view::interaction::gesture::{Change, Grip, Part, Precision, TimelineItem};
+use leaseline_draw::view::{
+    Point, Pointer, Px, Scene, Strip, StrokeDrag, TimeScale, px, snap, tick_for_range,
+};
+use std::rc::Rc;
+
+use crate::app::command::Command;
+use crate::app::edit::{Edit, Insertion, PauseRef, outside_pauses, stopped_ranges};
+use crate::app::playground::group::lease_check_instants;
+use crate::app::playground::selection::gesture_edit;
+use crate::app::run::ShownScenario;
+
+/// The thing that a drag moves. It holds the state at the time of the press, so that the same
+/// position keeps giving the same edit while the run changes under the pointer.
+#[derive(Clone)]
+pub(crate) enum Subject {
+    Playhead,
+    /// The handle of one value, such as a TTL.
+    Knob {
+        knob: Box<Knob>,
+        pressed_at: Px,
+    },
+    /// A pause, a fault, a step or the arrival of a message.
+    Item(Box<ItemDrag>),
+    /// The handle that the strip follows, which goes wherever the pointer is.
+    Strip {
+        handle: SweptHandle,
+        strip: Rc<Strip>,
+        tick: Duration,
+    },
+    /// Something new, which is being drawn on a lane.
+    Stroke {
+        drag: StrokeDrag,
+        insertion: Insertion,
+    },
+}
+
+/// The handle that a strip follows.
+#[derive(Clone)]
+pub(crate) enum SweptHandle {
+    Knob(Box<Knob>),
+    Item(Grip),
+}
+
+impl Subject {
+    /// Moves the subject to a point. Returns the command that shows it there, or `None` if it has
+    /// not left its place yet.
+    pub(crate) fn move_to(
+        &mut self,
+        at: Point,
+        precision: Precision,
+        scale: &TimeScale,
+    ) -> Option<Command> {
+        let instant = scale.instant_from_x(at.x.get());
+        let edit = match self {
+            Self::Playhead => {
+                let tick = tick_for_range(scale.range().duration());
+                return Some(Command::SetPlayhead(snap(instant, tick)));
+            }
+            Self::Knob { knob, pressed_at } => {
+                Edit::Sliders(vec![knob.dragged(at.x - *pressed_at, precision, scale)])
+            }
+            Self::Item(drag) => drag.move_to(at, precision, scale)?,
+            Self::Strip { handle, strip, tick } => {
+                // A round number could lie in the next stretch, with another outcome.
+                let is_delicate = strip.changes_near(instant, *tick);
+                handle.placed_at(instant, if is_delicate { Precision::Fine } else { precision })
+            }
+            Self::Stroke { drag, insertion } => {
+                insertion.stroke = drag.move_to(at.x.get(), precision, scale);
+                Edit::Insert(insertion.clone())
+            }
+        };
+        Some(Command::Drag(edit))
+    }
+
+    /// Returns whether the subject can also move up and down.
+    pub(crate) fn can_change_lanes(&self) -> bool {
+        matches!(self, Self::Item(drag) if !drag.other_lanes.is_empty())
+    }
+}
+
+impl SweptHandle {
+    fn placed_at(&self, at: Instant, precision: Precision) -> Edit {
+        match self {
+            Self::Knob(knob) => Edit::Sliders(vec![knob.moved_to(at, precision)]),
+            Self::Item(grip) => {
+                let distance = at.micros() as f64 - grip.position().micros() as f64;
+                gesture_edit(grip.part, grip.moved(distance, precision))
+            }
+        }
+    }
+}
+
+/// A drag of an item.
+#[derive(Clone)]
+pub(crate) struct ItemDrag {
+    grip: Grip,
+    pressed_at: Point,
+    /// The time by which a pause or fault outlasts its block, which the end of the run cuts off.
+    overhang: Duration,
+    /// The instants that a pause's start snaps to.
+    snap_points: Vec<Instant>,
+    /// The pauses in which a step cannot start.
+    pauses: Vec<TimeRange>,
+    /// The lines to which a pause can move.
+    other_lanes: Vec<OtherLane>,
+    /// The latest times of the item.
+    change: Change,
+    /// The lane that the pause is on, once it has left its own.
+    lane: Option<ProcessId>,
+    has_moved: bool,
+}
+
+#[derive(Clone, Copy)]
+struct OtherLane {
+    process: ProcessId,
+    /// The distance of its line below that of the pause.
+    offset: Px,
+}
+
+impl ItemDrag {
+    pub(super) fn new(
+        grip: Grip,
+        scene: &Scene,
+        shown: &ShownScenario,
+        pressed_at: Point,
+        pointer: Pointer,
+    ) -> Self {
+        let drawn_end = scene.handle(grip.item).map(|handle| handle.range.to);
+        let mut drag = Self {
+            grip,
+            pressed_at,
+            overhang: drawn_end.map_or(Duration::ZERO, |end| grip.position().since(end)),
+            snap_points: Vec::new(),
+            pauses: Vec::new(),
+            other_lanes: Vec::new(),
+            change: grip.unchanged(),
+            lane: None,
+            has_moved: false,
+        };
+
+        match grip.item {
+            TimelineItem::Pause { process, .. } => {
+                drag.snap_points = lease_check_instants(shown, process);
+                // A finger that moves up or down scrolls the page.
+                if grip.part == Part::Body && pointer == Pointer::Mouse {
+                    drag.other_lanes = other_lanes(scene, process);
+                }
+            }
+            // A client can be due to start at any time.
+            TimelineItem::Step { process, step } if step != StepId(0) => {
+                drag.pauses = stopped_ranges(shown.run(), process);
+            }
+            _ => {}
+        }
+        drag
+    }
+
+    fn move_to(&mut self, at: Point, precision: Precision, scale: &TimeScale) -> Option<Edit> {
+        let mut micros = scale.micros_in((at.x - self.pressed_at.x).get());
+        if micros < 0.0 {
+            micros -= self.overhang.micros() as f64;
+        }
+        let mut change = self.grip.moved(micros, precision);
+
+        // Fine precision disables snapping, so that an item can go close to a snap point.
+        if precision != Precision::Fine {
+            change = change.snapped_to(self.grip.part, &self.snap_points);
+        }
+        if !self.pauses.is_empty() {
+            // The step waits on the side of the pause from which it came.
+            let send = outside_pauses(&self.pauses, change.end(), self.change.end());
+            let original = self.grip.position();
+            let send = if micros < 0.0 { send.min(original) } else { send.max(original) };
+            change.duration = send.since(change.start);
+        }
+        self.change = change;
+        self.lane = self.lane_at(at).or(self.lane);
+
+        self.has_moved |= change != self.grip.unchanged() || self.lane.is_some();
+        self.has_moved.then(|| match (self.grip.item, self.lane) {
+            (TimelineItem::Pause { process, index }, Some(lane)) if lane != process => {
+                let pause = PauseRef { process: process.index(), index };
+                Edit::MovePause { pause, to: lane.index(), at: change.start }
+            }
+            _ => gesture_edit(self.grip.part, change),
+        })
+    }
+
+    /// Returns the lane whose line the pause has been carried to, if it is on one.
+    fn lane_at(&self, at: Point) -> Option<ProcessId> {
+        /// The distance from a line at which a pause drops onto it.
+        const REACH: Px = px(14);
+        /// A drag that is this many times longer than high is slanted by about ten degrees.
+        const SLIGHT_SLANT: f64 = 6.0;
+
+        let TimelineItem::Pause { process, .. } = self.grip.item else { return None };
+        let dx = (at.x - self.pressed_at.x).get();
+        let dy = at.y - self.pressed_at.y;
+        let has_left_own_lane = self.lane.is_some();
+        if !has_left_own_lane && dy.get().abs() * SLIGHT_SLANT < dx.abs() {
+            return None;
+        }
+
+        let own = has_left_own_lane.then_some(OtherLane { process, offset: Px::ZERO });
+        let distance = |lane: &OtherLane| (lane.offset - dy).max(dy - lane.offset);
+        let nearest = self.other_lanes.iter().copied().chain(own).min_by_key(distance)?;
+        (distance(&nearest) <= REACH).then_some(nearest.process)
+    }
+}
+
+/// Returns the lanes other than that of `process` on which there can be a pause.
+fn other_lanes(scene: &Scene, process: ProcessId) -> Vec<OtherLane> {
+    let Some(own) = scene.lane(process) else { return Vec::new() };
+    let others = scene.lanes.iter().filter(|lane| lane.can_pause && lane.process != process);
+    others.map(|lane| OtherLane { process: lane.process, offset: lane.line - own.line }).collect()
+}
