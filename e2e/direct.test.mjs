@@ -14,6 +14,7 @@ import {
   paste,
   pixelsPerSecond,
   place,
+  placeAndSelect,
   press,
   select,
 } from "./support/leaseline.mjs";
@@ -138,14 +139,15 @@ test("each other kind of fault is added, selected and removed", async (t) => {
     ["slow", "fault-start", /slow/i],
     ["clock-jump", "jump-at", /clock/i],
   ]) {
-    await place(page, tool, "B", 6);
+    await placeAndSelect(page, tool, "B", 6);
+    if (tool === "clock-jump") await select(page, "control-clients-1-clock-steps-0-by");
     assert.equal(Number.parseFloat(await page.getByTestId(field).inputValue()), 6, tool);
     assert.match(await drawing(), label);
     await press(page, "remove");
     assert.doesNotMatch(await drawing(), label);
   }
 
-  await place(page, "crash", "B", 6);
+  await placeAndSelect(page, "crash", "B", 6);
   await press(page, "fault-clean");
   assert.match(await drawing(), /shuts down/);
 });

@@ -9,7 +9,7 @@ import {
   fill,
   period,
   pixelsPerSecond,
-  place,
+  placeAndSelect,
   pointAt,
   press,
   seconds,
@@ -61,7 +61,7 @@ test("a faster follower clock makes the read stale", async (t) => {
 test("a replica's pause is added by a click or a key, and removed", async (t) => {
   const page = await openGroup(t, "drift-within-allowance");
   const pause = page.getByTestId("pause-B-1");
-  await place(page, "pause", "B", 0.1);
+  await placeAndSelect(page, "pause", "B", 0.1);
   await fill(page, "pause-length", "0.3");
   const [start, end] = await period(page, "pause-B-1");
   assert.equal((end - start).toFixed(3), "0.300");
@@ -123,7 +123,7 @@ test("a pause dropped near the lease check snaps to just after it", async (t) =>
 test("adds, drags and removes a leader transfer", async (t) => {
   const page = await openGroup(t, "leader-paused");
   const mark = page.getByTestId("transfer-1");
-  await place(page, "transfer", "B", 0.05);
+  await placeAndSelect(page, "transfer", "B", 0.05);
   await fill(page, "transfer-at", "0.1");
   await deselect(page);
   await mouse.shift(page, mark, 0.05);

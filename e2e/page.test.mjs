@@ -4,7 +4,7 @@ import { test } from "node:test";
 import { axeViolationsInBothThemes } from "./support/axe.mjs";
 import { DESKTOP, PHONE, idle, useBrowser } from "./support/browser.mjs";
 import { overflow } from "./support/layout.mjs";
-import { place, press, select, verdict } from "./support/leaseline.mjs";
+import { placeAndSelect, press, select, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 /** Grows the viewport to fit the page, because axe flags targets covered by the bottom bar. */
@@ -74,7 +74,7 @@ test("axe reports no violations in any panel", async (t) => {
   await page.getByTestId("text").getByRole("textbox").fill("{");
   await assertAccessible("text");
   await press(page, "close-text");
-  await place(page, "slow", "B", 6);
+  await placeAndSelect(page, "slow", "B", 6);
   await assertAccessible("a fault is selected");
   for (const item of ["pause-A-1-body", "name-B", "head-B.write#1"]) {
     await select(page, item);

@@ -184,7 +184,7 @@ for (const [method, input, screen] of POINTERS) {
     assert.ok(await isUnedited(page));
     await input.pressAt(page, at);
     assert.equal(await pauseCount(page), 2);
-    assert.ok(await page.getByTestId("selected").isVisible());
+    assert.equal(await page.getByTestId("selected").count(), 0, "the result stays in view");
   });
 
   test(`in an embed, only a drag adds a pause ${method}`, async (t) => {
@@ -272,6 +272,9 @@ test("every gesture has a keyboard equivalent, and its result is announced", asy
 
   await announces(/B.*pause|pause.*B/i, activate("line-B"));
   assert.equal(await pauseCount(page), 2);
+  assert.ok(await isFocused("[data-testid=pause-B-1]"), "the new pause has the focus");
+  await page.keyboard.press("Enter");
+  await idle(page);
   assert.ok(await isFocused("[data-testid=selected]"), "the popover has the focus");
   await page.keyboard.press("Escape");
   await idle(page);

@@ -100,8 +100,11 @@ export const clicks = {
   press: mouse.press,
   async slide(page, slider, target) {
     let steps = 1;
+    let clickCount = 0;
     await approach(slider, target, async (side, remaining) => {
-      steps = remaining * steps >= 5 ? 4 : 1;
+      // A handle with few positions stays put until a click is far enough away.
+      if (remaining === 0 && clickCount++ > 0) steps += 1;
+      else steps = remaining * steps >= 5 ? 4 : 1;
       const { x, y } = await center(slider.locator(".knob-target, .hit").last());
       await mouse.pressAt(page, { x: x + (side * steps * page.viewportSize().width) / 40, y });
     });

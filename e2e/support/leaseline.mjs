@@ -135,6 +135,13 @@ export async function place(page, tool, lane, time) {
   await idle(page);
 }
 
+/** Like `place`, and then opens the settings of the new pause or fault, which has the focus. */
+export async function placeAndSelect(page, tool, lane, time) {
+  await place(page, tool, lane, time);
+  await page.keyboard.press("Enter");
+  await idle(page);
+}
+
 /** Pastes a text onto the page, which loads it as a scenario. */
 export async function paste(page, text) {
   await page.evaluate((text) => {

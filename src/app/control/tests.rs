@@ -64,7 +64,6 @@ fn edited(shown: &ShownScenario, edit: &Edit) -> ShownScenario {
 fn drag(shown: &ShownScenario, controls: &[Control], seconds: f64) -> ShownScenario {
     let frame = scene(shown, &[], Emphasis::Quiet).frame;
     let pixels_per_second = frame.x(Instant::from_micros(1_000_000)) - frame.scale.start();
-
     let distance = Px::nearest(seconds * pixels_per_second.get());
     let slider = knob(shown, controls).dragged(distance, Precision::Normal, &frame.scale);
     edited(shown, &Edit::Sliders(vec![slider]))
@@ -108,9 +107,10 @@ fn a_drag_sets_the_value_and_the_knob_follows_the_pointer() {
 fn the_far_end_is_endless_unless_there_is_a_maximum() {
     let shown = bank(&[("/resources/0/retention", json!("5s"))]);
     // An endless knob sits at the end of the run, so dragging it back 4 s takes it to 20 s.
-    for (pointer, endless, dragged_back) in
-        [("/service/ttl", json!("never"), "19.9s"), ("/resources/0/retention", Value::Null, "6s")]
-    {
+    for (pointer, endless, dragged_back, max) in [
+        ("/service/ttl", json!("never"), "19.9s", "12s"),
+        ("/resources/0/retention", Value::Null, "6s", "8s"),
+    ] {
         let controls = [control(pointer)];
         let after = drag(&shown, &controls, PAST_THE_END);
         assert_eq!(value(&after, pointer), endless);
@@ -122,8 +122,8 @@ fn the_far_end_is_endless_unless_there_is_a_maximum() {
         assert_ne!(value(&longest, pointer), endless);
         assert_eq!(knob(&longest, &controls).stepped(1).value, ENDLESS);
 
-        let limited = [Control { max: Some(json!("12s")), ..control(pointer) }];
-        assert_eq!(value(&drag(&shown, &limited, PAST_THE_END), pointer), "12s");
+        let limited = [Control { max: Some(json!(max)), ..control(pointer) }];
+        assert_eq!(value(&drag(&shown, &limited, PAST_THE_END), pointer), max);
     }
 }
 

@@ -131,7 +131,11 @@ impl Surface<'_> {
             (PointerTarget::Item(item, Part::Body), Some(tool))
                 if tool.draws_over(item, &shown.scenario) =>
             {
-                None
+                // A drag draws, but a click still opens what is there.
+                let mut targets = scene.targets_at(at, pointer).into_iter();
+                let lane = targets.find(|it| matches!(it, PointerTarget::Lane { .. }))?;
+                let on_click = Some(select(Selection::from_click(shown, item)));
+                Some(Intent { on_click, ..self.intent_on(lane, at, pointer)? })
             }
             (PointerTarget::Item(item, part), _) => Some(Intent {
                 target,

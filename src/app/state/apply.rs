@@ -96,10 +96,7 @@ impl App {
             }
             Command::Follow(parameter) => viewport.followed = Some(parameter),
             Command::Select(selection) => self.select(selection),
-            Command::EditInitialValue(lane) => {
-                panels.initial_value_clicks += 1;
-                self.select(Some(lane));
-            }
+            Command::EditInitialValue(lane) => self.edit_initial_value(lane),
             Command::Highlight(record) => {
                 // During a drag, panels can still refer to records of an earlier run.
                 let records = &document.shown().run().trace.records;
@@ -191,6 +188,11 @@ impl App {
         } else {
             self.viewport.selection = selection;
         }
+    }
+
+    fn edit_initial_value(&mut self, lane: Selection) {
+        self.select(Some(lane));
+        self.panels.initial_value_clicks += 1;
     }
 
     /// Moves the playhead. Outside a lesson, it disappears at the end of the time axis.

@@ -1,8 +1,10 @@
-//! Recovery when the focused or dragged element disappears.
+//! Keeps the focus and a drag meaningful when elements appear or disappear.
 
+use super::element::selector;
 use super::pointer::StageState;
 use crate::web;
-use leaseline_draw::view::Scene;
+use leaseline_draw::view::interaction::gesture::{Part, TimelineItem};
+use leaseline_draw::view::{PointerTarget, Scene};
 use std::cell::RefCell;
 use std::rc::Rc;
 use web_sys::Element;
@@ -29,6 +31,31 @@ pub(super) fn use_focus_recovery(
         }
     });
     focused
+}
+
+/// Gives the focus to a pause or fault that has just been drawn, so that Delete and the arrow keys
+/// apply to it. `settled` is the scene, or during a drag the one from before.
+#[hook]
+pub(super) fn use_new_item_focus(node: &NodeRef, settled: &Rc<Scene>, is_whole_run: bool) {
+    let previous = use_mut_ref(|| None::<Rc<Scene>>);
+    let node = node.clone();
+    // Playback and zooming also bring items into view.
+    use_effect_with(is_whole_run.then(|| settled.clone()), move |scene| {
+        let (Some(previous), Some(scene)) = (previous.replace(scene.clone()), scene) else {
+            return;
+        };
+        let mut drawable = scene
+            .items()
+            .filter(|item| !matches!(item, TimelineItem::Step { .. } | TimelineItem::Message(_)));
+        let is_drawing = |it: Element| web::matches(&it, ".stage, .lane-line");
+        if web::active_element().is_some_and(is_drawing)
+            && let Some(item) = drawable.find(|item| previous.handle(*item).is_none())
+            && let Some(selector) = selector(scene, PointerTarget::Item(item, Part::End))
+            && let Some(handle) = node.cast().and_then(|stage| web::find_in(&stage, &selector))
+        {
+            web::focus_closest(&handle);
+        }
+    });
 }
 
 /// Returns whether the focus has fallen back to the body, or to nothing at all.

@@ -2,7 +2,7 @@
 //! what it would add.
 
 use super::spotlight::overlay;
-use crate::app::{Intent, ShownScenario, Subject};
+use crate::app::{Command, Intent, ShownScenario, Subject};
 use leaseline_draw::render::plain;
 use leaseline_draw::view::{Point, PointerTarget, Scene};
 use yew::prelude::*;
@@ -13,7 +13,8 @@ pub(super) fn promise(scene: &Scene, shown: &ShownScenario, intent: &Intent, at:
     if let Some(Subject::Stroke { insertion, .. }) = &intent.subject
         && let Some(lane) = scene.lane(insertion.process)
     {
-        let added = intent.on_click.as_ref().map(|_| insertion.range_of_click(shown));
+        let click_adds = matches!(intent.on_click, Some(Command::Edit(_)));
+        let added = click_adds.then(|| insertion.range_of_click(shown));
         let hint = insertion.tool.hint(shown, &lane.name, added.is_some());
         return overlay(
             scene,

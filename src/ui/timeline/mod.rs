@@ -36,7 +36,7 @@ use causal_links::use_causal_links;
 use comparison::{comparison_view, use_comparison, use_outlines};
 use controls::Controls;
 use drag::Drag;
-use focus::{use_focus_recovery, use_gesture_cleanup};
+use focus::{use_focus_recovery, use_gesture_cleanup, use_new_item_focus};
 use leaseline::scenario::ViewMode;
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::{Instant, TimeRange};
@@ -251,6 +251,8 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     use_wheel(&node, &stage);
     use_causal_links(&node, props.shown.run(), props.highlighted);
     let focused = use_focus_recovery(&node, &scene);
+    let is_whole_run = props.now.is_none() && props.window.is_none();
+    use_new_item_focus(&node, before_drag.as_ref().unwrap_or(&scene), is_whole_run);
     let follow_focus = stage.callback(StageState::follow_focus);
     let onfocusin = Callback::from(move |event: FocusEvent| {
         *focused.borrow_mut() = event.target_dyn_into();

@@ -141,7 +141,8 @@ impl Reader {
             if ["Accepted", "Rejected", "Skipped"].contains(&cells.decision) {
                 // A key may contain a comma.
                 let unquoted: String = cells.because.split(['“', '”']).step_by(2).collect();
-                for clause in unquoted.split(", ") {
+                // What follows "but" is about the response, not about the decision.
+                for clause in unquoted.split(", ").take_while(|it| !it.starts_with("but ")) {
                     ensure(self.decision_for(clause)? == cells.decision, "a comparison decides")?;
                 }
             }

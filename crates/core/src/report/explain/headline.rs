@@ -680,10 +680,11 @@ impl Facts<'_> {
         }
     }
 
-    /// Returns whether the lock's last holder before a finding is not the client that it is about.
+    /// Returns whether another client took the lock from a finding's client before the finding.
     fn was_succeeded(&self, finding: &RawFinding) -> bool {
-        let last = self.history.grants.iter().rfind(|grant| grant.at <= finding.at);
-        last.is_some_and(|grant| !finding.clients.contains(grant.client))
+        let earlier = self.history.grants.iter().filter(|grant| grant.at <= finding.at);
+        let is_own = earlier.map(|grant| finding.clients.contains(grant.client));
+        is_own.skip_while(|is_own| !is_own).any(|is_own| !is_own)
     }
 
     /// Like [`Self::wait_clause`], but also says who stopped, if the outcome is about another client.

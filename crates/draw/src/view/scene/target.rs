@@ -193,6 +193,11 @@ impl Scene {
         zones.into_iter().filter(is_same).map(shape).collect()
     }
 
+    /// Iterates over the items that have a handle.
+    pub fn items(&self) -> impl Iterator<Item = TimelineItem> {
+        self.handles().map(|handle| handle.item)
+    }
+
     fn handles(&self) -> impl Iterator<Item = &Handle> {
         self.lanes.iter().flat_map(|lane| lane.handles.iter())
     }
