@@ -67,20 +67,24 @@ test("with autoplay, a figure hides its ending until it comes into view and play
   });
   await figure.and(page.locator("[live]")).waitFor();
   const frame = await (await figure.locator("iframe").elementHandle()).contentFrame();
-  assert.doesNotMatch(await frame.locator("main").innerText(), /rejected/);
+  assert.doesNotMatch(await frame.locator(".frame").innerText(), /rejected/);
   await stopFrameClock(frame);
   await scrollTo(page, 4);
   await frame.locator(".stage.is-playing").click({ position: { x: 20, y: 10 } });
   await frame.evaluate(() => window.leaseline.idle());
-  assert.match(await frame.locator("main").innerText(), /rejected/, "a press shows the whole run");
+  assert.match(
+    await frame.locator(".frame").innerText(),
+    /rejected/,
+    "a press shows the whole run",
+  );
 });
 
 test("every figure prints as a picture", async (t) => {
   const page = await openChapter(t, { reducedMotion: "no-preference" });
   await page.emulateMedia({ media: "print" });
-  for (const figure of await page.locator("lease-timeline").all()) {
-    await figure.locator("img").scrollIntoViewIfNeeded();
-    await figure.locator("img").evaluate((image) => image.decode());
-    assert.ok(await figure.locator("img").isVisible());
+  for (const picture of await page.locator("img:has(+ lease-timeline)").all()) {
+    await picture.scrollIntoViewIfNeeded();
+    await picture.evaluate((image) => image.decode());
+    assert.ok(await picture.isVisible());
   }
 });

@@ -51,6 +51,35 @@ test("a figure is opened, edited, embedded, dragged and printed", async (t) => {
   assert.ok(await notes.locator("iframe").isHidden());
 });
 
+test("no lane moves when a figure comes alive", async (t) => {
+  const page = await open(t, { isHost: true });
+  const script = `<script src="${new URL("embed.js", page.url())}"></script>`;
+  const lanesIn = (svg) =>
+    [...svg.querySelectorAll("[data-testid^=lane-] text")].map((it) => it.getBoundingClientRect());
+  for (const [scenario, width, column] of [
+    ["two-deposits", "760", 700],
+    ["two-deposits", "1034", 1100],
+    ["paused-holder", "1034", 700],
+    ["leader-paused", "760", 1100],
+  ]) {
+    const svg = runCli("svg", scenario, "--width", width);
+    const body = `${script}<style>* { margin: 0 } svg, img { width: ${column}px; height: auto }</style>
+      <div style="position: absolute; visibility: hidden">${svg}</div><img src="a.leaseline.svg">`;
+    const { notes } = await openNotes(t, page, body, { "a.leaseline.svg": svg });
+    const frame = await (await notes.waitForSelector("[live] iframe")).contentFrame();
+    await ready(frame);
+    const drawn = await notes.getByTestId("timeline").evaluate(lanesIn);
+    const live = await frame.getByTestId("timeline").evaluate(lanesIn);
+    assert.ok(drawn.length >= 4 && drawn.length === live.length);
+    for (const [index, { x, y }] of drawn.entries()) {
+      const distance = Math.hypot(live[index].x - x, live[index].y - y);
+      assert.ok(distance <= 12, `${scenario} in ${column} px: a lane moved by ${distance} px`);
+    }
+    assert.equal(await frame.locator("main, h1").count(), 0, "the notes have their own");
+    await notes.close();
+  }
+});
+
 test("a bad figure stays a picture, and a bad element says what is wrong", async (t) => {
   const page = await open(t, { isHost: true });
   const svg = runCli("svg", "two-deposits", "--width", "400");
@@ -69,7 +98,7 @@ test("a bad figure stays a picture, and a bad element says what is wrong", async
   }
   for (const message of ['cannot use "mine.json"', "cannot use its content", "could not be opened"])
     await notes.getByText(message).waitFor();
-  await notes.locator("[live] img[src^=data]").waitFor({ state: "attached" });
+  await notes.locator("img[src^=data] + [live]").waitFor();
   assert.equal(await notes.locator("[live]").count(), 1);
   assert.equal(await notes.locator("[alt=bad]:visible").count(), 2);
 });

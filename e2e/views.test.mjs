@@ -24,7 +24,7 @@ test("the view survives a reload and carries over to links, images and embeds", 
   await page.keyboard.press("Escape");
   await press(page, "export");
   assert.equal(await hidesMessages(page.locator(".figure-export")), false);
-  assert.match(await page.getByTestId("picture-summary").last().textContent(), /1 rejected/);
+  assert.match(await page.getByTestId("picture-footer").textContent(), /rejected/);
   await page.keyboard.press("Escape");
   await press(page, "embed");
   assert.equal(

@@ -23,7 +23,8 @@ import { runCli } from "../e2e/support/programs.mjs";
 
 const TOOLS = path.resolve(".tools");
 const FILE = "figs/mine.leaseline.svg";
-const FIGURE = runCli("svg", "paused-holder", "--variant", "fencing off", "--width", "760");
+const FIGURE_ARGUMENTS = ["paused-holder", "--variant", "fencing off", "--width", "760"];
+const FIGURE = runCli("svg", ...FIGURE_ARGUMENTS);
 const IMAGE = `![A's late write is accepted](${FILE})`;
 const NOTES = `Read this first.\n\n${IMAGE}\n\nAnd this after.\n`;
 const scriptTag = (home) => `<script src="${home}embed.js" async></script>`;
@@ -150,7 +151,51 @@ async function reveal(dir, home) {
   return { pages: Object.keys(files), by: `reveal.js ${version}` };
 }
 
-const BUILDS = { mdbook, mkdocs, hugo, quarto, reveal };
+/** Builds a page with a plain image, one with an image for each theme, and the guide's snippets. */
+async function docusaurus(dir, home, url) {
+  const guide = readFileSync("docs/guides/embedding.md", "utf8");
+  const snippets = [...guide.matchAll(/```html\n(.*?)```/gs)].map(([, html]) => html).join("\n");
+  const config = {
+    title: "Notes",
+    url: new URL(url).origin,
+    baseUrl: "/build/",
+    favicon: FILE,
+    scripts: [{ src: `${home}embed.js`, async: true }],
+    presets: [["classic", { docs: { routeBasePath: "/" }, blog: false }]],
+  };
+  const sources = { light: `/build/${FILE}`, dark: "/build/figs/dark.leaseline.svg" };
+  write(dir, {
+    "package.json": "{}",
+    "docusaurus.config.js": `module.exports = ${JSON.stringify(config)};`,
+    "docs/index.md": `# Snippets\n\n${snippets.replaceAll("https://a.example/v1/", home)}`,
+    "docs/leases.md": `# Leases\n\n${NOTES.replace(FILE, `/${FILE}`)}`,
+    "docs/themed.mdx": `import ThemedImage from "@theme/ThemedImage";\n\n# Themed\n
+<ThemedImage alt="A late write" sources={${JSON.stringify(sources)}} />\n`,
+    [`static/${FILE}`]: FIGURE,
+    "static/figs/dark.leaseline.svg": runCli("svg", ...FIGURE_ARGUMENTS, "--theme", "dark"),
+  });
+  symlinkSync(path.join(TOOLS, "docusaurus/node_modules"), path.join(dir, "node_modules"));
+  const command = path.join(dir, "node_modules/.bin/docusaurus");
+  await run(command, ["build"], dir);
+  return {
+    pages: ["build/leases/", "build/themed/", "build/"],
+    by: `Docusaurus ${await run(command, ["--version"], dir)}`,
+  };
+}
+
+const BUILDS = { mdbook, mkdocs, hugo, quarto, reveal, docusaurus };
+
+/** Presses Docusaurus's switch until the page is dark, and waits for the figure to follow. */
+async function switchToDark(page) {
+  const toggle = page.getByRole("button", { name: /Switch between dark and light/ });
+  for (let presses = 0; (await page.locator("html[data-theme=dark]").count()) === 0; presses++) {
+    assert.ok(presses < 3, "the page does not get dark");
+    await toggle.click();
+  }
+  const figure = page.locator("lease-timeline[live]");
+  await figure.frameLocator("iframe").locator("html[data-theme=dark]").waitFor();
+  assert.equal(await figure.count(), 1);
+}
 
 /** Goes from the first slide to the third and back. */
 async function clickThrough(page, next, previous) {
@@ -168,6 +213,9 @@ async function clickThrough(page, next, previous) {
 /** Opens a page, drags the embedded pause and returns a summary of what was checked. */
 async function testEmbed(browser, url, name) {
   const page = await browser.newPage({ viewport: { width: 1200, height: 900 } });
+  const errors = [];
+  page.on("pageerror", (error) => errors.push(String(error)));
+  page.on("console", (message) => message.type() === "error" && errors.push(message.text()));
   try {
     // Some themes load fonts and MathJax from other hosts, which the test must not depend on.
     await page.route(/^https:/, (route) => route.abort());
@@ -193,6 +241,11 @@ async function testEmbed(browser, url, name) {
     const input = { mouse: page.mouse, evaluate: (script) => frame.evaluate(script) };
     await drag(input, handle, { x: 0.75 * (start.x - end.x), y: 0.75 * (start.y - end.y) });
     assert.equal(await verdict(frame), "safe", "A wakes before its lease runs out");
+    if (name.startsWith("docusaurus")) {
+      await switchToDark(page);
+      assert.deepEqual(errors, []);
+      return "the drag and the dark switch work, without an error in the console";
+    }
     if (!(await page.evaluate(() => "Reveal" in window))) return "the drag works";
 
     const dragged = await handle.getAttribute("aria-valuenow");

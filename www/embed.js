@@ -1,10 +1,22 @@
 // Makes each NAME.leaseline.svg image on a page live, and defines the <lease-timeline> element that
 // does so; see docs/guides/embedding.md. The element's content, or else the gallery's picture, is shown
 // until the timeline runs and in print.
+//
+// The page's images belong to the page, and often to a framework. So an image stays where it is,
+// and an element beside it *covers* it.
 (() => {
   const NAME = "lease-timeline";
   const script = document.currentScript ?? document.querySelector('script[src*="embed.js"]');
-  const BASE_URL = new URL(".", script?.src ?? location.href);
+  if (!/^(https?|file):/.test(script?.src)) {
+    const advice = 'With pandoc, add data-external="1" to its tag.';
+    return console.warn(`Leaseline: embed.js must be loaded from its site, not inlined. ${advice}`);
+  }
+  if (!document.adoptedStyleSheets) return console.warn("Leaseline: this browser is too old.");
+  const BASE_URL = new URL(".", script.src);
+  /** The attribute that hides an image while its figure is live. */
+  const COVERED = "data-leaseline-covered";
+  /** The slides of reveal.js and of Marp. */
+  const SLIDE = ".reveal .slides, [data-marpit-svg]";
   const SETTINGS = [
     "scenario",
     "variant",
@@ -35,6 +47,7 @@
 
   /** Returns whether an element's text is light. A canvas understands every CSS color syntax. */
   const hasLightText = (element) => {
+    if (!pixel) return false;
     pixel.clearRect(0, 0, 1, 1);
     pixel.fillStyle = getComputedStyle(element).color;
     pixel.fillRect(0, 0, 1, 1);
@@ -103,14 +116,16 @@
     p { margin: 0; padding: 8px; font-size: 14px; line-height: 1.3; text-align: center }
     p:empty, :host([live]) div { display: none }
     :host(:not([live])) iframe { visibility: hidden }
-    :host([figure]) { height: auto; contain: none }
-    :host([figure]) div { display: block }
-    :host([figure]) ::slotted(img) { width: revert-layer; max-width: 100%; height: auto; margin-inline: auto }
-    :host(.r-stretch) figure { height: 100% }
-    @media screen { .spoiler, :host([figure][live]) div { visibility: hidden } }
+    :host([figure]) { width: fit-content; max-width: 100%; height: auto; margin-inline: auto; contain: none }
+    :host([figure]) iframe { border-radius: 0 }
+    :host([figure]:not([cover])) div { display: block }
+    :host([figure]) ::slotted(img) { width: revert-layer; max-width: 100%; height: auto }
+    :host([cover]) { max-width: none }
+    :host([cover]:not([live])) { pointer-events: none }
+@media screen { .spoiler, :host([figure][live]) div { visibility: hidden } }
     @media print {
       :host(:not([live])), :host([still]) { height: auto !important; min-height: 0 !important }
-      :host([still]) iframe, p { display: none }
+      :host([still]) iframe, p, :host([cover]) { display: none }
       :host([still]) div { display: block }
       img, ::slotted(img) { height: auto; color-scheme: light !important }
     }`);
@@ -118,7 +133,16 @@
   class LeaseTimeline extends HTMLElement {
     static observedAttributes = [...SETTINGS, "theme", "src"];
 
+    /** The page's image that this element lies over, if the script has created the element. */
+    covered = null;
+
     #frame = null;
+    /** The URL of the figure that is being shown. */
+    #figureUrl = "";
+    /** The height that a covering element needs, if that is more than its image's. */
+    #grownHeight = 0;
+    // Changing a size inside the callback would raise an error event on the page.
+    #sizeObserver = new ResizeObserver(() => requestAnimationFrame(() => this.#align()));
     /** The query and fragment that the figure's source gives, once it has been read. */
     #figureLink = "";
     #timer = 0;
@@ -159,6 +183,8 @@
     }
 
     connectedCallback() {
+      // This is a copy of a covering element, made by the page.
+      if (this.hasAttribute("cover") && !this.covered) return void (this.style.display = "none");
       instances.add(this);
       if (this.hasAttribute("height"))
         this.style.height = `${parseInt(this.getAttribute("height"), 10)}px`;
@@ -167,6 +193,11 @@
         this.hasAttribute("autoplay") && !matchMedia("(prefers-reduced-motion: reduce)").matches;
       if (this.#isCued) this.#viewObserver.observe(this);
       this.#showPicture();
+      if (this.covered) {
+        this.#align();
+        this.#sizeObserver.observe(this.covered);
+        this.#sizeObserver.observe(this.parentElement);
+      }
       // Until its frame runs, the figure itself is a stop of the Tab key.
       this.#fallback.tabIndex = 0;
       this.#fallback.ariaLabel = this.#label;
@@ -178,7 +209,35 @@
     disconnectedCallback() {
       instances.delete(this);
       this.#viewObserver.disconnect();
+      this.#sizeObserver.disconnect();
       this.#unload();
+    }
+
+    /** Lies over the covered image. Its negative margins leave it no room of its own. */
+    #align() {
+      const { covered, style } = this;
+      const { offsetWidth: width, offsetHeight: height } = covered;
+      if (style.width !== `${width}px`) this.#grownHeight = 0;
+      style.width = `${width}px`;
+      style.height = `${Math.max(height, this.#grownHeight)}px`;
+      style.margin = `${-height}px ${-width}px 0 0`;
+      // A float disturbs neither lines nor margins, but only a block can push the text down.
+      style.float = this.#grownHeight > height ? "none" : "left";
+      style.inset = "0 auto auto 0";
+
+      const from = this.getBoundingClientRect();
+      const to = covered.getBoundingClientRect();
+      // A deck scales its slides.
+      const scale = to.width / width || 1;
+      style.inset = `${(to.top - from.top) / scale}px auto auto ${(to.left - from.left) / scale}px`;
+    }
+
+    /** Starts again if the page has replaced the figure. */
+    followImage() {
+      if (!this.#frame || (this.#image?.src ?? "") === this.#figureUrl) return;
+      this.#unload();
+      this.#showPicture();
+      this.load();
     }
 
     attributeChangedCallback(name, before, after) {
@@ -200,9 +259,10 @@
       return this.matches("[src], [scenario], [variant], [lesson]");
     }
 
-    /** The figure among the element's content, unless an attribute says what to show. */
+    /** The figure that the element covers or contains, unless an attribute says what to show. */
     get #image() {
-      return this.#hasTarget ? undefined : [...this.querySelectorAll("img")].find(isFigure);
+      if (this.#hasTarget) return undefined;
+      return this.covered ?? [...this.querySelectorAll("img")].find(isFigure);
     }
 
     /** Says why the element's `src` or content cannot be shown, if so. */
@@ -213,7 +273,7 @@
         const isPage = /^([^?#]*(\/|\.html))?($|[?#])/.test(src) || src.includes("#1.");
         const isNamed =
           /#.|[?&](scenario|variant|lesson)=/.test(src) || this.matches("[scenario], [lesson]");
-        const isDefault = new URL(src, BASE_URL).pathname === BASE_URL.pathname;
+        const isDefault = [BASE_URL.href, BASE_URL.pathname, ""].includes(src.split(/[?#]/)[0]);
         return isPage && (isNamed || isDefault)
           ? null
           : `This timeline cannot use "${src}". ${advice}`;
@@ -223,11 +283,10 @@
       return isUsable ? null : `This timeline cannot use its content. ${advice}`;
     }
 
-    /** The frame's URL. */
+    /** The frame's URL. Only the query and the fragment come from `src`, so it cannot run a script. */
     get url() {
-      const url = new URL(this.getAttribute("src") ?? this.#figureLink, BASE_URL);
-      if (url.origin === BASE_URL.origin && url.pathname === BASE_URL.pathname)
-        url.pathname += "frame.html";
+      const link = this.getAttribute("src") ?? this.#figureLink;
+      const url = new URL(`frame.html${link.replace(/^[^?#]*/, "")}`, BASE_URL);
       for (const name of SETTINGS) {
         if (this.hasAttribute(name)) url.searchParams.set(name, this.getAttribute(name));
       }
@@ -265,7 +324,7 @@
       const hasContent = this.childElementCount > 0;
       this.toggleAttribute(
         "still",
-        hasContent ? Boolean(this.querySelector("img, svg")) : hasPicture,
+        hasContent ? Boolean(this.querySelector("img, svg")) : hasPicture || Boolean(image),
       );
       if (hasContent || !hasPicture) return this.#picture.remove();
       const variant = searchParams.get("variant")?.replace(/[^a-z\d]/giu, "-");
@@ -287,16 +346,15 @@
       this.#nearObserver.disconnect();
       const frame = create("iframe", { title: this.#label, allow: "clipboard-write" });
       this.#frame = frame;
+      this.#figureUrl = this.#image?.src ?? "";
       if (this.#problem) return this.#fail(this.#problem);
       if (this.#isCued || !this.hasAttribute("still"))
         this.#note.textContent = "Loading the timeline…";
-      try {
-        this.#figureLink = this.#image ? await readFigure(this.#image.src) : "";
-      } catch (error) {
-        return this.#fail(error.message);
-      }
+      const link = this.#image ? await readFigure(this.#figureUrl).catch((error) => error) : "";
       // The element may have been removed or changed in the meantime.
       if (this.#frame !== frame) return;
+      if (link instanceof Error) return this.#fail(link.message);
+      this.#figureLink = link;
       frame.src = this.url;
       // Messages are lost until the frame starts listening, so ping until it is ready.
       this.#frame.addEventListener("load", () => {
@@ -320,6 +378,7 @@
       this.#frame = null;
       this.#note.replaceChildren();
       this.removeAttribute("live");
+      this.covered?.removeAttribute(COVERED);
     }
 
     /** Keeps the picture, and says what went wrong. A figure is complete, so it tells only the console. */
@@ -358,9 +417,14 @@
       const canShrink =
         !isInUse && !["code", "strip"].some((key) => this.url.searchParams.has(key));
       const needsRoom = height > this.offsetHeight * (canShrink ? MAX_SQUEEZE : 1);
-      if (isReserved && (!needsRoom || this.closest(".reveal"))) return;
-      const property = this.#image ? "minHeight" : "height";
-      this.style[property] = `${Math.min(MAX_HEIGHT, Math.max(MIN_HEIGHT, Math.ceil(height)))}px`;
+      if (isReserved && (!needsRoom || this.closest(SLIDE))) return;
+      const pixels = Math.min(MAX_HEIGHT, Math.max(MIN_HEIGHT, Math.ceil(height)));
+      if (this.covered) {
+        this.#grownHeight = pixels;
+        this.#align();
+      } else {
+        this.style[this.#image ? "minHeight" : "height"] = `${pixels}px`;
+      }
     }
 
     #post(message) {
@@ -385,12 +449,16 @@
         clearInterval(this.#timer);
         const hadFocus = this.shadowRoot.activeElement === this.#fallback;
         this.toggleAttribute("live", true);
+        this.covered?.setAttribute(COVERED, "");
         if (hadFocus) this.#frame.focus();
         this.#note.replaceChildren();
         this.syncTheme();
         this.#playIfSeen();
         // reveal.js sends this message to its frames, but cannot see a frame in a shadow root.
-        if (this.closest(".reveal .slides")) event.source.postMessage("slide:start", "*");
+        if (this.closest(SLIDE)) event.source.postMessage("slide:start", "*");
+      } else if (data.type === "key" && this.closest("[data-marpit-svg]")) {
+        const key = String(data.key);
+        this.dispatchEvent(new KeyboardEvent("keydown", { key, bubbles: true }));
       } else if (data.type === "failed" || data.type === "invalid") {
         this.#fail(String(data.message), { canRetry: data.type === "failed" });
       } else if (data.type === "resize" && Number.isFinite(data.height)) {
@@ -441,32 +509,65 @@
   addEventListener("message", (event) => [...instances].some((element) => element.handle(event)));
   customElements.define(NAME, LeaseTimeline);
 
-  /** Wraps each new figure in the element, along with a link or lightbox that holds nothing else. */
-  const wrapFigures = () => {
+  /** The covering element of each image. */
+  const covers = new Map();
+
+  const shouldCover = (image) =>
+    image.isConnected &&
+    !image.isContentEditable &&
+    !image.closest(`${NAME}, dialog, [role=dialog]`) &&
+    isFigure(image);
+
+  /** Returns an image, or the link or lightbox around it that holds nothing else. */
+  const outermost = (node) => {
+    const parent = node.parentElement;
+    const isWrapper = parent?.matches("a, button, label, picture") && !parent.textContent.trim();
+    return isWrapper ? outermost(parent) : node;
+  };
+
+  /** Covers each new figure, and follows those that the page has changed, moved or removed. */
+  const syncFigures = () => {
+    // Docusaurus expects its own markup until it has taken the page over.
+    if (document.documentElement.dataset.hasHydrated === "false") return;
+    for (const [image, element] of covers) {
+      if (shouldCover(image) && element.parentNode === outermost(image).parentNode) continue;
+      element.remove();
+      covers.delete(image);
+    }
+    for (const element of instances) element.followImage();
     for (const image of [...document.images]) {
-      if (image.closest(`${NAME}, dialog, [role=dialog]`) || !isFigure(image)) continue;
-      let content = image;
-      const isWrapper = (parent) =>
-        parent.matches("a, button, label, picture") && !parent.textContent.trim();
-      while (isWrapper(content.parentElement)) content = content.parentElement;
-      const element = create(NAME);
-      content.replaceWith(element);
-      element.append(content);
-      // reveal.js stretches only a slide's own children, so the element takes over from the image.
-      if (image.classList.contains("r-stretch")) {
-        element.className = "r-stretch";
-        image.classList.remove("r-stretch");
-        image.style.cssText += "width: 100%; height: 100%; margin: 0";
-        window.Reveal?.layout();
-      }
+      if (covers.has(image)) continue;
+      // The page may have copied a covered image.
+      image.removeAttribute(COVERED);
+      if (!shouldCover(image)) continue;
+      const element = create(NAME, { covered: image });
+      element.toggleAttribute("cover");
+      covers.set(image, element);
+      outermost(image).after(element);
     }
   };
+
   const start = () => {
+    const pageStyle = new CSSStyleSheet();
+    pageStyle.replaceSync(`@media screen { [${COVERED}] { visibility: hidden !important } }`);
+    document.adoptedStyleSheets = [...document.adoptedStyleSheets, pageStyle];
     watchTheme();
-    wrapFigures();
-    // Some sites change pages without reloading, and slide decks set `src` late.
-    const changes = { subtree: true, childList: true, attributeFilter: ["src"] };
-    new MutationObserver(wrapFigures).observe(document.documentElement, changes);
+    syncFigures();
+
+    // Some sites change pages without reloading, and slide decks set `src` late. Waiting for a
+    // frame prevents an endless loop with a page that removes what it does not know.
+    let isDue = false;
+    const syncSoon = () => {
+      if (isDue) return;
+      isDue = true;
+      requestAnimationFrame(() => {
+        isDue = false;
+        syncFigures();
+      });
+    };
+    const attributeFilter = ["src", "contenteditable", "data-has-hydrated"];
+    const changes = { subtree: true, childList: true, attributeFilter };
+    new MutationObserver(syncSoon).observe(document.documentElement, changes);
   };
   if (document.readyState === "loading") addEventListener("DOMContentLoaded", start);
   else start();

@@ -1,5 +1,5 @@
 // A frame keeps the focus after a drag, so it receives the keys that a presenter's clicker sends.
-// This script passes those keys to the reveal.js deck around the frame; see docs/guides/embedding.md.
+// This script passes those keys to the deck around the frame; see docs/guides/embedding.md.
 (() => {
   if (parent === window) return;
   const PAGE_KEY = /^Page(Up|Down)$/;
@@ -37,6 +37,8 @@
       callDeck("triggerKey", event.keyCode);
       // Any other host ignores the message, and the key scrolls as usual.
       if (!isOnSlide) return;
+      // Marp has no messages of its own, so embed.js presses the key for it.
+      parent.postMessage({ leaseline: { v: 1, type: "key", key: event.key } }, "*");
       event.preventDefault();
       parent.focus();
     },

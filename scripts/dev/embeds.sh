@@ -6,6 +6,7 @@ MKDOCS_VERSION=1.6.1
 MKDOCS_MATERIAL_VERSION=9.8.3
 QUARTO_VERSION=1.9.38
 REVEAL_VERSION=6.0.2
+DOCUSAURUS_VERSION=3.10.2
 
 # need_site_generator NAME: installs a site generator into .tools/ (Hugo comes from Debian).
 need_site_generator() {
@@ -20,10 +21,11 @@ need_site_generator() {
     mkdocs) pip_tool mkdocs "mkdocs==$MKDOCS_VERSION" "mkdocs-material==$MKDOCS_MATERIAL_VERSION" ;;
     quarto) conda_tool quarto "$QUARTO_VERSION" ;;
     reveal) npm_tool reveal reveal.js "$REVEAL_VERSION" ;;
+    docusaurus) npm_tool docusaurus @docusaurus/preset-classic "$DOCUSAURUS_VERSION" react@19 react-dom@19 ;;
     hugo)
       on_path hugo || apt_install hugo || fail "Hugo is not installed. Debian, Ubuntu: apt-get install hugo. macOS: brew install hugo."
       ;;
-    *) fail "unknown tool \`$1\`; expected one of mdbook, mkdocs, hugo, quarto, reveal, latex." ;;
+    *) fail "unknown tool \`$1\`; expected one of mdbook, mkdocs, hugo, quarto, reveal, docusaurus, latex, office." ;;
   esac
 }
 
@@ -37,11 +39,26 @@ test_latex() {
   node scripts/latex.mjs
 }
 
+test_office() {
+  local packages=(libreoffice-draw inkscape librsvg2-bin) program
+  need_page_tools
+  need_browser
+  for program in soffice inkscape rsvg-convert; do
+    on_path "$program" || apt_install "${packages[@]}" || fail "$program is not installed. Debian, Ubuntu: apt-get install ${packages[*]}."
+  done
+  start_step "Rendering figures outside a browser" "See the errors above, and the pictures in target/embeds/."
+  node scripts/office.mjs
+}
+
 test_embeds() {
   local tools=() tool
-  [ $# -gt 0 ] || set -- mdbook mkdocs hugo quarto reveal latex
+  [ $# -gt 0 ] || set -- mdbook mkdocs hugo quarto reveal docusaurus latex office
   for tool in "$@"; do
-    if [ "$tool" = latex ]; then test_latex; else tools+=("$tool"); fi
+    case $tool in
+      latex) test_latex ;;
+      office) test_office ;;
+      *) tools+=("$tool") ;;
+    esac
   done
   [ ${#tools[@]} -gt 0 ] || return 0
   need_page_tools

@@ -122,11 +122,11 @@ need_browser() {
   export CHROMIUM
 }
 
-# npm_tool DIRECTORY PACKAGE VERSION: installs an npm package into .tools/DIRECTORY.
+# npm_tool DIRECTORY PACKAGE VERSION [PEER…]: installs an npm package into .tools/DIRECTORY.
 npm_tool() {
   grep -qsF "\"version\": \"$3\"" ".tools/$1/node_modules/$2/package.json" && return
   start_step "Installing $2 $3 into .tools/$1 (under a minute)" "npm's error is shown above; if it is a network error, try again."
-  npm install --no-audit --no-fund --prefix ".tools/$1" "$2@$3"
+  npm install --no-audit --no-fund --prefix ".tools/$1" "$2@$3" "${@:4}"
 }
 
 # pip_tool DIRECTORY REQUIREMENT…: installs Python packages into .tools/DIRECTORY.

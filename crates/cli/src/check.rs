@@ -15,11 +15,11 @@ use leaseline::trace::describe;
 use leaseline::{Answer, Conclusion, Document, Options, Run, Scenario};
 use leaseline_course::judge::verify_lesson;
 use leaseline_design::availability;
-use leaseline_draw::figure::is_svg;
+use leaseline_draw::figure::{FigureFile, is_svg};
 
 use crate::explore::run_in_parallel;
 use crate::input::{self, Input};
-use crate::output::{Output, scenario_file_text, write_file};
+use crate::output::{FileKind, Output, scenario_file_text, write_file};
 use crate::progress::Progress;
 use crate::{Error, Result, svg, try_map_all};
 
@@ -57,7 +57,7 @@ struct CheckResult {
 
 /// A run that differs from its expectation, or a lesson that has problems.
 struct Failure {
-    /// The name of the variant, "base", "lesson" or "picture".
+    /// The name of the variant, "base", "lesson", "picture" or "figure".
     label: String,
     differences: Vec<String>,
 }
@@ -67,11 +67,20 @@ pub(crate) fn check(arguments: &Arguments) -> Result<Output> {
     if arguments.write {
         write_outcomes(names)?;
     }
-    let results = try_map_all(names, |name| check_one(name, arguments))?;
+    // One bad file must not hide the results of the others.
+    let results = try_map_all(names, |name| Ok(check_one(name, arguments)))?;
 
     let width = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
     let mut output = Output::default();
     for (name, result) in names.iter().zip(&results) {
+        let result = match result {
+            Ok(result) => result,
+            Err(Error(message)) => {
+                output.stderr += &format!("{}\n", message.trim_end());
+                output.has_bad_input = true;
+                continue;
+            }
+        };
         output.push_line(&summary_line(name, width, result));
         for line in &result.guarantees {
             output.push_line(&format!("      {line}"));
@@ -125,7 +134,10 @@ fn write_outcomes(names: &[String]) -> Result<()> {
         let recorded = Input::parse(name, &record(&source)?)?;
         Ok(svg::redraw(&recorded, &text)?.stdout)
     })?;
-    names.iter().zip(&texts).try_for_each(|(name, text)| write_file(Path::new(name), text))
+    names.iter().zip(&texts).try_for_each(|(name, text)| {
+        let kind = if is_svg(text) { FileKind::Picture } else { FileKind::Scenario };
+        write_file(Path::new(name), kind, text)
+    })
 }
 
 /// Finds the answer for a design that is expected to be protected.
@@ -196,6 +208,10 @@ fn check_one(name: &str, arguments: &Arguments) -> Result<CheckResult> {
         let problem =
             format!("was not drawn from this source; run `leaseline svg --update {name}`");
         result.add_differences("picture", vec![problem]);
+    }
+    if input.document.figure.is_some() {
+        let problem = FigureFile::new(&input.document).why_not_live();
+        result.add_differences("figure", Vec::from_iter(problem));
     }
     Ok(result)
 }

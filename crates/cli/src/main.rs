@@ -138,6 +138,7 @@ fn main() -> ExitCode {
         Command::Open(arguments) => link::open(arguments),
     };
     match result {
+        Ok(output) if output.has_bad_input => finish(output.print(), EXIT_BAD_INPUT),
         Ok(output) if output.failed => finish(output.print(), EXIT_FAILED_EXPECTATION),
         Ok(output) => finish(output.print(), EXIT_SUCCESS),
         Err(Error(message)) => {

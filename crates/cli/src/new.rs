@@ -12,7 +12,7 @@ use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use serde_json::{Value, json};
 
 use crate::input::keyword;
-use crate::output::{Output, scenario_file_text, write_file};
+use crate::output::{FileKind, Output, scenario_file_text, write_file};
 use crate::{Error, Result};
 
 #[derive(Debug, clap::Args)]
@@ -93,7 +93,7 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
     let warnings: Vec<_> = warnings.iter().map(ToString::to_string).collect();
     output.warn(lock, &in_users_terms(warnings.iter().map(String::as_str)));
     match &arguments.output {
-        Some(file) => write_file(file, &text)?,
+        Some(file) => write_file(file, FileKind::Scenario, &text)?,
         None => output.stdout = text,
     }
     Ok(output)

@@ -1,12 +1,15 @@
 //! Writes results to the standard streams and to files.
 
+use std::fmt::Display;
 use std::fs::Metadata;
 use std::io::{self, Write as _};
 use std::path::Path;
 
 use leaseline::scenario::json::pretty_print;
+use leaseline_draw::figure::is_only_a_picture;
 use serde::Serialize;
 use serde_json::{Value, json};
+use tempfile::NamedTempFile;
 
 use crate::{Error, Result};
 
@@ -17,6 +20,8 @@ pub(crate) struct Output {
     pub(crate) stderr: String,
     /// Whether an expectation failed.
     pub(crate) failed: bool,
+    /// Whether some of the inputs could not be used.
+    pub(crate) has_bad_input: bool,
 }
 
 impl Output {
@@ -44,7 +49,7 @@ impl Output {
     }
 
     /// Adds warnings about the input `name` to standard error.
-    pub(crate) fn warn(&mut self, name: &str, warnings: &[impl std::fmt::Display]) {
+    pub(crate) fn warn(&mut self, name: &str, warnings: &[impl Display]) {
         self.stderr.extend(warnings.iter().map(|warning| format!("{name}: warning: {warning}\n")));
     }
 
@@ -68,30 +73,77 @@ pub(crate) fn create_directory(directory: &Path) -> Result<()> {
         .map_err(|error| Error(format!("{}: cannot be created: {error}", directory.display())))
 }
 
-/// Creates or replaces a file.
-pub(crate) fn write_file(file: &Path, text: &str) -> Result<()> {
-    let result = match std::fs::metadata(file) {
-        Ok(metadata) if metadata.is_file() => replace(file, &metadata, text),
+/// A kind of file that the commands write.
+#[derive(Clone, Copy)]
+pub(crate) enum FileKind {
+    Scenario,
+    Picture,
+}
+
+impl FileKind {
+    /// Fails unless `contents` are a file of this kind, and nothing else.
+    pub(crate) fn check_replaceable(self, name: impl Display, contents: &str) -> Result<()> {
+        let problem = match self {
+            Self::Scenario if !is_scenario(contents) => "is not a Leaseline scenario",
+            Self::Picture if !is_only_a_picture(contents) => {
+                "is not just a picture that Leaseline drew"
+            }
+            _ => return Ok(()),
+        };
+        Err(Error(format!(
+            "{name}: {problem}, so replacing it would lose its other contents. It is unchanged; \
+             write to a new file with -o"
+        )))
+    }
+}
+
+fn is_scenario(text: &str) -> bool {
+    let text = text.trim_start_matches('\u{feff}');
+    text.trim_start().starts_with('{') && text.contains("\"leaseline\"")
+}
+
+/// Creates a file, or replaces one that is empty or of the same kind.
+pub(crate) fn write_file(file: &Path, kind: FileKind, text: &str) -> Result<()> {
+    let unwritable = |error| Error(format!("{}: cannot be written: {error}", file.display()));
+    match std::fs::metadata(file) {
+        Ok(metadata) if metadata.is_file() => {
+            let old = std::fs::read(file).map_err(unwritable)?;
+            if !old.is_empty() {
+                kind.check_replaceable(file.display(), &String::from_utf8_lossy(&old))?;
+            }
+            replace(file, &metadata, text).map_err(unwritable)
+        }
         // A new file has no contents to protect, and a device or a pipe must not be replaced.
-        _ => std::fs::write(file, text),
-    };
-    result.map_err(|error| Error(format!("{}: cannot be written: {error}", file.display())))
+        _ => std::fs::write(file, text).map_err(unwritable),
+    }
 }
 
 /// Replaces a file atomically, so that a full disk cannot destroy the old contents.
 fn replace(file: &Path, metadata: &Metadata, text: &str) -> io::Result<()> {
     // Replace the target of a symlink, not the symlink itself.
     let file = file.canonicalize()?;
-    let mut name = file.file_name().unwrap_or_default().to_owned();
-    name.push(format!(".{}.new", std::process::id()));
-    let temp_file = file.with_file_name(name);
+    let mut temporary = NamedTempFile::new_in(file.parent().unwrap_or(&file))?;
+    temporary.write_all(text.as_bytes())?;
+    temporary.as_file().set_permissions(metadata.permissions())?;
+    temporary.persist(&file)?;
+    Ok(())
+}
 
-    let result = std::fs::write(&temp_file, text)
-        .and_then(|()| std::fs::set_permissions(&temp_file, metadata.permissions()))
-        .and_then(|()| std::fs::rename(&temp_file, &file));
-    if result.is_err() {
-        // The original error matters more than a failure to clean up.
-        let _ = std::fs::remove_file(&temp_file);
+#[cfg(all(test, unix))]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_link_that_was_planted_beside_a_file_is_not_followed() {
+        let directory = tempfile::tempdir().unwrap();
+        let path = |name: &str| directory.path().join(name);
+        std::fs::write(path("secret"), "kept").unwrap();
+        std::fs::write(path("a.json"), r#"{"leaseline": 1}"#).unwrap();
+        let predictable_name = format!("a.json.{}.new", std::process::id());
+        std::os::unix::fs::symlink(path("secret"), path(&predictable_name)).unwrap();
+
+        write_file(&path("a.json"), FileKind::Scenario, "new").unwrap();
+        assert_eq!(std::fs::read_to_string(path("secret")).unwrap(), "kept");
+        assert_eq!(std::fs::read_to_string(path("a.json")).unwrap(), "new");
     }
-    result
 }

@@ -12,7 +12,7 @@ use serde::Serialize;
 
 use crate::Result;
 use crate::input::Input;
-use crate::output::{Output, create_directory, write_file};
+use crate::output::{FileKind, Output, create_directory, write_file};
 
 #[derive(Debug, clap::Args)]
 pub(crate) struct Arguments {
@@ -55,7 +55,7 @@ fn draw_entry(name: &str, directory: &Path) -> Result<IndexEntry> {
         let variant_name = variant.map(|variant| variant.name.as_str());
         let picture = preview(&Input::load(name, variant_name)?)?;
         let file = picture_name(name, variant_name);
-        write_file(&directory.join(&file), &picture)?;
+        write_file(&directory.join(&file), FileKind::Picture, &picture)?;
         pictures.push((variant_name.unwrap_or_default().to_owned(), file));
     }
     Ok(IndexEntry { title: base.document.scenario.title, pictures: OrderedMap(pictures) })

@@ -12,7 +12,7 @@ use leaseline_draw::figure::{FigureFile, is_svg};
 use leaseline_draw::pictures::Picture;
 
 use crate::input::{Input, keyword, read_editable};
-use crate::output::{Output, create_directory, write_file};
+use crate::output::{FileKind, Output, create_directory, write_file};
 use crate::{Error, Result, try_map_all};
 
 #[derive(Debug, clap::Args)]
@@ -38,7 +38,7 @@ pub(crate) struct Arguments {
     /// this width. `slide` draws a 16:9 image that fills a slide. [default: 1034]
     #[arg(long, value_parser = |text: &str| text.parse::<Width>().map(|_| text.to_owned()))]
     width: Option<String>,
-    /// Leave out the heading, which states the title, the outcome and the final value of the data.
+    /// Leave out the title above the drawing, and the headline below it.
     #[arg(long, conflicts_with = "story")]
     no_heading: bool,
     /// Add a strip that shows the outcome for every position of the end of the first pause.
@@ -128,7 +128,7 @@ pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
     }
     let mut output = drawing.draw()?;
     if let Some(file) = &arguments.output {
-        write_file(file, &std::mem::take(&mut output.stdout))?;
+        write_file(file, FileKind::Picture, &std::mem::take(&mut output.stdout))?;
     }
     Ok(output)
 }
@@ -148,7 +148,7 @@ fn update(names: &[String]) -> Result<Output> {
     let mut output = Output::default();
     for (name, change) in names.iter().zip(changes) {
         let Some(change) = change else { continue };
-        write_file(Path::new(name), &change.stdout)?;
+        write_file(Path::new(name), FileKind::Picture, &change.stdout)?;
         output.push_line(&format!("updated {name}"));
         output.stderr += &change.stderr;
     }
@@ -157,6 +157,7 @@ fn update(names: &[String]) -> Result<Output> {
 
 /// Draws a figure with its own options, and with the line ends of the `old` file.
 pub(crate) fn redraw(input: &Input<'_>, old: &str) -> Result<Output> {
+    FileKind::Picture.check_replaceable(input.name, old)?;
     let run = input.run(&input.document.scenario)?;
     let mut output = Drawing { input, figure: FigureFile::new(&input.document), run }.draw()?;
     if old.contains("\r\n") {
@@ -178,6 +179,7 @@ impl Drawing<'_> {
         let picture = self.figure.picture(&self.run).map_err(|reason| Error(reason.to_owned()))?;
         let mut output = Output::text(picture.to_svg());
         self.warn(&picture, &mut output);
+        output.warn(self.input.name, self.figure.why_not_live().as_slice());
         Ok(output)
     }
 
@@ -189,7 +191,7 @@ impl Drawing<'_> {
         let path = |number: usize| directory.join(format!("{number:02}.svg"));
         let mut output = Output::default();
         for (slide, number) in slides.iter().zip(1..) {
-            write_file(&path(number), &slide.to_svg())?;
+            write_file(&path(number), FileKind::Picture, &slide.to_svg())?;
             output.push_line(&format!("{}  {}", path(number).display(), slide.description));
         }
 
@@ -251,11 +253,9 @@ mod tests {
     #[test]
     fn a_slide_can_go_without_its_heading() {
         let slide = run_svg(&["paused-holder", "--width", "slide"]).unwrap().stdout;
-        assert!(
-            slide.contains(r#"width="1280" height="720""#) && slide.contains("picture-summary")
-        );
+        assert!(slide.contains(r#"width="1280" height="720""#) && slide.contains("picture-footer"));
         let bare = run_svg(&["paused-holder", "--width", "slide", "--no-heading"]).unwrap().stdout;
-        assert!(!bare.contains("picture-summary"));
+        assert!(!bare.contains("picture-footer"));
     }
 
     #[test]

@@ -12,4 +12,4 @@ pub mod view;
 mod width;
 
 pub use shared::Shared;
-pub use width::Width;
+pub use width::{Placement, Width};

@@ -11,7 +11,9 @@ use std::str::FromStr;
 use leaseline::Run;
 use leaseline::sim::time::Instant;
 
-use crate::view::{Font, Layout, Scene, SceneOptions, Slide, Widescreen, picture_range, slides};
+use crate::view::{
+    Font, Layout, Px, Scene, SceneOptions, Slide, Widescreen, picture_range, slides,
+};
 use leaseline::scenario::ViewMode;
 
 const PIXELS_PER_INCH: f64 = 96.0;
@@ -38,6 +40,29 @@ enum Medium {
     Slide,
 }
 
+/// The place of the drawing in a picture. A live figure that keeps to it moves nothing.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Placement {
+    /// The layout of the drawing.
+    pub layout: Layout,
+    /// The width of the picture, in the drawing's units.
+    width: Px,
+    /// The height of what is above the drawing.
+    top: Px,
+}
+
+impl Placement {
+    /// Returns the height of what is above the drawing, as a share of the picture's width.
+    pub fn top_share(self) -> f64 {
+        self.top.get() / self.width.get()
+    }
+
+    /// Returns whether the labels have at least 9 pixels when the picture is `pixels` wide.
+    pub fn is_legible_at(self, pixels: u32) -> bool {
+        Font::LABEL.size.get() * f64::from(pixels) / self.width.get() >= 9.0
+    }
+}
+
 impl Width {
     /// The width of the page's timeline on a large screen.
     pub const SCREEN: Self = Self { pixels: 1034, medium: Medium::Screen };
@@ -60,14 +85,38 @@ impl Width {
         view: ViewMode,
         options: SceneOptions<'_>,
     ) -> Scene {
-        if self.medium != Medium::Slide {
+        let Some(area) = self.slide_area(run, now, view, options) else {
             return self.fit(run, now, view, options);
-        }
-        let draw = |area| lay_out_in(area, run, now, view, options);
-        let area = Widescreen::around(|area| draw(area).frame.size);
-        let mut scene = draw(area);
+        };
+        let mut scene = lay_out_in(area, run, now, view, options);
         area.apply(&mut scene);
         scene
+    }
+
+    /// Returns where the picture of a whole run has its drawing.
+    pub(crate) fn placement(
+        self,
+        run: &Run,
+        view: ViewMode,
+        options: SceneOptions<'_>,
+    ) -> Placement {
+        let end = run.plan.until();
+        let area = self.slide_area(run, end, view, options);
+        let base = area.map_or(Layout::full(self.pixels).with_view(view), |area| area.layout(view));
+        let frame = self.lay_out_at(run, end, view, options).frame;
+        Placement { layout: picture_layout(base, run), width: frame.size.x, top: frame.lanes.start }
+    }
+
+    /// Returns the area that a run fills, if this is the width of a slide.
+    fn slide_area(
+        self,
+        run: &Run,
+        now: Instant,
+        view: ViewMode,
+        options: SceneOptions<'_>,
+    ) -> Option<Widescreen> {
+        let measure = |area| lay_out_in(area, run, now, view, options).frame.size;
+        (self.medium == Medium::Slide).then(|| Widescreen::around(measure))
     }
 
     /// Lays out a captioned image for each event of a run's story, and a last one for the outcome.
@@ -92,9 +141,7 @@ impl Width {
 
     /// Lays out a run for a screen or for paper.
     fn fit(self, run: &Run, now: Instant, view: ViewMode, options: SceneOptions<'_>) -> Scene {
-        let mut layout = Layout::full(self.pixels).with_view(view);
-        layout.layers.tokens = run.plan.run_info.uses_tokens();
-        layout.range = Some(picture_range(run));
+        let layout = picture_layout(Layout::full(self.pixels).with_view(view), run);
         Scene::at(run, now, &layout, options)
     }
 
@@ -131,10 +178,15 @@ fn lay_out_in(
     view: ViewMode,
     options: SceneOptions<'_>,
 ) -> Scene {
-    let mut layout = area.layout(view);
-    layout.layers.tokens = run.plan.run_info.uses_tokens();
-    layout.range = Some(picture_range(run));
+    let layout = picture_layout(area.layout(view), run);
     Scene::at(run, now, &layout, SceneOptions { top_margin: area.top_margin, ..options })
+}
+
+/// Adapts a layout to the picture of a run. Its lanes are steady, like those of a live figure.
+fn picture_layout(base: Layout, run: &Run) -> Layout {
+    let mut layout = Layout { steady: true, range: Some(picture_range(run)), ..base };
+    layout.layers.tokens = run.plan.run_info.uses_tokens();
+    layout
 }
 
 impl FromStr for Width {

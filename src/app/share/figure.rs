@@ -4,6 +4,7 @@ use crate::app::edit::fencing::is_fenced;
 use crate::app::share::check::slug;
 use crate::app::{App, Ui, Version};
 use leaseline::scenario::{Document, Errors, FigureOptions, ViewMode, print};
+use leaseline_draw::Placement;
 use leaseline_draw::figure::{EXTENSION, FigureFile};
 use leaseline_draw::pictures::stable_hash;
 
@@ -27,7 +28,12 @@ impl Version {
     /// different pictures get different names, so that one does not overwrite another.
     pub(crate) fn figure_name(&self, options: &FigureOptions) -> String {
         if let Some(name) = &self.source.figure_name {
-            return name.clone();
+            // A slide must not overwrite the figure in the notes.
+            let is_slide = |options: &FigureOptions| options.width.as_deref() == Some("slide");
+            let was_slide = self.source.document.figure.as_ref().is_some_and(is_slide);
+            let becomes_slide = is_slide(options) && !was_slide;
+            let slide_name = || format!("{}-slide{EXTENSION}", file_stem(name));
+            return if becomes_slide { slide_name() } else { name.clone() };
         }
 
         let mut parts = vec![self.file_name()];
@@ -57,14 +63,28 @@ impl App {
             // This is a typical column of text.
             figure.options.width = Some("760px".to_owned());
         }
+        let is_bare = settings.ui == Ui::Bare;
+        // The picture has what the live figure has, unless the author has chosen otherwise.
+        let is_choice_new = is_bare != (figure.options.bare == Some(true));
         figure.options = FigureOptions {
+            heading: if is_choice_new { Some(!is_bare) } else { figure.options.heading },
             view: Some(self.settings.view),
             strip: Some(settings.strip),
-            bare: Some(settings.ui == Ui::Bare),
+            bare: Some(is_bare),
             edit: Some(settings.edit),
             ..figure.options
         };
         Ok(figure)
+    }
+
+    /// Returns the place of the drawing in the picture that this page replaces, if it is a live figure.
+    pub(crate) fn picture_placement(&self) -> Option<Placement> {
+        let document = &self.document.version().source.document;
+        // The code needs the room of a layout of its own.
+        if document.figure.is_none() || !self.settings.is_embedded() || self.settings.code {
+            return None;
+        }
+        FigureFile::new(document).placement(&document.scenario.run().ok()?)
     }
 
     /// Sets the Messages switch and the Embed dialog to the open figure's options, if it is one.
@@ -141,6 +161,21 @@ mod tests {
         assert_eq!(file_name(&reloaded), NAME);
         let options = |app: &App| app.embedded_figure().unwrap().options;
         assert_eq!(options(&reloaded), options(&author));
+    }
+
+    #[test]
+    fn a_slide_does_not_take_the_name_of_the_figure_in_the_notes() {
+        let app = open(&svg(&page("two-deposits")));
+        let slide = FigureOptions { width: Some("slide".to_owned()), ..FigureOptions::default() };
+        assert_eq!(app.document.version().figure_name(&slide), "week 3-slide.leaseline.svg");
+    }
+
+    #[test]
+    fn a_timeline_alone_is_downloaded_without_its_heading() {
+        let mut app = page("two-deposits");
+        assert!(svg(&app).contains("picture-title"));
+        app.panels.layout.embed.settings.ui = Ui::Bare;
+        assert!(!svg(&app).contains("picture-title") && !svg(&app).contains("picture-footer"));
     }
 
     #[test]

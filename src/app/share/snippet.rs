@@ -121,25 +121,23 @@ impl Snippet {
         let allow = if self.settings.playground { "" } else { "allow=\"clipboard-write\" " };
         format!(
             "<iframe src=\"{}\" title=\"{}\" width=\"100%\" height=\"{}\" loading=\"lazy\" \
-             {allow}style=\"border: 0\"></iframe>\n",
+             {allow}frameborder=\"0\"></iframe>\n",
             escape_html(&light.url()),
             escape_text(&self.title),
             self.height,
         )
     }
 
-    /// Renders the `<lease-timeline>` element with its script. The link inside the element is for
-    /// readers without scripts, and its style reserves its space before the script has loaded.
+    /// Renders the `<lease-timeline>` element. The link inside it is for readers without scripts.
+    ///
+    /// No snippet has a `style` attribute, which MDX refuses, or a script, which Vue refuses.
     pub(crate) fn element(&self) -> String {
-        let script = script_tag(&self.base_url);
         let attributes = self.element_attributes().join(" ");
         let title = escape_text(&self.title);
         let height = self.height;
         let url = escape_html(&self.full_url());
         format!(
-            "{script}\n\
-             <lease-timeline {attributes} label=\"{title}\" \
-             style=\"display: block; height: {height}px\">\n\
+            "<lease-timeline {attributes} label=\"{title}\" height=\"{height}\">\n\
              <a href=\"{url}\">{title}</a>\n\
              </lease-timeline>\n"
         )

@@ -174,7 +174,13 @@ pub(crate) fn embed_dialog(app: &App, base_url: &str, dispatch: &Callback<Comman
         Ok(snippet) => {
             let shows_lesson = lesson.is_some() && embed.lesson;
             let instructions = match embed.method {
-                Method::Script if shows_lesson => snippet_field(app, snippet.element(), dispatch),
+                Method::Script if shows_lesson => html! {
+                    <>
+                        { snippet_field(app, snippet.element(), dispatch) }
+                        <p>{ "Also add this to your site, once." }</p>
+                        { script_line(app, base_url, dispatch) }
+                    </>
+                },
                 Method::Script => figure_steps(app, base_url, dispatch),
                 Method::Iframe => snippet_field(app, snippet.iframe(), dispatch),
             };
@@ -214,15 +220,6 @@ fn figure_steps(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html
         file_stem(&app.document.version().figure_name(&figure.options)).to_owned() + EXTENSION;
     let markdown = markdown_image(figure.title(), &name);
     let download = Download { figure, shown: app.shown().clone(), name };
-    let line = |label: &'static str, text: String, testid: &'static str| {
-        html! {
-            <div class="copy-line">
-                <input type="text" readonly=true class="copy" aria-label={label} value={text.clone()}
-                    onfocus={select_on_focus()} />
-                { copy_button(&app.panels.layout, dispatch, text, testid) }
-            </div>
-        }
-    };
     html! {
         <ol class="embed-steps">
             <li>
@@ -235,13 +232,34 @@ fn figure_steps(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html
             </li>
             <li>
                 { "Show it like any image. It also appears on GitHub and in print." }
-                { line("Markdown", markdown, "embed-copy") }
+                { copy_line(app, "Markdown", markdown, "embed-copy", dispatch) }
             </li>
             <li>
                 { "To let readers drag it, add this to your site, once." }
-                { line("Script tag", script_tag(base_url), "embed-copy-script") }
+                { script_line(app, base_url, dispatch) }
             </li>
         </ol>
+    }
+}
+
+fn script_line(app: &App, base_url: &str, dispatch: &Callback<Command>) -> Html {
+    copy_line(app, "Script tag", script_tag(base_url), "embed-copy-script", dispatch)
+}
+
+/// Renders one line of text with the button that copies it.
+fn copy_line(
+    app: &App,
+    label: &'static str,
+    text: String,
+    testid: &'static str,
+    dispatch: &Callback<Command>,
+) -> Html {
+    html! {
+        <div class="copy-line">
+            <input type="text" readonly=true class="copy" aria-label={label} value={text.clone()}
+                onfocus={select_on_focus()} />
+            { copy_button(&app.panels.layout, dispatch, text, testid) }
+        </div>
     }
 }
 
@@ -282,6 +300,8 @@ fn close(panels: &PanelState) -> Command {
     panels.update(|panels| {
         panels.card = None;
         panels.copied = None;
+        // The next exercise must not be offered without its task.
+        panels.embed.lesson = true;
     })
 }
 

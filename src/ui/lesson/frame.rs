@@ -15,9 +15,9 @@ pub(crate) fn lesson_frame(
     dispatch: &Callback<Command>,
 ) -> Html {
     html! {
-        <main class="lesson frame lesson-frame" data-testid="lesson"
+        <section class="lesson frame lesson-frame" data-testid="lesson"
             data-step={(lesson.index() + 1).to_string()}>
-            <h1 class="hidden">{ lesson.title() }</h1>
+            <h2 class="hidden">{ lesson.title() }</h2>
             { step_text(lesson, dispatch) }
             { figure }
             <footer>
@@ -27,6 +27,6 @@ pub(crate) fn lesson_frame(
                         aria-label="Open in Leaseline">{ logo() }{ "Leaseline" }</a>
                 }
             </footer>
-        </main>
+        </section>
     }
 }

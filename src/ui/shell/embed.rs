@@ -7,6 +7,7 @@ use crate::ui::shell::effects::use_window_event;
 use crate::web;
 use js_sys::{JSON, Object, Reflect};
 use leaseline::sim::setting::Keyword as _;
+use leaseline_draw::Placement;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 use web_sys::Window;
@@ -54,6 +55,22 @@ enum Outgoing {
         #[serde(skip_serializing_if = "Option::is_none")]
         solved: Option<bool>,
     },
+}
+
+/// Returns the place of the drawing in the picture that a live figure replaces, and tells the style sheet.
+#[hook]
+pub(super) fn use_picture(app: &App) -> Option<Placement> {
+    // A frame never opens another document.
+    let picture = *use_memo((), |()| app.picture_placement());
+    use_effect_with(picture, |picture| {
+        if let Some(picture) = picture
+            && let Some(body) = web::document().and_then(|document| document.body())
+        {
+            let thousandths = (picture.top_share() * 1000.0).round() as u32;
+            web::set_style(&body, "--picture-top", &format!("{thousandths}e-3"));
+        }
+    });
+    picture
 }
 
 /// Handles messages from the parent and reports the outcome to it. `www/start/frame.js` reports

@@ -73,10 +73,15 @@ fn workbench(app: &App, context: &PageContext) -> Html {
 }
 
 /// Renders the embedded layout: timeline, verdict, fencing switch and play button.
+///
+/// A screen reader treats a frame as a part of its host, which has the main landmark and the title.
 pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
+    let class = classes!("app", "frame", context.picture.map(|_| "is-figure"));
     if app.settings.ui == Ui::Bare {
         return html! {
-            <main class="app frame bare">{ workbench(app, context) }{ notice(app, context) }</main>
+            <section class={classes!(class, "bare")}>
+                { workbench(app, context) }{ notice(app, context) }
+            </section>
         };
     }
 
@@ -85,9 +90,9 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
     let reset_label = "Reset the figure";
     let onreset = click(&context.dispatch, Command::Reset);
     html! {
-        <main class="app frame">
+        <section {class}>
             <header>
-                <h1>{ &app.scenario().title }</h1>
+                <p class="frame-title">{ &app.scenario().title }</p>
                 // The text around a figure describes its original state.
                 if app.document.is_edited() {
                     { icon_button("reset", reset_label, reset_label, Icon::RESET, onreset) }
@@ -106,7 +111,7 @@ pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
                     { logo() }<span>{ "Open in Leaseline" }</span>
                 </a>
             </footer>
-        </main>
+        </section>
     }
 }
 

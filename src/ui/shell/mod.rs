@@ -26,11 +26,11 @@ use effects::{
     use_media_query, use_place_change, use_popstate, use_scenario_file, use_settled, use_theme,
     use_undo_keys, use_unload_warning,
 };
-use embed::use_parent_messages;
+use embed::{use_parent_messages, use_picture};
 use explorer::use_explorer;
 use files::use_drop_and_paste;
 use layouts::{embedded_page, full_page, presentation};
-use leaseline_draw::Shared;
+use leaseline_draw::{Placement, Shared};
 use lesson::{use_animation, use_attack_search};
 use playback::use_playback;
 use regions::{use_menu_keys, use_region_keys};
@@ -53,6 +53,8 @@ pub(super) struct PageContext {
     pub base_url: AttrValue,
     /// The results of exploring other schedules.
     pub explorer: ExplorerResults,
+    /// The picture whose place the page takes, if it is a live figure.
+    pub picture: Option<Placement>,
     /// Whether to use the phone layout.
     pub phone: bool,
     /// Whether the header has no room for the buttons of a place.
@@ -80,6 +82,7 @@ pub fn Page() -> Html {
     use_lesson_label(&app);
     use_popstate(&dispatch);
     use_unload_warning(app.has_unsaved_text());
+    let picture = use_picture(&app);
     use_parent_messages(&app, &dispatch);
     let can_open_files =
         app.settings.edit && !app.settings.is_embedded() && !app.is_confined_to_lesson();
@@ -97,6 +100,7 @@ pub fn Page() -> Html {
         phone: use_media_query(PHONE),
         is_narrow: use_media_query(NARROW),
         explorer: use_explorer(&app),
+        picture,
         dispatch,
     };
 
@@ -123,7 +127,7 @@ pub fn Page() -> Html {
 /// Picks the layout and the place to show.
 fn body(app: &Shared<App>, context: &PageContext) -> Html {
     if let Some(error) = &app.embed_error {
-        return html! { <main><p class="notice" role="alert">{ error }</p></main> };
+        return html! { <p class="notice" role="alert">{ error }</p> };
     }
     if let Some(open_lesson) = app.lesson() {
         return lesson::lesson(app, open_lesson, context);

@@ -40,10 +40,10 @@ use focus::{use_focus_recovery, use_gesture_cleanup, use_new_item_focus};
 use leaseline::scenario::ViewMode;
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::{Instant, TimeRange};
-use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
 use leaseline_draw::view::{Folding, Layers, Layout, Pointer, Strip, story_range};
+use leaseline_draw::{Placement, Shared};
 use pointer::{StageState, use_wheel};
 use scene::{use_handle_scene, use_scene};
 use std::rc::Rc;
@@ -132,6 +132,9 @@ pub(crate) struct StageProps {
     pub shortcuts: bool,
     /// Whether to use the compact layout for embedding.
     pub embedded: bool,
+    /// The picture whose place a live figure takes.
+    #[prop_or_default]
+    pub picture: Option<Placement>,
     /// Whether the drawing is enlarged for a presentation.
     #[prop_or_default]
     pub magnified: bool,
@@ -197,17 +200,21 @@ impl StageProps {
     /// Returns the layout for a width. `pinned_range` is the range at the start of a drag.
     fn layout(&self, available_width: u32, pinned_range: Option<TimeRange>) -> Layout {
         let width = self.layout_width(available_width);
-        let base = if self.embedded { Layout::minimal(width) } else { Layout::full(width) };
+        let base = match self.picture {
+            Some(picture) if picture.is_legible_at(width) => picture.layout,
+            _ if self.embedded => Layout::minimal(width),
+            _ => Layout { grows: !self.magnified, ..Layout::full(width) },
+        };
+        let unedited_range = base.range.filter(|_| !self.is_edited);
 
         // In an embedded timeline, tokens that nothing checks would only distract.
         let uses_tokens = self.shown.plan().run_info.uses_tokens();
         let shows_tokens = uses_tokens || !self.embedded || self.view == ViewMode::Detailed;
 
         let layout = Layout {
-            range: pinned_range.or(self.window).or_else(|| self.common_range()),
+            range: pinned_range.or(self.window).or(unedited_range).or_else(|| self.common_range()),
             collapse: self.collapses_gaps,
             steady: self.lesson.is_none(),
-            grows: !self.magnified,
             layers: Layers { tokens: shows_tokens, folds: self.folding, ..Layers::DEFAULT },
             ..base
         };

@@ -307,10 +307,9 @@ fn check_includes_variants() {
 }
 
 #[test]
-fn check_prints_no_partial_result() {
-    let good = file("good.json", &one_write("{}"));
+fn check_names_every_bad_input() {
     let bad = file("bad.json", "{}");
-    let output = leaseline(&["check", &good, &bad, "no-such"]);
+    let output = leaseline(&["check", &bad, "no-such"]);
     assert_bad_input(&output, &["bad.json", "no-such"]);
 }
 

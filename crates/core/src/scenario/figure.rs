@@ -17,7 +17,7 @@ pub struct FigureOptions {
     /// The picture's colors. The default is "light". A live figure follows its page.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub theme: Option<PictureTheme>,
-    /// Whether the picture starts with the title and the outcome. The default is true.
+    /// Whether the picture has the title above it and the headline below. The default is true.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub heading: Option<bool>,
     /// With "detailed", the lock's messages are drawn too. The default is "simple".

@@ -9,15 +9,15 @@ mod read;
 use std::rc::Rc;
 
 use leaseline::scenario::json::{MAX_FILE_BYTES, pretty_print};
-use leaseline::scenario::{FigureOptions, ViewMode, print};
+use leaseline::scenario::{FigureOptions, ViewMode, link, print};
 use leaseline::{Document, Errors, Run, Scenario};
 use serde_json::{Value, json};
 
-use crate::Width;
 use crate::pictures::{Picture, stable_hash};
 use crate::view::{SceneOptions, Strip};
+use crate::{Placement, Width};
 
-pub use read::{FigureSource, is_svg};
+pub use read::{FigureSource, is_only_a_picture, is_svg};
 
 /// The end of a figure's file name, by which `www/embed.js` recognizes it.
 pub const EXTENSION: &str = ".leaseline.svg";
@@ -94,19 +94,10 @@ impl FigureFile {
             return Err(TOO_LARGE);
         }
 
-        let FigureOptions { heading, strip, at, .. } = self.options;
-        let has_heading = heading.unwrap_or(true);
-        let has_strip = strip == Some(true) && !run.report.history.pauses.is_empty();
-        let strip = has_strip.then(|| Strip::of_first_pause(&self.scenario, run));
-        let options = SceneOptions {
-            title: if has_heading { self.title() } else { "" },
-            shows_summary: has_heading,
-            strip: strip.as_ref(),
-            ..SceneOptions::default()
-        };
-
+        let strip = self.has_strip(run).then(|| Strip::of_first_pause(&self.scenario, run));
+        let options = self.scene_options(strip.as_ref());
         let end = run.plan.until();
-        let playhead = at.map(|at| at.min(end));
+        let playhead = self.options.at.map(|at| at.min(end));
         let scene = self.width()?.lay_out_at(run, playhead.unwrap_or(end), self.view(), options);
         Ok(Picture {
             playhead,
@@ -114,6 +105,25 @@ impl FigureFile {
             metadata,
             ..Picture::new(Rc::new(scene), self.title(), run.report.description())
         })
+    }
+
+    /// Returns where the picture of `run` has its drawing, or `None` if its width is invalid.
+    pub fn placement(&self, run: &Run) -> Option<Placement> {
+        // An empty strip takes as much room, and needs no sweep.
+        let strip = self.has_strip(run).then(Strip::default);
+        Some(self.width().ok()?.placement(run, self.view(), self.scene_options(strip.as_ref())))
+    }
+
+    /// Returns why the figure would stay a picture in notes, if it would.
+    pub fn why_not_live(&self) -> Option<String> {
+        // `www/embed.js` hands the source to the page in a link.
+        let document = Document::from_value(self.source()).ok()?;
+        link::encode_lesson(&document).err()?;
+        Some(format!(
+            "this figure cannot come alive, because its source does not fit into a link of {} \
+             characters",
+            link::MAX_LINK_LEN
+        ))
     }
 
     /// Lays out a picture for each event of `run`, and one for its outcome. Each has its caption as
@@ -130,6 +140,20 @@ impl FigureFile {
             ..Picture::new(slide.scene, self.title(), slide.caption)
         });
         Ok(pictures.collect())
+    }
+
+    fn has_strip(&self, run: &Run) -> bool {
+        self.options.strip == Some(true) && !run.report.history.pauses.is_empty()
+    }
+
+    fn scene_options<'a>(&'a self, strip: Option<&'a Strip>) -> SceneOptions<'a> {
+        let has_heading = self.options.heading.unwrap_or(true);
+        SceneOptions {
+            title: if has_heading { self.title() } else { "" },
+            shows_summary: has_heading,
+            strip,
+            ..SceneOptions::default()
+        }
     }
 
     fn view(&self) -> ViewMode {

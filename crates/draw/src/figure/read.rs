@@ -13,10 +13,42 @@ use super::FigureFile;
 const NO_SOURCE: &str = "this image has no Leaseline source (<metadata id=\"leaseline\">). An SVG \
                          optimizer may have removed it, and the images of a story never have one";
 const BYTE_ORDER_MARK: char = '\u{feff}';
+/// The attributes of a picture's `<svg>` element.
+const ROOT_ATTRIBUTES: [&str; 8] =
+    ["xmlns", "class", "data-testid", "width", "height", "viewBox", "role", "font-family"];
 
 /// Returns whether the contents of a file are markup rather than JSON.
 pub fn is_svg(text: &str) -> bool {
     text.trim_start_matches(BYTE_ORDER_MARK).trim_start().starts_with('<')
+}
+
+/// Returns whether a file is one of our pictures and nothing else, so that replacing it loses nothing.
+///
+/// A page that contains a picture is not, and neither is one that a drawing program has saved. The
+/// drawing may be damaged, as by a merge conflict.
+pub fn is_only_a_picture(text: &str) -> bool {
+    let text = text.trim_start_matches(BYTE_ORDER_MARK);
+    let mut reader = Reader::from_str(text);
+    let root = loop {
+        match reader.read_event() {
+            Ok(Event::Decl(_)) => {}
+            Ok(Event::Text(space)) if space.trim().is_empty() => {}
+            Ok(Event::Start(tag)) => break tag,
+            _ => return false,
+        }
+    };
+    let has_only_our_attributes = root.attributes().all(|attribute| {
+        attribute.is_ok_and(|attribute| ROOT_ATTRIBUTES.contains(&attribute.key.into_inner()))
+    });
+
+    // Both sides of a conflict end the picture.
+    let rest = match text.rsplit_once("\n>>>>>>> ") {
+        Some((_, marker)) => marker.split_once('\n').map_or("", |(_, rest)| rest),
+        None => text.split_once("</svg>").map_or("", |(_, rest)| rest),
+    };
+    attribute(&root, "class").as_deref() == Some("ll")
+        && has_only_our_attributes
+        && rest.trim().is_empty()
 }
 
 /// The text of a figure's source, which may have errors.

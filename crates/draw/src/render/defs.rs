@@ -16,6 +16,15 @@ impl Hatch {
         }
     }
 
+    /// Returns the class that has the color between the stripes.
+    pub(super) const fn background(self) -> &'static str {
+        match self {
+            Self::Pause => "h-pause-between",
+            Self::Throttle => "h-throttle-between",
+            Self::Fence => "h-fence-between",
+        }
+    }
+
     /// Returns the `fill` attribute for this hatch in the drawing with the given `id`.
     pub(super) fn fill(self, id: &str) -> String {
         format!("url(#{id}-{})", self.name())

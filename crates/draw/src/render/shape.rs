@@ -47,6 +47,13 @@ impl Renderer {
     }
 
     pub(super) fn shape(&self, shape: &Shape) -> Html {
+        match self.portable.then(|| underlay(shape)).flatten() {
+            Some(underlay) => html! { <>{ self.element(&underlay) }{ self.element(shape) }</> },
+            None => self.element(shape),
+        }
+    }
+
+    fn element(&self, shape: &Shape) -> Html {
         match shape {
             Shape::Rect { area, radius, class, hatch } => html! {
                 <rect class={class.to_string()} x={area.x} y={area.y} width={area.w} height={area.h}
@@ -108,6 +115,18 @@ impl Renderer {
             </g>
         }
     }
+}
+
+/// Returns a plain copy of a hatched shape to go beneath it, because LibreOffice paints a hatch
+/// almost transparent.
+fn underlay(shape: &Shape) -> Option<Shape> {
+    let mut copy = shape.clone();
+    let (Shape::Rect { class, hatch, .. } | Shape::Polyline { class, hatch, .. }) = &mut copy
+    else {
+        return None;
+    };
+    *class = hatch.take()?.background().into();
+    Some(copy)
 }
 
 /// Renders shapes that have no hatch. Hatches need the id prefix of a timeline.

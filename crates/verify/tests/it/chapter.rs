@@ -86,8 +86,6 @@ fn the_figures_are_up_to_date() {
         figure.options = FigureOptions {
             width: Some("760px".to_owned()),
             theme: Some(PictureTheme::Auto),
-            // The caption says what a heading would.
-            heading: Some(false),
             code: Some(file == "check-first"),
             controls: Some(control.split_whitespace().map(str::to_owned).collect()),
             ..FigureOptions::default()

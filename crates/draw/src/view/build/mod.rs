@@ -4,6 +4,7 @@
 //! measures the content, stacks the lanes, and lets each lane draw itself onto a [`Canvas`].
 
 pub(super) mod axis;
+mod bands;
 pub(super) mod excerpt;
 pub(super) mod knobs;
 pub(super) mod strip;
@@ -19,7 +20,7 @@ use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::{RunInfo, Trace, describe};
 
 use crate::view::build::excerpt::Notice;
-use crate::view::build::summary::Summary;
+
 use crate::view::canvas::heading::Heading;
 use crate::view::canvas::options::SceneOptions;
 use crate::view::canvas::{Canvas, distinctive_ending};
@@ -63,24 +64,27 @@ impl Scene {
     ///
     /// If the run has too many events, the scene shows its beginning and says so.
     pub fn with_options(run: &Run, layout: &Layout, options: SceneOptions<'_>) -> Self {
-        let summaries = if options.shows_summary {
-            Summary::heading(run, px(layout.width as i32 * 100 / layout.zoom()))
-        } else {
-            Vec::new()
-        };
+        let mut scene = Self::lay_out_what_fits(run, layout, options);
+        if options.shows_summary {
+            bands::append_headline(&mut scene, run);
+        }
+        scene
+    }
+
+    fn lay_out_what_fits(run: &Run, layout: &Layout, options: SceneOptions<'_>) -> Self {
         let Some(beginning) = excerpt::beginning(run, layout) else {
             // The run fits, but the complete run that sizes its lanes may not.
             let complete_beginning =
                 options.complete_run.and_then(|run| excerpt::beginning(run, layout));
             let complete_run = complete_beginning.as_ref().or(options.complete_run);
             let options = SceneOptions { complete_run, ..options };
-            return Self::lay_out(run, layout, options, &summaries, None);
+            return Self::lay_out(run, layout, options, None);
         };
 
         let Window { range, notice } = Window::new(run, Some(&beginning), layout);
         let layout = Layout { range: Some(range), ..*layout };
         let options = SceneOptions { complete_run: None, ..options };
-        Self::lay_out(&beginning, &layout, options, &summaries, notice.as_ref())
+        Self::lay_out(&beginning, &layout, options, notice.as_ref())
     }
 
     /// Lays out a run as it stands at the instant `now`. Nothing later is drawn, except for the
@@ -96,11 +100,14 @@ impl Scene {
         // The axis and the lanes come from the complete run, and the events from the run so far.
         let Window { range, notice } = Window::new(run, beginning.as_ref(), layout);
         let layout = Layout { range: Some(range), ..*layout };
-        let summaries =
-            if options.shows_summary { Summary::all(run, Some(now)) } else { Vec::new() };
+
         let options =
             SceneOptions { complete_run: options.complete_run.or(Some(complete)), ..options };
-        Self::lay_out(&complete.so_far(now), &layout, options, &summaries, notice.as_ref())
+        let mut scene = Self::lay_out(&complete.so_far(now), &layout, options, notice.as_ref());
+        if options.shows_summary {
+            bands::append_data(&mut scene, run, now);
+        }
+        scene
     }
 
     /// Positions the lanes and draws them. `run` must be short enough to draw in full.
@@ -108,16 +115,15 @@ impl Scene {
         run: &Run,
         layout: &Layout,
         mut options: SceneOptions<'_>,
-        summaries: &[Summary],
+
         notice: Option<&Notice>,
     ) -> Self {
         let info = &run.plan.run_info;
         let complete = options.complete_run.unwrap_or(run);
         let mut resources = resource_tracks(run, complete, layout, &options);
         let mut metrics = metrics(run, complete, layout, &resources);
-        let title = summary::Title::new(options.title, metrics.width);
-        let summary_top = options.top_margin + title.height();
-        metrics.origin += summary_top + summary::height(summaries);
+        let title = bands::Title::new(options.title, metrics.width);
+        metrics.origin += options.top_margin + title.height();
 
         // The tokens of a Raft group are its terms.
         if info.group.is_some() {
@@ -151,8 +157,7 @@ impl Scene {
 
         let mut canvas = Canvas::new(run, layout, &options, &frame, &metrics);
         let tick_labels = Rc::new(axis::draw(&mut canvas));
-        title.draw(&mut canvas, options.top_margin);
-        summary::draw(&mut canvas, summaries, summary_top);
+
         if let Some(notice) = notice {
             excerpt::draw_notice(&mut canvas, notice);
         }
@@ -184,7 +189,7 @@ impl Scene {
                 area: Area::from_spans(frame.edge_to_edge(), track.y_span),
             })
             .collect();
-        Self {
+        let mut scene = Self {
             frame,
             lanes,
             knobs,
@@ -194,7 +199,9 @@ impl Scene {
             background,
             tick_labels,
             summary,
-        }
+        };
+        title.draw(&mut scene);
+        scene
     }
 }
 

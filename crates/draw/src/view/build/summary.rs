@@ -5,6 +5,7 @@
 
 use std::collections::BTreeSet;
 
+use leaseline::Run;
 use leaseline::model::resource::Numeric;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::Outcome;
@@ -12,13 +13,11 @@ use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::{self, capitalized};
 use leaseline::trace::history::{GroupHistory, Operation};
-use leaseline::{Run, Verdict};
 
-use crate::view::canvas::Canvas;
 use crate::view::geometry::frame::Frame;
 use crate::view::geometry::labels::{Label, Tone};
-use crate::view::geometry::px::{Point, Px, px};
-use crate::view::geometry::shape::{Depth, Figure, Shape};
+use crate::view::geometry::px::{Point, Px};
+
 use crate::view::geometry::size;
 use crate::view::geometry::text::Font;
 use crate::view::lanes::resource::{Effect, has_balance_or_effects, short_name, writes};
@@ -27,8 +26,6 @@ use crate::view::lanes::resource::{Effect, has_balance_or_effects, short_name, w
 const MAX_RESOURCES: usize = 2;
 /// The maximum number of additions that are spelled out as a sum.
 const MAX_ADDENDS: usize = 4;
-/// The height of one summary in a picture.
-const LINE_HEIGHT: Px = px(26);
 
 /// The state of one resource, or of a Raft group's register.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -44,19 +41,6 @@ pub struct Summary {
 }
 
 impl Summary {
-    /// Returns the heading of a picture that is `width` wide: the run's headline, and then its data.
-    pub(crate) fn heading(run: &Run, width: Px) -> Vec<Self> {
-        let outcome = describe::typeset(&run.report.headline.outcome);
-        let lines = Tone::Value.font().wrap(&outcome, width - size::WORD);
-        // An empty cost colors the line, and adds no words.
-        let cost = (run.report.verdict == Verdict::Violated).then(String::new);
-        let line = |value| Self { value, cost: cost.clone(), ..Self::default() };
-        let cause = describe::typeset(run.report.headline.reason.as_deref().unwrap_or_default());
-        let cause_lines = Tone::Plain.font().wrap(&cause, width - size::WORD).into_iter();
-        let cause_lines = cause_lines.map(|note| Self { note, ..Self::default() });
-        lines.into_iter().map(line).chain(cause_lines).chain(Self::all(run, None)).collect()
-    }
-
     /// Summarizes the data at an instant, or at the end of the run for `None`. Balances and effects
     /// take precedence over other resources, and damaged data over correct data.
     pub fn all(run: &Run, at: Option<Instant>) -> Vec<Self> {
@@ -285,8 +269,8 @@ impl Resource<'_> {
         let mut rejected = self.rejections();
         let first = rejected.next()?;
         let subject = match info.numeric(self.id).zip(first.addition) {
-            Some((numeric, addition)) => numeric.format(addition.amount),
-            None => "write".to_owned(),
+            Some((numeric, addition)) if addition.amount > 0 => numeric.format(addition.amount),
+            _ => "write".to_owned(),
         };
         Some(match rejected.count() {
             0 => format!("{}’s {subject} was rejected", info.name(first.client)),
@@ -357,61 +341,6 @@ fn summarize_leader(run: &Run, group: &GroupHistory, now: Instant) -> Option<Sum
 
 fn shortened(value: &str) -> String {
     if value.is_empty() { "(empty)".to_owned() } else { Font::LABEL.truncate(value, size::QUOTE) }
-}
-
-/// The title of a picture, above its summaries.
-pub(crate) struct Title {
-    lines: Vec<String>,
-}
-
-impl Title {
-    const LINE_HEIGHT: Px = px(20);
-    const MAX_LINES: usize = 3;
-
-    /// Wraps `text` for a picture that is `width` wide.
-    pub(crate) fn new(text: &str, width: Px) -> Self {
-        let mut lines = Font::NAME.wrap(&describe::typeset(text), width - size::WORD);
-        if lines.len() > Self::MAX_LINES {
-            // The last line takes the rest, and is cut with an ellipsis when it is drawn.
-            let rest = lines.split_off(Self::MAX_LINES - 1);
-            lines.push(rest.join(" "));
-        }
-        Self { lines }
-    }
-
-    pub(crate) fn height(&self) -> Px {
-        Self::LINE_HEIGHT * self.lines.len() as i32
-    }
-
-    pub(crate) fn draw(&self, canvas: &mut Canvas<'_>, top: Px) {
-        let frame = canvas.frame;
-        for (text, line) in self.lines.iter().zip(1..) {
-            let at = Point::new(frame.margin(), top + Self::LINE_HEIGHT * line);
-            let label = Label::truncated(text, at, Tone::Name, frame.size.x - at.x - size::GAP_S);
-            canvas.placer.block(label.area());
-            canvas.add(Depth::Text, label);
-        }
-    }
-}
-
-/// Returns the height that [`draw`] needs.
-pub(crate) fn height(summaries: &[Summary]) -> Px {
-    if summaries.is_empty() {
-        Px::ZERO
-    } else {
-        LINE_HEIGHT * summaries.len() as i32 + size::BELOW_CAPTION
-    }
-}
-
-/// Writes summaries into a picture, one per line, starting at `top`.
-pub(crate) fn draw(canvas: &mut Canvas<'_>, summaries: &[Summary], top: Px) {
-    let frame = canvas.frame;
-    for (summary, line) in summaries.iter().zip(1..) {
-        let labels = labels(summary, frame, top + LINE_HEIGHT * line);
-        labels.iter().for_each(|label| canvas.placer.block(label.area()));
-        let shapes: Vec<_> = labels.into_iter().map(Shape::Text).collect();
-        canvas.add(Depth::Text, Figure::new(shapes).test_id("picture-summary"));
-    }
 }
 
 /// Lays out the parts of a summary that fit on one line.

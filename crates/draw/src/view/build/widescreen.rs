@@ -36,9 +36,9 @@ impl Widescreen {
         Self { top_margin: (area.size().y - size.y).half(), ..area }
     }
 
-    /// Returns the layout that fills the area's width. Its lanes are the playground's.
+    /// Returns the layout that fills the area's width.
     pub(crate) fn layout(self, view: ViewMode) -> Layout {
-        let layout = Layout { steady: true, ..Layout::full(Self::WIDTH).with_view(view) };
+        let layout = Layout::full(Self::WIDTH).with_view(view);
         Layout { width: (16 * self.unit * layout.zoom() / 100) as u32, ..layout }
     }
 

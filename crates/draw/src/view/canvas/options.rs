@@ -24,7 +24,7 @@ pub struct SceneOptions<'a> {
     pub headings: &'a [(String, String)],
     /// The title above the drawing, or an empty string for none.
     pub title: &'a str,
-    /// Whether to write the summary into the drawing, as in a standalone picture.
+    /// Whether to write the headline below the drawing, or at an earlier instant the state of the data.
     pub shows_summary: bool,
     /// Blank space above the drawing.
     pub top_margin: Px,

@@ -135,11 +135,11 @@ fn stale_write_stops_at_the_fence() {
 }
 
 #[test]
-fn picture_has_the_summary_outside_its_lanes() {
+fn picture_has_the_headline_below_its_lanes() {
     let options = SceneOptions { shows_summary: true, ..SceneOptions::default() };
     for layout in LAYOUTS {
         let scene = Scene::with_options(&lost_update(), &layout, options);
-        let area = scene.labels().find(|label| label.text == "Final balance").unwrap().area();
-        assert!(scene.frame.bounds().covers(area) && !scene.frame.plot().overlaps(area));
+        let area = scene.labels().find(|label| label.text.ends_with("lost.")).unwrap().area();
+        assert!(scene.frame.bounds().covers(area) && area.y > scene.frame.axis);
     }
 }

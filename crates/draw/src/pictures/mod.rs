@@ -1,27 +1,17 @@
 //! Renders standalone SVG files with the page's drawing code. The page and the command line
 //! produce the same bytes.
 //!
-//! Each file embeds its style sheet. Colors are inlined, because many SVG viewers do not support
-//! CSS variables.
+//! A file needs no style sheet, which office suites and drawing programs would get wrong.
+
+mod style;
 
 use std::rc::Rc;
 
 use crate::part;
 use crate::render::{TimelineProps, timeline};
-use crate::view::Scene;
+use crate::view::{Point, Scene};
 use leaseline::scenario::PictureTheme as Theme;
 use leaseline::sim::time::Instant;
-
-const THEME_CSS: &str = include_str!("../../../www/tokens.css");
-const DRAWING_CSS: &str = include_str!("../../../www/drawing.css");
-/// The fonts of a file. Some converters try only the first font, so the most common one leads.
-const FONTS: &str =
-    r#"Arial, "Liberation Sans", Helvetica, Roboto, "DejaVu Sans Condensed", sans-serif"#;
-
-// The openings of the blocks in `tokens.css`. The light theme's block also holds the defaults.
-const LIGHT_BLOCK: &str = ":root {";
-const DARK_BLOCK: &str = ":root[data-theme=\"dark\"] {";
-const PRINT_BLOCK: &str = ":root[data-theme=\"print\"] {";
 
 /// A drawing with everything else that its file needs.
 #[derive(Clone)]
@@ -62,13 +52,17 @@ impl Picture {
         let (open, content) = body.split_once('>').unwrap_or((&body, ""));
         let open = open.replacen("<svg", "<svg xmlns=\"http://www.w3.org/2000/svg\"", 1);
 
+        let Point { x: width, y: height } = self.scene.frame.size;
+        let paper = format!("<rect class=\"paper\" width=\"{width}\" height=\"{height}\"></rect>");
+        let styled = style::apply(&format!("{open}>{paper}{content}"), self.theme);
+        let (open, content) = styled.svg.split_once('>').unwrap_or((&styled.svg, ""));
+
         let mut drawing = String::from("<title>");
         escape(&self.title, &mut drawing);
         drawing.push_str("</title><desc>");
         escape(&self.description, &mut drawing);
-        drawing.push_str("</desc><style>");
-        drawing.push_str(&apply_theme(DRAWING_CSS, self.theme));
-        drawing.push_str("</style><rect class=\"paper\" width=\"100%\" height=\"100%\"/>");
+        drawing.push_str("</desc>");
+        drawing.push_str(&styled.dark_style);
         drawing.push_str(content);
         format!("{open}>{}{}\n", self.metadata, drawing.replace(['\r', '\n'], " "))
     }
@@ -115,68 +109,6 @@ const fn xml_char(c: char) -> char {
         '\t' | '\n' | '\r' | ' '..='\u{fffd}' | '\u{10000}'.. => c,
         _ => char::REPLACEMENT_CHARACTER,
     }
-}
-
-/// Replaces the CSS variables in `css` with a theme's values, and drops the rules for handles.
-fn apply_theme(css: &str, theme: Theme) -> String {
-    let mut rules = split_rules(&css.replace("var(--sans)", FONTS));
-    // A file has no handles.
-    rules.retain(|rule| ![".grip", ".ring", ".hit {"].iter().any(|name| rule.contains(name)));
-
-    match theme {
-        Theme::Light => resolve_variables(&rules, LIGHT_BLOCK),
-        Theme::Dark => resolve_variables(&rules, DARK_BLOCK),
-        Theme::Print => resolve_variables(&rules, PRINT_BLOCK),
-        Theme::Auto => {
-            let light = resolve_variables(&rules, LIGHT_BLOCK);
-            // Only the rules that use a variable can differ in the dark.
-            rules.retain(|rule| rule.contains("var("));
-            let dark = resolve_variables(&rules, DARK_BLOCK);
-            format!("{light}@media (prefers-color-scheme:dark){{{dark}}}")
-        }
-    }
-}
-
-/// Joins `rules`, and replaces each CSS variable with its value from the block of `tokens.css` that
-/// starts with `block`.
-fn resolve_variables(rules: &[String], block: &str) -> String {
-    // The first match wins, so the defaults apply only where the theme has no value.
-    let variables: Vec<_> = declarations(block).chain(declarations(LIGHT_BLOCK)).collect();
-    let mut css = String::new();
-    for rule in rules {
-        let mut rest = rule.as_str();
-        while let Some((before, after)) = rest.split_once("var(") {
-            let (name, after) = after.split_once(')').unwrap_or((after, ""));
-            css.push_str(before);
-            let value = variables.iter().find(|(variable, _)| *variable == name);
-            css.push_str(value.map_or("inherit", |(_, value)| value));
-            rest = after;
-        }
-        css.push_str(rest);
-    }
-    // A pause keeps the target of its tooltip, which must stay invisible.
-    css.push_str(".ll .hit{fill:none}");
-    css
-}
-
-/// Iterates over the names and values in the block of `tokens.css` that starts with `block`.
-fn declarations(block: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
-    let rest = THEME_CSS.split_once(block).map_or("", |(_, rest)| rest);
-    let body = rest.split_once('}').map_or("", |(body, _)| body);
-    body.split(';')
-        .filter_map(|declaration| declaration.trim().split_once(':'))
-        .map(|(name, value)| (name, value.trim()))
-}
-
-/// Returns the rules of a style sheet that has no nested blocks, each on one line and without
-/// comments.
-fn split_rules(css: &str) -> Vec<String> {
-    let rule = |text: &str| {
-        // Comments only ever precede a rule, which a test ensures.
-        let code = text.rsplit("*/").next().unwrap_or(text);
-        code.split_whitespace().collect::<Vec<_>>().join(" ")
-    };
-    css.split_inclusive('}').map(rule).filter(|rule| !rule.is_empty()).collect()
 }
 
 #[cfg(test)]
@@ -235,32 +167,26 @@ mod tests {
     }
 
     #[test]
-    fn drawing_rules_are_flat_and_have_no_comments_inside() {
-        for rule in split_rules(DRAWING_CSS) {
-            assert!(rule.starts_with(".ll") && rule.matches('{').count() == 1, "{rule}");
-        }
-    }
-
-    #[test]
-    fn no_label_depends_on_paint_order() {
-        let rules = split_rules(DRAWING_CSS);
-        let rules = rules.iter().filter(|rule| rule.contains("paint-order"));
-        // The rules have the form ".ll .halo { … }".
-        let halos: Vec<_> =
-            rules.map(|rule| rule.split(' ').nth(1).unwrap().trim_start_matches('.')).collect();
-        let has_halo = |class: &&str| class.split(' ').any(|name| halos.contains(&name));
-
-        for run in [paused_holder(), gallery_run("leader-paused")] {
+    fn every_shape_has_its_own_paint_and_can_be_seen() {
+        for run in [paused_holder(), gallery_run("leader-paused"), gallery_run("billing-twice")] {
             let svg = picture(&run, Layout::full(1034), Theme::Light);
+            assert!(!svg.contains("<style") && !svg.contains("transparent"));
             let document = roxmltree::Document::parse(&svg).unwrap();
-            let all_classes = document.descendants().filter_map(|node| node.attribute("class"));
-            let classes: Vec<_> = all_classes.filter(has_halo).collect();
-            assert!(!classes.is_empty());
-            for pair in classes.chunks(2) {
-                assert!(
-                    pair[0].ends_with("stroke-only") && pair[1].ends_with("fill-only"),
-                    "{pair:?}"
-                );
+            assert!(document.root_element().has_attribute("font-family"));
+            for node in document.descendants() {
+                let name = node.tag_name().name();
+                let is_painted = |key| node.attribute(key).is_some_and(|paint| paint != "none");
+                match name {
+                    // A halo is a label of its own, because converters ignore `paint-order`.
+                    "text" => {
+                        assert!(node.has_attribute("font-size"), "{node:?}");
+                        assert!(is_painted("fill") != is_painted("stroke"), "{node:?}");
+                    }
+                    "rect" | "circle" | "path" => {
+                        assert!(is_painted("fill") || is_painted("stroke"), "{node:?}");
+                    }
+                    _ => {}
+                }
             }
         }
     }
@@ -276,15 +202,5 @@ mod tests {
         let document = roxmltree::Document::parse(&svg).unwrap();
         let title = document.root_element().first_child().unwrap().text().unwrap();
         assert_eq!(title, format!("<a b='\"'>&c;]]><!--{}🔒", "\u{fffd}".repeat(5)));
-    }
-
-    #[test]
-    fn auto_and_dark_themes_have_the_same_colors() {
-        let block = |start: &str| {
-            let (_, rest) = THEME_CSS.split_once(start).unwrap();
-            let (block, _) = rest.split_once('}').unwrap();
-            block.split_whitespace().collect::<Vec<_>>().join(" ")
-        };
-        assert_eq!(block(":root[data-theme=\"auto\"] {"), block(":root[data-theme=\"dark\"] {"));
     }
 }
