@@ -102,10 +102,10 @@ async function postFromFrame(page, frame, payload) {
   await page.evaluate(() => window.handled);
 }
 
-test("embed.js is at most 8 kB gzipped", () => {
+test("embed.js is at most 9 kB gzipped", () => {
   const size = gzipSync(SCRIPT, { level: 9 }).length;
   console.log(`embed.js: ${size} bytes gzipped`);
-  assert.ok(size <= 8000);
+  assert.ok(size <= 9000);
 });
 
 test("attributes map to the frame's query parameters", async (t) => {

@@ -222,6 +222,13 @@ fn an_arrow_its_token_and_its_label_move_the_write_and_its_mark_delays_it() {
 }
 
 #[test]
+fn a_mouse_draws_nothing_from_a_remark() {
+    let bank = bank();
+    let remark = bank.scene.labels().find(|label| label.text == "working").unwrap();
+    assert!(bank.intent(remark.area().middle(), Pointer::Mouse).unwrap().subject.is_none());
+}
+
+#[test]
 fn a_send_waits_at_the_edge_where_it_entered_a_pause() {
     // A is paused from 2 s to 15 s.
     let bank = bank();

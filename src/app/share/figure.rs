@@ -77,9 +77,8 @@ impl App {
         Ok(figure)
     }
 
-    /// Returns the place of the drawing in the picture that this page replaces, if it is a live figure.
-    pub(crate) fn picture_placement(&self) -> Option<Placement> {
-        let document = &self.document.version().source.document;
+    /// Returns the place of the drawing in the picture of `document`, if this page is its live figure.
+    pub(super) fn picture_placement(&self, document: &Document) -> Option<Placement> {
         // The code needs the room of a layout of its own.
         if document.figure.is_none() || !self.settings.is_embedded() || self.settings.code {
             return None;
@@ -113,6 +112,7 @@ mod tests {
     use leaseline::scenario::link;
     use leaseline::sim::protocol::Ttl;
     use leaseline::sim::time::Duration;
+    use leaseline_draw::figure::FigureSource;
 
     const NAME: &str = "week 3.leaseline.svg";
 
@@ -176,6 +176,16 @@ mod tests {
         assert!(svg(&app).contains("picture-title"));
         app.panels.layout.embed.settings.ui = Ui::Bare;
         assert!(!svg(&app).contains("picture-title") && !svg(&app).contains("picture-footer"));
+    }
+
+    #[test]
+    fn a_live_figure_knows_its_picture_even_if_it_shows_an_example() {
+        let source = FigureSource::find(&svg(&page("two-deposits"))).unwrap();
+        let link = link::encode_lesson(&source.parse().unwrap()).ok();
+        let mut route = Route { link, ..Route::default() };
+        assert_eq!(App::new(&route).picture, None);
+        route.settings.ui = Ui::Minimal;
+        assert_eq!(App::new(&route).picture.unwrap().layout.width, 760);
     }
 
     #[test]

@@ -112,7 +112,9 @@ impl App {
 
     /// Opens the scenario in a link, or shows a notice if the link is invalid.
     pub(crate) fn open_link(&mut self, link: &str) {
-        match link::decode(link).and_then(|document| Ok(Version::from_link(document)?)) {
+        let decoded = link::decode(link);
+        self.picture = decoded.as_ref().ok().and_then(|document| self.picture_placement(document));
+        match decoded.and_then(|document| Ok(Version::from_link(document)?)) {
             Ok(version) => {
                 let has_lesson = version.source.document.lesson.is_some();
                 self.open(version);

@@ -29,6 +29,7 @@ use crate::app::viewport::Viewport;
 use crate::app::{LessonPosition, Tab};
 use leaseline::scenario::Scenario;
 use leaseline_course::gallery::DEFAULT_SCENARIO;
+use leaseline_draw::Placement;
 use leaseline_draw::Shared;
 use std::rc::Rc;
 
@@ -50,6 +51,8 @@ pub(crate) struct App {
     pub settings: Settings,
     /// The only controls of an embedded figure, if the URL lists them.
     pub controls: Option<FigureControls>,
+    /// The picture whose place the page takes, if it is a live figure.
+    pub picture: Option<Placement>,
     /// Why an embed cannot show what its URL names. It then shows nothing else.
     pub embed_error: Option<String>,
     /// The solved steps of the course.
@@ -89,6 +92,7 @@ impl App {
             panels,
             settings: route.settings,
             controls: route.controls.clone().filter(|_| route.settings.is_embedded()),
+            picture: None,
             embed_error: None,
             course: CourseProgress::default(),
             page: Place::Playground,

@@ -129,7 +129,7 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
                 shortcuts={app.panels.layout.shortcuts}
                 magnified={app.panels.layout.presenting}
                 embedded={app.settings.is_embedded()}
-                picture={context.picture}
+                picture={app.picture}
                 view={app.settings.view}
                 {dispatch}
                 onhelp={dispatch.reform(move |()| help.clone())}

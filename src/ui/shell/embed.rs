@@ -57,11 +57,9 @@ enum Outgoing {
     },
 }
 
-/// Returns the place of the drawing in the picture that a live figure replaces, and tells the style sheet.
+/// Tells the style sheet where the picture that a live figure replaces has its drawing.
 #[hook]
-pub(super) fn use_picture(app: &App) -> Option<Placement> {
-    // A frame never opens another document.
-    let picture = *use_memo((), |()| app.picture_placement());
+pub(super) fn use_picture(picture: Option<Placement>) {
     use_effect_with(picture, |picture| {
         if let Some(picture) = picture
             && let Some(body) = web::document().and_then(|document| document.body())
@@ -70,7 +68,6 @@ pub(super) fn use_picture(app: &App) -> Option<Placement> {
             web::set_style(&body, "--picture-top", &format!("{thousandths}e-3"));
         }
     });
-    picture
 }
 
 /// Handles messages from the parent and reports the outcome to it. `www/start/frame.js` reports

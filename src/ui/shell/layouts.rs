@@ -76,7 +76,7 @@ fn workbench(app: &App, context: &PageContext) -> Html {
 ///
 /// A screen reader treats a frame as a part of its host, which has the main landmark and the title.
 pub(super) fn embedded_page(app: &App, context: &PageContext) -> Html {
-    let class = classes!("app", "frame", context.picture.map(|_| "is-figure"));
+    let class = classes!("app", "frame", app.picture.map(|_| "is-figure"));
     if app.settings.ui == Ui::Bare {
         return html! {
             <section class={classes!(class, "bare")}>

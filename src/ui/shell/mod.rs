@@ -30,7 +30,7 @@ use embed::{use_parent_messages, use_picture};
 use explorer::use_explorer;
 use files::use_drop_and_paste;
 use layouts::{embedded_page, full_page, presentation};
-use leaseline_draw::{Placement, Shared};
+use leaseline_draw::Shared;
 use lesson::{use_animation, use_attack_search};
 use playback::use_playback;
 use regions::{use_menu_keys, use_region_keys};
@@ -53,8 +53,7 @@ pub(super) struct PageContext {
     pub base_url: AttrValue,
     /// The results of exploring other schedules.
     pub explorer: ExplorerResults,
-    /// The picture whose place the page takes, if it is a live figure.
-    pub picture: Option<Placement>,
+
     /// Whether to use the phone layout.
     pub phone: bool,
     /// Whether the header has no room for the buttons of a place.
@@ -82,7 +81,7 @@ pub fn Page() -> Html {
     use_lesson_label(&app);
     use_popstate(&dispatch);
     use_unload_warning(app.has_unsaved_text());
-    let picture = use_picture(&app);
+    use_picture(app.picture);
     use_parent_messages(&app, &dispatch);
     let can_open_files =
         app.settings.edit && !app.settings.is_embedded() && !app.is_confined_to_lesson();
@@ -100,7 +99,6 @@ pub fn Page() -> Html {
         phone: use_media_query(PHONE),
         is_narrow: use_media_query(NARROW),
         explorer: use_explorer(&app),
-        picture,
         dispatch,
     };
 

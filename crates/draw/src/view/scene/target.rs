@@ -132,6 +132,10 @@ impl Scene {
                 .initial_value
                 .map(|area| Zone::area(PointerTarget::InitialValue(process), area));
             targets.push(nearest(value, at, Px::ZERO));
+            // A mouse on a remark such as "working" does not mean to draw. A finger may have missed.
+            let is_precise = pointer == Pointer::Mouse && is_clear_of_lines && lane.can_pause;
+            let remarks = self.labels().map(|it| Zone::area(PointerTarget::Background, it.area()));
+            targets.push(nearest(remarks.filter(|_| is_precise), at, Px::ZERO));
             targets.push(Some(PointerTarget::Lane { process, is_on_line: is_on_line(lane) }));
         }
         targets.into_iter().flatten().chain([PointerTarget::Background]).collect()
