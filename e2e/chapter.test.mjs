@@ -82,7 +82,7 @@ test("with autoplay, a figure hides its ending until it comes into view and play
 test("every figure prints as a picture", async (t) => {
   const page = await openChapter(t, { reducedMotion: "no-preference" });
   await page.emulateMedia({ media: "print" });
-  for (const picture of await page.locator("img:has(+ lease-timeline)").all()) {
+  for (const picture of await page.locator("lease-timeline + img").all()) {
     await picture.scrollIntoViewIfNeeded();
     await picture.evaluate((image) => image.decode());
     assert.ok(await picture.isVisible());

@@ -164,6 +164,15 @@ test("a figure's image stays in its place, and the element follows it", async (t
   assert.deepEqual(await page.locator("iframe").boundingBox(), await picture.boundingBox());
   assert.equal(await page.locator("[contenteditable] > *").count(), 1);
 
+  await picture.evaluate((image) => (image.hidden = true));
+  await page.locator("iframe").waitFor({ state: "hidden" });
+  await picture.evaluate((image) => {
+    image.hidden = false;
+    image.style.marginLeft = "200px";
+  });
+  await page.locator("iframe").waitFor();
+  assert.deepEqual(await page.locator("iframe").boundingBox(), await picture.boundingBox());
+
   await picture.evaluate((image) => (image.src = "b.leaseline.svg"));
   await page.locator(`[live] iframe:not([src="${first}"])`).waitFor();
   await picture.evaluate((image) => window.notes.removeChild(image));

@@ -58,7 +58,11 @@
   /** A site generator may have added a hash or a query to the name. */
   const hasFigureName = (url) => /^[^?#]*\.leaseline[^/?#]*\.svg($|[?#])/i.test(url);
 
-  function isFigure({ src }) {
+  /** A `<picture>` or a `srcset` may show another file than `src` names. */
+  const sourceOf = (image) => (image?.currentSrc || image?.src) ?? "";
+
+  function isFigure(image) {
+    const src = sourceOf(image);
     if (!src.startsWith("data:image/svg")) return hasFigureName(src);
     const start = src.slice(src.indexOf(",") + 1).slice(0, 2000);
     try {
@@ -217,24 +221,32 @@
     #align() {
       const { covered, style } = this;
       const { offsetWidth: width, offsetHeight: height } = covered;
+      const isFadedOut = getComputedStyle(covered).opacity === "0";
+      style.visibility = isFadedOut ? "hidden" : covered.style.visibility;
+      style.display = width > 0 ? "" : "none";
+      if (width === 0) return;
+
       if (style.width !== `${width}px`) this.#grownHeight = 0;
+      const growth = Math.max(0, this.#grownHeight - height);
       style.width = `${width}px`;
-      style.height = `${Math.max(height, this.#grownHeight)}px`;
-      style.margin = `${-height}px ${-width}px 0 0`;
+      style.height = `${height + growth}px`;
+      style.margin = `0 ${-width}px ${-height}px 0`;
       // A float disturbs neither lines nor margins, but only a block can push the text down.
-      style.float = this.#grownHeight > height ? "none" : "left";
+      style.float = growth > 0 ? "none" : "left";
       style.inset = "0 auto auto 0";
 
       const from = this.getBoundingClientRect();
       const to = covered.getBoundingClientRect();
       // A deck scales its slides.
       const scale = to.width / width || 1;
-      style.inset = `${(to.top - from.top) / scale}px auto auto ${(to.left - from.left) / scale}px`;
+      style.top = `${(to.top - from.top) / scale - growth}px`;
+      style.left = `${(to.left - from.left) / scale}px`;
     }
 
-    /** Starts again if the page has replaced the figure. */
+    /** Catches up with an image that the page has moved, hidden or replaced. */
     followImage() {
-      if (!this.#frame || (this.#image?.src ?? "") === this.#figureUrl) return;
+      if (this.covered) this.#align();
+      if (!this.#frame || sourceOf(this.#image) === this.#figureUrl) return;
       this.#unload();
       this.#showPicture();
       this.load();
@@ -346,7 +358,7 @@
       this.#nearObserver.disconnect();
       const frame = create("iframe", { title: this.#label, allow: "clipboard-write" });
       this.#frame = frame;
-      this.#figureUrl = this.#image?.src ?? "";
+      this.#figureUrl = sourceOf(this.#image);
       if (this.#problem) return this.#fail(this.#problem);
       if (this.#isCued || !this.hasAttribute("still"))
         this.#note.textContent = "Loading the timeline…";
@@ -389,7 +401,7 @@
       if (this.#image) {
         // The frame would repeat its complaint for each ping that is on its way.
         this.#frame?.remove();
-        console.warn(`Leaseline: ${this.#image.src.slice(0, 200)} stays a picture. ${message}`);
+        console.warn(`Leaseline: ${this.#figureUrl.slice(0, 200)} stays a picture. ${message}`);
         return;
       }
 
@@ -462,7 +474,9 @@
       } else if (data.type === "failed" || data.type === "invalid") {
         this.#fail(String(data.message), { canRetry: data.type === "failed" });
       } else if (data.type === "resize" && Number.isFinite(data.height)) {
-        this.#resize(data.height);
+        // The frame may have had another width when it measured itself.
+        const isCurrent = !this.covered || Math.abs(data.width - this.offsetWidth) <= 1;
+        if (isCurrent) this.#resize(data.height);
       } else if (
         data.type === "change" &&
         typeof data.verdict === "string" &&
@@ -543,7 +557,8 @@
       const element = create(NAME, { covered: image });
       element.toggleAttribute("cover");
       covers.set(image, element);
-      outermost(image).after(element);
+      // Style sheets find a caption with `img + em`.
+      outermost(image).before(element);
     }
   };
 
@@ -565,9 +580,19 @@
         syncFigures();
       });
     };
-    const attributeFilter = ["src", "contenteditable", "data-has-hydrated"];
-    const changes = { subtree: true, childList: true, attributeFilter };
-    new MutationObserver(syncSoon).observe(document.documentElement, changes);
+    const attributeFilter = [
+      "src",
+      "class",
+      "style",
+      "hidden",
+      "contenteditable",
+      "data-has-hydrated",
+    ];
+    const isByPage = ({ type, target }) => type === "childList" || target.localName !== NAME;
+    const changes = new MutationObserver((records) => records.some(isByPage) && syncSoon());
+    changes.observe(document.documentElement, { subtree: true, childList: true, attributeFilter });
+    for (const type of ["load", "error", "transitionend"])
+      document.addEventListener(type, syncSoon, true);
   };
   if (document.readyState === "loading") addEventListener("DOMContentLoaded", start);
   else start();

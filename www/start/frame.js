@@ -110,7 +110,7 @@
     const height = naturalHeight();
     if (height === reportedHeight) return;
     reportedHeight = height;
-    post({ type: "resize", height });
+    post({ type: "resize", height, width: innerWidth });
     parent.postMessage({ subject: "lti.frameResize", height }, "*");
   }
 

@@ -6,7 +6,7 @@ use std::io::{self, Write as _};
 use std::path::Path;
 
 use leaseline::scenario::json::pretty_print;
-use leaseline_draw::figure::is_only_a_picture;
+use leaseline_draw::figure::{FigureSource, is_only_a_picture};
 use serde::Serialize;
 use serde_json::{Value, json};
 use tempfile::NamedTempFile;
@@ -78,6 +78,8 @@ pub(crate) fn create_directory(directory: &Path) -> Result<()> {
 pub(crate) enum FileKind {
     Scenario,
     Picture,
+    /// An image of a story, which unlike a figure has no source to lose.
+    Slide,
 }
 
 impl FileKind {
@@ -85,16 +87,33 @@ impl FileKind {
     pub(crate) fn check_replaceable(self, name: impl Display, contents: &str) -> Result<()> {
         let problem = match self {
             Self::Scenario if !is_scenario(contents) => "is not a Leaseline scenario",
-            Self::Picture if !is_only_a_picture(contents) => {
+            Self::Picture | Self::Slide if !is_only_a_picture(contents) => {
                 "is not just a picture that Leaseline drew"
             }
+            Self::Slide if FigureSource::find(contents).is_ok() => "is a figure",
             _ => return Ok(()),
         };
         Err(Error(format!(
-            "{name}: {problem}, so replacing it would lose its other contents. It is unchanged; \
-             write to a new file with -o"
+            "{name}: {problem}, so replacing it would lose what it holds. It is unchanged; use \
+             another file"
         )))
     }
+
+    /// Fails if `file` exists, and is neither empty nor of this kind.
+    pub(crate) fn check_target(self, file: &Path) -> Result<()> {
+        if !file.is_file() {
+            return Ok(());
+        }
+        let old = std::fs::read(file).map_err(|error| unwritable(file, &error))?;
+        if old.is_empty() {
+            return Ok(());
+        }
+        self.check_replaceable(file.display(), &String::from_utf8_lossy(&old))
+    }
+}
+
+fn unwritable(file: &Path, error: &io::Error) -> Error {
+    Error(format!("{}: cannot be written: {error}", file.display()))
 }
 
 fn is_scenario(text: &str) -> bool {
@@ -104,18 +123,13 @@ fn is_scenario(text: &str) -> bool {
 
 /// Creates a file, or replaces one that is empty or of the same kind.
 pub(crate) fn write_file(file: &Path, kind: FileKind, text: &str) -> Result<()> {
-    let unwritable = |error| Error(format!("{}: cannot be written: {error}", file.display()));
-    match std::fs::metadata(file) {
-        Ok(metadata) if metadata.is_file() => {
-            let old = std::fs::read(file).map_err(unwritable)?;
-            if !old.is_empty() {
-                kind.check_replaceable(file.display(), &String::from_utf8_lossy(&old))?;
-            }
-            replace(file, &metadata, text).map_err(unwritable)
-        }
+    kind.check_target(file)?;
+    let result = match std::fs::metadata(file) {
+        Ok(metadata) if metadata.is_file() => replace(file, &metadata, text),
         // A new file has no contents to protect, and a device or a pipe must not be replaced.
-        _ => std::fs::write(file, text).map_err(unwritable),
-    }
+        _ => std::fs::write(file, text),
+    };
+    result.map_err(|error| unwritable(file, &error))
 }
 
 /// Replaces a file atomically, so that a full disk cannot destroy the old contents.

@@ -138,7 +138,7 @@ fn update(names: &[String]) -> Result<Output> {
     let changes = try_map_all(names, |name| {
         let old = read_editable(name)?;
         if !is_svg(&old) {
-            let advice = format!("to make one, run `leaseline svg {name} -o NAME.leaseline.svg`");
+            let advice = "to make one, run `leaseline svg SCENARIO -o NAME.leaseline.svg`";
             return Err(Error(format!("{name}: not a figure; {advice}")));
         }
         let new = redraw(&Input::parse(name, &old)?, &old)?;
@@ -189,9 +189,10 @@ impl Drawing<'_> {
         create_directory(directory)?;
 
         let path = |number: usize| directory.join(format!("{number:02}.svg"));
+        (1..=slides.len()).try_for_each(|number| FileKind::Slide.check_target(&path(number)))?;
         let mut output = Output::default();
         for (slide, number) in slides.iter().zip(1..) {
-            write_file(&path(number), FileKind::Picture, &slide.to_svg())?;
+            write_file(&path(number), FileKind::Slide, &slide.to_svg())?;
             output.push_line(&format!("{}  {}", path(number).display(), slide.description));
         }
 

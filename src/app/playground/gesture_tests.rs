@@ -180,7 +180,8 @@ fn a_drag_changes_only_what_was_grabbed() {
             match figure.subject {
                 view::Subject::Message(arrow) => points.push(arrow.from.lerp(arrow.to, 0.5)),
                 view::Subject::Token(area) => points.push(area.middle()),
-                view::Subject::Operation { at, .. } => points.push(at),
+                view::Subject::Operation { at, .. } | view::Subject::Check(at) => points.push(at),
+                view::Subject::Traffic { from, to } => points.push(from.lerp(to, 0.5)),
                 _ => {}
             }
         }
@@ -226,6 +227,13 @@ fn a_mouse_draws_nothing_from_a_remark() {
     let bank = bank();
     let remark = bank.scene.labels().find(|label| label.text == "working").unwrap();
     assert!(bank.intent(remark.area().middle(), Pointer::Mouse).unwrap().subject.is_none());
+}
+
+#[test]
+fn a_response_that_came_after_a_wait_does_not_drag_its_request() {
+    let raft = Playground::new(page("leader-paused"));
+    let label = raft.scene.labels().find(|label| label.text.starts_with("writes")).unwrap();
+    assert!(raft.intent(label.area().middle(), Pointer::Mouse).unwrap().subject.is_none());
 }
 
 #[test]

@@ -134,3 +134,12 @@ fn a_figure_that_is_too_large_to_come_alive_fails_the_check() {
     assert!(failed_stdout(&output).starts_with("FAIL"));
     assert!(stderr(&output).contains("cannot come alive"));
 }
+
+#[test]
+fn a_story_that_would_replace_a_figure_writes_nothing() {
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    fs::copy(new_figure("third"), directory.path().join("03.svg")).expect("it is writable");
+    let story = leaseline(&["svg", "two-deposits", "--story", &directory.path().to_string_lossy()]);
+    assert_bad_input(&story, &["03.svg", "unchanged"]);
+    assert!(!directory.path().join("01.svg").exists());
+}

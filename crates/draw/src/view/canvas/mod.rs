@@ -597,6 +597,14 @@ impl<'a> Canvas<'a> {
         self.add_handle(Handle { sends: Some(request.name), ..handle });
     }
 
+    /// Keeps a drag of a request's arrow from moving the step that sends it.
+    pub(crate) fn detach_arrow(&mut self, request: MessageName) {
+        let Some(lane) = self.current_lane else { return };
+        for handle in Rc::make_mut(&mut self.lanes[lane].handles) {
+            handle.sends.take_if(|sent| *sent == request);
+        }
+    }
+
     /// Returns the step that sent a request, unless that step should get no handle here.
     fn movable_step(&self, request: &Message) -> Option<&'a StepStart> {
         let steps = &self.history.clients[request.name.client.index()].steps;

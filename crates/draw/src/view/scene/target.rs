@@ -229,6 +229,11 @@ impl Scene {
         let tokens = self.lanes.iter().flat_map(|lane| &lane.tokens);
         let mut zones: Vec<_> =
             tokens.map(|token| Zone::area(target_of(token.owner), token.area)).collect();
+        for figure in self.figures() {
+            if let Subject::Check(at) = figure.subject {
+                zones.push(Zone::disc(PointerTarget::Background, at, size::SIGN));
+            }
+        }
         for handle in self.handles() {
             let end = PointerTarget::Item(handle.item, Part::End);
             let middle = handle.area.middle();

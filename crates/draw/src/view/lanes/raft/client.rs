@@ -6,6 +6,7 @@ use crate::view::geometry::labels::CENTER_TO_BASELINE;
 use crate::view::geometry::px::{Point, Px, Span};
 use crate::view::geometry::size;
 use crate::view::lanes::pause;
+use crate::view::scene::Handle;
 use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::time::TimeRange;
 use std::collections::BTreeMap;
@@ -46,6 +47,14 @@ pub(super) fn add_request_handles(
         let tail = frame.point(request.sent_at, row.line);
         // There is no arrow to lie on, so the handle surrounds the start of the request.
         canvas.add_tail_handle(request, tail, tail);
+        // The arrow stands at the response. After a wait, it would not follow a drag of the request.
+        let arrival = request.arrives_at.unwrap_or(request.sent_at);
+        let head = Point::new(frame.x(arrival), edge - size::SIGN);
+        let drawn_tip = tips.get(&request.record).copied();
+        let tip = drawn_tip.filter(|tip| tip.x - head.x <= Handle::MIN_TARGET);
+        if tip != drawn_tip {
+            canvas.detach_arrow(request.name);
+        }
 
         // A write that went on to a resource is grabbed at its mark there.
         let forwarded = history.writes.iter().find(|write| {
@@ -53,9 +62,6 @@ pub(super) fn add_request_handles(
             message.is_some_and(|message| message.name == request.name)
         });
         let mark = forwarded.and_then(|write| canvas.sign_of_request(write.sent_record?));
-        let mark = mark.or(tips.get(&request.record).copied());
-        let arrival = request.arrives_at.unwrap_or(request.sent_at);
-        let head = Point::new(frame.x(arrival), edge - size::SIGN);
-        canvas.add_head_handle(request, mark.unwrap_or(head), size::GAP_XL);
+        canvas.add_head_handle(request, mark.or(tip).unwrap_or(head), size::GAP_XL);
     }
 }

@@ -10,12 +10,12 @@ use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::describe::{duration, list, percent};
 use leaseline::trace::history::{LeaseSpan, Promise};
 
-use super::{Tracks, arrow, draw_bar, label_beside};
+use super::{Tracks, draw_bar, label_beside, peer_arrow};
 use crate::view::canvas::{BAR_TEXT_INDENT, Canvas, Priority};
 use crate::view::geometry::labels::{Anchor, CENTER_TO_BASELINE, LabelRequest, Placement, Tone};
 use crate::view::geometry::mark::{MarkKind, Outline};
 use crate::view::geometry::px::{Point, Px, Span, px};
-use crate::view::geometry::shape::{Depth, Shape};
+use crate::view::geometry::shape::{Depth, Figure, Shape, Subject};
 use crate::view::geometry::site::Site;
 use crate::view::geometry::size;
 use crate::view::interaction::control::Target;
@@ -309,8 +309,9 @@ pub(super) fn draw_last_heartbeat(canvas: &mut Canvas<'_>, group: Group<'_>, tra
     let from = frame.point(lease.range.from, leader.role_bar.end);
     for follower in &tracks.replicas {
         let Some(at) = acknowledged_at(group, lease, follower.process) else { continue };
-        let shapes = arrow(canvas, from, Point::new(frame.x(at), follower.role_bar.start), leader);
-        canvas.extend(Depth::BackLines, shapes);
+        let to = Point::new(frame.x(at), follower.role_bar.start);
+        let heartbeat = peer_arrow(canvas, from, to, leader);
+        canvas.add(Depth::BackLines, heartbeat);
     }
 
     // A lesson leaves out remarks, and the lease's own caption names the majority.
@@ -394,7 +395,8 @@ pub(super) fn draw_reused_check(canvas: &mut Canvas<'_>, group: Group<'_>, track
     let center = frame.point(check.at, leader.role_bar.start - size::SIGN - size::GAP_XS);
     let appearance = leader.appearance();
     canvas.select_lane(Some(leader.process));
-    canvas.add(Depth::Marks, Shape::diamond(center, appearance.stroke()));
+    let diamond = Figure::new(vec![Shape::diamond(center, appearance.stroke())]);
+    canvas.add(Depth::Marks, diamond.subject(Subject::Check(center)));
     let mark = canvas.add_mark(MarkKind::Check, Outline::Disc { center, radius: size::SIGN });
     let texts = texts!["still mine? yes, and it does not check again", "still mine? yes"];
     let site = Site::Beside(mark.outline.bounds());

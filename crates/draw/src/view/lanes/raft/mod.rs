@@ -29,7 +29,7 @@ use crate::view::geometry::labels::{CENTER_TO_BASELINE, LabelRequest, Placement,
 use crate::view::geometry::mark::Mark;
 use crate::view::geometry::metrics::Metrics;
 use crate::view::geometry::px::{Point, Px, Span, px};
-use crate::view::geometry::shape::{Class, Depth, Shape};
+use crate::view::geometry::shape::{Class, Depth, Figure, Shape, Subject};
 use crate::view::geometry::size;
 use crate::view::lanes::resource::ResourceTrack;
 use crate::view::lanes::{CoordinatorLanes, unsent};
@@ -232,6 +232,11 @@ fn draw_bar(canvas: &mut Canvas<'_>, range: TimeRange, y_span: Span, class: impl
 /// Returns the edge of a bar that faces `other`.
 fn facing_edge(bar: Span, other: Px) -> Px {
     if other < bar.start { bar.start } else { bar.end }
+}
+
+/// Returns an arrow between two replicas, which takes a press away from the lane behind it.
+fn peer_arrow(canvas: &mut Canvas<'_>, from: Point, to: Point, sender: &Replica) -> Figure {
+    Figure::new(arrow(canvas, from, to, sender).into()).subject(Subject::Traffic { from, to })
 }
 
 /// Returns the shapes of an arrow in a replica's color, and keeps labels off the arrow.

@@ -12,7 +12,9 @@ use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::{self, capitalized, duration};
 use leaseline::trace::history::{History, Message, Operation, RegisterOperation};
 
-use super::{ClientRow, Tracks, arrow, draw_bar, facing_edge, label_beside, label_mark_beside};
+use super::{
+    ClientRow, Tracks, arrow, draw_bar, facing_edge, label_beside, label_mark_beside, peer_arrow,
+};
 use crate::view::canvas::heading::Heading;
 use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::{CENTER_TO_BASELINE, Tone};
@@ -376,9 +378,11 @@ fn draw_confirmation(canvas: &mut Canvas<'_>, tracks: &Tracks, leader: &Replica,
         let gap = gap_between(leader, follower);
         let at_leader = |at| frame.point(at, gap.start);
         let at_follower = |at| frame.point(at, gap.end);
-        let question = arrow(canvas, at_leader(asking.from), at_follower(asking.to), leader);
-        let answer = arrow(canvas, at_follower(answering.from), at_leader(answering.to), follower);
-        canvas.extend(Depth::BackLines, question.into_iter().chain(answer));
+        let question = peer_arrow(canvas, at_leader(asking.from), at_follower(asking.to), leader);
+        let answer =
+            peer_arrow(canvas, at_follower(answering.from), at_leader(answering.to), follower);
+        canvas.add(Depth::BackLines, question);
+        canvas.add(Depth::BackLines, answer);
 
         let toward_follower = if gap.end > gap.start { 1 } else { -1 };
         let beside_answer =

@@ -9,7 +9,7 @@ use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::duration;
 use leaseline::trace::history::{History, Message, RoleSpan};
 
-use super::{Tracks, arrow, facing_edge, label_beside};
+use super::{Tracks, facing_edge, label_beside, peer_arrow};
 use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::{Anchor, Tone};
 use crate::view::geometry::mark::{MarkKind, Outline};
@@ -201,12 +201,12 @@ fn draw_stale_append(
         to = at.toward(from, size::SIGN.get());
     }
 
-    let mut shapes = Vec::from(arrow(canvas, from, to, leader));
+    let mut order = peer_arrow(canvas, from, to, leader);
     let appearance = leader.appearance();
     if !is_adjacent {
-        shapes.push(Shape::Badge { at: from, appearance, class: appearance.solid() });
+        order.shapes.push(Shape::Badge { at: from, appearance, class: appearance.solid() });
     }
-    canvas.add(Depth::BackLines, Figure::new(shapes).record(message.record));
+    canvas.add(Depth::BackLines, order.record(message.record));
 
     let name = canvas.info.name(leader.process);
     let near_tail = from.toward(to, if is_adjacent { LABEL_DISTANCE } else { 0.0 });
@@ -237,8 +237,8 @@ fn draw_election(canvas: &mut Canvas<'_>, group: Group<'_>, tracks: &Tracks) {
     for voter in voters.iter().filter_map(|voter| tracks.replica(*voter)) {
         let from = Point::new(x, facing_edge(voter.role_bar, winner.role_bar.center()));
         let to = Point::new(x, facing_edge(winner.role_bar, from.y));
-        let shapes = arrow(canvas, from, to, voter);
-        canvas.extend(Depth::BackLines, shapes);
+        let vote = peer_arrow(canvas, from, to, voter);
+        canvas.add(Depth::BackLines, vote);
         label_points.push(to.toward(from, LABEL_DISTANCE));
     }
 
