@@ -179,6 +179,21 @@ test("a figure's image stays in its place, and the element follows it", async (t
   await page.locator("lease-timeline").waitFor({ state: "detached" });
 });
 
+test("a figure in a grid takes no cell", async (t) => {
+  const page = await openHost(
+    t,
+    `<figure id="grid"><img src="a.leaseline.svg"><i>Caption</i></figure>`,
+  );
+  await liveFrame(page);
+  await page.evaluate(() => (window.grid.style.cssText = "display: grid; grid: auto / 3fr 1fr"));
+  await page.evaluate(
+    () => new Promise((resolve) => requestAnimationFrame(() => requestAnimationFrame(resolve))),
+  );
+  const picture = await page.locator("#grid > img").boundingBox();
+  assert.equal(picture.x, (await page.locator("#grid").boundingBox()).x);
+  assert.deepEqual(await page.locator("iframe").boundingBox(), picture);
+});
+
 test("the placeholder shows until the frame responds, and in print", async (t) => {
   const page = await openHost(
     t,

@@ -98,7 +98,7 @@ test("a bad figure stays a picture, and a bad element says what is wrong", async
   }
   for (const message of ['cannot use "mine.json"', "cannot use its content", "could not be opened"])
     await notes.getByText(message).waitFor();
-  await notes.locator("[live] + img[src^=data]").waitFor();
+  await notes.locator("[live]:has(+ img[src^=data])").waitFor();
   assert.equal(await notes.locator("[live]").count(), 1);
   assert.equal(await notes.locator("[alt=bad]:visible").count(), 2);
 });

@@ -139,7 +139,7 @@ test("a fault added at the playhead starts at a rounded time", async (t) => {
   const playhead = await seconds(page, "playhead");
   await page.getByTestId("line-B").press("Enter");
   await idle(page);
-  await press(page, "exit-playhead");
+
   await select(page, "fault-1");
   const shown = await page.getByTestId("fault-start").inputValue();
   assert.match(shown, /^\d+(\.\d)?$/);

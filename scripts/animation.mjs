@@ -34,6 +34,8 @@ try {
   });
   await page.goto(`${server.url}?scenario=two-deposits&variant=short%20pause&theme=light`);
   await ready(page);
+  // The lower edge would cut through this line.
+  await page.getByTestId("open-story").evaluate((line) => (line.style.visibility = "hidden"));
   await page.getByTestId("code").click();
   await idle(page);
   await page.evaluate(showPointer);

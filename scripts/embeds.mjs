@@ -155,15 +155,16 @@ async function reveal(dir, home) {
 async function docusaurus(dir, home, url) {
   const guide = readFileSync("docs/guides/embedding.md", "utf8");
   const snippets = [...guide.matchAll(/```html\n(.*?)```/gs)].map(([, html]) => html).join("\n");
+  const { origin, pathname: baseUrl } = new URL("build/", url);
   const config = {
     title: "Notes",
-    url: new URL(url).origin,
-    baseUrl: "/build/",
+    url: origin,
+    baseUrl,
     favicon: FILE,
     scripts: [{ src: `${home}embed.js`, async: true }],
     presets: [["classic", { docs: { routeBasePath: "/" }, blog: false }]],
   };
-  const sources = { light: `/build/${FILE}`, dark: "/build/figs/dark.leaseline.svg" };
+  const sources = { light: baseUrl + FILE, dark: `${baseUrl}figs/dark.leaseline.svg` };
   write(dir, {
     "package.json": "{}",
     "docusaurus.config.js": `module.exports = ${JSON.stringify(config)};`,

@@ -219,6 +219,7 @@
 
     /** Lies over the covered image. Its negative margins leave it no room of its own. */
     #align() {
+      if (!this.parentElement) return;
       const { covered, style } = this;
       const { offsetWidth: width, offsetHeight: height } = covered;
       const isFadedOut = getComputedStyle(covered).opacity === "0";
@@ -227,7 +228,10 @@
       if (width === 0) return;
 
       if (style.width !== `${width}px`) this.#grownHeight = 0;
-      const growth = Math.max(0, this.#grownHeight - height);
+      // In a flexbox or a grid, any element in the flow would take a cell.
+      const isInLayout = /flex|grid/.test(getComputedStyle(this.parentElement).display);
+      const growth = isInLayout ? 0 : Math.max(0, this.#grownHeight - height);
+      style.position = isInLayout ? "absolute" : "";
       style.width = `${width}px`;
       style.height = `${height + growth}px`;
       style.margin = `0 ${-width}px ${-height}px 0`;
@@ -529,6 +533,8 @@
   const shouldCover = (image) =>
     image.isConnected &&
     !image.isContentEditable &&
+    // mdBook's label has a second, enlarged copy.
+    (image.closest("label")?.querySelector("img") ?? image) === image &&
     !image.closest(`${NAME}, dialog, [role=dialog]`) &&
     isFigure(image);
 
@@ -593,6 +599,7 @@
     changes.observe(document.documentElement, { subtree: true, childList: true, attributeFilter });
     for (const type of ["load", "error", "transitionend"])
       document.addEventListener(type, syncSoon, true);
+    document.addEventListener("scroll", ({ target }) => target !== document && syncSoon(), true);
   };
   if (document.readyState === "loading") addEventListener("DOMContentLoaded", start);
   else start();

@@ -30,7 +30,7 @@ need_site_generator() {
 }
 
 test_latex() {
-  local packages=(texlive-latex-base librsvg2-bin cairosvg poppler-utils) program
+  local packages=(texlive-latex-base librsvg2-bin cairosvg poppler-utils fonts-liberation) program
   need_page_tools
   for program in pdflatex rsvg-convert cairosvg pdftohtml; do
     on_path "$program" || apt_install "${packages[@]}" || fail "$program is not installed. Debian, Ubuntu: apt-get install ${packages[*]}."
@@ -40,7 +40,7 @@ test_latex() {
 }
 
 test_office() {
-  local packages=(libreoffice-draw inkscape librsvg2-bin) program
+  local packages=(libreoffice-draw inkscape librsvg2-bin fonts-liberation) program
   need_page_tools
   need_browser
   for program in soffice inkscape rsvg-convert; do
