@@ -88,6 +88,7 @@ try {
   const background = await page.evaluate(() => getComputedStyle(document.body).backgroundColor);
   await sharp(still)
     .resize(PREVIEW.width, PREVIEW.height, { fit: "contain", background })
+    .png({ palette: true, dither: 0 })
     .toFile(PREVIEW.file);
 
   await press("attack");
