@@ -101,11 +101,11 @@ test("times from a log can be typed in", async (t) => {
 
 test("an embedded page ignores drop and paste", async (t) => {
   const page = await open(t, { query: "?ui=min" });
-  const before = await page.locator("h1").innerText();
+  const before = await page.locator(".frame-title").innerText();
   for (const event of ["drop", "paste"]) {
     await dispatchData(page, event, { text: TOKENS });
     await idle(page);
-    assert.equal(await page.locator("h1").innerText(), before, event);
+    assert.equal(await page.locator(".frame-title").innerText(), before, event);
   }
 });
 
