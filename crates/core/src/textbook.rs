@@ -30,12 +30,14 @@ pub struct LockService {
 struct Lease {
     holder: String,
     token: FencingToken,
-    expires: Instant,
+    /// The time of the grant or of the latest renewal.
+    starts: Instant,
+    ttl: Duration,
 }
 
 impl Lease {
     fn is_valid(&self, now: Instant) -> bool {
-        now < self.expires
+        now.since(self.starts) < self.ttl
     }
 }
 
@@ -65,6 +67,10 @@ impl LockService {
     /// # Errors
     ///
     /// Fails with [`Denial::Held`] while another client's lease is valid.
+    ///
+    /// # Panics
+    ///
+    /// Panics when the 64-bit tokens run out, because a repeated token would defeat the fence.
     pub fn acquire(
         &mut self,
         client: &str,
@@ -79,8 +85,8 @@ impl LockService {
         }
 
         let token = self.next_token;
-        self.next_token = FencingToken(token.0.saturating_add(1));
-        self.lease = Some(Lease { holder: client.to_owned(), token, expires: now + ttl });
+        self.next_token = FencingToken(token.0.checked_add(1).expect("the tokens have run out"));
+        self.lease = Some(Lease { holder: client.to_owned(), token, starts: now, ttl });
         Ok(token)
     }
 
@@ -95,7 +101,9 @@ impl LockService {
         ttl: Duration,
         now: Instant,
     ) -> Result<(), Denial> {
-        self.valid_lease(token, now)?.expires = now + ttl;
+        let lease = self.valid_lease(token, now)?;
+        lease.starts = now;
+        lease.ttl = ttl;
         Ok(())
     }
 
@@ -203,6 +211,22 @@ mod tests {
         assert_eq!(lock.renew(token, TTL, expiry), Err(Denial::Expired));
         assert_eq!(lock.acquire("B", TTL, expiry), Ok(FencingToken(2)));
         assert_eq!(lock.release(token, expiry), Err(Denial::NotHolder));
+    }
+
+    #[test]
+    fn a_lease_lasts_for_its_ttl_whatever_the_clock_reads() {
+        let unix_time = Instant::from_micros(1_790_000_000_000_000);
+        for ttl in [TTL, Duration::from_seconds(u64::MAX)] {
+            let mut lock = LockService::new(FencingToken(1));
+            lock.acquire("A", ttl, unix_time).unwrap();
+            assert_eq!(lock.acquire("B", ttl, unix_time), Err(Denial::Held));
+        }
+    }
+
+    #[test]
+    #[should_panic = "the tokens have run out"]
+    fn a_token_is_never_repeated() {
+        let _ = LockService::new(FencingToken(u64::MAX)).acquire("A", TTL, Instant::ZERO);
     }
 
     #[test]

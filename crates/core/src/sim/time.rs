@@ -13,7 +13,8 @@ const SECOND: u64 = 1_000_000;
 pub(crate) const UNITS: [(&str, u64); 5] =
     [("h", 3600 * SECOND), ("m", 60 * SECOND), ("s", SECOND), ("ms", 1000), ("us", 1)];
 
-/// A point in true time: microseconds since the run started.
+/// A point in true time: microseconds since the run started. Addition saturates at
+/// [`Instant::MAX`], which is after about 51 days.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Instant(u64);
 
@@ -80,14 +81,14 @@ impl Duration {
         Self(micros)
     }
 
-    /// Creates a duration from milliseconds.
+    /// Creates a duration from milliseconds, saturating on overflow.
     pub const fn from_millis(millis: u64) -> Self {
-        Self(millis * 1000)
+        Self(millis.saturating_mul(1000))
     }
 
-    /// Creates a duration from seconds.
+    /// Creates a duration from seconds, saturating on overflow.
     pub const fn from_seconds(seconds: u64) -> Self {
-        Self(seconds * SECOND)
+        Self(seconds.saturating_mul(SECOND))
     }
 
     /// Returns the duration in microseconds.
