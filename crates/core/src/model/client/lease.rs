@@ -374,6 +374,10 @@ impl Lease {
             });
         }
 
+        // A write against the version of a successor's record would succeed, and steal its lease.
+        if !self.last_saw_itself() {
+            return record_read_payload(cx);
+        }
         let write = self.record_write_payload(cx, Some(grant));
         if self.is_unexpired(cx) {
             return Some(write);
@@ -396,6 +400,11 @@ impl Lease {
     /// Returns whether the service has responded with a lock record, leaving expiry to its clients.
     pub(super) const fn uses_record(&self) -> bool {
         self.observed.is_some()
+    }
+
+    /// Returns whether the last record that the client read or wrote names it as the holder.
+    fn last_saw_itself(&self) -> bool {
+        self.observed.is_some_and(|observed| observed.is_own)
     }
 
     /// Remembers the record that `request` read, and returns whether the client may overwrite it.
@@ -502,8 +511,7 @@ impl Lease {
     /// Returns the second request of a release with [`ReleaseChecks::Cached`], after the first one
     /// read `record`. Returns `None` if there is nothing to release.
     pub(super) fn record_release_payload(&self, record: LockRecord) -> Option<Payload> {
-        let last_saw_itself = self.observed.is_some_and(|observed| observed.is_own);
-        if !last_saw_itself {
+        if !self.last_saw_itself() {
             return None;
         }
         // The release names whoever holds the lock now, which may no longer be this client.

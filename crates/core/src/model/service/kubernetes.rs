@@ -207,6 +207,17 @@ mod tests {
     }
 
     #[test]
+    fn replaced_leader_does_not_overwrite_a_successor_that_it_has_seen() {
+        // A's clock stops during the pause, so A wakes up with a lease that seems to be valid.
+        let mut a = candidate("A", "0s");
+        a["pauses"] = json!([{ "at": "5s", "for": "25s", "cause": "vm-migration" }]);
+        let mut b = exiting_leader("B");
+        b["starts"] = json!("1s");
+        let log = run(&[a, b]);
+        assert_eq!(log.matches("Granted").count(), 2, "{log}");
+    }
+
+    #[test]
     fn candidate_waits_a_full_lease_regardless_of_record_age() {
         insta::assert_snapshot!(run(&[exiting_leader("A"), candidate("B", "50s")]), @r"
         150ms service: Granted { grant: GrantId(1), client: ProcessId(0), token: Some(FencingToken(0)) }
