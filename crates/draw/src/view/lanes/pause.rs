@@ -171,15 +171,16 @@ fn pause_texts(canvas: &Canvas<'_>, block: &Block<'_>) -> Vec<String> {
         Thread::Renewer => "renewal thread ",
         _ => "",
     };
-    let mut texts = if info.stops_clock {
-        texts!["{verb} for {time}, clock stopped", "{verb}, clock stopped", "clock stopped"]
-    } else {
-        texts!["{thread}{verb} for {time}", "{thread}{verb} {time}", "{verb}"]
-    };
     // During playback, a pause gets its length when it ends.
-    if block.is_endless && canvas.frame.is_in_progress {
-        texts.retain(|text| !text.contains(&time));
-    }
+    let has_length = !(block.is_endless && canvas.frame.is_in_progress);
+    let mut texts = match (info.stops_clock, has_length) {
+        (true, true) => {
+            texts!["{verb} for {time}, clock stopped", "{verb}, clock stopped", "clock stopped"]
+        }
+        (true, false) => texts!["{verb}, clock stopped", "clock stopped"],
+        (false, true) => texts!["{thread}{verb} for {time}", "{thread}{verb} {time}", "{verb}"],
+        (false, false) => texts!["{verb}"],
+    };
     // A GC pause is the usual example, and "throttled" already gives the cause.
     let is_notable = !matches!(info.cause, "gc" | "cpu-throttle");
     if canvas.layout.layers.remarks && is_notable {

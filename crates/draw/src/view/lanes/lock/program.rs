@@ -25,13 +25,6 @@ use crate::view::interaction::control::Target;
 use crate::view::lanes::resource::Signs;
 use crate::view::lanes::{pause, resource};
 
-const OWN_DEADLINE: &str = "its own deadline";
-const CARRIES_ON: &str = "carries on";
-const GIVES_UP: &str = "gives up";
-const RELEASING: &str = "tries to release";
-const COUNTS: &str = "counts from here";
-const QUITS: &str = "quits";
-
 /// What a client is doing, as far as its line shows.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Phase {
@@ -365,7 +358,8 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         let unmeasured = offset.filter(|offset| !offset.draw(canvas, track));
         // A measured margin starts at the deadline, so a flag would only crowd it.
         let is_measured = offset.is_some() && unmeasured.is_none();
-        if group.iter().any(|event| event.is_deadline) && !is_measured {
+        let has_deadline = group.iter().any(Event::is_deadline);
+        if has_deadline && !is_measured {
             area = draw_flag(canvas, at, track);
         } else {
             let tick = frame.line_at(first.at, Span::around(track.line, size::DOT));
@@ -373,25 +367,24 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         }
 
         let outcome = last.texts[last.texts.len() - 1];
-        let is_implied = first.texts.contains(&GIVES_UP) && outcome == QUITS;
+        let quits = last.kind == EventKind::Quits;
+        let is_implied = first.kind == EventKind::GivesUp && quits;
         let mut texts: Vec<_> = if first.texts == last.texts || is_implied {
             first.texts.iter().map(|&text| text.to_owned()).collect()
-        } else if group.iter().any(|event| event.is_deadline)
-            && group.iter().any(|event| event.texts.contains(&CARRIES_ON))
-        {
-            texts!["reaches its deadline, but {CARRIES_ON}", "{CARRIES_ON}"]
-        } else if last.is_deadline {
+        } else if has_deadline && group.iter().any(|event| event.kind == EventKind::CarriesOn) {
+            texts!["reaches its deadline, but carries on", "carries on"]
+        } else if last.is_deadline() {
             last.texts.iter().map(|&text| text.to_owned()).collect()
-        } else if first.texts[0] == OWN_DEADLINE && outcome == QUITS {
-            texts!["quits at {OWN_DEADLINE}", "deadline, quits", "quits"]
+        } else if first.kind == EventKind::Deadline && quits {
+            texts!["quits at its own deadline", "deadline, quits", "quits"]
         } else {
             let both = first.texts.iter().map(|cause| format!("{cause}, {outcome}"));
             both.chain([outcome.to_owned()]).collect()
         };
         if let Some(offset) = unmeasured
-            && [OWN_DEADLINE, "deadline", QUITS].contains(&outcome)
+            && (last.is_deadline() || quits)
         {
-            let verb = if outcome == QUITS { "quits at " } else { "" };
+            let verb = if quits { "quits at " } else { "" };
             let distance = offset.text();
             texts.splice(..0, texts!["{verb}its deadline, {distance}", "deadline, {distance}"]);
         }
@@ -408,29 +401,30 @@ fn draw_events(canvas: &mut Canvas<'_>, track: &ProgramTrack) {
         // Before its mark, a label would seem to describe earlier work.
         let mut placements = Site::Beside(area).placements();
         placements.sort_compact_by_key(|placement| placement.anchor != Anchor::Start);
-        if !last.is_deadline && ![QUITS, GIVES_UP].contains(&outcome) {
+        if !last.is_deadline() && !quits && last.kind != EventKind::GivesUp {
             placements.retain(|placement| placement.anchor == Anchor::Start);
         }
         // Level with the flag's cloth, the label would touch the lock's bar.
-        if group.iter().any(|event| event.is_deadline) {
+        if has_deadline {
             // A client that has quit leaves room on its own line.
-            let on_line = (outcome == QUITS).then(|| Placement::near(at, 15, 4, Anchor::Start));
+            let on_line = quits.then(|| Placement::near(at, 15, 4, Anchor::Start));
             let above = [-14, -7].map(|dy| Placement::near(at, 15, dy, Anchor::Start));
             let below = Placement::near(at, 9, 16, Anchor::Start);
             let near_pole = above.into_iter().chain(on_line).chain([below]);
             placements.splice(..0, near_pole);
         }
-        if outcome == COUNTS {
+        if last.kind == EventKind::LateCountdown {
             // The space above the line belongs to the arrow of the grant.
             placements.insert(0, Placement::near(at, 4, 16, Anchor::Start));
         }
-        if outcome == RELEASING {
+        let is_futile_release = last.kind == EventKind::FutileRelease;
+        if is_futile_release {
             draw_work_after_release(canvas, track, first.at);
             placements.push(Placement::near(at, 0, 18, Anchor::Middle));
         }
         let within = frame.label_bounds(track.lane);
         // Working on after a release is the mistake itself.
-        let tone = if outcome == RELEASING { Tone::Bad } else { Tone::Holder(appearance.hue) };
+        let tone = if is_futile_release { Tone::Bad } else { Tone::Holder(appearance.hue) };
         let request = LabelRequest {
             max_crossings: priority.strict_crossing_limit(),
             ..LabelRequest::new(texts, tone, placements, within)
@@ -458,7 +452,7 @@ impl DeadlineOffset {
     fn new(canvas: &Canvas<'_>, track: &ProgramTrack, event: &Event) -> Option<Self> {
         let Canvas { frame, history, layout, .. } = *canvas;
         // A pause would explain the distance better than the deadline does.
-        if !event.is_deadline || history.pauses_of(track.client).next().is_some() {
+        if !event.is_deadline() || history.pauses_of(track.client).next().is_some() {
             return None;
         }
         let mut grants = history.grants.iter();
@@ -510,12 +504,31 @@ impl DeadlineOffset {
 /// Something that a client learns or decides.
 struct Event {
     at: Instant,
-    is_deadline: bool,
+    kind: EventKind,
     /// The alternative labels, of which there is at least one.
     texts: Vec<&'static str>,
 }
 
+/// The kinds of event that differ in their mark, or in how their labels are joined and placed.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum EventKind {
+    /// The client reaches its own deadline.
+    Deadline,
+    /// The client wakes up after its own deadline.
+    MissedDeadline,
+    CarriesOn,
+    GivesUp,
+    Quits,
+    FutileRelease,
+    LateCountdown,
+    Other,
+}
+
 impl Event {
+    const fn is_deadline(&self) -> bool {
+        matches!(self.kind, EventKind::Deadline | EventKind::MissedDeadline)
+    }
+
     fn from_note(canvas: &Canvas<'_>, track: &ProgramTrack, entry: &ClientNote) -> Option<Self> {
         let Canvas { frame, history, .. } = *canvas;
         let at = entry.at;
@@ -539,29 +552,34 @@ impl Event {
         let has_missing_writes =
             || canvas.run.report.missing_writes.iter().any(|it| it.client == track.client);
         let was_paused = || history.pauses_of(track.client).any(|it| it.range.to == at);
-        let texts = match entry.note {
+        let event = |kind, texts: &[&'static str]| Some(Self { at, kind, texts: texts.to_vec() });
+        match entry.note {
             // The deadline passed when the release began, which has its own mark.
             _ if is_deadline
                 && Self::futile_release(canvas, track).is_some_and(|release| release.at < at) =>
             {
-                return None;
+                None
             }
             // The write came first. A flag on the same spot would suggest the opposite.
-            _ if is_deadline && was_paused() && has_just_written() => return None,
+            _ if is_deadline && was_paused() && has_just_written() => None,
             // A client that is paused at its deadline notices only when it resumes.
-            _ if is_deadline && was_paused() => vec!["past its deadline", "deadline"],
-            _ if is_deadline => vec![OWN_DEADLINE, "deadline"],
+            _ if is_deadline && was_paused() => {
+                event(EventKind::MissedDeadline, &["past its deadline", "deadline"])
+            }
+            _ if is_deadline => event(EventKind::Deadline, &["its own deadline", "deadline"]),
             // The pause's handle hides the mark, so the label says where it is.
-            Note::LossDetected { grant, .. } if carries_on(grant) && was_paused() => {
-                vec![
+            Note::LossDetected { grant, .. } if carries_on(grant) && was_paused() => event(
+                EventKind::CarriesOn,
+                &[
                     "wakes, sees its lease is gone, but carries on",
                     "wakes and carries on",
-                    CARRIES_ON,
-                ]
-            }
-            Note::LossDetected { grant, .. } if carries_on(grant) => {
-                vec!["learns its lease is gone, but carries on", CARRIES_ON]
-            }
+                    "carries on",
+                ],
+            ),
+            Note::LossDetected { grant, .. } if carries_on(grant) => event(
+                EventKind::CarriesOn,
+                &["learns its lease is gone, but carries on", "carries on"],
+            ),
             // These explain why the client quits or starts over. With messages, their arrows do.
             Note::LossDetected { signal, .. }
                 if !canvas.layout.layers.messages
@@ -569,47 +587,56 @@ impl Event {
                     && (has_missing_writes() || !has_just_written()) =>
             {
                 match signal {
-                    LossSignal::RenewalDenied => vec!["renewal denied"],
-                    LossSignal::Event => vec!["told of the loss"],
-                    LossSignal::Disconnected => vec!["disconnected"],
-                    _ => return None,
+                    LossSignal::RenewalDenied => event(EventKind::Other, &["renewal denied"]),
+                    LossSignal::Event => event(EventKind::Other, &["told of the loss"]),
+                    LossSignal::Disconnected => event(EventKind::Other, &["disconnected"]),
+                    _ => None,
                 }
             }
             Note::RequestFailed { request, is_final: true, .. } => match request.kind {
                 RequestKind::Read | RequestKind::Write => {
-                    vec!["no response, stops waiting", "no response"]
+                    event(EventKind::Other, &["no response, stops waiting", "no response"])
                 }
                 // An acquire step may go on to ask again.
                 RequestKind::Acquire if canvas.message_fault(request).is_some() => {
-                    vec!["no response"]
+                    event(EventKind::Other, &["no response"])
                 }
-                _ => return None,
+                _ => None,
             },
             // Only an exit that cuts the work short gets a mark. A shutdown is drawn as a fault.
-            Note::Exited { reason: ExitCause::Step | ExitCause::Shutdown } => return None,
-            Note::Exited { .. } if is_releasing(canvas, track, at) => return None,
+            Note::Exited { reason: ExitCause::Step | ExitCause::Shutdown } => None,
+            Note::Exited { .. } if is_releasing(canvas, track, at) => None,
             Note::Exited { reason: ExitCause::NotGranted }
                 if was_paused() && history.grants.iter().any(|it| it.client == track.client) =>
             {
-                vec!["its grant is too old, so it quits", QUITS]
+                event(EventKind::Quits, &["its grant is too old, so it quits", "quits"])
             }
-            Note::Exited { reason: ExitCause::NotGranted } => vec!["no lock, so it quits", QUITS],
-            Note::Exited { reason: ExitCause::GaveUp } => vec!["gives up waiting", GIVES_UP],
-            Note::Exited { reason: ExitCause::NoWork } => vec!["nothing left to do", QUITS],
+            Note::Exited { reason: ExitCause::NotGranted } => {
+                event(EventKind::Quits, &["no lock, so it quits", "quits"])
+            }
+            Note::Exited { reason: ExitCause::GaveUp } => {
+                event(EventKind::GivesUp, &["gives up waiting", "gives up"])
+            }
+            Note::Exited { reason: ExitCause::NoWork } => {
+                event(EventKind::Quits, &["nothing left to do", "quits"])
+            }
             // Above the write's own labels, the exit would be read first. It matters only if it
             // leaves work undone.
-            Note::Exited { .. } if has_just_written() && !has_missing_writes() => return None,
+            Note::Exited { .. } if has_just_written() && !has_missing_writes() => None,
             Note::Exited { reason: ExitCause::Loss } if has_just_written() => {
-                vec!["notices the loss and quits", "then quits", QUITS]
+                event(EventKind::Quits, &["notices the loss and quits", "then quits", "quits"])
             }
-            Note::Exited { .. } if has_just_written() => vec!["then quits", QUITS],
-            Note::Exited { .. } => vec![QUITS],
-            Note::ProgramRestarted => vec!["starts over"],
+            Note::Exited { .. } if has_just_written() => {
+                event(EventKind::Quits, &["then quits", "quits"])
+            }
+            Note::Exited { .. } => event(EventKind::Quits, &["quits"]),
+            Note::ProgramRestarted => event(EventKind::Other, &["starts over"]),
             // Writes that are skipped together get one mark.
-            Note::WriteNotNeeded { first, last, cause } if first == last => vec![cause.label()],
-            _ => return None,
-        };
-        Some(Self { at, is_deadline, texts })
+            Note::WriteNotNeeded { first, last, cause } if first == last => {
+                event(EventKind::Other, &[cause.label()])
+            }
+            _ => None,
+        }
     }
 
     /// Returns the arrival of the client's first grant, if counting from there caused the harm.
@@ -620,8 +647,8 @@ impl Event {
         let is_blamed = run.report.causes.iter().any(|cause| cause.path == path)
             && run.plan.clients[index].lease.deadline.counted_from == CountedFrom::Reply;
         let belief = history.clients[index].beliefs.first().filter(|_| is_blamed)?;
-        let texts = vec!["counts the whole TTL from here", COUNTS];
-        Some(Self { at: belief.range.from, is_deadline: false, texts })
+        let texts = vec!["counts the whole TTL from here", "counts from here"];
+        Some(Self { at: belief.range.from, kind: EventKind::LateCountdown, texts })
     }
 
     /// Returns the first release after which the client goes on as if it held the lock.
@@ -637,9 +664,12 @@ impl Event {
                     && frame.distance(release.sent_at, belief.range.to) > size::MIN_LABELED
             })
         })?;
-        let texts =
-            vec!["tries to release, but keeps working", "releasing, yet working", RELEASING];
-        Some(Self { at: release.sent_at, is_deadline: false, texts })
+        let texts = vec![
+            "tries to release, but keeps working",
+            "releasing, yet working",
+            "tries to release",
+        ];
+        Some(Self { at: release.sent_at, kind: EventKind::FutileRelease, texts })
     }
 }
 
