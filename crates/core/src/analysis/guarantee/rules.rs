@@ -441,6 +441,8 @@ impl<'a> Analysis<'a> {
     /// that would defeat this argument, as `unless`. A [`Gap`] says why it does not apply.
     fn fence_claim(&self, site: &AccessSite<'_>, write: &WriteOp) -> Result<Claim, Gap> {
         let mut unless = self.fence_conditions(site, write)?;
+        // A write that is computed from a read needs more: the read must raise the fence, or else
+        // the previous holder could still write between the two.
         if write.depends_on_read {
             // A Raft leader forwards no reads.
             require(self.plan.coordinator.lock().is_some(), Gap::ReadNotFenced)?;

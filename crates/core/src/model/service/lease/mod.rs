@@ -176,6 +176,7 @@ impl LeaseServer {
             .filter(|lease| !lease.has_ended && (outlives_ttl || self.is_unexpired(now, lease)))
     }
 
+    /// Compares a lease's expiry with the server's clock. Nobody asks the holder.
     fn is_unexpired(&self, now: Readings, lease: &Lease) -> bool {
         lease.expires.is_none_or(|expires| self.rules.clock.read(now) < expires)
     }

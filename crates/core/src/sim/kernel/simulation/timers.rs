@@ -106,6 +106,7 @@ impl<P: Copy> Kernel<P> {
 
     /// Puts an event back into the queue until the end of the pause that stops its thread or its
     /// host, if there is one. The process learns nothing of this: it just sees the event late.
+    /// Returns whether the event was put back.
     #[inline(never)]
     fn defer_until_resumed(
         &mut self,
