@@ -99,6 +99,15 @@ impl fmt::Display for Cause {
     }
 }
 
+/// The cause that a headline gives as its reason.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Blame {
+    /// The path of the [`Cause`].
+    pub path: String,
+    /// Whether it is given as the reason for a wait, rather than for the headline's outcome.
+    pub is_about_wait: bool,
+}
+
 /// The harm, hindrance, overlap or missing write that a headline describes.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) struct Problem {

@@ -103,6 +103,9 @@ fn balance_errors(
     for erasure in &table.erasures {
         *losses.entry(erasure.by).or_default() += erasure.update.amount.unwrap_or(0);
     }
+    let erased_amounts: BTreeMap<_, _> = (table.rows.iter())
+        .filter_map(|row| Some((row.record, row.data.as_ref()?.newly_erased)))
+        .collect();
     let mut labels = BTreeMap::new();
     for (resource, numeric) in &run_info.numeric {
         let is_oversold = history.oversale(run_info, *resource, history.end).is_some();
@@ -118,8 +121,12 @@ fn balance_errors(
                 }
                 _ if let Some(loss @ 1..) = loss => format!("{} lost", numeric.format(loss)),
                 // A later write brings the amount back.
-                _ if loss.is_none() && change > 0 => format!("erases {}", numeric.format(change)),
-                _ if loss.is_none() && change < 0 => "erases an update".to_owned(),
+                _ if loss.is_none()
+                    && let Some(&erased @ 1..) = erased_amounts.get(&write) =>
+                {
+                    format!("erases {}", numeric.format(erased))
+                }
+                _ if loss.is_none() && change != 0 => "erases an update".to_owned(),
                 _ if is_oversold && after.expected < 0 => {
                     if numeric.is_money() { "overdrawn" } else { "oversold" }.to_owned()
                 }

@@ -23,7 +23,7 @@ mod tests;
 mod warning;
 
 pub use answer::Answer;
-pub use cause::{Cause, CauseKind};
+pub use cause::{Blame, Cause, CauseKind};
 pub(crate) use cause::{Problem, Topic};
 pub use expectation::{
     AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
@@ -117,6 +117,9 @@ pub struct Report {
     /// The causes of the harm or wait in the headline. Only
     /// [`Run::with_causes`](crate::Run::with_causes) looks for them.
     pub causes: Vec<Cause>,
+    /// The one of `causes` that the headline names on its own, if any.
+    #[doc(hidden)]
+    pub blame: Option<Blame>,
     /// The main causes as one clause that can follow "because".
     pub(crate) cause_clause: Option<String>,
     /// Whether the scenario was too large to test every possible cause.
@@ -223,6 +226,7 @@ impl Report {
             causes: Vec::new(),
             cause_clause: None,
             has_untested_causes: false,
+            blame: None,
             problem,
             claims,
             table,

@@ -46,18 +46,11 @@ pub fn check_run(scenario: &Scenario, run: &Run) -> Result<(), String> {
 
 /// Returns whether the headline either does not give `fault` as its reason, or has the right to.
 fn is_blamed_rightly(fault: &FaultEvent, scenario: &Scenario, run: &Run) -> Option<bool> {
-    let headline = &run.report.headline;
-    let reason = headline.reason.clone().unwrap_or_default().to_lowercase();
-    let is_cause = run.report.causes.iter().any(|cause| cause.path == fault.path);
-    let is_named = is_cause && reason.contains(&fault.event.to_lowercase());
-    let plain = scenario.run().ok()?.report;
-    if !is_named || plain.headline == *headline {
+    let Some(blame) = run.report.blame.as_ref().filter(|blame| blame.path == fault.path) else {
         return Some(true);
-    }
-
-    // A reason of its own is about the outcome. One that continues a wait is about that wait.
-    let is_about_outcome = reason.trim_end_matches('.') == fault.event.to_lowercase();
-    let claim = if is_about_outcome { plain.claims.first() } else { plain.claims.last() }?;
+    };
+    let claims = &run.report.claims;
+    let claim = if blame.is_about_wait { claims.last() } else { claims.first() }?;
     let reports_it = |removed: &[&str]| {
         Some(without(scenario, removed)?.run().ok()?.report.claims.contains(claim))
     };

@@ -144,7 +144,8 @@ fn a_write_whose_read_timed_out_is_not_blamed_on_what_came_later() {
     let mut file = with_pause(bank(), 0, "2s", "13s");
     file["faults"] = json!([{ "delay": { "message": "A.read#1", "by": "7s" } }]);
     let run = explain(&parse(&file));
-    assert_eq!(run.report.missing_writes[0].reason, "A got no response to its read");
+    let reason = plain(&run.report.missing_writes[0].reason);
+    assert_eq!(reason, "A gave up on its read; the response took 7.2 s");
 }
 
 #[test]

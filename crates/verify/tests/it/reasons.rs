@@ -11,8 +11,9 @@ use leaseline_design::availability;
 use leaseline_design::availability::reason::{FigureReason, Lifetime, RenewalGap};
 use leaseline_design::questionnaire::Work;
 use leaseline_verify::files::walk;
-use leaseline_verify::fixtures::{answers, load, versions};
+use leaseline_verify::fixtures::{answers, load, parse, versions};
 use leaseline_verify::reasons::{check_figures, check_run, random_lock_design, random_run};
+use serde_json::json;
 use strum::VariantNames;
 
 const DIRECTORY: &str = "crates/verify/tests/it/sentences";
@@ -100,6 +101,18 @@ fn a_rerun_does_not_prove_a_cause_that_it_leaves_in_place() {
         run.report.causes[0].path = path.to_owned();
         assert!(check_run(&scenario, &run).is_err(), "{path}");
     }
+}
+
+#[test]
+fn a_headline_may_not_blame_a_pause_that_changes_nothing() {
+    let mut file = serde_json::to_value(load("scenarios/two-deposits.json").scenario).unwrap();
+    file["clients"][1]["pauses"] = json!([{ "at": "1ms", "for": "1ms" }]);
+    let scenario = parse(&file);
+    let mut run = scenario.explain().unwrap();
+    assert_eq!(check_run(&scenario, &run), Ok(()));
+
+    run.report.blame.as_mut().unwrap().path = "clients[1].pauses[0]".to_owned();
+    assert!(check_run(&scenario, &run).is_err());
 }
 
 #[test]

@@ -351,6 +351,13 @@ fn the_runs_that_were_once_told_wrongly() {
 }
 
 #[test]
+fn a_write_that_restores_one_deposit_and_erases_another_is_labeled_with_the_erased_one() {
+    let run = example("restart-blamed").run().unwrap();
+    let costs: Vec<_> = run.report.harms.iter().map(|harm| &harm.cost).collect();
+    assert_eq!(costs, ["erases $10", "erases $50", "$30 lost", "$10 lost"]);
+}
+
+#[test]
 fn the_strip_tells_a_clients_own_rejection_from_those_of_others() {
     let outcome = |pause_seconds| {
         let mut scenario = example("five-fenced");

@@ -24,7 +24,7 @@ use crate::analysis::cause::faults::{Incident, IncidentKind};
 use crate::analysis::cause::rerun::{RerunError, Reruns};
 use crate::check::{FindingId, RawFinding, Severity};
 use crate::report::evidence::Proof;
-use crate::report::{Cause, CauseKind, FaultEvent, Headline, Problem, Topic, Warning};
+use crate::report::{Blame, Cause, CauseKind, FaultEvent, Headline, Problem, Topic, Warning};
 use crate::run::{Contrast, Run};
 use crate::scenario::{Errors, Scenario};
 use crate::sim::sort::SortCompact as _;
@@ -90,8 +90,12 @@ impl Run {
                 && it.process.is_some()
                 && it.process == problem.stopped
         });
-        if !is_told {
-            self.use_main_cause_as_reason(&causes, problem);
+        if !is_told && self.use_main_cause_as_reason(&causes, problem) {
+            let lone_cause = main_cause(&causes).filter(|it| joint_clauses(&causes, it).is_none());
+            self.report.blame = lone_cause.map(|cause| Blame {
+                path: cause.path.clone(),
+                is_about_wait: problem.wait_clause.is_some(),
+            });
         }
         causes.retain(|cause| !(cause.is_misleading && search.is_other_problem));
         self.report.cause_clause = join_causes(&causes);
@@ -364,6 +368,7 @@ impl<'a> Search<'a> {
 
     /// Returns whether a headline may name the fault at `index`. The claim must change without it.
     /// With `must_suffice`, the claim must also hold with no other fault, apart from wrong clocks.
+    /// Otherwise, no part of the problem may be left without it.
     fn is_to_blame(
         &mut self,
         scenario: &Scenario,
@@ -383,9 +388,9 @@ impl<'a> Search<'a> {
             return false;
         }
         let rest = without(scenario, faults, |other| other == index);
-        let is_shorter =
-            !self.is_about_wait() || self.measure(&rest).is_some_and(|it| self.is_resolved(it));
-        is_shorter && self.repeats_claim(&rest) == Some(false)
+        let may_remain = must_suffice && !self.is_about_wait();
+        let is_decisive = may_remain || self.measure(&rest).is_some_and(|it| self.is_resolved(it));
+        is_decisive && self.repeats_claim(&rest) == Some(false)
     }
 
     /// Adds the two runs that confirm a suspect to its cause.

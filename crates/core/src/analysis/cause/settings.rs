@@ -165,7 +165,10 @@ impl Suspects<'_> {
 
         let lease = self.lease(client);
         if lease.has_deadline_timer() {
-            self.add_deadline_settings(client);
+            // A deadline was too late only if the client trusted a lease that had ended.
+            if was_wrong {
+                self.add_deadline_settings(client);
+            }
         } else if lease.heeds_responses() && expired_while_running && !is_fault_free {
             let predicate = "had no deadline of its own";
             self.add_lease_setting(client, "loss_detection", LossDetection::Deadline, predicate);

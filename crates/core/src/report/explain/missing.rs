@@ -12,7 +12,7 @@ use crate::sim::kernel::LossCause;
 use crate::sim::protocol::{
     BeliefEnd, ExitCause, GrantEnd, LossSignal, Note, Outcome, RequestKind,
 };
-use crate::sim::time::Instant;
+use crate::sim::time::{Duration, Instant};
 use crate::trace::history::{ClientNote, ClientStatus, Grant, Message};
 use crate::trace::{ProgramInfo, WriteInfo, describe};
 
@@ -259,6 +259,10 @@ impl<'a> Facts<'a> {
                     Some(read) => {
                         stop("had its read rejected").because(self.short_rejection_reason(read))
                     }
+                    None if let Some(wait) = self.last_round_trip(client, RequestKind::Read) => {
+                        let wait = describe::short_duration(wait);
+                        stop("gave up on its read").because(format!("the response took {wait}"))
+                    }
                     None => Stop {
                         detail: self.last_loss(client, RequestKind::Read),
                         ..stop("got no response to its read")
@@ -378,6 +382,15 @@ impl<'a> Facts<'a> {
             }
             None => stop.because(format!("{} did not grant it", describe::service(self.run_info))),
         })
+    }
+
+    /// Returns how long the response to a client's last request of one kind took, if it arrived.
+    fn last_round_trip(&self, client: ProcessId, kind: RequestKind) -> Option<Duration> {
+        let messages = &self.history.messages;
+        let request = messages.iter().rfind(|it| it.from == client && it.name.kind == kind)?;
+        let response = messages.iter().find(|it| it.in_reply_to == Some(request.record))?;
+        let arrival = response.arrivals().find(|arrival| arrival.loss.is_none())?;
+        Some(arrival.at.since(request.sent_at))
     }
 
     /// Says how the last message of one kind to or from a client was lost, if it was.

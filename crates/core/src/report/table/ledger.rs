@@ -54,6 +54,7 @@ pub(super) struct Ledger {
     expected: Vec<Expected>,
     indexes: BTreeMap<UpdateId, usize>,
     missing: Updates,
+    newly_erased: i64,
     repeated: Updates,
 }
 
@@ -65,7 +66,12 @@ impl Ledger {
 
     /// Returns the register's state, given what it holds.
     pub(super) fn data(&self, content: Content) -> Data {
-        Data { content, missing: self.missing.clone(), repeated: self.repeated.clone() }
+        Data {
+            content,
+            missing: self.missing.clone(),
+            newly_erased: self.newly_erased,
+            repeated: self.repeated.clone(),
+        }
     }
 
     /// Returns the updates that are missing now.
@@ -79,6 +85,7 @@ impl Ledger {
             *self = Self { replaced_count: self.version(), ..Self::default() };
         }
 
+        self.newly_erased = 0;
         let follows_on = entry.base == Some(self.version());
         let known_count = self.expected.len();
         let update = (!is_blind || !entry.is_outdated).then(|| self.expect(entry));
@@ -108,6 +115,9 @@ impl Ledger {
         for (Expected { update, erased_by }, times) in self.expected.iter_mut().zip(counts) {
             // Storing the same value again does not make it count twice.
             update.times = if update.amount.is_some() { times } else { times.min(1) };
+            if times == 0 && erased_by.is_none() {
+                self.newly_erased += update.amount.unwrap_or(0);
+            }
             *erased_by = (times == 0).then(|| erased_by.unwrap_or(write));
             match update.times {
                 0 => self.missing.add(*update),

@@ -189,6 +189,8 @@ pub struct Data {
     pub content: Content,
     /// The accepted updates that a register does not include.
     pub missing: Updates,
+    /// The sum of the additions that went missing with the latest accepted write.
+    pub(crate) newly_erased: i64,
     /// The additions that a register includes more than once.
     pub repeated: Updates,
 }

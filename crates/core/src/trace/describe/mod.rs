@@ -310,7 +310,7 @@ pub(crate) const fn loss_signal(signal: LossSignal) -> &'static str {
         LossSignal::RenewalDenied => "its renewal was denied",
         LossSignal::CheckFailed => "its check failed",
         LossSignal::ReleaseDenied => "its release was denied",
-        LossSignal::WriteRejected => "its write was rejected",
+        LossSignal::WriteRejected => "its request was rejected",
         LossSignal::Deadline => "its own deadline had passed",
         LossSignal::Silence => "it had heard nothing for too long",
         LossSignal::Event => "the lock service notified it",
