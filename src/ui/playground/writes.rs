@@ -146,6 +146,9 @@ fn table_row(props: &RowProps) -> Html {
     // Of an effect that has happened twice, the count itself is what is wrong.
     let has_warning = *is_harmful && props.status != Status::Answered;
     let warning = |is_here: bool| (has_warning && is_here).then(|| sign_icon(Sign::Harmful));
+    // The reason that a write is missing is long, and can use the cells that such a row leaves empty.
+    let is_data_empty =
+        props.has_data_column && !has_warning && cells.data.is_empty() && cells.remark.is_empty();
     html! {
         <tr class={classes!(class, is_harmful.then_some("is-harmful"))} data-testid="write-row"
             onclick={click(dispatch, command)}
@@ -172,8 +175,8 @@ fn table_row(props: &RowProps) -> Html {
                 { sign.map_or_else(|| html! { <span class="no-sign" /> }, sign_icon) }
                 { cells.decision }
             </td>
-            <td class="because">{ typeset(&cells.because) }</td>
-            if props.has_data_column {
+            <td class="because" colspan={is_data_empty.then_some("3")}>{ typeset(&cells.because) }</td>
+            if props.has_data_column && !is_data_empty {
                 <td class={classes!("content", cells.remark.is_empty().then_some("is-last"))}>
                     { warning(cells.remark.is_empty()) }{ typeset(&cells.data) }
                 </td>
