@@ -6,9 +6,12 @@
 use leaseline::Run;
 use leaseline::scenario::ViewMode;
 use leaseline::sim::id::RecordId;
+use leaseline::sim::protocol::RequestKind;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::history::Operation;
-use leaseline_draw::view::{Area, Label, Layout, Point, Px, Scene, Shape, Sign, Subject, px};
+use leaseline_draw::view::{
+    Area, Arrow, Delivery, Label, Layout, Point, Px, Scene, Shape, Sign, Subject, px,
+};
 
 /// The layouts of a laptop's playground, of an embed and of a phone.
 pub fn layouts(view: ViewMode) -> [Layout; 3] {
@@ -21,6 +24,7 @@ pub fn defects(run: &Run, scene: &Scene) -> Vec<String> {
     let picture = Picture::new(scene);
     let mut defects = picture.stacked_symbols();
     defects.extend(picture.stray_labels());
+    defects.extend(picture.stray_crosses());
     defects.extend(picture.overlapping_labels());
     defects.extend(picture.missing_labels(run));
     defects.extend(picture.missing_values(run));
@@ -33,6 +37,8 @@ enum Glyph {
     Sign(Sign),
     Diamond,
     Crash,
+    /// The ring of a write that was never sent.
+    Unsent,
     /// The grip at an end of a pause.
     Grip,
 }
@@ -52,7 +58,9 @@ impl Symbol {
 
     /// Returns whether a label for `glyph` could be taken for this symbol's.
     fn is_like(&self, glyph: Glyph) -> bool {
-        std::mem::discriminant(&self.glyph) == std::mem::discriminant(&glyph)
+        // The ring hangs from the cross of the crash that stopped the write.
+        (self.glyph == Glyph::Unsent && glyph == Glyph::Crash)
+            || std::mem::discriminant(&self.glyph) == std::mem::discriminant(&glyph)
     }
 }
 
@@ -97,6 +105,11 @@ impl<'a> Picture<'a> {
             }
         }
 
+        for figure in scene.figures() {
+            if let Subject::Unsent(center) = figure.subject {
+                symbols.push(Symbol { glyph: Glyph::Unsent, center, radius: px(5) });
+            }
+        }
         for pause in scene.lanes.iter().flat_map(|lane| lane.pauses()) {
             let x_span = pause.area.x_span();
             let y = pause.area.middle().y;
@@ -143,6 +156,24 @@ impl<'a> Picture<'a> {
             let owner = self.apparent_owner(label, glyph).map(|symbol| symbol.glyph);
             if owner != Some(glyph) {
                 defects.push(format!("“{}” seems to describe {owner:?}", label.text));
+            }
+        }
+        defects
+    }
+
+    /// Checks that the cross of a lost read or write does not look like another client's crash.
+    fn stray_crosses(&self) -> Vec<String> {
+        let mut defects = Vec::new();
+        for figure in self.scene.figures() {
+            let Subject::Message(Arrow { name, to, delivery: Delivery::Lost, .. }) = figure.subject
+            else {
+                continue;
+            };
+            let is_operation = matches!(name.kind, RequestKind::Read | RequestKind::Write);
+            let others =
+                self.scene.lanes.iter().filter(|it| it.can_pause && it.process != name.client);
+            for lane in others.filter(|it| is_operation && (it.line - to.y).get().abs() < 6.0) {
+                defects.push(format!("{name:?} is lost on the line of {}", lane.name));
             }
         }
         defects

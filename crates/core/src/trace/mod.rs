@@ -263,8 +263,19 @@ pub struct FaultInfo {
     pub is_shutdown: bool,
     /// The directed links that it cuts.
     pub cuts: Vec<Hop>,
+    /// The link that it slows down in both directions, if any.
+    pub slow_link: Option<SlowLink>,
     /// Whether it resets the lock service's token counter.
     pub(crate) forgets_tokens: bool,
+}
+
+/// A link that a fault slows down.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct SlowLink {
+    /// One direction of the link.
+    pub link: Hop,
+    /// The latency while the fault lasts.
+    pub one_way: Duration,
 }
 
 /// A fault of one message.

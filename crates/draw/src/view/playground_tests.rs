@@ -5,6 +5,8 @@
 
 use leaseline::Run;
 use leaseline::scenario::ViewMode;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline_course::gallery::{gallery, gallery_entry};
 use serde_json::{Value, json};
 
@@ -19,6 +21,7 @@ use crate::view::scene::{Handle, Lane, Scene};
 use crate::view::tests::{
     gallery_run, gallery_runs, has_text, label_defects, paused_holder, run_json,
 };
+use crate::view::{Pointer, PointerTarget};
 
 const VIEWS: [ViewMode; 2] = [ViewMode::Simple, ViewMode::Detailed];
 const LAPTOP: Layout = layout(1284, ViewMode::Simple);
@@ -204,6 +207,63 @@ fn the_cause_of_each_story_is_labeled() {
         ("leader-transfer", "keeps its lease after handing over"),
     ] {
         assert!(has_text(&Scene::new(&gallery_run(name), &LAPTOP), text), "{name}");
+    }
+}
+
+#[test]
+fn a_slow_link_names_its_other_end() {
+    for (peer, text) in [("storage", "slow link to storage"), ("service", "slow link to the lock")]
+    {
+        let file = json!({
+            "leaseline": 1,
+            "resources": [{ "name": "storage" }],
+            "clients": [{ "name": "A", "steps": [{ "acquire": {} }, { "write": "x" }] }],
+            "faults": [{ "at": "0s", "slow": { "between": ["A", peer], "one_way": "2s" } }],
+        });
+        let run = run_json(&file.to_string());
+        assert!(has_text(&Scene::new(&run, &LAPTOP), text), "{peer}");
+    }
+}
+
+/// Returns a run of five clients, in which E's delayed write arrives just after C's.
+fn crowded_run() -> Run {
+    edited_run("two-deposits", |file| {
+        let other = file["clients"][1].clone();
+        for (name, starts) in [("C", "3.9s"), ("D", "4.9s"), ("E", "5.9s")] {
+            let mut client = other.clone();
+            client["name"] = json!(name);
+            client["starts"] = json!(starts);
+            file["clients"].as_array_mut().unwrap().push(client);
+        }
+        file["until"] = json!("40s");
+        file["clients"][2]["pauses"] = json!([{ "at": "16s", "for": "11s" }]);
+        file["faults"] = json!([
+            { "at": "12.5s", "crash": { "process": "B" } },
+            { "at": "20s", "for": "9s", "partition": { "between": ["D", "service"] } },
+            { "delay": { "message": "E.write#1", "by": "9s" } },
+        ]);
+    })
+}
+
+#[test]
+fn nothing_of_another_client_covers_an_arrow_or_a_start() {
+    let scene = Scene::new(&crowded_run(), &LAPTOP);
+    let [of_c, of_e] = [2, 4].map(|client| {
+        scene.message(MessageName::new(ProcessId(client), RequestKind::Write, 1)).unwrap()
+    });
+
+    let beside_tip = of_e.to.toward(of_e.from, 6.0).shifted(px(-2), px(-5));
+    let target = scene.targets_at(beside_tip, Pointer::Mouse)[0];
+    assert_eq!(target, PointerTarget::Message(of_e.name));
+
+    let mut grips = handles(&scene).filter_map(|handle| handle.grip).map(Handle::pill_at);
+    assert!(!grips.any(|grip| grip.intersects_line(of_c.from, of_c.to)));
+    let tokens = &scene.lane(of_c.name.client).unwrap().tokens;
+    assert!(!tokens.iter().any(|token| token.area.intersects_line(of_e.from, of_e.to)));
+
+    for start in handles(&scene).filter(|handle| handle.ring.is_some()) {
+        let ring = Area::around(start.area.middle(), px(4));
+        assert_eq!(scene.labels().find(|label| label.area().overlaps(ring)), None);
     }
 }
 

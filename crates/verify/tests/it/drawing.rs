@@ -7,6 +7,7 @@ use leaseline_draw::view::Scene;
 use leaseline_verify::drawing::{defects, layouts};
 use leaseline_verify::fixtures::{load, versions};
 use leaseline_verify::random::{self, Coordinator};
+use leaseline_verify::reasons::crowded_run;
 use leaseline_verify::{cases, files};
 use serde_json::{Value, json};
 
@@ -43,6 +44,14 @@ fn no_random_scenario_misleads() {
         let document = random::document(coordinator, &choices);
         found.extend(all_defects(&format!("seed {seed}"), &document.scenario));
     }
+    assert!(found.is_empty(), "{} defects: {found:#?}", found.len());
+}
+
+#[test]
+fn no_crowded_run_misleads() {
+    let found: Vec<_> = (0..cases(300))
+        .flat_map(|seed| all_defects(&format!("seed {seed}"), &crowded_run(seed)))
+        .collect();
     assert!(found.is_empty(), "{} defects: {found:#?}", found.len());
 }
 

@@ -17,7 +17,7 @@ use crate::sim::protocol::{AutoRelease, MessageName, RequestKind};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, Offset};
 use crate::trace::describe::short_duration;
-use crate::trace::{FaultInfo, MessageFaultInfo};
+use crate::trace::{FaultInfo, MessageFaultInfo, SlowLink};
 
 impl Compiler<'_> {
     /// Compiles all faults, checking message faults against the programs of `clients`.
@@ -50,8 +50,9 @@ impl Compiler<'_> {
                 let setup = FaultSetup { at: *at, duration: *duration, kind };
                 let latency = format!("{} one way", short_duration(*one_way));
                 let description = format!("slow link between {a} and {b}, {latency}");
-                self.add_timed_fault(index, setup, description).short_description =
-                    format!("slow link, {latency}");
+                let link = Hop { from: self.process_id(a), to: self.process_id(b) };
+                self.add_timed_fault(index, setup, description).slow_link =
+                    Some(SlowLink { link, one_way: *one_way });
             }
             Fault::Crash { process, restart_after, at, .. } => {
                 let kind = FaultKind::Crash(self.process_id(process), *restart_after);
@@ -213,6 +214,7 @@ impl Compiler<'_> {
 
         let info = FaultInfo {
             cuts,
+            slow_link: None,
             short_description: description.clone(),
             label: self.scenario.faults[index].label().map(str::to_owned),
             description,

@@ -105,6 +105,7 @@ fn losing_the_lock_record_clears_the_newest_token() {
     let mut builder = TraceBuilder::new(300);
     let info = FaultInfo {
         cuts: Vec::new(),
+        slow_link: None,
         description: String::new(),
         short_description: String::new(),
         label: None,

@@ -202,6 +202,8 @@ impl<'a> Canvas<'a> {
                 if handle.ring.is_some() && self.symbols.overlaps(core) {
                     handle.area.y = handle.area.y - size::PILL.half() - size::SMALL_SIGN;
                 }
+                // A grip would hide another request's arrow, and take a press that is meant for it.
+                handle.grip.take_if(|at| self.placer.arrows_through(Handle::pill_at(*at)) > 1);
             }
         }
         self.lanes.sort_compact_by_key(|lane| lane.process);
@@ -546,6 +548,7 @@ impl<'a> Canvas<'a> {
             let title = format!("{name} starts at {}. Drag to move its start", frame.time(step.at));
             let mut handle = self.step_handle(client, step, title, around_start);
             handle.ring = Some(Appearance::for_client(client));
+            self.placer.block(Area::around(at, size::DOT));
             self.add_handle(handle);
         }
 

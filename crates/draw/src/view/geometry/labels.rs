@@ -7,7 +7,7 @@
 //! A label that describes a [`Mark`] must be clearly nearer to it than to any other mark of its
 //! kind. Otherwise it needs a leader line, which only important labels get.
 
-use crate::view::geometry::mark::{Mark, Outline};
+use crate::view::geometry::mark::{Mark, MarkKind, Outline};
 use crate::view::geometry::px::{Area, Point, Px, px};
 use crate::view::geometry::shape::Class;
 use crate::view::geometry::size;
@@ -487,6 +487,15 @@ impl Placer {
         let found = choices.find(|&area| self.is_free(area))?;
         self.block(found.grown(px(1)));
         Some(found)
+    }
+
+    /// Returns the number of requests whose arrows cross an area.
+    pub(crate) fn arrows_through(&self, area: Area) -> usize {
+        let crosses = |mark: &&Mark| match mark.outline {
+            Outline::Line { from, to } => area.intersects_line(from, to),
+            _ => false,
+        };
+        self.marks.iter().filter(|mark| mark.kind == MarkKind::Request).filter(crosses).count()
     }
 
     /// Returns the number of lines that cross an area.

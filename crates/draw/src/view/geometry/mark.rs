@@ -10,8 +10,10 @@ use crate::view::geometry::size;
 /// A class of marks. A reader could take a label for that of any other mark of the same kind.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum MarkKind {
-    /// The sign of a read or write, or the stub of a write that was never sent.
+    /// The sign of a read or write.
     Outcome,
+    /// The stub of a write that was never sent.
+    Unsent,
     /// The arrow of a request.
     Request,
     /// The labeled end of one of the lock's messages, or of Raft's.
@@ -31,8 +33,14 @@ pub(crate) enum MarkKind {
 impl MarkKind {
     /// Returns whether the label of such a mark could be taken for that of an `other`.
     pub(crate) fn can_be_confused_with(self, other: Self) -> bool {
-        // The sign of a local read shares the client's line with its checks.
-        self == other || (self == Self::Check && other == Self::Outcome)
+        match (self, other) {
+            // The sign of a local read shares the client's line with its checks.
+            (Self::Check, Self::Outcome) => true,
+            // A stub looks like a sign, and starts at the event that stopped its client.
+            (Self::Unsent, Self::Outcome | Self::Event)
+            | (Self::Outcome | Self::Event, Self::Unsent) => true,
+            _ => self == other,
+        }
     }
 }
 

@@ -10,6 +10,8 @@ use crate::view::geometry::px::{Area, Point, Px, Span, px};
 pub(crate) enum Site {
     /// A shape that may be labeled above or below.
     Around(Area),
+    /// A symbol that ends its line, and so may also be labeled on the side of later times.
+    LineEnd(Area),
     /// A shape that may be labeled to its right or left.
     Beside(Area),
     /// A shape that may be labeled only on the side of later times.
@@ -31,6 +33,9 @@ impl Site {
             |area: Area, x, dx, dy, anchor| near(Point::new(x, area.bottom()), dx, dy, anchor);
         match self {
             Self::Around(area) => placements_around(area),
+            Self::LineEnd(area) => {
+                [placements_around(area), Self::After(area).placements()].concat()
+            }
             Self::Beside(area) => {
                 let left = Point::new(area.x, area.middle().y);
                 let right = Point::new(area.right(), area.middle().y);

@@ -7,7 +7,7 @@
 use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::time::TimeRange;
 use leaseline::trace::history::FaultSpan;
-use leaseline::trace::{FaultInfo, Role, describe};
+use leaseline::trace::{FaultInfo, Role, SlowLink, describe};
 
 use crate::view::canvas::{Canvas, LabelAction, Priority};
 use crate::view::geometry::labels::{Anchor, Tone};
@@ -142,6 +142,17 @@ fn texts(canvas: &Canvas<'_>, group: &[Fault<'_>], process: ProcessId) -> Vec<St
     if let Some(label) = &fault.label {
         return canvas.free_text(label);
     }
+    // The box is on the same side of a client's line for every link, so only its label can tell.
+    if let Some(SlowLink { link, one_way }) = fault.slow_link {
+        let [from, to] = [link.from, link.to].map(|end| describe::process(info, end));
+        let name = match process {
+            _ if process == link.from => format!("slow link to {to}"),
+            _ if process == link.to => format!("slow link to {from}"),
+            _ => format!("slow link between {from} and {to}"),
+        };
+        let latency = describe::short_duration(one_way);
+        return texts!["{name}, {latency} one way", "{name}", "slow link"];
+    }
     if fault.cuts.is_empty() {
         let description = &fault.short_description;
         let name = description.split(',').next().unwrap_or(description);
@@ -236,7 +247,7 @@ impl Fault<'_> {
             self.add(canvas, shape, downtime.map_or(symbol, |area| area.union(symbol)));
             let mark = self.add_mark(canvas, MarkKind::Event, symbol);
             let priority = canvas.fault_priority(self.record);
-            canvas.label_mark(mark, priority, Site::Around(symbol), Tone::BadStrong, texts);
+            canvas.label_mark(mark, priority, Site::LineEnd(symbol), Tone::BadStrong, texts);
         }
 
         if restarts {

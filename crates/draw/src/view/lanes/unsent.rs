@@ -56,8 +56,13 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
     canvas.add(Depth::Marks, figure.test_id(test_id).title(title).record(writes.record));
 
     let area = Area::around(at, size::DOT);
-    let mark = canvas.add_mark(MarkKind::Outcome, Outline::Disc { center: at, radius: size::DOT });
+    let mark = canvas.add_mark(MarkKind::Unsent, Outline::Disc { center: at, radius: size::DOT });
     let texts = match writes.numbers.len() {
+        // Between the lines of two clients, the mark could belong to either.
+        1 if canvas.info.client_count > 2 => {
+            let name = canvas.info.name(writes.client);
+            texts!["{name}'s write never sent", "{name}: never sent", "never sent"]
+        }
         1 => texts!["write never sent", "never sent"],
         count => texts!["{count} writes never sent", "{count} never sent", "×{count}"],
     };

@@ -8,7 +8,7 @@ use leaseline::sim::protocol::{MessageName, RequestKind};
 
 use crate::view::geometry::mark::Outline;
 use crate::view::geometry::px::{Area, Point, Px, Span, px};
-use crate::view::geometry::shape::{Arrow, Shape, Subject};
+use crate::view::geometry::shape::{Arrow, Delivery, Shape, Subject};
 use crate::view::geometry::size;
 use crate::view::interaction::gesture::{Part, TimelineItem};
 use crate::view::scene::{Handle, Lane, Scene};
@@ -114,6 +114,7 @@ impl Scene {
             nearest(self.symbols(), at, Px::ZERO),
             // A write often follows a pause at once. Next to the pause's grip, its arrow yields.
             nearest(self.arrows(size::PILL.half() + ARROW_REACH), at, ARROW_REACH),
+            nearest(self.arrowheads(), at, Px::ZERO),
             nearest(self.captions().filter(|_| is_clear_of_lines), at, Px::ZERO),
             nearest(self.margins_of_symbols(), at, Px::ZERO),
             nearest(self.arrows(Px::ZERO), at, ARROW_REACH),
@@ -288,6 +289,20 @@ impl Scene {
                 Some(Zone::line(PointerTarget::Message(name), trim(from, to), trim(to, from)))
             }
             Subject::Traffic { from, to } => Some(Zone::line(PointerTarget::Background, from, to)),
+            _ => None,
+        })
+    }
+
+    /// Returns the heads of the arrows of writes. They are wider than their shafts, and can lie
+    /// within the margin of another write's sign.
+    fn arrowheads(&self) -> impl Iterator<Item = Zone> {
+        self.figures().filter_map(|figure| match figure.subject {
+            Subject::Message(Arrow { name, from, to, delivery: Delivery::Arrived })
+                if name.kind == RequestKind::Write && !name.reply =>
+            {
+                let center = to.toward(from, size::DOT.get());
+                Some(Zone::disc(PointerTarget::Message(name), center, size::SMALL_SIGN))
+            }
             _ => None,
         })
     }

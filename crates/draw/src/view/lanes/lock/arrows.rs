@@ -89,10 +89,35 @@ pub(super) struct ArrowSpec<'a> {
     sign_x: Option<Px>,
 }
 
-/// Draws the requests of one client to one resource.
-pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &ResourceTrack) {
+/// Draws the requests of all clients to all resources.
+pub(super) fn draw(
+    canvas: &mut Canvas<'_>,
+    programs: &[ProgramTrack],
+    resources: &[ResourceTrack],
+) {
+    let mut links = Vec::new();
+    for program in programs {
+        canvas.select_lane(Some(program.client));
+        for resource in resources {
+            let link =
+                Link { program, resource, balances: canvas.history.balances(resource.process) };
+            let drawn = draw_exchanges(canvas, &link);
+            links.push((link, drawn));
+        }
+    }
+
+    // A tag can keep off the other arrows only once they are all drawn.
+    if canvas.metrics.room > Room::Tight {
+        for (link, drawn) in links {
+            canvas.select_lane(Some(link.program.client));
+            label_exchanges(canvas, &link, drawn);
+        }
+    }
+}
+
+/// Draws the arrows between one client and one resource.
+fn draw_exchanges<'a>(canvas: &mut Canvas<'a>, link: &Link<'_>) -> Vec<DrawnExchange<'a>> {
     let Canvas { history, options, .. } = *canvas;
-    let link = Link { program, resource, balances: history.balances(resource.process) };
     let mut drawn = Vec::new();
     for exchange in link.exchanges(history) {
         let request = exchange.request;
@@ -115,11 +140,7 @@ pub(super) fn draw(canvas: &mut Canvas<'_>, program: &ProgramTrack, resource: &R
 
         drawn.push(DrawnExchange { exchange, arrow, band, sequel });
     }
-
-    // A tag can keep off the other arrows only once they are all drawn.
-    if canvas.metrics.room > Room::Tight {
-        label_exchanges(canvas, &link, drawn);
-    }
+    drawn
 }
 
 /// Adds the tags and labels of the arrows between one client and one resource.
@@ -810,9 +831,6 @@ impl<'a> ArrowSpec<'a> {
 
     /// Draws the arrow and returns its visible part, if any.
     pub(super) fn draw(self, canvas: &mut Canvas<'_>) -> Option<Arrow> {
-        /// The share of its way that a lost message covers.
-        const LOSS_FRACTION: f64 = 0.6;
-
         let Self { message, name, flight_index, y_span, classes, sign_x } = self;
         let frame = canvas.frame;
         let flight = message::flights(frame, message).nth(flight_index)?;
@@ -824,7 +842,7 @@ impl<'a> ArrowSpec<'a> {
         to.x = sign_x.unwrap_or(to.x);
         if flight.delivery == Delivery::Lost {
             to = if involves_resource || (to.y - from.y).get().abs() < size::SHORT_LABEL.get() {
-                from.lerp(to, LOSS_FRACTION)
+                message::loss_point(canvas, message, from, to)
             } else if from.y < to.y {
                 // A long arrow is lost near the lock. Halfway, the storage would seem to block it.
                 from.toward(to, size::TEXT_BOX.get())

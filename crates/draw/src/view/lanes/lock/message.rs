@@ -11,7 +11,7 @@ use leaseline::trace::history::Message;
 
 use crate::view::canvas::Canvas;
 use crate::view::geometry::frame::Frame;
-use crate::view::geometry::px::{Area, Point, Px};
+use crate::view::geometry::px::{Area, Point, Px, Span};
 use crate::view::geometry::shape::{Arrow, Class, Delivery, Figure, Shape, Subject};
 use crate::view::geometry::size;
 use crate::view::geometry::text::Font;
@@ -60,6 +60,17 @@ pub(super) fn next_access_x(canvas: &Canvas<'_>, client: ProcessId, start: Insta
     });
     let end = frame.scale.end();
     access.map_or(end, |access| frame.x(access.sent_at).min(end))
+}
+
+/// Returns the point on its way at which a message is shown to be lost.
+pub(super) fn loss_point(canvas: &Canvas<'_>, message: &Message, from: Point, to: Point) -> Point {
+    // On the line of another client, the cross would look like a crash of that client.
+    let is_clear = |at: &Point| {
+        let mut others = canvas.lanes().iter().filter(|lane| lane.process != message.name.client);
+        !others.any(|lane| lane.can_pause && Span::around(lane.line, size::HOVER).contains(at.y))
+    };
+    let points = [0.6, 0.4, 0.75].map(|fraction| from.lerp(to, fraction));
+    points.into_iter().find(is_clear).unwrap_or(points[0])
 }
 
 /// Returns the visible part of an arrow whose head is at the instant `end`.

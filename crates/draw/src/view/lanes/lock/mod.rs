@@ -235,10 +235,8 @@ impl CoordinatorLanes for Tracks {
             fault::draw_own(canvas, track.fault_slot(is_above_data));
             clock::draw_client_jumps(canvas, track.client, track.line);
             clock::draw_error(canvas, track.client, track.line);
-            for resource in resources {
-                arrows::draw(canvas, track, resource);
-            }
         }
+        arrows::draw(canvas, &self.programs, resources);
         unsent::draw(canvas);
         if let Some(LockTrack { bar, .. }) = self.lock {
             leases::draw_ttl_note(canvas, bar);
