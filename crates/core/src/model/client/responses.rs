@@ -269,6 +269,11 @@ impl Client {
                 if cx.fails_on_error() {
                     self.exit(cx, ExitCause::NotGranted);
                 } else {
+                    // The next request opens a new session, which needs keep-alives of its own.
+                    self.acquisition.dequeue();
+                    if self.renews_session_only(cx) {
+                        self.renewal.start(cx, &self.program);
+                    }
                     self.retry_acquire_now(cx);
                 }
             }

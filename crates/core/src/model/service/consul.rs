@@ -262,6 +262,40 @@ mod tests {
     }
 
     #[test]
+    fn polling_does_not_save_a_session_whose_renewals_have_stopped() {
+        // B stops renewing during the partition, and then polls throughout the lock delay.
+        let log = beliefs(json!({
+            "until": "60s",
+            "network": { "one_way": "1ms" },
+            "service": { "system": "consul", "ttl": "10s", "lock_delay": "30s" },
+            "clients": [
+                { "name": "A", "steps": [{ "acquire": {} }, { "work": "1m" }] },
+                { "name": "B", "starts": "1s", "steps": [{ "acquire": {} }] },
+            ],
+            "faults": [
+                { "at": "1s", "crash": { "process": "A" } },
+                { "at": "7s", "for": "12500ms", "partition": "B" },
+            ],
+        }));
+        // B's next session is kept alive again, so only the first one expires.
+        assert_eq!(log.matches("reason: Expired").count(), 1, "{log}");
+    }
+
+    #[test]
+    fn a_waiter_learns_that_its_session_has_expired_when_the_lock_is_released() {
+        let steps = json!([{ "acquire": {} }, { "work": "40s" }, { "release": {} }]);
+        let log = decisions(json!({
+            "service": { "system": "consul", "ttl": "10s" },
+            "clients": [
+                { "name": "A", "steps": steps },
+                { "name": "B", "starts": "1s", "steps": [{ "acquire": {} }] },
+            ],
+            "faults": [{ "at": "7s", "for": "25s", "partition": "B" }],
+        }));
+        assert!(log.iter().any(|line| line.contains("grants B")), "{log:#?}");
+    }
+
+    #[test]
     fn client_stops_renewing_after_a_ttl_without_a_response() {
         // The longer partition outlasts the TTL but heals before the session expires.
         let renewals = |duration: &str| {

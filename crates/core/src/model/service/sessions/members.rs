@@ -63,6 +63,19 @@ impl Sessions {
         is_continued && self.rules.expired_waiter == ExpiredWaiter::Denied
     }
 
+    /// Tells the waiters whose sessions have expired to retry, if their watch outlives the session.
+    pub(super) fn notify_expired_waiters(&mut self, out: &mut Effects) {
+        if self.rules.expired_waiter != ExpiredWaiter::Denied {
+            return;
+        }
+        for index in 0..self.expired_waiters.len() {
+            if self.expired_waiters[index].status == Status::Waiting {
+                self.expired_waiters[index].status = Status::Notified;
+                self.notify(self.expired_waiters[index].requester, Payload::LockAvailable, out);
+            }
+        }
+    }
+
     /// Tells the waiters that their connections have closed.
     pub(in crate::model::service) fn disconnect_waiters(&mut self, out: &mut Effects) {
         for index in 0..self.sessions.len() {

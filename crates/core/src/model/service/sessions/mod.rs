@@ -56,6 +56,8 @@ pub(super) struct Session {
     pub(super) grant: Option<GrantId>,
     /// The number of releases needed to free the lock.
     pub(super) hold_count: u32,
+    /// Whether the client has sent a keep-alive.
+    has_keep_alive: bool,
     /// A renewal that came too late, and is denied when the session closes.
     late_renewal: Option<Requester>,
 }
@@ -306,6 +308,7 @@ impl Sessions {
             token: FencingToken::default(),
             grant: None,
             hold_count: 0,
+            has_keep_alive: false,
             late_renewal: None,
         };
         session.extend(&self.rules, node.now, Duration::ZERO);
@@ -489,11 +492,13 @@ impl Sessions {
         } else if is_held {
             self.enqueue(now, index, out);
         } else {
-            // The lock is free, but the lock delay is still running. The client keeps polling,
-            // which keeps its session alive.
+            // The lock is free, but the lock delay is still running. Polling stands in for
+            // keep-alives, unless the client sends those: then its session ends if they stop.
             let session = &mut self.sessions[index];
             session.status = Status::Idle;
-            session.extend(&self.rules, node.now, Duration::ZERO);
+            if !session.has_keep_alive {
+                session.extend(&self.rules, node.now, Duration::ZERO);
+            }
             requester.deny(RequestKind::Acquire, DenialReason::LockDelay, out);
         }
     }
@@ -565,6 +570,7 @@ impl Sessions {
         };
 
         let session = &mut self.sessions[index];
+        session.has_keep_alive = true;
         let renewable_until =
             if self.rules.renews_after_ttl { session.expires } else { session.ttl_end() };
         if renewable_until.is_none_or(|until| node.now.monotonic < until) {
@@ -661,6 +667,7 @@ impl Sessions {
         } else {
             self.serve_committing(node, out);
             self.notify_waiters(node, out);
+            self.notify_expired_waiters(out);
         }
     }
 
