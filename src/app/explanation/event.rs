@@ -191,6 +191,17 @@ fn all_rows<'a>(
 /// Returns the fold that hides all of a row's records.
 fn fold_of(row: &Row, trace: &Trace, folds: &Folds) -> Option<FoldMatch> {
     let records = &trace.records[row.first_record.index()..=row.last_record.index()];
+    // A renewal may have set the timer at which another client's lease ends.
+    let changes_holder = |record: &Record| match record.kind {
+        RecordKind::Note { note, .. } => {
+            matches!(note, Note::Granted { .. } | Note::GrantEnded { .. } | Note::Dequeued { .. })
+        }
+        _ => false,
+    };
+    if records.iter().any(changes_holder) {
+        return None;
+    }
+
     let fold_of_record = |record| folds.find(request_of(trace, record)?);
     let found = records.iter().find_map(fold_of_record)?;
 
@@ -489,6 +500,18 @@ mod tests {
         let expires = texts.iter().position(|text| text == "A’s lease expires");
         let revived = texts.iter().position(|text| text.contains("revives"));
         assert!(expires.is_some() && expires < revived, "{texts:?}");
+    }
+
+    #[test]
+    fn no_grant_is_folded_away() {
+        for seed in 0..leaseline_verify::cases(300) {
+            let run = leaseline_verify::reasons::crowded_run(seed).run().unwrap();
+            let events = Events::folded(&run.plan.run_info, &run.trace, &run.report);
+            for grant in &run.report.history.grants {
+                let row = events.row_of(grant.record);
+                assert!(row.is_some_and(|row| !row.is_fold), "seed {seed}: {grant:?}");
+            }
+        }
     }
 
     #[test]
