@@ -30,6 +30,7 @@ struct Playground {
     app: App,
     scene: Scene,
     strip: Option<Rc<Strip>>,
+    tool: Tool,
 }
 
 impl Playground {
@@ -44,7 +45,7 @@ impl Playground {
             SceneOptions { sliders: &sliders, strip: strip.as_deref(), ..SceneOptions::default() };
         let now = app.now().unwrap_or(shown.plan().until());
         let scene = Scene::at(shown.run(), now, &layout(), options);
-        Self { app, scene, strip }
+        Self { app, scene, strip, tool: Tool::Pause }
     }
 
     fn intent(&self, at: Point, pointer: Pointer) -> Option<Intent> {
@@ -52,7 +53,7 @@ impl Playground {
             scene: &self.scene,
             shown: self.app.shown(),
             strip: self.strip.as_ref(),
-            tool: Some(Tool::Pause),
+            tool: Some(self.tool),
             can_add_by_click: true,
             can_scrub: true,
             can_unfold: true,
@@ -184,7 +185,17 @@ fn a_drag_changes_only_what_was_grabbed() {
         let mut points = Vec::new();
         for figure in scene.figures() {
             match figure.subject {
-                view::Subject::Message(arrow) => points.push(arrow.from.lerp(arrow.to, 0.5)),
+                view::Subject::Message(arrow) => {
+                    // Where an arrow crosses another line, a drag belongs to that line.
+                    let is_off_lines = |at: &Point| {
+                        let mut lanes = scene.lanes.iter().filter(|lane| lane.can_pause);
+                        lanes.all(|it| {
+                            it.process == arrow.name.client || (it.line - at.y).get().abs() > 5.0
+                        })
+                    };
+                    let on_arrow = [0.5, 0.3].map(|fraction| arrow.from.lerp(arrow.to, fraction));
+                    points.extend(on_arrow.into_iter().find(is_off_lines));
+                }
                 view::Subject::Token(area) => points.push(area.middle()),
                 view::Subject::Operation { at, .. } | view::Subject::Check(at) => points.push(at),
                 view::Subject::Traffic { from, to } => points.push(from.lerp(to, 0.5)),
@@ -226,6 +237,26 @@ fn an_arrow_its_token_and_its_label_move_the_write_and_its_mark_delays_it() {
     let app = bank.drag(&[mark, mark.shifted(px(40), Px::ZERO)]);
     assert_eq!(sent_at(&app, write), sent_at(&bank.app, write));
     assert_eq!(app.scenario().faults.len(), 1);
+}
+
+#[test]
+fn a_line_takes_a_fault_where_an_arrow_crosses_or_meets_it() {
+    let mut app = bank().app;
+    app.apply(Command::Edit(Edit::AddClient));
+    let mut bank = Playground::new(app);
+    let c = ProcessId(2);
+    let write = bank.scene.message(MessageName::new(c, RequestKind::Write, 1)).unwrap();
+    let draws = |bank: &Playground, process| {
+        let at = Point::new(write.from.x, bank.scene.lane(process).unwrap().line);
+        let target = bank.intent(at, Pointer::Mouse).unwrap().target;
+        target == PointerTarget::Lane { process, is_on_line: true }
+    };
+
+    // C's write passes B's line on its way to the storage.
+    assert!(draws(&bank, B));
+    assert!(!draws(&bank, c));
+    bank.tool = Tool::Crash;
+    assert!(draws(&bank, c));
 }
 
 #[test]

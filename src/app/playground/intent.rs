@@ -5,6 +5,7 @@
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::Duration;
+use leaseline::trace::Role;
 use leaseline_draw::view::interaction::gesture::{
     Grip, Part, Precision, TimelineItem, default_tick,
 };
@@ -142,6 +143,12 @@ impl Surface<'_> {
                 subject: Some(drag(item, part)?),
                 on_click: Some(select(Selection::from_click(shown, item))),
             }),
+            // On a line, only the default tool takes an arrow, and only one of that line's client.
+            (PointerTarget::Message(name), Some(tool))
+                if self.line_at(at).is_some_and(|it| it != name.client || tool != Tool::Pause) =>
+            {
+                None
+            }
             (PointerTarget::Message(name), _) => Some(Intent {
                 target,
                 subject: scene.sending_step(name).and_then(|step| drag(step, Part::End)),
@@ -161,6 +168,14 @@ impl Surface<'_> {
                 self.stroke(tool, process, is_on_line, at)
             }
         }
+    }
+
+    /// Returns the client on whose line a point is.
+    fn line_at(&self, at: Point) -> Option<ProcessId> {
+        let run_info = &self.shown.plan().run_info;
+        // A wider band would take too much from the arrows.
+        let lane = self.scene.lanes.iter().find(|lane| (lane.line - at.y).get().abs() <= 5.0)?;
+        (run_info.role(lane.process) == Role::Client).then_some(lane.process)
     }
 
     /// Returns the intent of a press on a slider's track, where a click does what a drag to that
