@@ -71,9 +71,7 @@ impl Facts<'_> {
     pub(super) fn draft_headline(&self, subject: Subject<'_>, missing: &[MissingWrites]) -> Draft {
         match subject {
             Subject::Finding(finding) if finding.id == FindingId::HalfDone => {
-                let outcome = format!("{}'s job is half done", self.names(finding.clients));
-                let reason = self.job_halves(finding).map(|halves| format!("it {halves}"));
-                Draft { reason, ..Draft::new(outcome) }.ranked_as(Topic::Flaw)
+                self.half_done_headline(finding)
             }
             Subject::Finding(finding) => match self.operation(finding.evidence.offending) {
                 Some(operation) => self.operation_headline(finding, operation),

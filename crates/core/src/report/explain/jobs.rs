@@ -1,11 +1,24 @@
 //! The wording of a half-done job.
 
-use crate::check::RawFinding;
+use crate::check::{FindingId, RawFinding};
+use crate::report::Topic;
 use crate::report::explain::Facts;
+use crate::report::explain::headline::Draft;
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::Outcome;
 
 impl Facts<'_> {
+    /// Counts the clients that left a job half done, and tells the halves of one of those jobs.
+    pub(super) fn half_done_headline(&self, finding: &RawFinding) -> Draft {
+        let name = self.names(finding.clients);
+        let count = self.monitors.harms().filter(|it| it.id == FindingId::HalfDone).count();
+        let (outcome, subject) = match count {
+            ..=1 => (format!("{name}'s job is half done"), "it"),
+            _ => (format!("{count} clients left a job half done"), name.as_str()),
+        };
+        let reason = self.job_halves(finding).map(|halves| format!("{subject} {halves}"));
+        Draft { reason, ..Draft::new(outcome) }.ranked_as(Topic::Flaw)
+    }
     /// Returns "took $10 from checking, but never added $10 to savings" for a half-done job.
     pub(super) fn job_halves(&self, finding: &RawFinding) -> Option<String> {
         let missing = finding.request?;

@@ -327,9 +327,10 @@ impl<'a> Facts<'a> {
     fn wait_limit(&self, client: ProcessId, exit: &ClientNote) -> String {
         let waits = &self.history.clients[client.index()].waits;
         let wait = waits.iter().rfind(|wait| wait.start_record < exit.record);
-        let duration =
-            describe::short_duration(exit.at.since(wait.map_or(exit.at, |it| it.range.from)));
-        let holder = self.other_holder(client, exit.at);
+        let since = wait.map_or(exit.at, |it| it.range.from);
+        let duration = describe::short_duration(exit.at.since(since));
+        // The lock may have changed hands during the wait.
+        let holder = self.other_holder(client, exit.at).filter(|holder| holder.at <= since);
         let holder = holder.map_or(String::new(), |it| format!(" for {}", self.name(it.client)));
         let program = self.run_info.programs.get(client.index());
         let limit = program.and_then(|program| program.wait_limit_name);

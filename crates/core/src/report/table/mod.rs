@@ -88,7 +88,7 @@ pub enum Intent {
 pub enum LeaseState {
     /// The client had never been granted the lock.
     Absent,
-    /// The lease was valid, and had no expiry.
+    /// The lease was valid, and had no known expiry.
     Held,
     /// The lease was valid, and this much of it was left.
     Left(Duration),

@@ -14,7 +14,7 @@ use crate::sim::id::{KeyId, ProcessId, RecordId};
 use crate::sim::protocol::{Note, Outcome, Payload, Reason, WriteRequest};
 use crate::sim::time::Instant;
 use crate::trace::history::{Balance, Operation};
-use crate::trace::{RecordKind, WriteStep};
+use crate::trace::{RecordKind, Role, WriteStep};
 
 /// One resource, as far as the trace has been read.
 #[derive(Default)]
@@ -46,6 +46,12 @@ impl Table {
         let mut delivered = BTreeSet::new();
 
         for record in &facts.trace.records {
+            // The trace does not say where a jump of the service's clock moves an expiry.
+            if matches!(record.kind, RecordKind::ClockStepped { .. })
+                && run_info.role(record.process) == Role::Service
+            {
+                expiries.fill(None);
+            }
             let RecordKind::Note { note, refers_to } = &record.kind else { continue };
             let operation = match note {
                 Note::Granted { grant, .. }

@@ -501,6 +501,18 @@ impl DeadlineOffset {
     }
 }
 
+/// Returns the alternative labels of a client that works on although it considers its lease lost.
+const fn carrying_on_texts(is_gone: bool, has_just_resumed: bool) -> &'static [&'static str] {
+    match (is_gone, has_just_resumed) {
+        (false, _) => &["doubts its lease, but carries on", "carries on"],
+        // The pause's handle hides the mark, so the label says where it is.
+        (true, true) => {
+            &["wakes, sees its lease is gone, but carries on", "wakes and carries on", "carries on"]
+        }
+        (true, false) => &["learns its lease is gone, but carries on", "carries on"],
+    }
+}
+
 /// Something that a client learns or decides.
 struct Event {
     at: Instant,
@@ -567,19 +579,10 @@ impl Event {
                 event(EventKind::MissedDeadline, &["past its deadline", "deadline"])
             }
             _ if is_deadline => event(EventKind::Deadline, &["its own deadline", "deadline"]),
-            // The pause's handle hides the mark, so the label says where it is.
-            Note::LossDetected { grant, .. } if carries_on(grant) && was_paused() => event(
-                EventKind::CarriesOn,
-                &[
-                    "wakes, sees its lease is gone, but carries on",
-                    "wakes and carries on",
-                    "carries on",
-                ],
-            ),
-            Note::LossDetected { grant, .. } if carries_on(grant) => event(
-                EventKind::CarriesOn,
-                &["learns its lease is gone, but carries on", "carries on"],
-            ),
+            Note::LossDetected { grant, .. } if carries_on(grant) => {
+                let is_gone = history.holder_at(at).is_none_or(|holder| holder.id != grant);
+                event(EventKind::CarriesOn, carrying_on_texts(is_gone, was_paused()))
+            }
             // These explain why the client quits or starts over. With messages, their arrows do.
             Note::LossDetected { signal, .. }
                 if !canvas.layout.layers.messages
