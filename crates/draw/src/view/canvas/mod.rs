@@ -548,7 +548,9 @@ impl<'a> Canvas<'a> {
             let title = format!("{name} starts at {}. Drag to move its start", frame.time(step.at));
             let mut handle = self.step_handle(client, step, title, around_start);
             handle.ring = Some(Appearance::for_client(client));
-            self.placer.block(Area::around(at, size::DOT));
+            if self.layout.steady {
+                self.placer.block(Area::around(at, size::SIGN));
+            }
             self.add_handle(handle);
         }
 

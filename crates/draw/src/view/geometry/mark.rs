@@ -37,8 +37,7 @@ impl MarkKind {
             // The sign of a local read shares the client's line with its checks.
             (Self::Check, Self::Outcome) => true,
             // A stub looks like a sign, and starts at the event that stopped its client.
-            (Self::Unsent, Self::Outcome | Self::Event)
-            | (Self::Outcome | Self::Event, Self::Unsent) => true,
+            (Self::Unsent, Self::Outcome) | (Self::Outcome | Self::Event, Self::Unsent) => true,
             _ => self == other,
         }
     }

@@ -15,7 +15,7 @@ use crate::view::geometry::px::{Area, Point, Px, Span};
 use crate::view::geometry::shape::{Arrow, Class, Delivery, Figure, Shape, Subject};
 use crate::view::geometry::size;
 use crate::view::geometry::text::Font;
-use crate::view::scene::Handle;
+use crate::view::scene::{Handle, Lane};
 
 /// One delivery of a message. A duplicated message has several.
 #[derive(Clone, Copy)]
@@ -64,12 +64,15 @@ pub(super) fn next_access_x(canvas: &Canvas<'_>, client: ProcessId, start: Insta
 
 /// Returns the point on its way at which a message is shown to be lost.
 pub(super) fn loss_point(canvas: &Canvas<'_>, message: &Message, from: Point, to: Point) -> Point {
-    // On the line of another client, the cross would look like a crash of that client.
+    // The cross would look like a crash of another client, or like a loss at another resource.
     let is_clear = |at: &Point| {
-        let mut others = canvas.lanes().iter().filter(|lane| lane.process != message.name.client);
-        !others.any(|lane| lane.can_pause && Span::around(lane.line, size::HOVER).contains(at.y))
+        let is_passed = |lane: &&Lane| ![message.from, message.to].contains(&lane.process);
+        canvas.lanes().iter().filter(is_passed).all(|lane| {
+            let reach = if lane.can_pause { size::HOVER } else { size::ROW };
+            !Span::around(lane.line, reach).contains(at.y)
+        })
     };
-    let points = [0.6, 0.4, 0.75].map(|fraction| from.lerp(to, fraction));
+    let points = [0.6, 0.4, 0.75, 0.25].map(|fraction| from.lerp(to, fraction));
     points.into_iter().find(is_clear).unwrap_or(points[0])
 }
 
