@@ -146,6 +146,11 @@ fn a_write_whose_read_timed_out_is_not_blamed_on_what_came_later() {
     let run = explain(&parse(&file));
     let reason = plain(&run.report.missing_writes[0].reason);
     assert_eq!(reason, "A gave up on its read; the response took 7.2 s");
+
+    // A later read that succeeds does not stand in for the one that failed.
+    file["clients"][0]["steps"].as_array_mut().expect("a list").push(json!({ "read": {} }));
+    let run = explain(&parse(&file));
+    assert_eq!(plain(&run.report.missing_writes[0].reason), reason);
 }
 
 #[test]

@@ -259,7 +259,7 @@ impl<'a> Facts<'a> {
                     Some(read) => {
                         stop("had its read rejected").because(self.short_rejection_reason(read))
                     }
-                    None if let Some(wait) = self.last_round_trip(client, RequestKind::Read) => {
+                    None if let Some(wait) = self.late_read_response(client, exit) => {
                         let wait = describe::short_duration(wait);
                         stop("gave up on its read").because(format!("the response took {wait}"))
                     }
@@ -385,10 +385,19 @@ impl<'a> Facts<'a> {
         })
     }
 
-    /// Returns how long the response to a client's last request of one kind took, if it arrived.
-    fn last_round_trip(&self, client: ProcessId, kind: RequestKind) -> Option<Duration> {
+    /// Returns how long the response took to the last read that a client gave up on before `exit`,
+    /// if that response arrived at all.
+    fn late_read_response(&self, client: ProcessId, exit: &ClientNote) -> Option<Duration> {
+        let notes = self.history.clients[client.index()].notes.iter();
+        let mut earlier = notes.rev().filter(|entry| entry.record < exit.record);
+        let name = earlier.find_map(|entry| match entry.note {
+            Note::RequestFailed { request, .. } if request.kind == RequestKind::Read => {
+                Some(request)
+            }
+            _ => None,
+        })?;
         let messages = &self.history.messages;
-        let request = messages.iter().rfind(|it| it.from == client && it.name.kind == kind)?;
+        let request = messages.iter().find(|it| it.name == name)?;
         let response = messages.iter().find(|it| it.in_reply_to == Some(request.record))?;
         let arrival = response.arrivals().find(|arrival| arrival.loss.is_none())?;
         Some(arrival.at.since(request.sent_at))
