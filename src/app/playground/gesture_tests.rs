@@ -185,17 +185,7 @@ fn a_drag_changes_only_what_was_grabbed() {
         let mut points = Vec::new();
         for figure in scene.figures() {
             match figure.subject {
-                view::Subject::Message(arrow) => {
-                    // Where an arrow crosses another line, a drag belongs to that line.
-                    let is_off_lines = |at: &Point| {
-                        let mut lanes = scene.lanes.iter().filter(|lane| lane.can_pause);
-                        lanes.all(|it| {
-                            it.process == arrow.name.client || (it.line - at.y).get().abs() > 5.0
-                        })
-                    };
-                    let on_arrow = [0.5, 0.3].map(|fraction| arrow.from.lerp(arrow.to, fraction));
-                    points.extend(on_arrow.into_iter().find(is_off_lines));
-                }
+                view::Subject::Message(arrow) => points.push(arrow.from.lerp(arrow.to, 0.5)),
                 view::Subject::Token(area) => points.push(area.middle()),
                 view::Subject::Operation { at, .. } | view::Subject::Check(at) => points.push(at),
                 view::Subject::Traffic { from, to } => points.push(from.lerp(to, 0.5)),
@@ -240,7 +230,7 @@ fn an_arrow_its_token_and_its_label_move_the_write_and_its_mark_delays_it() {
 }
 
 #[test]
-fn a_line_takes_a_fault_where_an_arrow_crosses_or_meets_it() {
+fn a_chosen_tool_draws_where_an_arrow_crosses_or_meets_a_line() {
     let mut app = bank().app;
     app.apply(Command::Edit(Edit::AddClient));
     let mut bank = Playground::new(app);
@@ -253,10 +243,9 @@ fn a_line_takes_a_fault_where_an_arrow_crosses_or_meets_it() {
     };
 
     // C's write passes B's line on its way to the storage.
-    assert!(draws(&bank, B));
-    assert!(!draws(&bank, c));
+    assert!(!draws(&bank, B) && !draws(&bank, c));
     bank.tool = Tool::Crash;
-    assert!(draws(&bank, c));
+    assert!(draws(&bank, B) && draws(&bank, c));
 }
 
 #[test]

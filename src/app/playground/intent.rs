@@ -5,7 +5,7 @@
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::Duration;
-use leaseline::trace::Role;
+
 use leaseline_draw::view::interaction::gesture::{
     Grip, Part, Precision, TimelineItem, default_tick,
 };
@@ -143,9 +143,9 @@ impl Surface<'_> {
                 subject: Some(drag(item, part)?),
                 on_click: Some(select(Selection::from_click(shown, item))),
             }),
-            // On a line, only the default tool takes an arrow, and only one of that line's client.
-            (PointerTarget::Message(name), Some(tool))
-                if self.line_at(at).is_some_and(|it| it != name.client || tool != Tool::Pause) =>
+            // Only the default tool takes an arrow at the point where it meets a line.
+            (PointerTarget::Message(_), Some(tool))
+                if tool != Tool::Pause && self.is_on_line(at) =>
             {
                 None
             }
@@ -170,12 +170,10 @@ impl Surface<'_> {
         }
     }
 
-    /// Returns the client on whose line a point is.
-    fn line_at(&self, at: Point) -> Option<ProcessId> {
-        let run_info = &self.shown.plan().run_info;
+    /// Returns whether a point is right on the line of a client or a replica.
+    fn is_on_line(&self, at: Point) -> bool {
         // A wider band would take too much from the arrows.
-        let lane = self.scene.lanes.iter().find(|lane| (lane.line - at.y).get().abs() <= 5.0)?;
-        (run_info.role(lane.process) == Role::Client).then_some(lane.process)
+        self.scene.lanes.iter().any(|lane| lane.can_pause && (lane.line - at.y).get().abs() <= 5.0)
     }
 
     /// Returns the intent of a press on a slider's track, where a click does what a drag to that
