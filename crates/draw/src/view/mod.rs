@@ -9,7 +9,7 @@
 //! # Layers
 //!
 //! Each folder imports only from those before it: `geometry`, `interaction`, `scene`, `canvas`,
-//! `lanes`, `build` and `story`. The exports below are for code outside this module.
+//! `lanes`, `compose` and `story`. The exports below are for code outside this module.
 //!
 //! # Vocabulary
 //!
@@ -32,8 +32,8 @@ macro_rules! texts {
     ($($text:literal),* $(,)?) => { vec![$(format!($text)),*] };
 }
 
-mod build;
 mod canvas;
+mod compose;
 pub(crate) mod geometry;
 pub mod interaction;
 mod lanes;
@@ -45,10 +45,10 @@ mod playground_tests;
 #[cfg(test)]
 pub(crate) mod tests;
 
-pub use build::idle_gaps;
-pub use build::summary::Summary;
 pub use canvas::fold::{Bracket, Fold, FoldKind, FoldMatch, Folds};
 pub use canvas::options::{LeaseBars, SceneOptions, SwitchSlot};
+pub use compose::idle_gaps;
+pub use compose::summary::Summary;
 pub use geometry::frame::Frame;
 pub use geometry::gaps::Gaps;
 pub use geometry::labels::{Anchor, Label, Tone};
@@ -69,7 +69,7 @@ pub use story::slides::Slide;
 pub(crate) use story::slides::slides;
 pub use story::{Beat, Story};
 
-pub(crate) use build::widescreen::Widescreen;
+pub(crate) use compose::widescreen::Widescreen;
 pub(crate) use geometry::shape::Depth;
 pub(crate) use geometry::text::Font;
 pub(crate) use scene::Edge;

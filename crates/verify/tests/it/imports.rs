@@ -170,7 +170,7 @@ fn assert_order(dir: &str, path: &str, order: &[&str]) {
 
 #[test]
 fn the_drawing_uses_only_lower_floors() {
-    let floors = ["geometry", "interaction", "scene", "canvas", "lanes", "build", "story"];
+    let floors = ["geometry", "interaction", "scene", "canvas", "lanes", "compose", "story"];
     assert_order("crates/draw/src/view/", "view", &floors);
 }
 

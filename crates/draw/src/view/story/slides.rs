@@ -7,7 +7,7 @@ use std::rc::Rc;
 use leaseline::Run;
 use leaseline::sim::time::Instant;
 
-use crate::view::build::summary::{self, Summary};
+use crate::view::compose::summary::{self, Summary};
 use crate::view::geometry::labels::{Label, Tone};
 use crate::view::geometry::px::{Point, Px, px};
 use crate::view::geometry::shape::{Depth, Shape};

@@ -2,8 +2,8 @@
 
 use leaseline::Run;
 
-use crate::view::build::summary::Summary;
 use crate::view::canvas::options::SceneOptions;
+use crate::view::compose::summary::Summary;
 use crate::view::geometry::layout::Layout;
 use crate::view::geometry::shape::{Sign, Subject};
 use crate::view::scene::Scene;

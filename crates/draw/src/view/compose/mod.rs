@@ -19,7 +19,7 @@ use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::{RunInfo, Trace, describe};
 
-use crate::view::build::excerpt::Notice;
+use crate::view::compose::excerpt::Notice;
 
 use crate::view::canvas::heading::Heading;
 use crate::view::canvas::options::SceneOptions;

@@ -6,7 +6,7 @@ use leaseline::sim::time::Instant;
 use leaseline::trace::describe::typeset;
 use leaseline::{Run, Verdict};
 
-use crate::view::build::summary::{self, Summary};
+use crate::view::compose::summary::{self, Summary};
 use crate::view::geometry::labels::{Label, Tone};
 use crate::view::geometry::px::{Point, Px, px};
 use crate::view::geometry::shape::{Depth, Figure, Shape};
