@@ -30,17 +30,28 @@ jobs:
     needs: settings
     if: needs.settings.outputs.url != ''
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 30
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v5
         with:
-          node-version: 22
-      - run: ./dev test --full
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: rustup update stable --no-self-update
+      - uses: Swatinem/rust-cache@v2
+      # With cargo-binstall, ./dev downloads its tools instead of compiling them.
+      - uses: taiki-e/install-action@v2
+        with:
+          tool: cargo-binstall
       - run: ./dev build
         env:
           # Link previews need absolute URLs.
           LEASELINE_HOME: ${{ needs.settings.outputs.url }}/${{ env.FOLDER }}/
+      - name: Try the main paths on this build
+        run: node e2e/run.mjs e2e/main-paths.test.mjs
+        env:
+          CHROMIUM: /usr/bin/google-chrome
       - name: Assemble the site
         run: |
           mkdir builds

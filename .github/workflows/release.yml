@@ -14,10 +14,13 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v5
         with:
-          node-version: 22
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          package-manager-cache: false
       - name: Check that the tag matches the version in Cargo.toml
         if: github.ref_type == 'tag'
         run: grep -Fx "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
@@ -34,10 +37,10 @@ jobs:
             !release/SHA256SUMS
   cli:
     strategy:
+      fail-fast: false
       matrix:
         include:
-          # A binary built against an older glibc runs on more distributions.
-          - os: ubuntu-22.04
+          - os: ubuntu-24.04
           - os: macos-15
           - os: macos-15-intel
           - os: windows-2025
@@ -48,10 +51,13 @@ jobs:
     steps:
       - name: Keep the line endings of embedded files
         run: git config --global core.autocrlf false
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v5
         with:
-          node-version: 22
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          package-manager-cache: false
       - run: rustup update stable --no-self-update
       - run: cargo build --release --locked --package leaseline-cli
         env:
@@ -64,7 +70,8 @@ jobs:
           if-no-files-found: error
           path: release/leaseline-*
   attach:
-    if: github.ref_type == 'tag'
+    # If one platform fails, the draft gets the other binaries.
+    if: ${{ !cancelled() && github.ref_type == 'tag' && needs.web.result == 'success' }}
     needs: [web, cli]
     runs-on: ubuntu-24.04
     timeout-minutes: 10

@@ -3,6 +3,9 @@ on:
   push:
     branches: [main]
   pull_request:
+  # A new Rust can break the tests without any change of ours.
+  schedule:
+    - cron: "17 5 * * 5"
 permissions:
   contents: read
 concurrency:
@@ -10,21 +13,35 @@ concurrency:
   cancel-in-progress: true
 jobs:
   test:
+    name: Rust ${{ matrix.rust }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          # The minimum versions, from Cargo.toml and package.json.
+          - { rust: "1.95", node: 20, lints: deny }
+          - { rust: stable, node: 24, lints: warn }
+    env:
+      RUSTUP_TOOLCHAIN: ${{ matrix.rust }}
+      LEASELINE_LINTS: ${{ matrix.lints }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v5
         with:
-          node-version: 22
-      - uses: actions/cache@v4
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: ${{ matrix.node }}
+      - run: rustup toolchain install "$RUSTUP_TOOLCHAIN" --no-self-update --profile minimal --component clippy,rustfmt
+      - uses: actions/cache@v5
         with:
           path: |
             ~/.cargo/registry
             ~/.cargo/bin
             .tools
             target
-          key: tests-${{ runner.os }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'scripts/dev/tools.sh') }}
-          restore-keys: tests-${{ runner.os }}-
+          key: tests-${{ matrix.rust }}-${{ hashFiles('Cargo.lock', 'rust-toolchain.toml', 'scripts/dev/tools.sh') }}
+          restore-keys: tests-${{ matrix.rust }}-
       # Installs missing tools, then lints and tests every package.
-      - run: .ci/run
+      - run: ./dev test --full
