@@ -13,12 +13,19 @@ step() {
   "$@" 2>&1 | tee -a "$LOG"
 }
 
-# Prints the result lines of all test runners.
+# Prints the result lines of all test runners, and then the names of the tests that failed.
 summary() {
   [ -s "$LOG" ] || return 0
   printf '\n== Summary (%s min total)\n' $((SECONDS / 60))
-  sed $'s/\033\\[[0-9;]*m//g' "$LOG" |
-    grep -E '^test result: |^(# |ℹ )(tests|pass|fail|cancelled|skipped)' || true
+  local log failed
+  log=$(sed $'s/\033\\[[0-9;]*m//g' "$LOG")
+  grep -E '^test result: |^(# |ℹ )(tests|pass|fail|cancelled|skipped)' <<<"$log" || true
+  # The patterns match a Rust test, a test program that was killed, and a browser test.
+  failed=$(sed -nE \
+    -e 's/^test (.*) \.\.\. FAIL(ED)?$/  \1/p' \
+    -e 's/^ *process didn.t exit successfully: (.*\(signal.*)/  \1/p' \
+    -e '/^✖ failing tests:/,$s/^✖ (.*) \([0-9.]+ms\)$/  \1/p' <<<"$log")
+  [ -z "$failed" ] || printf '\nFailed:\n%s\n' "$failed"
 }
 
 # start_background COMMAND…: runs a build beside the next steps, to use the processor time that
@@ -48,7 +55,7 @@ stop_background() {
 # Skips the command-line tests, the doctests, the fuzzer, and the tests that search many schedules.
 quick_tests() {
   need_rust
-  LEASELINE_CASES=sample cargo test --lib --test it -- --skip explore:: --skip fuzz:: "$@"
+  LEASELINE_CASES=sample cargo test --no-fail-fast --lib --test it -- --skip explore:: --skip fuzz:: "$@"
 }
 
 # Builds the page, and checks that WebAssembly produces the native traces. Both share one build of
@@ -104,7 +111,7 @@ run_tests() {
   export LEASELINE_PROGRAM_DIR=$target_dir/debug
 
   start_background build_and_test_wasm
-  step "Native tests" "${cargo[@]}" test ${full:+--workspace}
+  step "Native tests" "${cargo[@]}" test --no-fail-fast ${full:+--workspace}
   finish_background "The page, and trace determinism in WebAssembly" "See the output above."
 
   if [ -z "$full" ]; then
