@@ -1,5 +1,5 @@
 // Runs the searches (crates/worker) in a second instance of the page's WebAssembly module: in a web
-// worker, or on the main thread where workers are forbidden. Either way, the instance has its own
+// worker, or on the main thread where no worker can start. Either way, the instance has its own
 // memory, so a crash leaves the page intact. This file is also the worker's script.
 (() => {
   /** The time to work before yielding to newer requests. */
@@ -79,21 +79,28 @@
     });
   }
 
+  const bindingsUrl = () => new URL(window.leaselineBindings, document.baseURI).href;
+  // The bindings hold one instance. Under another URL, the browser evaluates them anew.
+  const instanceUrl = (number) => `${bindingsUrl()}#${number}`;
   let instanceCount = 0;
 
-  function startOnMainThread({ bindings, module }, respond) {
-    // The bindings hold one instance. Under another URL, the browser evaluates them anew.
-    return startSearches({ bindings: `${bindings}#${++instanceCount}`, module }, respond);
+  function startOnMainThread(module, respond) {
+    return startSearches({ bindings: instanceUrl(++instanceCount), module }, respond);
   }
+
+  // An upgrade of the site removes the scripts that a worker would load. With the bindings imported
+  // in advance, a tab that stays open can still search. A failure is reported when a search starts.
+  window.addEventListener("load", () => {
+    if (window.leaselineBindings) import(instanceUrl(1)).catch(() => {});
+  });
 
   /**
    * Starts the searches, and returns a function that sends a request. `onResponse` receives each
    * response, or null if the searches crash or fail to start.
    */
   window.leaselineExplorer = (onResponse, module) => {
-    const program = { bindings: new URL(window.leaselineBindings, document.baseURI).href, module };
-    const started = startInWorker(program, onResponse)
-      .catch(() => startOnMainThread(program, onResponse))
+    const started = startInWorker({ bindings: bindingsUrl(), module }, onResponse)
+      .catch(() => startOnMainThread(module, onResponse))
       .catch((error) => {
         console.error(error);
         onResponse(null);
