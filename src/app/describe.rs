@@ -1,6 +1,7 @@
 //! Formats numbers and names for display, and parses the durations that the user types.
 
 use leaseline::Run;
+use leaseline::scenario::quoted_array;
 use leaseline::scenario::{PauseCause, parse_duration};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
@@ -147,8 +148,8 @@ pub(crate) fn contents(run: &Run, resource: ProcessId, at: Instant) -> String {
     let values = history.data_at(resource, at);
     let listed = &values[..values.len().min(MAX_VALUES)];
     match values.len() - listed.len() {
-        0 => format!("{listed:?}"),
-        omitted => format!("{listed:?} and {omitted} more"),
+        0 => quoted_array(listed),
+        omitted => format!("{} and {omitted} more", quoted_array(listed)),
     }
 }
 

@@ -11,6 +11,7 @@ use leaseline::check::FindingId;
 use leaseline::report::{Expectation, Protection};
 use leaseline::run::write_outcome;
 use leaseline::scenario::Variant;
+use leaseline::scenario::quoted;
 use leaseline::trace::describe;
 use leaseline::{Answer, Conclusion, Document, Options, Run, Scenario};
 use leaseline_course::judge::verify_lesson;
@@ -148,7 +149,8 @@ fn explore(input: &Input<'_>, scenario: &Scenario, expected: &Protection) -> Res
     if let Some(id) = listed_ids.find(|id| !known_ids.contains(&id.as_str())) {
         let known_ids = known_ids.join(", ");
         return Err(input.error(format!(
-            "expect.protected.assumes: must list only {known_ids} (found {id:?})"
+            "expect.protected.assumes: must list only {known_ids} (found {})",
+            quoted(id)
         )));
     }
 
@@ -183,7 +185,8 @@ fn expect_protected(conclusion: &Conclusion, expected: &Protection) -> Result<St
         let is_accepted = expected.assumes.as_ref().is_none_or(|listed| listed.contains(id));
         if !is_accepted {
             unlisted.push(format!(
-                "protected.assumes: {id:?} is not listed, but the design assumes that {clause}"
+                "protected.assumes: {} is not listed, but the design assumes that {clause}",
+                quoted(id)
             ));
         }
     }

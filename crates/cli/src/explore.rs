@@ -11,6 +11,7 @@ use leaseline::analysis::explore::{
     Budget, Clocks, Coverage, Rating, Safety, SearchTask, TestedAssumption,
 };
 use leaseline::report::AvailabilityLimits;
+use leaseline::scenario::quoted;
 use leaseline::scenario::{Keyword as _, parse_duration};
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
@@ -259,10 +260,16 @@ fn counterexample<'a>(safety: &'a Safety, id: &str) -> Result<&'a Scenario, Stri
         return Ok(example);
     }
     if matching.iter().any(|assumed| !assumed.is_simulated) {
-        return Err(format!("there is no counterexample for {id:?}, because it is not simulated"));
+        return Err(format!(
+            "there is no counterexample for {}, because it is not simulated",
+            quoted(id)
+        ));
     }
     if !matching.is_empty() {
-        return Err(format!("the search found no counterexample for {id:?}; try --thorough"));
+        return Err(format!(
+            "the search found no counterexample for {}; try --thorough",
+            quoted(id)
+        ));
     }
 
     let mut allowed = Vec::new();
@@ -271,7 +278,11 @@ fn counterexample<'a>(safety: &'a Safety, id: &str) -> Result<&'a Scenario, Stri
     }
     allowed.extend(safety.assumes.iter().map(|assumed| assumed.id.as_str()));
     allowed.extend(AvailabilityMetric::keywords());
-    Err(format!("for this design, --why must be one of {} (found {id:?})", allowed.join(", ")))
+    Err(format!(
+        "for this design, --why must be one of {} (found {})",
+        allowed.join(", "),
+        quoted(id)
+    ))
 }
 
 /// The output of `--json`.

@@ -6,6 +6,7 @@ use std::io::{self, Read};
 
 use clap::builder::{PossibleValuesParser, TypedValueParser};
 use leaseline::scenario::link::{self, LinkError};
+use leaseline::scenario::quoted;
 use leaseline::scenario::{self, Variant};
 use leaseline::sim::setting::Keyword;
 use leaseline::{Document, Errors, Run, Scenario};
@@ -203,7 +204,7 @@ fn not_in_gallery(name: &str) -> String {
         || format!("available: {}", names.join(", ")),
         |suggestion| format!("did you mean {suggestion}?"),
     );
-    format!("the gallery has no scenario named {name:?}; {hint}")
+    format!("the gallery has no scenario named {}; {hint}", quoted(name))
 }
 
 /// Reads UTF-8 text of less than [`MAX_BYTES`]. `name` is for error messages.

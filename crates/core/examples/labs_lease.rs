@@ -40,6 +40,6 @@ fn write_after_a_pause(storage: &mut Storage) -> Result<(), Box<dyn Error>> {
 
 /// Formats values as Go does: `["a" "b"]`.
 pub(crate) fn list(values: &[String]) -> String {
-    let quoted: Vec<_> = values.iter().map(|value| format!("{value:?}")).collect();
+    let quoted: Vec<_> = values.iter().map(|value| format!("\"{value}\"")).collect();
     format!("[{}]", quoted.join(" "))
 }

@@ -78,16 +78,67 @@ pub fn describe_value(value: &Value) -> String {
     }
 }
 
-/// Quotes a string, truncating it and escaping control characters.
+/// Like [`quoted_in_full`], but cuts a long string short.
 pub fn quoted(text: &str) -> String {
     const MAX_CHARS: usize = 40;
-    let prefix: String = text.chars().take(MAX_CHARS).collect();
-    // Unlike `char::escape_debug`, `str::escape_debug` keeps the combining marks that many scripts
-    // need. It would escape apostrophes, so they are left out and put back afterward.
-    let parts: Vec<_> = prefix.split('\'').map(|part| part.escape_debug().to_string()).collect();
-    let mut escaped = parts.join("'");
-    if text.chars().nth(MAX_CHARS).is_some() {
-        escaped.push('…');
+    match text.char_indices().nth(MAX_CHARS) {
+        Some((end, _)) => quoted_in_full(&format!("{}…", &text[..end])),
+        None => quoted_in_full(text),
     }
-    format!("\"{escaped}\"")
+}
+
+/// Quotes a string as JSON does, and also escapes the characters that a reader could not see.
+///
+/// Use this instead of `{:?}`, which escapes different characters from one Rust release to the next.
+pub fn quoted_in_full(text: &str) -> String {
+    let mut quoted = String::new();
+    for c in Value::from(text).to_string().chars() {
+        if is_invisible(c) {
+            quoted.push_str(&format!("\\u{:04x}", u32::from(c)));
+        } else {
+            quoted.push(c);
+        }
+    }
+    quoted
+}
+
+/// Formats strings as a JSON array: `["a", "b"]`.
+pub fn quoted_array(items: &[String]) -> String {
+    let items: Vec<_> = items.iter().map(|item| quoted_in_full(item)).collect();
+    format!("[{}]", items.join(", "))
+}
+
+/// Returns whether a character is a control, an unusual space or a mark of the text's direction.
+/// Combining marks and the two joiners do not count, because many scripts need them.
+const fn is_invisible(c: char) -> bool {
+    matches!(
+        c,
+        '\u{7f}'..='\u{a0}'
+            | '\u{ad}'
+            | '\u{61c}'
+            | '\u{2000}'..='\u{200b}'
+            | '\u{200e}'..='\u{200f}'
+            | '\u{2028}'..='\u{202f}'
+            | '\u{205f}'..='\u{206f}'
+            | '\u{3000}'
+            | '\u{feff}'
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_invisible_characters_are_escaped() {
+        assert_eq!(quoted("Bob's ग्राहक ลูกค้า"), "\"Bob's ग्राहक ลูกค้า\"");
+        assert_eq!(quoted("a\n\u{1b}\u{9b}\u{a0}\u{202e}"), r#""a\n\u001b\u009b\u00a0\u202e""#);
+    }
+
+    proptest::proptest! {
+        #[test]
+        fn a_quoted_string_can_be_pasted_into_a_file(text in "(?s).*") {
+            assert_eq!(serde_json::from_str::<String>(&quoted_in_full(&text)).unwrap(), text);
+        }
+    }
 }

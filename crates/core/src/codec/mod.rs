@@ -21,7 +21,7 @@ use serde_json::Value;
 
 pub(crate) use de::{Segment, from_value};
 pub use message::closest;
-pub use message::{describe_value, quoted};
+pub use message::{describe_value, quoted, quoted_array, quoted_in_full};
 pub(crate) use message::{one_of, quoted_list, unknown};
 
 /// The name of a field whose keys appear directly in the enclosing object.

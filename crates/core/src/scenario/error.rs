@@ -1,6 +1,8 @@
 //! Errors in scenario files, and the paths that locate them.
 
 use std::fmt;
+
+use crate::codec::quoted_in_full;
 use std::ops::Range;
 
 use serde::{Deserialize, Serialize};
@@ -162,7 +164,7 @@ impl fmt::Display for Path<'_> {
             Self::Root => Ok(()),
             Self::Item(parent, i) => write!(f, "{parent}[{i}]"),
             Self::Key(parent, key) if !is_plain(key) => {
-                write!(f, "{parent}[\"{}\"]", key.escape_debug())
+                write!(f, "{parent}[{}]", quoted_in_full(key))
             }
             Self::Key(Self::Root, key) => f.write_str(key),
             Self::Key(parent, key) => write!(f, "{parent}.{key}"),

@@ -65,7 +65,7 @@ pub mod lease {
 // For the page and the command line tool.
 #[doc(hidden)]
 pub use {
-    crate::codec::{closest, describe_value, quoted},
+    crate::codec::{closest, describe_value, quoted, quoted_array, quoted_in_full},
     crate::sim::setting::Keyword,
     duration::spaced_duration as parse_duration,
     figure::{FigureOptions, PictureTheme},

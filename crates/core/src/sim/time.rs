@@ -31,7 +31,7 @@ pub struct Instant(u64);
 pub struct Duration(u64);
 
 /// A reading of one process's clock, in microseconds. May be negative.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, serde::Serialize)]
 pub struct LocalTime(i64);
 
 /// A signed duration in microseconds, for clock offsets and steps.

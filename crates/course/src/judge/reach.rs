@@ -4,6 +4,7 @@
 //! time axis to a window.
 
 use leaseline::run::Run;
+use leaseline::scenario::quoted;
 use leaseline::scenario::{Control, LessonStep, Scenario, Task, print};
 use leaseline::sim::time::Instant;
 
@@ -33,7 +34,8 @@ pub(super) fn unreachable_parts(
         report("playhead".to_owned(), off_axis_reason.clone());
     }
 
-    let hidden_lane_reason = |lane: &str| format!("is on the lane {lane:?}, which the step hides");
+    let hidden_lane_reason =
+        |lane: &str| format!("is on the lane {}, which the step hides", quoted(lane));
     let has_extra_lanes = start.group.is_none();
     for (i, answer) in task.ask.iter().enumerate() {
         if answer.at.is_some_and(|at| at < from || at > to) {

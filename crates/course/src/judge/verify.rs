@@ -13,6 +13,7 @@ use leaseline::analysis::explore::{self, Budget, Explorer, Options, Phase};
 use leaseline::analysis::guarantee::assumption_ids;
 use leaseline::check::Verdict;
 use leaseline::run::Run;
+use leaseline::scenario::quoted;
 use leaseline::scenario::{
     Changes, Claim, Control, Document, Error, ErrorKind, Errors, LessonStep, Mark, Recap, Scenario,
     Span, Task, TaskAnswer, print,
@@ -301,7 +302,10 @@ impl Verifier<'_> {
             }
             for pointer in answer.paths().into_iter().filter(is_changed) {
                 if !controlled.iter().any(|other| pointers_overlap(pointer, other)) {
-                    self.report(&path, format!("changes {pointer:?}, which has no control"));
+                    self.report(
+                        &path,
+                        format!("changes {}, which has no control", quoted(pointer)),
+                    );
                 }
             }
         }
@@ -352,7 +356,7 @@ impl Verifier<'_> {
         let known_ids = assumption_ids();
         let allowed = task.expect.protected.iter().flat_map(|protection| &protection.assumes);
         for id in allowed.flatten().filter(|id| !known_ids.contains(&id.as_str())) {
-            let message = format!("must list only {} (found {id:?})", known_ids.join(", "));
+            let message = format!("must list only {} (found {})", known_ids.join(", "), quoted(id));
             self.report(&format!("{path}.expect.protected.assumes"), message);
         }
     }

@@ -2,6 +2,7 @@
 
 use leaseline::scenario::FigureOptions;
 use leaseline::scenario::json::locate;
+use leaseline::scenario::quoted;
 use leaseline::{Document, ErrorKind};
 use quick_xml::Reader;
 use quick_xml::escape::unescape;
@@ -146,12 +147,12 @@ impl FigureSource {
         let figure = FigureFile::new(document);
         if let Err(reason) = figure.width() {
             let found = figure.options.width.unwrap_or_default();
-            return error("figure.width", &format!("{reason} (found {found:?})"));
+            return error("figure.width", &format!("{reason} (found {})", quoted(&found)));
         }
         let is_control = |word: &str| ["view", "fencing"].contains(&word) || word.starts_with('/');
         if let Some(found) = figure.options.controls.iter().flatten().find(|it| !is_control(it)) {
             let allowed = r#"must list only "view", "fencing" and pointers such as "/service/ttl""#;
-            return error("figure.controls", &format!("{allowed} (found {found:?})"));
+            return error("figure.controls", &format!("{allowed} (found {})", quoted(found)));
         }
         Ok(())
     }

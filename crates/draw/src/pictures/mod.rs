@@ -12,6 +12,7 @@ use crate::render::{TimelineProps, timeline};
 use crate::view::{Point, Scene};
 use leaseline::scenario::PictureTheme as Theme;
 use leaseline::sim::time::Instant;
+use leaseline::trace::describe::capitalized;
 
 /// A drawing with everything else that its file needs.
 #[derive(Clone)]
@@ -78,7 +79,8 @@ impl Picture {
         let Self { title, description, theme, .. } = self;
         let playhead = self.playhead.map_or(0, Instant::micros);
         let size = self.scene.frame.size;
-        let key = format!("{title} {theme:?} {playhead} {} {} {description}", size.x, size.y);
+        let theme = capitalized(theme.keyword());
+        let key = format!("{title} {theme} {playhead} {} {} {description}", size.x, size.y);
         format!("ll{:08x}", stable_hash(&key))
     }
 }

@@ -10,6 +10,7 @@ pub use model::{
 };
 
 use crate::check::FindingId;
+use crate::codec::{quoted_array, quoted_in_full};
 use crate::report::Report;
 use crate::sim::id::{FencingToken, ProcessId};
 use crate::sim::protocol::Reason;
@@ -252,7 +253,7 @@ impl Comparison<'_> {
         let run_info = self.run_info;
         let reads = || report.history.group.iter().flat_map(GroupHistory::reads);
         let describe_value = |value: Option<&str>| match value {
-            Some(value) => format!("{value:?}"),
+            Some(value) => quoted_in_full(value),
             None => "no response".to_owned(),
         };
         let result = |read: &RegisterOperation| {
@@ -301,8 +302,8 @@ impl Comparison<'_> {
             let data = |resource| report.history.data_at(resource, Instant::MAX);
             let got = resource.map(data);
             if got.as_ref() != Some(want) {
-                let actual = got.map_or("no such resource".to_owned(), |got| format!("{got:?}"));
-                self.add(&format!("data.{name}"), format!("{want:?}"), actual);
+                let actual = got.map_or("no such resource".to_owned(), |got| quoted_array(&got));
+                self.add(&format!("data.{name}"), quoted_array(want), actual);
             }
         }
     }
@@ -317,7 +318,8 @@ impl Comparison<'_> {
             };
             for (effect, bounds) in effects {
                 let count = report.history.tally(resource, effect);
-                self.check_bounds(&format!("{path}[{effect:?}]"), *bounds, count, Unit::Count);
+                let path = format!("{path}[{}]", quoted_in_full(effect));
+                self.check_bounds(&path, *bounds, count, Unit::Count);
             }
         }
     }

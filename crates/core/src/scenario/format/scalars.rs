@@ -16,7 +16,9 @@ use crate::scenario::{
     CheckMethod, FenceOn, PauseCause, PictureTheme, ServedBy, Timestamp, ViewMode, duration,
 };
 use crate::sim::kernel::Thread;
-use crate::sim::protocol::{Outcome, ReadMode, Reason, SafetyRule, Ttl};
+use crate::sim::protocol::{
+    GrantEnd, Outcome, ReadMode, Reason, ReleaseChecks, RenewalMode, SafetyRule, Ttl,
+};
 use crate::sim::setting::{Keyword, SettingType as _};
 use crate::sim::time::{Duration, Instant, Offset};
 
@@ -45,6 +47,9 @@ macro_rules! impl_keywords {
         impl_schema!($type, named: false, |_| json_schema!({ "enum": Self::keywords() }));
     )*};
 }
+
+// These occur only in records, which are serialized for the fingerprint of a trace.
+impl_keywords!(GrantEnd, ReleaseChecks, RenewalMode);
 
 impl_keywords! {
     Answer, Check, CheckMethod, Else, FenceOn, FindingId, Outcome, PatchOp, PauseCause, PictureTheme,

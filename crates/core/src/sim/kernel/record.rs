@@ -1,14 +1,16 @@
 //! Trace records and their observers.
 
+use serde::Serialize;
+
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::time::{Instant, Offset};
 
 /// An opaque message name, which the kernel uses to match message faults.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Label(pub u64);
 
 /// One event in a trace.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct KernelRecord<P, N> {
     /// The position in the trace.
     pub number: RecordId,
@@ -23,7 +25,7 @@ pub struct KernelRecord<P, N> {
 }
 
 /// The kind and details of a [`KernelRecord`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum KernelRecordKind<P, N> {
     /// The process sent a message. This record's number identifies the message.
     Sent {
@@ -101,7 +103,7 @@ pub enum KernelRecordKind<P, N> {
 }
 
 /// The cause of a lost message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum LossCause {
     /// The link was partitioned when the message was sent or when it arrived.
     Partition,

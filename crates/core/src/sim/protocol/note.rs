@@ -1,5 +1,7 @@
 //! The events that processes record in the trace.
 
+use serde::Serialize;
+
 use crate::sim::id::{FencingToken, GrantId, KeyId, ProcessId, ResourceId, StepId, ValueId};
 use crate::sim::protocol::{DenialReason, MessageName, Outcome, RaftNote, Reason, RequestKind};
 use crate::sim::setting::keyword_enums;
@@ -8,7 +10,7 @@ use crate::sim::time::Instant;
 /// An event that a process records about itself.
 ///
 /// For grants, renewals and revivals, the enclosing record's `refers_to` is the expiry, if any.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Note {
     /// A client started a step.
     StepStarted {
@@ -207,7 +209,7 @@ pub enum Note {
 }
 
 /// The reason that the condition of a write is false.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum SkipCause {
     /// The stock is sold out.
     NoneLeft,
@@ -238,7 +240,7 @@ impl SkipCause {
 }
 
 /// A resource's decision about one read or write.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Decision {
     /// The name of the request.
     pub request: MessageName,
@@ -271,7 +273,7 @@ pub struct Decision {
 }
 
 /// The reason that a client stopped believing in a grant.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum BeliefEnd {
     /// The client sent a release.
     Released,
@@ -286,7 +288,7 @@ pub enum BeliefEnd {
 }
 
 /// The evidence from which a client concluded that it had lost its lease.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum LossSignal {
     /// A renewal was denied.
     RenewalDenied,
@@ -313,7 +315,7 @@ pub enum LossSignal {
 }
 
 /// The reason that a request got no response.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum RequestError {
     /// The request timed out. The receiver may have handled it.
     TimedOut,
@@ -322,7 +324,7 @@ pub enum RequestError {
 }
 
 /// The reason that a program ended early.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum ExitCause {
     /// The program reached an `exit` step.
     Step,

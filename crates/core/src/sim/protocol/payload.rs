@@ -4,8 +4,6 @@
 //! request, and lets a scenario aim a fault at one message. The kernel carries the name as an
 //! opaque [`Label`].
 
-use std::hash::{Hash, Hasher};
-
 use crate::sim::id::{FencingToken, GrantId, IdentityId, KeyId, ProcessId, ValueId};
 use crate::sim::kernel::Label;
 use crate::sim::protocol::{RaftMessage, ReleaseChecks, RenewalMode, Ttl};
@@ -14,7 +12,7 @@ use crate::sim::time::{Duration, LocalTime};
 use serde::{Deserialize, Serialize};
 
 /// The number of a connection or of a lock's version, which only some lock services compare.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Serial(pub u16);
 
 impl Serial {
@@ -29,17 +27,8 @@ impl Serial {
     }
 }
 
-impl Hash for Serial {
-    /// An unused number adds nothing, so it has no part in the fingerprint of a run.
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        if *self != Self::NONE {
-            self.0.hash(state);
-        }
-    }
-}
-
 /// The contents of a message.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Payload {
     /// Requests the lock.
     Acquire {
@@ -286,7 +275,7 @@ impl Payload {
 }
 
 /// A lock record whose expiry is decided by clients.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct LockRecord {
     /// An opaque, unordered version, or `None` if the record does not exist.
     pub(crate) version: Option<Label>,
@@ -297,7 +286,7 @@ pub struct LockRecord {
 }
 
 /// A compare-and-swap of a [`LockRecord`].
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct RecordWrite {
     /// The new holder.
     pub(crate) identity: IdentityId,
@@ -312,7 +301,7 @@ pub struct RecordWrite {
 }
 
 /// A write to a resource.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct WriteRequest {
     /// The writer's latest grant. Used only by monitors and the `lock-key` check.
     pub grant: Option<GrantId>,
@@ -335,7 +324,7 @@ pub struct WriteRequest {
 }
 
 /// The state of a client's group membership since its latest grant.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub enum Membership {
     /// The client still uses the membership under which it got the lock.
     #[default]
@@ -347,7 +336,7 @@ pub enum Membership {
 }
 
 /// The reason that a lock service denied a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum DenialReason {
     /// The lock is already held.
     Held,

@@ -1,5 +1,7 @@
 //! Raft messages and trace notes. See [`crate::model::raft`] for the sources cited.
 
+use serde::Serialize;
+
 use crate::sim::id::{ProcessId, ValueId};
 use crate::sim::setting::keyword_enums;
 
@@ -41,7 +43,7 @@ keyword_enums! {
 }
 
 /// The role of a replica (Raft §5.1).
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum ReplicaRole {
     /// Responds to leaders and candidates.
     #[default]
@@ -53,7 +55,7 @@ pub enum ReplicaRole {
 }
 
 /// The index and term that identify a log entry.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct LogPosition {
     /// The index, starting at 1.
     pub(crate) index: u32,
@@ -62,7 +64,7 @@ pub struct LogPosition {
 }
 
 /// An entry of the replicated log.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct LogEntry {
     /// The term in which the entry was proposed.
     pub term: u32,
@@ -71,7 +73,7 @@ pub struct LogEntry {
 }
 
 /// A command for the replicated register.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Command {
     /// A new leader's first entry, which commits the entries of earlier terms (Raft §8).
     Noop,
@@ -89,7 +91,7 @@ pub enum Command {
 }
 
 /// A message between replicas (Raft, Figure 2).
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum RaftMessage {
     /// Replicates an entry or serves as a heartbeat (Raft §5.3).
     AppendEntries {
@@ -143,7 +145,7 @@ pub enum RaftMessage {
 }
 
 /// An event that a replica records in the trace.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum RaftNote {
     /// The replica changed its role, term or leader.
     RoleChanged {
