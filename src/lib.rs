@@ -4,14 +4,18 @@
 //! and storage, and `ui` renders it with Yew.
 
 mod app;
+#[cfg(not(target_arch = "wasm32"))]
+mod chapter;
 mod ui;
 mod web;
 
-pub use app::examples::section_id;
 pub use app::route::{Settings, Ui};
 // Used by the build scripts.
 #[cfg(not(target_arch = "wasm32"))]
-pub use ui::lesson::{first_step, write_previews};
+pub use {
+    chapter::write_chapter,
+    ui::lesson::{first_step, write_previews},
+};
 
 /// Mounts the page.
 ///

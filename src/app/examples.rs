@@ -175,7 +175,7 @@ impl Example {
 }
 
 /// Returns the HTML id of the section with this heading, such as `a-leaders-lease`.
-pub fn section_id(heading: &str) -> String {
+pub(crate) fn section_id(heading: &str) -> String {
     let kept = heading.chars().filter(|c| c.is_alphanumeric() || *c == ' ');
     kept.collect::<String>().to_lowercase().replace(' ', "-")
 }
