@@ -115,7 +115,7 @@ test("the playhead appears on the time axis, is dragged and stepped, and the sto
   assert.ok(dragged > 12 && dragged < 15, `${dragged}`);
   await press(page, "previous-event");
   assert.ok((await sliderValue(playhead)) < dragged);
-  await page.locator(".chain button").first().click();
+  await page.locator(".event-list button").first().click();
   await idle(page);
   assert.equal(await sliderValue(playhead), 0.5);
   await playhead.focus();

@@ -113,8 +113,9 @@ test("the current event's time and number match the event table", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&t=15.3s" });
   const line = async () => (await page.locator(".now").innerText()).replace(/\s+/g, " ");
   await press(page, "open-story");
-  const rows = await page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
-  const times = [...new Set(rows.map((row) => row.split("\t")[0].trim()))];
+  await press(page, "all-events");
+  const rows = await page.getByTestId("event-table").locator(".time").allInnerTexts();
+  const times = [...new Set(rows)];
   const assertConsistent = async () => {
     const [, time, n] = (await line()).match(/^([\d.]+ s) .* event (\d+) of \d+$/) ?? [];
     assert.equal(times[Number(n) - 1]?.replace(/\s/g, " "), time, await line());
@@ -125,7 +126,7 @@ test("the current event's time and number match the event table", async (t) => {
   await page.mouse.move(5, 5);
   await idle(page);
   await assertConsistent();
-  await page.locator(".chain button").first().click();
+  await page.locator(".event-list button").first().click();
   await idle(page);
   await assertConsistent();
 });

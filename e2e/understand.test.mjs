@@ -19,27 +19,19 @@ test("a click expands grouped requests, and Escape collapses them", async (t) =>
   assert.equal(await arrows(), folded);
 });
 
-test("clicking a sentence of the story describes its event and highlights its causes", async (t) => {
+test("clicking a sentence of the story highlights its causes", async (t) => {
   const page = await open(t);
   await page.getByTestId("head-A.write#1").hover();
   await idle(page);
   assert.equal(await page.locator("[data-light]").count(), 0, "hovering fades nothing");
   await press(page, "open-story");
-  assert.match(
-    await page.getByTestId("data-summary").textContent(),
-    /1 write accepted, 1 rejected/,
-  );
-  await page.locator(".chain button").last().click();
+  await page.getByRole("button", { name: /rejects A’s write/ }).click();
   await idle(page);
-  assert.match(await page.getByTestId("current-event").innerText(), /rejects A’s write/);
   assert.ok((await highlighted(page, "self").count()) > 0);
   const light = (testId) => page.getByTestId(testId).first().getAttribute("data-light");
   assert.equal(await light("pause-A-1"), "cause");
   assert.equal(await light("grant-1"), "cause", "the write carries its token");
   assert.equal(await light("write-B-1"), null, "B's write is unrelated");
-
-  await press(page, "fencing");
-  assert.equal(await page.getByTestId("data-cost").count(), 1, "the summary follows an edit");
 });
 
 test("marks can be navigated chronologically and edited by keyboard", async (t) => {
@@ -81,14 +73,15 @@ test("a truncated run is flagged and can be extended", async (t) => {
 test("the event table can be filtered", async (t) => {
   const page = await open(t);
   await press(page, "open-story");
-  const rows = () => page.getByTestId("event-table").locator("tbody tr").allInnerTexts();
+  await press(page, "all-events");
+  const rows = () => page.getByTestId("event-table").locator("li").allTextContents();
   const all = await rows();
-  assert.match(all.join("\n"), /15\.3.*33 < 34.*rejected/);
+  assert.match(all.join("\n"), /15\.3.*33 < 34/);
   await page.getByTestId("filter-kind").selectOption("storage");
   await idle(page);
   const storage = await rows();
   assert.ok(storage.length > 0 && storage.length < all.length);
-  assert.ok(storage.every((row) => /accepted|rejected/.test(row)));
+  assert.ok(storage.every((row) => /accepts|rejects/.test(row)));
   await page.getByTestId("filter-kind").selectOption("pauses and faults");
   await idle(page);
   assert.deepEqual(

@@ -9,8 +9,8 @@ use leaseline::sim::protocol::MessageName;
 use leaseline::sim::setting::SettingValue;
 use leaseline::sim::time::{Duration, Instant};
 pub(crate) use leaseline::trace::describe::{
-    TimeFormat, capitalized, duration, heading, leading_name, list, process, sentence_case,
-    time_of_day, token_of, typeset,
+    TimeFormat, capitalized, duration, instant, leading_name, list, process, sentence_case,
+    time_of_day, typeset,
 };
 use leaseline::trace::describe::{pause_cause, request};
 use std::ops::RangeInclusive;

@@ -134,6 +134,8 @@ pub(crate) struct PanelState {
     pub story: bool,
     /// Whether a long table of writes is unfolded.
     pub all_writes: bool,
+    /// Whether every event is listed, instead of the story.
+    pub all_events: bool,
     /// The search on the Examples page.
     pub search: String,
     /// The event table's filter.
@@ -235,6 +237,7 @@ impl Default for PanelState {
             shares_edits: true,
             story: false,
             all_writes: false,
+            all_events: false,
             search: String::new(),
             filter: Filter::default(),
             compare: Compare::Nothing,

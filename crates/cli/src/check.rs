@@ -15,6 +15,7 @@ use leaseline::scenario::quoted;
 use leaseline::trace::describe;
 use leaseline::{Answer, Conclusion, Document, Options, Run, Scenario};
 use leaseline_course::judge::verify_lesson;
+use leaseline_design::assessment::wrap_after;
 use leaseline_design::availability;
 use leaseline_draw::figure::{FigureFile, is_svg};
 
@@ -71,38 +72,43 @@ pub(crate) fn check(arguments: &Arguments) -> Result<Output> {
     // One bad file must not hide the results of the others.
     let results = try_map_all(names, |name| Ok(check_one(name, arguments)))?;
 
-    let width = names.iter().map(|name| name.chars().count()).max().unwrap_or(0);
     let mut output = Output::default();
+    let mut failed_count = 0;
     for (name, result) in names.iter().zip(&results) {
-        let result = match result {
-            Ok(result) => result,
+        let name = input::display_name(name);
+        match result {
+            Ok(result) => {
+                output.push_line(&summary_line(name, result));
+                for guarantee in result.guarantees.iter().filter(|_| names.len() == 1) {
+                    output.stdout += &wrap_after("      ", guarantee);
+                }
+                for Failure { label, differences } in &result.failures {
+                    for difference in differences {
+                        output.failures += &format!("{name} ({label}): {difference}\n");
+                    }
+                }
+                output.warn(name, &result.warnings);
+                failed_count += usize::from(!result.failures.is_empty());
+            }
             Err(Error(message)) => {
-                output.stderr += &format!("{}\n", message.trim_end());
+                output.failures += &format!("{}\n", message.trim_end());
                 output.has_bad_input = true;
-                continue;
-            }
-        };
-        output.push_line(&summary_line(name, width, result));
-        for line in &result.guarantees {
-            output.push_line(&format!("      {line}"));
-        }
-        output.failed |= !result.failures.is_empty();
-        for Failure { label, differences } in &result.failures {
-            for difference in differences {
-                output.stderr += &format!("{name} ({label}): {difference}\n");
+                failed_count += 1;
             }
         }
-        output.warn(name, &result.warnings);
+    }
+    if names.len() > 1 && !output.stdout.is_empty() {
+        output.total = format!("{} ok, {failed_count} failed\n", names.len() - failed_count);
     }
     Ok(output)
 }
 
-/// Formats a scenario's line of the output, with its name padded to `width`.
-fn summary_line(name: &str, width: usize, result: &CheckResult) -> String {
+/// Formats a scenario's line of the output.
+fn summary_line(name: &str, result: &CheckResult) -> String {
     if !result.failures.is_empty() {
         let labels: Vec<&str> =
             result.failures.iter().map(|failure| failure.label.as_str()).collect();
-        return format!("FAIL  {name:<width$}  {}", labels.join(", "));
+        return format!("FAIL  {name}  {}", labels.join(", "));
     }
 
     let runs = match result.run_count {
@@ -115,9 +121,9 @@ fn summary_line(name: &str, width: usize, result: &CheckResult) -> String {
         count => format!("; {count} lesson steps"),
     };
     match result.run_count - result.checked_count {
-        0 => format!("ok    {name:<width$}  {runs}{lesson}"),
+        0 => format!("ok    {name}  {runs}{lesson}"),
         unchecked => {
-            format!("ok    {name:<width$}  {runs}, {unchecked} without expectations{lesson}")
+            format!("ok    {name}  {runs}, {unchecked} without expectations{lesson}")
         }
     }
 }
@@ -295,7 +301,7 @@ fn outcome_differences(run: &Run, expect: Option<&Expectation>) -> Vec<String> {
     let truncation =
         run.report.findings.iter().find(|finding| finding.id == FindingId::RunTruncated);
     if !expects_truncation && let Some(finding) = truncation {
-        differences.push(describe::plain(&finding.sentence));
+        differences.extend(finding.sentence(&run.plan.run_info).as_deref().map(describe::plain));
     }
     differences
 }

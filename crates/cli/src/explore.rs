@@ -33,8 +33,8 @@ pub(crate) struct Arguments {
     #[command(flatten)]
     input: ScenarioArgs,
 
-    /// Also print how the design breaks, its assumptions, every change that was tried, the extent
-    /// of the search, and the code for each fix.
+    /// Also print how the design breaks, its assumptions, the reason for each figure, every change
+    /// that was tried, the extent of the search, and the code for each fix.
     #[arg(short, long, conflicts_with_all = ["json", "markdown", "why"])]
     verbose: bool,
     /// Print the report as Markdown.
@@ -48,7 +48,7 @@ pub(crate) struct Arguments {
     #[arg(long, value_name = "1|2", default_value_t = 2)]
     #[arg(value_parser = clap::value_parser!(u8).range(1..=2))]
     moves: u8,
-    /// Also inject faults that reset the token counter. These defeat every fence.
+    /// Also inject faults that reset the token counter.
     #[arg(long)]
     token_resets: bool,
     /// Let replica clocks drift by up to 50% and stop during pauses. This defeats every leader

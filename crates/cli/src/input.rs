@@ -51,7 +51,7 @@ impl<'a> Input<'a> {
     /// variant takes the place of the base scenario.
     pub(crate) fn load(source: &'a str, variant: Option<&'a str>) -> Result<Self> {
         let name = display_name(source);
-        let input = if link::is_link(source) {
+        let input = if is_link(source) {
             Self::new(name, open_link(source)?)
         } else {
             Self::parse(name, &read_source(source)?)?
@@ -137,10 +137,19 @@ fn query_value(url: &str, name: &str) -> Option<String> {
     pairs.find(|(key, _)| key == name).map(|(_, value)| value.into_owned())
 }
 
+/// Returns whether `source` is a link, or the fragment of one without its `#`.
+fn is_link(source: &str) -> bool {
+    // A fragment is a version number, a period and a payload that is longer than any file extension.
+    let is_fragment = source.split_once('.').is_some_and(|(version, payload)| {
+        version.parse::<u8>().is_ok() && payload.len() > 16 && !payload.contains(['.', '/'])
+    });
+    link::is_link(source) || (is_fragment && !std::path::Path::new(source).exists())
+}
+
 pub(crate) fn display_name(name: &str) -> &str {
     match name {
         "-" => "standard input",
-        _ if link::is_link(name) => "the link",
+        _ if is_link(name) => "the link",
         _ => name,
     }
 }
@@ -156,6 +165,9 @@ pub(crate) fn read_source(name: &str) -> Result<String> {
     match File::open(name) {
         Ok(file) => read(name, file),
         Err(error) if error.kind() == io::ErrorKind::NotFound => {
+            if name.contains(['.', '/', '\\']) {
+                return Err(Error(format!("{name}: no such file")));
+            }
             Err(Error(format!("{name}: no such file, and {}", not_in_gallery(name))))
         }
         Err(error) => Err(Error(format!("{name}: cannot be opened: {error}"))),
@@ -165,7 +177,7 @@ pub(crate) fn read_source(name: &str) -> Result<String> {
 /// Reads a source that will be overwritten, and therefore must be a file.
 pub(crate) fn read_editable(name: &str) -> Result<String> {
     let is_in_gallery = gallery_entry(name).is_some();
-    if name == "-" || is_in_gallery || link::is_link(name) {
+    if name == "-" || is_in_gallery || is_link(name) {
         let name = display_name(name);
         return Err(Error(format!("{name}: not a file, so it cannot be updated")));
     }
@@ -201,7 +213,7 @@ fn not_in_gallery(name: &str) -> String {
     let names: Vec<&str> = gallery().iter().map(|entry| entry.name).collect();
     let suggestion = scenario::closest(name, &names);
     let hint = suggestion.map_or_else(
-        || format!("available: {}", names.join(", ")),
+        || "see `leaseline list`".to_owned(),
         |suggestion| format!("did you mean {suggestion}?"),
     );
     format!("the gallery has no scenario named {}; {hint}", quoted(name))

@@ -1,6 +1,7 @@
 //! `leaseline list`: lists the gallery.
 
 use leaseline_course::gallery::gallery;
+use leaseline_design::assessment::wrap_after;
 use serde::Serialize;
 
 use crate::Result;
@@ -12,6 +13,9 @@ pub(crate) struct Arguments {
     /// Print one JSON array.
     #[arg(long)]
     json: bool,
+    /// Also list the variants of each scenario.
+    #[arg(short, long, conflicts_with = "json")]
+    verbose: bool,
 }
 
 #[derive(Serialize)]
@@ -30,7 +34,11 @@ struct Variant {
 
 pub(crate) fn list(arguments: &Arguments) -> Result<Output> {
     let entries: Vec<_> = gallery().iter().map(|entry| load(entry.name)).collect::<Result<_>>()?;
-    Ok(if arguments.json { Output::json(&entries) } else { Output::text(to_text(&entries)) })
+    Ok(if arguments.json {
+        Output::json(&entries)
+    } else {
+        Output::text(to_text(&entries, arguments.verbose))
+    })
 }
 
 fn load(name: &'static str) -> Result<Entry> {
@@ -45,13 +53,13 @@ fn load(name: &'static str) -> Result<Entry> {
     })
 }
 
-fn to_text(entries: &[Entry]) -> String {
+fn to_text(entries: &[Entry], is_verbose: bool) -> String {
     let width = entries.iter().map(|entry| entry.name.chars().count()).max().unwrap_or(0);
     let mut text = String::new();
     for Entry { name, title, variants, .. } in entries {
-        text += &format!("{name:<width$}  {title}\n");
-        for variant in variants {
-            text += &format!("{:width$}    --variant \"{}\"\n", "", variant.name);
+        text += &wrap_after(&format!("{name:<width$}  "), title);
+        for variant in variants.iter().filter(|_| is_verbose) {
+            text += &format!("  --variant \"{}\"\n", variant.name);
         }
     }
     text

@@ -28,28 +28,19 @@ const EXIT_FAILED_EXPECTATION: u8 = 1;
 const EXIT_BAD_INPUT: u8 = 2;
 
 const EXAMPLES: &str = "\
-A SCENARIO is a gallery name (see `leaseline list`), a JSON file, a figure, a link, or - for
-standard input.
+A SCENARIO is a gallery name (see `leaseline list`), a JSON file, a figure, a
+link, or - for standard input.
 
 Examples:
   leaseline run paused-holder
-  leaseline run paused-holder --variant \"fencing off\"
-  leaseline run my-scenario.json --json | jq .verdict
-  leaseline new client-go LeaseDuration=30s --check token -o my-scenario.json
-  leaseline check scenarios/*.json
-  leaseline grade exercise.json submissions.txt --csv
   leaseline explore billing-twice
-  leaseline new client-go --work failover | leaseline explore - --outage 60s
-  leaseline svg paused-holder -o paused-holder.leaseline.svg
-  leaseline svg --update figs/*.leaseline.svg
-  leaseline link my-scenario.json --base https://example.org/v1/
+  leaseline check scenarios/*.json
 
-Exit codes: 0 on success, 1 if `check` finds a failed expectation or an outdated figure,
-2 for bad input.";
+Exit codes: 0 on success, 1 if `check` finds a failure, 2 for bad input.";
 
 /// Simulate leases, pauses and fencing tokens to see which writes are accepted, and why.
 #[derive(Debug, Parser)]
-#[command(name = "leaseline", version, after_help = EXAMPLES)]
+#[command(name = "leaseline", version, after_help = EXAMPLES, term_width = 80)]
 struct Arguments {
     #[command(subcommand)]
     command: Command,
@@ -58,23 +49,37 @@ struct Arguments {
 #[derive(Debug, Subcommand)]
 enum Command {
     /// Create a scenario for your own design from three answers.
+    #[command(after_help = "Example:
+  leaseline new client-go LeaseDuration=30s --check token -o my-design.json")]
     New(new::Arguments),
-    /// Run a scenario and print what happened.
+    /// Run a scenario and print its writes and its verdict.
+    #[command(after_help = "Examples:
+  leaseline run paused-holder --variant \"fencing off\"
+  leaseline run my-scenario.json --json | jq .verdict")]
     Run(run::Arguments),
     /// Run scenarios and their variants, and check their expectations.
     Check(check::Arguments),
     /// Rerun students' solution links against an exercise, and print a row for each.
+    #[command(after_help = "Example:
+  leaseline grade exercise.json submissions.txt --csv")]
     Grade(grade::Arguments),
     /// Report whether a design keeps its data safe and its work going, and what would fix it.
+    #[command(after_help = "Example:
+  leaseline new client-go --work failover | leaseline explore - --outage 60s")]
     Explore(explore::Arguments),
     /// List the scenarios in the gallery.
     List(list::Arguments),
     /// Draw a scenario's timeline as an SVG figure, or redraw figures.
+    #[command(after_help = "Examples:
+  leaseline svg paused-holder -o paused-holder.leaseline.svg
+  leaseline svg --update figs/*.leaseline.svg")]
     Svg(svg::Arguments),
     /// Render the whole gallery into a directory, for the site build.
     #[command(hide = true)]
     Pictures(pictures::Arguments),
     /// Print the link that opens a scenario on the page.
+    #[command(after_help = "Example:
+  leaseline link my-scenario.json --base https://example.org/v1/")]
     Link(link::LinkArguments),
     /// Print the scenario in a link or a figure as JSON.
     Open(link::OpenArguments),
@@ -139,7 +144,9 @@ fn main() -> ExitCode {
     };
     match result {
         Ok(output) if output.has_bad_input => finish(output.print(), EXIT_BAD_INPUT),
-        Ok(output) if output.failed => finish(output.print(), EXIT_FAILED_EXPECTATION),
+        Ok(output) if !output.failures.is_empty() => {
+            finish(output.print(), EXIT_FAILED_EXPECTATION)
+        }
         Ok(output) => finish(output.print(), EXIT_SUCCESS),
         Err(Error(message)) => {
             finish(writeln!(io::stderr(), "{}", message.trim_end()), EXIT_BAD_INPUT)

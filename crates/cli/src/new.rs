@@ -95,6 +95,12 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
     let warnings: Vec<_> = warnings.map(|warning| in_users_terms(&warning.to_string())).collect();
     output.warn(lock, &warnings);
     match &arguments.output {
+        Some(file) if file.is_file() => {
+            return Err(Error(format!(
+                "{}: already exists. It is unchanged; use another file",
+                file.display()
+            )));
+        }
         Some(file) => write_file(file, FileKind::Scenario, &text)?,
         None => output.stdout = text,
     }

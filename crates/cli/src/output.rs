@@ -5,6 +5,7 @@ use std::fs::Metadata;
 use std::io::{self, Write as _};
 use std::path::Path;
 
+use leaseline::Document;
 use leaseline::scenario::json::pretty_print;
 use leaseline_draw::figure::{FigureSource, is_only_a_picture};
 use serde::Serialize;
@@ -18,8 +19,10 @@ use crate::{Error, Result};
 pub(crate) struct Output {
     pub(crate) stdout: String,
     pub(crate) stderr: String,
-    /// Whether an expectation failed.
-    pub(crate) failed: bool,
+    /// The checks that failed. They go to standard error after the results, to stay on the screen.
+    pub(crate) failures: String,
+    /// The end of standard output, which follows the failures.
+    pub(crate) total: String,
     /// Whether some of the inputs could not be used.
     pub(crate) has_bad_input: bool,
 }
@@ -56,7 +59,9 @@ impl Output {
     pub(crate) fn print(&self) -> io::Result<()> {
         io::stderr().write_all(self.stderr.as_bytes())?;
         io::stdout().write_all(self.stdout.as_bytes())?;
-        io::stdout().flush()
+        io::stdout().flush()?;
+        io::stderr().write_all(self.failures.as_bytes())?;
+        io::stdout().write_all(self.total.as_bytes())
     }
 }
 
@@ -86,7 +91,7 @@ impl FileKind {
     /// Fails unless `contents` are a file of this kind, and nothing else.
     pub(crate) fn check_replaceable(self, name: impl Display, contents: &str) -> Result<()> {
         let problem = match self {
-            Self::Scenario if !is_scenario(contents) => "is not a Leaseline scenario",
+            Self::Scenario if Document::parse(contents).is_err() => "is not a Leaseline scenario",
             Self::Picture | Self::Slide if !is_only_a_picture(contents) => {
                 "is not just a picture that Leaseline drew"
             }
@@ -114,11 +119,6 @@ impl FileKind {
 
 fn unwritable(file: &Path, error: &io::Error) -> Error {
     Error(format!("{}: cannot be written: {error}", file.display()))
-}
-
-fn is_scenario(text: &str) -> bool {
-    let text = text.trim_start_matches('\u{feff}');
-    text.trim_start().starts_with('{') && text.contains("\"leaseline\"")
 }
 
 /// Creates a file, or replaces one that is empty or of the same kind.
@@ -152,7 +152,7 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let path = |name: &str| directory.path().join(name);
         std::fs::write(path("secret"), "kept").unwrap();
-        std::fs::write(path("a.json"), r#"{"leaseline": 1}"#).unwrap();
+        std::fs::write(path("a.json"), "").unwrap();
         let predictable_name = format!("a.json.{}.new", std::process::id());
         std::os::unix::fs::symlink(path("secret"), path(&predictable_name)).unwrap();
 

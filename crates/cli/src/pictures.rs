@@ -65,6 +65,6 @@ fn draw_entry(name: &str, directory: &Path) -> Result<IndexEntry> {
 fn preview(input: &Input<'_>) -> Result<String> {
     let run = input.run(&input.document.scenario)?;
     let scene = Rc::new(Width::SCREEN.lay_out(&run, ViewMode::Simple));
-    let picture = Picture::new(scene, &input.title(), run.report.description());
+    let picture = Picture::new(scene, &input.title(), run.description());
     Ok(Picture { theme: PictureTheme::Auto, ..picture }.to_svg())
 }

@@ -34,7 +34,8 @@ impl Progress {
     }
 
     fn line(&self, count: u64) -> String {
-        format!("{}… {} schedules so far", self.label, format_count(count))
+        let noun = if count == 1 { "schedule" } else { "schedules" };
+        format!("{}… {} {noun} so far", self.label, format_count(count))
     }
 
     fn write(&self, text: &str) {

@@ -2,7 +2,7 @@
 
 use leaseline::report::ReportHeader;
 use leaseline::trace::describe::plain;
-use leaseline::trace::{ascii, listing};
+use leaseline::trace::listing;
 
 use crate::Result;
 use crate::input::{Input, ScenarioArgs};
@@ -27,9 +27,9 @@ struct Format {
     /// Print every event on a line: number, time, process, cause, and what happened.
     #[arg(long)]
     trace: bool,
-    /// Print a timeline as text, and what happened.
-    #[arg(long)]
-    ascii: bool,
+    /// Also print the events, the findings and the causes.
+    #[arg(short, long)]
+    verbose: bool,
 }
 
 pub(crate) fn run(arguments: &Arguments) -> Result<Output> {
@@ -44,12 +44,11 @@ pub(crate) fn run(arguments: &Arguments) -> Result<Output> {
     }
     let text = if format.trace {
         plain(&listing(&run.plan.run_info, &run.trace, &run.report.history))
-    } else if format.ascii {
-        plain(&ascii(&run.plan.run_info, &run.trace, &run.report.history))
     } else {
         // A scenario without a title is shown by its name.
         let title = if header.title.is_empty() { name } else { header.title };
-        plain(&report_text(&run, &ReportHeader { title, ..header }))
+        let variant = variant.map_or(String::new(), |name| format!(" ({name})"));
+        report_text(&run, &format!("{title}{variant}"), format.verbose)
     };
     let mut output = Output::text(text);
     output.warn(name, &run.warnings);

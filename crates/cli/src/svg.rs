@@ -128,6 +128,14 @@ pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
     }
     let mut output = drawing.draw()?;
     if let Some(file) = &arguments.output {
+        FileKind::Picture.check_target(file)?;
+        if file.extension().is_some_and(|extension| !extension.eq_ignore_ascii_case("svg")) {
+            return Err(Error(format!(
+                "{}: must end in .svg. For a PNG, use Export on the page, or convert the figure:\n  \
+                 rsvg-convert figure.svg -o figure.png",
+                file.display()
+            )));
+        }
         write_file(file, FileKind::Picture, &std::mem::take(&mut output.stdout))?;
     }
     Ok(output)

@@ -100,8 +100,8 @@ pub use {
 pub use {
     check::{FindingId, Metric, Metrics, Severity, Verdict},
     report::{
-        Cause, CauseKind, ChainLink, Fate, FaultEvent, Finding, Headline, MissingWrites, Overlap,
-        Report, Warning,
+        Cause, CauseKind, Event, Fate, Finding, Headline, MissingWrites, Overlap, Report, Warning,
+        table,
     },
     run::Run,
     sim::id::{FencingToken, ProcessId, RecordId},

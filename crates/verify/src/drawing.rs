@@ -314,10 +314,10 @@ fn described_glyph(text: &str) -> Option<Glyph> {
     }
 }
 
-/// Returns the harmful or rejected write with which the explanation of the verdict ends.
+/// Returns the harmful or rejected write that the headline is about.
 fn headline_write(run: &Run) -> Option<&Operation> {
     let report = &run.report;
-    let last = report.chain.last()?;
-    let write = report.history.writes.iter().find(|write| write.record == last.record)?;
+    let main = report.focus.main?;
+    let write = report.history.writes.iter().find(|write| write.record == main)?;
     matches!(Sign::from_operation(report, write), Sign::Harmful | Sign::Rejected).then_some(write)
 }

@@ -307,16 +307,12 @@ mod tests {
     }
 
     #[test]
-    fn reports_explain_late_writes_and_leases_that_outlive_their_ttl() {
+    fn reports_explain_late_writes() {
         let scenario = page("paused-holder").scenario().clone();
         let reports = System::ALL.iter().filter_map(|system| run_with(&scenario, *system).ok());
         let reports: Vec<_> = reports.map(|run| run.report.clone()).collect();
         let accepted = |sentence: &str| sentence.contains("A's late write. No newer write");
         assert!(reports.iter().any(|report| accepted(&report.headline.to_string())));
-        let outlives = |sentence: &str| sentence.contains(", but accepted a late renewal at ");
-        assert!(
-            reports.iter().any(|report| report.chain.iter().any(|link| outlives(&link.sentence)))
-        );
     }
 
     #[test]

@@ -9,9 +9,9 @@
 
 use crate::app::describe;
 use leaseline::report::Report;
-use leaseline::sim::id::{FencingToken, ProcessId, RecordId};
+use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::protocol::{
-    BeliefEnd, MessageName, Note, Outcome, Payload, RaftMessage, RaftNote, RequestKind,
+    BeliefEnd, MessageName, Note, Payload, RaftMessage, RaftNote, RequestKind,
 };
 use leaseline::sim::setting::keyword_enums;
 use leaseline::sim::time::Instant;
@@ -33,10 +33,8 @@ pub(crate) struct Row {
     pub process: ProcessId,
     /// The description, without a final period.
     pub text: String,
-    /// The fencing token involved, if any.
-    pub token: Option<FencingToken>,
-    /// The outcome, if any.
-    pub decision: Option<EventOutcome>,
+    /// Whether a request was granted, denied, decided or lost.
+    pub has_decision: bool,
     /// The categories for filtering. Empty if the row only reports a client's progress through its
     /// program.
     pub kinds: Vec<EventKind>,
@@ -59,22 +57,6 @@ keyword_enums! {
         Storage = "storage",
         /// Pauses, crashes and other faults.
         Pauses = "pauses and faults",
-    }
-
-    /// The outcome of a request.
-    pub enum EventOutcome {
-        /// The lease was granted.
-        Granted = "granted",
-        /// The lock request was denied.
-        Denied = "denied",
-        /// The write or read was accepted.
-        Accepted = "accepted",
-        /// The write or read was rejected.
-        Rejected = "rejected",
-        /// The write was recognized as a duplicate.
-        Deduplicated = "deduplicated",
-        /// The message was lost.
-        Lost = "lost",
     }
 }
 
@@ -178,8 +160,7 @@ fn all_rows<'a>(
     trace: &'a Trace,
     report: &'a Report,
 ) -> impl Iterator<Item = Row> {
-    let formatter =
-        EventFormatter { run_info, history: &report.history, time: describe::TimeFormat::instant };
+    let formatter = EventFormatter::new(run_info, &report.history);
     let is_raft = run_info.group.is_some();
     trace
         .records
@@ -228,12 +209,7 @@ fn fold_row(run_info: &RunInfo, fold: &Fold, first: &Row) -> Row {
             format!("{to} accepts {count} more writes from {name}")
         }
     };
-    let decision = match fold.bracket.result {
-        FoldKind::Denied => Some(EventOutcome::Denied),
-        FoldKind::Written => Some(EventOutcome::Accepted),
-        FoldKind::Renewed | FoldKind::RenewalLost => first.decision,
-    };
-    Row { text: describe::typeset(&text), decision, is_fold: true, ..first.clone() }
+    Row { text: describe::typeset(&text), is_fold: true, ..first.clone() }
 }
 
 /// Returns the `Sent` record of the request that `record` belongs to.
@@ -297,8 +273,7 @@ fn importance(record: &Record) -> Importance {
     }
 }
 
-/// Builds the rows for one process at one instant. Each row has at most one decision, which is a
-/// record with an [`EventOutcome`].
+/// Builds the rows for one process at one instant. Each row has at most one decision.
 fn build_rows(formatter: &EventFormatter<'_>, records: &[Record]) -> Vec<Row> {
     // Only the most important records are described.
     let highest = records.iter().map(importance).max().unwrap_or(Importance::Redundant);
@@ -312,7 +287,7 @@ fn build_rows(formatter: &EventFormatter<'_>, records: &[Record]) -> Vec<Row> {
     let mut row_start = 0;
     let mut has_decision = false;
     for (index, record) in records.iter().enumerate() {
-        if !is_visible(record) || decision(record).is_none() {
+        if !is_visible(record) || !is_decision(record) {
             continue;
         }
         if has_decision {
@@ -344,15 +319,11 @@ fn build_row(
         return None;
     }
 
-    // The token of the decision takes precedence over any other token in the row.
-    let deciding_record = part.iter().find(|record| decision(record).is_some());
-    let mut token_sources = deciding_record.into_iter().chain(part);
     Some(Row {
         at: part[0].at,
         process,
         text: texts.join("; "),
-        token: token_sources.find_map(|record| token(formatter, record)),
-        decision: deciding_record.and_then(decision),
+        has_decision: part.iter().any(is_decision),
         kinds: kinds(part),
         first_record: part[0].number,
         last_record: part[part.len() - 1].number,
@@ -360,40 +331,13 @@ fn build_row(
     })
 }
 
-const fn decision(record: &Record) -> Option<EventOutcome> {
-    Some(match &record.kind {
-        RecordKind::Lost { .. } => EventOutcome::Lost,
-        RecordKind::Note { note: Note::Granted { .. }, .. } => EventOutcome::Granted,
-        RecordKind::Note { note: Note::Denied { .. }, .. } => EventOutcome::Denied,
-        RecordKind::Note { note: Note::Decided(decision), .. } => match decision.outcome {
-            Outcome::Accepted => EventOutcome::Accepted,
-            Outcome::Rejected => EventOutcome::Rejected,
-            Outcome::Deduplicated => EventOutcome::Deduplicated,
-        },
-        _ => return None,
-    })
-}
-
-/// Returns the token in a record, unless the receiver cannot see tokens.
-fn token(formatter: &EventFormatter<'_>, record: &Record) -> Option<FencingToken> {
-    let run_info = formatter.run_info;
-    let history = formatter.history;
-    let sees_tokens = |process| run_info.sees_tokens(process);
-    match &record.kind {
-        RecordKind::Sent { to, payload, .. } => {
-            describe::token_of(payload).filter(|_| sees_tokens(*to))
+/// Returns whether a record settles what becomes of a request.
+const fn is_decision(record: &Record) -> bool {
+    match record.kind {
+        RecordKind::Note { note, .. } => {
+            matches!(note, Note::Granted { .. } | Note::Denied { .. } | Note::Decided(_))
         }
-        RecordKind::Lost { message, .. } => {
-            let lost = history.message(*message)?;
-            describe::token_of(&lost.payload).filter(|_| sees_tokens(lost.to))
-        }
-        RecordKind::Note { note, .. } => match note {
-            Note::BeliefStarted { token, .. } | Note::Granted { token, .. } => *token,
-            Note::GrantEnded { grant, .. } => history.grant(*grant)?.token,
-            Note::Decided(decision) => decision.token.filter(|_| sees_tokens(record.process)),
-            _ => None,
-        },
-        _ => None,
+        kind => matches!(kind, RecordKind::Lost { .. }),
     }
 }
 
@@ -526,10 +470,7 @@ mod tests {
         assert!(!rows.is_empty());
         let hidden_rows = all.rows.len() - folded.rows.len();
         assert!(hidden_rows > 50, "only {hidden_rows} rows were folded");
-        assert!(
-            folded.rows.iter().any(|row| row.decision == Some(EventOutcome::Accepted)),
-            "other rows are kept"
-        );
+        assert!(folded.rows.iter().any(|row| row.text.contains("accepts")), "other rows are kept");
 
         // Counts the commands that take the playhead from the first event to the last.
         let count_steps = |app: &mut App, step: fn(Direction) -> Command| {
@@ -554,7 +495,7 @@ mod tests {
         let rows = &app.shown().run().events().rows;
         let charges = rows.iter().filter(|row| row.text.contains("payments"));
         for row in charges {
-            assert!(row.token.is_none() && !row.text.contains("token"), "{}", row.text);
+            assert!(!row.text.contains("token"), "{}", row.text);
         }
     }
 }

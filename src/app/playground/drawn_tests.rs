@@ -3,6 +3,8 @@
 
 use std::collections::BTreeSet;
 
+use leaseline::FindingId;
+use leaseline::TimeRange;
 use leaseline::analysis::sweep::{RunOutcome, Stretch, Sweep};
 use leaseline::model::client::OpKind;
 use leaseline::model::service::System;
@@ -20,6 +22,7 @@ use leaseline_draw::view::interaction::gesture::{
 };
 use leaseline_draw::view::{Layout, Scene, SceneOptions, Stroke};
 use leaseline_verify::cases;
+use leaseline_verify::reasons::fault_paths;
 use proptest::prelude::*;
 use proptest::sample::Index;
 use proptest::strategy::ValueTree as _;
@@ -196,12 +199,13 @@ fn check_faults(app: &App) -> Result<(), String> {
         let effects = fault.effects(app.shown());
         ensure(effects.len() == 1 && !effects[0].is_empty(), "a fault's popover has its effect")?;
     }
-    for fault in &run.report.faults {
-        ensure(run.story().iter().any(|link| link.at >= fault.at), "a fault is in the story")?;
+    for fault in &run.report.history.faults {
+        let at = run.trace.get(fault.start_record).at;
+        let is_crash = run.plan.run_info.faults[usize::from(fault.fault)].crashed.is_some();
+        // Crashing a process that is already down is no event.
+        ensure(is_crash || run.story().iter().any(|it| it.at == at), "a fault is in the story")?;
     }
-    let told = run.story().iter().map(|link| link.text.clone());
-    let mut told = told.chain([run.report.headline.to_string()]).chain(run.report.notes.clone());
-    ensure(!told.any(|it| it.contains("Without") || it.contains("changed no")), "no speculation")
+    Ok(())
 }
 
 /// Checks each phrase of the headline that makes a claim. Clients have one-letter names.
@@ -222,7 +226,14 @@ fn check_claims(run: &Run) -> Result<(), String> {
     claim("Both deposits landed", report.missing_writes.is_empty())?;
     claim("Nothing was written", history.writes.is_empty())?;
     claim("update was lost", !report.harms.is_empty())?;
-    let mut waits = report.unavailable.iter().map(|range| range.duration());
+    // A wait goes on while the holder does not know of its lease.
+    let unaware = report.findings.iter().filter(|it| it.id == FindingId::UnawareHolder);
+    let unaware = unaware.filter_map(|it| Some(TimeRange::new(it.at, it.at + it.duration?)));
+    let mut periods: Vec<_> = report.unavailable.iter().copied().chain(unaware).collect();
+    periods.sort_by_key(|period| period.from);
+    let joined = periods.chunk_by(|one, next| next.from <= one.to);
+    let mut waits =
+        joined.filter_map(|it| Some(it.iter().map(|it| it.to).max()?.since(it[0].from)));
     claim("could work for", waits.any(|wait| says_duration("could work for", wait)))?;
 
     for client in run.plan.run_info.clients() {
@@ -296,8 +307,8 @@ fn check_against_calm_run(app: &App) -> Result<(), String> {
     }
     let calm = calm.explain().unwrap();
 
-    if let [only] = &run.report.faults[..] {
-        let effect = run.fault_impact(app.scenario(), &only.path).unwrap().text;
+    if let [only] = &fault_paths(app.scenario())[..] {
+        let effect = run.fault_impact(app.scenario(), only).unwrap().text;
         let is_same = outcomes(run) == outcomes(&calm);
         let times = |run: &Run| run.writes().iter().map(|it| it.decided_at).collect::<Vec<_>>();
         let says_nothing = effect.contains("changed no");
@@ -318,9 +329,11 @@ fn check_order_of_edits(app: &App) -> Result<(), String> {
     let other = reversed.explain().unwrap();
 
     // Faults that start at the same instant take effect in the order of the file.
-    let mut starts: Vec<_> = run.report.faults.iter().map(|fault| fault.at).collect();
-    starts.dedup();
-    let has_tie = starts.len() < run.report.faults.len();
+    let faults = run.plan.run_info.faults.iter().map(|fault| fault.at);
+    let pauses = run.report.history.pauses.iter().map(|pause| pause.range.from);
+    let mut starts: Vec<_> = faults.chain(pauses).collect();
+    starts.sort();
+    let has_tie = starts.array_windows().any(|[one, next]| one == next);
     ensure(has_tie || other.report.headline == run.report.headline, "the order does not matter")
 }
 

@@ -6,7 +6,7 @@ mod tests;
 
 use crate::app::explanation::event::Events;
 use crate::app::run::cut_off::CutOff;
-use leaseline::ChainLink;
+use leaseline::Event;
 use leaseline::Warning;
 use leaseline::run::Plan;
 use leaseline::scenario::{Errors, Scenario};
@@ -27,7 +27,7 @@ pub(crate) struct Run {
     /// `events` with repeated requests folded.
     folded: OnceCell<Events>,
     has_gaps: OnceCell<bool>,
-    story: OnceCell<Vec<ChainLink>>,
+    story: OnceCell<Vec<Event>>,
 }
 
 /// A compiled scenario with its lazily computed run.
@@ -76,9 +76,9 @@ impl Run {
         if unfold { self.events() } else { self.folded.get_or_init(fold) }
     }
 
-    /// Returns the causal chain together with every fault and missing write.
-    pub(crate) fn story(&self) -> &[ChainLink] {
-        self.story.get_or_init(|| self.report.story(&self.plan.run_info))
+    /// Returns the events that tell the run.
+    pub(crate) fn story(&self) -> &[Event] {
+        self.story.get_or_init(|| leaseline::Run::story(self))
     }
 
     /// Returns `true` if the run has long idle periods.

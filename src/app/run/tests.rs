@@ -4,7 +4,6 @@
 //! A *grant* is a lease as the lock service sees it. A *belief* is the time during which a client
 //! thinks that it holds the lock, which can outlast its grant.
 
-use crate::app::explanation::event::EventOutcome;
 use crate::app::run::Run;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
@@ -141,7 +140,6 @@ fn check_grant_rows(run: &Run, grant: &Grant) -> TestCaseResult {
     let run_info = &run.plan.run_info;
     let name = run_info.name(grant.client);
     let granted = run.events().row_of(grant.record).expect("a grant has a row");
-    prop_assert_eq!(granted.decision, Some(EventOutcome::Granted));
     let text = format!("grants {name} the lease");
     prop_assert!(granted.text.contains(&text), "{}", granted.text);
 

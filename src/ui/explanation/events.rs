@@ -1,89 +1,80 @@
-//! The event table, a text equivalent of the timeline.
+//! The list of events, a text equivalent of the timeline.
 
 use crate::app::command::Command;
 use crate::app::describe;
-use crate::app::panels::PanelState;
+use crate::app::panels::Filter;
 use crate::app::run::Run;
-use crate::ui::widgets::{event_filter, show_record};
+use crate::ui::widgets::show_record;
+use leaseline::{Instant, RecordId};
 use leaseline_draw::Shared;
 use yew::prelude::*;
 
-/// The maximum number of rows to render.
-const MAX_ROWS: usize = 400;
+/// The maximum number of events to render.
+const MAX_LINES: usize = 400;
 
-/// Properties of [`event_table`].
+/// Properties of [`event_list`].
 #[derive(Clone, PartialEq)]
-pub(crate) struct EventTableProps {
+pub(crate) struct EventListProps {
     pub run: Shared<Run>,
-    /// Whether repeated denials get one row each.
+    /// What to select from all events, or `None` for the story.
+    pub filter: Option<Filter>,
+    /// Whether repeated requests get one line each.
     pub unfolded: bool,
-    /// The number of the playhead's steps that are at or before its position.
-    pub reached_count: usize,
+    /// The position of the playhead, if it is visible.
+    pub playhead: Option<Instant>,
     /// Whether playback is running, which hides later events.
     pub playing: bool,
-    pub panels: PanelState,
     pub dispatch: Callback<Command>,
 }
 
-/// Renders the event table below its filter.
-pub(crate) fn event_table(props: &EventTableProps) -> Html {
-    let run_info = &props.run.plan.run_info;
-    let events = props.run.visible_events(props.unfolded);
-    // The playhead moves in steps, and one step can cover several rows of the table.
-    // The current rows are those of the latest step that it has reached.
-    let current_rows = match props.reached_count.checked_sub(1) {
-        Some(index) => events.steps[index].rows.clone(),
-        None => 0..0,
-    };
-    let row_count = if props.playing { current_rows.end } else { events.rows.len() };
+struct Line<'a> {
+    at: Instant,
+    record: RecordId,
+    text: &'a str,
+}
 
-    // The rows are walked twice, to count them and to render them.
-    let matching = || {
-        let rows = events.rows.iter().take(row_count).enumerate();
-        rows.filter(|(_, row)| props.panels.filter.matches(row))
+/// Renders the events. Clicking one moves the playhead to it.
+pub(crate) fn event_list(props: &EventListProps) -> Html {
+    let run = &props.run;
+    let run_info = &run.plan.run_info;
+    let mut lines: Vec<_> = match &props.filter {
+        Some(filter) => {
+            let rows = run.visible_events(props.unfolded).rows.iter();
+            let matches = rows.filter(|row| filter.matches(row));
+            matches
+                .map(|row| Line { at: row.at, record: row.first_record, text: &row.text })
+                .collect()
+        }
+        None => run
+            .story()
+            .iter()
+            .map(|it| Line { at: it.at, record: it.record, text: &it.text })
+            .collect(),
     };
-    let match_count = matching().count();
-    let rows = matching().take(MAX_ROWS).map(|(index, row)| {
-        let onclick = show_record(&props.dispatch, row.at, Some(row.first_record));
-        let is_current = current_rows.contains(&index);
-        let decision = row.decision.map(|decision| decision.keyword());
+    let reached_count = lines.partition_point(|line| Some(line.at) <= props.playhead);
+    let current = lines[..reached_count].last().map(|line| line.at);
+    if props.playing {
+        lines.truncate(reached_count);
+    }
+
+    let items = lines.iter().take(MAX_LINES).map(|line| {
+        let onclick = show_record(&props.dispatch, line.at, Some(line.record));
         html! {
-            <tr key={index} {onclick} class={classes!(is_current.then_some("current"))}
-                aria-current={is_current.then_some("step")}>
-                <td class="time">{ run_info.time.instant(row.at) }</td>
-                <td>{ describe::heading(run_info, row.process) }</td>
-                <td>{ describe::sentence_case(run_info, &row.text) }</td>
-                <td class="number">{ row.token.map(|token| token.to_string()) }</td>
-                <td class={classes!("decision", decision)}>{ decision }</td>
-            </tr>
+            <li>
+                <button type="button" {onclick} aria-current={(current == Some(line.at)).then_some("step")}>
+                    <span class="time">{ describe::instant(run_info, line.at) }</span>
+                    <span>{ describe::typeset(&describe::sentence_case(run_info, line.text)) }</span>
+                </button>
+            </li>
         }
     });
-
-    let omitted = match_count.saturating_sub(MAX_ROWS);
-    let count = if match_count == row_count {
-        row_count.to_string()
-    } else {
-        format!("{match_count} of {row_count}")
-    };
+    let omitted = lines.len().saturating_sub(MAX_LINES);
     html! {
-        <section class="card events" aria-labelledby="events-title">
-            <h2 id="events-title">{ "Events" }<span class="count">{ count }</span></h2>
-            { event_filter(run_info, &props.panels, &props.dispatch) }
-            <div>
-                <table data-testid="event-table">
-                    <thead><tr>
-                        <th scope="col">{ "Time" }</th>
-                        <th scope="col">{ "Process" }</th>
-                        <th scope="col">{ "Event" }</th>
-                        <th scope="col">{ "Token" }</th>
-                        <th scope="col">{ "Decision" }</th>
-                    </tr></thead>
-                    <tbody>{ for rows }</tbody>
-                </table>
-                if omitted > 0 {
-                    <p class="none">{ format!("… and {omitted} more rows.") }</p>
-                }
-            </div>
-        </section>
+        <>
+            <ol class="event-list" data-testid="event-table">{ for items }</ol>
+            if omitted > 0 {
+                <p class="none">{ format!("… and {omitted} more.") }</p>
+            }
+        </>
     }
 }

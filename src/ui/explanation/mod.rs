@@ -1,7 +1,7 @@
-//! The explanation of a run: its verdict, causal chain and events.
+//! The explanation of a run: its headline and its events.
 
 mod events;
 mod verdict;
 
-pub(crate) use events::{EventTableProps, event_table};
-pub(crate) use verdict::{CausalChainProps, causal_chain, headline, verdict};
+pub(crate) use events::{EventListProps, event_list};
+pub(crate) use verdict::{headline, verdict};

@@ -1,13 +1,12 @@
-//! "What happened, step by step": the causal chain, and its details.
-//!
-//! The chain is the list of events that led to the verdict. The details list every event.
+//! "What happened, step by step": the story of the run, or every event on request.
 
 use super::AppProps;
 use super::editable::editable;
-use crate::ui::explanation::{CausalChainProps, EventTableProps, causal_chain, event_table};
-use crate::ui::widgets::{CurrentEventProps, current_event, on_toggle, step_buttons};
+use crate::ui::explanation::{EventListProps, event_list};
+use crate::ui::widgets::{
+    CurrentEventProps, click, current_event, event_filter, on_toggle, step_buttons,
+};
 use leaseline_draw::part::part;
-use leaseline_draw::render;
 use yew::prelude::*;
 
 /// The story, which is closed at first.
@@ -30,57 +29,40 @@ pub(super) fn Story(props: &AppProps) -> Html {
     }
 }
 
-fn content(props: &AppProps) -> Html {
-    html! { <div class="story-columns">{ why(props) }{ details(props) }</div> }
-}
-
-/// Renders the scenario's summary, the state of the data and the causal chain.
-fn why(AppProps { app, dispatch }: &AppProps) -> Html {
+fn content(AppProps { app, dispatch }: &AppProps) -> Html {
     let run = app.shown().run();
-    let playhead = app.viewport.visible_playhead();
-    let is_reached = |at| playhead.is_some_and(|playhead| at <= playhead);
-    let reached_count = run.story().iter().filter(|link| is_reached(link.at)).count();
-    let chain = CausalChainProps {
-        shown: app.shown().clone(),
-        current: reached_count.checked_sub(1),
+    let panels = &app.panels.layout;
+    let list = EventListProps {
+        run: run.clone(),
+        filter: panels.all_events.then(|| panels.filter.clone()),
+        unfolded: app.viewport.is_unfolded(),
+        playhead: app.viewport.visible_playhead(),
         playing: app.is_in_playback(),
         dispatch: dispatch.clone(),
     };
+    let event = CurrentEventProps {
+        run: run.clone(),
+        playhead: app.viewport.playhead,
+        highlighted: app.viewport.highlighted,
+    };
+    let toggle = panels.update(|panels| panels.all_events = !panels.all_events);
     let summary = app.document.version().summary();
     // The summary of an incident already appears below the timeline.
     let has_summary = app.scenario().source.is_none() && (app.settings.edit || !summary.is_empty());
     let summary = editable(app, "summary", summary, "Add a summary", dispatch);
-    let shows_cost = true;
     html! {
-        <section class="card why" aria-label="Why">
+        <section class="card events" aria-label="Events">
             if has_summary { <p class="summary">{ summary }</p> }
-            { render::summary(run, playhead, shows_cost) }
-            { part(chain, causal_chain) }
-        </section>
-    }
-}
-
-/// Renders the event at the playhead and the table of events.
-fn details(AppProps { app, dispatch }: &AppProps) -> Html {
-    let run = app.shown().run();
-    let unfolded = app.viewport.is_unfolded();
-    let table = EventTableProps {
-        run: run.clone(),
-        unfolded,
-        reached_count: run.visible_events(unfolded).steps_until(app.viewport.playhead),
-        playing: app.is_in_playback(),
-        panels: app.panels.layout.clone(),
-        dispatch: dispatch.clone(),
-    };
-    let event = CurrentEventProps {
-        run: app.shown().run().clone(),
-        playhead: app.viewport.playhead,
-        highlighted: app.viewport.highlighted,
-    };
-    html! {
-        <section class="card details" aria-label="Details">
-            <div class="row">{ step_buttons(dispatch) }{ part(event, current_event) }</div>
-            { part(table, event_table) }
+            <label class="all-events">
+                <input type="checkbox" data-testid="all-events" checked={panels.all_events}
+                    onclick={click(dispatch, toggle)} />
+                { "Show every event" }
+            </label>
+            if panels.all_events {
+                { event_filter(&run.plan.run_info, panels, dispatch) }
+                <div class="row">{ step_buttons(dispatch) }{ part(event, current_event) }</div>
+            }
+            { part(list, event_list) }
         </section>
     }
 }

@@ -116,7 +116,7 @@ impl Transcript {
 
 /// Returns whether a row only tells of a message on its way. Its effect has a row of its own.
 fn is_plain_message(row: &Row) -> bool {
-    row.kinds == [EventKind::Messages] && row.decision.is_none()
+    row.kinds == [EventKind::Messages] && !row.has_decision
 }
 
 /// Renders the events in order. The list keeps still while the drawing `is_moving`.

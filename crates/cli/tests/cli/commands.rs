@@ -142,13 +142,11 @@ fn json_has_exactly_the_documented_keys() {
         "verdict",
         "sentence",
         "causes",
-        "chain",
-        "notes",
-        "faults",
+        "cut_off",
+        "events",
         "table",
         "grants",
         "writes",
-        "missing_writes",
         "reads",
         "overlaps",
         "unavailable",
@@ -160,21 +158,57 @@ fn json_has_exactly_the_documented_keys() {
         "warnings",
     ];
     assert_eq!(keys, expected);
-
-    let max_chain_links = 7;
-    let chain = run["chain"].as_array().expect("a list");
-    assert!((1..=max_chain_links).contains(&chain.len()), "{chain:?}");
 }
 
 #[test]
-fn run_prints_report_timeline_and_trace() {
+fn the_table_has_numbers_in_json() {
+    let run = parse_json(&leaseline(&["run", "two-deposits", "--json"]));
+    let rows = pick(&run["table"], &["token", "base", "amount", "lease", "lease_us"]);
+    assert_eq!(rows, json!([[34, 100, 20, "left", 6_500_000], [33, 100, 50, "ended", 6_900_000]]));
+    assert_eq!(run["table"][1]["data"]["missing_amount"], 20);
+}
+
+#[test]
+fn output_fits_a_terminal() {
+    let fitted = |arguments: &[&str]| {
+        let text = stdout(&leaseline(arguments));
+        assert!(text.lines().all(|line| line.chars().count() <= 80), "{text}");
+        text
+    };
+    for entry in leaseline_course::gallery::gallery() {
+        fitted(&["run", entry.name, "-v"]);
+    }
+    fitted(&["list", "-v"]);
+    fitted(&["--help"]);
+    fitted(&["explore", "two-deposits"]);
+
+    let run = fitted(&["run", "two-deposits"]);
+    assert!(run.lines().count() < 24 && run.ends_with("A was paused for 13 s.\n"), "{run}");
+}
+
+#[test]
+fn a_file_is_not_overwritten_or_misnamed() {
+    let existing = file("existing.json", &one_write("{}"));
+    assert_bad_input(&leaseline(&["new", "redis", "-o", &existing]), &["already exists"]);
+    let image = file("figure.png", "");
+    assert_bad_input(&leaseline(&["svg", "two-deposits", "-o", &image]), &["For a PNG"]);
+}
+
+#[test]
+fn a_fragment_needs_no_hash_sign() {
+    let link = stdout(&leaseline(&["link", "two-deposits"]));
+    let (_, fragment) = link.trim().split_once('#').expect("a fragment");
+    assert_eq!(parse_json(&leaseline(&["run", fragment, "--json"]))["verdict"], "violated");
+}
+
+#[test]
+fn run_prints_report_events_and_trace() {
     let report = stdout(&leaseline(&["run", "paused-holder"]));
     assert!(report.contains("No harm: Storage rejected A's late write"), "{report}");
     let unfenced = stdout(&leaseline(&["run", "paused-holder", "--variant", "fencing off"]));
     assert!(unfenced.contains("\nUnsafe: "), "{unfenced}");
-    let timeline = stdout(&leaseline(&["run", "paused-holder", "--ascii"]));
-    // This is the start of the bar for A's grant, which has token 33.
-    assert!(timeline.contains("[33 A="), "{timeline}");
+    let verbose = stdout(&leaseline(&["run", "paused-holder", "-v"]));
+    assert!(verbose.contains("A's lease expires") && !report.contains("expires"), "{verbose}");
     let records = stdout(&leaseline(&["run", "paused-holder", "--trace"]));
     // Each line starts with the number of its record.
     assert!(records.starts_with(" 1  "), "{records}");
@@ -205,7 +239,7 @@ fn names_with_spaces_and_markup_work_in_arguments_and_pictures() {
 #[test]
 fn output_formats_are_mutually_exclusive() {
     assert_bad_input(
-        &leaseline(&["run", "paused-holder", "--json", "--ascii"]),
+        &leaseline(&["run", "paused-holder", "--json", "--trace"]),
         &["cannot be used with"],
     );
 }
@@ -217,8 +251,8 @@ fn unknown_variant_lists_the_alternatives() {
 }
 
 #[test]
-fn unknown_scenario_lists_the_gallery() {
-    assert_bad_input(&leaseline(&["run", "no-such"]), &["no-such", "paused-holder"]);
+fn unknown_scenario_points_to_the_gallery() {
+    assert_bad_input(&leaseline(&["run", "no-such"]), &["no-such", "leaseline list"]);
 }
 
 #[test]
@@ -277,8 +311,8 @@ fn check_exits_with_0_on_success() {
     let path = file("holds.json", &one_write(r#"{ "verdict": "safe" }"#));
     let output = leaseline(&["check", &path, "tokens-33-34"]);
     let text = stdout(&output);
-    assert_eq!(text.lines().count(), 2, "one line per scenario: {text}");
-    assert!(text.lines().all(|line| line.starts_with("ok ")), "{text}");
+    assert_eq!(text.lines().count(), 3, "one line per scenario, and a total: {text}");
+    assert!(text.lines().take(2).all(|line| line.starts_with("ok ")), "{text}");
     assert!(text.lines().next().is_some_and(|line| line.contains("holds.json")), "{text}");
 }
 
@@ -288,7 +322,7 @@ fn check_exits_with_1_and_reports_mismatches() {
     let path = file("fails.json", &one_write(expect));
     let output = leaseline(&["check", "tokens-33-34", &path]);
     let text = failed_stdout(&output);
-    assert_eq!(text.lines().count(), 2, "{text}");
+    assert!(text.ends_with("1 ok, 1 failed\n"), "{text}");
     assert!(text.contains("FAIL"), "{text}");
     let stderr = stderr(&output);
     for part in
@@ -320,7 +354,7 @@ fn check_keeps_the_order_of_many_files() {
     let mut arguments = vec!["check"];
     arguments.extend(names.iter().map(String::as_str));
     let text = stdout(&leaseline(&arguments));
-    assert_eq!(text.lines().count(), names.len(), "{text}");
+    assert_eq!(text.lines().count(), names.len() + 1, "{text}");
     for (line, name) in text.lines().zip(&names) {
         assert!(line.contains(name), "{line} is not about {name}");
     }
@@ -328,7 +362,7 @@ fn check_keeps_the_order_of_many_files() {
 
 #[test]
 fn the_gallery_is_listed() {
-    let text = stdout(&leaseline(&["list"]));
+    let text = stdout(&leaseline(&["list", "-v"]));
     assert!(text.contains("paused-holder") && text.contains("--variant \"fencing off\""), "{text}");
     let list = parse_json(&leaseline(&["list", "--json"]));
     let entry =
@@ -442,7 +476,7 @@ fn url_query_selects_a_gallery_scenario() {
     assert_eq!(parse_json(&leaseline(&["run", url, "--json"]))["verdict"], "violated");
     assert_bad_input(
         &leaseline(&["run", "https://a.example/?scenario=nothing"]),
-        &["nothing", "paused-holder"],
+        &["nothing", "leaseline list"],
     );
     assert_bad_input(&leaseline(&["run", "https://a.example/"]), &["contains no scenario"]);
 }
@@ -492,7 +526,7 @@ fn strict_requires_expectations() {
 
     let output = leaseline(&["check", "--strict", "paused-holder", &path]);
     let text = failed_stdout(&output);
-    assert!(text.contains("FAIL") && text.trim_end().ends_with("strict.json  base"), "{text}");
+    assert!(text.contains("FAIL") && text.contains("strict.json  base\n"), "{text}");
     let stderr = stderr(&output);
     assert!(stderr.contains("strict.json (base): no expectations; "), "{stderr}");
 

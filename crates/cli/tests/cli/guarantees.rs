@@ -101,7 +101,7 @@ fn run_that_hits_the_record_limit_fails() {
     file["network"] = json!({ "one_way": "100us" });
     file["clients"][0]["pauses"] = json!([{ "after": "acquire", "for": "13s" }]);
     file["clients"][1]["lease"] = json!({ "retry_every": "1us" });
-    assert_check_fails(&file, "cut short after 100000 records");
+    assert_check_fails(&file, "reached its limit of records");
 }
 
 #[test]

@@ -2,11 +2,9 @@
 
 use std::fmt;
 
-use crate::check::RawFinding;
 use crate::report::evidence::Proof;
-use crate::sim::id::ProcessId;
+use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::setting::keyword_enums;
-use crate::sim::time::Duration;
 
 keyword_enums! {
     /// The way a cause contributed to the harm or the wait.
@@ -56,11 +54,14 @@ pub struct Cause {
     /// The evidence. It is `None` only while the cause is a suspect.
     #[doc(hidden)]
     pub proof: Option<Proof>,
-    /// The length of an ordinary pause, by which several are listed after one verb.
-    pub(crate) pause_length: Option<Duration>,
     pub(crate) topic: Topic,
-    /// Whether naming it alone, as a headline does, would give a wrong idea of the run.
-    pub(crate) is_misleading: bool,
+    /// Whether it is a fault of a client or the network, rather than of a clock, the lock service or
+    /// a resource.
+    pub(crate) is_ordinary: bool,
+    /// The client or Raft replica that a fault affects, if there is just one.
+    pub(crate) process: Option<ProcessId>,
+    /// The records with which a fault starts.
+    pub(crate) records: Vec<RecordId>,
     /// The start of the clause: "A". It is empty if `predicate` is a label from the scenario.
     pub(crate) subject: String,
     /// The rest of the clause: "was paused for 15 s".
@@ -80,15 +81,17 @@ impl Cause {
             path,
             topic,
             proof: None,
-            is_misleading: false,
-            pause_length: None,
+            is_ordinary: false,
+            process: None,
+            records: Vec::new(),
             subject: subject.into(),
             predicate: predicate.into(),
         }
     }
 
-    pub(crate) fn is_fault(&self) -> bool {
-        self.kind == CauseKind::Fault
+    /// Returns whether the problem disappears without it.
+    pub(crate) fn is_necessary(&self) -> bool {
+        self.kind != CauseKind::Aggravating
     }
 }
 
@@ -99,26 +102,23 @@ impl fmt::Display for Cause {
     }
 }
 
-/// The cause that a headline gives as its reason.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Blame {
-    /// The path of the [`Cause`].
-    pub path: String,
-    /// Whether it is given as the reason for a wait, rather than for the headline's outcome.
-    pub is_about_wait: bool,
-}
-
-/// The harm, hindrance, overlap or missing write that a headline describes.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Problem {
-    /// `None` for a missing write.
-    pub(crate) finding: Option<RawFinding>,
-    /// The one of the report's claims that a cause would explain.
-    pub(crate) claim: String,
-    /// How telling the headline's own reason is. Only a more telling cause replaces it.
-    pub(crate) reason_topic: Option<Topic>,
-    /// The headline's second sentence as a clause, if it gives a wait to which a cause can be added.
-    pub(crate) wait_clause: Option<String>,
-    /// The client whose stop the headline already tells of.
-    pub(crate) stopped: Option<ProcessId>,
+/// Returns the cause that best explains a run on its own. One of several clocks or programs would
+/// not have been enough, so those come together.
+pub(super) fn main_causes(causes: &[Cause]) -> Vec<&Cause> {
+    // No lease setting protects a paused client, so blaming one would suggest a false fix.
+    let has_pause =
+        causes.iter().any(|cause| matches!(cause.topic, Topic::Pause | Topic::LabeledPause));
+    let necessary = || causes.iter().filter(|cause| cause.is_necessary());
+    let topics = necessary().map(|cause| cause.topic);
+    let topic = topics.filter(|topic| !has_pause || *topic != Topic::LeaseSetting).max();
+    let candidates: Vec<_> = necessary().filter(|cause| Some(cause.topic) == topic).collect();
+    match candidates[..] {
+        [.., last] if last.kind == CauseKind::Program => {
+            necessary().filter(|cause| cause.kind == last.kind).collect()
+        }
+        // Lease settings are listed by importance. Otherwise, the last is closest to the outcome.
+        [first, ..] if first.topic == Topic::LeaseSetting => vec![first],
+        [.., last] if last.topic != Topic::Clock => vec![last],
+        _ => candidates,
+    }
 }

@@ -47,11 +47,12 @@ pub enum WriteStatus {
 /// The evidence for a [`Cause`](super::Cause).
 #[derive(Clone, Debug, PartialEq, Eq, strum::VariantNames)]
 pub enum Proof {
-    /// In the entry of `Run::contrasts` at this index, only the run with the fault reports `claim`.
-    Claim { claim: String, contrast: usize },
-    /// In the entry of `Run::contrasts` at this index, the run without the cause has fewer or shorter
-    /// findings of this kind, counting only those about `client` if it is set.
-    Rerun { finding: FindingId, client: Option<ProcessId>, contrast: usize },
+    /// The problem is gone without the fault. If that is a fault of a client or the network, the
+    /// problem also occurs with no other.
+    Fault,
+    /// The scenario at this index of `Run::repairs` has fewer or shorter findings of this kind,
+    /// counting only those about `client` if it is set.
+    Setting { finding: FindingId, client: Option<ProcessId>, repair: usize },
     /// The trace shows a flaw in the program that made this `write`.
     Flaw { flaw: Flaw, write: RecordId },
 }
@@ -67,4 +68,13 @@ pub enum Flaw {
     EarlyRead,
     /// Another client's write has the same effect, even without faults.
     SameWork { rival: ProcessId },
+}
+
+/// The difference that one pause or fault makes to a run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FaultImpact {
+    /// One or two full sentences: "Without the pause, no update would have been lost."
+    pub text: String,
+    /// What the rerun showed. `None` if the fault never happened, or the run is too large.
+    pub consequence: Option<Consequence>,
 }

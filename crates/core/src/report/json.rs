@@ -3,12 +3,15 @@
 //! The private structs below define the format: their fields are its keys, in order.
 
 use serde::Serialize;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 use crate::check::Metric;
-use crate::report::{Report, Warning, table};
+use crate::report::run::Report;
+use crate::report::story::story;
+use crate::report::table::{self, Content, Ground, Intent, LeaseState, Status};
+use crate::report::warning::Warning;
 use crate::sim::id::ProcessId;
-use crate::sim::time::{Instant, TimeRange};
+use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::describe::plain;
 use crate::trace::{Role, RunInfo, Trace, history};
 
@@ -32,13 +35,11 @@ struct Output<'a> {
     verdict: &'a str,
     sentence: String,
     causes: Vec<Cause<'a>>,
-    chain: Vec<Link>,
-    notes: Vec<String>,
-    faults: Vec<FaultEvent<'a>>,
+    cut_off: bool,
+    events: Vec<Event>,
     table: Vec<Row<'a>>,
     grants: Vec<Grant<'a>>,
     writes: Vec<Operation<'a>>,
-    missing_writes: Vec<MissingWrites<'a>>,
     reads: Vec<Operation<'a>>,
     overlaps: Vec<Overlap<'a>>,
     unavailable: Vec<Range>,
@@ -59,48 +60,40 @@ struct Cause<'a> {
     sentence: String,
 }
 
-impl<'a> From<&'a crate::report::Cause> for Cause<'a> {
-    fn from(cause: &'a crate::report::Cause) -> Self {
+impl<'a> From<&'a crate::report::cause::Cause> for Cause<'a> {
+    fn from(cause: &'a crate::report::cause::Cause) -> Self {
         Self { kind: cause.kind.keyword(), path: &cause.path, sentence: plain(&cause.to_string()) }
     }
 }
 
 #[derive(Serialize)]
-struct Link {
+struct Event {
     at_us: u64,
-    sentence: String,
+    text: String,
     record: u32,
 }
 
-#[derive(Serialize)]
-struct FaultEvent<'a> {
-    path: &'a str,
-    at_us: u64,
-    event: String,
-}
-
-/// The cells of a row, as `leaseline run` prints them. An empty one is `null`.
-#[derive(Serialize)]
+/// A row of the table. What does not apply to it is `null`.
+#[derive(Default, Serialize)]
 struct Row<'a> {
     at_us: Option<u64>,
     client: &'a str,
     resource: Option<&'a str>,
-    request: String,
-    lease: Option<String>,
-    decision: String,
+    replica: Option<&'a str>,
+    request: &'a str,
+    numbers: Vec<u16>,
+    duplicate: bool,
+    value: Option<&'a str>,
+    base: Option<i64>,
+    amount: Option<i64>,
+    token: Option<u64>,
+    lease: Option<&'a str>,
+    lease_us: Option<u64>,
+    decision: &'a str,
+    grounds: Vec<Value>,
     because: String,
-    data: Option<String>,
-    remark: Option<String>,
+    data: Option<Value>,
     harm: Option<&'a str>,
-}
-
-#[derive(Serialize)]
-struct MissingWrites<'a> {
-    client: &'a str,
-    numbers: &'a [u16],
-    fate: &'a str,
-    at_us: u64,
-    reason: String,
 }
 
 #[derive(Serialize)]
@@ -151,7 +144,7 @@ struct Finding<'a> {
     severity: &'a str,
     at_us: u64,
     clients: Vec<&'a str>,
-    sentence: String,
+    duration_us: Option<u64>,
     records: Vec<u32>,
 }
 
@@ -185,22 +178,10 @@ impl Report {
     pub fn to_json(&self, run_info: &RunInfo, trace: &Trace, header: &ReportHeader<'_>) -> Value {
         let history = &self.history;
         let names = |ids: &[ProcessId]| ids.iter().map(|id| run_info.name(*id)).collect();
-        let chain = self.story(run_info).into_iter().map(|link| Link {
-            at_us: link.at.micros(),
-            sentence: plain(&link.sentence),
-            record: link.record.0.get(),
-        });
-        let faults = self.faults.iter().map(|fault| FaultEvent {
-            path: &fault.path,
-            at_us: fault.at.micros(),
-            event: plain(&fault.event),
-        });
-        let missing_writes = self.missing_writes.iter().map(|writes| MissingWrites {
-            client: run_info.name(writes.client),
-            numbers: &writes.numbers,
-            fate: writes.fate.keyword(),
-            at_us: writes.at.micros(),
-            reason: plain(&writes.reason),
+        let events = story(run_info, trace, history).into_iter().map(|event| Event {
+            at_us: event.at.micros(),
+            text: plain(&event.text),
+            record: event.record.0.get(),
         });
         let grants = history.grants.iter().map(|grant| Grant {
             ordinal: grant.id.0.get(),
@@ -223,7 +204,7 @@ impl Report {
             severity: finding.id.severity().keyword(),
             at_us: finding.at.micros(),
             clients: names(&finding.clients),
-            sentence: plain(&finding.sentence),
+            duration_us: finding.duration.map(Duration::micros),
             records: finding.records.iter().map(|record| record.0.get()).collect(),
         });
         let metrics = Metric::ALL.into_iter().map(|metric| {
@@ -238,13 +219,11 @@ impl Report {
             verdict: self.verdict.keyword(),
             sentence: plain(&self.headline.to_string()),
             causes: self.causes.iter().map(Cause::from).collect(),
-            chain: chain.collect(),
-            notes: self.notes.iter().map(|note| plain(note)).collect(),
-            faults: faults.collect(),
+            cut_off: self.cut_off_clause.is_some() || history.is_truncated,
+            events: events.collect(),
             table: self.table.rows.iter().map(|it| row(run_info, it)).collect(),
             grants: grants.collect(),
             writes: history.writes.iter().map(|write| operation(run_info, write)).collect(),
-            missing_writes: missing_writes.collect(),
             reads: history.reads.iter().map(|read| operation(run_info, read)).collect(),
             overlaps: overlaps.collect(),
             unavailable: self.unavailable.iter().map(range).collect(),
@@ -260,21 +239,75 @@ impl Report {
     }
 }
 
-fn row<'a>(run_info: &'a RunInfo, row: &table::Row) -> Row<'a> {
-    let cells = row.cells(run_info);
-    let unless_empty = |text: &str| (!text.is_empty()).then(|| plain(text));
+fn row<'a>(run_info: &'a RunInfo, row: &'a table::Row) -> Row<'a> {
+    use LeaseState::{Ended, Left, Overdue, Replaced};
     let is_resource = matches!(run_info.role(row.resource), Role::Resource(_));
-    Row {
+    let common = Row {
         at_us: row.has_time().then_some(row.at.micros()),
         client: run_info.name(row.client),
         resource: is_resource.then(|| run_info.name(row.resource)),
-        request: plain(&(cells.client + &cells.action)),
-        lease: unless_empty(&cells.lease),
-        decision: cells.decision.to_lowercase(),
-        because: plain(&cells.because),
-        data: unless_empty(&cells.data),
-        remark: unless_empty(&cells.remark),
+        replica: row.replica.map(|replica| run_info.name(replica)),
+        request: if row.is_read() { "read" } else { "write" },
+        numbers: Vec::from_iter(row.request.map(|request| request.n)),
+        duplicate: row.is_duplicate,
+        token: row.token.map(|token| token.0),
+        lease: row.lease.map(Into::into),
+        lease_us: match row.lease {
+            Some(Left(time) | Overdue(time) | Ended(time) | Replaced(time)) => Some(time.micros()),
+            _ => None,
+        },
+        decision: match row.status {
+            Status::Decided(outcome) => outcome.keyword(),
+            Status::Answered => "answered",
+            Status::Unanswered => "unanswered",
+            Status::NotNeeded => "not-needed",
+            Status::Missing(fate) => fate.keyword(),
+        },
+        grounds: row.grounds.iter().map(|it| ground(run_info, *it)).collect(),
+        because: plain(&row.cells(run_info).because),
+        data: row.data.as_ref().map(data),
         harm: row.finding.filter(|_| row.is_harmful()).map(|id| id.keyword()),
+        ..Row::default()
+    };
+    match &row.intent {
+        Intent::Add { base, amount } => Row { base: Some(*base), amount: Some(*amount), ..common },
+        Intent::Set(value) => Row { value: Some(value), ..common },
+        Intent::Read(value) => Row { value: value.as_deref(), ..common },
+        Intent::Unsent(numbers) => {
+            let amount = numbers.iter().map(|n| run_info.addition(row.client, *n)).sum();
+            Row { numbers: numbers.clone(), amount, ..common }
+        }
+    }
+}
+
+fn ground(run_info: &RunInfo, ground: Ground) -> Value {
+    let kind: &str = ground.into();
+    match ground {
+        Ground::Fence { highest, .. } => json!({ "kind": kind, "highest": highest }),
+        Ground::FirstToken { first, .. } => json!({ "kind": kind, "first": first }),
+        Ground::Version { expected, current } => {
+            json!({ "kind": kind, "expected": expected, "current": current })
+        }
+        Ground::KnownKey(key) | Ground::NewKey(key) | Ground::ExpiredKey(key) => {
+            json!({ "kind": kind, "key": run_info.key(key) })
+        }
+        _ => json!({ "kind": kind }),
+    }
+}
+
+fn data(data: &table::Data) -> Value {
+    match &data.content {
+        Content::Number(number) => json!({
+            "number": number,
+            "missing_updates": data.missing.count,
+            "missing_amount": data.missing.total,
+            "repeated_amount": data.repeated.total,
+        }),
+        Content::Value(value) => json!({ "value": value, "missing_updates": data.missing.count }),
+        Content::Entries { count, duplicates } => {
+            json!({ "entries": count, "duplicates": duplicates })
+        }
+        Content::Effect(count) => json!({ "times": count }),
     }
 }
 

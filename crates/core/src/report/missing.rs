@@ -3,9 +3,16 @@
 //! Every write step of a program ends up either in the history's writes, with the resource's
 //! decision, or in one of these entries, unless its condition was false.
 
+use std::collections::{BTreeMap, BTreeSet};
+
+use crate::report::facts::{Facts, Termination};
 use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::kernel::LossCause;
+use crate::sim::protocol::{ExitCause, GrantEnd, LossSignal, Note, Outcome, RequestKind};
 use crate::sim::setting::keyword_enums;
-use crate::sim::time::Instant;
+use crate::sim::time::{Duration, Instant};
+use crate::trace::history::{ClientNote, ClientStatus, Grant, Message};
+use crate::trace::{ProgramInfo, WriteInfo};
 
 keyword_enums! {
     /// What became of a write that no resource handled.
@@ -40,12 +47,90 @@ pub struct MissingWrites {
     pub numbers: Vec<u16>,
     /// The time at which the fate was settled, or else the end of the run.
     pub at: Instant,
-    /// The writes in words: "A's $50", "A's write" or "3 of A's writes".
-    pub subject: String,
-    /// The reason, as a clause: "A woke up past its deadline and quit".
-    pub reason: String,
+    /// Why the client did not send them, or `None` if it did.
+    pub stop: Option<Stop>,
     /// The record that settled the fate, or else the last record of the run.
     pub record: RecordId,
+}
+
+/// The reason that a client did not get through its program.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Stop {
+    /// The run ended before the client started.
+    NotStarted,
+    /// The run ended while it was waiting for the lock.
+    StillWaiting,
+    /// The run ended during its program, or before its restart.
+    Unfinished,
+    /// It waited to the end, while this client worked under the lock.
+    StoodBy(ProcessId),
+    /// It tried once, while this client had the lock.
+    SkippedTurn(ProcessId),
+    /// The queue had no job left for it.
+    NoWork,
+    /// It crashed or was shut down.
+    Terminated(Termination),
+    /// It quit after a check of its lease failed.
+    CheckFailed,
+    /// It quit after a resource rejected its write.
+    WriteRejected,
+    /// A resource rejected the read that its write depends on.
+    ReadRejected,
+    /// It stopped waiting for the response to that read.
+    ReadUnanswered(Option<Loss>),
+    /// It gave up after waiting this long for the lock.
+    GaveUpWaiting(Duration),
+    /// It woke from a pause after its own deadline.
+    Overslept,
+    /// It learned that its lease had ended.
+    LostLease(LossSignal),
+    /// It took its lease for lost, although it still held it.
+    GaveUpLease(LossSignal),
+    /// It quit because its one attempt at the lock failed.
+    NotGranted {
+        /// Whether it had held the lock before.
+        had_lock: bool,
+    },
+    /// It will wait for the lock forever.
+    Blocked {
+        /// Whether it had held the lock before.
+        had_lock: bool,
+        /// What stood in its way at the end of the run, if the trace shows that.
+        by: Option<Obstacle>,
+    },
+}
+
+/// What keeps a client from getting the lock.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub enum Obstacle {
+    /// The lock service lists this client as the holder.
+    Holder(ProcessId),
+    /// This client has finished its program, but keeps renewing its lease.
+    Renewer(ProcessId),
+    /// The last lock request, or the response to it, was lost.
+    Lost(Loss),
+}
+
+/// The loss of every copy of a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Loss {
+    /// What kept it from arriving.
+    pub cause: LossCause,
+    /// The process that it was sent to.
+    pub receiver: ProcessId,
+    /// Whether the message was a response.
+    pub is_response: bool,
+}
+
+/// A [`Stop`] and the event that settled it.
+#[derive(Clone, Copy)]
+pub(super) struct Ending {
+    pub(super) stop: Stop,
+    /// `None` stands for the end of the run.
+    pub(super) record: Option<RecordId>,
 }
 
 impl Fate {
@@ -53,31 +138,292 @@ impl Fate {
     pub const fn is_failure(self) -> bool {
         matches!(self, Self::Lost | Self::NeverSent)
     }
+}
 
-    /// Returns a label for a list of writes, such as "Never sent".
-    pub const fn title(self) -> &'static str {
+impl Stop {
+    /// Returns what becomes of the client's remaining writes.
+    pub const fn fate(self) -> Fate {
         match self {
-            Self::Lost => "Lost",
-            Self::InFlight => "Still on its way",
-            Self::NeverSent => "Never sent",
-            Self::NotSentYet => "Not sent yet",
-            Self::NotItsTurn => "Not its turn",
+            Self::NotStarted | Self::StillWaiting | Self::Unfinished => Fate::NotSentYet,
+            Self::StoodBy(_) | Self::SkippedTurn(_) | Self::NoWork => Fate::NotItsTurn,
+            _ => Fate::NeverSent,
         }
+    }
+
+    const fn at(self, record: RecordId) -> Ending {
+        Ending { stop: self, record: Some(record) }
     }
 }
 
-impl MissingWrites {
-    /// Returns what became of the writes, as a clause: "A's $50 was never sent".
-    pub fn clause(&self) -> String {
-        let is_one = self.numbers.len() == 1;
-        let verb = if is_one { "was" } else { "were" };
-        let predicate = match self.fate {
-            Fate::Lost => "lost on the way",
-            Fate::InFlight => "still on the way",
-            Fate::NeverSent => "never sent",
-            Fate::NotSentYet => "not sent yet",
-            Fate::NotItsTurn => "not sent",
+impl Loss {
+    /// Returns `None` if any copy of the message arrived, or is still on its way.
+    pub(super) fn of(message: &Message) -> Option<Self> {
+        let cause = message.arrival?.loss?;
+        let loss = Self { cause, receiver: message.to, is_response: message.name.reply };
+        message.arrivals().all(|arrival| arrival.loss.is_some()).then_some(loss)
+    }
+}
+
+impl<'a> Facts<'a> {
+    /// Returns the writes that no resource handled, in the order of their clients.
+    pub(super) fn missing_writes(&self) -> Vec<MissingWrites> {
+        let programs = self.run_info.clients().zip(&self.run_info.programs);
+        let mut missing = Vec::new();
+        for (client, program) in programs.filter(|(_, program)| !program.writes.is_empty()) {
+            let attempts = self.write_attempts(client);
+            let handled = self.handled_writes(client);
+            let (lost, in_flight): (Vec<u16>, Vec<u16>) = attempts
+                .keys()
+                .filter(|n| !handled.contains(n))
+                .partition(|n| attempts[n].iter().all(|request| Loss::of(request).is_some()));
+            let first_loss = lost.first().and_then(|n| attempts[n].last()?.arrival);
+            missing.extend(self.entry(client, lost, Fate::Lost, first_loss.map(|it| it.record)));
+            missing.extend(self.entry(client, in_flight, Fate::InFlight, None));
+
+            let mut unsent = self.unsent_writes(program, &attempts);
+            if !self.run_info.tested_resources.is_empty() {
+                unsent.retain(|n| self.history.skip_cause(client, *n).is_none());
+            }
+            if let Some(Ending { stop, record }) = self.ending(client)
+                && let Some(entry) = self.entry(client, unsent, stop.fate(), record)
+            {
+                missing.push(MissingWrites { stop: Some(stop), ..entry });
+            }
+        }
+        missing
+    }
+
+    /// Returns the requests that a client sent for each of its writes, by the write's number.
+    fn write_attempts(&self, client: ProcessId) -> BTreeMap<u16, Vec<&'a Message>> {
+        let mut attempts = BTreeMap::<u16, Vec<&Message>>::new();
+        for message in &self.history.messages {
+            let name = message.name;
+            if name.kind == RequestKind::Write && !name.reply && message.from == client {
+                attempts.entry(name.n).or_default().push(message);
+            }
+        }
+        attempts
+    }
+
+    /// Returns the numbers of a client's writes that a resource handled or a Raft group committed.
+    pub(super) fn handled_writes(&self, client: ProcessId) -> BTreeSet<u16> {
+        let history = self.history;
+        let decided = history.writes.iter().filter(|write| write.client == client);
+        let requests = decided.filter_map(|write| history.message(write.sent_record?));
+        let committed = history.group.iter().flat_map(|group| &group.writes);
+        let committed = committed.filter(|write| write.client == client);
+        requests.map(|request| request.name.n).chain(committed.map(|write| write.n)).collect()
+    }
+
+    /// Returns the numbers of the writes that a client never tried to send.
+    fn unsent_writes(
+        &self,
+        program: &ProgramInfo,
+        attempts: &BTreeMap<u16, Vec<&Message>>,
+    ) -> Vec<u16> {
+        let unsent = || program.writes.iter().filter(|write| !attempts.contains_key(&write.n));
+        // A loop that could not finish in any case stands for an endless one.
+        let is_endless = program.earliest_end > self.config.until;
+        let current_round = unsent().next().map(|write| write.round);
+        let counts = |write: &&WriteInfo| !is_endless || Some(write.round) == current_round;
+        unsent().filter(counts).map(|write| write.n).collect()
+    }
+
+    /// Returns `None` if there are no `numbers`. Without a `record`, the end of the run is the time.
+    fn entry(
+        &self,
+        client: ProcessId,
+        numbers: Vec<u16>,
+        fate: Fate,
+        record: Option<RecordId>,
+    ) -> Option<MissingWrites> {
+        let target = self.run_info.write_info(client, *numbers.first()?)?.resource;
+        // A Raft group's own register has no process, so the group stands for it.
+        let is_process = target.index() < self.run_info.names.len();
+        Some(MissingWrites {
+            client,
+            resource: if is_process { target } else { self.run_info.service() },
+            fate,
+            numbers,
+            at: record.map_or(self.history.end, |record| self.trace.get(record).at),
+            stop: None,
+            record: record.unwrap_or(self.trace.records.last()?.number),
+        })
+    }
+
+    /// Returns why a client has not run all of its steps, or `None` if it has.
+    pub(super) fn ending(&self, client: ProcessId) -> Option<Ending> {
+        let end = self.history.end;
+        let notes = &self.history.clients[client.index()].notes;
+        let restarts_later =
+            self.run_info.programs.get(client.index()).is_some_and(|info| info.last_start > end);
+
+        let stop = match self.history.activity_at(client, end).status {
+            ClientStatus::NotStarted => Stop::NotStarted,
+            ClientStatus::Down if restarts_later => Stop::Unfinished,
+            ClientStatus::Down | ClientStatus::Exited(_) | ClientStatus::Finished => {
+                return self.final_ending(client, notes);
+            }
+            ClientStatus::WaitingForLock => self.endless_wait(client),
+            ClientStatus::Step(_) | ClientStatus::AwaitingResponse(_) => {
+                // A client that has lost its lease may finish its step before it quits.
+                let loss = notes.iter().rfind(|it| matches!(it.note, Note::LossDetected { .. }));
+                match loss.filter(|_| !self.may_continue(client)) {
+                    Some(loss) => return Some(self.loss_stop(client, loss).at(loss.record)),
+                    None => Stop::Unfinished,
+                }
+            }
         };
-        format!("{} {verb} {predicate}", self.subject)
+        Some(Ending { stop, record: None })
+    }
+
+    /// Returns the event that ended a client's last attempt at its program. A client that has quit
+    /// can still crash, but then the crash is not the reason.
+    fn final_ending(&self, client: ProcessId, notes: &[ClientNote]) -> Option<Ending> {
+        let outages = || self.history.outages_of(client);
+        let restarts =
+            outages().filter(|outage| outage.has_ended).map(|outage| outage.start_record);
+        let last_restart = restarts.max();
+        let since_restart = notes.iter().rev().take_while(|entry| {
+            Some(entry.record) > last_restart && entry.note != Note::ProgramRestarted
+        });
+
+        // A skipped write comes before the program's end, so it is the first reason.
+        if let Some(entry) = since_restart.clone().find(|entry| entry.note == Note::WriteSkipped) {
+            return Some(self.exit_stop(client, entry, ExitCause::ReadFailed).at(entry.record));
+        }
+        let mut has_finished = false;
+        for entry in since_restart {
+            match entry.note {
+                Note::Exited { reason: ExitCause::Step } | Note::ProgramEnded => {
+                    has_finished = true
+                }
+                Note::Exited { reason } => {
+                    return Some(self.exit_stop(client, entry, reason).at(entry.record));
+                }
+                _ => {}
+            }
+        }
+        if has_finished {
+            return None;
+        }
+        let crash = outages().last()?;
+        Some(Stop::Terminated(Termination::Crashed).at(crash.start_record))
+    }
+
+    fn exit_stop(&self, client: ProcessId, exit: &ClientNote, cause: ExitCause) -> Stop {
+        let history = &self.history.clients[client.index()];
+        match cause {
+            ExitCause::Loss => self.loss_stop(client, exit),
+            ExitCause::CheckFailed => Stop::CheckFailed,
+            ExitCause::WriteRejected => Stop::WriteRejected,
+            ExitCause::ReadFailed => {
+                let mut reads = self.history.reads.iter();
+                let read = reads.rfind(|read| read.client == client && read.record < exit.record);
+                if read.is_some_and(|read| read.outcome == Outcome::Rejected) {
+                    Stop::ReadRejected
+                } else {
+                    Stop::ReadUnanswered(self.last_loss(client, RequestKind::Read, exit.at))
+                }
+            }
+            ExitCause::GaveUp => {
+                let wait = history.waits.iter().rfind(|wait| wait.start_record < exit.record);
+                Stop::GaveUpWaiting(exit.at.since(wait.map_or(exit.at, |wait| wait.range.from)))
+            }
+            ExitCause::NotGranted if self.has_slept_through_grant(client, exit) => Stop::Overslept,
+            ExitCause::NotGranted => match self.other_holder(client, exit.at) {
+                Some(holder) if !self.is_abandoned(holder, exit.at) => {
+                    Stop::SkippedTurn(holder.client)
+                }
+                _ => Stop::NotGranted { had_lock: !history.beliefs.is_empty() },
+            },
+            ExitCause::NoWork => Stop::NoWork,
+            ExitCause::Shutdown | ExitCause::Step => Stop::Terminated(Termination::ShutDown),
+        }
+    }
+
+    /// Returns whether a client gave up at `exit` on waking from a pause in which its grant ran out.
+    fn has_slept_through_grant(&self, client: ProcessId, exit: &ClientNote) -> bool {
+        let mut pauses = self.history.pauses_of(client);
+        let Some(pause) = pauses.find(|pause| pause.range.to == exit.at) else { return false };
+        self.history.grants.iter().any(|grant| {
+            grant.client == client
+                && grant.end_cause() == Some(GrantEnd::Expiry)
+                && grant.ended_at().is_some_and(|at| pause.range.contains(at))
+        })
+    }
+
+    /// Returns the stop of a client that quit at `exit` because it considered its lease lost.
+    fn loss_stop(&self, client: ProcessId, exit: &ClientNote) -> Stop {
+        let notes = self.history.clients[client.index()].notes.iter();
+        let mut earlier = notes.filter(|entry| entry.record <= exit.record);
+        let loss = earlier.rfind(|entry| matches!(entry.note, Note::LossDetected { .. }));
+        let Some(&ClientNote { at, note: Note::LossDetected { signal, .. }, .. }) = loss else {
+            return Stop::Terminated(Termination::Exited);
+        };
+
+        let has_just_resumed = self.history.pauses_of(client).any(|pause| pause.range.to == at);
+        let was_holding = self.history.holder_at(at).is_some_and(|it| it.client == client);
+        match signal {
+            LossSignal::CheckFailed => Stop::CheckFailed,
+            LossSignal::Deadline if has_just_resumed => Stop::Overslept,
+            _ if was_holding => Stop::GaveUpLease(signal),
+            _ => Stop::LostLease(signal),
+        }
+    }
+
+    /// Returns the stop of a client that is still waiting for the lock when the run ends.
+    fn endless_wait(&self, client: ProcessId) -> Stop {
+        let end = self.history.end;
+        let holder = self.other_holder(client, end);
+        let is_working = |holder: &&Grant| {
+            // A program that fills nearly all of the run stands for one that goes on.
+            let near_end = end - end.since(Instant::ZERO).divided_by(10);
+            let program_end = self.history.clients[holder.client.index()].program_end;
+            let has_finished = program_end.is_some_and(|at| at < near_end);
+            let is_paused = self.history.activity_at(holder.client, end).pause.is_some();
+            !has_finished && !is_paused && !self.is_abandoned(holder, end)
+        };
+        // A client that has started its job over is no standby.
+        let has_restarted = self.history.clients[client.index()]
+            .notes
+            .iter()
+            .any(|it| it.note == Note::ProgramRestarted);
+        if let Some(holder) =
+            holder.filter(is_working).filter(|_| !has_restarted || !self.may_continue(client))
+        {
+            return Stop::StoodBy(holder.client);
+        }
+        if self.may_continue(client) {
+            return Stop::StillWaiting;
+        }
+
+        let renews_in_vain = |grant: &Grant| {
+            let program_end = self.history.clients[grant.client.index()].program_end;
+            program_end.is_some_and(|at| grant.renewals.iter().any(|renewal| renewal.at > at))
+        };
+        let by = match self.history.holder_at(end) {
+            Some(grant) if renews_in_vain(grant) => Some(Obstacle::Renewer(grant.client)),
+            Some(grant) => Some(Obstacle::Holder(grant.client)),
+            None => self.last_loss(client, RequestKind::Acquire, end).map(Obstacle::Lost),
+        };
+        Stop::Blocked { had_lock: !self.history.clients[client.index()].beliefs.is_empty(), by }
+    }
+
+    /// Returns how a client's last request or response of one kind up to `until` was lost, if it was.
+    pub(super) fn last_loss(
+        &self,
+        client: ProcessId,
+        kind: RequestKind,
+        until: Instant,
+    ) -> Option<Loss> {
+        let messages = self.history.messages.iter();
+        let mut own = messages.filter(|it| it.name.client == client && it.name.kind == kind);
+        Loss::of(own.rfind(|it| it.sent_at <= until && it.arrival.is_some())?)
+    }
+
+    /// Returns whether a client might get further if the run went on.
+    fn may_continue(&self, client: ProcessId) -> bool {
+        self.history.is_truncated || self.cut_off.is_none_or(|clients| clients.contains(&client))
     }
 }

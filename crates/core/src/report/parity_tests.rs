@@ -67,7 +67,7 @@ fn resource_findings_do_not_depend_on_the_coordinator() {
     ] {
         for report in run_both(check, steps, other_step, faults) {
             let ids: Vec<_> = report.findings.iter().map(|finding| finding.id.keyword()).collect();
-            assert_eq!(ids.join(" "), expected_findings, "{check}: {}", report.description());
+            assert_eq!(ids.join(" "), expected_findings, "{check}: {}", report.headline);
         }
     }
 }
@@ -121,8 +121,6 @@ fn a_group_without_a_quorum_is_degraded() {
 fn raft_sentences_use_the_time_of_day() {
     let mut scenario = gallery("leader-paused");
     scenario["began"] = json!("2026-02-28T03:00:00Z");
-    let report = run(&scenario);
-    assert!(!report.chain.is_empty() && !report.findings.is_empty());
-    assert!(report.chain.iter().all(|link| link.sentence.starts_with("At 03:00:0")));
-    assert!(report.findings.iter().all(|finding| finding.sentence.contains(" 03:00:0")));
+    let story = Document::from_value(scenario).unwrap().scenario.run().unwrap().story();
+    assert!(!story.is_empty() && story.iter().all(|event| event.time.starts_with("03:00:0")));
 }

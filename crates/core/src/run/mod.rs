@@ -20,7 +20,7 @@ pub use outcome::write_outcome;
 pub use plan::Plan;
 pub use simulate::{Quiescence, Simulator, simulate};
 
-use crate::report::{Expectation, Mismatch, Report, Warning, compare};
+use crate::report::{Event, Expectation, Mismatch, Report, Warning, compare, story};
 use crate::run::ending::cut_off_clients;
 use crate::scenario::{Errors, Scenario, Timestamp};
 use crate::sim::id::{ProcessId, RecordId};
@@ -28,15 +28,6 @@ use crate::sim::time::Instant;
 use crate::trace::describe::TimeFormat;
 use crate::trace::history::Operation;
 use crate::trace::{Record, RecordKind, Trace};
-
-/// Two scenarios that differ only in one fault or setting.
-#[derive(Debug)]
-pub struct Contrast {
-    /// The scenario that has it.
-    pub with: Scenario,
-    /// The scenario that does not.
-    pub without: Scenario,
-}
 
 /// One simulated execution of a scenario.
 #[derive(Debug)]
@@ -54,9 +45,9 @@ pub struct Run {
     pub warnings: Vec<Warning>,
     /// The number of records simulated, including those that only looked past the end of the run.
     pub simulated_records: u32,
-    /// The pairs of scenarios that prove the causes in the report.
+    /// For each setting among the causes in the report, the scenario with a safer value.
     #[doc(hidden)]
-    pub contrasts: Vec<Contrast>,
+    pub repairs: Vec<Scenario>,
 }
 
 impl Run {
@@ -120,13 +111,31 @@ impl Plan {
             trace,
             report,
             warnings: Vec::new(),
-            contrasts: Vec::new(),
+            repairs: Vec::new(),
             simulated_records,
         }
     }
 }
 
 impl Run {
+    /// Returns the events that tell the run, in order: grants and their ends, faults, checks, reads,
+    /// writes, timeouts and elections. The renewals of a lease share one event.
+    pub fn story(&self) -> Vec<Event> {
+        story(&self.plan.run_info, &self.trace, &self.report.history)
+    }
+
+    /// Returns the headline and the key events as one paragraph, the drawing's text alternative.
+    #[doc(hidden)]
+    pub fn description(&self) -> String {
+        let report = &self.report;
+        let mut text = format!("{}: {}", report.title(), report.headline);
+        for record in &report.key_records {
+            let event = Event::new(&self.plan.run_info, &report.history, record, 1);
+            text += &format!(" At {}: {}.", event.time, event.text);
+        }
+        text
+    }
+
     /// Returns the writes that reached a resource, in the order in which they were handled.
     pub fn writes(&self) -> &[Operation] {
         &self.report.history.writes
@@ -202,7 +211,7 @@ impl Run {
             trace,
             report,
             warnings: Vec::new(),
-            contrasts: Vec::new(),
+            repairs: Vec::new(),
             simulated_records: 0,
         }
     }

@@ -1,14 +1,12 @@
 //! The records of a run, the metadata needed to interpret them, and text renderings.
 
 mod aliases;
-mod ascii;
 pub mod describe;
 mod hash;
 pub mod history;
 mod listing;
 
 pub(crate) use aliases::{Alias, Aliases};
-pub use ascii::ascii;
 pub use listing::listing;
 
 use std::collections::BTreeMap;
@@ -71,8 +69,6 @@ pub struct RunInfo {
     pub doubles_ttl: bool,
     /// Whether the `lock-key` check accepts any member of a group, and not only the holder.
     pub(crate) checks_membership: bool,
-    /// Whether a lock request compares the expiry with the requesting client's wall clock.
-    pub(crate) compares_client_clocks: bool,
     /// Whether the `lock-key` check accepts a former holder until the next grant.
     pub checks_epoch: bool,
     /// The error names that clients report for denied requests and rejected writes.
@@ -125,8 +121,6 @@ pub(crate) struct WriteInfo {
     pub(crate) key: Option<KeyId>,
     /// Whether the write is sent only if enough is left.
     pub(crate) is_sale: bool,
-    /// Whether the client is set to try again if the write is rejected.
-    pub(crate) is_redone_if_rejected: bool,
 }
 
 /// Writes to several resources that must all be applied if any one is, such as a debit and its credit.
@@ -186,8 +180,6 @@ pub(crate) struct LeaseInfo {
     pub(crate) has_client_side_expiry: bool,
     /// Whether a local check reads the library's own state instead of a clock.
     pub(crate) checks_state: bool,
-    /// Whether the client detects a loss once its own clock reaches the lease's stored expiry.
-    pub(crate) watches_timestamp: bool,
     /// The library's name for the time that a client tries to renew before it gives up.
     pub(crate) renew_deadline_name: Option<&'static str>,
 }
@@ -326,11 +318,6 @@ impl RunInfo {
     /// Returns whether a client's local checks read its clock, rather than a flag or a hold count.
     pub fn checks_clock(&self, client: ProcessId) -> bool {
         self.leases.get(client.index()).is_none_or(|lease| !lease.checks_state)
-    }
-
-    /// Returns the label of a fault that starts at `at`, if one has a label.
-    pub(crate) fn fault_label_at(&self, at: Instant) -> Option<&str> {
-        self.faults.iter().filter(|fault| fault.at == at).find_map(|fault| fault.label.as_deref())
     }
 
     /// Returns a process's name.

@@ -27,6 +27,7 @@ pub use assessor::{Assessor, Detail, Stage, assess};
 pub use facts::{Fact, design_facts};
 pub use fix::{Advice, Fix, Limit, MAX_FIXES};
 pub use summary::{Card, Question};
+pub use text::{wrap, wrap_after};
 
 /// Everything that is known about a design so far.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -2,9 +2,10 @@
 
 use leaseline::scenario::CodeBlock;
 use leaseline::trace::describe;
+use textwrap::{Options, WordSplitter};
 
 use crate::assessment::{Advice, DesignReport, Detail, Fix, Question};
-use crate::availability::{Figure, Tuning};
+use crate::availability::Tuning;
 
 /// The length of the longest label of a figure.
 const LABEL_WIDTH: usize = 25;
@@ -21,8 +22,7 @@ impl DesignReport {
         unmarked(&text)
     }
 
-    /// Renders everything that follows [`DesignReport::answers_text`]. With [`Detail::Brief`], both
-    /// together take at most 25 lines.
+    /// Renders everything that follows [`DesignReport::answers_text`].
     pub fn details_text(&self, detail: Detail) -> String {
         let mut lines = self.tuning_lines();
         if let Some(advice) = self.relevant_advice() {
@@ -31,11 +31,11 @@ impl DesignReport {
 
         // The figures form a table with aligned columns.
         lines.push(String::new());
-        let values: Vec<_> = self.figures.iter().map(Figure::short_text).collect();
-        let width = values.iter().map(|value| value.chars().count()).max().unwrap_or(0);
-        for (figure, value) in self.figures.iter().zip(values) {
-            let label = figure.metric.label();
-            lines.push(format!("{label:LABEL_WIDTH$}  {value:width$}  {}", figure.sentence));
+        for figure in &self.figures {
+            lines.push(format!("{:LABEL_WIDTH$}  {}", figure.metric.label(), figure.short_text()));
+            if detail == Detail::Full {
+                lines.push(format!("  {}", figure.sentence));
+            }
         }
 
         if detail == Detail::Full {
@@ -99,9 +99,6 @@ impl DesignReport {
                 super::fix::sentences(advice.limits.iter().map(|it| Some(it.text.clone())))
             ));
         }
-        if detail == Detail::Brief {
-            lines.extend(advice.others_line().map(|line| format!("  {line}")));
-        }
 
         let mut lines = section(self.fixes_heading(), lines);
         if detail == Detail::Full {
@@ -151,7 +148,35 @@ fn section(heading: &str, lines: Vec<String>) -> Vec<String> {
     if lines.is_empty() { lines } else { [vec![String::new(), heading.to_owned()], lines].concat() }
 }
 
-/// Removes the backticks around settings, and the non-breaking spaces.
+/// Wraps each line, and removes the backticks around code, which stays in one piece.
 fn unmarked(text: &str) -> String {
-    describe::plain(&text.replace('`', ""))
+    let unmark = |line: &str| -> String {
+        let parts = line.split('`').zip([false, true].into_iter().cycle());
+        parts
+            .map(
+                |(part, is_code)| {
+                    if is_code { part.replace(' ', "\u{a0}") } else { part.to_owned() }
+                },
+            )
+            .collect()
+    };
+    text.lines().map(|line| wrap(&unmark(line))).collect()
+}
+
+/// Wraps a line at 80 columns and keeps its indentation. The result ends with a newline.
+pub fn wrap(line: &str) -> String {
+    let text = line.trim_start();
+    wrap_after(&line[..line.len() - text.len()], text)
+}
+
+/// Like [`wrap`], for `text` in a column to the right of `prefix`. It never breaks a word, such as a
+/// link, or separates a number from its unit.
+pub fn wrap_after(prefix: &str, text: &str) -> String {
+    let indent = " ".repeat(textwrap::core::display_width(prefix));
+    let options = Options::new(80)
+        .initial_indent(prefix)
+        .subsequent_indent(&indent)
+        .break_words(false)
+        .word_splitter(WordSplitter::NoHyphenation);
+    describe::plain(&textwrap::fill(text, options)) + "\n"
 }

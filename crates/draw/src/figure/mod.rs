@@ -111,7 +111,7 @@ impl FigureFile {
             playhead,
             theme: self.options.theme.unwrap_or_default(),
             metadata,
-            ..Picture::new(Rc::new(scene), self.title(), run.report.description())
+            ..Picture::new(Rc::new(scene), self.title(), run.description())
         })
     }
 

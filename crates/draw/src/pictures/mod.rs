@@ -123,9 +123,9 @@ mod tests {
     fn picture(run: &Run, layout: Layout, theme: Theme) -> String {
         let scene = Rc::new(Scene::new(run, &layout));
         let report = &run.report;
-        let playhead = report.chain.last().map(|link| link.at);
+        let playhead = report.key_records.last().map(|record| record.at);
         let title = "34 > 33 & more";
-        let description = report.description();
+        let description = run.description();
         Picture { playhead, theme, ..Picture::new(scene, title, description) }.to_svg()
     }
 

@@ -137,7 +137,7 @@ fn the_axis_covers_the_story_and_never_outlasts_the_run() {
     for (name, run) in gallery_runs() {
         let end = story_range(&run).to;
         let writes = run.report.history.writes.iter().map(|write| write.decided_at);
-        let mut events = writes.chain(run.report.chain.iter().map(|link| link.at));
+        let mut events = writes.chain(run.report.key_records.iter().map(|record| record.at));
         assert!(events.all(|at| at <= end) && end <= run.plan.until(), "{name}");
     }
 }

@@ -12,7 +12,7 @@ use fastrand::Rng;
 use leaseline::analysis::explore::{Budget, Options};
 use leaseline::report::{Expectation, ReportHeader, compare};
 use leaseline::scenario::{ViewMode, link, print};
-use leaseline::trace::{ascii, listing};
+use leaseline::trace::listing;
 use leaseline::{Document, Run, Scenario};
 use leaseline_course::judge::{WorkBudget, judge_with_budget, verify_lesson_with_budget};
 use leaseline_draw::figure::{FigureError, FigureFile, FigureSource};
@@ -123,7 +123,6 @@ fn assert_explains(run: &Run, expect: &Expectation) {
     assert!(!report.headline.outcome.is_empty(), "the verdict has no explanation");
 
     report.to_json(&plan.run_info, trace, &ReportHeader { title: "", variant: None, warnings });
-    ascii(&plan.run_info, trace, &report.history);
     listing(&plan.run_info, trace, &report.history);
     compare(expect, report, &plan.run_info);
 }
@@ -181,8 +180,8 @@ pub fn assert_judges(document: &Document) -> Option<String> {
 /// Panics if the file is malformed or too large.
 pub fn assert_draws(scenario: &Scenario, run: &Run, layout: &Layout) -> String {
     let scene = Scene::new(run, layout);
-    let picture = Picture::new(Rc::new(scene), &scenario.title, run.report.description());
-    let playhead = run.report.chain.last().map(|link| link.at);
+    let picture = Picture::new(Rc::new(scene), &scenario.title, run.description());
+    let playhead = run.report.key_records.last().map(|record| record.at);
     let svg = Picture { playhead, ..picture }.to_svg();
     assert!(svg.len() <= MAX_DRAWING_BYTES, "the drawing has {} bytes", svg.len());
     let tree = roxmltree::Document::parse(&svg).expect("the SVG is well-formed");

@@ -10,4 +10,4 @@ mod run;
 
 pub use figure::check_figures;
 pub use generate::{crowded_run, random_lock_design, random_run};
-pub use run::check_run;
+pub use run::{check_blame, check_run, fault_paths};

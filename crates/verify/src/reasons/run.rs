@@ -5,15 +5,14 @@
 use std::collections::BTreeSet;
 
 use leaseline::report::evidence::{Consequence, Flaw, Proof, WriteStatus};
-use leaseline::report::{Cause, CauseKind, FaultEvent};
-use leaseline::run::Contrast;
 use leaseline::scenario::print;
 use leaseline::sim::protocol::{BeliefEnd, Decision, Note, Outcome};
 use leaseline::trace::WriteStep;
-use leaseline::{Run, Scenario, Severity, Verdict};
+use leaseline::{Cause, Document, Run, Scenario, Severity, Verdict};
+use serde_json::Value;
 
 use super::records::{Entry, entry, life_of, notes, sent_name};
-use crate::fixtures::{has_finding, parse};
+use crate::fixtures::has_finding;
 
 /// Checks every reason in `run`, which must be the result of explaining `scenario`.
 ///
@@ -26,94 +25,113 @@ pub fn check_run(scenario: &Scenario, run: &Run) -> Result<(), String> {
         Some(true) => Ok(()),
         _ => Err(format!("{claim} is false in {}", print(scenario))),
     };
-    for fault in &run.report.faults {
-        let impact = run.fault_impact(scenario, &fault.path);
+    for path in &fault_paths(scenario) {
+        let impact = run.fault_impact(scenario, path);
         // The raw records of a Raft group's own register are no decisions of a resource.
         let has_register = run.plan.run_info.group.as_ref().is_some_and(|it| !it.writes_externally);
         if let Some(consequence) = impact.and_then(|it| it.consequence).filter(|_| !has_register) {
-            let rerun = without(scenario, &[&fault.path]).and_then(|changed| changed.run().ok());
+            let rerun = rerun_without(scenario, &[path]);
             require(
                 rerun.and_then(|rerun| differs_by(consequence, run, &rerun)),
-                format!("{}: {consequence:?}", fault.path),
+                format!("{path}: {consequence:?}"),
             )?;
         }
-        require(is_blamed_rightly(fault, scenario, run), format!("“{}”", run.report.headline))?;
     }
+    check_blame(scenario, run)?;
     run.report.causes.iter().try_for_each(|cause| {
         require(is_proven(cause, scenario, run), format!("{}: “{cause}”", cause.path))
     })
 }
 
-/// Returns whether the headline either does not give `fault` as its reason, or has the right to.
-fn is_blamed_rightly(fault: &FaultEvent, scenario: &Scenario, run: &Run) -> Option<bool> {
-    let Some(blame) = run.report.blame.as_ref().filter(|blame| blame.path == fault.path) else {
-        return Some(true);
-    };
-    let claims = &run.report.claims;
-    let claim = if blame.is_about_wait { claims.last() } else { claims.first() }?;
-    let reports_it = |removed: &[&str]| {
-        Some(without(scenario, removed)?.run().ok()?.report.claims.contains(claim))
-    };
-    let paths = run.report.faults.iter().map(|other| other.path.as_str());
-    let others: Vec<_> = paths.filter(|path| *path != fault.path).collect();
+/// Checks that a fault of a client or the network is a cause of harm exactly if the run is harmless
+/// without it, and harmful with it alone.
+///
+/// # Errors
+///
+/// Returns the first fault that breaks this rule, with the scenario.
+pub fn check_blame(scenario: &Scenario, run: &Run) -> Result<(), String> {
+    if run.report.verdict != Verdict::Violated {
+        return Ok(());
+    }
+    let scenario = &Scenario { until: Some(run.plan.until()), ..scenario.clone() };
+    let does_harm = |rerun: Option<Run>| Some(rerun?.report.verdict == Verdict::Violated);
+    for path in fault_paths(scenario).iter().filter(|path| is_ordinary(scenario, path)) {
+        let is_cause = does_harm(rerun_without(scenario, &[path])) == Some(false)
+            && does_harm(rerun_with_only(scenario, path)) == Some(true);
+        let is_listed = run.report.causes.iter().any(|cause| cause.path == *path);
+        let is_untested = run.report.has_untested_causes && !is_listed;
+        if is_listed != is_cause && !is_untested {
+            return Err(format!("{path} is a cause: {is_cause}, in {}", print(scenario)));
+        }
+    }
+    Ok(())
+}
 
-    let item = print(scenario).pointer(&pointer(&fault.path))?.clone();
-    let crashed = item["crash"]["process"].as_str();
-    let is_ordinary = (fault.path.starts_with("clients") && fault.path.contains("pauses"))
-        || scenario.clients.iter().any(|client| Some(client.name.as_str()) == crashed)
-        || !item["partition"].is_null();
-    let must_suffice = is_ordinary || run.report.verdict == Verdict::Degraded;
-    Some(!reports_it(&[&fault.path])? && (!must_suffice || reports_it(&others)?))
+/// Returns the path of each pause, fault, clock step and leader transfer.
+pub fn fault_paths(scenario: &Scenario) -> Vec<String> {
+    let file = print(scenario);
+    let items = |list: &str| {
+        let count = file.pointer(&pointer(list)).and_then(Value::as_array).map_or(0, Vec::len);
+        Vec::from_iter((0..count).map(|index| format!("{list}[{index}]")))
+    };
+    let processes = ["clients", "service.nodes", "group.replicas", "resources"].map(items).concat();
+    let mut paths = ["faults", "group.transfers", "service.clock.steps"].map(items).concat();
+    for process in processes {
+        paths.extend(items(&format!("{process}.pauses")));
+        paths.extend(items(&format!("{process}.clock.steps")));
+    }
+    paths
+}
+
+/// Returns whether `path` is that of a fault of a client or the network.
+fn is_ordinary(scenario: &Scenario, path: &str) -> bool {
+    let item = print(scenario).pointer(&pointer(path)).cloned().unwrap_or_default();
+    let stops_client =
+        |kind| scenario.clients.iter().any(|it| item[kind]["process"] == it.name.as_str());
+    (path.starts_with("clients") && path.contains("pauses"))
+        || ["crash", "shutdown"].into_iter().any(stops_client)
+        || ["partition", "slow", "delay", "drop", "duplicate"].iter().any(|it| !item[it].is_null())
 }
 
 fn pointer(path: &str) -> String {
     format!("/{}", path.replace(['.', '['], "/").replace(']', ""))
 }
 
-/// Returns whether the two sides of `contrast` differ in what `scenario` has at `path`.
-fn differs_in(contrast: &Contrast, scenario: &Scenario, path: &str) -> Option<bool> {
-    let [file, with, without] = [scenario, &contrast.with, &contrast.without].map(print);
-    let pointer = pointer(path);
-    if !path.ends_with(']') {
-        let differs = |pointer: &str| with.pointer(pointer) != without.pointer(pointer);
-        // A limit that the job exceeded is lifted by a lease setting instead.
-        let is_lifted = |limit, key| {
-            let name = scenario.service.setting_name(limit).unwrap_or(limit);
-            let mut clients = 0..scenario.clients.len();
-            (path.ends_with(limit) || path.ends_with(name))
-                && clients.any(|client| differs(&format!("/clients/{client}/lease/{key}")))
-        };
-        return Some(
-            differs(&pointer)
-                || is_lifted("ttl", "renew_every")
-                || is_lifted("idle_timeout", "renew_every")
-                || is_lifted("work_limit", "work_limit"),
-        );
-    }
-
-    // Other items may be missing from both sides, so this one need not be at its index.
-    let item = file.pointer(&pointer)?;
-    let (list, _) = pointer.rsplit_once('/')?;
-    let count = |side: &serde_json::Value| {
-        let items = side.pointer(list).and_then(|it| it.as_array());
-        items.into_iter().flatten().filter(|other| *other == item).count()
+/// Returns whether `repair` changes the setting that `scenario` has at `path`.
+fn changes(repair: &Scenario, scenario: &Scenario, path: &str) -> bool {
+    let [before, after] = [scenario, repair].map(print);
+    let differs = |pointer: &str| before.pointer(pointer) != after.pointer(pointer);
+    // A limit that the job exceeded is lifted by a lease setting instead.
+    let is_lifted = |limit, key| {
+        let name = scenario.service.setting_name(limit).unwrap_or(limit);
+        let mut clients = 0..scenario.clients.len();
+        (path.ends_with(limit) || path.ends_with(name))
+            && clients.any(|client| differs(&format!("/clients/{client}/lease/{key}")))
     };
-    Some(count(&without) < count(&with))
+    differs(&pointer(path))
+        || is_lifted("ttl", "renew_every")
+        || is_lifted("idle_timeout", "renew_every")
+        || is_lifted("work_limit", "work_limit")
 }
 
-/// Removes the list items at paths such as `clients[0].pauses[1]`.
-fn without(scenario: &Scenario, paths: &[&str]) -> Option<Scenario> {
+/// Runs a scenario without the faults or clock errors at paths such as `clients[0].pauses[1]`.
+fn rerun_without(scenario: &Scenario, paths: &[&String]) -> Option<Run> {
     let mut file = print(scenario);
-    // Removing an item at once would renumber the others.
-    for path in paths {
-        *file.pointer_mut(&pointer(path))? = serde_json::Value::Null;
-    }
-    for path in paths {
+    // Remove from the back, so that the indexes of the others stay valid.
+    for path in paths.iter().rev() {
         let pointer = pointer(path);
-        let (list, _) = pointer.rsplit_once('/')?;
-        file.pointer_mut(list)?.as_array_mut()?.retain(|item| !item.is_null());
+        let (parent, key) = pointer.rsplit_once('/')?;
+        match file.pointer_mut(parent)? {
+            Value::Array(items) => items.remove(key.parse().ok()?),
+            clock => clock.as_object_mut()?.remove(key)?,
+        };
     }
-    Some(parse(&file))
+    Document::from_value(file).ok()?.scenario.run().ok()
+}
+
+fn rerun_with_only(scenario: &Scenario, path: &str) -> Option<Run> {
+    let faults = fault_paths(scenario);
+    rerun_without(scenario, &Vec::from_iter(faults.iter().filter(|other| *other != path)))
 }
 
 /// Returns the earlier reads of the same resource by the client that made `write`.
@@ -209,20 +227,16 @@ fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> 
 
 fn is_proven(cause: &Cause, scenario: &Scenario, run: &Run) -> Option<bool> {
     match cause.proof.as_ref()? {
-        Proof::Claim { claim, contrast } => {
-            let contrast = run.contrasts.get(*contrast)?;
-            let reports_it =
-                |scenario: &Scenario| Some(scenario.run().ok()?.report.claims.contains(claim));
+        Proof::Fault => {
+            // What a reader sees must change without the fault.
+            let headline = |run: Run| run.report.headline;
             Some(
-                differs_in(contrast, scenario, &cause.path)?
-                    && reports_it(scenario)?
-                    && reports_it(&contrast.with)?
-                    && !reports_it(&contrast.without)?,
+                headline(rerun_without(scenario, &[&cause.path])?)
+                    != headline(scenario.run().ok()?),
             )
         }
-        Proof::Rerun { finding, client, contrast } => {
-            let contrast = run.contrasts.get(*contrast)?;
-            let Contrast { with, without } = contrast;
+        Proof::Setting { finding, client, repair } => {
+            let repair = run.repairs.get(*repair)?;
             let size = |scenario: &Scenario| {
                 let mut findings = scenario.run().ok()?.report.findings;
                 findings.retain(|it| {
@@ -230,13 +244,7 @@ fn is_proven(cause: &Cause, scenario: &Scenario, run: &Run) -> Option<bool> {
                 });
                 Some((findings.iter().filter_map(|it| it.duration).max(), findings.len()))
             };
-            // A setting must matter in the user's own run. A fault may be one of several that suffice.
-            let is_relevant = cause.kind == CauseKind::Fault || with == scenario;
-            Some(
-                is_relevant
-                    && differs_in(contrast, scenario, &cause.path)?
-                    && size(without)? < size(with)?,
-            )
+            Some(changes(repair, scenario, &cause.path) && size(repair)? < size(scenario)?)
         }
         Proof::Flaw { flaw, write } => has_flaw(run, *flaw, entry(run.trace.get(*write))?),
     }

@@ -133,10 +133,7 @@ fn the_answer_says_why_a_check_fails() {
         ("update-with-unfenced-read", "a read that does not raise the fence."),
         ("write-without-a-token", "carries no token."),
         ("own-writes-out-of-order", "own writes land out of order in this run."),
-        (
-            "redis-counter-lost",
-            "because Redis crashed and was down for 0.1 s, and A was paused for 2 s.",
-        ),
+        ("redis-counter-lost", "because Redis crashed and was down for 0.1 s."),
     ] {
         let sentence = explore(&design(name)).sentence;
         assert!(plain(&sentence).ends_with(reason), "{sentence}");

@@ -24,8 +24,8 @@ use regex::Regex;
 
 /// Enough for the guided part of the search, which finds the usual counterexamples.
 const BUDGET: Budget = Budget { singles: 10_000, pairs: 0, shards: 1 };
-/// The command line adds one line to the report, and must fit in 25.
-const MAX_LINES: usize = 24;
+/// The command line adds one line to the report, and must fit in 30 rows of 80 columns.
+const MAX_LINES: usize = 29;
 
 pub(crate) fn assess(scenario: &Scenario) -> DesignReport {
     let options = Options::default().with_moves(1).with_budget(BUDGET);

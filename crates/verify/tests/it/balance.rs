@@ -233,7 +233,7 @@ fn the_headline_counts_a_rejection_that_was_redone_along_with_others() {
     let mut file = json!(example("rejected-then-redone"));
     assert!(run(&file).report.headline.to_string().ends_with("A tried again and succeeded."));
     file["clients"][1]["pauses"] = json!([{ "at": "12s", "for": "11s" }]);
-    assert_eq!(run(&file).report.headline.outcome, "Storage accepted 1 of 3 writes.");
+    assert_eq!(run(&file).report.headline.outcome, "Storage rejected 2 of 3 writes.");
 }
 
 #[test]

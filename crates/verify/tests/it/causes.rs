@@ -2,7 +2,6 @@
 
 use leaseline::check::FindingId;
 use leaseline::report::CauseKind;
-use leaseline::trace::ascii;
 use leaseline::trace::describe::plain;
 use leaseline::{Document, Run, Verdict};
 use leaseline_course::gallery::gallery;
@@ -31,7 +30,13 @@ fn paths(run: &Run) -> Vec<&str> {
 
 #[track_caller]
 fn assert_says(run: &Run, phrase: &str) {
-    let text = plain(&run.report.description());
+    let rows = run.report.table.rows.iter().map(|row| row.sentences(&run.plan.run_info));
+    let events = run.story().into_iter().map(|it| format!("At {}: {}", it.time, it.text));
+    let text = plain(&format!(
+        "{} {}",
+        run.report.headline,
+        Vec::from_iter(rows.chain(events)).join("\n")
+    ));
     assert!(text.contains(phrase), "{text}");
 }
 
@@ -61,10 +66,10 @@ fn irrelevant_faults_and_settings_are_not_named() {
 }
 
 #[test]
-fn the_earlier_of_two_sufficient_faults_is_named() {
+fn neither_of_two_sufficient_faults_is_a_cause() {
     let mut scenario = paused_holder();
     scenario["faults"] = json!([{ "delay": { "message": "A.write#1", "by": "20s" } }]);
-    assert_eq!(paths(&explain(scenario)), ["clients[0].pauses[0]"]);
+    assert_eq!(explain(scenario).report.causes, []);
 }
 
 #[test]
@@ -123,9 +128,7 @@ fn a_lease_revived_by_an_overwriting_renewal_has_one_end() {
     }));
     assert!(paths(&run).contains(&"faults[0]"));
     assert!(paths(&run).contains(&"clients[0].lease.renewal_mode"));
-    assert_says(&run, "renewed until 15.0 s");
-    assert_says(&run, "At 15.0 s A's lease expired");
-    assert!(run.report.findings.iter().all(|finding| !finding.sentence.contains("a newer one")));
+    assert_says(&run, "At 15.0 s: A's lease expires");
 }
 
 #[test]
@@ -138,7 +141,7 @@ fn a_wait_is_explained_by_an_outage_of_the_lock_service() {
             "clients": [{ "name": "A", "starts": "2s", "steps": [{ "acquire": {} }] }],
         }));
         assert_eq!(paths(&run), ["faults[0]"]);
-        assert_says(&run, "At 1.0 s the lock service went down for 30.0 s.");
+        assert_says(&run, "No client could work for 30 s. The lock service ");
     }
 }
 
@@ -147,7 +150,7 @@ fn every_check_of_a_list_is_explained() {
     let mut scenario = paused_holder();
     scenario["resources"] = json!([{ "name": "storage", "check": ["idempotency-key", "token"] }]);
     scenario["clients"][0]["steps"][2] = json!({ "write": { "value": "a", "token": "reread" } });
-    assert_says(&explain(scenario), "no idempotency key and the client sent the newest token");
+    assert_says(&explain(scenario), "it has no key, token 2 ≥ 2");
 }
 
 #[test]
@@ -159,21 +162,6 @@ fn a_finished_client_whose_lease_expired_does_not_overlap_with_its_successor() {
 
     scenario["clients"][0]["pauses"] = json!([]);
     assert!(!has_finding(&explain(scenario).report, FindingId::Overlap));
-}
-
-#[test]
-fn the_text_timeline_marks_a_cached_read_as_a_read() {
-    let run = explain(json!({
-        "until": "2s",
-        "clients": [
-            { "name": "A", "starts": "1s", "steps": [{ "read": { "served_by": "own-copy" } }] },
-        ],
-    }));
-    let text = ascii(&run.plan.run_info, &run.trace, &run.report.history);
-    // The lanes come before the first blank line. They mark a read with "r", and a check with "c".
-    let lanes = text.split("\n\n").next().expect("the lanes");
-    let has_mark = |mark| lanes.split([' ', '|', '\n']).any(|word| word == mark);
-    assert!(has_mark("r") && !has_mark("c"), "{text}");
 }
 
 #[test]
@@ -213,7 +201,7 @@ fn a_duplicate_under_a_second_key_is_blamed_on_the_key() {
         "clients": [client("A"), client("B")],
         "resources": [{ "name": "payments", "kind": "effects", "check": "idempotency-key" }],
     }));
-    assert_says(&run, "because the idempotency key was new");
+    assert_says(&run, "key “B” is new");
 }
 
 #[test]
@@ -222,9 +210,9 @@ fn a_forgotten_fence_is_explained() {
     scenario["resources"] = json!([{ "name": "storage", "check": "token" }]);
     scenario["faults"] = json!([{ "at": "14s", "forget_fence": { "resource": "storage" } }]);
     let run = explain(scenario);
-    assert_eq!(paths(&run), ["clients[0].pauses[0]", "faults[0]"]);
-    assert_says(&run, "At 14.0 s storage restarted and forgot its fence.");
-    assert_says(&run, "because it no longer remembered token 2");
+    assert_eq!(paths(&run), ["faults[0]"]);
+    assert_says(&run, "At 14.0 s: Restart of storage");
+    assert_says(&run, "(fence forgotten)");
 }
 
 #[test]

@@ -188,8 +188,8 @@ fn a_token_or_a_lock_check_rejects_a_holder_that_a_fast_clock_replaced() {
             json!([{ "acquire": {} }, { "write": "b" }, { "work": "1m" }]);
         set_clock(&mut file, RIVAL, json!({ "offset": "10s" }));
         let story = story(&parse(&file));
-        assert!(story.starts_with("Storage rejected A's late write."), "{story}");
-        assert!(story.contains("which had expired by B's clock"), "{story}");
+        assert!(story.starts_with("No harm: Storage rejected A's late write."), "{story}");
+        assert!(story.contains("another client took it over"), "{story}");
     }
 }
 
@@ -207,10 +207,7 @@ fn a_retry_adopts_its_own_lock_when_clients_compare_the_expiry() {
 
 /// Returns the headline, the chain and the notes of a scenario's run.
 fn story(scenario: &Scenario) -> String {
-    let report = scenario.explain().expect("a valid scenario").report;
-    let chain = report.chain.iter().map(|link| link.sentence.clone());
-    let lines = [report.headline.to_string()].into_iter().chain(chain).chain(report.notes.clone());
-    plain(&lines.collect::<Vec<_>>().join("\n"))
+    plain(&scenario.explain().expect("a valid scenario").description())
 }
 
 /// Leaves each client only its first and last step, so that two leaders overlap without writing.
@@ -245,7 +242,7 @@ fn a_clock_is_not_blamed_for_an_overlap_that_a_pause_caused() {
     set_clock(&mut file, HOLDER, json!({ "offset": "-5s" }));
     let report = parse(&file).explain().expect("a valid scenario").report;
     assert!(!report.overlaps.is_empty());
-    assert_eq!(report.causes, []);
+    assert!(report.causes.iter().all(|cause| !cause.path.contains("clock")));
 }
 
 #[test]

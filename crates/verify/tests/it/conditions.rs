@@ -134,7 +134,7 @@ fn a_charge_without_its_seat_is_half_done() {
     file["faults"] = json!([{ "drop": { "message": "A.write#1" } }]);
     assert_eq!(
         run(&file).report.headline.to_string(),
-        "A's job is half done. It wrote to cards, but never took 1 seat from hall."
+        "A's job is half done. Only 1 of its 2 writes landed."
     );
 }
 
@@ -219,9 +219,9 @@ fn every_oversold_run_is_unsafe_and_unprotected() {
             assert_eq!(report.verdict, Verdict::Violated, "{file}");
             assert!(!is_protected, "{file}");
             let claim = format!("{} seats were sold, but", sales.len());
-            assert!(report.description().contains(&claim), "{file}");
+            assert!(report.headline.outcome.contains(&claim), "{file}");
         } else {
-            assert!(!report.description().contains("sold"), "{file}");
+            assert!(!report.headline.outcome.contains("sold"), "{file}");
         }
     }
     assert!(oversold_count >= 100 && protected_count >= 100, "{oversold_count}, {protected_count}");

@@ -67,7 +67,7 @@ fn a_stand_in_is_never_worded_as_a_fact() {
     ] {
         let scenario = load(&format!("scenarios/cases/{name}.json")).scenario;
         let run = scenario.explain().unwrap();
-        let story = run.report.story(&run.plan.run_info).into_iter().map(|link| link.text);
+        let story = run.story().into_iter().map(|link| link.text);
         let [laptop, ..] = layouts(ViewMode::Simple);
         let scene = Scene::new(&run, &laptop);
         for text in [

@@ -1,13 +1,11 @@
-//! Snapshots the ASCII timeline and report of every gallery scenario and variant.
+//! Snapshots the report of every gallery scenario and variant.
 //!
 //! To update, run `INSTA_UPDATE=always cargo test --test it golden` and review `git diff`.
 
 use leaseline::Run;
-use leaseline::report::Report;
 use leaseline::scenario::Scenario;
-use leaseline::trace::ascii;
 use leaseline::trace::describe::plain;
-use leaseline_verify::fixtures::{NamedDocument, gallery_documents, versions};
+use leaseline_verify::fixtures::{NamedDocument, gallery_documents};
 
 /// The scenarios whose list of events is part of the snapshot. They pin its wording; the
 /// fingerprints pin the events of the others.
@@ -17,17 +15,22 @@ pub(crate) fn run(scenario: &Scenario) -> Run {
     scenario.explain().expect("a gallery scenario compiles")
 }
 
-/// Formats the verdict, its explanation and the findings.
-pub(crate) fn format_report(report: &Report) -> String {
+/// Formats the headline, the table, the grants and the findings.
+pub(crate) fn format_report(run: &Run) -> String {
+    let report = &run.report;
+    let run_info = &run.plan.run_info;
     let mut text = format!("{}: {}\n", report.verdict.keyword(), report.headline);
-    for link in &report.chain {
-        text += &format!("- {}\n", link.sentence);
+    for row in &report.table.rows {
+        text += &format!("- {}\n", crate::writes::line(run, row));
     }
-    for note in &report.notes {
-        text += &format!("* {note}\n");
+    for grant in &report.history.grants {
+        let token = grant.token.map_or(String::new(), |token| format!(", token {token}"));
+        let end = grant.ended_at().map_or(String::new(), |at| format!(" to {at}"));
+        text += &format!("* {} from {}{end}{token}\n", run.name(grant.client), grant.at);
     }
     for finding in &report.findings {
-        text += &format!("[{}] {}\n", finding.id.keyword(), finding.sentence);
+        let sentence = finding.sentence(run_info).unwrap_or_else(|| finding.at.to_string());
+        text += &format!("[{}] {sentence}\n", finding.id.keyword());
     }
     text
 }
@@ -41,69 +44,19 @@ pub(crate) fn snapshot_settings(dir: &str) -> insta::Settings {
     settings
 }
 
-/// Renders the lanes of the timeline, one for each process, followed by the list of events.
-fn timeline(run: &Run) -> String {
-    ascii(&run.plan.run_info, &run.trace, &run.report.history)
-}
-
-/// Renders only the lanes of the timeline.
-fn lanes(run: &Run) -> String {
-    let text = timeline(run);
-    text.split_once("\n\n").map_or(text.clone(), |(lanes, _)| format!("{lanes}\n"))
-}
-
 #[test]
-fn golden_timelines_of_the_gallery() {
+fn golden_reports_of_the_gallery() {
     let settings = snapshot_settings("golden");
     for NamedDocument { name, document } in gallery_documents() {
         let base = run(&document.scenario);
-        let timeline =
-            if WITH_EVENTS.contains(&name.as_str()) { timeline(&base) } else { lanes(&base) };
-        let mut text = format!("{}\n{timeline}", format_report(&base.report));
+        let mut text = format_report(&base);
+        if WITH_EVENTS.contains(&name.as_str()) {
+            text.extend(base.story().iter().map(|it| format!("{}  {}\n", it.time, it.text)));
+        }
         for variant in &document.variants {
-            let run = run(&variant.scenario);
-            text += &format!(
-                "\n== {} ==\n{}\n{}",
-                variant.name,
-                format_report(&run.report),
-                lanes(&run)
-            );
+            text +=
+                &format!("\n== {} ==\n{}", variant.name, format_report(&run(&variant.scenario)));
         }
         settings.bind(|| insta::assert_snapshot!(name.as_str(), plain(&text)));
-    }
-}
-
-#[test]
-fn timelines_stay_within_100_columns() {
-    for NamedDocument { name, document } in gallery_documents() {
-        for version in versions(&document) {
-            for line in timeline(&run(version.scenario)).lines() {
-                assert!(line.chars().count() <= 100, "{name}: {line}");
-            }
-        }
-    }
-}
-
-#[test]
-fn a_band_shows_a_whole_token_or_none() {
-    // A band is the bar that shows one grant in the lock service's lane.
-    for NamedDocument { name, document } in gallery_documents() {
-        if document.scenario.group.is_some() {
-            continue;
-        }
-        for version in versions(&document) {
-            let run = run(version.scenario);
-            let tokens = run.report.history.grants.iter().filter_map(|grant| grant.token);
-            let tokens: Vec<String> = tokens.map(|token| token.to_string()).collect();
-
-            let lanes = lanes(&run);
-            let is_service = |line: &&str| line.starts_with("service") || line.starts_with("node-");
-            let service_lane = lanes.lines().find(is_service).expect("a service lane");
-            // Each band starts with `[`, followed by its token if there is room.
-            for band in service_lane.split('[').skip(1) {
-                let digits: String = band.chars().take_while(char::is_ascii_digit).collect();
-                assert!(digits.is_empty() || tokens.contains(&digits), "{name}: [{band}");
-            }
-        }
     }
 }

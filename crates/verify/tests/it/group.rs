@@ -182,15 +182,7 @@ fn schedules_match_hand_computed_times() {
 
 /// Formats the report and the event listing, omitting heartbeats.
 fn format_run(run: &Run) -> String {
-    let mut text = format!("{}: {}\n", run.report.verdict.keyword(), run.report.headline);
-    for link in &run.report.chain {
-        text += &format!("- {}\n", link.sentence);
-    }
-    for finding in &run.report.findings {
-        text += &format!("[{}] {}\n", finding.id.keyword(), finding.sentence);
-    }
-    text.push('\n');
-
+    let mut text = String::new();
     let listing = trace::listing(&run.plan.run_info, &run.trace, &run.report.history);
     let heartbeat_patterns = [
         ": heartbeat, term",

@@ -67,10 +67,7 @@ fn dropping_any_lease_assumption_allows_a_stale_read() {
 fn a_fast_clock_is_reported_as_a_cause() {
     let scenario = document("fast-follower-clock").scenario;
     let sentence = explore(&scenario).sentence;
-    assert!(
-        sentence.contains("the network was partitioned, and B's clock ran 30% fast"),
-        "{sentence}"
-    );
+    assert!(sentence.contains("B's clock ran 30% fast"), "{sentence}");
 }
 
 /// The explorer finds a pause after the leader checks its lease, but before it serves a read or

@@ -216,7 +216,7 @@ fn a_check_that_did_its_job_is_not_blamed_for_a_wait() {
         let report = parse(&file).explain().expect("a valid scenario").report;
         let text = plain(&report.headline.to_string());
         assert_eq!(report.verdict, Verdict::Degraded, "{check}: {text}");
-        assert!(report.headline.outcome.ends_with("A's late write."), "{text}");
+        assert!(report.headline.outcome.contains("late write"), "{text}");
         assert!(text.contains(". No client could work for "), "{text}");
     }
 }

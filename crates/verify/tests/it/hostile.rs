@@ -12,8 +12,6 @@ use leaseline_verify::fuzz::{assert_draws, assert_judges};
 use leaseline_verify::{files, hostile_links};
 use serde_json::json;
 
-/// The number of findings of one kind that a report explains.
-const MAX_EXPLAINED: usize = 200;
 const NOTICE: &str = "This run is too long to draw.";
 /// The widths of the timeline on a phone and on a desktop, in pixels.
 const NARROW: u32 = 390;
@@ -90,21 +88,6 @@ fn no_shipped_scenario_is_too_long_to_draw() {
             assert!(!has_notice(&Scene::new(&scenario.run().expect(&path), &layout)), "{path}");
         }
     }
-}
-
-#[test]
-fn findings_beyond_a_limit_are_counted_but_not_explained() {
-    let files = hostile_links::long_runs();
-    let file = files.iter().find(|file| file.name == "long values").unwrap();
-    let report = decode(&file.link()).unwrap().scenario.run().unwrap().report;
-    let duplicates: Vec<_> =
-        report.findings.iter().filter(|finding| finding.id == FindingId::DuplicateEffect).collect();
-    assert_eq!(duplicates.len(), report.metrics.duplicate_effects as usize);
-
-    let last_explained = &duplicates[MAX_EXPLAINED - 1].sentence;
-    let first_unexplained = &duplicates[MAX_EXPLAINED].sentence;
-    assert!(!last_explained.contains("of this kind"));
-    assert!(first_unexplained.starts_with("Finding 201 of this kind"), "{first_unexplained}");
 }
 
 #[test]

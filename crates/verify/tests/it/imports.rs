@@ -169,6 +169,38 @@ fn assert_order(dir: &str, path: &str, order: &[&str]) {
 }
 
 #[test]
+fn the_facts_of_a_report_come_before_their_wording() {
+    const REPORT: &str = "crates/core/src/report/";
+    let facts = [
+        "answer",
+        "warning",
+        "evidence",
+        "cause",
+        "finding",
+        "facts",
+        "raft",
+        "missing",
+        "table",
+        "subject",
+        "key_records",
+        "outcome",
+        "circumstance",
+        "summary",
+    ];
+    let words = ["wording", "story", "run", "json", "expectation"];
+    assert_order(REPORT, "report", &[&facts[..], &words].concat());
+    let table = ["row", "fold", "ledger", "resource", "group"];
+    assert_order(&format!("{REPORT}table/"), "report::table", &table);
+    let wording = ["harm", "finding", "stop", "table", "outcome", "circumstance", "headline"];
+    assert_order(&format!("{REPORT}wording/"), "report::wording", &wording);
+
+    for file in files::walk(REPORT) {
+        let is_fact = module_path(&file[REPORT.len()..]).is_some_and(|it| facts.contains(&it[0]));
+        assert!(!is_fact || !files::read(&file).contains("describe::"), "{file} has wording");
+    }
+}
+
+#[test]
 fn the_drawing_uses_only_lower_floors() {
     let floors = ["geometry", "interaction", "scene", "canvas", "lanes", "compose", "story"];
     assert_order("crates/draw/src/view/", "view", &floors);

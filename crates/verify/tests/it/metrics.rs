@@ -2,13 +2,13 @@
 
 use leaseline::Run;
 use leaseline::check::{FindingId, Metric};
-use leaseline::report::{Finding, Report, ReportHeader, compare};
+use leaseline::report::{Finding, Report, ReportHeader, compare, story};
 use leaseline::run::Plan;
 use leaseline::scenario::{self, Document, Scenario};
 use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Instant, TimeRange};
-use leaseline::trace::{Trace, ascii, listing};
+use leaseline::trace::{Trace, listing};
 use leaseline_verify::fixtures::{has_finding, parse};
 use leaseline_verify::strategy::lock_scenarios;
 use proptest::prelude::*;
@@ -19,8 +19,6 @@ use crate::reference::reference;
 /// The longest trace to compare. Longer traces add little coverage, and the reference
 /// implementation is slow.
 const MAX_RECORDS: usize = 200;
-/// The maximum number of steps in the story of a run.
-const MAX_CHAIN_LINKS: usize = 7;
 
 fn run(scenario: &Scenario) -> Run {
     scenario.run().expect("random scenarios are valid")
@@ -160,21 +158,18 @@ proptest! {
     fn reports_render_and_refer_to_existing_records(scenario in lock_scenarios()) {
         let Run { plan, trace, report, .. } = run(&scenario);
         let exists = |id: RecordId| id.index() < trace.records.len();
-        prop_assert!(report.chain.len() <= MAX_CHAIN_LINKS);
-        prop_assert!(!report.chain.is_empty() || report.history.grants.is_empty());
-        prop_assert!(report.chain.is_sorted_by_key(|link| link.record));
-        prop_assert!(report.chain.iter().all(|link| exists(link.record)));
+        prop_assert!(!report.key_records.is_empty() || report.history.grants.is_empty());
         for finding in &report.findings {
             prop_assert!(finding.records.iter().all(|record| exists(*record)));
         }
 
-        let sentences = report.findings.iter().map(|finding| &finding.sentence);
-        for text in sentences.chain(report.chain.iter().map(|link| &link.sentence)) {
+        let sentences = report.findings.iter().filter_map(|it| it.sentence(&plan.run_info));
+        let story = story(&plan.run_info, &trace, &report.history);
+        for text in sentences.chain(story.into_iter().map(|event| event.text)) {
             let has_stray_space = text.contains("  ") || text.contains(" ,");
-            prop_assert!(text.ends_with('.') && !has_stray_space, "{}", text);
+            prop_assert!(!has_stray_space, "{}", text);
         }
 
-        ascii(&plan.run_info, &trace, &report.history);
         let lines = listing(&plan.run_info, &trace, &report.history);
         prop_assert_eq!(lines.lines().count(), trace.records.len());
     }

@@ -2,7 +2,7 @@
 
 use leaseline::analysis::explore::Budget;
 use leaseline::scenario::print;
-use leaseline::trace::ascii;
+use leaseline::trace::listing;
 use leaseline::{Document, Errors};
 use leaseline_course::judge::verify_lesson_with_budget;
 use serde_json::json;
@@ -73,14 +73,14 @@ fn errors_quote_names_legibly() {
 }
 
 #[test]
-fn the_text_timeline_gives_wide_characters_two_columns() {
-    let timeline = |client| {
+fn the_trace_gives_wide_characters_two_columns() {
+    let trace = |client| {
         let run = document(client, "storage").unwrap().scenario.run().unwrap();
-        ascii(&run.plan.run_info, &run.trace, &run.report.history)
+        listing(&run.plan.run_info, &run.trace, &run.report.history)
     };
     // Six wide characters take as many columns as the twelve of "twelve-cells".
     assert_eq!(
-        timeline("クライアント").replace("クライアント", "twelve-cells"),
-        timeline("twelve-cells")
+        trace("クライアント").replace("クライアント", "twelve-cells"),
+        trace("twelve-cells")
     );
 }

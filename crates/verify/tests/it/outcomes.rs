@@ -1,5 +1,6 @@
 //! What a run says about writes that were not made, and about faults that did little or nothing.
 
+use leaseline::table::Stop;
 use leaseline::trace::describe::plain;
 use leaseline::{Fate, FindingId, Run, Scenario, Verdict};
 use leaseline_verify::fixtures::{
@@ -29,8 +30,8 @@ fn runs_that_users_made_are_told_in_full() {
             let title =
                 format!("{} {variant}", name.trim_start_matches(DIRECTORY).trim_start_matches('/'));
             text += &format!("{}\n{}: {}\n", title.trim(), run.report.title(), run.report.headline);
-            for link in run.report.story(&run.plan.run_info) {
-                text += &format!("  {}\n", link.sentence);
+            for event in run.story() {
+                text += &format!("  {}  {}\n", event.time, event.text);
             }
             text.push('\n');
         }
@@ -99,7 +100,10 @@ fn a_crash_is_degraded_only_if_nobody_takes_over() {
 
     let last = crash("B", "6s");
     assert!(has_finding(&last.report, FindingId::WorkStopped));
-    assert_eq!(headline(&last), "B crashed and never made its deposit. Nobody took over.");
+    assert_eq!(
+        headline(&last),
+        "B crashed and never made its deposit. Nobody took the lock afterward."
+    );
     assert_eq!(crash("B", "15s").report.verdict, Verdict::Safe, "its work was done");
 }
 
@@ -110,7 +114,7 @@ fn pauses_that_do_harm_only_together_are_not_blamed() {
         json!([{ "at": "1.5s", "for": "3.5s" }, { "at": "6s", "for": "6s" }]);
     assert_eq!(
         headline(&explain(&parse(&file))),
-        "A's update was lost. B wrote without having read A's update."
+        "A's update was lost. Storage accepted A's late write."
     );
 }
 
@@ -120,7 +124,7 @@ fn a_stop_is_not_blamed_on_the_pause_of_another_client() {
     file["faults"] = json!([{ "at": "12.5s", "crash": { "process": "B" } }]);
     assert_eq!(
         headline(&explain(&parse(&file))),
-        "B crashed and never made its deposit. Nobody took over."
+        "B crashed and never made its deposit. Nobody took the lock afterward."
     );
 }
 
@@ -144,13 +148,13 @@ fn a_write_whose_read_timed_out_is_not_blamed_on_what_came_later() {
     let mut file = with_pause(bank(), 0, "2s", "13s");
     file["faults"] = json!([{ "delay": { "message": "A.read#1", "by": "7s" } }]);
     let run = explain(&parse(&file));
-    let reason = plain(&run.report.missing_writes[0].reason);
-    assert_eq!(reason, "A gave up on its read; the response took 7.2 s");
+    let stop = Some(Stop::ReadUnanswered(None));
+    assert_eq!(run.report.missing_writes[0].stop, stop);
 
     // A later read that succeeds does not stand in for the one that failed.
     file["clients"][0]["steps"].as_array_mut().expect("a list").push(json!({ "read": {} }));
     let run = explain(&parse(&file));
-    assert_eq!(plain(&run.report.missing_writes[0].reason), reason);
+    assert_eq!(run.report.missing_writes[0].stop, stop);
 }
 
 #[test]

@@ -74,7 +74,7 @@ fn a_protected_design_shows_its_check_at_work() {
 fn a_deadline_that_must_count_from_the_renewal_is_not_blamed() {
     let answers = answers(Preset::named("patroni").unwrap(), Work::Overwrite, TargetCheck::None);
     let scenario = answers.scenario().unwrap();
-    let sentence = scenario.run().unwrap().with_causes(&scenario).report.description();
+    let sentence = scenario.run().unwrap().with_causes(&scenario).description();
     assert!(sentence.contains("paused") && !sentence.contains("deadline"), "{sentence}");
 }
 

@@ -4,15 +4,17 @@ use std::collections::BTreeSet;
 
 use leaseline::analysis::sweep::RunOutcome;
 
-use leaseline::Offset;
 use leaseline::report::evidence::{Consequence, Flaw, Proof};
 use leaseline::scenario::Preset;
+use leaseline::{FindingId, Offset, Verdict};
 use leaseline_design::availability;
 use leaseline_design::availability::reason::{FigureReason, Lifetime, RenewalGap};
 use leaseline_design::questionnaire::Work;
 use leaseline_verify::files::walk;
 use leaseline_verify::fixtures::{answers, load, parse, versions};
-use leaseline_verify::reasons::{check_figures, check_run, random_lock_design, random_run};
+use leaseline_verify::reasons::{
+    check_blame, check_figures, check_run, crowded_run, fault_paths, random_lock_design, random_run,
+};
 use serde_json::json;
 use strum::VariantNames;
 
@@ -39,15 +41,32 @@ fn every_kind_of_reason_for_a_run_occurs_and_holds() {
     for scenario in scenarios {
         let run = scenario.explain().unwrap();
         check_run(&scenario, &run).unwrap_or_else(|claim| panic!("{claim}"));
-        for fault in &run.report.faults {
-            seen +=
-                &format!("{:?} ", run.fault_impact(&scenario, &fault.path).unwrap().consequence);
+        for path in fault_paths(&scenario) {
+            seen += &format!("{:?} ", run.fault_impact(&scenario, &path).map(|it| it.consequence));
         }
         seen.extend(run.report.causes.iter().map(|cause| format!("{:?} ", cause.proof)));
     }
     assert_each_kind_occurs::<Consequence>(&seen);
     assert_each_kind_occurs::<Proof>(&seen);
     assert_each_kind_occurs::<Flaw>(&seen);
+}
+
+#[test]
+fn a_fault_causes_harm_if_it_is_both_necessary_and_enough() {
+    let mut blamed_among_several = 0;
+    for scenario in (0..1000).map(crowded_run) {
+        let run = scenario.explain().unwrap();
+        check_blame(&scenario, &run).unwrap_or_else(|claim| panic!("{claim}"));
+        let is_explained = run.report.verdict == Verdict::Violated && !run.report.causes.is_empty();
+        blamed_among_several += usize::from(is_explained && fault_paths(&scenario).len() > 1);
+    }
+    assert!(blamed_among_several >= 50, "{blamed_among_several}");
+}
+
+#[test]
+fn a_client_that_releases_the_lock_is_not_part_of_a_herd() {
+    let run = load("crates/verify/tests/it/writes/small-herd.json").scenario.run().unwrap();
+    assert!(!run.report.has_finding(FindingId::ThunderingHerd));
 }
 
 #[test]
@@ -111,7 +130,7 @@ fn a_headline_may_not_blame_a_pause_that_changes_nothing() {
     let mut run = scenario.explain().unwrap();
     assert_eq!(check_run(&scenario, &run), Ok(()));
 
-    run.report.blame.as_mut().unwrap().path = "clients[1].pauses[0]".to_owned();
+    run.report.causes[0].path = "clients[1].pauses[0]".to_owned();
     assert!(check_run(&scenario, &run).is_err());
 }
 
@@ -146,8 +165,8 @@ fn reported_runs_read_well() {
         let run = load(&path).scenario.explain().expect("a valid scenario");
         let strip = RunOutcome::of(&run, None).unwrap().label;
         lines.push(format!("{} ({strip}): {}", &path[DIRECTORY.len() + 1..], run.report.headline));
-        let story = run.report.story(&run.plan.run_info);
-        lines.extend(story.iter().map(|link| format!("  {}", link.text)));
+        let story = run.story();
+        lines.extend(story.iter().map(|event| format!("  {}", event.text)));
     }
     insta::assert_snapshot!(lines.join("\n"));
 }

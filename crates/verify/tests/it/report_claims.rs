@@ -435,7 +435,7 @@ fn settings_that_make_failover_outlast_a_waiter_say_so() {
     let mut design =
         answers("redis ttl=30s acquire_timeout=40s", Work::Effect, "4s").design().unwrap();
     design.needs.pause_tolerance = Some(duration("60s"));
-    assert!(text(&assess(&design)).contains("A waiter may give up"));
+    assert!(assess(&design).to_markdown(None).contains("A waiter may give up"));
 }
 
 #[test]

@@ -39,7 +39,7 @@ fn headlines_use_the_terms_of_the_library() {
         ),
         (
             "operator-exits-in-api-outage",
-            "operator gave up: no renewal succeeded within RenewDeadline.",
+            "operator gave up, and nobody took the lock afterward. No renewal succeeded within RenewDeadline.",
         ),
         (
             "slow-failover-after-kill",

@@ -7,8 +7,8 @@ use leaseline::model::service::System;
 use leaseline::scenario::Document;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::Outcome;
-use leaseline::trace::ascii;
 use leaseline::trace::describe::plain;
+use leaseline::trace::listing;
 use serde_json::json;
 
 use crate::golden::{format_report, run, snapshot_settings};
@@ -81,8 +81,8 @@ fn golden_traces_of_every_lock_service() {
         // Run again without the idle time at the end.
         let seconds = finished_at.micros() / 1_000_000 + 1;
         let run = run_contended(*system, &format!("{seconds}s"));
-        let timeline = ascii(&run.plan.run_info, &run.trace, &run.report.history);
-        let text = format!("{}\n{timeline}", format_report(&run.report));
+        let records = listing(&run.plan.run_info, &run.trace, &run.report.history);
+        let text = format!("{}\n{records}", format_report(&run));
         settings.bind(|| insta::assert_snapshot!(keyword, plain(&text)));
     }
 }

@@ -83,8 +83,7 @@ fn the_story_does_not_give_a_pause_a_length_that_a_crash_cut_short() {
         }],
         "faults": [{ "at": "3s", "crash": { "process": "A", "restart_after": "1s" } }],
     });
-    let report = parse(&file).explain().unwrap().report;
-    assert_eq!(report.faults[0].event, "A was paused until it crashed");
+    assert_eq!(parse(&file).run().unwrap().story()[1].text, "A is paused until it crashes");
 }
 
 #[test]

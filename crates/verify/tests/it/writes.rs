@@ -4,8 +4,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use leaseline::analysis::sweep::RunOutcome;
 use leaseline::model::resource::ResourceKind;
-use leaseline::report::table::{Cells, Length, Line, Row};
+use leaseline::report::Cells;
 use leaseline::scenario::print;
+use leaseline::table::{Length, Line, Row};
 use leaseline::trace::describe::plain;
 use leaseline::{Duration, FindingId, Instant, ProcessId, Run, Scenario, Severity, Verdict};
 use leaseline_verify::cases;
@@ -18,12 +19,10 @@ use serde_json::json;
 const DIRECTORY: &str = "crates/verify/tests/it/writes";
 
 /// The ways in which a headline counts rows.
-const COUNTS: [&str; 9] = [
+const COUNTS: [&str; 7] = [
     r"(?:[Oo]f|accepted all|rejected all) (\d+) writes",
-    r"accepted (?:all )?(\d+) (?:of|writes)|(\d+) of \d+ writes \w+ accepted",
     r"rejected (?:all )?(\d+)\b|(\d+) (?:writes |of \d+ writes |late writes by \S+ )?(?:was|were) rejected",
     r" (\d+) (?:was|were|of \w+'s writes were) lost",
-    r"(\d+) (?:was|were) skipped",
     r"(\d+) updates were lost",
     r"accepted (\d+) late|(\d+) late writes? \w+ accepted",
     r"(\d+) stale writes",
@@ -40,7 +39,7 @@ fn cells(run: &Run, row: &Row) -> Cells {
     Cells { action: plain(&cells.action), lease: plain(&cells.lease), ..cells }
 }
 
-fn line(run: &Run, row: &Row) -> String {
+pub(crate) fn line(run: &Run, row: &Row) -> String {
     let Cells { time, client, action, lease, decision, because, data, remark } = cells(run, row);
     let columns = [time, client + &action, lease, decision.to_owned(), because, data, remark];
     plain(columns.join(" | ").trim_end_matches([' ', '|']))
@@ -56,7 +55,7 @@ struct Reader {
     sum: Regex,
     amount: Regex,
     /// The patterns of [`COUNTS`].
-    counts: [Regex; 9],
+    counts: [Regex; COUNTS.len()],
     /// The kinds of decisions, comparisons and counts that the runs have had.
     seen: BTreeSet<String>,
 }
@@ -262,16 +261,12 @@ impl Reader {
 
         let headline = plain(&format!(" {}", run.report.headline))
             .replace("both writes", "2 of 2 writes")
-            .replace("none of", "0 of")
-            .replace("None of", "0 of")
             .replace("'s and", " 2 updates were lost ")
             .replace("'s update was lost", " 1 updates were lost");
         let expected = [
             count(&is_sent),
-            decided("Accepted"),
             decided("Rejected"),
             decided("Lost"),
-            decided("Skipped"),
             missing_count,
             count(&|row| row.decision() == "Accepted" && row.is_late()),
             with_finding("stale-write-accepted"),
@@ -286,7 +281,7 @@ impl Reader {
 
         let is_about_more =
             run.report.verdict == Verdict::Violated || headline.contains("duplicate");
-        let is_counted = self.counts[2].is_match(&headline);
+        let is_counted = self.counts[1].is_match(&headline);
         ensure(decided("Rejected") < 2 || is_about_more || is_counted, "rejections are counted")
     }
 }
@@ -313,10 +308,10 @@ fn the_rows_alone_give_each_decision_the_data_and_the_headlines_counts() {
             );
         }
     }
-    let decisions = ["Accepted", "Rejected", "Skipped", "Lost", "Never sent", "Not sent", "Stale"];
+    let decisions = ["Accepted", "Rejected", "Skipped", "Lost", "Not sent", "Stale"];
     let comparisons = ["<", "≥", "=", "≠", "factor -1", "factor 1"];
-    // Few headlines count skipped writes or stale reads.
-    let counts = COUNTS.into_iter().filter(|it| !it.contains("skipped") && !it.contains("reads"));
+    // Few headlines count stale reads.
+    let counts = COUNTS.into_iter().filter(|it| !it.contains("reads"));
     for kind in decisions.into_iter().chain(comparisons).chain(counts) {
         assert!(reader.seen.contains(kind), "no run had {kind}");
     }
@@ -344,8 +339,8 @@ fn the_runs_that_were_once_told_wrongly() {
         lines.extend(report.table.rows.iter().map(|row| format!("  {}", line(&run, row))));
         lines.extend(report.causes.iter().map(|cause| format!("  Cause: {cause}")));
         lines.extend(run.warnings.iter().map(|warning| format!("  Warning: {warning}")));
-        let story = report.story(&run.plan.run_info);
-        lines.extend(story.iter().map(|link| format!("    {}", link.sentence)));
+        let story = run.story();
+        lines.extend(story.iter().map(|event| format!("    {}  {}", event.time, event.text)));
     }
     insta::assert_snapshot!(plain(&lines.join("\n")));
 }

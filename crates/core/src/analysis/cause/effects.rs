@@ -5,9 +5,9 @@ use std::collections::BTreeMap;
 use crate::analysis::cause::faults;
 use crate::analysis::cause::rerun::Reruns;
 use crate::check::{FindingId, Severity, Verdict};
-use crate::report::evidence::{Consequence, WriteStatus};
+use crate::report::Report;
+use crate::report::evidence::{Consequence, FaultImpact, WriteStatus};
 use crate::report::table::Status;
-use crate::report::{FaultImpact, Report};
 use crate::run::Run;
 use crate::scenario::Scenario;
 use crate::sim::id::ProcessId;
@@ -33,8 +33,7 @@ impl Run {
         }
 
         (suspect.remove)(&mut trial);
-        let rerun =
-            Reruns::new(self).run(&trial).ok().filter(|_| !self.report.history.is_truncated);
+        let rerun = Reruns::new(self).run(&trial).filter(|_| !self.report.history.is_truncated);
         let consequence = rerun.map(|rerun| {
             let actual = Outcomes::new(&self.report);
             Consequence::between(&actual, &Outcomes::new(&rerun.report), incident.process)

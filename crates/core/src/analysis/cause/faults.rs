@@ -10,7 +10,7 @@ use crate::scenario::{Clock, Cut, Fault, Names, SERVICE, Scenario};
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{MessageName, Note, RequestKind};
-use crate::sim::time::{Duration, Instant, Offset, TimeRange};
+use crate::sim::time::{Duration, Instant, Offset};
 use crate::trace::describe::{self, short_duration};
 use crate::trace::history::PauseSpan;
 use crate::trace::{RecordKind, Role};
@@ -32,9 +32,7 @@ pub(super) enum IncidentKind {
     Pause,
     /// A crash or a shutdown.
     Termination,
-    /// The loss of one message.
-    Drop,
-    /// A partition, a slow link, or a delay or duplicate of one message.
+    /// A partition, a slow link, or a delay, loss or duplicate of one message.
     Network,
     Other,
 }
@@ -120,7 +118,7 @@ fn fault_suspects(scenario: &Scenario, run: &Run) -> Vec<Suspect> {
 /// Rewords a pause or fault that only stands for the event in its `label`.
 fn apply_label(label: Option<&str>, cause: &mut Cause, incident: &mut Incident) {
     let Some(label) = label else { return };
-    // Several pauses or partitions are summed up in words that would not apply to the label.
+    // A label says more than the general words for its kind of fault.
     let topic = match cause.topic {
         Topic::Pause => Topic::LabeledPause,
         Topic::Partition => Topic::Disruption,
@@ -158,14 +156,8 @@ fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> 
             };
             let name = names.message(message).ok();
             let sent = history.messages.iter().find(|sent| Some(sent.name) == name);
-            let is_drop = matches!(fault, Fault::Drop { .. });
-            let kind = if is_drop { IncidentKind::Drop } else { Network };
-            let mut incident = incident(kind, noun, name.map(|name| name.client));
-            incident.has_started = sent.is_some();
-            // The story may already tell of the loss.
-            let lost = sent.filter(|_| is_drop);
-            incident.records.extend(lost.iter().flat_map(|it| it.arrivals()).map(|it| it.record));
-            incident
+            let process = name.map(|name| name.client);
+            Incident { has_started: sent.is_some(), ..incident(Network, noun, process) }
         }
         Fault::Partition { cut, .. } => {
             let process = match cut {
@@ -286,7 +278,6 @@ fn pause_suspects(scenario: &Scenario, run: &Run, process: usize, path: &str) ->
         let is_ordinary = !info.stops_clock && info.scope != Thread::Renewer;
         let topic = if is_ordinary { Topic::Pause } else { Topic::Surprise };
         let mut cause = Cause::new(CauseKind::Fault, topic, path, subject, predicate);
-        cause.pause_length = (is_ordinary && info.slices.is_none()).then_some(pause.duration);
 
         let mut incident = Incident {
             process: is_member.then_some(id),
@@ -295,12 +286,6 @@ fn pause_suspects(scenario: &Scenario, run: &Run, process: usize, path: &str) ->
             ..Incident::new(IncidentKind::Pause, "pause")
         };
         apply_label(pause.label.as_deref(), &mut cause, &mut incident);
-        // "A was paused for 60 s" explains nothing if A went down long before that.
-        let is_down_in = |span: &PauseSpan| {
-            let planned = TimeRange::new(span.range.from, span.range.from + pause.duration);
-            history.outages_of(id).any(|it| it.range.overlaps(planned))
-        };
-        cause.is_misleading = span.is_some_and(is_down_in);
         let suspect = Suspect::new(cause, at, move |scenario| {
             if let Some(pauses) = scenario.pauses_mut(process) {
                 pauses.remove(index);

@@ -1,7 +1,7 @@
 //! Flaws in the clients' programs. The trace suggests them, and a rerun with repaired programs
 //! confirms them.
 
-use crate::analysis::cause::{Search, necessary};
+use crate::analysis::cause::Search;
 use crate::check::FindingId;
 use crate::report::evidence::{Flaw, Proof};
 use crate::report::{Cause, CauseKind, Topic};
@@ -20,15 +20,15 @@ struct FlawedWrite<'a> {
 }
 
 impl Search<'_> {
-    /// Returns the flaws behind a harmful write. `confirmed` lists the faults and settings that the
-    /// reruns have confirmed.
+    /// Returns the flaws behind a harmful write. `is_unexplained` means that the harm needs no fault,
+    /// and that no setting avoids it.
     pub(super) fn blame_programs(
         &mut self,
         scenario: &Scenario,
-        run: &Run,
-        confirmed: &[Cause],
+        is_unexplained: bool,
     ) -> Vec<Cause> {
         use FindingId::{DuplicateEffect, LostUpdate, StaleWriteAccepted};
+        let run = self.run;
         let history = &run.report.history;
         let Some(finding) = self.finding else { return Vec::new() };
         let is_about_lock = scenario.group.is_none()
@@ -51,7 +51,7 @@ impl Search<'_> {
         // If nothing else is needed for a duplicate, the programs simply repeat the work.
         if finding.id == DuplicateEffect
             && flawed.is_empty()
-            && necessary(confirmed).next().is_none()
+            && is_unexplained
             && let Some(rival) = finding.evidence.earlier.and_then(|it| history.operation(it))
             && rival.client != harmful.client
         {

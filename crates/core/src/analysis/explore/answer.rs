@@ -257,8 +257,11 @@ impl Search {
             return HarmSource::OtherHarm(self.fault_free_headline());
         }
         // This cannot fail, because the harness has already compiled the scenario.
-        let run = self.original().scenario.explain().ok();
-        HarmSource::Faults(run.and_then(|run| run.report.cause_clause))
+        let causes = self.original().scenario.explain().map(|run| run.report.causes);
+        let necessary = causes.iter().flatten().filter(|cause| cause.is_necessary());
+        // More would not fit into one sentence.
+        let clauses: Vec<_> = necessary.take(3).map(ToString::to_string).collect();
+        HarmSource::Faults((!clauses.is_empty()).then(|| crate::trace::describe::clauses(&clauses)))
     }
 
     /// Returns the one-sentence summary of the run without the scenario's own faults.

@@ -8,21 +8,14 @@
 
 use crate::sim::id::RecordId;
 use crate::sim::sort::SortCompact as _;
-use crate::trace::history::{GroupHistory, RegisterOperation};
+use crate::trace::history::GroupHistory;
 
 /// Returns whether the operations on a Raft group's register are linearizable.
 pub fn is_linearizable(group: &GroupHistory) -> bool {
-    counterexample(group).is_empty()
-}
-
-/// Returns a minimal set of operations that is not linearizable; empty if there is none.
-pub(crate) fn counterexample(group: &GroupHistory) -> Vec<RegisterOperation> {
-    let mut operations = Vec::new();
     let mut calls = Vec::new();
     for operation in &group.operations {
         // An operation without a version never took effect.
         let Some(version) = operation.version else { continue };
-        operations.push(operation);
         calls.push(RegisterCall {
             invoked: operation.sent_record,
             returned: operation.response_record,
@@ -30,8 +23,7 @@ pub(crate) fn counterexample(group: &GroupHistory) -> Vec<RegisterOperation> {
             version,
         });
     }
-    let violation = minimal_violation(&calls).unwrap_or_default();
-    violation.into_iter().map(|index| operations[index].clone()).collect()
+    minimal_violation(&calls).is_none()
 }
 
 /// The version of the register before any write.

@@ -64,7 +64,9 @@ impl LockMonitor {
             RecordKind::PauseEnded { .. } if record.cause.is_some() => {
                 self.step_downs.on_pause_cut_short(record.process, record.at)
             }
-            RecordKind::Sent { to, payload: Payload::LockAvailable, .. } => {
+            RecordKind::Sent { to, payload: Payload::LockAvailable, .. }
+                if self.availability.clients.waiting.contains(*to) =>
+            {
                 self.handover.on_notified(record, *to, findings)
             }
             RecordKind::Restarted => self.beliefs.on_restarted(record),

@@ -38,7 +38,6 @@ use jobs::Jobs;
 use resources::{Classification, Resources};
 
 pub(crate) use client_set::ClientSet;
-pub(crate) use linearizable::counterexample;
 pub use linearizable::is_linearizable;
 
 /// The records that prove a finding.

@@ -11,7 +11,7 @@ pub use model::{
 
 use crate::check::FindingId;
 use crate::codec::{quoted_array, quoted_in_full};
-use crate::report::Report;
+use crate::report::run::Report;
 use crate::sim::id::{FencingToken, ProcessId};
 use crate::sim::protocol::Reason;
 use crate::sim::sort::SortCompact as _;

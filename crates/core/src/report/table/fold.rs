@@ -4,7 +4,7 @@
 //! stretch, so the reader still sees where each one starts and ends.
 
 use crate::check::FindingId;
-use crate::report::table::{Row, Status};
+use crate::report::table::row::{Row, Status};
 use crate::sim::protocol::Outcome;
 use crate::sim::sort::SortCompact as _;
 

@@ -2,11 +2,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::report::explain::RaftFacts;
+use crate::report::missing::{Fate, Loss, MissingWrites};
+use crate::report::raft::RaftFacts;
 use crate::report::table::ledger::{Entry, Ledger};
 use crate::report::table::resource::{data_findings, write_intent};
-use crate::report::table::{Content, Data, Ground, Intent, LeaseState, Row, Status, Table};
-use crate::report::{Fate, MissingWrites};
+use crate::report::table::row::{Content, Data, Ground, Intent, LeaseState, Row, Status, Table};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{
     Command, MessageName, Note, Outcome, Payload, RaftNote, ReadMode, ReplicaRole, RequestKind,
@@ -38,17 +38,12 @@ impl Table {
             ledger.apply(Entry { record, step, addition: None, base, is_outdated: false });
             let data = ledger.data(value(&operation.value));
             versions.push(data.clone());
-            let mut reason = "a majority stored it".to_owned();
-            if operation.completed_at.is_none() {
-                reason += &format!(", but {} has no response", facts.name(write.client));
-            }
-
             self.rows.push(Row {
                 at: write.at,
                 record,
                 replica: Some(write.replica),
                 lease: Some(raft.role_state(write.replica, write.at)),
-                grounds: vec![Ground::Recorded(reason)],
+                grounds: vec![Ground::Committed { is_confirmed: operation.completed_at.is_some() }],
                 data: Some(data),
                 finding: findings.get(&record).copied(),
                 ..raft.request_row(operation, Intent::Set(operation.value.clone()))
@@ -104,7 +99,7 @@ impl<'a> RaftFacts<'a> {
                     is_duplicate: true,
                     lease: Some(self.role_state(record.process, record.at)),
                     status: Status::Decided(Outcome::Deduplicated),
-                    grounds: vec![Ground::Recorded("the same request was seen before".to_owned())],
+                    grounds: vec![Ground::KnownRequest],
                     data: versions.get(version).cloned(),
                     ..self.request_row(write, Intent::Set(write.value.clone()))
                 });
@@ -142,30 +137,23 @@ impl<'a> RaftFacts<'a> {
     fn unanswered(self, row: Row) -> Row {
         let last = row.request.and_then(|request| self.attempts(request).next_back());
         let Some(last) = last else { return row };
-        let receiver = self.facts.name(last.to);
-        let (status, reason) = match self.facts.describe_loss(last, "it") {
-            Some(loss) => (Status::Missing(Fate::Lost), loss),
-            None if last.arrival.is_none() => {
-                (Status::Missing(Fate::InFlight), "the run ended first".to_owned())
-            }
-            None => {
-                let response = self
-                    .facts
-                    .history
-                    .messages
-                    .iter()
-                    .find(|it| it.in_reply_to == Some(last.record));
-                let reason = match response.map(|response| response.payload) {
-                    None => format!("{receiver} received it, but never answered"),
-                    Some(Payload::Redirect { node }) => {
-                        format!("{receiver} redirected it to {}", self.facts.name(node))
-                    }
-                    Some(_) => format!("{receiver}'s response was lost or came too late"),
-                };
-                (Status::Unanswered, reason)
-            }
+        let Some(arrival) = last.arrival else {
+            let status = Status::Missing(Fate::InFlight);
+            return Row { status, grounds: vec![Ground::RunEnded], ..row };
         };
-        Row { status, grounds: vec![Ground::Recorded(reason)], ..row }
+        if let Some(loss) = Loss::of(last) {
+            let status = Status::Missing(Fate::Lost);
+            return Row { at: arrival.at, status, grounds: vec![Ground::Lost(loss)], ..row };
+        }
+
+        let mut messages = self.facts.history.messages.iter();
+        let response = messages.find(|it| it.in_reply_to == Some(last.record));
+        let ground = match response.map(|response| response.payload) {
+            None => Ground::NoResponse(last.to),
+            Some(Payload::Redirect { node }) => Ground::Redirected(node),
+            Some(_) => Ground::MissedResponse(last.to),
+        };
+        Row { status: Status::Unanswered, grounds: vec![ground], ..row }
     }
 
     /// Returns the log index of the value from which a write was computed, if it depends on a read.
@@ -178,18 +166,17 @@ impl<'a> RaftFacts<'a> {
 
     /// Returns the row of a read. `versions` has the data before and after each committed write.
     fn read_row(self, read: &RegisterOperation, versions: &[Data]) -> Row {
-        let name = |process| self.facts.name(process);
         let Some((replica, at)) = read.responder.zip(self.response_sent_at(read)) else {
             return self.unanswered(self.request_row(read, Intent::Read(None)));
         };
 
         let uses_lease = !read.quorum_confirmed && self.info.reads == ReadMode::Lease;
-        let reason = if read.quorum_confirmed {
-            format!("a majority confirmed {}", name(replica))
+        let ground = if read.quorum_confirmed {
+            Ground::Quorum
         } else if uses_lease {
-            format!("{} had found its lease valid", name(replica))
+            Ground::LeaderLease
         } else {
-            format!("{} asked no other replica", name(replica))
+            Ground::LocalRead
         };
         let role = self.role_state(replica, at);
         let lease =
@@ -201,7 +188,7 @@ impl<'a> RaftFacts<'a> {
             replica: Some(replica),
             lease: Some(lease.unwrap_or(role)),
             status: Status::Answered,
-            grounds: vec![Ground::Recorded(reason)],
+            grounds: vec![ground],
             data: versions.get(version).cloned(),
             ..self.request_row(read, Intent::Read(Some(read.value.clone())))
         }

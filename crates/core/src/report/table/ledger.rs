@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use crate::report::table::{Content, Data, Erasure, Update, Updates};
+use crate::report::table::row::{Content, Data, Erasure, Update, Updates};
 use crate::sim::id::RecordId;
 use crate::trace::{AdditionInfo, DepositId, WriteStep};
 

@@ -1,252 +1,46 @@
 //! The table of writes: what became of each write, which comparison decided it, and what the data
 //! was afterward. The page, `leaseline run` and `run --json` all show this one structure.
 //!
-//! Every cell is a fact of the trace. `resource` and `group` collect the rows, `ledger` finds what the
-//! data lacks, `fold` shortens a long table, and `wording` turns a row into text.
+//! Every field of a [`Row`] is a fact of the trace. Times are true times, and amounts are in the
+//! unit of their resource.
+//!
+//! ```
+//! use leaseline::Document;
+//! use leaseline::table::Ground;
+//!
+//! let json = std::fs::read_to_string("tests/paused-holder.json")?;
+//! let run = Document::parse(&json)?.scenario.run()?;
+//! let late = run.report.table.rows.iter().find(|row| row.is_late()).expect("A writes late");
+//! assert_eq!(run.name(late.client), "A");
+//! assert!(matches!(late.grounds[..], [Ground::Fence { token, highest, .. }] if token < highest));
+//! # Ok::<(), Box<dyn std::error::Error>>(())
+//! ```
 
 mod fold;
 mod group;
 mod ledger;
 mod resource;
-mod wording;
+mod row;
 
+#[doc(hidden)]
 pub use fold::{Length, Line};
-pub use wording::{Cells, Headings};
+pub use row::{
+    Content, Data, FenceOrigin, Ground, Intent, LeaseState, Row, Status, Table, Update, Updates,
+};
+#[doc(inline)]
+pub use {
+    crate::report::facts::Termination,
+    crate::report::missing::{Loss, Obstacle, Stop},
+    crate::sim::id::KeyId,
+    crate::sim::kernel::LossCause,
+    crate::sim::protocol::{LossSignal, MessageName, RequestKind, SkipCause},
+    crate::trace::WriteStep,
+};
 
-use crate::check::{FindingId, Severity};
-use crate::report::explain::Facts;
-use crate::report::{Fate, MissingWrites};
-use crate::sim::id::{FencingToken, KeyId, ProcessId, RecordId};
-use crate::sim::protocol::{MessageName, Note, Outcome, RequestKind};
+use crate::report::facts::Facts;
+use crate::report::missing::MissingWrites;
+use crate::sim::protocol::Note;
 use crate::sim::sort::SortCompact as _;
-use crate::sim::time::{Duration, Instant};
-use crate::trace::WriteStep;
-
-/// The writes of one run.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Table {
-    /// The rows in chronological order, followed by those of the writes that were never sent.
-    pub rows: Vec<Row>,
-    /// The updates that the final data lacks.
-    pub(crate) erasures: Vec<Erasure>,
-}
-
-/// One delivery of a write, or writes that were not sent. A read has a row only if it was rejected
-/// or stale, or went to a Raft group.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Row {
-    /// The time of the decision, or else that at which the request was lost, sent or given up.
-    pub at: Instant,
-    /// The record of that event.
-    pub record: RecordId,
-    /// The client whose program has the read or write.
-    pub client: ProcessId,
-    /// Its target. A Raft group's first replica stands for the group's register.
-    pub resource: ProcessId,
-    /// The Raft replica that served or forwarded the request.
-    pub replica: Option<ProcessId>,
-    /// The name of the request, or of the first one that was not sent. A local read has none.
-    pub request: Option<MessageName>,
-    /// The record with which the request was sent.
-    pub sent_record: Option<RecordId>,
-    /// Whether the network delivered the same request before.
-    pub is_duplicate: bool,
-    /// What the client asked for.
-    pub intent: Intent,
-    /// The state of the sender's lease at `at`. `None` if nothing decided, or nobody had a lease.
-    pub lease: Option<LeaseState>,
-    /// What became of the request.
-    pub status: Status,
-    /// Every check that an accepted write passed, or else the one thing that decided.
-    pub grounds: Vec<Ground>,
-    /// The resource's data afterward. `None` if the request never reached it.
-    pub data: Option<Data>,
-    /// The most specific finding about the effect on the data, which need not be harm.
-    pub finding: Option<FindingId>,
-}
-
-/// What a client asks for.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Intent {
-    /// Stores a sum.
-    Add {
-        /// The number that the client had seen.
-        base: i64,
-        /// The amount that it added.
-        amount: i64,
-    },
-    /// Stores a value, appends it, or performs it as an effect.
-    Set(String),
-    /// Reads. The value is known only for a Raft group's response.
-    Read(Option<String>),
-    /// Nothing, because the writes with these numbers in its program were not sent.
-    Unsent(Vec<u16>),
-}
-
-/// The state of a lease, or of a Raft replica's leadership, when a request was handled.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum LeaseState {
-    /// The client had never been granted the lock.
-    Absent,
-    /// The lease was valid, and had no known expiry.
-    Held,
-    /// The lease was valid, and this much of it was left.
-    Left(Duration),
-    /// The lease was this long past its expiry, but nothing had ended it yet.
-    Overdue(Duration),
-    /// The lease had ended this long before.
-    Ended(Duration),
-    /// The replica was the newest leader.
-    Leader,
-    /// A newer leader had been elected this long before.
-    Replaced(Duration),
-    /// The replica was not a leader.
-    Follower,
-}
-
-/// What became of a request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Status {
-    /// A resource decided on it, or a Raft group committed it.
-    Decided(Outcome),
-    /// A read returned a value.
-    Answered,
-    /// A replica received the request, but the Raft group did not answer it.
-    Unanswered,
-    /// The client did not send the write, because its condition was false.
-    NotNeeded,
-    /// No resource handled the write.
-    Missing(Fate),
-}
-
-/// A comparison that a resource made, or else the reason that the trace records.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Ground {
-    /// The resource accepts everything.
-    Unchecked,
-    /// A token passes unless it is lower than the fence.
-    Fence {
-        /// The request's token.
-        token: FencingToken,
-        /// The highest token that the resource had seen.
-        highest: FencingToken,
-        /// What had set that token.
-        origin: FenceOrigin,
-    },
-    /// A token passes if it is the first that the resource sees, or equal to that one.
-    FirstToken {
-        /// The request's token.
-        token: FencingToken,
-        /// The first token, if there was one before.
-        first: Option<FencingToken>,
-    },
-    /// Another client had used this token, and the resource allows only one writer per token.
-    SharedToken(FencingToken),
-    /// The resource requires a token, and the request had none.
-    NoToken,
-    /// A write passes if the versions are equal.
-    Version {
-        /// The version that the writer had seen.
-        expected: u32,
-        /// The resource's version.
-        current: u32,
-    },
-    /// The resource had a result stored for this idempotency key, and skipped the write.
-    KnownKey(KeyId),
-    /// No accepted write had had this idempotency key.
-    NewKey(KeyId),
-    /// The resource no longer remembered this idempotency key.
-    ExpiredKey(KeyId),
-    /// The resource checks idempotency keys, and the write had none.
-    NoKey,
-    /// The lock service vouched for the sender.
-    Holder,
-    /// It did not. This client held the lock, if any did.
-    NotHolder(Option<ProcessId>),
-    /// The resource had been told to reject the client.
-    FencedOut,
-    /// A reason that is no comparison, as a clause: "A crashed".
-    Recorded(String),
-}
-
-/// What last changed a resource's fence.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum FenceOrigin {
-    /// Nothing has.
-    Initial,
-    /// A read by this process.
-    Read(ProcessId),
-    /// A write by this process.
-    Write(ProcessId),
-    /// A restart, in which the resource forgot it.
-    Restart,
-}
-
-/// The state of a resource.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Data {
-    /// What it holds.
-    pub content: Content,
-    /// The accepted updates that a register does not include.
-    pub missing: Updates,
-    /// The sum of the additions that went missing with the latest accepted write.
-    pub(crate) newly_erased: i64,
-    /// The additions that a register includes more than once.
-    pub repeated: Updates,
-}
-
-/// What a resource holds.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Content {
-    /// The number in a register.
-    Number(i64),
-    /// The value in a register, unless it is still empty.
-    Value(Option<String>),
-    /// The entries of a log.
-    Entries {
-        /// The number of entries.
-        count: usize,
-        /// The number of entries that repeat an earlier one.
-        duplicates: usize,
-    },
-    /// The number of times that the row's own effect has happened.
-    Effect(usize),
-}
-
-/// A set of updates. Only the first few are listed, so that a long run's table stays small.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Updates {
-    /// The number of updates.
-    pub count: usize,
-    /// The amount that the register lacks or has too much of, from those that are additions.
-    pub total: i64,
-    /// The first updates, at most [`Updates::MAX_LISTED`].
-    pub listed: Vec<Update>,
-}
-
-/// An accepted write to a register, however often it was sent.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Update {
-    /// The step that first made it.
-    pub step: WriteStep,
-    /// The amount, if it is an addition.
-    pub amount: Option<i64>,
-    /// The number of times that the register includes it.
-    pub times: u32,
-}
-
-/// An update that the final data lacks.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Erasure {
-    pub(crate) update: Update,
-    /// The write that erased it for good.
-    pub(crate) by: RecordId,
-}
-
-impl Updates {
-    /// The most updates that are listed by name.
-    pub const MAX_LISTED: usize = 3;
-}
 
 impl Table {
     /// Collects the rows of a run. `missing` lists the writes that no resource handled.
@@ -258,7 +52,7 @@ impl Table {
             None => table.add_undelivered_rows(facts),
         }
         table.add_unneeded_rows(facts);
-        let unsent = missing.iter().filter(|it| !matches!(it.fate, Fate::Lost | Fate::InFlight));
+        let unsent = missing.iter().filter(|it| it.stop.is_some());
         table.rows.extend(unsent.map(Row::missing));
         table.rows.sort_compact_by_key(|row| (!row.has_time(), row.at, row.record));
         table
@@ -270,94 +64,27 @@ impl Table {
             for entry in &history.notes {
                 let Note::WriteNotNeeded { first, last, cause } = entry.note else { continue };
                 let Some(write) = facts.run_info.write_info(client, first) else { continue };
-                let reason = format!("{} saw that {}", facts.name(client), cause.clause());
                 let intent = Intent::Unsent((first..=last).collect());
                 self.rows.push(Row {
                     request: Some(MessageName::new(client, RequestKind::Write, first)),
-                    grounds: vec![Ground::Recorded(reason)],
+                    grounds: vec![Ground::Condition(cause)],
                     status: Status::NotNeeded,
                     ..Row::new(entry.at, entry.record, client, write.resource, intent)
                 });
             }
         }
     }
-
-    /// Returns the rows about a request. Those of its retries come too, because they continue it.
-    pub fn rows_of(&self, request: MessageName) -> impl Iterator<Item = &Row> {
-        self.rows.iter().filter(move |row| {
-            let Some(own) = row.request else { return false };
-            let has_number = match &row.intent {
-                Intent::Unsent(numbers) => numbers.contains(&request.n),
-                _ => own.n == request.n,
-            };
-            own.client == request.client && own.kind == request.kind && has_number
-        })
-    }
-
-    /// Returns the rows of the writes that were sent.
-    pub(crate) fn sent_writes(&self) -> impl Iterator<Item = &Row> {
-        self.rows.iter().filter(|row| matches!(row.intent, Intent::Add { .. } | Intent::Set(_)))
-    }
 }
 
 impl Row {
-    /// Creates the row of an accepted request, without any details.
-    const fn new(
-        at: Instant,
-        record: RecordId,
-        client: ProcessId,
-        resource: ProcessId,
-        intent: Intent,
-    ) -> Self {
-        Self {
-            at,
-            record,
-            client,
-            resource,
-            replica: None,
-            request: None,
-            sent_record: None,
-            is_duplicate: false,
-            intent,
-            lease: None,
-            status: Status::Decided(Outcome::Accepted),
-            grounds: Vec::new(),
-            data: None,
-            finding: None,
-        }
-    }
-
     fn missing(writes: &MissingWrites) -> Self {
         let MissingWrites { at, record, client, resource, .. } = *writes;
         let first = writes.numbers.first();
         Self {
             request: first.map(|n| MessageName::new(client, RequestKind::Write, *n)),
             status: Status::Missing(writes.fate),
-            grounds: vec![Ground::Recorded(writes.reason.clone())],
+            grounds: Vec::from_iter(writes.stop.map(Ground::Stopped)),
             ..Self::new(at, record, client, resource, Intent::Unsent(writes.numbers.clone()))
         }
-    }
-
-    /// Returns whether something happened to the write at one time. One that was never sent has none.
-    pub const fn has_time(&self) -> bool {
-        !matches!(
-            self.status,
-            Status::Missing(Fate::NeverSent | Fate::NotSentYet | Fate::NotItsTurn)
-        )
-    }
-
-    /// Returns whether the request was handled after its lease or its leader's term had ended.
-    pub const fn is_late(&self) -> bool {
-        matches!(self.lease, Some(LeaseState::Ended(_) | LeaseState::Replaced(_)))
-    }
-
-    /// Returns whether the row is about a read.
-    pub const fn is_read(&self) -> bool {
-        matches!(self.intent, Intent::Read(_))
-    }
-
-    /// Returns whether the read or write did harm.
-    pub fn is_harmful(&self) -> bool {
-        self.finding.is_some_and(|id| id.severity() == Severity::Harm)
     }
 }

@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use crate::check::{FindingId, Severity};
 use crate::model::resource::{Check, ResourceKind};
-use crate::report::Fate;
-use crate::report::explain::Facts;
+use crate::report::facts::Facts;
+use crate::report::missing::{Fate, Loss};
 use crate::report::table::ledger::{Entry, Ledger};
-use crate::report::table::{
+use crate::report::table::row::{
     Content, Data, FenceOrigin, Ground, Intent, LeaseState, Row, Status, Table,
 };
 use crate::sim::id::{KeyId, ProcessId, RecordId};
@@ -110,14 +110,15 @@ impl Table {
                 request: Some(message.name),
                 sent_record: Some(message.record),
                 status: Status::Missing(Fate::InFlight),
-                grounds: vec![Ground::Recorded("the run ended first".to_owned())],
+                grounds: vec![Ground::RunEnded],
+                token: write.token,
                 ..Row::new(message.sent_at, message.record, message.from, message.to, intent)
             };
-            if let Some((arrival, loss)) = message.arrival.zip(facts.describe_loss(message, "it")) {
+            if let Some((arrival, loss)) = message.arrival.zip(Loss::of(message)) {
                 row.at = arrival.at;
                 row.record = arrival.record;
                 row.status = Status::Missing(Fate::Lost);
-                row.grounds = vec![Ground::Recorded(loss)];
+                row.grounds = vec![Ground::Lost(loss)];
             }
             self.rows.push(row);
         }
@@ -156,12 +157,7 @@ impl<'a> ResourceState<'a> {
         });
         let row = Row::new(decided_at, record, client, resource, intent);
         let Some(request) = request else {
-            let reason = format!("{} read its own copy", facts.name(client));
-            return Row {
-                status: Status::Answered,
-                grounds: vec![Ground::Recorded(reason)],
-                ..row
-            };
+            return Row { status: Status::Answered, grounds: vec![Ground::OwnCopy], ..row };
         };
 
         let version = Ground::Version {
@@ -173,14 +169,15 @@ impl<'a> ResourceState<'a> {
             request: Some(request.name),
             sent_record: Some(request.record),
             status: Status::Decided(operation.outcome),
-            grounds: self.grounds(facts, operation, &version),
+            grounds: self.grounds(facts, operation, version),
+            token: operation.token,
             ..row
         }
     }
 
     /// Returns the checks that an operation passed, or the one that it failed. `version` is the
     /// comparison that a version check makes.
-    fn grounds(&self, facts: Facts<'_>, operation: &Operation, version: &Ground) -> Vec<Ground> {
+    fn grounds(&self, facts: Facts<'_>, operation: &Operation, version: Ground) -> Vec<Ground> {
         let token = operation.token.unwrap_or_default();
         let highest = operation.highest_before;
         let key = operation.key;
@@ -199,7 +196,7 @@ impl<'a> ResourceState<'a> {
                 Reason::StaleToken => Ground::Fence { token, highest, origin },
                 Reason::NoToken => Ground::NoToken,
                 Reason::TokenDiffers => Ground::FirstToken { token, first: Some(highest) },
-                Reason::VersionChanged => version.clone(),
+                Reason::VersionChanged => version,
                 Reason::NotTheHolder if facts.reuses_token(operation) => Ground::SharedToken(token),
                 Reason::NotTheHolder => Ground::NotHolder(holder),
                 Reason::FencedOut => Ground::FencedOut,
@@ -214,7 +211,7 @@ impl<'a> ResourceState<'a> {
             Check::TokenEqual => {
                 Some(Ground::FirstToken { token, first: (token == highest).then_some(token) })
             }
-            Check::Version => Some(version.clone()),
+            Check::Version => Some(version),
             Check::IdempotencyKey => Some(match key {
                 Some(key) if self.keys.contains(&key) => Ground::ExpiredKey(key),
                 Some(key) => Ground::NewKey(key),

@@ -142,8 +142,6 @@ impl<'a> Compiler<'a> {
                     value: write.value,
                     key: write.key,
                     is_sale: write.condition == Some(Condition::EnoughLeft),
-                    is_redone_if_rejected: write.on_failure == WriteElse::Again
-                        || lease.loss.on_loss == OnLoss::Restart,
                 });
                 *round += 1;
             }

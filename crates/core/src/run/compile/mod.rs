@@ -115,7 +115,6 @@ impl<'a> Compiler<'a> {
                 service: scenario.service.system.server,
                 doubles_ttl: scenario.service.system.vocabulary.doubles_ttl,
                 checks_membership: matches!(promises.lock_key, ComparedValue::Membership { .. }),
-                compares_client_clocks: scenario.service.features().compares_client_clocks,
                 checks_epoch: promises.checks_epoch,
                 errors: scenario.service.system.errors,
                 time: scenario.time_format(),

@@ -19,7 +19,6 @@ impl Compiler<'_> {
                 renew_every: lease.renew_every,
                 has_client_side_expiry: service.features().has_client_side_expiry,
                 checks_state: !lease.deadline.local_check.reads_clock(),
-                watches_timestamp: lease.watches_timestamp() && service.features().has_timestamp,
                 renew_deadline_name: service.setting_name("renew_deadline"),
             });
 

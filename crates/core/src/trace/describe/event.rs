@@ -4,7 +4,7 @@
 //! process, or is empty if the caller displays that name separately.
 
 use crate::sim::id::{FencingToken, GrantId, ProcessId, StepId};
-use crate::sim::kernel::Thread;
+use crate::sim::kernel::{MessageFault, Thread};
 use crate::sim::protocol::{
     BeliefEnd, Decision, DenialReason, ErrorNames, ExitCause, GrantEnd, LockRecord, MessageName,
     Note, Outcome, Payload, Reason, ReleaseChecks, RequestError, RequestKind, Ttl,
@@ -15,7 +15,7 @@ use crate::trace::describe::{
     loss_signal, pause_effect, pause_subject, process, quoted,
 };
 use crate::trace::history::{History, Message, PauseSpan};
-use crate::trace::{Record, RecordKind, RunInfo};
+use crate::trace::{FaultInfo, Record, RecordKind, RunInfo};
 
 /// A formatter for the events of one run: "A asks for the lease".
 #[derive(Clone, Copy)]
@@ -64,7 +64,14 @@ const fn yes_no(holds: bool) -> &'static str {
     if holds { "yes" } else { "no" }
 }
 
-impl EventFormatter<'_> {
+impl<'a> EventFormatter<'a> {
+    /// Creates a formatter that rounds times as the table of writes does.
+    pub fn new(run_info: &'a RunInfo, history: &'a History) -> Self {
+        let time =
+            if run_info.group.is_some() { TimeFormat::hundredths } else { TimeFormat::instant };
+        Self { run_info, history, time }
+    }
+
     /// Describes a record in the present tense. `subject` names the record's process, and may be
     /// empty if the name is displayed separately.
     pub fn clause(&self, record: &Record, subject: &str) -> String {
@@ -73,7 +80,7 @@ impl EventFormatter<'_> {
             RecordKind::Sent { .. } => {
                 let message = self.history.message(record.number);
                 message.map_or("sends a message".to_owned(), |message| {
-                    self.describe_send(message, subject)
+                    self.describe_send(message, subject) + &self.message_faults(message.name)
                 })
             }
             RecordKind::Delivered { from, label, .. } => {
@@ -87,7 +94,15 @@ impl EventFormatter<'_> {
                 let Some(info) = run_info.pauses.get(usize::from(*pause)) else {
                     return "a pause starts".to_owned();
                 };
-                let effect = pause_effect(info, until.since(record.at));
+                // The pause only stands for the event in its label.
+                if let Some(label) = &info.label {
+                    return label.clone();
+                }
+                let span = self.history.pauses.iter().find(|it| it.start_record == record.number);
+                let effect = match span {
+                    Some(span) if span.ends_at < *until => "paused until it crashes".to_owned(),
+                    _ => pause_effect(info, until.since(record.at)),
+                };
                 format!("{} is {effect}", pause_subject(info, subject))
             }
             RecordKind::PauseEnded { .. } if record.cause.is_some() => {
@@ -97,7 +112,14 @@ impl EventFormatter<'_> {
             RecordKind::Crashed => format!("{subject} crashes"),
             RecordKind::Restarted => format!("{subject} restarts"),
             RecordKind::ClockStepped { by } => {
-                format!("{subject} has its wall clock jump {}", clock_step(*by))
+                let owner = if subject.is_empty() { "its" } else { &format!("{subject}'s") };
+                format!("{owner} wall clock jumps {}", clock_step(*by))
+            }
+            RecordKind::FaultStarted { fault }
+                if let Some(FaultInfo { label: Some(label), .. }) =
+                    run_info.faults.get(usize::from(*fault)) =>
+            {
+                label.clone()
             }
             RecordKind::FaultStarted { fault } => format!("{} starts", self.fault(*fault)),
             RecordKind::FaultEnded { fault } => format!("{} ends", self.fault(*fault)),
@@ -105,6 +127,18 @@ impl EventFormatter<'_> {
             RecordKind::Truncated => "the run is cut short: too many records".to_owned(),
         };
         text.trim_start().to_owned()
+    }
+
+    /// Returns a suffix for each fault that the scenario aims at a message.
+    fn message_faults(&self, name: MessageName) -> String {
+        let faults = self.run_info.message_faults.iter().filter(|info| info.message == name);
+        let suffixes = faults.map(|info| match info.fault {
+            _ if let Some(label) = &info.label => format!("; {label}"),
+            MessageFault::Delay(by) => format!("; the network delays it by {}", duration(by)),
+            MessageFault::Drop => "; the network drops it".to_owned(),
+            MessageFault::Duplicate(_) => "; the network duplicates it".to_owned(),
+        });
+        suffixes.collect()
     }
 
     fn describe_delivery(
@@ -155,7 +189,9 @@ impl EventFormatter<'_> {
     }
 
     fn fault(&self, fault: u16) -> &str {
-        self.run_info.faults.get(usize::from(fault)).map_or("a fault", |fault| &fault.description)
+        self.run_info.faults.get(usize::from(fault)).map_or("a fault", |fault| {
+            if fault.label.is_some() { "the fault" } else { &fault.description }
+        })
     }
 
     /// Returns whether the record's whole process is paused at the time of the record.
@@ -164,7 +200,8 @@ impl EventFormatter<'_> {
             let info = self.run_info.pauses.get(usize::from(pause.pause));
             let is_whole =
                 info.is_some_and(|info| info.scope == Thread::Any && info.slices.is_none());
-            is_whole && pause.process == record.process && pause.range.contains(record.at)
+            let is_active = pause.start_record < record.number && pause.range.contains(record.at);
+            is_whole && pause.process == record.process && is_active
         };
         self.history.pauses.iter().any(stops_process)
     }
@@ -407,7 +444,12 @@ impl EventFormatter<'_> {
                 format!("{}'s lease expires", self.holder(*grant))
             }
             Note::GrantEnded { grant, by } => {
-                format!("{}'s lease ends: {}", self.holder(*grant), grant_end(*by))
+                // A fault with a label only stands for another event, which has its own line.
+                let is_stand_in =
+                    self.run_info.faults.iter().any(|it| it.at == record.at && it.label.is_some());
+                let cause =
+                    if is_stand_in { String::new() } else { format!(": {}", grant_end(*by)) };
+                format!("{}'s lease ends{cause}", self.holder(*grant))
             }
             Note::GrantRevived { grant } => {
                 format!("{subject} revives {}'s old grant {until}", self.holder(*grant))
@@ -466,7 +508,7 @@ impl EventFormatter<'_> {
             (Outcome::Rejected, reason) => {
                 format!(
                     "{subject} rejects {operation}: {}",
-                    reason.map_or("rejected", Reason::keyword)
+                    reason.map_or("rejected", Reason::keyword).replace('-', " ")
                 )
             }
         }
@@ -511,7 +553,7 @@ fn describe_response(errors: &ErrorNames, payload: &Payload, holder: Option<&str
 }
 
 /// Describes why a client stopped believing it held the lease.
-pub(crate) const fn belief_end(reason: BeliefEnd) -> &'static str {
+const fn belief_end(reason: BeliefEnd) -> &'static str {
     match reason {
         BeliefEnd::Released => "it released the lease",
         BeliefEnd::Lost(signal) => loss_signal(signal),

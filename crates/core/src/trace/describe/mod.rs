@@ -7,7 +7,6 @@ mod event;
 mod group;
 mod time;
 
-pub(crate) use event::belief_end;
 pub use event::{EventFormatter, request, token_of};
 pub use time::{TimeFormat, duration, percent, short_duration, time_of_day};
 
@@ -118,7 +117,7 @@ pub fn sentence(run_info: &RunInfo, clause: &str) -> String {
 /// Capitalizes a clause. A name at its start is spelled as in its lane's [`heading`].
 pub fn sentence_case(run_info: &RunInfo, clause: &str) -> String {
     let starts_with_name = |name: &str| {
-        clause.strip_prefix(name).is_some_and(|rest| rest.starts_with([' ', '\'', ',']))
+        clause.strip_prefix(name).is_some_and(|rest| rest.starts_with([' ', '\'', '’', ',']))
     };
     let is_noun = |name: &str| {
         is_plain_word(name) && run_info.resources().any(|id| run_info.name(id) == name)
@@ -143,7 +142,7 @@ pub fn lower_first(text: &str) -> String {
 }
 
 /// Formats an instant of a run. Raft runs use hundredths of a second, because elections are fast.
-pub(crate) fn instant(run_info: &RunInfo, at: Instant) -> String {
+pub fn instant(run_info: &RunInfo, at: Instant) -> String {
     let format = run_info.time;
     if run_info.group.is_some() { format.hundredths(at) } else { format.instant(at) }
 }

@@ -2,7 +2,7 @@
 
 use crate::sim::id::{ProcessId, StepId};
 use crate::sim::protocol::{ExitCause, MessageName, Note, RequestKind};
-use crate::sim::time::{Duration, Instant};
+use crate::sim::time::Instant;
 use crate::trace::history::History;
 use crate::trace::{Record, RecordKind};
 
@@ -55,11 +55,11 @@ impl IdleState {
 }
 
 impl History {
-    /// Returns a client's state just before `at`, if it had nothing to do. Other processes have none.
+    /// Returns a client's state at `at`, if it had nothing to do. Other processes have none.
     pub(crate) fn idle_state(&self, client: ProcessId, at: Instant) -> Option<IdleState> {
         let has_been_down = self.outages_of(client).any(|outage| outage.range.from < at);
         self.clients.get(client.index()).filter(|_| at > Instant::ZERO)?;
-        match self.activity_at(client, at - Duration::from_micros(1)).status {
+        match self.activity_at(client, at).status {
             ClientStatus::NotStarted if !has_been_down => Some(IdleState::NotStarted),
             ClientStatus::WaitingForLock => Some(IdleState::Waiting),
             ClientStatus::Finished | ClientStatus::Exited(ExitCause::Step) => {

@@ -340,12 +340,7 @@ impl Builder<'_> {
         if let Some(ended) = grant.ended
             && let Some(end_record) = grant.end_record
         {
-            grant.lapses.push(Lapse {
-                expires_at: grant.expires_at,
-                ended,
-                end_record,
-                revival_record: record.number,
-            });
+            grant.lapses.push(Lapse { expires_at: grant.expires_at, ended, end_record });
         }
         grant.ended = None;
         grant.end_record = None;
@@ -371,7 +366,6 @@ impl Builder<'_> {
         }
         self.history.waiters.push(Waiter {
             client,
-            in_queue: is_fifo,
             token,
             range: TimeRange::new(record.at, self.history.end),
             record: record.number,

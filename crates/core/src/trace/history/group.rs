@@ -66,8 +66,6 @@ pub struct Promise {
     pub leader: ProcessId,
     /// The period in which the promise is binding.
     pub range: TimeRange,
-    /// Whether a leader transfer or a restart canceled the promise.
-    pub(crate) is_canceled: bool,
 }
 
 /// A leader lease obtained from one heartbeat round.
@@ -283,7 +281,6 @@ impl Builder<'_> {
         let promises = self.group.promises.iter_mut().filter(|promise| promise.replica == replica);
         for promise in promises.filter(|promise| promise.range.to > at) {
             promise.range.to = at;
-            promise.is_canceled = true;
         }
     }
 
@@ -304,7 +301,7 @@ impl Builder<'_> {
             }
             RaftNote::Promised { leader } => {
                 let range = TimeRange::new(at, until.unwrap_or(at));
-                self.group.promises.push(Promise { replica, leader, range, is_canceled: false });
+                self.group.promises.push(Promise { replica, leader, range });
             }
             RaftNote::RoundAcked { term, round } => {
                 // A round without an end time earned no lease.

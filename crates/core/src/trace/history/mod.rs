@@ -8,18 +8,17 @@ mod activity;
 mod build;
 mod data;
 mod group;
-mod queue;
 #[cfg(test)]
 mod tests;
 mod types;
 
+pub(crate) use activity::IdleState;
 pub use activity::{Activity, ClientStatus};
 pub use data::{Addition, Balance, Oversale, Tally};
 pub use group::{
     CommittedWrite, GroupHistory, LeaderTransfer, LeaseCheck, LeaseSpan, Promise,
     RegisterOperation, RoleSpan,
 };
-pub use queue::QueueSlot;
 use types::ResourceHistory;
 pub use types::{
     Arrival, Belief, BeliefPart, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan,
@@ -142,12 +141,6 @@ impl History {
     /// Returns the grant with the given id.
     pub fn grant(&self, grant: GrantId) -> Option<&Grant> {
         self.grants.get(grant.index())
-    }
-
-    /// Returns the grant that `record` created.
-    pub(crate) fn grant_of(&self, record: RecordId) -> Option<&Grant> {
-        let index = self.grants.binary_search_by_key(&record, |grant| grant.record).ok()?;
-        self.grants.get(index)
     }
 
     /// Returns the client's belief that it holds the lease, if it has one.

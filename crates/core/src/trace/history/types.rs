@@ -131,7 +131,6 @@ pub(crate) struct Lapse {
     pub(super) expires_at: Option<Instant>,
     pub(crate) ended: GrantEnding,
     pub(crate) end_record: RecordId,
-    pub(crate) revival_record: RecordId,
 }
 
 /// A period in which one of several independent nodes, as in Redlock, has a client's lock key.
@@ -165,9 +164,6 @@ pub struct ServiceState {
 pub struct Waiter {
     /// The waiting client.
     pub client: ProcessId,
-    /// Whether it has a place in a first-in, first-out queue. Otherwise it only waits to be
-    /// notified that the lock is free.
-    pub in_queue: bool,
     /// The token reserved for it, if any.
     pub(crate) token: Option<FencingToken>,
     /// The period of waiting.

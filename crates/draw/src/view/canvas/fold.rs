@@ -99,7 +99,7 @@ struct Classifier<'a> {
     writes: BTreeMap<RecordId, &'a Operation>,
     /// The lowest latency seen on each link.
     min_latency: BTreeMap<(ProcessId, ProcessId), Duration>,
-    /// Requests that the verdict's explanation refers to. These are never folded.
+    /// Requests behind the report's key records. These are never folded.
     cited_requests: Vec<RecordId>,
 }
 
@@ -113,10 +113,8 @@ impl<'a> Classifier<'a> {
             .collect();
         responses.sort_compact_by_key(|(request, _)| *request);
 
-        let request_id =
-            |record| trace.originating_request(trace.get(record)).map(|request| request.number);
-        let cited_requests =
-            report.chain.iter().filter_map(|link| request_id(link.record)).collect();
+        let request_id = |record| trace.originating_request(record).map(|request| request.number);
+        let cited_requests = report.key_records.iter().filter_map(request_id).collect();
 
         let mut min_latency = BTreeMap::new();
         for message in &history.messages {
@@ -219,7 +217,7 @@ fn latency(message: &Message) -> Option<Duration> {
 
 impl Folds {
     /// Finds series of requests with the same result. The first request of a series stays visible,
-    /// as do the last write and any request that the verdict's explanation refers to. A pause, a
+    /// as do the last write and any request behind the report's key records. A pause, a
     /// crash or a failure ends a series.
     pub fn new(trace: &Trace, report: &Report) -> Self {
         let mut folds = Self::default();

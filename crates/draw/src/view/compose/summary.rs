@@ -255,7 +255,7 @@ impl Resource<'_> {
         });
         match missing.collect::<Vec<_>>()[..] {
             [] => None,
-            [writes] => Some(describe::typeset(&writes.clause())),
+            [writes] => Some(describe::typeset(&writes.clause(&self.run.plan.run_info))),
             ref all => {
                 let count: usize = all.iter().map(|writes| writes.numbers.len()).sum();
                 Some(format!("{count} writes never arrived"))

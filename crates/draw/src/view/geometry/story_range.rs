@@ -66,7 +66,7 @@ fn last_event(run: &Run) -> Option<Instant> {
     times.extend(history.pauses.iter().map(|pause| pause.ends_at));
     times.extend(history.clock_steps.iter().map(|step| step.at));
     times.extend(info.faults.iter().map(|fault| fault.at + fault.duration.unwrap_or_default()));
-    times.extend(run.report.chain.iter().map(|link| link.at));
+    times.extend(run.report.key_records.iter().map(|record| record.at));
     times.into_iter().max()
 }
 

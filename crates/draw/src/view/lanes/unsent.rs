@@ -49,7 +49,9 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
     let at = canvas.place_symbol(frame.point(writes.at, center), size::DOT, moment);
 
     let stub = Shape::lines([(tail, at.toward(tail, size::DOT.get()))], "unsent");
-    let title = format!("{}: {}", writes.clause(), writes.reason);
+    let info = &canvas.run.plan.run_info;
+    let reason = writes.stop.map(|stop| stop.reason(info, writes.client)).unwrap_or_default();
+    let title = format!("{}: {reason}", writes.clause(info));
     let figure = Figure::new(vec![stub, Shape::circle(at, size::DOT, "unsent")])
         .subject(Subject::Unsent(at));
     canvas.select_lane(Some(writes.client));

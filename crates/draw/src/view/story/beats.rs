@@ -2,20 +2,19 @@
 //!
 //! A *beat* is a moment at which playback shows a caption. The [`Narrator`] first collects every
 //! event that could be told as a [`Candidate`] with a [`Rank`]. [`find`] then keeps the most
-//! important ones. The *causal chain* is the list of events with which the report explains its
-//! verdict.
+//! important ones.
 
 use leaseline::Run;
 use leaseline::sim::id::{FencingToken, ProcessId, RecordId};
 use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::{GrantEnd, Note, Outcome, RaftNote, ReadMode};
+use leaseline::sim::protocol::{GrantEnd, Outcome, ReadMode};
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::describe::{self, EventFormatter, TimeFormat};
+use leaseline::trace::describe::{self, EventFormatter};
 use leaseline::trace::history::{
     Grant, GrantEnding, GroupHistory, History, Operation, PauseSpan, RegisterOperation,
 };
-use leaseline::trace::{FaultInfo, RecordKind, RunInfo};
+use leaseline::trace::{FaultInfo, Record, RecordKind, RunInfo};
 
 use super::Beat;
 
@@ -44,7 +43,7 @@ impl Tokens {
 /// The order in which events claim the available beats.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
-    /// A link of the run's causal chain.
+    /// One of the report's key records.
     Cause,
     /// The first few events of a kind, which set the scene.
     Context,
@@ -165,8 +164,7 @@ impl Narrator<'_> {
     /// Describes a record in the words of the event list.
     fn clause(&self, record: RecordId) -> String {
         let record = self.run.trace.get(record);
-        let time = TimeFormat::instant;
-        let formatter = EventFormatter { run_info: self.info, history: self.history, time };
+        let formatter = EventFormatter::new(self.info, self.history);
         formatter.clause(record, self.name(record.process))
     }
 
@@ -176,9 +174,9 @@ impl Narrator<'_> {
         token.filter(|_| self.mentions_tokens).map(|token| format!("{noun} {token}"))
     }
 
-    /// Returns whether a record is in the causal chain.
+    /// Returns whether a record is a key record.
     fn is_cause(&self, record: RecordId) -> bool {
-        self.run.report.chain.iter().any(|link| link.record == record)
+        self.run.report.key_records.iter().any(|key| key.number == record)
     }
 
     /// Returns whether a client believes in a lease that has ended.
@@ -441,26 +439,17 @@ impl Narrator<'_> {
         })
     }
 
-    /// Promotes the events of the causal chain, and adds those that have not been told. It must run
+    /// Promotes the key records, and adds those that have not been told. It must run
     /// last. Events are matched by time, because not every candidate has a record.
     fn tell_causes(&mut self) {
-        for link in &self.run.report.chain {
-            let at = self.run.trace.get(link.record).at;
+        for &Record { at, number, .. } in &self.run.report.key_records {
             let mut is_told = false;
             for candidate in self.candidates.iter_mut().filter(|candidate| candidate.at == at) {
                 candidate.rank = Rank::Cause;
                 is_told = true;
             }
-            // These show only in their results: a renewed lease, or an answer that arrives.
-            let is_invisible = matches!(
-                self.run.trace.get(link.record).kind,
-                RecordKind::Note {
-                    note: Note::Raft(RaftNote::RoundAcked { .. } | RaftNote::ReadServed { .. }),
-                    ..
-                }
-            );
-            if !is_told && !is_invisible {
-                self.tell(link.record, Rank::Cause, self.clause(link.record));
+            if !is_told {
+                self.tell(number, Rank::Cause, self.clause(number));
             }
         }
     }

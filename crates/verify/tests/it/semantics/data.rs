@@ -93,7 +93,6 @@ fn a_lost_update_shows_in_the_balance() {
         [correct(100), correct(120), Balance { actual: 150, expected: 170 }]
     );
     assert_eq!(costs(&report), ["", "$20 lost"]);
-    assert!(report.description().ends_with(". The balance is $150. It should be $170."));
 
     // A writes between B's read and B's write, so the fence stops neither.
     let report = assert_scenario(bank("token", "9s", ends_with("violated", "$120")));
@@ -155,7 +154,7 @@ fn the_headline_mentions_a_rollback_to_the_holders_own_older_value() {
         "faults": [{ "duplicate": { "message": "A.write#1", "after": "1s" } }],
         "expect": ends_with("safe", "v1"),
     }));
-    assert!(report.description().contains("in the wrong order"), "{}", report.headline);
+    assert_eq!(report.headline.outcome, "A's older write landed after its newer one.");
 }
 
 #[test]
@@ -373,11 +372,7 @@ fn consensus_does_not_prevent_a_lost_update() {
     };
     run("500ms", 0);
     let report = run("100ms", 1);
-    assert_eq!(
-        report.headline.to_string(),
-        "A's update was lost. B overwrote it without having read it."
-    );
-    assert_eq!(report.chain.len(), 3, "{:?}", report.chain);
+    assert_eq!(report.headline.to_string(), "A's update was lost.");
     let write = report.history.group.as_ref().and_then(|group| group.operations.last());
     assert!(write.is_some_and(|write| report.harm(write.sent_record).is_some()));
 }
@@ -397,11 +392,7 @@ fn writes_with_the_same_key_are_the_same_operation() {
         };
         let report = run("external", json!({ "verdict": "violated", "duplicate_effects": 1 }));
         assert_eq!(costs(&report), ["", "done twice"]);
-        let sentences: Vec<_> = report.findings.iter().map(|finding| &finding.sentence).collect();
-        assert!(
-            sentences.iter().any(|text| text.contains("“reminder 7” happened twice")),
-            "{sentences:?}"
-        );
+        assert_eq!(report.headline.outcome, "“reminder 7” happened twice.");
         run("idempotency-key", json!({ "verdict": "safe" }));
     }
 }
@@ -449,7 +440,7 @@ fn an_addition_that_runs_again_after_it_succeeded_is_counted_twice() {
     assert_eq!(costs(&report), ["", "", "50 added twice"]);
     assert_eq!(
         report.headline.to_string(),
-        "A's addition of 50 was applied twice. A repeated a write that had succeeded."
+        "One addition of 50 was applied twice. A repeated its own work."
     );
 }
 

@@ -41,14 +41,18 @@ fn default_end_comes_after_the_last_program_and_the_last_write() {
 fn headline_names_the_clients_that_were_cut_off() {
     let report = run("2s", &json!({ "until": "5s" }));
     assert_eq!(report.headline.reason.as_deref(), Some("The run ended before B and C finished."));
-    assert_eq!(report.notes[1], "The run was cut off at 5.0\u{a0}s, before B and C had finished.");
+    assert_eq!(
+        report.cut_off_clause.unwrap(),
+        "the run was cut off at 5.0\u{a0}s, before B and C had finished"
+    );
 }
 
 #[test]
 fn write_in_flight_is_cut_off_even_beyond_the_horizon() {
     for by in ["1h", "720h"] {
         let faults = json!([{ "delay": { "message": "A.write#1", "by": by } }]);
-        let sentence = run("1s", &json!({ "until": "1m", "faults": faults })).description();
+        let sentence =
+            run("1s", &json!({ "until": "1m", "faults": faults })).cut_off_clause.unwrap();
         assert!(sentence.contains("before A had finished"), "{sentence}");
     }
 }

@@ -2,7 +2,6 @@
 //!
 //! Unless a test says otherwise, a message takes 100 ms, the TTL is 10 s, and the run lasts 40 s.
 
-use leaseline::trace::describe::plain;
 use serde_json::{Value, json};
 
 use super::assert_scenario;
@@ -146,7 +145,7 @@ fn a_late_write_based_on_the_latest_value_is_safe() {
             "late_writes_accepted": 1,
         }),
     );
-    assert!(report.description().contains("had read the newer data first"));
+    assert!(report.headline.to_string().contains("had read the newer data first"));
 }
 
 #[test]
@@ -165,12 +164,10 @@ fn writing_after_a_denied_lock_request_is_a_violation() {
         json!({ "try_acquire": { "else": "continue" } }),
         json!({ "verdict": "violated", "writes_without_lock": 1 }),
     );
-    let sentences: Vec<_> = report.chain.iter().map(|link| plain(&link.sentence)).collect();
     assert_eq!(
         report.headline.to_string(),
         "Storage accepted B's write without the lock. B was denied the lock, but continued."
     );
-    assert_eq!(sentences[1], "At 1.1 s the lock service denied B the lock, but B continued.");
 }
 
 #[test]
@@ -191,9 +188,7 @@ fn retrying_an_external_call_duplicates_its_effect() {
     };
     run("external", json!({ "verdict": "violated", "duplicate_effects": 1 }));
     let report = run("none", json!({ "verdict": "safe", "duplicate_effects": 0 }));
-    assert!(report.description().ends_with(
-        " Payments accepted “charge” from A again, which may be the same effect twice."
-    ));
+    assert_eq!(report.headline.reason.unwrap(), "The same value was written more than once.");
 }
 
 #[test]
@@ -215,9 +210,8 @@ fn reusing_an_idempotency_key_on_a_register_drops_the_second_value() {
         },
     }));
     assert_eq!(
-        report.notes[0],
-        "Storage did not apply B's write “b”: it looked like a duplicate of “a”, \
-         because both had the key “k”."
+        report.headline.to_string(),
+        "B's write was mistaken for a duplicate. A different write had used the same key."
     );
 }
 
@@ -349,18 +343,4 @@ fn holder_at_has_a_tolerance_of_one_millisecond() {
     run("5s", json!("A"));
     run("10.101s", json!("A"));
     run("10.099s", json!(null));
-}
-
-/// The pause outlasts the run and explains both A's wait and the unavailability.
-#[test]
-fn a_pause_is_reported_once_with_its_full_duration() {
-    let report = assert_scenario(json!({
-        "clients": [
-            { "name": "A", "steps": [{ "acquire": {} }], "pauses": [{ "at": "0s", "for": "50s" }] },
-        ],
-        "expect": { "verdict": "degraded" },
-    }));
-    let pauses = report.chain.iter().filter(|link| link.sentence.contains("was paused"));
-    let sentences: Vec<&str> = pauses.map(|link| link.sentence.as_str()).collect();
-    assert_eq!(sentences, ["At 0.0\u{a0}s A was paused for 50.0\u{a0}s (GC pause)."]);
 }

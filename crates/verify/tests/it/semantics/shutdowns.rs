@@ -6,7 +6,6 @@ use leaseline::report::Report;
 use leaseline::scenario::Document;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::TimeRange;
-use leaseline::trace::describe::plain;
 use serde_json::{Value, json};
 
 use super::assert_scenario;
@@ -39,11 +38,6 @@ fn downtime(report: &Report) -> TimeRange {
     report.history.outages_of(ProcessId(0)).next().expect("the client exits").range
 }
 
-/// Returns whether the story of the run has this sentence.
-fn tells(report: &Report, sentence: &str) -> bool {
-    report.chain.iter().any(|link| plain(&link.sentence) == sentence)
-}
-
 #[test]
 fn a_program_with_a_release_step_releases_at_a_shutdown() {
     let report = assert_scenario(json!({
@@ -55,11 +49,7 @@ fn a_program_with_a_release_step_releases_at_a_shutdown() {
             "grants": [{ "client": "A" }, { "client": "B", "at": "5100ms" }],
         },
     }));
-    assert!(
-        tells(&report, "At 4.5 s A began to shut down and sent a release."),
-        "{:#?}",
-        report.chain
-    );
+    assert!(report.headline.outcome.starts_with("A shut down"), "{}", report.headline);
 }
 
 #[test]

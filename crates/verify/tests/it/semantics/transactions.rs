@@ -73,13 +73,9 @@ fn a_transaction_that_never_ends_is_an_outage() {
     file["until"] = json!("1h");
     // A's request arrives at 1 ms, and A is cut off before it can commit.
     file["faults"] = json!([{ "at": "1500us", "partition": "A" }]);
-    let report = parse(&file).run().unwrap().report;
-    assert_eq!(report.verdict, Verdict::Degraded);
-    assert!(
-        report.description().contains("A's uncommitted lock request blocked B"),
-        "{}",
-        report.headline
-    );
+    let run = parse(&file).run().unwrap();
+    assert_eq!(run.report.verdict, Verdict::Degraded);
+    assert!(run.story().iter().any(|it| it.text.ends_with("B wait for A's open transaction")));
 }
 
 #[test]

@@ -252,14 +252,6 @@ impl LeaseSettings {
         ttl.saturating_sub(fires_after.unwrap_or(ttl))
     }
 
-    /// Returns whether the deadline timer fires no later than the expiry that the client was told.
-    pub(crate) fn watches_timestamp(&self) -> bool {
-        self.deadline.counted_from == CountedFrom::Timestamp
-            && self.has_deadline_timer()
-            && self.deadline.grace_period == Some(Duration::ZERO)
-            && self.deadline.poll_interval == Duration::ZERO
-    }
-
     /// Returns whether a holder acquires the lock again without asking the lock service.
     pub(crate) fn counts_holds(&self) -> bool {
         self.deadline.local_check == LocalCheck::HoldCount

@@ -139,15 +139,6 @@ fn leader_transfer_has_a_label_and_a_handle() {
     assert!(has_text(&scene, "to B"));
 }
 
-/// With this pause, the client named `early-reader` is the only reader that gets a response.
-#[test]
-fn explanation_and_headline_refer_to_the_same_read() {
-    let pauses = json!([{ "at": "950ms", "for": "1.3s" }]);
-    let run = edited_run("leader-paused", |file| file["group"]["replicas"][0]["pauses"] = pauses);
-    assert!(run.report.headline.outcome.contains("x = "), "{}", run.report.headline);
-    assert!(!run.report.chain.iter().any(|link| link.sentence.contains("got no response")));
-}
-
 #[test]
 fn leases_and_promises_state_their_lengths() {
     let scene = Scene::new(&gallery_run("fast-follower-clock"), &layout(1300));

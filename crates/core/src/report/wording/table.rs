@@ -2,10 +2,11 @@
 
 use crate::check::FindingId;
 use crate::model::resource::Numeric;
+use crate::report::facts::only;
+use crate::report::missing::Fate;
 use crate::report::table::{
     Content, Data, FenceOrigin, Ground, Intent, LeaseState, Row, Status, Table, Update, Updates,
 };
-use crate::sim::id::ProcessId;
 use crate::sim::protocol::Outcome;
 use crate::sim::time::Duration;
 use crate::trace::describe::{self, duration};
@@ -47,10 +48,12 @@ pub struct Cells {
 
 impl Table {
     /// Returns the headings of the columns that this run has a use for.
+    #[doc(hidden)]
     pub fn headings(&self, run_info: &RunInfo) -> Headings {
         let has = |is_match: fn(&Row) -> bool| self.rows.iter().any(is_match);
         let lease = if run_info.group.is_some() { "Replica" } else { "Its lease" };
-        let resource = self.only_resource().filter(|it| run_info.role(*it) != Role::Service);
+        let resource = only(self.rows.iter().map(|row| row.resource));
+        let resource = resource.filter(|it| run_info.role(*it) != Role::Service);
         let noun = resource.and_then(|it| run_info.numeric(it)).map_or("data", Numeric::noun);
         Headings {
             request: if has(Row::is_read) { "Request" } else { "Write" },
@@ -59,16 +62,11 @@ impl Table {
             data: has(|row| row.data.is_some()).then(|| describe::capitalized(noun)),
         }
     }
-
-    /// Returns the target of all rows, if they have the same.
-    pub(crate) fn only_resource(&self) -> Option<ProcessId> {
-        let first = self.rows.first()?.resource;
-        self.rows.iter().all(|row| row.resource == first).then_some(first)
-    }
 }
 
 impl Row {
     /// Returns the text of each cell.
+    #[doc(hidden)]
     pub fn cells(&self, run_info: &RunInfo) -> Cells {
         let grounds: Vec<_> = self.grounds.iter().map(|it| self.ground(run_info, it)).collect();
         let time = self.has_time().then(|| describe::instant(run_info, self.at));
@@ -86,23 +84,29 @@ impl Row {
     }
 
     /// Returns the row as full sentences, for a reader who has picked out its request.
+    #[doc(hidden)]
     pub fn sentences(&self, run_info: &RunInfo) -> String {
-        let Cells { time, lease, decision, because, data, remark, .. } = self.cells(run_info);
+        let Cells { time, decision, because, data, remark, .. } = self.cells(run_info);
         let at = if time.is_empty() { time } else { format!(" at {time}") };
         let mut clauses = vec![format!("{decision}{at}: {because}")];
         clauses.extend(self.grounds.iter().find_map(|ground| ground.explanation(run_info)));
-        match self.lease {
-            None => {}
-            Some(_) if self.replica.is_some() => clauses.push(lease),
-            Some(LeaseState::Absent) => clauses.push("it had no lease".to_owned()),
-            Some(_) => clauses.push(format!("its lease {lease}")),
-        }
+        clauses.extend(self.lease_clause(run_info));
         if !data.is_empty() {
             let separator = if remark.is_empty() { "" } else { "; " };
             clauses.push(format!("afterward: {data}{separator}{remark}"));
         }
         let sentences: Vec<_> = clauses.iter().map(|it| describe::sentence(run_info, it)).collect();
         sentences.join(" ")
+    }
+
+    /// Returns the state of the lease as a clause: "its lease ended 6.9 s earlier".
+    #[doc(hidden)]
+    pub fn lease_clause(&self, run_info: &RunInfo) -> Option<String> {
+        Some(match self.lease? {
+            lease if self.replica.is_some() => self.lease_text(run_info, lease),
+            LeaseState::Absent => "it had no lease".to_owned(),
+            lease => format!("its lease {}", self.lease_text(run_info, lease)),
+        })
     }
 
     /// Returns the answer in a word or three.
@@ -114,12 +118,16 @@ impl Row {
             Status::Answered if self.is_harmful() => "Stale",
             Status::Answered => "Answered",
             Status::Unanswered => "No response",
-            Status::NotNeeded => "Not sent",
-            Status::Missing(fate) => fate.title(),
+            Status::NotNeeded | Status::Missing(Fate::NeverSent) => "Not sent",
+            Status::Missing(Fate::Lost) => "Lost",
+            Status::Missing(Fate::InFlight) => "Still on its way",
+            Status::Missing(Fate::NotSentYet) => "Not sent yet",
+            Status::Missing(Fate::NotItsTurn) => "Not its turn",
         }
     }
 
     /// Sums up the rows that a fold hides: "37 more: 35 accepted, 2 rejected".
+    #[doc(hidden)]
     pub fn summary(rows: &[Self]) -> String {
         let mut decisions = Vec::new();
         for decision in rows.iter().map(Self::decision) {
@@ -159,10 +167,11 @@ impl Row {
             }
             Intent::Read(_) => " reads".to_owned(),
             Intent::Unsent(numbers) => match numbers[..] {
-                [n] => {
-                    let deposit = run_info.deposit(self.client, n);
-                    format!("'s {}", deposit.unwrap_or_else(|| run_info.write_noun(self.client, n)))
+                [n] if let Some(deposit) = run_info.deposit(self.client, n) => {
+                    format!("'s {deposit}")
                 }
+                // The ordinal counts the client's writes to all resources.
+                [n] => return format!("'s {}", run_info.write_noun(self.client, n)),
                 // They need not all go to one resource.
                 _ => return format!("'s {} writes", numbers.len()),
             },
@@ -202,8 +211,9 @@ impl Row {
     }
 
     fn ground(&self, run_info: &RunInfo, ground: &Ground) -> String {
-        let noun = if run_info.group.is_some() { "term" } else { "token" };
+        let noun = token_noun(run_info);
         let client = run_info.name(self.client);
+        let sender = run_info.name(self.sender());
         let key = |id| describe::quoted(run_info.key(id));
         let equality = |is_equal| if is_equal { '=' } else { '≠' };
         match *ground {
@@ -243,7 +253,26 @@ impl Row {
             // The client holds the lock again, under a newer lease than the write's.
             Ground::NotHolder(Some(_)) => "the lock check failed".to_owned(),
             Ground::FencedOut => format!("{client} is fenced out"),
-            Ground::Recorded(ref reason) => reason.clone(),
+            Ground::Stopped(stop) => stop.reason(run_info, self.client),
+            Ground::Condition(cause) => format!("{client} saw that {}", cause.clause()),
+            Ground::Lost(loss) => loss.clause_about(run_info, "it"),
+            Ground::RunEnded => "the run ended first".to_owned(),
+            Ground::OwnCopy => format!("{client} read its own copy"),
+            Ground::Committed { is_confirmed: true } => "a majority stored it".to_owned(),
+            Ground::Committed { .. } => {
+                format!("a majority stored it, but {client} has no response")
+            }
+            Ground::KnownRequest => "the same request was seen before".to_owned(),
+            Ground::Quorum => format!("a majority confirmed {sender}"),
+            Ground::LeaderLease => format!("{sender} had found its lease valid"),
+            Ground::LocalRead => format!("{sender} asked no other replica"),
+            Ground::NoResponse(by) => {
+                format!("{} received it, but never answered", run_info.name(by))
+            }
+            Ground::Redirected(to) => format!("it was redirected to {}", run_info.name(to)),
+            Ground::MissedResponse(by) => {
+                format!("{}'s response was lost or came too late", run_info.name(by))
+            }
         }
     }
 
@@ -308,7 +337,7 @@ impl Row {
 impl Ground {
     /// Says what the numbers of a comparison stand for.
     fn explanation(&self, run_info: &RunInfo) -> Option<String> {
-        let noun = if run_info.group.is_some() { "term" } else { "token" };
+        let noun = token_noun(run_info);
         Some(match *self {
             Self::Fence { highest, origin, .. } => match origin {
                 FenceOrigin::Initial => format!("the fence was still at {highest}"),
@@ -371,6 +400,11 @@ fn change(numeric: &Numeric, amount: i64) -> String {
 /// Formats a number with its unit only if that is money. "3 seats − 1 seat" would bury the sum.
 fn operand(numeric: Option<&Numeric>, number: i64) -> String {
     numeric.filter(|it| it.is_money()).map_or(number.to_string(), |it| it.format(number))
+}
+
+/// Returns the noun for a fencing token, which in a Raft group is the term.
+pub(super) const fn token_noun(run_info: &RunInfo) -> &'static str {
+    if run_info.group.is_some() { "term" } else { "token" }
 }
 
 fn times(count: usize) -> String {

@@ -5,11 +5,10 @@
 
 use std::collections::BTreeMap;
 
-use crate::check::{FindingId, Monitors, RawFinding};
-use crate::report::Report;
+use crate::check::{FindingId, Monitors};
+use crate::report::subject::drawn_record;
 use crate::report::table::Table;
 use crate::sim::id::RecordId;
-use crate::sim::protocol::{MessageName, RequestKind};
 use crate::trace::RunInfo;
 use crate::trace::history::{Balance, History};
 
@@ -24,17 +23,8 @@ pub struct Harm {
     pub cost: String,
 }
 
-impl Report {
-    /// Returns the harm done by the operation with the given record, if it did any.
-    #[doc(hidden)]
-    pub fn harm(&self, record: RecordId) -> Option<&Harm> {
-        let index = self.harms.binary_search_by_key(&record, |harm| harm.record).ok()?;
-        self.harms.get(index)
-    }
-}
-
 /// Returns one entry for each harmful operation, ordered by record.
-pub(super) fn harms(
+pub(crate) fn harms(
     run_info: &RunInfo,
     history: &History,
     monitors: &Monitors,
@@ -69,26 +59,6 @@ pub(super) fn harms(
         harms.push(Harm { record, finding, cost });
     }
     harms
-}
-
-/// Returns the record at which a drawing shows the operation that `finding` is about.
-pub(super) fn drawn_record(history: &History, finding: &RawFinding) -> Option<RecordId> {
-    let record = finding.evidence.offending?;
-    if history.operation(record).is_some() {
-        return Some(record);
-    }
-    // The operation is on a Raft group's register rather than at a resource.
-    let request = finding.request.and_then(|name| first_request(history, name));
-    Some(request.unwrap_or(record))
-}
-
-/// Returns the record of the first attempt of an operation on a Raft group's register.
-fn first_request(history: &History, name: MessageName) -> Option<RecordId> {
-    let is_write = name.kind == RequestKind::Write;
-    let mut operations = history.group.as_ref()?.operations.iter();
-    let operation = operations
-        .find(|op| op.client == name.client && op.n == name.n && op.is_write == is_write)?;
-    Some(operation.sent_record)
 }
 
 /// Labels each write that lost an amount, or that added an amount a second time.
@@ -136,24 +106,4 @@ fn balance_errors(
         }
     }
     labels
-}
-
-/// Returns "The balance is $150. It should be $170." for each register that ends up wrong.
-pub(super) fn describe_wrong_balances(run_info: &RunInfo, history: &History) -> Vec<String> {
-    let sentences = run_info.numeric.iter().filter_map(|(resource, numeric)| {
-        if let Some(sale) = history.oversale(run_info, *resource, history.end) {
-            return Some(sale.clause() + ".");
-        }
-        let Balance { actual, expected, .. } = history.balances(*resource).pop()?;
-        let place = match run_info.resource_count() {
-            1 => String::new(),
-            _ => format!(" in {}", run_info.name(*resource)),
-        };
-        (actual != expected).then(|| {
-            let actual = numeric.format(actual);
-            let expected = numeric.format(expected);
-            format!("The {}{place} is {actual}. It should be {expected}.", numeric.noun())
-        })
-    });
-    sentences.collect()
 }

@@ -1,21 +1,17 @@
-//! Lookups in a Raft group's history, for sentences and for the drawing.
+//! Lookups in a Raft group's history, for the headline, the table and the drawing.
 //!
 //! The *register* is the one value that the group replicates. When a follower hears from the
 //! leader, it *promises* not to vote for anyone else for an election timeout. A leader's *lease* is
 //! the period in which it counts on a majority of those promises, and so may answer reads without
 //! asking a quorum.
 
-mod findings;
-
 use crate::check::{Evidence, FindingId, RawFinding};
-use crate::report::explain::Facts;
+use crate::report::facts::{Facts, merged};
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::protocol::ReadMode;
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Instant, TimeRange};
-use crate::trace::history::{
-    CommittedWrite, GroupHistory, LeaseSpan, Message, RegisterOperation, RoleSpan,
-};
+use crate::trace::history::{GroupHistory, LeaseSpan, Message, RegisterOperation, RoleSpan};
 use crate::trace::{GroupInfo, RecordKind};
 
 /// The change of leader that determines the verdict, as shown in the drawing.
@@ -37,8 +33,6 @@ pub struct LeaderChange {
     pub(crate) exclusive_ranges: Vec<TimeRange>,
     /// The period in which both leaders would have served reads without a quorum.
     pub overlap: Option<TimeRange>,
-    /// The request record of the read that determines the verdict.
-    pub(crate) key_read: Option<RecordId>,
     /// The request record of each read that returned an outdated value.
     pub stale_reads: Vec<RecordId>,
     /// The request record of each read that went unanswered because its leader reached no quorum.
@@ -54,10 +48,10 @@ impl LeaderChange {
 
 /// The facts of a run with a Raft group.
 #[derive(Clone, Copy)]
-pub(crate) struct RaftFacts<'a> {
-    pub(crate) facts: Facts<'a>,
-    pub(crate) info: &'a GroupInfo,
-    pub(crate) group: &'a GroupHistory,
+pub(super) struct RaftFacts<'a> {
+    pub(super) facts: Facts<'a>,
+    pub(super) info: &'a GroupInfo,
+    pub(super) group: &'a GroupHistory,
 }
 
 /// A read of the register that returned an outdated value.
@@ -66,13 +60,6 @@ struct StaleRead<'a> {
     read: &'a RegisterOperation,
     /// The earlier operation that had revealed a newer value.
     missed: &'a RegisterOperation,
-}
-
-/// An update to the register that another write overwrote.
-#[derive(Clone, Copy)]
-pub(super) struct LostUpdate<'a> {
-    pub(super) lost: &'a CommittedWrite,
-    pub(super) overwrite: &'a CommittedWrite,
 }
 
 /// A leader and its successor, if it has one.
@@ -84,7 +71,7 @@ pub(super) struct Succession<'a> {
 
 impl<'a> Facts<'a> {
     /// Returns the facts about the run's Raft group, if it has one.
-    pub(crate) fn raft(self) -> Option<RaftFacts<'a>> {
+    pub(super) fn raft(self) -> Option<RaftFacts<'a>> {
         let info = self.run_info.group.as_ref()?;
         let group = self.history.group.as_ref()?;
         Some(RaftFacts { facts: self, info, group })
@@ -102,18 +89,6 @@ impl<'a> RaftFacts<'a> {
         Some(StaleRead {
             read: operation_for(finding.evidence.offending)?,
             missed: operation_for(finding.evidence.earlier)?,
-        })
-    }
-
-    /// Returns the lost update to the register that a finding is about, if any.
-    pub(super) fn lost_update(self, finding: &RawFinding) -> Option<LostUpdate<'a>> {
-        if finding.id != FindingId::LostUpdate {
-            return None;
-        }
-        let write_for = |record| self.group.writes.iter().find(|write| write.record == record);
-        Some(LostUpdate {
-            lost: write_for(finding.evidence.earlier?)?,
-            overwrite: write_for(finding.evidence.offending?)?,
         })
     }
 
@@ -164,7 +139,7 @@ impl<'a> RaftFacts<'a> {
     }
 
     /// Returns the time at which a replica sent the response to `operation`.
-    pub(crate) fn response_sent_at(self, operation: &RegisterOperation) -> Option<Instant> {
+    pub(super) fn response_sent_at(self, operation: &RegisterOperation) -> Option<Instant> {
         let delivery = self.facts.trace.get(operation.response_record?);
         let RecordKind::Delivered { message, .. } = delivery.kind else { return None };
         Some(self.facts.trace.get(message).at)
@@ -257,18 +232,8 @@ impl<'a> RaftFacts<'a> {
             .outages_of(replica)
             .map(|outage| outage.range)
             .filter(|range| range.from >= leader.range.from);
-        let mut ranges: Vec<_> = leadership.into_iter().chain(promises).chain(outages).collect();
-        ranges.sort_compact_by_key(|range| range.from);
-
-        // Merge overlapping ranges, so that the replica counts only once at any time.
-        let mut merged: Vec<TimeRange> = Vec::new();
-        for range in ranges {
-            match merged.last_mut().filter(|last| range.from <= last.to) {
-                Some(last) => last.to = last.to.max(range.to),
-                None => merged.push(range),
-            }
-        }
-        merged
+        // The replica must count only once at any time.
+        merged(leadership.into_iter().chain(promises).chain(outages).collect())
     }
 
     /// Returns the read that determines the verdict: the first stale one, or else the last that was
@@ -302,7 +267,7 @@ impl<'a> RaftFacts<'a> {
     }
 
     /// Returns the change of leader for the drawing, or `None` if nobody ever led.
-    pub(crate) fn leader_change(self) -> Option<LeaderChange> {
+    pub(super) fn leader_change(self) -> Option<LeaderChange> {
         let Succession { old, next } = self.succession()?;
         let late_read_at = self.served_after_expiry(old);
         let elected_at = next.map(|next| next.range.from);
@@ -332,7 +297,6 @@ impl<'a> RaftFacts<'a> {
             // followers' promises expire.
             exclusive_ranges: self.exclusive_ranges(old, elected_at.unwrap_or(end)),
             overlap: overlap.map(RawFinding::range),
-            key_read: self.key_read().map(|read| read.sent_record),
             stale_reads: stale_reads.map(|stale| stale.read.sent_record).collect(),
             reads_without_quorum: reads_without_quorum.map(|read| read.sent_record).collect(),
         })

@@ -1,0 +1,179 @@
+//! Assembles the report of one run.
+
+use crate::check::{FindingId, Metrics, Monitors, Verdict};
+use crate::report::cause::Cause;
+use crate::report::facts::Facts;
+use crate::report::finding::Finding;
+use crate::report::missing::MissingWrites;
+use crate::report::raft::LeaderChange;
+use crate::report::subject::Focus;
+use crate::report::summary::Summary;
+use crate::report::table::Table;
+use crate::report::wording::{Harm, Headline, cut_off_clause, harms};
+use crate::sim::id::{ProcessId, RecordId};
+use crate::sim::time::{Instant, TimeRange};
+use crate::trace::history::History;
+use crate::trace::{MonitorConfig, Record, RunInfo, Trace};
+
+/// An interval in which two or more clients believed they held the lease.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Overlap {
+    /// The clients involved at any point.
+    pub clients: Vec<ProcessId>,
+    /// The interval.
+    pub range: TimeRange,
+}
+
+/// The result of checking and explaining one run.
+#[derive(Clone, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Report {
+    /// The overall result.
+    pub verdict: Verdict,
+    /// The outcome and its main reason, without the verdict's title.
+    pub headline: Headline,
+    /// The operations that the headline names.
+    #[doc(hidden)]
+    pub focus: Focus,
+    /// The causes of the harm or wait in the headline. Only
+    /// [`Run::with_causes`](crate::Run::with_causes) looks for them.
+    pub causes: Vec<Cause>,
+    /// Whether the scenario was too large to test every possible cause.
+    pub has_untested_causes: bool,
+    /// What the headline says, as values.
+    pub(crate) summary: Summary,
+    /// What became of each write, and why.
+    pub table: Table,
+    /// The events behind the headline, in order. A drawing keeps them in view.
+    #[doc(hidden)]
+    pub key_records: Vec<Record>,
+    /// The writes that no resource handled, in the order of their clients.
+    pub missing_writes: Vec<MissingWrites>,
+    /// The indexed events of the run.
+    #[doc(hidden)]
+    pub history: History,
+    /// All overlaps, in chronological order.
+    pub overlaps: Vec<Overlap>,
+    /// The periods in which clients waited and no holder could work.
+    pub unavailable: Vec<TimeRange>,
+    /// All findings, in chronological order.
+    pub findings: Vec<Finding>,
+    /// The operations that did harm, ordered by record.
+    #[doc(hidden)]
+    pub harms: Vec<Harm>,
+    /// Summary counts and durations.
+    pub metrics: Metrics,
+    /// The decisive change of leader, if the run has a Raft group.
+    #[doc(hidden)]
+    pub leader_change: Option<LeaderChange>,
+    /// A clause that names the unfinished clients, if the run ended before their last read or
+    /// write. A run that reaches the record limit has a [`FindingId::RunTruncated`] finding
+    /// instead.
+    pub cut_off_clause: Option<String>,
+}
+
+impl Report {
+    /// Returns whether the run has a finding of this kind.
+    pub fn has_finding(&self, id: FindingId) -> bool {
+        self.findings.iter().any(|finding| finding.id == id)
+    }
+
+    /// Returns whether a resource skipped a write because a different write had used its key.
+    pub fn is_key_collision(&self, write: RecordId) -> bool {
+        let mut collisions = self.findings.iter().filter(|it| it.id == FindingId::KeyCollision);
+        collisions.any(|finding| finding.records.last() == Some(&write))
+    }
+
+    /// Checks and explains a stored run that may go on after its last record.
+    #[doc(hidden)]
+    pub fn new(run_info: &RunInfo, config: &MonitorConfig, trace: &Trace) -> Self {
+        Self::with_cut_off(run_info, config, trace, None)
+    }
+
+    /// Like [`Self::new`]. `cut_off` lists the clients that would still read or write if the run
+    /// went on, if that is known.
+    pub(crate) fn with_cut_off(
+        run_info: &RunInfo,
+        config: &MonitorConfig,
+        trace: &Trace,
+        cut_off: Option<&[ProcessId]>,
+    ) -> Self {
+        let monitors = &Monitors::replay(run_info, config, trace);
+        let mut history = History::new(run_info, config, trace);
+        // The history only indexes the trace. Copy in what the monitors decided about each
+        // operation.
+        for operation in monitors.classifications() {
+            if let Some(classified) = history.operation_mut(operation.record) {
+                classified.stale = operation.stale;
+                classified.late = operation.late;
+                classified.is_redundant = operation.is_redundant;
+            }
+        }
+
+        let facts = Facts { run_info, config, trace, history: &history, monitors, cut_off };
+        let verdict = monitors.verdict();
+        let missing_writes = facts.missing_writes();
+        let table = Table::new(facts, &missing_writes);
+        let hindrance = facts.main_hindrance().filter(|_| verdict == Verdict::Degraded);
+        let subject = facts.select_subject(hindrance, &missing_writes, &table);
+        let summary = Summary::new(facts, subject, hindrance, &missing_writes, &table);
+        let overlaps = monitors
+            .overlaps()
+            .iter()
+            .map(|span| Overlap { clients: span.clients.iter().collect(), range: span.range });
+
+        Self {
+            verdict,
+            headline: Headline::new(run_info, &history, &summary, &[]),
+            summary,
+            focus: facts.focus(subject),
+            key_records: facts.key_records(subject, hindrance),
+            harms: harms(run_info, &history, monitors, &table),
+            causes: Vec::new(),
+            has_untested_causes: false,
+            table,
+            missing_writes,
+            findings: monitors.findings().iter().map(Finding::new).collect(),
+            overlaps: overlaps.collect(),
+            unavailable: monitors.unavailable().iter().map(|span| span.range).collect(),
+            metrics: *monitors.metrics(),
+            leader_change: facts.raft().and_then(|raft| raft.leader_change()),
+            cut_off_clause: cut_off_clause(run_info, history.end, cut_off.unwrap_or_default()),
+            history,
+        }
+    }
+
+    /// Returns the harm done by the operation with the given record, if it did any.
+    #[doc(hidden)]
+    pub fn harm(&self, record: RecordId) -> Option<&Harm> {
+        let index = self.harms.binary_search_by_key(&record, |harm| harm.record).ok()?;
+        self.harms.get(index)
+    }
+
+    /// Returns the verdict's display name, or "Out of order" if the only blemish of a safe run is
+    /// that a client's own writes were applied in the wrong order.
+    pub fn title(&self) -> &'static str {
+        let is_reordered = self.has_finding(FindingId::OwnWritesReordered);
+        if self.verdict == Verdict::Safe && is_reordered {
+            "Out of order"
+        } else {
+            self.verdict.title()
+        }
+    }
+
+    /// Returns whether the pause or fault that starts with `record` is one of the causes.
+    #[doc(hidden)]
+    pub fn blames(&self, record: RecordId) -> bool {
+        self.causes.iter().any(|cause| cause.records.contains(&record))
+    }
+
+    /// Returns the instant that the drawing initially shows: that of the last key record.
+    ///
+    /// For a Raft group, returns the end of the run instead. The drawing dims everything after the
+    /// instant shown, and a read's result is drawn after its response.
+    #[doc(hidden)]
+    pub fn initial_instant(&self) -> Instant {
+        let last = self.key_records.last().filter(|_| self.history.group.is_none());
+        last.map_or(self.history.end, |record| record.at)
+    }
+}

@@ -1,0 +1,377 @@
+//! Sums up the table of writes for the headline.
+
+use std::collections::BTreeMap;
+
+use crate::check::{FindingId, RawFinding, Severity, Verdict};
+use crate::report::circumstance::Circumstance;
+use crate::report::facts::Facts;
+use crate::report::missing::{Fate, MissingWrites, Stop};
+use crate::report::outcome::{Hindrance, Omission, Outcome, Problem, Requests};
+use crate::report::raft::RaftFacts;
+use crate::report::subject::Subject;
+use crate::report::table::{Intent, Row, Status, Table};
+use crate::sim::id::ProcessId;
+use crate::sim::protocol::{self, LossSignal, Note};
+use crate::trace::history::Operation;
+
+const ACCEPTED: Status = Status::Decided(protocol::Outcome::Accepted);
+const REJECTED: Status = Status::Decided(protocol::Outcome::Rejected);
+const SKIPPED: Status = Status::Decided(protocol::Outcome::Deduplicated);
+const LOST: Status = Status::Missing(Fate::Lost);
+
+/// Everything that a headline may say, except for the causes that reruns find.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Summary {
+    pub(crate) outcome: Outcome,
+    /// The requests that did another kind of harm than the outcome's.
+    pub(super) other_harm: Requests,
+    /// The accepted late writes of a run that did harm.
+    pub(super) late_writes: Requests,
+    /// How the work was held up, if the outcome is about something else.
+    pub(crate) wait: Option<Hindrance>,
+    pub(super) circumstance: Option<Circumstance>,
+    pub(crate) problem: Option<Problem>,
+}
+
+/// An outcome, with the rows that it counts.
+struct Tally<'a> {
+    outcome: Outcome,
+    rows: Vec<&'a Row>,
+}
+
+/// A run and its table.
+#[derive(Clone, Copy)]
+struct Summarizer<'a> {
+    facts: Facts<'a>,
+    table: &'a Table,
+    missing: &'a [MissingWrites],
+    /// The finding that best explains why a degraded run was held up.
+    hindrance: Option<&'a RawFinding>,
+}
+
+impl Summary {
+    pub(super) fn new(
+        facts: Facts<'_>,
+        subject: Subject<'_>,
+        hindrance: Option<&RawFinding>,
+        missing: &[MissingWrites],
+        table: &Table,
+    ) -> Self {
+        let summarizer = Summarizer { facts, table, missing, hindrance };
+        let Tally { outcome, rows } = summarizer.tally(subject);
+        let finding = if let Subject::Finding(finding) = subject { Some(finding) } else { None };
+        let is_bad = |finding: &&RawFinding| finding.id.severity() != Severity::Remark;
+        let wait = hindrance
+            .filter(|_| finding.filter(is_bad).is_none())
+            .and_then(|hindrance| summarizer.hindrance(hindrance))
+            .filter(|wait| summarizer.adds_to(*wait, &outcome));
+
+        let verdict = facts.monitors.verdict();
+        // The harm may be yet to come.
+        let caveat = facts.early_end().filter(|_| verdict == Verdict::Safe);
+        let problem = match outcome {
+            _ if caveat.is_some() => None,
+            _ if wait.is_some() => hindrance.copied().map(Problem::Finding),
+            Outcome::Missing { step_down: Some(_), .. } => hindrance.copied().map(Problem::Finding),
+            Outcome::Missing { .. } | Outcome::SeveralMissing { .. } => {
+                Some(Problem::MissingWrites)
+            }
+            Outcome::Overlap(_) | Outcome::ForeignRelease { .. } => {
+                finding.copied().map(Problem::Finding)
+            }
+            _ => finding.filter(is_bad).copied().map(Problem::Finding),
+        };
+
+        let other_harm =
+            summarizer.rows(|row| row.is_harmful() && row.finding != finding.map(|it| it.id));
+        let late_writes = summarizer
+            .rows(|row| verdict == Verdict::Violated && row.status == ACCEPTED && row.is_late());
+        Self {
+            circumstance: caveat.or_else(|| facts.circumstance(&outcome, finding, &rows)),
+            outcome,
+            other_harm: Requests::new(&other_harm),
+            late_writes: Requests::new(&late_writes),
+            wait,
+            problem,
+        }
+    }
+
+    /// Returns how the work was held up, whichever sentence of the headline says so.
+    pub(crate) const fn hindrance(&self) -> Option<Hindrance> {
+        if let Outcome::Hindered(hindrance) = self.outcome { Some(hindrance) } else { self.wait }
+    }
+}
+
+impl<'a> Tally<'a> {
+    fn new(rows: Vec<&'a Row>, outcome: impl FnOnce(Requests) -> Outcome) -> Self {
+        Self { outcome: outcome(Requests::new(&rows)), rows }
+    }
+}
+
+impl From<Outcome> for Tally<'_> {
+    fn from(outcome: Outcome) -> Self {
+        Self { outcome, rows: Vec::new() }
+    }
+}
+
+impl<'a> Summarizer<'a> {
+    fn rows(self, is_match: impl Fn(&Row) -> bool) -> Vec<&'a Row> {
+        self.table.rows.iter().filter(|row| is_match(row)).collect()
+    }
+
+    fn writes(self, status: Status) -> Vec<&'a Row> {
+        self.rows(|row| row.status == status && !row.is_read())
+    }
+
+    fn clients(self, is_match: impl Fn(ProcessId) -> bool) -> Vec<ProcessId> {
+        self.facts.run_info.clients().filter(|client| is_match(*client)).collect()
+    }
+
+    fn tally(self, subject: Subject<'_>) -> Tally<'a> {
+        match subject {
+            Subject::Finding(finding) => self.finding(finding),
+            Subject::Write(write) if write.reason.is_some() => self.rejection(write),
+            Subject::Write(&Operation { resource, .. }) => {
+                let rows = self.rows(|row| row.status == SKIPPED && row.resource == resource);
+                let clients = self.clients(|client| rows.iter().any(|row| row.client == client));
+                Tally { outcome: Outcome::Deduplicated { resource, clients }, rows }
+            }
+            Subject::Missing(writes) => self.missing(writes),
+            Subject::SkippedRuns => Outcome::SkippedRuns(self.facts.skipped_runs().count()).into(),
+            Subject::Nothing => self.uneventful(),
+        }
+    }
+
+    fn finding(self, finding: &RawFinding) -> Tally<'a> {
+        let facts = self.facts;
+        let operation = facts.operation(finding.evidence.offending);
+        let rows = self.rows(|row| row.finding == Some(finding.id));
+        let requests = Requests::new(&rows);
+        let outcome = match finding.id {
+            FindingId::LostUpdate
+                if let Some(write) = operation
+                    && self.is_oversold(write.resource) =>
+            {
+                Outcome::Oversold(write.resource)
+            }
+            FindingId::LostUpdate if self.table.erasures.is_empty() => {
+                Outcome::OutdatedReads(requests)
+            }
+            FindingId::LostUpdate => {
+                let erasures = self.table.erasures.iter();
+                Outcome::LostUpdates(erasures.map(|it| it.update.step.client).collect())
+            }
+            FindingId::StaleWriteAccepted => Outcome::StaleWrites(requests),
+            FindingId::WrittenWithoutLock => Outcome::WrittenWithoutLock(requests),
+            FindingId::StaleRead => {
+                let value = rows.iter().find_map(|row| match &row.intent {
+                    Intent::Read(value) => value.clone(),
+                    _ => None,
+                });
+                Outcome::StaleReads { reads: requests, value }
+            }
+            FindingId::DuplicateEffect if let Some(write) = operation => match write.addition {
+                Some(addition) => {
+                    Outcome::RepeatedAdditions { writes: requests, amount: addition.amount }
+                }
+                None => self.repeated_effects(write, &rows),
+            },
+            FindingId::HalfDone => Outcome::HalfDone(self.clients(|client| {
+                facts.findings(FindingId::HalfDone).any(|job| job.clients.contains(client))
+            })),
+            FindingId::KeyCollision => Outcome::KeyCollisions(requests),
+            FindingId::OwnWritesReordered => Outcome::Reordered(requests),
+            FindingId::LateWriteAccepted => {
+                let late = self.rows(|row| row.status == ACCEPTED && row.is_late());
+                return Tally::new(late, Outcome::LateWrites);
+            }
+            FindingId::Overlap if let Some(outcome) = self.own_decision() => outcome,
+            FindingId::Overlap => match facts.foreign_release_before(finding) {
+                Some((by, grant)) => Outcome::ForeignRelease { by, holder: grant.client },
+                None => Outcome::Overlap(finding.clients.iter().collect()),
+            },
+            _ if let Some(rejected) = operation => return self.rejection(rejected),
+            _ if let Some(hindrance) = self.hindrance(finding) => Outcome::Hindered(hindrance),
+            _ => return self.uneventful(),
+        };
+        Tally { outcome, rows }
+    }
+
+    fn is_oversold(self, resource: ProcessId) -> bool {
+        let Facts { run_info, history, .. } = self.facts;
+        history.oversale(run_info, resource, history.end).is_some()
+    }
+
+    fn repeated_effects(self, first: &Operation, rows: &[&Row]) -> Outcome {
+        let mut repeats = BTreeMap::<_, usize>::new();
+        for repeat in rows.iter().filter_map(|row| self.facts.history.operation(row.record)) {
+            *repeats.entry((repeat.resource, &repeat.effect)).or_default() += 1;
+        }
+        Outcome::RepeatedEffects {
+            first: first.effect.clone(),
+            count: repeats.len(),
+            are_all_twice: repeats.values().all(|count| *count == 1),
+        }
+    }
+
+    /// Names a rejected request, or counts the failed writes if there are several.
+    fn rejection(self, operation: &Operation) -> Tally<'a> {
+        let rows = self.writes(REJECTED);
+        // A lost attempt is no news if its retry landed.
+        let has_losses = self.missing.iter().any(|writes| writes.fate == Fate::Lost);
+        if rows.len() <= 1 && !has_losses {
+            let is_rightful = operation.is_rightful();
+            let own = self.rows(|row| row.record == operation.record);
+            return Tally::new(own, |requests| Outcome::Rejected { requests, is_rightful });
+        }
+        let lost = self.writes(LOST).len();
+        Tally::new(rows, |requests| {
+            if requests.are_late && requests.sender.is_some() && lost == 0 {
+                return Outcome::Rejected { requests, is_rightful: false };
+            }
+            Outcome::Failures {
+                sent: Requests::new(&Vec::from_iter(self.table.sent_writes())),
+                rejected: requests.count,
+                lost,
+            }
+        })
+    }
+
+    /// Names the `writes` that never arrived, or counts them if there are others.
+    fn missing(self, writes: &MissingWrites) -> Tally<'a> {
+        let failures = || self.missing.iter().filter(|it| it.fate.is_failure());
+        if failures().count() > 1 {
+            let clients = self.clients(|client| failures().any(|it| it.client == client));
+            let count = failures().map(|it| it.numbers.len()).sum();
+            let have_written = self.table.sent_writes().any(|row| clients.contains(&row.client));
+            return Outcome::SeveralMissing { clients, count, have_written }.into();
+        }
+
+        let client = writes.client;
+        let is_own_step_down = |finding: &&RawFinding| {
+            finding.id == FindingId::NeedlessStepDown && finding.clients.contains(client)
+        };
+        let step_down = self.hindrance.filter(is_own_step_down).filter(|_| writes.stop.is_some());
+        let step_down = step_down.and_then(|finding| self.hindrance(finding));
+        let has_written = self.table.sent_writes().any(|row| row.client == client);
+        let writes = Omission { client, numbers: writes.numbers.clone(), stop: writes.stop };
+        Tally {
+            outcome: Outcome::Missing { writes, has_written, step_down },
+            rows: self.rows(|row| row.status == LOST && row.client == client),
+        }
+    }
+
+    /// Returns how a finding held up the work. A wait counts in full, even if the finding covers
+    /// only a part of it.
+    fn hindrance(self, finding: &RawFinding) -> Option<Hindrance> {
+        let facts = self.facts;
+        if facts.raft().is_some() {
+            return Some(Hindrance::NoLeader(finding.range().duration()));
+        }
+        let client = finding.clients.iter().next();
+        let stuck = facts.history.holder_at(finding.at).filter(|grant| {
+            grant.ended.is_none() && grant.expires_at.is_none() && facts.config.ttl.is_none()
+        });
+        Some(match finding.id {
+            FindingId::NeedlessStepDown => {
+                // The client records its own decision, but the lock service records an expiry.
+                let recorder = finding.evidence.offending.map(|it| facts.trace.get(it).process);
+                Hindrance::StepDown { client: client?, gave_up: recorder == client }
+            }
+            FindingId::WorkStopped => Hindrance::Stopped {
+                client: client?,
+                by: facts.forced_stop(finding),
+                gap: facts.time_to_takeover(finding),
+            },
+            FindingId::ExpiredLate => Hindrance::Overdue(facts.grant(finding.grant)?.client),
+            FindingId::OrphanedLock | FindingId::UnawareHolder if let Some(grant) = stuck => {
+                Hindrance::Stuck { holder: grant.client, by: facts.termination(grant, finding.at) }
+            }
+            _ => {
+                let wait = facts.whole_wait(finding);
+                let delays = facts.history.lock_delays.iter().filter(|it| it.overlaps(wait));
+                let shares = delays.map(|it| it.to.min(wait.to).since(it.from.max(wait.from)));
+                let lock_delay = shares.reduce(|sum, share| sum + share);
+                Hindrance::NoWork { duration: wait.duration(), lock_delay }
+            }
+        })
+    }
+
+    /// Returns whether `wait` is worth a second sentence after `outcome`.
+    fn adds_to(self, wait: Hindrance, outcome: &Outcome) -> bool {
+        let is_told = match outcome {
+            Outcome::Missing { writes, step_down, .. } => {
+                step_down.is_some() || matches!(writes.stop, Some(Stop::Blocked { .. }))
+            }
+            Outcome::SkippedRuns(_) => true,
+            _ => false,
+        };
+        match wait {
+            // These would read as the reason for the outcome.
+            Hindrance::Overdue(_) => false,
+            Hindrance::StepDown { client, .. } if let Outcome::Missing { writes, .. } = outcome => {
+                writes.client == client && !is_told
+            }
+            // Nobody could have taken over from the only client.
+            Hindrance::Stopped { gap: None, .. } if self.facts.run_info.client_count == 1 => false,
+            _ => !is_told,
+        }
+    }
+
+    /// Returns a decision of a program that is news even if every write landed in time.
+    fn own_decision(self) -> Option<Outcome> {
+        let Facts { run_info, history, .. } = self.facts;
+        let has_restarted = |client: &ProcessId| {
+            history.clients[client.index()].notes.iter().any(|it| it.note == Note::ProgramRestarted)
+        };
+        let oversold = run_info.resources().find(|resource| self.is_oversold(*resource));
+        let restarted = run_info.clients().find(has_restarted);
+        oversold.map(Outcome::Oversold).or(restarted.map(Outcome::StartedOver))
+    }
+
+    fn uneventful(self) -> Tally<'a> {
+        let Facts { run_info, history, .. } = self.facts;
+        if let Some(outcome) = self.facts.raft().map(group_outcome).or_else(|| self.own_decision())
+        {
+            return outcome.into();
+        }
+        if let Some(write) = history.writes.iter().find(|write| write.grant.is_none()) {
+            return Outcome::Unlocked(write.client).into();
+        }
+        if !history.writes.is_empty() {
+            let are_deposits =
+                history.writes.iter().all(|it| run_info.deposit(it.client, it.n).is_some());
+            let is_complete = self.missing.is_empty() && history.first_skip().is_none();
+            return Tally::new(self.writes(ACCEPTED), |writes| Outcome::Landed {
+                writes,
+                are_deposits,
+                is_complete,
+            });
+        }
+        if run_info.programs.iter().any(|program| !program.writes.is_empty()) {
+            return Outcome::NothingWritten.into();
+        }
+
+        let interruption = run_info.clients().find_map(|client| {
+            let stop = self.facts.ending(client)?.stop;
+            // A client whose release is denied has done its work.
+            let is_early =
+                stop.fate().is_failure() && stop != Stop::LostLease(LossSignal::ReleaseDenied);
+            is_early.then_some(Outcome::Interrupted { client, stop })
+        });
+        let holders = self.clients(|client| !history.clients[client.index()].beliefs.is_empty());
+        interruption.unwrap_or(Outcome::Held(holders)).into()
+    }
+}
+
+/// Returns the outcome of a Raft group's run in which nothing went wrong.
+fn group_outcome(raft: RaftFacts<'_>) -> Outcome {
+    match raft.key_read() {
+        Some(read) => match read.responder.filter(|_| read.completed_at.is_some()) {
+            Some(replica) => Outcome::Answered { replica, value: read.value.clone() },
+            None => Outcome::Unanswered,
+        },
+        None if raft.info.writes_externally => Outcome::InTermOrder,
+        None => Outcome::NoReads,
+    }
+}
