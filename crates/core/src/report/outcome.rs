@@ -160,6 +160,7 @@ pub(crate) struct Requests {
     pub(super) sender: Option<ProcessId>,
     pub(super) resource: Option<ProcessId>,
     pub(super) are_late: bool,
+    pub(super) are_duplicates: bool,
     pub(super) has_reads: bool,
 }
 
@@ -170,6 +171,7 @@ impl Requests {
             sender: only(rows.iter().map(|row| row.sender())),
             resource: only(rows.iter().map(|row| row.resource)),
             are_late: rows.iter().all(|row| row.is_late()),
+            are_duplicates: rows.iter().all(|row| row.is_duplicate),
             has_reads: rows.iter().any(|row| row.is_read()),
         }
     }

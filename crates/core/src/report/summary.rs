@@ -308,7 +308,11 @@ impl<'a> Summarizer<'a> {
         };
         match wait {
             // These would read as the reason for the outcome.
-            Hindrance::Overdue(_) => false,
+            Hindrance::Overdue(_)
+                if matches!(outcome, Outcome::Missing { .. } | Outcome::SeveralMissing { .. }) =>
+            {
+                false
+            }
             Hindrance::StepDown { client, .. } if let Outcome::Missing { writes, .. } = outcome => {
                 writes.client == client && !is_told
             }

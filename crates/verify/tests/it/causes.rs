@@ -211,7 +211,7 @@ fn a_forgotten_fence_is_explained() {
     scenario["faults"] = json!([{ "at": "14s", "forget_fence": { "resource": "storage" } }]);
     let run = explain(scenario);
     assert_eq!(paths(&run), ["faults[0]"]);
-    assert_says(&run, "At 14.0 s: Restart of storage");
+    assert_says(&run, "At 14.0 s: A fault starts: restart of storage");
     assert_says(&run, "(fence forgotten)");
 }
 

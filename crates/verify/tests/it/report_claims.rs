@@ -21,7 +21,7 @@ fn figure_of(lock: &str, metric: AvailabilityMetric) -> Figure {
 #[test]
 fn a_change_that_protects_the_data_is_never_called_not_enough() {
     let report = design_report(&answers("consul ttl=30s renew_every=never", Work::Overwrite, "2m"));
-    let text = text(&report);
+    let text = report.to_markdown(None);
     assert!(text.contains("Protects the data, but loses work: a fencing token"), "{text}");
 }
 

@@ -12,18 +12,21 @@ impl Finding {
         let names: Vec<_> = self.clients.iter().map(|client| run_info.name(*client)).collect();
         let who = describe::list(&names);
         let clause = match self.id {
-            FindingId::Overlap => format!("{who} each believed they held the lease"),
+            FindingId::Overlap if names.len() > 2 => {
+                format!("at least two of {who} believed they held the lease")
+            }
+            FindingId::Overlap => format!("{who} both believed they held the lease"),
             FindingId::Unavailability if run_info.group.is_none() => {
                 format!("nobody worked while {who} waited")
             }
             FindingId::Unavailability | FindingId::NoLeader => {
-                "no leader could reach a majority".to_owned()
+                "no leader reached a majority".to_owned()
             }
             FindingId::OrphanedLock => format!("{who} had stopped, but held the lock"),
             FindingId::StuckHolder => format!("{who} was paused, but held the lock"),
-            FindingId::UnawareHolder => format!("{who} held the lock without knowing it"),
+            FindingId::UnawareHolder => format!("{who} held the lock, but was not using it"),
             FindingId::NeedlessStepDown => format!("{who} lost a lease that it could have renewed"),
-            FindingId::WorkStopped => format!("{who} had stopped, and nobody took over"),
+            FindingId::WorkStopped => format!("{who} stopped with its work unfinished"),
             FindingId::HalfDone => format!("{who} left a job half done"),
             FindingId::ExpiredLate => format!("{who} waited for a lease that had outlived its TTL"),
             FindingId::LockDelay => format!("{who} waited during a lock delay"),

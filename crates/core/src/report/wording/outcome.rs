@@ -63,7 +63,11 @@ impl Outcome {
             Self::Rejected {
                 requests:
                     Requests {
-                        sender: Some(sender), resource: Some(resource), has_reads: false, ..
+                        sender: Some(sender),
+                        resource: Some(resource),
+                        has_reads: false,
+                        are_duplicates: false,
+                        ..
                     },
                 is_rightful: true,
             } => {
@@ -208,7 +212,13 @@ impl Hindrance {
 impl Requests {
     /// Returns "A's late write", "2 late writes by A" or "3 late writes". An `adjective` ends in a space.
     fn phrase(self, run_info: &RunInfo, adjective: &str) -> String {
-        let noun = if self.has_reads { "read" } else { "write" };
+        let noun = if self.has_reads {
+            "read"
+        } else if self.are_duplicates {
+            "duplicate"
+        } else {
+            "write"
+        };
         match self.sender.map(|sender| run_info.name(sender)) {
             Some(name) if self.count == 1 => format!("{name}'s {adjective}{noun}"),
             Some(name) => format!("{} {adjective}{noun}s by {name}", self.count),

@@ -108,6 +108,9 @@ impl<'a> EventFormatter<'a> {
             RecordKind::PauseEnded { .. } if record.cause.is_some() => {
                 format!("the crash ends the pause of {subject}")
             }
+            RecordKind::PauseEnded { .. } if self.is_paused(record) => {
+                format!("{subject} stays paused: one of its pauses ends")
+            }
             RecordKind::PauseEnded { .. } => format!("{subject} resumes"),
             RecordKind::Crashed => format!("{subject} crashes"),
             RecordKind::Restarted => format!("{subject} restarts"),
@@ -121,8 +124,8 @@ impl<'a> EventFormatter<'a> {
             {
                 label.clone()
             }
-            RecordKind::FaultStarted { fault } => format!("{} starts", self.fault(*fault)),
-            RecordKind::FaultEnded { fault } => format!("{} ends", self.fault(*fault)),
+            RecordKind::FaultStarted { fault } => format!("a fault starts: {}", self.fault(*fault)),
+            RecordKind::FaultEnded { fault } => format!("a fault ends: {}", self.fault(*fault)),
             RecordKind::Note { note, refers_to } => self.note(record, subject, note, *refers_to),
             RecordKind::Truncated => "the run is cut short: too many records".to_owned(),
         };
@@ -189,9 +192,10 @@ impl<'a> EventFormatter<'a> {
     }
 
     fn fault(&self, fault: u16) -> &str {
-        self.run_info.faults.get(usize::from(fault)).map_or("a fault", |fault| {
-            if fault.label.is_some() { "the fault" } else { &fault.description }
-        })
+        self.run_info
+            .faults
+            .get(usize::from(fault))
+            .map_or("a fault", |fault| fault.label.as_ref().unwrap_or(&fault.description))
     }
 
     /// Returns whether the record's whole process is paused at the time of the record.

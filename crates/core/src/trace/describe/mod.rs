@@ -354,7 +354,7 @@ pub const fn grant_end(cause: GrantEnd) -> &'static str {
         GrantEnd::Expiry => "it expired",
         GrantEnd::Release => "it was released",
         GrantEnd::Reacquired => "the same identity acquired it again",
-        GrantEnd::Takeover => "another client took it over",
+        GrantEnd::Takeover => "a new grant replaced it",
         GrantEnd::Disconnected => "its connection was closed",
         GrantEnd::IdleTimeout => "the server closed its idle connection",
         GrantEnd::WorkLimit => "its holder worked too long without polling",
