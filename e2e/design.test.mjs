@@ -58,6 +58,10 @@ test("a search that fails to start or crashes is reported and can be retried", a
   const retry = page.getByTestId("search-again");
   const bindings = /leaseline-web-\w+\.js/;
   await page.context().route(bindings, (route) => route.abort());
+  // The fallback on the main thread must fail too.
+  await page.evaluate(() => {
+    WebAssembly.instantiate = () => Promise.reject(new Error("out of memory"));
+  });
   await press(page, "example-paused-holder");
   await press(page, "answer");
   await waitForAnswer(page, "not-known");

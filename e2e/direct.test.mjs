@@ -22,6 +22,7 @@ import {
 const open = useBrowser();
 /** Returns the time at which a client's write was accepted or rejected, in seconds. */
 const decisionTime = async (page, client) => {
+  if (await page.getByTestId("code-panel").isVisible()) await press(page, "open-writes");
   const row = page.getByTestId("write-row").filter({ hasText: `${client} writes` });
   return Number.parseFloat(await row.first().locator(".time").innerText());
 };
@@ -77,11 +78,11 @@ test("a client's start and steps are dragged, and changed or removed in its popo
   assert.equal(await page.getByTestId("step-2-value").inputValue(), "3.4", "the work grows");
   await fill(page, "step-2-value", "1.4");
   assert.equal(await decisionTime(page, "B"), before + 1);
+  await select(page, "name-B");
   await page.getByTestId("step-2").getByRole("button").click();
   await press(page, "step-remove");
   assert.equal(await decisionTime(page, "B"), before - 0.4);
 
-  await press(page, "close-code");
   await drag(page, page.getByTestId("hold-B-1"), { x: 2 * scale.x, y: 0 });
   await select(page, "name-B");
   assert.equal(await page.getByTestId("client-starts").inputValue(), "3.7");

@@ -113,7 +113,10 @@ test("the playhead appears on the time axis, is dragged and stepped, and the sto
   await drag(page, page.getByTestId("time-axis"), { x: 100, y: 0 });
   const dragged = await sliderValue(playhead);
   assert.ok(dragged > 12 && dragged < 15, `${dragged}`);
+  await press(page, "open-story");
+  await press(page, "all-events");
   await press(page, "previous-event");
+  await press(page, "all-events");
   assert.ok((await sliderValue(playhead)) < dragged);
   await page.locator(".event-list button").first().click();
   await idle(page);
@@ -168,12 +171,12 @@ test("F6 cycles through regions, and closing a dialog restores focus", async (t)
   const within = (selector) =>
     page.evaluate((css) => Boolean(document.activeElement.closest(css)), selector);
   await page.getByTestId("undo").evaluate(() => document.activeElement.blur());
-  for (const part of [".top", ".intro", ".toolbar", ".stage", ".tools", ".story"]) {
+  for (const part of [".top", ".intro", ".toolbar", ".stage", ".column"]) {
     await page.keyboard.press("F6");
     assert.ok(await within(part), part);
   }
   await page.keyboard.press("Shift+F6");
-  assert.ok(await within(".tools"));
+  assert.ok(await within(".stage"));
   await page.getByTestId("share").focus();
   await page.keyboard.press("Enter");
   await idle(page);

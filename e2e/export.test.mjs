@@ -64,7 +64,7 @@ test("the PNG is a magnified figure of the chosen width", async (t) => {
 test("a slide is 16:9, and the dialog remembers its settings", async (t) => {
   const page = await open(t, { query: "?scenario=ddia-zombie" });
   await press(page, "export");
-  await page.getByRole("button", { name: "Slide (16:9)" }).click();
+  await page.getByRole("radio", { name: "Slide (16:9)" }).click();
   await page.getByTestId("export-heading").uncheck();
   await page.reload();
   await ready(page);

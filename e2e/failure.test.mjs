@@ -32,7 +32,7 @@ test("an internal error preserves the scenario and offers a reload", async (t) =
   assert.deepEqual(await period(page, "pause-A-1"), [4.2, 7.2], "the draft is there");
 });
 
-test("after an upgrade of the site, the search and the exports suggest a reload", async (t) => {
+test("after an upgrade of the site, the search works and the exports suggest a reload", async (t) => {
   const page = await open(t, { query: "?page=examples", searches: true, expectErrors: true });
   await page
     .context()
@@ -40,7 +40,7 @@ test("after an upgrade of the site, the search and the exports suggest a reload"
       route.fulfill({ status: 404 }),
     );
   await press(page, "example-paused-holder");
-  await page.getByTestId("answer").getByText("the search failed. Reload the page").waitFor();
+  await page.locator("[data-testid=answer][data-answer=protected]").waitFor();
   await press(page, "export");
   await page.getByTestId("export-html").click();
   await page.getByText(/Could not create the file: .* reload the page/).waitFor();

@@ -83,7 +83,6 @@ test("dragging a promise's end changes the clock rate, and dragging the lease's 
     await press(page, "code");
     await press(page, tab);
     const percent = await page.getByTestId(field).inputValue();
-    await press(page, "code");
     return percent;
   };
   await drag(page, page.getByTestId("scale-end-B"), { x: -0.18 * scale, y: 0 }, async () => {

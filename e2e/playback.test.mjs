@@ -84,9 +84,9 @@ test("a clicker goes from event to event, and never edits", async (t) => {
 
   await press(page, "fencing");
   assert.equal(await page.getByTestId("fencing").getAttribute("aria-checked"), "false");
-  assert.equal(await page.getByTestId("event-table").count(), 0);
+  assert.equal(await page.getByTestId("writes").count(), 0);
   await press(page, "leave");
-  assert.equal(await page.getByTestId("event-table").count(), 1);
+  assert.equal(await page.getByTestId("writes").count(), 1);
 });
 
 const PRESENTED = [

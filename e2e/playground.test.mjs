@@ -76,7 +76,7 @@ function measureClutter() {
   };
 }
 
-test("the first screen has at most 145 words and 26 controls, and nothing in it scrolls", async (t) => {
+test("the first screen has at most 145 words and 28 controls, and nothing in it scrolls", async (t) => {
   const page = await open(t, {
     query: "?page=playground",
     firstVisit: true,
@@ -86,17 +86,42 @@ test("the first screen has at most 145 words and 26 controls, and nothing in it 
   await page.locator(".strip:not(.is-pending) .harm").waitFor();
   const { words, controls, scrolling } = await page.evaluate(measureClutter);
   assert.ok(words > 50 && words <= 145, `${words} words`);
-  assert.ok(controls > 10 && controls <= 26, `${controls} controls`);
+  assert.ok(controls > 10 && controls <= 28, `${controls} controls`);
   assert.deepEqual(scrolling, []);
-  await press(page, "open-story");
-  assert.deepEqual((await page.evaluate(measureClutter)).scrolling, [], "with the story open");
+});
 
-  for (const viewport of [{ width: 1366, height: 768 }, PHONE]) {
+test("on a laptop, the headline, the toolbar, every lane and every row are in view", async (t) => {
+  const page = await open(t, { query: "?scenario=two-deposits" });
+  const drawing = page.getByTestId("timeline");
+  const rows = page.getByTestId("write-row");
+  const isWhollyVisible = (element) =>
+    new Promise((resolve) => {
+      new IntersectionObserver(([entry]) => resolve(entry.intersectionRatio > 0.99)).observe(
+        element,
+      );
+    });
+  for (const { clients, ...viewport } of [
+    { clients: 3, width: 1366, height: 650 },
+    { clients: 3, width: 1280, height: 600 },
+    { clients: 5, width: 1536, height: 730 },
+    { clients: 5, width: 1440, height: 790 },
+  ]) {
     await page.setViewportSize(viewport);
-    await page.evaluate(() => scrollTo(0, 0));
+    for (let count = await rows.count(); count < clients; count++) await press(page, "add-client");
     await idle(page);
-    const { y, height } = await page.getByTestId("write-row").nth(1).boundingBox();
-    assert.ok(y + height <= viewport.height, `both rows are in view at ${viewport.width} px`);
+    assert.equal(await rows.count(), clients);
+    const parts = [page.getByTestId("verdict"), page.locator(".toolbar"), drawing];
+    for (const part of [...parts, ...(await rows.all())]) {
+      assert.ok(await part.evaluate(isWhollyVisible), `${part} at ${viewport.width} px`);
+    }
+  }
+
+  const before = await drawing.boundingBox();
+  await page.getByTestId("open-writes").focus();
+  for (const panel of ["story", "code-panel"]) {
+    await page.keyboard.press("ArrowRight");
+    await page.getByTestId(panel).waitFor();
+    assert.deepEqual(await drawing.boundingBox(), before, panel);
   }
 });
 

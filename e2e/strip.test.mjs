@@ -24,6 +24,8 @@ test("the strip follows the handle that is held or focused, and shows what fenci
   );
   await press(page, "fencing");
   assert.match(await stripLabels(page, /If A\s*wakes/), /write is rejected$/);
+  await page.locator("[data-testid=timeline] .strip text").last().hover({ force: true });
+  assert.match(await page.getByTestId("strip-tip").innerText(), /write is rejected/);
 
   const pointerX = async () => (await page.getByTestId("strip-pointer").boundingBox()).x;
   const before = await pointerX();

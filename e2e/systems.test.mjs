@@ -42,7 +42,7 @@ test("the card describes the token, marks untested code and fits a phone", async
   const page = await open(t, { viewport: PHONE });
   await openCard(page, "kubernetes");
   const card = page.getByTestId("system");
-  const close = () => press(page, "close-code");
+  const close = () => press(page, "open-writes");
   await card.getByText("or its leaseTransitions").waitFor();
   await card.getByRole("heading", { name: /^Checked against kube-apiserver \d/ }).waitFor();
   await close();

@@ -12,7 +12,7 @@ const sharp = createRequire(new URL("../.tools/sharp/", import.meta.url))("sharp
 
 const FILE = "docs/drag.gif";
 const PREVIEW = { file: "www/preview.png", width: 1200, height: 630 };
-const VIEWPORT = { width: 1340, height: 900 };
+const VIEWPORT = { width: 1366, height: 620 };
 
 /** Draws a mouse pointer in the page, because screenshots omit the real pointer. */
 function showPointer() {
@@ -34,18 +34,9 @@ try {
   });
   await page.goto(`${server.url}?scenario=two-deposits&variant=short%20pause&theme=light`);
   await ready(page);
-  // The lower edge would cut through this line.
-  await page.getByTestId("open-story").evaluate((line) => (line.style.visibility = "hidden"));
-  await page.getByTestId("code").click();
-  await idle(page);
   await page.evaluate(showPointer);
 
-  // Show everything from the headline to the bottom of the code panel, with a small margin.
-  const top = (await page.getByTestId("attack").boundingBox()).y - 8;
-  const table = await page.getByTestId("writes").boundingBox();
-  // The step that the animation adds pushes the table down.
-  const bottom = table.y + table.height + 28;
-  const clip = { x: 0, y: top, width: VIEWPORT.width, height: bottom - top };
+  const clip = { x: 0, y: 0, ...VIEWPORT };
   const [frames, delay] = [[], []];
   const record = async (milliseconds) => {
     await idle(page);
@@ -80,10 +71,12 @@ try {
   await record(2500);
   assert.equal(await verdict(page), "violated", "the pause must lose money");
 
+  await press("code");
   await press("add-step");
   await press("add-check");
   await page.getByTestId("attack").waitFor();
   await record(2500);
+  await press("open-writes");
   const still = await page.screenshot({ clip, style: "#pointer { display: none }" });
   const background = await page.evaluate(() => getComputedStyle(document.body).backgroundColor);
   await sharp(still)

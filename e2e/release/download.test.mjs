@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { launch, ready, useBrowser } from "../support/browser.mjs";
-import { press } from "../support/leaseline.mjs";
 import { serve } from "../support/server.mjs";
 
 const open = useBrowser();
@@ -46,23 +45,6 @@ test("a scenario with its search downloads the module once, and at most 1.45 MB"
   assert.equal(page.workers().length, 1);
   assert.equal(server.requests.filter((path) => path.includes(".wasm")).length, 1);
   assert.ok(server.bytesSent() <= 1_450_000, `${server.bytesSent()} bytes`);
-});
-
-test("an open tab can search after the site's files are gone", async (t) => {
-  const server = await serve();
-  const browser = await launch();
-  t.after(async () => {
-    await browser.close();
-    await server.close();
-  });
-  const page = await browser.newPage();
-  await page.goto(server.url, { waitUntil: "networkidle" });
-  await ready(page);
-  assert.equal(page.workers().length, 0);
-
-  await server.close();
-  await press(page, "leave-lesson");
-  await page.locator("#app .strip:not(.is-pending)").first().waitFor();
 });
 
 test("the page starts from the plain module if the xz file is missing or damaged", async (t) => {

@@ -130,8 +130,8 @@ pub(crate) struct PanelState {
     pub code: Option<Tab>,
     /// Whether a change to a client also applies to those that run the same program.
     pub shares_edits: bool,
-    /// Whether the step-by-step account of the run is open.
-    pub story: bool,
+    /// Whether the column shows the events instead of the writes, unless it shows the code.
+    pub events: bool,
     /// Whether a long table of writes is unfolded.
     pub all_writes: bool,
     /// Whether every event is listed, instead of the story.
@@ -140,8 +140,6 @@ pub(crate) struct PanelState {
     pub search: String,
     /// The event table's filter.
     pub filter: Filter,
-    /// The run to compare with.
-    pub compare: Compare,
     /// Whether presentation mode is on, which shows only an enlarged timeline.
     pub presenting: bool,
     /// The options of the Embed card.
@@ -154,17 +152,27 @@ pub(crate) struct PanelState {
     pub copied: Option<CopyAttempt>,
 }
 
-/// The run to compare the current one with.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) enum Compare {
-    /// No other run.
-    Nothing,
-    /// The same scenario with fencing toggled.
-    Fencing,
-    /// The previous version in the undo history.
-    Previous,
-    /// An unedited variant, or the base scenario for `None`.
-    Variant(Option<String>),
+/// A tab of the column beside the timeline.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum ColumnTab {
+    Writes,
+    Events,
+    Code,
+}
+
+impl PanelState {
+    pub(crate) const fn column_tab(&self) -> ColumnTab {
+        match self.code {
+            Some(_) => ColumnTab::Code,
+            None if self.events => ColumnTab::Events,
+            None => ColumnTab::Writes,
+        }
+    }
+
+    pub(crate) fn show(&mut self, tab: ColumnTab) {
+        self.events = tab == ColumnTab::Events;
+        self.code = (tab == ColumnTab::Code).then(|| self.code.unwrap_or(Tab::FIRST));
+    }
 }
 
 /// A filter for the event table.
@@ -235,12 +243,11 @@ impl Default for PanelState {
             card: None,
             code: None,
             shares_edits: true,
-            story: false,
+            events: false,
             all_writes: false,
             all_events: false,
             search: String::new(),
             filter: Filter::default(),
-            compare: Compare::Nothing,
             presenting: false,
             embed: Embed {
                 method: Method::Script,

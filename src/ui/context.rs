@@ -1,12 +1,10 @@
 //! What the root component hands to every place, besides the state.
 
 use crate::app::command::Command;
-use crate::app::playground::compare::ComparedRun;
 use crate::app::state::App;
 use crate::ui::dialogs::ScenarioFile;
 use crate::ui::explorer::ExplorerResults;
 use leaseline_draw::Shared;
-use std::rc::Rc;
 use yew::prelude::*;
 
 /// Derived state and callbacks shared by all layouts.
@@ -14,8 +12,6 @@ pub(super) struct PageContext {
     /// The state from before the drag in progress. Rendering from it skips work on every frame.
     pub settled: Shared<App>,
     pub scenario_file: ScenarioFile,
-    /// The run selected for comparison.
-    pub compared: Rc<Option<ComparedRun>>,
     /// The URL that shared links start with.
     pub base_url: AttrValue,
     /// The results of exploring other schedules.

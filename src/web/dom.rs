@@ -138,17 +138,6 @@ pub(crate) fn select_field(selector: &str) {
     }
 }
 
-/// Scrolls the page by as much as the next render moves `element`.
-pub(crate) fn keep_in_place(element: Element) {
-    let before = element.get_bounding_client_rect().top();
-    let scroll = move || {
-        if let Some(window) = web_sys::window() {
-            window.scroll_by_with_x_and_y(0.0, element.get_bounding_client_rect().top() - before);
-        }
-    };
-    gloo_timers::callback::Timeout::new(0, scroll).forget();
-}
-
 /// Takes the focus out of a text field, which makes the field apply what was typed.
 pub(crate) fn leave_field() {
     if let Some(active) = active_element()

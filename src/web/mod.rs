@@ -11,8 +11,8 @@ pub(crate) mod url;
 
 pub(crate) use dom::{
     active_element, capture_pointer, closest, document, find, find_all_in, find_by_id, find_in,
-    focus, focus_closest, font_scale, has_shortcut_modifier, is_inside, keep_in_place, leave_field,
-    matches, ok_or_log, remove_attribute, scroll_down, scroll_to_top, select_field, set_attribute,
+    focus, focus_closest, font_scale, has_shortcut_modifier, is_inside, leave_field, matches,
+    ok_or_log, remove_attribute, scroll_down, scroll_to_top, select_field, set_attribute,
     set_style, window_height, window_width,
 };
 pub(crate) use panic::install_panic_hook;

@@ -45,7 +45,6 @@ pub(crate) fn report_text(run: &Run, title: &str, is_verbose: bool) -> String {
 /// Gives each row two lines: the request with its lease, and the decision with the data afterward.
 fn table(run: &Run, length: Length) -> String {
     let run_info = &run.plan.run_info;
-    let noun = run.report.table.headings(run_info).data.unwrap_or_default();
     let mut entries = Vec::new();
     for line in length.lines(&run.report.table.rows) {
         let row = match line {
@@ -55,14 +54,14 @@ fn table(run: &Run, length: Length) -> String {
                 continue;
             }
         };
-        let Cells { time, client, action, decision, because, data, remark, .. } =
+        let Cells { time, client, action, lease, decision, because, data_noun, data, remark } =
             row.cells(run_info);
-        let lease = row.lease_clause(run_info).map(|lease| format!(" ({lease})"));
+        let lease = row.lease.map(|_| format!(" ({lease})"));
         entries.push(Entry { time, text: client + &action + &lease.unwrap_or_default() });
 
-        let mut text = format!("{decision}: {because}");
+        let mut text = format!("{decision}, because {because}");
         if !data.is_empty() {
-            text += &format!(". {noun}: {data}");
+            text += &format!(". {}: {data}", describe::capitalized(data_noun));
         }
         if !remark.is_empty() {
             text += &format!("; {remark}");

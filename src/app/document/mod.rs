@@ -103,19 +103,6 @@ impl OpenDocument {
         &self.history
     }
 
-    /// Returns the scenario that the fencing switch would give, or `None` if the design cannot be fenced.
-    pub(crate) fn with_fencing_toggled(&self) -> Option<Scenario> {
-        let shown = self.shown();
-        let toggled = || {
-            let mut other = Scenario::clone(&shown.scenario);
-            Edit::Fencing(!fencing::is_fenced(&other)).apply(&mut other).ok()?;
-            Some(other)
-        };
-        self.with_fencing_restored()
-            .or_else(toggled)
-            .filter(|other| leaseline::run::compile(other).is_ok())
-    }
-
     /// Returns the scenario on display with the fencing that it last had, if that is now off.
     pub(in crate::app) fn with_fencing_restored(&self) -> Option<Scenario> {
         let scenario = &self.shown.scenario;

@@ -49,6 +49,17 @@ fn personalize_writes(steps: &mut [Step], scenario: &Scenario, model: &Client, n
     let other_writes: Vec<&Write> = others.flat_map(|client| writes(&client.steps)).collect();
     let is_only_writer = other_writes.is_empty();
 
+    // With an amount of its own, each deposit can be told from the others in the balance.
+    let all_writes = scenario.clients.iter().flat_map(|client| writes(&client.steps));
+    let taken: Vec<_> = all_writes.filter_map(|write| Some(write.add?.abs())).collect();
+    let unused_amount = |amount: i64| {
+        let mut multiples =
+            (1..=taken.len() as i64 + 1).map(|factor| neutral_amount(amount) * factor);
+        multiples.find(|multiple| !taken.contains(&multiple.abs())).unwrap_or(amount)
+    };
+    // Clients that all add the same amount, as to a counter, go on doing so.
+    let do_amounts_differ = taken.iter().any(|amount| *amount != taken[0]) || is_only_writer;
+
     let mut count = 0;
     for_each_write(steps, &mut |write| {
         let shares_value = other_writes.iter().any(|other| other.value == write.value);
@@ -59,7 +70,9 @@ fn personalize_writes(steps: &mut [Step], scenario: &Scenario, model: &Client, n
         }
         // Another buyer takes as much as the first.
         if write.condition.is_none() {
-            write.add = write.add.map(neutral_amount);
+            write.add = write
+                .add
+                .map(|it| if do_amounts_differ { unused_amount(it) } else { neutral_amount(it) });
         }
 
         let shares_key =

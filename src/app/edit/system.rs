@@ -44,6 +44,9 @@ pub(in crate::app) fn set(scenario: &mut Scenario, system: System) {
     if issues_tokens(&run) == Some(false) {
         fencing::turn_off(scenario);
     }
+    if run.warnings.iter().any(|warning| warning.path == "service.first_token") {
+        scenario.service.first_token = None;
+    }
     // A TTL that the lock ignores would still be shown as its expiry.
     let never_expires = run.report.history.grants.first().is_some_and(|it| it.expires_at.is_none());
     let without_ttl = Service { ttl: None, ..scenario.service.clone() };
@@ -123,6 +126,17 @@ pub(crate) fn issues_tokens(run: &Run) -> Option<bool> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn no_lock_warns_about_the_first_token_of_another() {
+        for system in System::ALL {
+            let mut scenario =
+                leaseline_verify::fixtures::gallery_document("two-deposits").scenario;
+            set(&mut scenario, *system);
+            let warnings = scenario.run().unwrap().warnings;
+            assert!(warnings.iter().all(|it| it.path != "service.first_token"), "{warnings:?}");
+        }
+    }
 
     #[test]
     fn removes_only_the_unsupported_lock_key_check() {

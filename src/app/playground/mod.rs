@@ -2,7 +2,6 @@
 //! comparisons with other runs.
 
 pub(crate) mod attack;
-pub(crate) mod compare;
 #[cfg(test)]
 mod drawn_tests;
 #[cfg(test)]

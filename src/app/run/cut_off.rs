@@ -45,7 +45,6 @@ mod tests {
     use crate::app::edit::{Edit, Path, PauseEdit, PauseRef, ValueEdit};
     use crate::app::route::Route;
     use crate::app::state::App;
-    use leaseline::check::Verdict;
     use leaseline::scenario::Document;
     use leaseline::sim::protocol::Ttl;
     use leaseline::sim::time::Duration;
@@ -58,15 +57,6 @@ mod tests {
             variant: variant.map(str::to_owned),
             ..Default::default()
         })
-    }
-
-    #[test]
-    fn toggling_fencing_requires_a_fenceable_resource() {
-        let app = page("paused-holder", None);
-        let other = app.document.with_fencing_toggled().expect("storage can check tokens");
-        let other = other.run().unwrap();
-        assert_eq!(other.report.verdict, Verdict::Violated);
-        assert!(page("external-api", None).document.with_fencing_toggled().is_none());
     }
 
     #[test]

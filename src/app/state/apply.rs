@@ -11,6 +11,7 @@ use crate::app::document::version::{Version, built_in};
 use crate::app::document::{Gesture, OpenDocument, RunEnd};
 use crate::app::edit::selection::Selection;
 use crate::app::edit::{Edit, EditError, fencing};
+use crate::app::panels::ColumnTab;
 use crate::app::panels::PanelState;
 use crate::app::place::Place;
 use crate::app::playback::Playback;
@@ -221,6 +222,13 @@ impl App {
                 self.leave_lesson();
                 self.page = Place::Playground;
                 self.reset_view();
+                // An incident makes no sense without its account. The gallery cites sources too.
+                let is_built_in = self.document.version().source.name.is_some();
+                if !is_built_in && self.scenario().source.is_some() && !self.settings.code {
+                    self.panels.layout.show(ColumnTab::Events);
+                } else {
+                    self.panels.layout.events = false;
+                }
                 self.adopt_figure_options();
             }
             Err(errors) => self.panels.notify(errors),

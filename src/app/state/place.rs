@@ -52,9 +52,17 @@ impl App {
 
         if self.lesson().is_some() {
             self.leave_lesson_for(place);
+        } else if self.page == Place::Examples && place == Place::Check && self.is_untouched() {
+            self.answer(Rc::default());
         }
         self.viewport.rest(self.document.shown().run());
         self.page = place;
+    }
+
+    /// Returns whether the document is the default one, which the user has neither chosen nor edited.
+    fn is_untouched(&self) -> bool {
+        let is_default = self.document.version().source.name.as_deref() == Some(DEFAULT_SCENARIO);
+        is_default && !self.document.is_edited() && !self.document.can_undo()
     }
 
     /// Suspends the lesson and gives `place` a document: the one from before the lesson, or else a

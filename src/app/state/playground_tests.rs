@@ -20,7 +20,10 @@ use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::Instant;
 use leaseline_course::gallery::gallery;
+use leaseline_draw::view::Layout;
+use leaseline_draw::view::Scene;
 use leaseline_draw::view::Stroke;
+use std::collections::BTreeSet;
 use std::rc::Rc;
 
 const A: ProcessId = ProcessId(0);
@@ -268,4 +271,41 @@ fn the_checklist_agrees_with_the_guarantee() {
     };
     assert!(is_fenced("lock-key"));
     assert!(!is_fenced("token-equal"));
+}
+
+#[test]
+fn a_new_client_has_its_own_amount_and_moves_nobody_across_the_storage() {
+    let mut app = page("two-deposits");
+    let mut sides = Vec::new();
+    for _ in 0..5 {
+        app.apply(Command::Edit(Edit::AddClient));
+        let run = app.shown().run();
+        let info = &run.plan.run_info;
+        let scene = Scene::new(run, &Layout::full(1200));
+        let line = |process| scene.lane(process).unwrap().line;
+        let storage = line(info.resources().next().unwrap());
+        let is_above: Vec<_> = info.clients().map(|client| line(client) < storage).collect();
+        assert!(is_above.starts_with(&sides), "{is_above:?}");
+        sides = is_above;
+
+        let amounts = BTreeSet::from_iter(info.clients().map(|client| info.addition(client, 1)));
+        assert_eq!(amounts.len(), info.client_count);
+    }
+}
+
+#[test]
+fn an_incident_opens_on_its_events() {
+    let mut app = page("two-deposits");
+    let incident =
+        leaseline_verify::files::read("scenarios/cases/etcd-12291-server-wall-clock.json");
+    app.apply(Command::Load(incident));
+    assert!(app.panels.layout.events);
+}
+
+#[test]
+fn a_visitor_without_a_run_gets_the_form() {
+    let mut app = page("two-deposits");
+    app.apply(Command::GoTo(Place::Examples));
+    app.apply(Command::GoTo(Place::Check));
+    assert_ne!(app.scenario(), page("two-deposits").scenario());
 }

@@ -143,16 +143,6 @@ fn new_gesture_commits_the_previous_one() {
 }
 
 #[test]
-fn computes_the_run_with_fencing_toggled() {
-    let app = page();
-    let other = app.document.with_fencing_toggled().expect("there is storage to fence");
-    let other = other.run().unwrap();
-    assert_eq!((verdict(&app), other.report.verdict), (Verdict::Safe, Verdict::Violated));
-    let off = after([Command::Edit(Edit::Fencing(false))]);
-    assert_eq!(verdict(&off), Verdict::Violated);
-}
-
-#[test]
 fn invalid_edit_is_rejected_with_a_notice() {
     let invalid = Edit::Pause(PAUSE, PauseEdit::Pin("no such step".to_owned()));
     let app = after([Command::Edit(invalid)]);

@@ -95,7 +95,7 @@ pub(super) fn FigureExport(Props { figure, version, shown, view, dispatch }: &Pr
                     <input data-testid="export-width" value={width.clone()} {oninput}
                         aria-invalid={disabled.to_string()} aria-describedby="width-problem" />
                 </label>
-                { for width_buttons(&width, &set_width) }
+                { for width_presets(&width, &set_width) }
             </p>
             <p id="width-problem" data-testid="export-width-problem" aria-live="polite">
                 { problem }
@@ -115,7 +115,10 @@ pub(super) fn FigureExport(Props { figure, version, shown, view, dispatch }: &Pr
                         { "Strip of outcomes" }
                     </label>
                 }
-                <button type="button" class="button" data-picture="svg" {disabled}
+            </p>
+            <p class="row">
+                <span>{ "Download:" }</span>
+                <button type="button" class="button primary" data-picture="svg" {disabled}
                     onclick={save(&download, Format::Svg)}>
                     { "Image (SVG)" }
                 </button>
@@ -142,12 +145,15 @@ pub(super) fn FigureExport(Props { figure, version, shown, view, dispatch }: &Pr
 }
 
 /// Renders a button for each common width.
-fn width_buttons(current: &str, set_width: &Callback<String>) -> Vec<Html> {
+fn width_presets(current: &str, set_width: &Callback<String>) -> Vec<Html> {
     let buttons = WIDTHS.map(|Offer { value, label }| {
         let is_current = current == value;
         html! {
-            <button type="button" class="button" aria-pressed={is_current.to_string()}
-                onclick={set_width.reform(move |_| value.to_owned())}>{ label }</button>
+            <label class="check">
+                <input type="radio" name="export-size" checked={is_current}
+                    onchange={set_width.reform(move |_| value.to_owned())} />
+                { label }
+            </label>
         }
     });
     buttons.into()

@@ -4,7 +4,6 @@
 //! from the worker's search of other schedules.
 
 use super::attack::{ASSUMPTIONS_ID, AttackProps, attacks};
-use super::compare_menu;
 use super::editable::editable;
 use crate::app::command::Command;
 use crate::app::document::version::Version;
@@ -20,7 +19,6 @@ use crate::ui::widgets::{
 };
 use leaseline::analysis::explore::Rating;
 use leaseline::{Answer, Verdict};
-use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
@@ -29,17 +27,11 @@ const BASE: &str = "";
 /// The variant menu's value for an edited scenario.
 const EDITED: &str = " edited";
 
-/// Renders everything above the timeline. Its height is fixed, so that the timeline never moves.
+/// Renders the headline and the answer. Their height is fixed, so that the timeline never moves.
 pub(super) fn intro(app: &App, context: &PageContext) -> Html {
-    let props = TitleRowProps {
-        app: context.settled.clone(),
-        phone: context.phone,
-        dispatch: context.dispatch.clone(),
-    };
     let run = app.shown().run();
     html! {
         <header class="intro">
-            <div class="title-row">{ part(props, title_row) }</div>
             <div class="headline">
                 { caption(app) }
                 if app.now().is_none() {
@@ -51,21 +43,13 @@ pub(super) fn intro(app: &App, context: &PageContext) -> Html {
     }
 }
 
-#[derive(PartialEq)]
-struct TitleRowProps {
-    app: Shared<App>,
-    /// Whether to use the phone layout, which moves some controls into the header's menu.
-    phone: bool,
-    dispatch: Callback<Command>,
-}
-
-fn title_row(TitleRowProps { app, phone, dispatch }: &TitleRowProps) -> Html {
+/// Renders the title and the variants for the top bar. On a `phone`, Reset is in the menu instead.
+pub(crate) fn title_row(app: &App, phone: bool, dispatch: &Callback<Command>) -> Html {
     let title = editable(app, "title", &app.scenario().title, "Untitled scenario", dispatch);
     html! {
-        <>
+        <div class="title-row">
             <h1 id="title">{ title }</h1>
             { variant_menu(app.document.version(), dispatch) }
-            if !phone { { compare_menu(app, dispatch) } }
             if !phone && app.document.is_edited() {
                 <button type="button" class="quiet-button" data-testid="reset"
                     title="Discard all edits" onclick={click(dispatch, Command::Reset)}>
@@ -73,7 +57,7 @@ fn title_row(TitleRowProps { app, phone, dispatch }: &TitleRowProps) -> Html {
                 </button>
             }
             { lesson_link(app, dispatch) }
-        </>
+        </div>
     }
 }
 

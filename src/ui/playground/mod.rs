@@ -5,14 +5,14 @@
 
 mod attack;
 mod code;
-mod compare;
+mod column;
 mod editable;
+mod events;
 mod fields;
 mod inspector;
 mod intro;
 mod popover;
 mod source;
-mod story;
 mod toolbar;
 mod tools;
 mod writes;
@@ -30,11 +30,10 @@ use crate::web::session;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use popover::Popover;
-use story::Story;
 use yew::prelude::*;
 
 pub(super) use code::{use_code_focus, with_code_panel};
-pub(super) use compare::compare_menu;
+pub(super) use intro::title_row;
 pub(super) use toolbar::fencing_control;
 
 /// Properties of a part of the playground that rerenders whenever `app` is another state.
@@ -44,58 +43,44 @@ struct AppProps {
     dispatch: Callback<Command>,
 }
 
-/// Properties of the bars above and below the timeline.
-#[derive(PartialEq)]
-struct BarProps {
-    app: Shared<App>,
-    /// Whether to use the phone layout, whose upper bar has less room.
-    phone: bool,
-    dispatch: Callback<Command>,
-}
-
 /// Renders the playground.
 pub(super) fn playground(app: &Shared<App>, context: &PageContext) -> Html {
     let PageContext { settled, dispatch, .. } = context;
-    let props = |app: &Shared<App>| AppProps { app: app.clone(), dispatch: dispatch.clone() };
-    let bar = |app: &Shared<App>| BarProps {
-        app: app.clone(),
-        phone: context.phone,
-        dispatch: dispatch.clone(),
-    };
     // Dragging the end of a lease changes the TTL in the toolbar.
     let is_same_lock = app.scenario().service == settled.scenario().service;
     let toolbar_app = if is_same_lock { settled } else { app };
-    let timeline = html! {
-        <section class="card timeline-card" id="timeline" aria-label="This run">
-            <div class="toolbar">{ part(bar(toolbar_app), toolbar::toolbar) }</div>
-            { editor(app, context) }
-            <div class="tools">{ part(bar(settled), tools::tools) }</div>
-        </section>
-    };
+    let toolbar = AppProps { app: toolbar_app.clone(), dispatch: dispatch.clone() };
     html! {
         <main class={classes!("playground", app.panels.text.is_some().then_some("has-source"))}>
             { exercise_bar(settled, dispatch) }
             { worst_case_bar(settled, dispatch) }
             { intro::intro(app, context) }
-            { with_code_panel(app, context, timeline) }
-            <div class="below">
-                { writes::writes(app, dispatch) }
-                if let Some(text) = settled.document.side_effect() {
-                    <p class="changed" role="status" data-testid="changed">{ typeset(&text) }</p>
-                }
-                { cut_off_notice(settled, dispatch) }
-                if settled.document.is_edited() && session::is_unsaved() {
-                    <p class="warnings" role="alert" data-testid="unsaved">
-                        { "This browser or frame does not let Leaseline store your changes. To \
-                           keep them, copy a link with Share." }
-                    </p>
-                }
-                { warnings(settled) }
-                { incident(settled, dispatch) }
-                <Story ..props(settled) />
-            </div>
+            <section class="card timeline-card" id="timeline" aria-label="This run">
+                <div class="toolbar">{ part(toolbar, toolbar::toolbar) }</div>
+                <div class="run">{ editor(app, context) }{ notices(settled, dispatch) }</div>
+                { column::column(app, context) }
+            </section>
             if let Some(text) = &app.panels.text { { source::source_sheet(text, dispatch) } }
         </main>
+    }
+}
+
+/// Renders what the user should know about the last edit, the run and its settings.
+fn notices(app: &App, dispatch: &Callback<Command>) -> Html {
+    html! {
+        <div class="below">
+            if let Some(text) = app.document.side_effect() {
+                <p class="changed" role="status" data-testid="changed">{ typeset(&text) }</p>
+            }
+            { cut_off_notice(app, dispatch) }
+            if app.document.is_edited() && session::is_unsaved() {
+                <p class="warnings" role="alert" data-testid="unsaved">
+                    { "This browser or frame does not let Leaseline store your changes. To keep \
+                       them, copy a link with Share." }
+                </p>
+            }
+            { warnings(app) }
+        </div>
     }
 }
 
@@ -118,7 +103,6 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
                 pointed_row={viewport.pointed_row}
                 tool={viewport.tool}
                 strip={context.explorer.strip.clone()}
-                compared={context.compared.clone()}
                 highlighted={viewport.highlighted}
                 window={viewport.window()}
                 collapses_gaps={viewport.collapses_gaps}
@@ -138,21 +122,6 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
             />
             <Popover app={settled.clone()} is_hidden={app.document.is_dragging()} {dispatch} />
         </div>
-    }
-}
-
-/// Renders the account and the source of a scenario that reproduces a real incident.
-fn incident(app: &App, dispatch: &Callback<Command>) -> Html {
-    let Some(source) = &app.scenario().source else { return Html::default() };
-    // A scenario can come from anyone, so do not link to other schemes, such as `javascript:`.
-    let url = source.url.clone().filter(|url| url.starts_with("http"));
-    let summary = app.document.version().shared_scenario().summary;
-    html! {
-        <p class="incident" data-testid="incident">
-            { editable::editable(app, "summary", &summary, "No summary.", dispatch) }
-            { " Source: " }
-            <a href={url} target="_blank" rel="noopener">{ &source.label }</a>
-        </p>
     }
 }
 

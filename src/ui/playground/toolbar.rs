@@ -1,8 +1,8 @@
-//! The bar above the timeline: the lock, the fencing switch and the view.
+//! The bar above the timeline: the lock, the fencing switch, the tools and the view.
 
-use super::BarProps;
-use super::code::{code_switch, group, service};
-use super::tools::add_client;
+use super::AppProps;
+use super::code::{group, service};
+use super::tools::{add_client, tools};
 use crate::app::command::Command;
 use crate::app::describe::typeset;
 use crate::app::edit::Edit;
@@ -13,7 +13,7 @@ use crate::app::state::App;
 use crate::ui::widgets::{click, close_button, fencing_switch, messages_switch};
 use yew::prelude::*;
 
-pub(super) fn toolbar(BarProps { app, phone, dispatch }: &BarProps) -> Html {
+pub(super) fn toolbar(AppProps { app, dispatch }: &AppProps) -> Html {
     let shown = app.shown();
     html! {
         <>
@@ -35,13 +35,10 @@ pub(super) fn toolbar(BarProps { app, phone, dispatch }: &BarProps) -> Html {
                 </span>
             }
             { fencing_control(app, dispatch) }
-            <span class="grow" />
-            <span class="row">
-                // Above the drawing, the button does not move when a lane is added.
-                if app.settings.edit && !phone { { add_client(dispatch) } }
-                { messages_switch(app.settings.view, dispatch) }
-                { code_switch(app, dispatch) }
-            </span>
+            <div class="tools">
+                if app.settings.edit { { tools(app, dispatch) }{ add_client(dispatch) } }
+            </div>
+            { messages_switch(app.settings.view, dispatch) }
         </>
     }
 }

@@ -1,17 +1,15 @@
-//! The bar below the timeline: Play, and the things that can be added.
+//! The things that can be added.
 //!
 //! A *tool* is what a drag on a lane adds, such as a pause.
 
-use super::BarProps;
 use crate::app::command::Command;
 use crate::app::edit::Edit;
 use crate::app::edit::tool::Tool;
 use crate::app::state::App;
-use crate::ui::widgets::{Icon, click, icon, play_button};
-use crate::web;
+use crate::ui::widgets::{Icon, click, icon, with_code};
 use yew::prelude::*;
 
-pub(super) fn tools(BarProps { app, phone, dispatch }: &BarProps) -> Html {
+pub(super) fn tools(app: &App, dispatch: &Callback<Command>) -> Html {
     let tool = app.viewport.tool;
     let button = |option: Tool| {
         html! {
@@ -24,27 +22,18 @@ pub(super) fn tools(BarProps { app, phone, dispatch }: &BarProps) -> Html {
     };
     html! {
         <>
-            { play_button(app.viewport.playback.playing, dispatch) }
-            if app.settings.edit {
-                <p class="hint" id="tool-hint">{ tool.instruction(app.shown()) }</p>
-                <div class="segments" role="group" aria-labelledby="tool-hint">
-                    { for Tool::MAIN.map(button) }
-                    { more_tools(app, dispatch) }
-                </div>
-                if *phone { { add_client(dispatch) } }
-            }
+            <p class="hint" id="tool-hint">{ tool.instruction(app.shown()) }</p>
+            <div class="segments" role="group" aria-labelledby="tool-hint">
+                { for Tool::MAIN.map(button) }
+                { more_tools(app, dispatch) }
+            </div>
         </>
     }
 }
 
-/// Renders the button that adds a client. It stays under the pointer while the drawing grows.
+/// Renders the button that adds a client.
 pub(super) fn add_client(dispatch: &Callback<Command>) -> Html {
-    let onclick = dispatch.reform(|event: MouseEvent| {
-        if let Some(button) = event.target_dyn_into() {
-            web::keep_in_place(button);
-        }
-        Command::Edit(Edit::AddClient)
-    });
+    let onclick = click(dispatch, Command::Edit(Edit::AddClient));
     html! {
         <button type="button" class="button" data-testid="add-client" aria-label="Add a client"
             {onclick}>{ "+ Client" }</button>
@@ -55,13 +44,18 @@ pub(super) fn add_client(dispatch: &Callback<Command>) -> Html {
 fn more_tools(app: &App, dispatch: &Callback<Command>) -> Html {
     let tool = app.viewport.tool;
     let item = |option: Tool| {
+        let fault = match option {
+            Tool::ServiceFault(keyword) => app.scenario().service.system.fault(keyword),
+            _ => None,
+        };
+        let description = fault.map(|it| html! { <small>{ with_code(it.description) }</small> });
         let class = classes!("plain", option.works_on_any_lane().then_some("of-service"));
         html! {
             <button type="button" {class} popovertarget="more-tools"
                 aria-pressed={(option == tool).to_string()}
                 data-testid={format!("tool-{}", option.keyword())}
                 onclick={click(dispatch, Command::SetTool(option))}>
-                { option.label(app.shown()) }
+                <span>{ option.label(app.shown()) }{ description }</span>
             </button>
         }
     };

@@ -199,6 +199,9 @@ fn undo_key(event: &KeyboardEvent) -> Option<Command> {
 pub(super) fn use_dialog_focus(panels: &PanelState, is_editing_text: bool) {
     use_effect_with(is_editing_text, |is_editing_text| {
         if *is_editing_text && let Some(editor) = web::find_by_id(TEXT_FIELD_ID) {
+            // The cursor would otherwise start at the end of the text.
+            let editor: web_sys::HtmlTextAreaElement = editor.unchecked_into();
+            web::ok_or_log("place the cursor", editor.set_selection_range(0, 0));
             web::focus(&editor);
         }
     });

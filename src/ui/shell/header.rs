@@ -5,7 +5,7 @@ use crate::app::panels::Card;
 use crate::app::place::Place;
 use crate::app::state::App;
 use crate::ui::navigation::places;
-use crate::ui::playground::compare_menu;
+use crate::ui::playground::title_row;
 use crate::ui::shell::files::open_selected_file;
 use crate::ui::widgets::{Icon, click, icon, icon_button, view_controls};
 use crate::web;
@@ -35,6 +35,7 @@ pub(crate) fn header(props: &HeaderProps) -> Html {
     html! {
         <header class="top">
             { places(app.place(), dispatch) }
+            if app.place() == Place::Playground { { title_row(app, *phone, dispatch) } }
             if can_edit { { icon_button("undo", "Undo", "Undo (Ctrl+Z)", Icon::UNDO, undo) } }
             if can_edit && !phone {
                 { icon_button("redo", "Redo", "Redo (Ctrl+Shift+Z)", Icon::REDO, redo) }
@@ -130,12 +131,11 @@ fn sharing_items(props: &HeaderProps) -> Html {
 }
 
 fn timeline_items(props: &HeaderProps) -> Html {
-    let HeaderProps { app, phone, dispatch, .. } = props;
+    let HeaderProps { app, dispatch, .. } = props;
     let help = app.panels.layout.update(|panels| panels.help = true);
     html! {
         <>
             { view_controls(app, dispatch) }
-            if *phone { { compare_menu(app, dispatch) } }
             { props.item("key", "Legend", Icon::HELP, open_dialog(app, Card::Legend)) }
             { props.item("keys", "Keyboard shortcuts", Icon::HELP, help) }
         </>

@@ -67,10 +67,7 @@ pub fn Page() -> Html {
     use_dialog_focus(&app.panels.layout, app.panels.text.is_some());
     use_playback(&app, &dispatch);
 
-    // The run to compare with is looked up again only when the document or the choice changes.
-    let comparison = (app.document.version().clone(), app.panels.layout.compare.clone());
     let context = PageContext {
-        compared: use_memo(comparison, |(_, compare)| app.document.compared_run(compare)),
         settled: use_settled(&app),
         scenario_file: use_scenario_file(&app),
         base_url: use_base_url(),

@@ -7,15 +7,14 @@ use web_sys::{Element, KeyboardEvent};
 use yew::prelude::*;
 
 /// The regions' CSS selectors, in reading order.
-const REGIONS: [&str; 11] = [
+const REGIONS: [&str; 10] = [
     ".top",
     ".intro",
     ".toolbar",
     ".stage",
     ".popover",
-    ".tools",
+    ".column-tabs",
     ".code-panel",
-    ".story",
     ".source-sheet",
     ".design-form",
     ".findings-column",

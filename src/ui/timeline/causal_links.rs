@@ -13,12 +13,9 @@ use std::num::NonZeroU32;
 use web_sys::Element;
 use yew::prelude::*;
 
-/// Returns a mark's record id. Ignores the comparison timeline, whose ids belong to another trace.
+/// Returns a mark's record id.
 pub(super) fn record_of(element: &Element) -> Option<RecordId> {
     let mark = web::closest(element, "[data-record]")?;
-    if web::is_inside(&mark, ".beside") {
-        return None;
-    }
     let number: NonZeroU32 = mark.get_attribute("data-record")?.parse().ok()?;
     Some(RecordId(number))
 }

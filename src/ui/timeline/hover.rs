@@ -1,18 +1,27 @@
 //! What the drawing shows under a mouse: the thing that a press would take hold of, or a preview of
 //! what it would add.
 
+use super::StageProps;
 use super::spotlight::overlay;
 use crate::app::command::Command;
 use crate::app::playground::intent::Intent;
 use crate::app::playground::subject::Subject;
-use crate::app::run::ShownScenario;
 use leaseline_draw::render::plain;
-use leaseline_draw::view::{Point, PointerTarget, Scene};
+use leaseline_draw::view::{Point, PointerTarget, Px, Scene};
 use yew::prelude::*;
 
 /// Renders the promise of a press at `at`. It is an overlay, so that moving it does not repaint the
 /// drawing.
-pub(super) fn promise(scene: &Scene, shown: &ShownScenario, intent: &Intent, at: Point) -> Html {
+pub(super) fn promise(scene: &Scene, props: &StageProps, intent: &Intent, at: Point) -> Html {
+    let shown = &props.shown;
+    if intent.target == PointerTarget::Strip
+        && let Some(area) = scene.strip_area
+        && let Some(text) =
+            props.strip.as_ref().and_then(|strip| strip.describe_at(&scene.frame, at.x))
+    {
+        let style = position(scene, Point::new(at.x, area.y));
+        return html! { <p class="strip-tip" data-testid="strip-tip" {style}>{ text }</p> };
+    }
     if let Some(Subject::Stroke { insertion, .. }) = &intent.subject
         && let Some(lane) = scene.lane(insertion.process)
     {
@@ -38,4 +47,15 @@ pub(super) fn promise(scene: &Scene, shown: &ShownScenario, intent: &Intent, at:
         </>
     };
     overlay(scene, "grabbed", "ll ghost-layer", content)
+}
+
+/// Returns a style that sets `--x` and `--y` to a point of the drawing, in percent of its size.
+pub(super) fn position(scene: &Scene, at: Point) -> String {
+    let size = scene.frame.size;
+    let per_mille = |part: Px, whole: Px| (1000.0 * part.get() / whole.get()) as i32;
+    format!(
+        "--x: calc({}% / 10); --y: calc({}% / 10)",
+        per_mille(at.x, size.x),
+        per_mille(at.y, size.y)
+    )
 }

@@ -8,7 +8,6 @@
 //! something that is dragged as a whole or by its ends, such as a pause or a message.
 
 mod causal_links;
-mod comparison;
 mod controls;
 mod drag;
 mod element;
@@ -31,14 +30,13 @@ use crate::app::command::Command;
 use crate::app::edit::selection::Selection;
 use crate::app::edit::tab::Tab;
 use crate::app::edit::tool::Tool;
-use crate::app::playground::compare::ComparedRun;
 use crate::app::playground::intent::Intent;
 use crate::app::route::FigureControls;
 use crate::app::run::ShownScenario;
 use crate::ui::lesson::LessonDrawing;
+use crate::ui::widgets::play_button;
 use crate::web;
 use causal_links::use_causal_links;
-use comparison::{comparison_view, use_comparison, use_outlines};
 use controls::Controls;
 use drag::Drag;
 use focus::{use_focus_recovery, use_gesture_cleanup, use_new_item_focus};
@@ -47,7 +45,7 @@ use leaseline::sim::id::RecordId;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline_draw::part::part;
 use leaseline_draw::render::{TimelineProps, timeline};
-use leaseline_draw::view::{Folding, Layers, Layout, Pointer, Strip, story_range};
+use leaseline_draw::view::{Folding, Layers, Layout, Point, Pointer, Scene, Strip};
 use leaseline_draw::{Placement, Shared};
 use pointer::{StageState, use_wheel};
 use scene::{use_handle_scene, use_scene};
@@ -100,9 +98,6 @@ pub(crate) struct StageProps {
     /// The thing that a drag on a lane draws.
     #[prop_or(Tool::Pause)]
     pub tool: Tool,
-    /// The run to be drawn below on the same axis, and outlined where it differs.
-    #[prop_or_default]
-    pub compared: Rc<Option<ComparedRun>>,
     /// The record whose causes and effects are highlighted.
     #[prop_or_default]
     pub highlighted: Option<RecordId>,
@@ -156,9 +151,9 @@ pub(crate) struct StageProps {
 }
 
 impl StageProps {
-    /// Returns the run that the current one is compared with, if any.
-    fn compared_run(&self) -> Option<&ComparedRun> {
-        Option::as_ref(&self.compared)
+    /// Returns whether the toolbar and the table of writes come with the drawing.
+    const fn is_playground(&self) -> bool {
+        !self.embedded && !self.magnified && self.lesson.is_none()
     }
 
     /// Returns whether playback is hiding the end of the run.
@@ -196,19 +191,13 @@ impl StageProps {
         }
     }
 
-    /// Returns the time range that covers both runs, if there is a run to compare with.
-    fn common_range(&self) -> Option<TimeRange> {
-        let other_end = story_range(&self.compared_run()?.run).to;
-        Some(TimeRange::new(Instant::ZERO, self.shown.axis_end().max(other_end)))
-    }
-
     /// Returns the layout for a width. `pinned_range` is the range at the start of a drag.
     fn layout(&self, available_width: u32, pinned_range: Option<TimeRange>) -> Layout {
         let width = self.layout_width(available_width);
         let base = match self.picture {
             Some(picture) if picture.is_legible_at(width) => picture.layout,
             _ if self.embedded => Layout::minimal(width),
-            _ => Layout { grows: !self.magnified, ..Layout::full(width) },
+            _ => Layout { has_table: self.is_playground(), ..Layout::full(width) },
         };
         let unedited_range = base.range.filter(|_| !self.is_edited);
 
@@ -217,7 +206,7 @@ impl StageProps {
         let shows_tokens = uses_tokens || !self.embedded || self.view == ViewMode::Detailed;
 
         let layout = Layout {
-            range: pinned_range.or(self.window).or(unedited_range).or_else(|| self.common_range()),
+            range: pinned_range.or(self.window).or(unedited_range),
             collapse: self.collapses_gaps,
             steady: self.lesson.is_none(),
             layers: Layers { tokens: shows_tokens, folds: self.folding, ..Layers::DEFAULT },
@@ -238,7 +227,8 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let placeholder_width = size::use_placeholder_width().filter(|_| is_prerendered);
     let scaled_width = use_scaled_width(available_width).filter(|_| !props.magnified);
     let width = scaled_width.or(placeholder_width).unwrap_or(available_width);
-    let layout = props.layout(width, *pinned_range);
+    let max_height = size::use_drawing_height().filter(|_| props.is_playground());
+    let layout = Layout { max_height, ..props.layout(width, *pinned_range) };
     let control_inputs =
         (props.shown.clone(), props.lesson.clone(), props.can_edit, props.is_edited, props.tab);
     let controls = use_memo(control_inputs, |_| Controls::new(props));
@@ -272,11 +262,7 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     });
     use_gesture_cleanup(&stage);
 
-    // Describe the drawing, with its differences from the run that it is compared with.
-    let outlines = use_outlines(props, &scene, layout);
-    let comparison = use_comparison(props, layout);
-    let comparison = Option::as_ref(&comparison);
-    let differing = comparison.map(|comparison| comparison.current_writes.clone());
+    // Describe the drawing.
     let transcript = Transcript::new(props, &scene);
     let is_moving = props.previewing || props.playing;
     let event_list = use_transcript(&transcript, is_moving);
@@ -290,9 +276,6 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
             .and_then(|at| transcript.event_before(at)),
         selected: props.selection.and_then(Selection::item),
         selected_lane: props.tab.and_then(|tab| tab.lane(&props.shown)),
-        // This describes the whole run, whose end is hidden during playback.
-        original: if props.is_in_playback() { Rc::default() } else { outlines },
-        differing: differing.unwrap_or_default(),
         editable: props.can_edit,
         tool: props.tool.label(&props.shown).to_lowercase().into(),
         knobs_only: props.has_only_knobs(),
@@ -305,12 +288,11 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let hovered = hover.filter(|_| !is_dragging && !props.playing);
     let intent = hovered.and_then(|at| stage.surface().intent(at, Pointer::Mouse));
     let cursor = held_cursor.or(intent.as_ref().map(Intent::cursor));
-    let promise = intent.zip(hovered).map(|(it, at)| hover::promise(&scene, &props.shown, &it, at));
+    let promise = intent.zip(hovered).map(|(it, at)| hover::promise(&scene, props, &it, at));
     let lesson = props.lesson.as_ref().filter(|_| !props.is_in_playback());
     let lesson_overlay =
         lesson.map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch));
     let lane_switch = controls.lane_overlay(&scene, &props.dispatch);
-    let other_timeline = comparison.and_then(|comparison| comparison_view(comparison, props));
 
     // Every child takes one slot even if it is absent. Otherwise Yew would recreate the drawing,
     // which loses the focus and any touch in progress.
@@ -339,9 +321,15 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
             { lesson_overlay.unwrap_or_default() }
             { lane_switch.unwrap_or_default() }
             { exits::exits(props) }
-            { other_timeline.unwrap_or_default() }
             { event_list }
         </div>
     };
-    html! { <>{ controls.top_switches(&scene, &props.dispatch) }{ drawing }</> }
+    let play = if props.is_playground() { play_at_axis(&scene, props) } else { Html::default() };
+    html! { <>{ controls.top_switches(&scene, &props.dispatch) }{ drawing }{ play }</> }
+}
+
+/// Renders Play at the start of the time axis.
+fn play_at_axis(scene: &Scene, props: &StageProps) -> Html {
+    let style = hover::position(scene, Point::new(scene.frame.margin(), scene.frame.axis));
+    html! { <div class="axis-play" {style}>{ play_button(props.playing, &props.dispatch) }</div> }
 }

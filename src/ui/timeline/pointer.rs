@@ -244,7 +244,8 @@ impl StageState {
             self.props.dispatch.emit(Command::Commit);
         }
         self.end_gesture();
-        self.track_mouse(event);
+        // The axis may change under the mouse, and a hint there would cover what was just drawn.
+        self.hover.set(None);
     }
 
     pub(super) fn pointer_cancel(&self, event: &PointerEvent) {

@@ -1,5 +1,6 @@
 //! Measuring an element.
 
+use crate::ui::window::use_window_event;
 use crate::web;
 use wasm_bindgen::prelude::*;
 use web_sys::{Element, ResizeObserver};
@@ -26,6 +27,17 @@ pub(crate) fn use_width(node: &NodeRef) -> u32 {
         move || drop(listener)
     });
     *width
+}
+
+/// Returns the height in pixels that the window leaves for the playground's drawing.
+#[hook]
+pub(super) fn use_drawing_height() -> Option<u32> {
+    /// The top bar, the headline, the toolbar and the bottom margin: `--chrome` in playground.css.
+    const CHROME_PX: u32 = 160;
+    let height = use_state_eq(web::window_height);
+    let setter = height.setter();
+    use_window_event("resize", move |_: &Event| setter.set(web::window_height()));
+    height.map(|height| (height as u32).saturating_sub(CHROME_PX))
 }
 
 /// If the reader's default font is large, returns the smaller width at which to lay out a drawing.

@@ -1,11 +1,9 @@
 //! Buttons and click handlers.
 
 use crate::app::command::Command;
-use crate::app::panels::PanelState;
 use crate::ui::widgets::{Icon, icon};
 use leaseline::sim::id::RecordId;
 use leaseline::sim::time::Instant;
-use web_sys::Element;
 use yew::prelude::*;
 
 /// Returns a click handler that dispatches `command`.
@@ -49,17 +47,4 @@ pub(crate) fn icon_button(
 pub(crate) fn close_button(testid: &'static str, onclick: Callback<MouseEvent>) -> Html {
     let tooltip = None;
     icon_button(testid, "Close", tooltip, Icon::CLOSE, onclick)
-}
-
-/// Returns a `toggle` handler that stores in `flag` whether a `<details>` element is open.
-pub(crate) fn on_toggle(
-    panels: &PanelState,
-    dispatch: &Callback<Command>,
-    flag: fn(&mut PanelState) -> &mut bool,
-) -> Callback<Event> {
-    let panels = panels.clone();
-    dispatch.reform(move |event: Event| {
-        let is_open = event.target_unchecked_into::<Element>().has_attribute("open");
-        panels.update(|panels| *flag(panels) = is_open)
-    })
 }

@@ -14,7 +14,7 @@ mod switch;
 mod table;
 
 pub(crate) use announcer::{Announcer, STATUS_ID};
-pub(crate) use button::{click, close_button, icon_button, on_toggle, show_record};
+pub(crate) use button::{click, close_button, icon_button, show_record};
 pub(crate) use dialog::{CLOSE_BUTTON_ID, close_dialog, dialog};
 pub(crate) use field::{
     TimeField, focused_text, input_text, mark_unit, restore_on_blur, time_field,

@@ -45,4 +45,4 @@ pub use run::{Overlap, Report};
 pub use story::{Event, story};
 pub use subject::Focus;
 pub use warning::Warning;
-pub use wording::{Cells, Harm, Headings, Headline};
+pub use wording::{Cells, Harm, Headline};

@@ -16,15 +16,14 @@ mod tests;
 
 use std::rc::Rc;
 
-use leaseline::sim::id::{ProcessId, RecordId};
+use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::Instant;
 use yew::{AttrValue, Html, html};
 
 use crate::Shared;
 use crate::part::{keyed, part};
-use crate::view::geometry::size;
 use crate::view::interaction::gesture::TimelineItem;
-use crate::view::{Area, Depth, Figure, Lane, OriginalOverlay, Scene, Shape, Subject};
+use crate::view::{Depth, Lane, Scene, Shape};
 use handles::{KnobProps, LaneProps, PauseProps};
 use playhead::{AxisProps, ChipProps, TickLabelProps};
 use shape::Renderer;
@@ -51,10 +50,6 @@ pub struct TimelineProps {
     pub selected: Option<TimelineItem>,
     /// The process whose lane is selected.
     pub selected_lane: Option<ProcessId>,
-    /// The operations whose outcome differs in the compared run.
-    pub differing: Rc<Vec<RecordId>>,
-    /// Outlines of the unedited run.
-    pub original: Rc<OriginalOverlay>,
     /// Whether to render handles.
     pub editable: bool,
     /// What a press on a lane's line adds, such as "pause".
@@ -78,8 +73,6 @@ impl TimelineProps {
             passed_event: None,
             selected: None,
             selected_lane: None,
-            differing: Rc::default(),
-            original: Rc::default(),
             editable: false,
             tool: AttrValue::default(),
             knobs_only: false,
@@ -100,7 +93,7 @@ pub fn timeline(props: &TimelineProps) -> Html {
         Activity, Arrows, BackLines, Backdrop, BarText, Bars, Folds, Grid, Guides, Heading, Lines,
         Marks, Pauses, Shading, Text,
     };
-    let TimelineProps { scene, playhead, original, editable, id, .. } = props;
+    let TimelineProps { scene, playhead, editable, id, .. } = props;
     let frame = &scene.frame;
     let view_box = format!("0 0 {} {}", frame.size.x, frame.size.y);
     let size = frame.pixel_size();
@@ -134,13 +127,6 @@ pub fn timeline(props: &TimelineProps) -> Html {
             <g class="quiet" aria-hidden={mute}>{ draw(&[Guides, Text]) }</g>
             <g>{ draw(&[Folds]) }</g>
             { part(tick_labels, playhead::tick_labels) }
-            if **original != OriginalOverlay::default() {
-                <g class="as-written quiet" data-testid="as-written">
-                    { plain(&original.pauses) }
-                    <g class="ghost-mark">{ plain(&original.signs) }</g>
-                </g>
-            }
-            { for scene.figures().filter_map(|figure| difference_marker(figure, &props.differing)) }
             { all_handles(props) }
             if let Some(chip) = chip { { part(chip, playhead::chip) } }
         </svg>
@@ -249,15 +235,4 @@ fn knob(scene: &Scene, index: usize) -> Option<Html> {
     let lane = scene.lane(knob.process)?.name.clone();
     let props = KnobProps { knob: knob.clone(), index, is_repeat, lane };
     Some(keyed(key, props, handles::knob))
-}
-
-/// Draws a square around an operation if it is one of `differing`.
-fn difference_marker(figure: &Figure, differing: &[RecordId]) -> Option<Html> {
-    let Subject::Operation { at, .. } = figure.subject else { return None };
-    // The marker of "write-A-1" is "differs-A-1".
-    let (_, id) = figure.test_id.as_ref()?.split_once('-')?;
-    let Area { x, y, w, h } = Area::around(at, size::HOVER);
-    differing.contains(&figure.record?).then(|| html! {
-        <rect class="differs" data-testid={format!("differs-{id}")} {x} {y} width={w} height={h} />
-    })
 }

@@ -7,6 +7,7 @@ use leaseline::sim::id::ProcessId;
 
 use super::*;
 use crate::part::render_to_string;
+use crate::view::geometry::size;
 use crate::view::tests::{gallery_run, paused_holder, tenths};
 use crate::view::{Appearance, Layout, Point, Sign};
 

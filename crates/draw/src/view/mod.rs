@@ -61,7 +61,6 @@ pub use geometry::shape::{
 pub(crate) use geometry::story_range::picture_range;
 pub use geometry::story_range::story_range;
 pub use interaction::strip::Strip;
-pub use scene::original::OriginalOverlay;
 pub use scene::stroke::{Stroke, StrokeDrag};
 pub use scene::target::{Pointer, PointerTarget};
 pub use scene::{ExtraLane, Handle, Lane, Scene};

@@ -3,7 +3,9 @@
 use fastrand::Rng;
 use leaseline::Scenario;
 use leaseline::scenario::ViewMode;
+use leaseline_draw::view::Layout;
 use leaseline_draw::view::Scene;
+use leaseline_draw::view::Sign;
 use leaseline_verify::drawing::{defects, layouts};
 use leaseline_verify::fixtures::{load, versions};
 use leaseline_verify::random::{self, Coordinator};
@@ -114,6 +116,28 @@ fn the_page_lists_at_most_twenty_incidents() {
         assert!(
             files::exists(&format!("scenarios/cases/{}.json", name.as_str().unwrap())),
             "{name}"
+        );
+    }
+}
+
+#[test]
+fn a_busy_playground_leaves_the_writes_to_their_rows() {
+    let layout = Layout { steady: true, has_table: true, ..Layout::full(1160) };
+    for seed in 0..leaseline_verify::cases(300) {
+        let run = leaseline_verify::reasons::crowded_run(seed).explain().unwrap();
+        for write in run.writes() {
+            let row = run.report.table.rows.iter().find(|row| row.record == write.record).unwrap();
+            assert_eq!(Sign::from_row(row), Some(Sign::from_operation(&run.report, write)));
+        }
+        if run.plan.run_info.client_count < 4 {
+            continue;
+        }
+        let scene = Scene::new(&run, &layout);
+        let count = |word| scene.labels().filter(|label| label.text.contains(word)).count();
+        assert_eq!(["accepted", "rejected"].map(count), [0, 0], "seed {seed}");
+        assert!(
+            ["waiting for", "working", "think"].map(count).iter().all(|n| *n <= 1),
+            "seed {seed}"
         );
     }
 }

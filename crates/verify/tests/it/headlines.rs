@@ -97,7 +97,7 @@ fn the_outcome_comes_first_and_names_keep_their_spelling() {
     );
     assert_eq!(
         paused_holder(&resource("orders", "token"), "20s"),
-        "Orders accepted cron-1's late write. No newer write had arrived yet."
+        "Orders accepted cron-1's late write. No newer write had arrived."
     );
     assert_eq!(
         paused_holder(&resource("storage", "none"), "11s"),

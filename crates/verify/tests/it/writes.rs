@@ -40,7 +40,8 @@ fn cells(run: &Run, row: &Row) -> Cells {
 }
 
 pub(crate) fn line(run: &Run, row: &Row) -> String {
-    let Cells { time, client, action, lease, decision, because, data, remark } = cells(run, row);
+    let Cells { time, client, action, lease, decision, because, data, remark, .. } =
+        cells(run, row);
     let columns = [time, client + &action, lease, decision.to_owned(), because, data, remark];
     plain(columns.join(" | ").trim_end_matches([' ', '|']))
 }
@@ -308,7 +309,7 @@ fn the_rows_alone_give_each_decision_the_data_and_the_headlines_counts() {
             );
         }
     }
-    let decisions = ["Accepted", "Rejected", "Skipped", "Lost", "Not sent", "Stale"];
+    let decisions = ["Accepted", "Rejected", "Skipped", "Lost", "Not sent", "Answered"];
     let comparisons = ["<", "≥", "=", "≠", "factor -1", "factor 1"];
     // Few headlines count stale reads.
     let counts = COUNTS.into_iter().filter(|it| !it.contains("reads"));
@@ -424,5 +425,5 @@ fn an_uneventful_stretch_is_folded() {
         panic!("the first and the last row should remain");
     };
     assert_eq!(Row::summary(hidden), "11 more, all accepted");
-    assert_eq!(table.headings(&run.plan.run_info).lease, None, "nobody takes the lock");
+    assert_eq!(table.rows[0].lease, None, "nobody takes the lock");
 }

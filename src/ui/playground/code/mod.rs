@@ -32,7 +32,7 @@ use yew::prelude::*;
 
 const SELECTED_TAB: &str = ".code-panel [aria-selected=true]";
 
-/// Renders `timeline`, and the panel beside it if that is open.
+/// Renders `timeline`, and the panel beside it if that is open, for an embed or a presentation.
 pub(crate) fn with_code_panel(app: &App, context: &PageContext, timeline: Html) -> Html {
     let tab = app.code_tab();
     html! {
@@ -40,16 +40,6 @@ pub(crate) fn with_code_panel(app: &App, context: &PageContext, timeline: Html) 
             { timeline }
             { tab.map(|tab| panel(app, context, tab)).unwrap_or_default() }
         </div>
-    }
-}
-
-/// Renders the button that opens and closes the panel.
-pub(super) fn code_switch(app: &App, dispatch: &Callback<Command>) -> Html {
-    let is_open = app.code_tab().is_some();
-    let toggle = app.panels.layout.update(|panels| panels.code = (!is_open).then_some(Tab::FIRST));
-    html! {
-        <button type="button" class="button" data-testid="code" aria-pressed={is_open.to_string()}
-            onclick={click(dispatch, toggle)}>{ "Code" }</button>
     }
 }
 
@@ -63,13 +53,17 @@ pub(crate) fn use_code_focus(tab: Option<Tab>, initial_value_clicks: usize) {
         if previous.replace(tab) == tab {
             return;
         }
+        // The arrow keys must be able to move on from the column's Code tab.
+        if web::active_element().is_some_and(|active| web::matches(&active, "#code")) {
+            return;
+        }
         if let Some(selected) = web::find(SELECTED_TAB) {
             web::focus_closest(&selected);
             let options = ScrollIntoViewOptions::new();
             options.set_block(ScrollLogicalPosition::Nearest);
             selected.scroll_into_view_with_scroll_into_view_options(&options);
         } else if web::active_element().is_none_or(|active| web::matches(&active, "body"))
-            && let Some(opener) = web::find("[data-testid=code], .editor > .stage")
+            && let Some(opener) = web::find(".editor > .stage")
         {
             web::focus_closest(&opener);
         }
@@ -81,7 +75,7 @@ pub(crate) fn use_code_focus(tab: Option<Tab>, initial_value_clicks: usize) {
     });
 }
 
-fn panel(app: &App, context: &PageContext, tab: Tab) -> Html {
+pub(super) fn panel(app: &App, context: &PageContext, tab: Tab) -> Html {
     let PageContext { settled, dispatch, .. } = context;
     let props = AppProps { app: settled.clone(), dispatch: dispatch.clone() };
     let code = match (tab, tab.client(app.scenario())) {
@@ -156,8 +150,9 @@ fn tabs(AppProps { app, dispatch }: &AppProps) -> Html {
         step.emit(event);
     };
 
-    // A read-only embed has no way to open the panel again.
-    let can_close = app.can_edit_code() || !app.settings.is_embedded();
+    // The playground has tabs instead, and a read-only embed has no way to open the panel again.
+    let can_close =
+        app.panels.layout.presenting || (app.settings.is_embedded() && app.can_edit_code());
     let close = app.panels.layout.update(|panels| panels.code = None);
     html! {
         <>

@@ -125,7 +125,7 @@ pub(super) const CRASH: ServiceFault = ServiceFault {
     title: "database crash",
     short_title: Some("crash"),
     description: "the database crashes and recovers what was committed. Without `autocommit`, the \
-        holder's token is issued again; `for` sets the downtime",
+        holder's token is issued again",
     effect: FaultEffect::Restart,
     token_reset: TokenReset::Ordinary,
 };

@@ -153,7 +153,7 @@ pub(super) const RESTART: ServiceFault = ServiceFault {
     predicate: "restarted",
     title: "lock service restart",
     short_title: Some("restart"),
-    description: "the service restarts with its state intact; `for` sets the downtime",
+    description: "the service restarts with its state intact",
     effect: FaultEffect::Restart,
     token_reset: TokenReset::Never,
 };
@@ -174,7 +174,7 @@ const COMMON_FAULTS: &[ServiceFault] = &[
         predicate: "had its clock changed",
         title: "lock service clock jump",
         short_title: Some("clock jump"),
-        description: "the service's wall clock jumps by the amount given in `by`",
+        description: "the service's wall clock jumps forward or back",
         effect: FaultEffect::StepClock,
         token_reset: TokenReset::Never,
     },

@@ -150,7 +150,7 @@ impl<'a> RaftFacts<'a> {
         let response = messages.find(|it| it.in_reply_to == Some(last.record));
         let ground = match response.map(|response| response.payload) {
             None => Ground::NoResponse(last.to),
-            Some(Payload::Redirect { node }) => Ground::Redirected(node),
+            Some(Payload::Redirect { .. }) => Ground::Redirected(last.to),
             Some(_) => Ground::MissedResponse(last.to),
         };
         Row { status: Status::Unanswered, grounds: vec![ground], ..row }

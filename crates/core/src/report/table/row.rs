@@ -182,7 +182,7 @@ pub enum Ground {
     LocalRead,
     /// This replica received the last attempt, and sent no response.
     NoResponse(ProcessId),
-    /// The last attempt was redirected to this replica.
+    /// This replica responded to the last attempt with a redirect.
     Redirected(ProcessId),
     /// This replica's response was lost, or came too late.
     MissedResponse(ProcessId),

@@ -73,7 +73,7 @@ impl Circumstance {
             Self::ReadNewerData(client) => {
                 format!("{} had read the newer data first", name(client))
             }
-            Self::NoNewerWrite => "no newer write had arrived yet".to_owned(),
+            Self::NoNewerWrite => "no newer write had arrived".to_owned(),
 
             Self::Lost { loss, count } => {
                 loss.clause_about(run_info, if count == 1 { "it" } else { "them" })

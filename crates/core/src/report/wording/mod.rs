@@ -14,4 +14,4 @@ pub use harm::Harm;
 pub(super) use harm::harms;
 pub use headline::Headline;
 pub(super) use stop::cut_off_clause;
-pub use table::{Cells, Headings};
+pub use table::Cells;

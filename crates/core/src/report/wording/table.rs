@@ -2,28 +2,14 @@
 
 use crate::check::FindingId;
 use crate::model::resource::Numeric;
-use crate::report::facts::only;
 use crate::report::missing::Fate;
 use crate::report::table::{
-    Content, Data, FenceOrigin, Ground, Intent, LeaseState, Row, Status, Table, Update, Updates,
+    Content, Data, FenceOrigin, Ground, Intent, LeaseState, Row, Status, Update, Updates,
 };
 use crate::sim::protocol::Outcome;
 use crate::sim::time::Duration;
 use crate::trace::describe::{self, duration};
 use crate::trace::{Role, RunInfo};
-
-/// The headings that depend on the run. A column without a heading is left out.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Headings {
-    /// "Write", unless some rows are reads.
-    pub request: &'static str,
-    /// "Its lease", or "Replica" for a Raft group.
-    pub lease: Option<&'static str>,
-    /// The name of the resource if there is just one, and otherwise "Decision".
-    pub decision: String,
-    /// "Balance", "Count" or "Data".
-    pub data: Option<String>,
-}
 
 /// The text of one row. A cell with nothing to say is empty.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -34,34 +20,18 @@ pub struct Cells {
     pub client: String,
     /// What follows the name, with the space between them: " writes $100 + $50" or "'s $50".
     pub action: String,
-    /// "ended 6.9 s earlier"
+    /// "lease ended 6.9 s earlier"
     pub lease: String,
     /// "Accepted"
     pub decision: &'static str,
     /// "token 33 < 34"
     pub because: String,
+    /// The word before the data: "balance", "count" or "now".
+    pub data_noun: &'static str,
     /// "$150"
     pub data: String,
     /// What is wrong with the data: "B's $20 is missing".
     pub remark: String,
-}
-
-impl Table {
-    /// Returns the headings of the columns that this run has a use for.
-    #[doc(hidden)]
-    pub fn headings(&self, run_info: &RunInfo) -> Headings {
-        let has = |is_match: fn(&Row) -> bool| self.rows.iter().any(is_match);
-        let lease = if run_info.group.is_some() { "Replica" } else { "Its lease" };
-        let resource = only(self.rows.iter().map(|row| row.resource));
-        let resource = resource.filter(|it| run_info.role(*it) != Role::Service);
-        let noun = resource.and_then(|it| run_info.numeric(it)).map_or("data", Numeric::noun);
-        Headings {
-            request: if has(Row::is_read) { "Request" } else { "Write" },
-            lease: has(|row| row.lease.is_some()).then_some(lease),
-            decision: resource.map_or("Decision".to_owned(), |it| describe::heading(run_info, it)),
-            data: has(|row| row.data.is_some()).then(|| describe::capitalized(noun)),
-        }
-    }
 }
 
 impl Row {
@@ -78,6 +48,7 @@ impl Row {
             lease: self.lease.map(|lease| self.lease_text(run_info, lease)).unwrap_or_default(),
             decision: self.decision(),
             because: grounds.join(", "),
+            data_noun: run_info.numeric(self.resource).map_or("now", Numeric::noun),
             data: data.map(|data| self.content(run_info, &data.content)).unwrap_or_default(),
             remark: data.map(|data| self.remark(run_info, data)).unwrap_or_default(),
         }
@@ -86,11 +57,11 @@ impl Row {
     /// Returns the row as full sentences, for a reader who has picked out its request.
     #[doc(hidden)]
     pub fn sentences(&self, run_info: &RunInfo) -> String {
-        let Cells { time, decision, because, data, remark, .. } = self.cells(run_info);
+        let Cells { time, lease, decision, because, data, remark, .. } = self.cells(run_info);
         let at = if time.is_empty() { time } else { format!(" at {time}") };
         let mut clauses = vec![format!("{decision}{at}: {because}")];
         clauses.extend(self.grounds.iter().find_map(|ground| ground.explanation(run_info)));
-        clauses.extend(self.lease_clause(run_info));
+        clauses.extend(self.lease.map(|_| lease));
         if !data.is_empty() {
             let separator = if remark.is_empty() { "" } else { "; " };
             clauses.push(format!("afterward: {data}{separator}{remark}"));
@@ -99,23 +70,12 @@ impl Row {
         sentences.join(" ")
     }
 
-    /// Returns the state of the lease as a clause: "its lease ended 6.9 s earlier".
-    #[doc(hidden)]
-    pub fn lease_clause(&self, run_info: &RunInfo) -> Option<String> {
-        Some(match self.lease? {
-            lease if self.replica.is_some() => self.lease_text(run_info, lease),
-            LeaseState::Absent => "it had no lease".to_owned(),
-            lease => format!("its lease {}", self.lease_text(run_info, lease)),
-        })
-    }
-
     /// Returns the answer in a word or three.
     pub fn decision(&self) -> &'static str {
         match self.status {
             Status::Decided(Outcome::Accepted) => "Accepted",
             Status::Decided(Outcome::Rejected) => "Rejected",
             Status::Decided(Outcome::Deduplicated) => "Skipped",
-            Status::Answered if self.is_harmful() => "Stale",
             Status::Answered => "Answered",
             Status::Unanswered => "No response",
             Status::NotNeeded | Status::Missing(Fate::NeverSent) => "Not sent",
@@ -192,7 +152,7 @@ impl Row {
             time => format!("{} earlier", duration(time)),
         };
         let predicate = match lease {
-            LeaseState::Absent => "none".to_owned(),
+            LeaseState::Absent => "no lease".to_owned(),
             LeaseState::Held => "was valid".to_owned(),
             LeaseState::Left(time) => format!("had {} left", duration(time)),
             LeaseState::Overdue(time) => format!("was valid, {} past its TTL", duration(time)),
@@ -206,7 +166,8 @@ impl Row {
                 format!("{name}'s lease {predicate}")
             }
             (Some(name), _) => format!("{name} {predicate}"),
-            (None, _) => predicate,
+            (None, LeaseState::Absent) => predicate,
+            (None, _) => format!("lease {predicate}"),
         }
     }
 
@@ -269,7 +230,7 @@ impl Row {
             Ground::NoResponse(by) => {
                 format!("{} received it, but never answered", run_info.name(by))
             }
-            Ground::Redirected(to) => format!("it was redirected to {}", run_info.name(to)),
+            Ground::Redirected(by) => format!("{} did not serve it", run_info.name(by)),
             Ground::MissedResponse(by) => {
                 format!("{}'s response was lost or came too late", run_info.name(by))
             }
@@ -315,7 +276,9 @@ impl Row {
         clauses.extend(match self.finding {
             Some(FindingId::KeyCollision) => Some("a different write had used the key".to_owned()),
             Some(FindingId::WrittenWithoutLock) => Some("written without the lock".to_owned()),
-            Some(FindingId::StaleRead) => Some("the read missed a confirmed write".to_owned()),
+            Some(FindingId::StaleRead) => {
+                Some("stale: the read missed a confirmed write".to_owned())
+            }
             Some(FindingId::OwnWritesReordered) => {
                 Some(format!("{client}'s newer write came first"))
             }

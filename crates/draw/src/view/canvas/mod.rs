@@ -109,13 +109,28 @@ struct ActiveMark {
     action: LabelAction,
 }
 
+/// The label to place if another does not fit.
+pub(crate) struct Fallback {
+    pub request: LabelRequest,
+    pub mark: Option<Mark>,
+}
+
+/// A label that explains a kind of shape. A quiet drawing has at most one of each.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Remark {
+    Waiting,
+    Working,
+    Overlap,
+}
+
 struct QueuedLabel {
+    remark: Option<Remark>,
     priority: Priority,
     /// The index of the lane that gets the label, or `None` for the background.
     lane: Option<usize>,
     request: LabelRequest,
     /// The label to place if there is no room for `request`.
-    fallback: Option<LabelRequest>,
+    fallback: Option<Fallback>,
     mark: Option<Mark>,
 }
 
@@ -679,10 +694,25 @@ impl<'a> Canvas<'a> {
     }
 
     /// Queues a remark, and another that takes its place if it does not fit.
-    pub(crate) fn queue_remark(&mut self, request: LabelRequest, fallback: Option<LabelRequest>) {
+    pub(crate) fn queue_remark(
+        &mut self,
+        remark: Remark,
+        request: LabelRequest,
+        fallback: Option<LabelRequest>,
+    ) {
         let priority = Priority::Remark;
+        // The fallback points at its shape from afar.
+        let fallback =
+            fallback.filter(|_| !self.is_quiet()).map(|request| Fallback { request, mark: None });
         let lane = self.current_lane;
-        self.queued_labels.push(QueuedLabel { priority, lane, request, fallback, mark: None });
+        self.queued_labels.push(QueuedLabel {
+            priority,
+            lane,
+            request,
+            fallback,
+            mark: None,
+            remark: Some(remark),
+        });
     }
 
     /// Queues the label of a mark.
@@ -699,19 +729,31 @@ impl<'a> Canvas<'a> {
 
     /// Queues a label that has its own positions and bounds, and may describe a mark.
     pub(crate) fn queue(&mut self, priority: Priority, request: LabelRequest, mark: Option<Mark>) {
+        self.queue_either(priority, request, mark, None);
+    }
+
+    /// Like [`Self::queue`], with a second choice.
+    pub(crate) fn queue_either(
+        &mut self,
+        priority: Priority,
+        request: LabelRequest,
+        mark: Option<Mark>,
+        fallback: Option<Fallback>,
+    ) {
         let has_room = self.queued_labels.len() < MAX_QUEUED_LABELS;
         if !request.texts.is_empty() && (has_room || priority == Priority::Headline) {
             self.queued_labels.push(QueuedLabel {
                 priority,
                 lane: self.current_lane,
                 request,
-                fallback: None,
+                fallback,
+                remark: None,
                 mark,
             });
         }
     }
 
-    fn label_request(
+    pub(crate) fn label_request(
         &self,
         priority: Priority,
         site: Site,
@@ -738,17 +780,27 @@ impl<'a> Canvas<'a> {
         // A label may use the margin after the axis.
         let end = frame.size.x - size::GAP_XS;
         let leader_bounds = Area::from_spans(Span::new(frame.scale.start(), end), frame.lanes);
-        for QueuedLabel { priority, lane, request, fallback, mark } in labels {
+        let mut said = Vec::new();
+        for QueuedLabel { priority, lane, request, fallback, mark, remark } in labels {
+            if self.is_quiet() && remark.is_some_and(|remark| said.contains(&remark)) {
+                continue;
+            }
             self.current_lane = lane;
-            let leader_rows = priority.leader_rows();
-            let owner = mark.map(|mark| Owner { mark, leader_rows, leader_bounds });
-            if self.place_for(request, owner).is_none()
-                && let Some(fallback) = fallback
-            {
-                self.place(fallback);
+            let leader_rows = if self.is_quiet() { 0 } else { priority.leader_rows() };
+            let owner = |mark| Owner { mark, leader_rows, leader_bounds };
+            if self.place_for(request, mark.map(owner)).is_some() {
+                said.extend(remark);
+            } else if let Some(Fallback { request, mark }) = fallback {
+                self.place_for(request, mark.map(owner));
             }
         }
         self.current_lane = selected_lane;
+    }
+
+    /// Returns whether the drawing is so busy that it leaves the writes to the table beside it.
+    pub(crate) fn is_quiet(&self) -> bool {
+        let crowd = if self.frame.is_narrow() { 3 } else { 4 };
+        self.layout.has_table && self.info.client_count >= crowd && self.info.group.is_none()
     }
 
     /// Places a label immediately and returns its area, or `None` if there is no room.

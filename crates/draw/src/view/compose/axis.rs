@@ -24,8 +24,8 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>) -> Vec<Label> {
         }
     }
 
-    // An axis that shows the time of day needs no name.
-    if frame.time_format.start.is_none() {
+    // An axis that shows the time of day needs no name. In the playground, Play takes its place.
+    if frame.time_format.start.is_none() && !canvas.layout.has_table {
         let at = Point::new(frame.margin(), frame.axis + AXIS_TO_BASELINE);
         labels.push(Label::new("time →", at, Anchor::Start, Tone::Number).with_class("axis-name"));
     }

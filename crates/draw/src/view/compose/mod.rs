@@ -139,6 +139,16 @@ impl Scene {
         let scale = metrics.scale;
         let axis = lanes.end + size::GAP_S;
         let timeline_size = Point::new(metrics.width, axis + AXIS_HEIGHT);
+        // The strip counts even if it is absent, so that the first pause does not resize the drawing.
+        if let Some(height) = layout.max_height {
+            let needed = timeline_size.y + strip::height(&scale);
+            let max_zoom = height as i32 * 100 / needed.whole_pixels();
+            if max_zoom.max(100) < layout.zoom() {
+                let layout = Layout { max_zoom, max_height: None, ..*layout };
+                return Self::lay_out(run, &layout, options, notice);
+            }
+        }
+
         // The drawing grows downward to make room for the strip and the notice.
         let strip_height = options.strip.map_or(Px::ZERO, |_| strip::height(&scale));
         let notice_height = notice.map_or(Px::ZERO, |_| excerpt::NOTICE_HEIGHT);

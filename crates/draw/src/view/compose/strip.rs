@@ -5,6 +5,7 @@ use leaseline::sim::time::TimeRange;
 use leaseline::trace::describe::{self};
 
 use crate::view::canvas::Canvas;
+use crate::view::geometry::frame::Frame;
 use crate::view::geometry::labels::{Anchor, CENTER_TO_BASELINE, LINE_HEIGHT, Label, Tone};
 use crate::view::geometry::px::{Area, Point, Px, Span, px};
 use crate::view::geometry::scale::TimeScale;
@@ -216,6 +217,14 @@ fn draw_pointer(canvas: &mut Canvas<'_>, strip: &Strip, tip: Point) {
         // The line stops at the axis, because it would cross the axis's labels.
         let line = (Point::new(tip.x, lane.line), Point::new(tip.x, canvas.frame.axis));
         canvas.add(Depth::BackLines, Shape::lines([line], "plumb"));
+    }
+}
+
+impl Strip {
+    /// Names the outcome at `x`, which a narrow cell has no room for.
+    pub fn describe_at(&self, frame: &Frame, x: Px) -> Option<String> {
+        let stretch = self.stretches.iter().rfind(|it| frame.scale.x_clamped(it.from) <= x)?;
+        Some(describe::typeset(&describe::capitalized(&stretch_clause(stretch, frame.time_format))))
     }
 }
 

@@ -30,7 +30,7 @@ pub struct Frame {
     /// The vertical extent of all lanes.
     pub lanes: Span,
     /// The vertical position of the axis line.
-    pub(crate) axis: Px,
+    pub axis: Px,
     /// The end of the run, which may lie outside the visible range.
     pub until: Instant,
     /// Whether the run goes on after `until`, as it does during playback.

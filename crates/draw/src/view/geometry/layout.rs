@@ -13,8 +13,13 @@ pub struct Layout {
     /// Whether the drawing is edited in place. Its lanes are then short enough for a laptop screen,
     /// and keep their size whatever happens in the run.
     pub steady: bool,
-    /// Whether the text and the shapes grow on a large screen. A file keeps their size.
-    pub grows: bool,
+    /// Whether the playground's table of writes and toolbar are at hand, so that the drawing need not
+    /// repeat them. Its text and shapes then grow with its width.
+    pub has_table: bool,
+    /// The height in pixels at which they stop growing.
+    pub max_height: Option<u32>,
+    /// The magnification in percent that [`Self::max_height`] allows, once the lanes are measured.
+    pub max_zoom: i32,
     /// The visible time range, or `None` for the [`story_range`](crate::view::geometry::story_range::story_range).
     pub range: Option<TimeRange>,
     /// Whether to collapse long idle intervals.
@@ -97,9 +102,8 @@ impl Layout {
         match self.width {
             _ if self.density == Density::Min => 100,
 
-            2100.. if self.grows => 200,
-            1700.. if self.grows => 160,
-            1480.. if self.grows => 140,
+            // Laid out at 920 px, the default run has room for each label beside its mark.
+            width if self.has_table => (width as i32 * 100 / 920).min(self.max_zoom).max(100),
             MIN_MAGNIFIED_WIDTH.. => 125,
             _ => 100,
         }
@@ -107,6 +111,16 @@ impl Layout {
 
     const fn new(width: u32, density: Density) -> Self {
         let layers = Layers::DEFAULT;
-        Self { width, density, steady: false, grows: false, range: None, collapse: false, layers }
+        Self {
+            width,
+            density,
+            steady: false,
+            has_table: false,
+            max_height: None,
+            max_zoom: 200,
+            range: None,
+            collapse: false,
+            layers,
+        }
     }
 }

@@ -66,6 +66,8 @@ pub(crate) struct Metrics {
     pub is_full_density: bool,
     /// See [`Layout::steady`].
     pub steady: bool,
+    /// Whether this is a playground on a laptop, with so few clients that their lanes may be tall.
+    pub has_spare_height: bool,
 }
 
 impl Metrics {
@@ -88,6 +90,7 @@ impl Metrics {
             room: content.room(),
             is_full_density: layout.density == Density::Full,
             steady: layout.steady,
+            has_spare_height: layout.has_table && is_wide_lock && content.client_count <= 2,
         }
     }
 }

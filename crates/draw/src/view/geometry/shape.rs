@@ -9,6 +9,7 @@ use leaseline::report::Report;
 use leaseline::sim::id::{FencingToken, GrantId, ProcessId, RecordId};
 use leaseline::sim::protocol::{MessageName, Outcome};
 use leaseline::sim::time::Instant;
+use leaseline::table::{Row, Status};
 use leaseline::trace::history::Operation;
 
 use crate::view::geometry::labels::Label;
@@ -384,6 +385,18 @@ impl Sign {
             Outcome::Rejected => Self::Rejected,
             Outcome::Deduplicated => Self::Deduplicated,
         }
+    }
+
+    /// Returns the same sign for a row of the table, or `None` if nothing decided on its request.
+    pub fn from_row(row: &Row) -> Option<Self> {
+        Some(match row.status {
+            Status::Unanswered | Status::NotNeeded | Status::Missing(_) => return None,
+            Status::Decided(Outcome::Rejected) => Self::Rejected,
+            Status::Decided(Outcome::Deduplicated) => Self::Deduplicated,
+            _ if row.is_harmful() => Self::Harmful,
+            _ if row.is_late() && !row.is_read() => Self::Late,
+            _ => Self::Accepted,
+        })
     }
 }
 

@@ -1,7 +1,6 @@
 //! The finished layout of a run, and what can be asked of it.
 
 mod handle;
-pub(super) mod original;
 pub(super) mod stroke;
 pub(super) mod target;
 

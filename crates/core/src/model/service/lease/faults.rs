@@ -15,8 +15,7 @@ pub(crate) const RESTART_WITHOUT_STATE: ServiceFault = ServiceFault {
     predicate: "lost its state in a restart",
     title: "lock service restart with data loss",
     short_title: Some("restart with data loss"),
-    description: "the service restarts and loses the holder and the token counter; `for` sets the \
-        downtime",
+    description: "the service restarts and loses the holder and the token counter",
     effect: FaultEffect::Restart,
     token_reset: TokenReset::Exceptional("the lock service never loses its token counter"),
 };

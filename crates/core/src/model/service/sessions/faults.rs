@@ -13,8 +13,7 @@ pub(in crate::model::service) const LEADER_CHANGE: ServiceFault = ServiceFault {
     predicate: "elected a new leader (which resets TTLs)",
     title: "lock service leader change",
     short_title: Some("leader change"),
-    description: "another server becomes the leader and resets the TTL of every session; `for` \
-        sets the time without a leader",
+    description: "another server becomes the leader and resets the TTL of every session",
     effect: FaultEffect::Restart,
     token_reset: TokenReset::Never,
 };

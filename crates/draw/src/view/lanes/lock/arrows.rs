@@ -14,6 +14,7 @@ use leaseline::trace::history::{Balance, History, Message, Operation};
 use leaseline::trace::{Role, describe};
 
 use super::{ProgramTrack, leases};
+use crate::view::canvas::Fallback;
 use crate::view::canvas::series::{Band, Member};
 use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::{Anchor, Label, LabelRequest, Placement, Tone};
@@ -26,7 +27,7 @@ use crate::view::geometry::shape::{
 use crate::view::geometry::site::Site;
 use crate::view::geometry::size;
 use crate::view::geometry::text::Font;
-use crate::view::lanes::lock::message::{self, ArrowClasses};
+use crate::view::lanes::lock::message::{self, ArrowClasses, fault_text, is_lost};
 use crate::view::lanes::motion;
 use crate::view::lanes::resource::ResourceTrack;
 use crate::view::scene::Lane;
@@ -158,6 +159,13 @@ fn label_exchanges(canvas: &mut Canvas<'_>, link: &Link<'_>, drawn: Vec<DrawnExc
                     let kind = describe::request(request.name.kind);
                     texts!["{kind}s, then {count} more", "+{count}"]
                 }
+                (None, None)
+                    if canvas.is_quiet()
+                        && request.name.kind == RequestKind::Write
+                        && !is_lost(request) =>
+                {
+                    Vec::new()
+                }
                 (None, None) => link.texts(canvas, exchange, style),
             },
             tag: tag_text(canvas, request),
@@ -199,31 +207,28 @@ fn label_exchanges(canvas: &mut Canvas<'_>, link: &Link<'_>, drawn: Vec<DrawnExc
             };
             // Before its arrow, the label of a band would lie on the previous band.
             let site = if sequel.is_some() { Site::After } else { Site::Beside };
-            match link.draw_tag(canvas, caption.tag, arrow) {
-                Some(tag) => {
-                    // The label goes beside both the tag and the arrow.
-                    let on_arrow = tag.middle().projected(arrow.from, arrow.to);
-                    let tag = tag.union(Area::around(on_arrow, px(1)));
-                    let mark = Mark { kind: MarkKind::Request, outline: Outline::Box(tag) };
-                    canvas.add_token(tag, request.name);
-                    canvas.set_message(mark, request.name);
-                    canvas.label_mark(mark, priority, site(tag), caption.tone, caption.texts);
-                }
-                // The lane of an outer client may be too thin for a label that matters.
-                None if is_main_read && canvas.info.client_count > 2 => {
-                    label_along(canvas, arrow, priority, caption.tone, caption.texts);
-                }
-                None => {
-                    let point = |offset| link.label_point(arrow.from, arrow.to, offset);
-                    let site = site(Area::between(point(-6), point(6)).grown(px(1)));
-                    canvas.label_mark(
-                        arrow_mark(arrow),
-                        priority,
-                        site,
-                        caption.tone,
-                        caption.texts,
-                    );
-                }
+            let tag = link.draw_tag(canvas, caption.tag, arrow);
+            // The lane of an outer client may be too thin for a label that matters.
+            let along = request_along(canvas, arrow, caption.tone, caption.texts.clone());
+            let mut mark = arrow_mark(arrow);
+            let point = |offset| link.label_point(arrow.from, arrow.to, offset);
+            let mut anchor = Area::between(point(-6), point(6)).grown(px(1));
+            if let Some(tag) = tag {
+                // The label goes beside both the tag and the arrow.
+                let on_arrow = tag.middle().projected(arrow.from, arrow.to);
+                anchor = tag.union(Area::around(on_arrow, px(1)));
+                mark = Mark { kind: MarkKind::Request, outline: Outline::Box(anchor) };
+                canvas.add_token(anchor, request.name);
+                canvas.set_message(mark, request.name);
+            }
+            let near = canvas.label_request(priority, site(anchor), caption.tone, caption.texts);
+            if canvas.is_quiet() {
+                let fallback = Fallback { request: along, mark: Some(arrow_mark(arrow)) };
+                canvas.queue_either(priority, near, Some(mark), Some(fallback));
+            } else if tag.is_none() && is_main_read && canvas.info.client_count > 2 {
+                canvas.queue(priority, along, Some(mark));
+            } else {
+                canvas.queue(priority, near, Some(mark));
             }
         }
         label_delay(canvas, request, arrow, style.tone);
@@ -374,15 +379,6 @@ fn band_texts(request: &Message, Band { count, .. }: Band) -> Vec<String> {
     let kind = describe::request(request.name.kind);
     let fate = if is_lost(request) { " lost" } else { "" };
     texts!["{count} {kind}s{fate}", "×{count}"]
-}
-
-/// Says what a fault does to its message.
-fn fault_text(fault: MessageFault) -> String {
-    match fault {
-        MessageFault::Delay(by) => format!("delayed by {}", describe::short_duration(by)),
-        MessageFault::Drop => "lost".to_owned(),
-        MessageFault::Duplicate(_) => "duplicated".to_owned(),
-    }
 }
 
 impl Style {
@@ -772,6 +768,15 @@ fn label_along(
     tone: Tone,
     texts: Vec<String>,
 ) {
+    canvas.queue(priority, request_along(canvas, arrow, tone, texts), Some(arrow_mark(arrow)));
+}
+
+fn request_along(
+    canvas: &Canvas<'_>,
+    arrow: Arrow,
+    tone: Tone,
+    texts: Vec<String>,
+) -> LabelRequest {
     // The corners on both sides of a slanted arrow are empty.
     let (before, after) = if arrow.to.y > arrow.from.y { (14, -5) } else { (-5, 14) };
     let beside = |fraction| {
@@ -779,8 +784,7 @@ fn label_along(
         [Placement::near(at, -4, before, Anchor::End), Placement::near(at, 4, after, Anchor::Start)]
     };
     let placements = [0.6, 0.75, 0.45, 0.3, 0.9].map(beside).concat();
-    let request = LabelRequest::new(texts, tone, placements, canvas.frame.plot());
-    canvas.queue(priority, request.uncrossed(), Some(arrow_mark(arrow)));
+    LabelRequest::new(texts, tone, placements, canvas.frame.plot()).uncrossed()
 }
 
 /// Returns the text of a request's tag: its token, expected version and idempotency key, if
@@ -816,11 +820,6 @@ fn tag_text(canvas: &Canvas<'_>, request: &Message) -> Option<String> {
         parts.extend(write.key.filter(|_| checks_key).map(|key| info.key(key).to_owned()));
     }
     (!parts.is_empty()).then(|| parts.join(", "))
-}
-
-/// Returns whether the first delivery of a message failed.
-pub(super) fn is_lost(message: &Message) -> bool {
-    message.arrival.is_some_and(|arrival| arrival.loss.is_some())
 }
 
 impl<'a> ArrowSpec<'a> {

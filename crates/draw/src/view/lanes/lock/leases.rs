@@ -71,8 +71,8 @@ pub(super) fn draw_ttl_note(canvas: &mut Canvas<'_>, bar: Span) {
     let expiring = grants.iter().filter(|grant| grant.first_expiry.is_some());
     let ttls =
         expiring.filter_map(|grant| run.plan.clients[grant.client.index()].lease.ttl.duration());
-    // A lesson introduces the TTL in its own words.
-    let is_wanted = layout.layers.remarks && options.switch.is_none();
+    // A lesson introduces the TTL in its own words, and the playground has it in the toolbar.
+    let is_wanted = layout.layers.remarks && !layout.has_table && options.switch.is_none();
     let Some(shortest) = ttls.clone().min().filter(|_| is_wanted) else { return };
     let mut ttl = short_duration(shortest);
     if let Some(longest) = ttls.max().filter(|longest| *longest != shortest) {

@@ -4,6 +4,7 @@
 //! of arrival. In the CSS classes, `m` is the shaft of any message, and `op` marks a read or write.
 
 use leaseline::sim::id::ProcessId;
+use leaseline::sim::kernel::MessageFault;
 use leaseline::sim::protocol::{Payload, RequestKind};
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::{self, EventFormatter};
@@ -16,6 +17,20 @@ use crate::view::geometry::shape::{Arrow, Class, Delivery, Figure, Shape, Subjec
 use crate::view::geometry::size;
 use crate::view::geometry::text::Font;
 use crate::view::scene::{Handle, Lane};
+
+/// Returns whether the first delivery of a message failed.
+pub(super) fn is_lost(message: &Message) -> bool {
+    message.arrival.is_some_and(|arrival| arrival.loss.is_some())
+}
+
+/// Says what a fault does to its message.
+pub(super) fn fault_text(fault: MessageFault) -> String {
+    match fault {
+        MessageFault::Delay(by) => format!("delayed by {}", describe::short_duration(by)),
+        MessageFault::Drop => "lost".to_owned(),
+        MessageFault::Duplicate(_) => "duplicated".to_owned(),
+    }
+}
 
 /// One delivery of a message. A duplicated message has several.
 #[derive(Clone, Copy)]

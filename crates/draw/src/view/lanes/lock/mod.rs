@@ -1,7 +1,7 @@
 //! The lanes of a lock scenario: who holds the lock, what each program does, and what reaches
 //! the data.
 //!
-//! The lock comes first. The clients follow in their order, with the resources in the middle, so
+//! The lock comes first. The clients follow, with the resources in the middle, so
 //! that the arrows of two clients never cross.
 
 mod arrows;
@@ -16,6 +16,7 @@ mod service;
 mod tests;
 mod traffic;
 
+use leaseline::check::FindingId;
 use leaseline::sim::id::ProcessId;
 use leaseline::trace::describe;
 use leaseline::{Run, Verdict};
@@ -86,10 +87,9 @@ impl Tracks {
         let resources: Vec<_> = info.resources().filter(is_shown).collect();
         let has_tall_data = resources.len() > 1 || resources.iter().any(|id| info.has_effects(*id));
         // The most generous sizes are for a drawing whose height is not at a premium.
+        let may_be_tall = metrics.has_spare_height || (metrics.is_full_density && !metrics.steady);
         let sizes = match metrics.room {
-            Room::Ample if metrics.is_full_density && !metrics.steady && !has_tall_data => {
-                Sizes::SPACIOUS
-            }
+            Room::Ample if may_be_tall && !has_tall_data => Sizes::SPACIOUS,
             Room::Ample => Sizes::AMPLE,
             Room::Limited => Sizes::LIMITED,
             Room::Tight => Sizes::TIGHT,
@@ -100,11 +100,18 @@ impl Tracks {
         let lock = is_shown(&info.service()).then_some(LockTrack { lane, bar });
         let mut end = lock.map_or(metrics.origin, |lock| lock.lane.end);
 
-        let mut upper_clients: Vec<_> = info.clients().filter(is_shown).collect();
-        // The first client stays next to the resources when a third is added.
-        let upper_count = (upper_clients.len() / 2).max(1).min(upper_clients.len());
-        let lower_clients = upper_clients.split_off(upper_count);
-
+        let mut upper_clients = Vec::new();
+        let mut lower_clients = Vec::new();
+        for (position, client) in info.clients().filter(is_shown).enumerate() {
+            // From the third on, clients alternate sides, so that adding one moves no other across.
+            let is_upper = position == 0 || (position > 2 && position % 2 == 1);
+            if is_upper {
+                upper_clients.push(client);
+            } else {
+                lower_clients.push(client);
+            }
+        }
+        let upper_count = upper_clients.len();
         let mut programs = Vec::new();
         for (&client, number) in upper_clients.iter().zip(1..) {
             let line = end + sizes.above_upper;
@@ -264,7 +271,9 @@ fn draw_longest_wait(canvas: &mut Canvas<'_>, y: Px) {
     // The wait for a lock that never expires has no length.
     let is_bounded = history.grants.iter().all(|grant| grant.expires_at.is_some());
     let is_wanted = report.verdict == Verdict::Degraded && layout.layers.remarks && is_bounded;
-    if is_wanted && !frame.is_in_progress {
+    // The headline also counts the wait for a holder that never learned of its grant.
+    let is_whole_wait = !report.has_finding(FindingId::UnawareHolder);
+    if is_wanted && is_whole_wait && !frame.is_in_progress {
         let text = format!("no client can work for {}", describe::short_duration(wait.duration()));
         draw_measure(canvas, frame.span(wait), y, &text);
     }

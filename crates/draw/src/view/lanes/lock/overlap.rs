@@ -2,6 +2,7 @@
 
 use super::ProgramTrack;
 use crate::view::canvas::Canvas;
+use crate::view::canvas::Remark;
 use crate::view::geometry::labels::{Anchor, LabelRequest, Placement, Tone};
 use crate::view::geometry::px::{Area, Point, Px, Span};
 use crate::view::geometry::shape::{Depth, Figure, Shape, Subject};
@@ -67,7 +68,7 @@ pub(super) fn draw(
                 column(area, area.x - size::GAP_L, Anchor::End).filter(is_clear).collect();
             LabelRequest::new(texts, Tone::Plain, placements, frame.plot()).uncrossed()
         });
-        canvas.queue_remark(inside, outside);
+        canvas.queue_remark(Remark::Overlap, inside, outside);
     }
 }
 

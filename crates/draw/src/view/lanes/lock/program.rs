@@ -13,6 +13,7 @@ use leaseline::trace::history::{BeliefPart, ClientNote, StepStart};
 use leaseline::trace::{RecordKind, describe};
 
 use super::{ProgramTrack, draw_measure};
+use crate::view::canvas::Remark;
 use crate::view::canvas::heading::Heading;
 use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::{Anchor, CENTER_TO_BASELINE, LabelRequest, Placement, Tone};
@@ -221,7 +222,10 @@ fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, stretches: &[Str
             continue;
         };
         unlabeled.retain(|other| *other != phase);
-        canvas.queue_label(Priority::Remark, Site::Below(area.grown(px(3))), Tone::Faint, texts);
+        let site = Site::Below(area.grown(px(3)));
+        let request = canvas.label_request(Priority::Remark, site, Tone::Faint, texts);
+        let remark = if phase == Phase::Waiting { Remark::Waiting } else { Remark::Working };
+        canvas.queue_remark(remark, request, None);
     }
 }
 

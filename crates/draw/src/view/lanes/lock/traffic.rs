@@ -5,8 +5,8 @@
 //! Otherwise the storage would seem to send them.
 
 use super::ProgramTrack;
-use super::arrows::{ArrowSpec, is_lost};
-use super::message::ArrowClasses;
+use super::arrows::ArrowSpec;
+use super::message::{ArrowClasses, is_lost};
 use crate::view::canvas::{Canvas, LabelAction, Priority};
 use crate::view::geometry::labels::{Anchor, LabelRequest, Placement, Tone};
 use crate::view::geometry::layout::Folding;

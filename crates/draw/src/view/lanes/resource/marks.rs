@@ -75,6 +75,9 @@ impl ResourceTrack {
     ) {
         let Canvas { run, frame, .. } = *canvas;
         let PlacedSign { op, at, mark } = *sign;
+        if canvas.is_quiet() {
+            return;
+        }
         let (tone, priority) = match Sign::from_operation(&run.report, op) {
             Sign::Harmful => (Tone::BadStrong, Priority::Outcome),
             Sign::Rejected => (Tone::FenceStrong, Priority::Outcome),
