@@ -68,8 +68,16 @@ try {
   await page.mouse.up();
   await idle(page);
   await deselect(page); // Uncover the drawing.
+  await page.locator("[data-testid=strip]:not(.is-pending)").waitFor();
   await record(2500);
   assert.equal(await verdict(page), "violated", "the pause must lose money");
+
+  const still = await page.screenshot({ clip, style: "#pointer { display: none }" });
+  const background = await page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+  await sharp(still)
+    .resize(PREVIEW.width, PREVIEW.height, { fit: "contain", background })
+    .png({ palette: true, dither: 0 })
+    .toFile(PREVIEW.file);
 
   await press("code");
   await press("add-step");
@@ -77,12 +85,6 @@ try {
   await page.getByTestId("attack").waitFor();
   await record(2500);
   await press("open-writes");
-  const still = await page.screenshot({ clip, style: "#pointer { display: none }" });
-  const background = await page.evaluate(() => getComputedStyle(document.body).backgroundColor);
-  await sharp(still)
-    .resize(PREVIEW.width, PREVIEW.height, { fit: "contain", background })
-    .png({ palette: true, dither: 0 })
-    .toFile(PREVIEW.file);
 
   await press("attack");
   await record(3000);
