@@ -76,7 +76,7 @@ function measureClutter() {
   };
 }
 
-test("the first screen has at most 145 words and 28 controls, and nothing in it scrolls", async (t) => {
+test("the first screen has at most 145 words and 26 controls, and nothing in it scrolls", async (t) => {
   const page = await open(t, {
     query: "?page=playground",
     firstVisit: true,
@@ -86,7 +86,7 @@ test("the first screen has at most 145 words and 28 controls, and nothing in it 
   await page.locator(".strip:not(.is-pending) .harm").waitFor();
   const { words, controls, scrolling } = await page.evaluate(measureClutter);
   assert.ok(words > 50 && words <= 145, `${words} words`);
-  assert.ok(controls > 10 && controls <= 28, `${controls} controls`);
+  assert.ok(controls > 10 && controls <= 26, `${controls} controls`);
   assert.deepEqual(scrolling, []);
 });
 

@@ -589,7 +589,9 @@ impl Link<'_> {
             .map(|offset| message::tag_area(&text, self.label_point(arrow.from, arrow.to, offset)));
         let aside = on_arrow[0].w.half() + size::GAP_S;
         let is_short = arrow.from.distance(arrow.to) < size::SHORT_LABEL.get();
-        let beside = [aside, -aside]
+        // On a very short arrow, the tag must also clear the write's mark.
+        let past_mark = aside + size::GAP_S;
+        let beside = [aside, -aside, past_mark, -past_mark]
             .into_iter()
             .flat_map(|dx| on_arrow.map(|area| Area { x: area.x + dx, ..area }));
         // Next to another arrow, the tag would seem to belong to that one.

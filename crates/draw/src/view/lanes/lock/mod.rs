@@ -273,7 +273,7 @@ fn draw_longest_wait(canvas: &mut Canvas<'_>, y: Px) {
     let is_wanted = report.verdict == Verdict::Degraded && layout.layers.remarks && is_bounded;
     // The headline also counts the wait for a holder that never learned of its grant.
     let is_whole_wait = !report.has_finding(FindingId::UnawareHolder);
-    if is_wanted && is_whole_wait && !frame.is_in_progress {
+    if is_wanted && is_whole_wait && !frame.is_in_progress && !canvas.is_quiet() {
         let text = format!("no client can work for {}", describe::short_duration(wait.duration()));
         draw_measure(canvas, frame.span(wait), y, &text);
     }

@@ -718,8 +718,10 @@ pub(super) fn draw_unnoticed_losses(canvas: &mut Canvas<'_>, track: &ProgramTrac
             continue;
         }
 
-        // A belief that is restored at a restart has a label of its own, and no lease ends there.
-        if history.outages_of(track.client).any(|outage| outage.range.to == range.from) {
+        // No lease ends where a client restarts with its old belief, or wakes to an expired grant.
+        if history.outages_of(track.client).any(|outage| outage.range.to == range.from)
+            || history.pauses_of(track.client).any(|pause| pause.range.to == range.from)
+        {
             continue;
         }
 
