@@ -93,10 +93,6 @@ fn line_of(run_info: &RunInfo, history: &History, record: &Record) -> Option<Lin
         }
         RecordKind::Delivered { .. } => false,
         RecordKind::Lost { label, .. } => !is_periodic(MessageName::from_label(label).kind),
-        // There is nothing to pause in a process that is down.
-        RecordKind::PauseStarted { .. } | RecordKind::PauseEnded { .. } => {
-            !history.outages_of(record.process).any(|outage| outage.range.contains(record.at))
-        }
         RecordKind::FaultStarted { fault } | RecordKind::FaultEnded { fault } => {
             let is_end = matches!(record.kind, RecordKind::FaultEnded { .. });
             let info = run_info.faults.get(usize::from(fault))?;
@@ -115,7 +111,12 @@ fn line_of(run_info: &RunInfo, history: &History, record: &Record) -> Option<Lin
             Note::Raft(note) => return raft_line_of(history, record, note),
             _ => is_notable(note),
         },
-        RecordKind::Crashed
+        // The crash that ends a pause resumes nothing.
+        RecordKind::PauseEnded { .. } => {
+            !history.outages_of(record.process).any(|outage| outage.range.contains(record.at))
+        }
+        RecordKind::PauseStarted { .. }
+        | RecordKind::Crashed
         | RecordKind::Restarted
         | RecordKind::ClockStepped { .. }
         | RecordKind::Truncated => true,

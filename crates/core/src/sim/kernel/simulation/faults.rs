@@ -16,6 +16,10 @@ impl<P: Copy> Kernel<P> {
     ) {
         let spec = &setup.pauses[pause as usize];
         let PauseSetup { process, duration, .. } = *spec;
+        // Only its machine can be paused while a process is down.
+        if self.processes[process.index()].is_down && !spec.survives_crash {
+            return;
+        }
         self.charge_cpu_time(process);
         self.processes[process.index()].pause(self.now, spec);
         self.active_pauses.push(pause);
