@@ -6,7 +6,7 @@ import { test } from "node:test";
 import { isDeepStrictEqual } from "node:util";
 import { idle, useBrowser } from "./support/browser.mjs";
 import { mouse, swipe, touch } from "./support/input.mjs";
-import { deselect, paste, press, verdict } from "./support/leaseline.mjs";
+import { deselect, paste, pointAt, press, verdict } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const BANK = "?scenario=two-deposits";
@@ -100,9 +100,6 @@ async function checkDrag(page, input, target, distance) {
     ({ x, y }) => getComputedStyle(document.elementFromPoint(x, y)).cursor,
     target,
   );
-  if (target.kind === "arrow" || target.kind === "token") {
-    assert.notEqual(cursor, "crosshair", where);
-  }
 
   const held = () => page.evaluate(() => document.activeElement.ariaValueNow);
   const from = { x: target.x, y: target.y };
@@ -117,7 +114,7 @@ async function checkDrag(page, input, target, distance) {
   const after = await scenarioOf(page);
   const changed = changes(before, after);
   // A finger has no cursor, and a wider reach: beside a line or an arrow, it takes that.
-  const isLoose = input === touch && target.kind === "label";
+  const isLoose = input === touch && target.kind !== "handle";
   const promised = isLoose ? Object.values(PROMISES).flat() : (PROMISES[cursor] ?? []);
   const isKept = changed.length <= 1 && changed.every((it) => promised.includes(it));
   assert.ok(isKept, `${where}, under the cursor "${cursor}", changed: ${changed}`);
@@ -152,6 +149,35 @@ for (const [name, scenario] of [
       for (const kind of ["arrow", "label", "handle"]) assert.ok(kindsThatMoved.has(kind), kind);
     });
   }
+}
+
+for (const [method, input] of Object.entries({ mouse, touch })) {
+  test(`a drag by ${method} from the foot of a write pauses just before it`, async (t) => {
+    const page = await open(t, { hasTouch: input === touch });
+    const bank = { ...gallery("two-deposits"), until: undefined };
+    bank.clients[0].pauses = [];
+    for (const offset of [-6, 0, 6]) {
+      await paste(page, JSON.stringify(bank));
+      const foot = await pointAt(page, "A", 4);
+      const end = await pointAt(page, "A", 11);
+      const pointer = await input.hold(page, { ...foot, x: foot.x + offset });
+      await pointer.move(end);
+      await page.getByText("just before the write", { exact: true }).waitFor();
+      await pointer.release();
+      await idle(page);
+      assert.equal((await scenarioOf(page)).clients[0].pauses[0].after, "work#2");
+
+      // The axis grows, but not under a mouse.
+      const hasRefitted = async () => {
+        const { x, width } = await page.getByTestId("pause-A-1").boundingBox();
+        return x + width < end.x - 20;
+      };
+      assert.equal(await hasRefitted(), input === touch);
+      await page.mouse.move(0, 0);
+      await idle(page);
+      assert.ok(await hasRefitted());
+    }
+  });
 }
 
 test("a finger leaves the playhead's mode by its button", async (t) => {

@@ -29,6 +29,8 @@ pub(crate) struct Insertion {
     /// The lane's process.
     pub process: ProcessId,
     pub stroke: Stroke,
+    /// The start of a pause that has snapped to something.
+    pub start: Option<PauseStart>,
     /// The length that a click gives to a pause or fault.
     default_duration: Duration,
     /// The target of [`Tool::ForgetFence`]: the resource whose lane was hit if it checks tokens, or
@@ -53,6 +55,7 @@ impl Insertion {
             tool,
             process,
             stroke,
+            start: None,
             default_duration: useful_duration(shown),
             resource: resource.map(|resource| info.name(resource).into()),
             label: lower_first(&tool.label(shown)),
@@ -61,7 +64,8 @@ impl Insertion {
 
     /// Returns the same insertion for another stroke.
     pub(crate) fn with_stroke(&self, stroke: Stroke) -> Self {
-        Self { stroke, ..self.clone() }
+        let start = self.start.clone().filter(|_| stroke.range().from == self.stroke.range().from);
+        Self { stroke, start, ..self.clone() }
     }
 
     pub(super) fn apply(&self, scenario: &mut Scenario) -> Result<(), EditError> {
@@ -74,7 +78,10 @@ impl Insertion {
 
         let fault = match self.tool {
             // These tools add something other than a fault.
-            Tool::Pause => return add_pause(scenario, process, at, duration),
+            Tool::Pause => {
+                let start = self.start.clone().unwrap_or(PauseStart::At(at));
+                return add_pause(scenario, process, start, duration);
+            }
             Tool::Write => {
                 return operation::add(scenario, process, RequestKind::Write, self.stroke.to);
             }
@@ -284,11 +291,10 @@ fn usual_peer(scenario: &Scenario, process: usize) -> ProcessName {
 fn add_pause(
     scenario: &mut Scenario,
     process: usize,
-    at: Instant,
+    start: PauseStart,
     duration: Duration,
 ) -> Result<(), EditError> {
     let pauses = scenario.pauses_mut(process).ok_or_else(|| not_found("process"))?;
-    let start = PauseStart::At(at);
     pauses.push(Pause { start, duration, cause: Some(PauseCause::Gc), ..Pause::default() });
     Ok(())
 }

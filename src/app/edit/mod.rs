@@ -28,7 +28,7 @@ pub(crate) use fault::FaultEdit;
 pub(crate) use insertion::Insertion;
 pub(crate) use message::{MessageEdit, is_same_message, message_fault_indexes, message_faults};
 pub(crate) use moment::{Moment, Period, TypedTime};
-pub(crate) use operation::{outside_pauses, stopped_ranges};
+pub(crate) use operation::{PAUSE_CLEARANCE, outside_pauses, stopped_ranges};
 pub(crate) use pause::{MIN_PAUSE, PauseEdit, PauseRef};
 pub(crate) use resource::Contents;
 pub(crate) use step::{ClientEdit, NewStep, StepEdit};
@@ -40,7 +40,7 @@ use crate::app::edit::group::describe_group_edit;
 use crate::app::edit::tab::process_name;
 use leaseline::model::resource::Check;
 use leaseline::model::service::System;
-use leaseline::scenario::{Errors, Fault, FaultTime, Preset, Scenario};
+use leaseline::scenario::{Errors, Fault, FaultTime, PauseStart, Preset, Scenario};
 use leaseline::sim::id::StepId;
 use leaseline::sim::protocol::{MessageName, Ttl};
 use leaseline::sim::time::Instant;
@@ -59,7 +59,7 @@ pub(crate) enum Edit {
         /// The index of the process that gets it.
         to: usize,
         /// Its new start.
-        at: Instant,
+        start: PauseStart,
     },
     /// Adds a pause, a fault, a read or a write.
     Insert(Insertion),
@@ -156,7 +156,7 @@ impl Edit {
     pub(crate) fn apply(&self, scenario: &mut Scenario) -> Result<(), EditError> {
         match self {
             Self::Pause(target, edit) => edit.apply(target.get_mut(scenario)?),
-            Self::MovePause { pause, to, at } => pause.move_to(scenario, *to, *at)?,
+            Self::MovePause { pause, to, start } => pause.move_to(scenario, *to, start.clone())?,
             Self::Insert(insertion) => insertion.apply(scenario)?,
             Self::AddClient => client::add(scenario),
             Self::RemoveClient(index) => client::remove(scenario, *index)?,
@@ -211,9 +211,8 @@ impl Edit {
                     pause::describe_pause_edit(edit, scenario.time_format())
                 )
             }
-            Self::MovePause { pause, to, at } => {
-                let at = scenario.time_format().instant(*at);
-                format!("Moved {}'s pause to {}, at {at}.", name_of(pause.process), name_of(*to))
+            Self::MovePause { pause, to, .. } => {
+                format!("Moved {}'s pause to {}.", name_of(pause.process), name_of(*to))
             }
             Self::Insert(insertion) => insertion.describe(scenario),
             Self::AddClient => format!("Added the client {}.", name_of(scenario.clients.len() - 1)),

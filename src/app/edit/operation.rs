@@ -20,7 +20,7 @@ use crate::app::edit::program::{self, StepPath, siblings_mut};
 use crate::app::edit::{EditError, not_found};
 
 /// The distance that a moved step keeps from the edge of a pause, so that their order is certain.
-const PAUSE_CLEARANCE: Duration = Duration::from_millis(1);
+pub(crate) const PAUSE_CLEARANCE: Duration = Duration::from_millis(1);
 
 /// The amount that a new write adds to a number, unless a smaller one is usual.
 const DEFAULT_AMOUNT: i64 = 10;
@@ -301,6 +301,14 @@ pub(super) fn move_step(
         return Ok(());
     }
 
+    // A pause that is pinned before the step moves along, so the work must end that much earlier.
+    let pinned = run.report.history.pauses_of(id).filter(|pause| {
+        pause.ends_at == current_start && run.plan.run_info.pauses[usize::from(pause.pause)].pinned
+    });
+    let held = pinned.map(|pause| pause.range.duration()).max().unwrap_or_default();
+    let current_start = current_start - held;
+    let target = target - held;
+
     // A key that moves the step into a pause takes it to the other side.
     let other_side = if target > current_start { Instant::MAX } else { Instant::ZERO };
     let target = outside_pauses(&stopped_ranges(&run, id), target, other_side);
@@ -338,12 +346,14 @@ pub(super) fn move_step(
     }
 }
 
-/// Returns the disjoint intervals in which a client's program cannot run, in order.
+/// Returns the disjoint intervals in which a client's program cannot run, in order. Pinned pauses
+/// are left out, because they interrupt no step, and move with the steps.
 pub(crate) fn stopped_ranges(run: &Run, client: ProcessId) -> Vec<TimeRange> {
     let mut ranges = Vec::<TimeRange>::new();
     for pause in run.report.history.pauses_of(client) {
         // A pause of only the renewal thread lets the program run.
-        if run.plan.run_info.pauses[usize::from(pause.pause)].scope == Thread::Renewer {
+        let info = &run.plan.run_info.pauses[usize::from(pause.pause)];
+        if info.scope == Thread::Renewer || info.pinned {
             continue;
         }
         // Merge pauses that overlap. Unlike `range.to`, `ends_at` is not clipped to the run.

@@ -4,7 +4,7 @@
 //! ends.
 
 use crate::app::describe::{self, TimeFormat};
-use crate::app::edit::{EditError, Moment, Period, not_found};
+use crate::app::edit::{EditError, not_found};
 use leaseline::Run;
 use leaseline::scenario::{Pause, PauseCause, PauseStart, Scenario};
 use leaseline::sim::kernel::Thread;
@@ -25,15 +25,12 @@ pub(crate) struct PauseRef {
 /// A change to a pause.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum PauseEdit {
-    /// Sets the start and keeps the duration. Unpins the pause.
-    Move(Instant),
+    /// Sets the start and keeps the duration.
+    Move(PauseStart),
     /// Sets the duration. A pinned pause stays pinned.
     Duration(Duration),
-    /// Sets the start and the end. Unpins the pause.
-    Range(TimeRange),
-    /// Pins the pause, so that it starts when a step ends. The string is the step's label, or the
-    /// step's kind and number.
-    Pin(String),
+    /// Sets the start and the duration.
+    Range(PauseStart, Duration),
     /// Sets the cause. Any cause but `cpu-throttle` clears the `run` and `stall` durations.
     Cause(PauseCause),
     /// Sets the threads that are paused.
@@ -54,15 +51,15 @@ impl PauseRef {
         Ok(())
     }
 
-    /// Makes the pause the last one of another process, where it starts at `at`.
+    /// Makes the pause the last one of another process, with a new start.
     pub(super) fn move_to(
         self,
         scenario: &mut Scenario,
         process: usize,
-        at: Instant,
+        start: PauseStart,
     ) -> Result<(), EditError> {
         let mut pause = self.get_mut(scenario)?.clone();
-        PauseEdit::Move(at).apply(&mut pause);
+        PauseEdit::Move(start).apply(&mut pause);
         self.remove(scenario)?;
         scenario.pauses_mut(process).ok_or_else(|| not_found("process"))?.push(pause);
         Ok(())
@@ -106,9 +103,18 @@ impl PauseRef {
         Some(Self { index, ..self })
     }
 
+    /// Returns when the pause starts in a run, if it does.
+    pub(super) fn start_in(self, run: &Run) -> Option<Instant> {
+        let first = run.report.history.pauses.iter().find(|span| {
+            let info = &run.plan.run_info.pauses[usize::from(span.pause)];
+            info.process.index() == self.process && info.index == self.index
+        });
+        first.map(|span| span.range.from)
+    }
+
     /// Returns the time that the pause covers, or `None` if it never starts.
     fn range(self, scenario: &Scenario, run: &Run) -> Option<TimeRange> {
-        let start = Moment::Start(Period::Pause(self)).time(scenario, run)?;
+        let start = self.start_in(run)?;
         Some(TimeRange::new(start, start + self.get(scenario)?.duration))
     }
 
@@ -121,13 +127,13 @@ impl PauseRef {
 impl PauseEdit {
     pub(crate) fn apply(&self, pause: &mut Pause) {
         match self {
-            Self::Move(at) => pause.start = PauseStart::At(clamp_instant(*at)),
+            Self::Move(PauseStart::At(at)) => pause.start = PauseStart::At(clamp_instant(*at)),
+            Self::Move(start) => pause.start = start.clone(),
             Self::Duration(duration) => pause.duration = clamp_duration(*duration),
-            Self::Range(range) => {
-                pause.start = PauseStart::At(clamp_instant(range.from));
-                pause.duration = clamp_duration(range.duration());
+            Self::Range(start, duration) => {
+                Self::Move(start.clone()).apply(pause);
+                Self::Duration(*duration).apply(pause);
             }
-            Self::Pin(step) => pause.start = PauseStart::After(step.clone()),
             Self::Cause(cause) => {
                 pause.cause = Some(*cause);
                 if *cause != PauseCause::CpuThrottle {
@@ -151,17 +157,15 @@ pub(super) fn clamp_duration(duration: Duration) -> Duration {
 
 /// Describes a pause edit as a verb phrase for the status line.
 pub(super) fn describe_pause_edit(edit: &PauseEdit, time: TimeFormat) -> String {
+    let starts = |start: &PauseStart| match start {
+        PauseStart::At(at) => format!("starts at {}", time.instant(*at)),
+        PauseStart::After(step) => format!("starts after {step}"),
+    };
+    let lasts = |duration: &Duration| format!("lasts {}", describe::duration(*duration));
     match edit {
-        PauseEdit::Move(at) => format!("starts at {}", time.instant(*at)),
-        PauseEdit::Duration(new_duration) => format!("lasts {}", describe::duration(*new_duration)),
-        PauseEdit::Range(range) => {
-            format!(
-                "starts at {} and lasts {}",
-                time.instant(range.from),
-                describe::duration(range.duration())
-            )
-        }
-        PauseEdit::Pin(step) => format!("starts after {step}"),
+        PauseEdit::Move(start) => starts(start),
+        PauseEdit::Duration(duration) => lasts(duration),
+        PauseEdit::Range(start, duration) => format!("{} and {}", starts(start), lasts(duration)),
         PauseEdit::Cause(new_cause) => format!("has a new cause: {}", describe::cause(*new_cause)),
         PauseEdit::Scope(new_scope) => format!("has a new scope: {}", describe::scope(*new_scope)),
         PauseEdit::StopsClock(None) => "may stop the clock, depending on its cause".to_owned(),
@@ -180,42 +184,15 @@ mod tests {
     use crate::app::state::{App, page};
     use serde_json::{Value, json};
 
-    const fn seconds(n: u64) -> Instant {
-        Instant::from_micros(n * 1_000_000)
-    }
-
-    fn default_pause(at: Instant, duration: Duration) -> Pause {
-        Pause { start: PauseStart::At(at), duration, ..Pause::default() }
-    }
-
     fn eleven_seconds() -> Pause {
-        default_pause(seconds(4), Duration::from_seconds(11))
-    }
-
-    #[test]
-    fn moving_keeps_the_duration_and_resizing_keeps_the_start() {
-        let mut pause = eleven_seconds();
-        PauseEdit::Move(seconds(2)).apply(&mut pause);
-        assert_eq!(pause, default_pause(seconds(2), Duration::from_seconds(11)));
-        PauseEdit::Duration(Duration::from_seconds(3)).apply(&mut pause);
-        assert_eq!(pause, default_pause(seconds(2), Duration::from_seconds(3)));
+        Pause { duration: Duration::from_seconds(11), ..Pause::default() }
     }
 
     #[test]
     fn pause_stays_long_enough_to_drag() {
         let mut pause = eleven_seconds();
-        PauseEdit::Range(TimeRange::new(seconds(5), seconds(5))).apply(&mut pause);
+        PauseEdit::Range(PauseStart::default(), Duration::ZERO).apply(&mut pause);
         assert_eq!(pause.duration, MIN_PAUSE);
-    }
-
-    #[test]
-    fn moving_unpins_a_pause_but_resizing_does_not() {
-        let mut pause = eleven_seconds();
-        PauseEdit::Pin("check".to_owned()).apply(&mut pause);
-        PauseEdit::Duration(Duration::from_seconds(3)).apply(&mut pause);
-        assert_eq!(pause.start, PauseStart::After("check".to_owned()));
-        PauseEdit::Move(seconds(1)).apply(&mut pause);
-        assert_eq!(pause.start, PauseStart::At(seconds(1)));
     }
 
     #[test]
@@ -245,7 +222,7 @@ mod tests {
         let client = json!({ "name": "A", "steps": [{ "work": "1s" }], "pauses": pauses });
         let mut app = page("two-deposits");
         app.apply(Command::Load(json!({ "leaseline": 1, "clients": [client] }).to_string()));
-        let edit = PauseEdit::Move(Instant::from_micros(3_000_000));
+        let edit = PauseEdit::Move(PauseStart::At(Instant::from_micros(3_000_000)));
         app.apply(Command::Drag(Edit::Pause(SECOND_PAUSE, edit)));
         assert_eq!(app.scenario().pauses(0).len(), 2, "nothing merges before the release");
         app.apply(Command::Commit);

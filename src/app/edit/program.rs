@@ -282,7 +282,8 @@ fn renumber(
         changes.push(StepChange { old, new: position.map(|index| unmatched.remove(index)) });
     }
 
-    scenario.clients[client].pauses.retain_mut(|pause| update_pause(pause, &changes));
+    let names = step_names(&scenario.clients[client]);
+    scenario.clients[client].pauses.retain_mut(|pause| update_pause(pause, &changes, &names));
     scenario.faults.retain_mut(|fault| update_fault(fault, &before.name, &changes));
 }
 
@@ -293,9 +294,9 @@ struct StepChange {
     new: Option<UnrolledStep>,
 }
 
-/// Renames the step that a pause follows. Returns whether to keep the pause, which is `false` only
-/// if that step was removed.
-fn update_pause(pause: &mut Pause, changes: &[StepChange]) -> bool {
+/// Renames the step that a pause follows, given the `names` of the new program's steps. A pause
+/// just before a write stays there. Returns `false` if the pause has lost its place.
+fn update_pause(pause: &mut Pause, changes: &[StepChange], names: &[Option<String>]) -> bool {
     let PauseStart::After(name) = &mut pause.start else { return true };
     // A name without a number refers to the first step of its kind.
     let numbered = format!("{name}#1");
@@ -303,11 +304,13 @@ fn update_pause(pause: &mut Pause, changes: &[StepChange]) -> bool {
         .iter()
         .find(|change| change.old.name.as_ref().is_some_and(|own| own == name || *own == numbered));
     let Some(StepChange { old, new }) = change else { return true };
-    let Some(new) = new else { return false };
 
-    if new.name != old.name
-        && let Some(new_name) = &new.name
-    {
+    let next = changes.iter().find(|change| change.old.id.0 == old.id.0 + 1);
+    let is_write = |step: &&UnrolledStep| step.request.iter().any(|it| it.starts_with("write#"));
+    let write = next.and_then(|change| change.new.as_ref()).filter(is_write);
+    let before_write = write.and_then(|write| names[..write.id.index()].last()?.as_ref());
+    let Some(new_name) = before_write.or_else(|| new.as_ref()?.name.as_ref()) else { return false };
+    if *new_name != numbered {
         name.clone_from(new_name);
     }
     true

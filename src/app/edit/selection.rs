@@ -8,7 +8,7 @@ use crate::app::edit::tab::{Tab, editable_processes, process_name};
 use crate::app::edit::{self, Edit, FaultEdit, MessageEdit, Path, PauseEdit, PauseRef, ValueEdit};
 use crate::app::run::ShownScenario;
 use leaseline::report::table::Row;
-use leaseline::scenario::{Fault, Scenario, Transfer};
+use leaseline::scenario::{Fault, PauseStart, Scenario, Transfer};
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
@@ -261,9 +261,9 @@ pub(crate) fn gesture_edit(part: Part, change: Change) -> Edit {
         TimelineItem::Pause { process, index } => Edit::Pause(
             PauseRef { process: process.index(), index },
             match part {
-                Part::Start => PauseEdit::Range(range),
+                Part::Start => PauseEdit::Range(PauseStart::At(start), duration),
                 Part::End => PauseEdit::Duration(duration),
-                Part::Body => PauseEdit::Move(start),
+                Part::Body => PauseEdit::Move(PauseStart::At(start)),
             },
         ),
         TimelineItem::Message(name) => Edit::Message(name, MessageEdit::Delay(duration)),

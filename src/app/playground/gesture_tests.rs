@@ -2,10 +2,12 @@
 
 use std::rc::Rc;
 
+use leaseline::Verdict;
 use leaseline::analysis::sweep::RunOutcome;
-use leaseline::scenario::{Scenario, print};
+use leaseline::model::service::System;
+use leaseline::scenario::{PauseStart, Scenario, Service, print};
 use leaseline::sim::id::{ProcessId, StepId};
-use leaseline::sim::protocol::{MessageName, RequestKind};
+use leaseline::sim::protocol::{MessageName, Outcome, RequestKind};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline_draw::view::interaction::gesture::{Part, Precision, TimelineItem};
 use leaseline_draw::view::{
@@ -16,8 +18,8 @@ use leaseline_verify::reasons::crowded_run;
 
 use crate::app::command::Command;
 use crate::app::control;
-use crate::app::edit::Edit;
 use crate::app::edit::tool::Tool;
+use crate::app::edit::{ClientEdit, Edit, NewStep, StepEdit};
 use crate::app::playground::intent::{Intent, Surface};
 use crate::app::playground::subject::Subject;
 use crate::app::state::{App, page};
@@ -106,6 +108,24 @@ fn bank() -> Playground {
     Playground::new(page("two-deposits"))
 }
 
+fn load(scenario: &Scenario) -> App {
+    let mut app = page("two-deposits");
+    app.apply(Command::Load(print(scenario).to_string()));
+    app
+}
+
+/// Returns the bank without its pause, after some edits.
+fn unpaused_bank(edits: impl IntoIterator<Item = Edit>) -> Playground {
+    let mut app = page("two-deposits");
+    app.apply(Command::New);
+    edits.into_iter().for_each(|edit| app.apply(Command::Edit(edit)));
+    Playground::new(app)
+}
+
+fn for_both(edit: ClientEdit) -> Edit {
+    Edit::Client { client: 0, peers: vec![1], edit }
+}
+
 fn sent_at(app: &App, name: MessageName) -> Option<Instant> {
     let mut messages = app.shown().run().report.history.messages.iter();
     messages.find(|message| message.name == name).map(|message| message.sent_at)
@@ -173,9 +193,7 @@ fn check_drags(playground: &Playground, from: Point, pointer: Pointer) -> Result
 fn a_drag_changes_only_what_was_grabbed() {
     let mut apps = Vec::from(["two-deposits", "old-leader", "leader-paused"].map(page));
     for seed in 0..cases(12) {
-        let mut app = page("two-deposits");
-        app.apply(Command::Load(print(&crowded_run(seed)).to_string()));
-        apps.push(app);
+        apps.push(load(&crowded_run(seed)));
     }
 
     for (app, pointer) in apps.into_iter().zip([Pointer::Mouse, Pointer::Finger].iter().cycle()) {
@@ -187,15 +205,27 @@ fn a_drag_changes_only_what_was_grabbed() {
             match figure.subject {
                 view::Subject::Message(arrow) => points.push(arrow.from.lerp(arrow.to, 0.5)),
                 view::Subject::Token(area) => points.push(area.middle()),
-                view::Subject::Operation { at, .. } | view::Subject::Check(at) => points.push(at),
+                view::Subject::Operation { at, .. } => points.push(at),
                 view::Subject::Traffic { from, to } => points.push(from.lerp(to, 0.5)),
                 _ => {}
             }
         }
         for point in &points {
-            let subject = playground.intent(*point, *pointer).and_then(|it| it.subject);
-            if matches!(subject, Some(Subject::Stroke { .. })) {
+            let target = playground.intent(*point, *pointer).map(|it| it.target);
+            if matches!(target, Some(PointerTarget::Lane { is_on_line: false, .. })) {
                 fail(format!("a drag from the arrow, token or sign at {point:?} draws"));
+            }
+        }
+
+        for figure in scene.figures() {
+            if let view::Subject::Message(arrow) = figure.subject
+                && scene.sending_step(arrow.name).is_some()
+            {
+                let along = (0..20).map(|step| arrow.from.lerp(arrow.to, f64::from(step) / 20.0));
+                let mut intents = along.filter_map(|at| playground.intent(at, *pointer));
+                if !intents.any(|it| matches!(it.target, PointerTarget::Message(_))) {
+                    fail(format!("{arrow:?} cannot be grabbed"));
+                }
             }
         }
 
@@ -230,22 +260,138 @@ fn an_arrow_its_token_and_its_label_move_the_write_and_its_mark_delays_it() {
 }
 
 #[test]
-fn a_chosen_tool_draws_where_an_arrow_crosses_or_meets_a_line() {
-    let mut app = bank().app;
-    app.apply(Command::Edit(Edit::AddClient));
-    let mut bank = Playground::new(app);
-    let c = ProcessId(2);
-    let write = bank.scene.message(MessageName::new(c, RequestKind::Write, 1)).unwrap();
-    let draws = |bank: &Playground, process| {
-        let at = Point::new(write.from.x, bank.scene.lane(process).unwrap().line);
-        let target = bank.intent(at, Pointer::Mouse).unwrap().target;
-        target == PointerTarget::Lane { process, is_on_line: true }
-    };
+fn every_drag_from_between_a_grant_and_its_write_pauses_that_client_before_the_write() {
+    let short_work = StepEdit::Duration(Duration::from_millis(200));
+    let long_work = StepEdit::Duration(Duration::from_seconds(3));
+    let check = for_both(ClientEdit::Add(NewStep::Check));
+    let fence = Edit::Fencing(true);
+    for work in [short_work, long_work] {
+        let edit = ClientEdit::Change(vec![3], work);
+        let work = [0, 1].map(|client| Edit::Client { client, peers: vec![], edit: edit.clone() });
+        let both = [check.clone(), fence.clone()];
+        for guards in [&[], &both[..1], &both[1..], &both] {
+            for added in [0, 3] {
+                let clients = vec![Edit::AddClient; added];
+                check_every_pixel(&unpaused_bank([&work, guards, &clients].concat()));
+            }
+        }
+    }
+}
 
-    // C's write passes B's line on its way to the storage.
-    assert!(!draws(&bank, B) && !draws(&bank, c));
-    bank.tool = Tool::Crash;
-    assert!(draws(&bank, B) && draws(&bank, c));
+fn check_every_pixel(bank: &Playground) {
+    let scene = &bank.scene;
+    for grant in &bank.app.shown().run().report.history.grants {
+        let client = grant.client;
+        let write = MessageName::new(client, RequestKind::Write, 1);
+        let foot = scene.message(write).unwrap().from;
+        for x in scene.frame.x(grant.at).get() as i32..=foot.x.get() as i32 + 6 {
+            let from = Point::new(px(x), foot.y);
+            let target = bank.intent(from, Pointer::Mouse).unwrap().target;
+            let start = TimelineItem::Step { process: client, step: StepId(0) };
+            if target == PointerTarget::Item(start, Part::End) {
+                continue;
+            }
+            assert_eq!(target, PointerTarget::Lane { process: client, is_on_line: true });
+            let app = bank.drag(&[from, foot.shifted(px(30), Px::ZERO)]);
+            let pause = app.shown().run().report.history.pauses_of(client).next().unwrap();
+            assert!(sent_at(&app, write).unwrap() >= pause.ends_at, "{from:?}");
+        }
+    }
+}
+
+#[test]
+fn a_pause_from_the_foot_of_a_write_stays_before_it_until_its_start_is_dragged_away() {
+    let check = for_both(ClientEdit::Add(NewStep::Check));
+    // Its holder renews the lease in the background, and is told when that fails.
+    let is_session = |system: &&System| {
+        Service { system: **system, ..Service::default() }.features().has_sessions
+    };
+    let session = Edit::System(*System::ALL.iter().find(is_session).unwrap());
+    let write = MessageName::new(A, RequestKind::Write, 1);
+    for design in [None, Some(check.clone()), Some(session)] {
+        let bank = unpaused_bank(design);
+        let foot = bank.scene.message(write).unwrap().from;
+        let paused = Playground::new(bank.drag(&[foot, bank.on_line(A, 17.0)]));
+        assert_eq!(sent_at(&paused.app, write), Some(at(17.0)));
+        assert_eq!(bank.drag(&[bank.on_line(A, 17.0), foot]).scenario(), paused.app.scenario());
+
+        let mut app = paused.app.clone();
+        assert_eq!(app.shown().run().report.verdict, Verdict::Violated);
+        app.apply(Command::Edit(check.clone()));
+        assert_eq!(app.shown().run().report.verdict, Verdict::Violated);
+        app.apply(Command::Edit(Edit::Fencing(true)));
+        let mut writes = app.shown().run().report.history.writes.iter();
+        assert_eq!(writes.find(|it| it.client == A).unwrap().outcome, Outcome::Rejected);
+
+        let start = |app: &App| app.scenario().pauses(0)[0].start.clone();
+        let drag_left = |from: Point| paused.drag(&[from, from.shifted(px(-44), Px::ZERO)]);
+        let arrow = paused.scene.message(write).unwrap();
+        for from in [paused.on_line(A, 17.0), arrow.from.lerp(arrow.to, 0.4)] {
+            assert!(matches!(start(&drag_left(from)), PauseStart::After(_)));
+        }
+        let freed = Playground::new(drag_left(paused.on_line(A, 8.0)));
+        assert!(matches!(start(&freed.app), PauseStart::At(_)));
+        let back =
+            freed.drag(&[freed.on_line(A, 8.0), freed.on_line(A, 8.0).shifted(px(47), Px::ZERO)]);
+        assert_eq!(start(&back), start(&paused.app));
+    }
+}
+
+#[test]
+fn a_dragged_write_takes_its_pinned_pause_along() {
+    let bank = unpaused_bank([]);
+    let mut app = bank.drag(&[bank.on_line(A, 3.9), bank.on_line(A, 17.0)]);
+    for to in [at(16.0), at(18.0)] {
+        app.apply(Command::Edit(Edit::MoveStep { client: 0, step: StepId(4), to }));
+        assert_eq!(sent_at(&app, MessageName::new(A, RequestKind::Write, 1)), Some(to));
+    }
+}
+
+#[test]
+fn a_snapped_pause_starts_where_its_preview_said_and_holds_up_the_write() {
+    for seed in 0..cases(60) {
+        let playground = Playground::new(load(&crowded_run(seed)));
+        for write in &playground.app.shown().run().report.history.writes {
+            let foot = playground.on_line(write.client, write.sent_at.micros() as f64 / 1e6);
+            let subject = playground.intent(foot, Pointer::Mouse).and_then(|it| it.subject);
+            let Some(point) = subject.as_ref().and_then(Subject::snap_point) else { continue };
+
+            let app = playground.hold(&[foot, foot.shifted(px(40), Px::ZERO)], Pointer::Mouse);
+            let history = &app.shown().run().report.history;
+            assert!(history.pauses_of(write.client).any(|it| it.range.from == point.at), "{seed}");
+            let mut writes = history.writes.iter().filter(|it| it.client == write.client);
+            assert!(writes.all(|it| it.sent_at != write.sent_at), "{seed}");
+        }
+    }
+}
+
+#[test]
+fn a_write_that_was_sent_before_a_pause_is_drawn_before_it() {
+    let mut scenario = Scenario::clone(bank().app.scenario());
+    scenario.clients[0].pauses[0].start = PauseStart::At(at(3.9));
+    let scene = Playground::new(load(&scenario)).scene;
+    let arrow = scene.message(MessageName::new(A, RequestKind::Write, 1)).unwrap();
+    assert!(arrow.from.x < scene.frame.x(at(3.9)));
+}
+
+#[test]
+fn a_pause_of_a_process_that_is_down_has_no_effect_and_can_be_moved() {
+    let bank = Playground { tool: Tool::Crash, ..bank() };
+    let restarted = bank.drag(&[bank.on_line(A, 1.5), bank.on_line(A, 3.0)]);
+    for app in [restarted, bank.click(bank.on_line(A, 1.5))] {
+        assert!(app.shown().run().report.history.pauses.is_empty());
+        let down = Playground::new(app);
+        let moved = down.drag(&[down.on_line(A, 8.0), down.on_line(A, 7.0)]);
+        assert_eq!(moved.scenario().pauses(0)[0].start, PauseStart::At(at(1.0)));
+    }
+}
+
+#[test]
+fn a_pause_of_a_leader_snaps_between_its_lease_check_and_its_response() {
+    let raft = Playground::new(page("leader-paused"));
+    let from = raft.scene.lanes.iter().find_map(|it| it.pauses().next()).unwrap().area.middle();
+    let app = raft.drag(&[from, from.shifted(px(40), Px::ZERO), from.shifted(px(5), Px::ZERO)]);
+    assert_eq!(app.scenario(), raft.app.scenario());
 }
 
 #[test]
@@ -350,12 +496,10 @@ fn a_pause_that_the_playhead_cuts_off_has_no_end_there() {
 fn the_preview_is_what_a_click_adds_and_no_settings_open() {
     let bank = bank();
     let point = bank.on_line(B, 5.0);
-    let Some(Subject::Stroke { insertion, .. }) =
-        bank.intent(point, Pointer::Mouse).unwrap().subject
-    else {
+    let Some(Subject::Stroke(drag)) = bank.intent(point, Pointer::Mouse).unwrap().subject else {
         panic!("a drag on a line draws")
     };
-    let preview = insertion.range_of_click(bank.app.shown());
+    let preview = drag.insertion.range_of_click(bank.app.shown());
 
     let app = bank.click(point);
     let [pause] = app.scenario().pauses(1) else { panic!("expected one pause") };

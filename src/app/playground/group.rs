@@ -5,9 +5,7 @@
 
 use crate::app::run::{Run, ShownScenario};
 use leaseline::check::Verdict;
-use leaseline::sim::id::ProcessId;
-use leaseline::sim::protocol::{ReadMode, RequestKind};
-use leaseline::sim::time::Instant;
+use leaseline::sim::protocol::ReadMode;
 use leaseline::trace::describe;
 
 /// Runs the scenario once per read mode. The result is empty if the scenario has no Raft group.
@@ -65,19 +63,6 @@ pub(crate) fn describe_read_cost(run: &Run) -> Option<String> {
     let rounds = if read.quorum_confirmed { "1 quorum round" } else { "no quorum round" };
     let latency = describe::duration(completed_at.since(read.sent_at));
     Some(format!("{subject} took {latency} and {rounds}."))
-}
-
-/// Returns, for each read, an instant between the replica's lease check and its response, assuming
-/// no pause. A pause that starts there can make the response stale.
-pub(crate) fn lease_check_instants(shown: &ShownScenario, replica: ProcessId) -> Vec<Instant> {
-    let Some(group) = shown.plan().coordinator.raft() else { return Vec::new() };
-    let messages = shown.run().report.history.messages.iter();
-    let reads = messages.filter(|message| {
-        message.to == replica && message.name.kind == RequestKind::Read && !message.name.reply
-    });
-    // The replica checks its lease when a read arrives, and responds `read_time` later.
-    let arrivals = reads.filter_map(|message| message.arrives_at);
-    arrivals.map(|at| at + group.read_time.divided_by(2)).collect()
 }
 
 /// Explains a read mode in one sentence.
@@ -156,16 +141,6 @@ mod tests {
         app.apply(Command::Edit(Edit::Value(faults, ValueEdit::Put(partition))));
         let sentence = app.shown().run().report.headline.to_string();
         assert_eq!(sentence, "No read was answered. reader could not reach A.");
-    }
-
-    /// The scenario's pause starts right after the lease check.
-    #[test]
-    fn a_read_is_checked_when_it_arrives() {
-        let app = load(PAUSED);
-        // The leader is the first replica, and replicas are numbered after the clients.
-        let leader = ProcessId(app.scenario().clients.len() as u8);
-        let pauses = &app.shown().run().report.history.pauses;
-        assert!(lease_check_instants(app.shown(), leader).contains(&pauses[0].range.from));
     }
 
     #[test]

@@ -9,15 +9,15 @@ use leaseline::sim::time::Duration;
 use leaseline_draw::view::interaction::gesture::{
     Grip, Part, Precision, TimelineItem, default_tick,
 };
-use leaseline_draw::view::{Folding, Point, Pointer, PointerTarget, Scene, Strip, StrokeDrag};
+use leaseline_draw::view::{Folding, Point, Pointer, PointerTarget, Scene, Strip};
 use std::rc::Rc;
 
 use crate::app::command::Command;
+use crate::app::edit::Edit;
 use crate::app::edit::selection::{Selection, item_span};
 use crate::app::edit::tool::Tool;
-use crate::app::edit::{Edit, Insertion};
 use crate::app::playground::strip::{slider_parameter, swept_grip};
-use crate::app::playground::subject::{ItemDrag, Subject, SweptHandle};
+use crate::app::playground::subject::{ItemDrag, StrokeDrag, Subject, SweptHandle};
 use crate::app::run::ShownScenario;
 
 /// A drawing, and what the page lets the user do with it.
@@ -54,9 +54,10 @@ impl Intent {
     /// Returns the CSS cursor that promises what the press does.
     pub(crate) const fn cursor(&self) -> &'static str {
         match (&self.subject, self.target) {
-            (Some(Subject::Stroke { .. }), _) => "crosshair",
+            (Some(Subject::Stroke(_)), _) => "crosshair",
             (Some(_), PointerTarget::Item(_, Part::Body)) => "grab",
             (Some(_), _) => "ew-resize",
+            (None, PointerTarget::Lane { .. }) => "not-allowed",
             (None, _) if matches!(self.on_click, None | Some(Command::Rest)) => "default",
             (None, _) => "pointer",
         }
@@ -100,7 +101,7 @@ impl Surface<'_> {
         let Self { scene, shown, .. } = *self;
         let select = |selection| Command::Select(Some(selection));
         let drag = |item, part| {
-            let drag = ItemDrag::new(self.grip(item, part)?, scene, shown, at, pointer);
+            let drag = ItemDrag::new(self.grip(item, part)?, self, at, pointer);
             Some(Subject::Item(Box::new(drag)))
         };
 
@@ -143,12 +144,6 @@ impl Surface<'_> {
                 subject: Some(drag(item, part)?),
                 on_click: Some(select(Selection::from_click(shown, item))),
             }),
-            // Only the default tool takes an arrow at the point where it meets a line.
-            (PointerTarget::Message(_), Some(tool))
-                if tool != Tool::Pause && self.is_on_line(at) =>
-            {
-                None
-            }
             (PointerTarget::Message(name), _) => Some(Intent {
                 target,
                 subject: scene.sending_step(name).and_then(|step| drag(step, Part::End)),
@@ -165,15 +160,9 @@ impl Surface<'_> {
                 Some(Intent::click(target, select(Selection::from_lane(shown, process))))
             }
             (PointerTarget::Lane { process, is_on_line }, Some(tool)) => {
-                self.stroke(tool, process, is_on_line, at)
+                self.stroke(tool, process, is_on_line, at, pointer)
             }
         }
-    }
-
-    /// Returns whether a point is right on the line of a client or a replica.
-    fn is_on_line(&self, at: Point) -> bool {
-        // A wider band would take too much from the arrows.
-        self.scene.lanes.iter().any(|lane| lane.can_pause && (lane.line - at.y).get().abs() <= 5.0)
     }
 
     /// Returns the intent of a press on a slider's track, where a click does what a drag to that
@@ -209,18 +198,19 @@ impl Surface<'_> {
         process: ProcessId,
         is_on_line: bool,
         at: Point,
+        pointer: Pointer,
     ) -> Option<Intent> {
         let can_pause = self.scene.lane(process)?.can_pause;
+        let target = PointerTarget::Lane { process, is_on_line };
         if !can_pause && !tool.works_on_any_lane() {
-            return None;
+            // A tool that the user has chosen shows where it cannot be used.
+            return (tool != Tool::Pause).then_some(Intent::click(target, Command::Rest));
         }
-        let drag = StrokeDrag::new(at.x.get(), self.tick(), &self.scene.frame.scale);
-        let insertion = Insertion::new(self.shown, tool, process, drag.stroke());
+        let drag = StrokeDrag::new(self, tool, process, at.x, pointer);
 
         // Far from a client's line, a click is more likely meant for the band or a label.
         let can_add = self.can_add_by_click && (is_on_line || !can_pause);
-        let on_click = can_add.then(|| Command::Edit(Edit::Insert(insertion.clone())));
-        let target = PointerTarget::Lane { process, is_on_line };
-        Some(Intent { target, subject: Some(Subject::Stroke { drag, insertion }), on_click })
+        let on_click = can_add.then(|| Command::Edit(Edit::Insert(drag.insertion.clone())));
+        Some(Intent { target, subject: Some(Subject::Stroke(Box::new(drag))), on_click })
     }
 }

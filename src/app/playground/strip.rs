@@ -144,7 +144,7 @@ pub(in crate::app) fn edited_parameter(edit: &Edit, scenario: &Scenario) -> Opti
     match edit {
         Edit::Pause(pause, edit) => {
             let edge = match edit {
-                PauseEdit::Range(_) => Edge::Start,
+                PauseEdit::Range(..) => Edge::Start,
                 PauseEdit::Duration(_) => Edge::End,
                 PauseEdit::Move(_) => Edge::Both,
                 _ => return None,

@@ -1,19 +1,21 @@
 //! The things that follow a pointer, and the edit that each position makes.
 
+use leaseline::scenario::PauseStart;
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline_draw::view::interaction::control::Knob;
 use leaseline_draw::view::interaction::gesture::{Change, Grip, Part, Precision, TimelineItem};
 use leaseline_draw::view::{
-    Point, Pointer, Px, Scene, Strip, StrokeDrag, TimeScale, px, snap, tick_for_range,
+    Point, Pointer, Px, Scene, Strip, Stroke, TimeScale, px, snap, tick_for_range,
 };
 use std::rc::Rc;
 
 use crate::app::command::Command;
 use crate::app::edit::selection::gesture_edit;
-use crate::app::edit::{Edit, Insertion, PauseRef, outside_pauses, stopped_ranges};
-use crate::app::playground::group::lease_check_instants;
-use crate::app::run::ShownScenario;
+use crate::app::edit::tool::Tool;
+use crate::app::edit::{Edit, Insertion, PauseEdit, PauseRef, outside_pauses, stopped_ranges};
+use crate::app::playground::intent::Surface;
+use crate::app::playground::snapping::{SnapPoint, Snapping};
 
 /// The thing that a drag moves. It holds the state at the time of the press, so that the same
 /// position keeps giving the same edit while the run changes under the pointer.
@@ -34,10 +36,7 @@ pub(crate) enum Subject {
         tick: Duration,
     },
     /// Something new, which is being drawn on a lane.
-    Stroke {
-        drag: StrokeDrag,
-        insertion: Insertion,
-    },
+    Stroke(Box<StrokeDrag>),
 }
 
 /// The handle that a strip follows.
@@ -71,12 +70,18 @@ impl Subject {
                 let is_delicate = strip.changes_near(instant, *tick);
                 handle.placed_at(instant, if is_delicate { Precision::Fine } else { precision })
             }
-            Self::Stroke { drag, insertion } => {
-                insertion.stroke = drag.move_to(at.x.get(), precision, scale);
-                Edit::Insert(insertion.clone())
-            }
+            Self::Stroke(drag) => drag.move_to(instant, precision, scale),
         };
         Some(Command::Drag(edit))
+    }
+
+    /// Returns the point to which the start of a pause has snapped.
+    pub(crate) fn snap_point(&self) -> Option<&SnapPoint> {
+        match self {
+            Self::Item(drag) => drag.snap_point.as_ref(),
+            Self::Stroke(drag) => drag.snap_point.as_ref(),
+            _ => None,
+        }
     }
 
     /// Returns whether the subject can also move up and down.
@@ -97,6 +102,61 @@ impl SweptHandle {
     }
 }
 
+/// A press on a lane, which draws something new.
+#[derive(Clone)]
+pub(crate) struct StrokeDrag {
+    /// What has been drawn so far. Before the first move, it is what a click adds.
+    pub insertion: Insertion,
+    pressed_at: Instant,
+    tick: Duration,
+    snapping: Option<Snapping>,
+    snap_point: Option<SnapPoint>,
+}
+
+impl StrokeDrag {
+    pub(super) fn new(
+        surface: &Surface<'_>,
+        tool: Tool,
+        process: ProcessId,
+        x: Px,
+        pointer: Pointer,
+    ) -> Self {
+        let scale = &surface.scene.frame.scale;
+        let tick = surface.tick();
+        let pressed_at = scale.instant_from_x(x.get());
+        let mut snapping = (tool == Tool::Pause).then(|| Snapping::new(surface, None, pointer));
+        let snap_point = snapping.as_mut().and_then(|it| it.near(process, pressed_at, scale));
+
+        let start = snap_point.as_ref().map_or(snap(pressed_at, tick), |point| point.at);
+        let mut insertion = Insertion::new(surface.shown, tool, process, Stroke::click(start));
+        insertion.start = snap_point.clone().map(|point| point.start);
+        Self { insertion, pressed_at, tick, snapping, snap_point }
+    }
+
+    fn move_to(&mut self, at: Instant, precision: Precision, scale: &TimeScale) -> Edit {
+        let tick = precision.scale(self.tick);
+        let from = snap(self.pressed_at, tick.min(self.tick));
+        let mut stroke = Stroke { from, to: snap(at, tick) };
+        // A drag that returns to its start must not turn into a click, which adds a long pause.
+        if stroke.to == from {
+            stroke.to += tick;
+        }
+
+        let snapping = self.snapping.as_mut().filter(|_| precision != Precision::Fine);
+        self.snap_point = snapping
+            .and_then(|it| it.near(self.insertion.process, at.min(self.pressed_at), scale))
+            .filter(|point| point.at < stroke.range().to);
+        match &self.snap_point {
+            Some(point) if stroke.to < from => stroke.to = point.at,
+            Some(point) => stroke.from = point.at,
+            None => {}
+        }
+        self.insertion.stroke = stroke;
+        self.insertion.start = self.snap_point.clone().map(|point| point.start);
+        Edit::Insert(self.insertion.clone())
+    }
+}
+
 /// A drag of an item.
 #[derive(Clone)]
 pub(crate) struct ItemDrag {
@@ -104,8 +164,8 @@ pub(crate) struct ItemDrag {
     pressed_at: Point,
     /// The time by which a pause or fault outlasts its block, which the end of the run cuts off.
     overhang: Duration,
-    /// The instants that a pause's start snaps to.
-    snap_points: Vec<Instant>,
+    snapping: Option<Snapping>,
+    snap_point: Option<SnapPoint>,
     /// The pauses in which a step cannot start.
     pauses: Vec<TimeRange>,
     /// The lines to which a pause can move.
@@ -127,17 +187,18 @@ struct OtherLane {
 impl ItemDrag {
     pub(super) fn new(
         grip: Grip,
-        scene: &Scene,
-        shown: &ShownScenario,
+        surface: &Surface<'_>,
         pressed_at: Point,
         pointer: Pointer,
     ) -> Self {
+        let Surface { scene, shown, .. } = *surface;
         let drawn_end = scene.handle(grip.item).map(|handle| handle.range.to);
         let mut drag = Self {
             grip,
             pressed_at,
             overhang: drawn_end.map_or(Duration::ZERO, |end| grip.position().since(end)),
-            snap_points: Vec::new(),
+            snapping: None,
+            snap_point: None,
             pauses: Vec::new(),
             other_lanes: Vec::new(),
             change: grip.unchanged(),
@@ -146,8 +207,9 @@ impl ItemDrag {
         };
 
         match grip.item {
-            TimelineItem::Pause { process, .. } => {
-                drag.snap_points = lease_check_instants(shown, process);
+            TimelineItem::Pause { process, index } if grip.part != Part::End => {
+                let pause = PauseRef { process: process.index(), index };
+                drag.snapping = Some(Snapping::new(surface, Some(pause), pointer));
                 // A finger that moves up or down scrolls the page.
                 if grip.part == Part::Body && pointer == Pointer::Mouse {
                     drag.other_lanes = other_lanes(scene, process);
@@ -168,11 +230,6 @@ impl ItemDrag {
             micros -= self.overhang.micros() as f64;
         }
         let mut change = self.grip.moved(micros, precision);
-
-        // Fine precision disables snapping, so that an item can go close to a snap point.
-        if precision != Precision::Fine {
-            change = change.snapped_to(self.grip.part, &self.snap_points);
-        }
         if !self.pauses.is_empty() {
             // The step waits on the side of the pause from which it came.
             let send = outside_pauses(&self.pauses, change.end(), self.change.end());
@@ -184,12 +241,28 @@ impl ItemDrag {
         self.lane = self.lane_at(at).or(self.lane);
 
         self.has_moved |= change != self.grip.unchanged() || self.lane.is_some();
-        self.has_moved.then(|| match (self.grip.item, self.lane) {
-            (TimelineItem::Pause { process, index }, Some(lane)) if lane != process => {
-                let pause = PauseRef { process: process.index(), index };
-                Edit::MovePause { pause, to: lane.index(), at: change.start }
-            }
-            _ => gesture_edit(self.grip.part, change),
+        self.has_moved.then(|| {
+            self.move_pause(precision, scale)
+                .unwrap_or_else(|| gesture_edit(self.grip.part, change))
+        })
+    }
+
+    /// Returns the edit for the latest change, if that moves the start of a pause.
+    fn move_pause(&mut self, precision: Precision, scale: &TimeScale) -> Option<Edit> {
+        let TimelineItem::Pause { process, index } = self.grip.item else { return None };
+        let pause = PauseRef { process: process.index(), index };
+        let lane = self.lane.unwrap_or(process);
+        let end = self.change.end();
+
+        // Fine precision disables snapping, so that a pause can go close to a snap point.
+        let near = self.snapping.as_mut()?.near(lane, self.change.start, scale);
+        self.snap_point = near.filter(|point| precision != Precision::Fine && point.at < end);
+        let at = self.snap_point.as_ref().map_or(self.change.start, |point| point.at);
+        let start = self.snap_point.clone().map_or(PauseStart::At(at), |point| point.start);
+        Some(match self.grip.part {
+            Part::Start => Edit::Pause(pause, PauseEdit::Range(start, end.since(at))),
+            _ if lane == process => Edit::Pause(pause, PauseEdit::Move(start)),
+            _ => Edit::MovePause { pause, to: lane.index(), start },
         })
     }
 

@@ -13,6 +13,7 @@ use crate::app::route::{Route, Settings, Ui};
 use crate::app::state::App;
 use leaseline::check::Verdict;
 use leaseline::model::resource::Check;
+use leaseline::scenario::PauseStart;
 use leaseline::sim::id::{ProcessId, ResourceId};
 use leaseline::sim::protocol::Ttl;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
@@ -144,7 +145,7 @@ fn new_gesture_commits_the_previous_one() {
 
 #[test]
 fn invalid_edit_is_rejected_with_a_notice() {
-    let invalid = Edit::Pause(PAUSE, PauseEdit::Pin("no such step".to_owned()));
+    let invalid = Edit::Pause(PAUSE, PauseEdit::Move(PauseStart::After("no such step".to_owned())));
     let app = after([Command::Edit(invalid)]);
     assert!(app.panels.notice.is_some() && !app.document.is_edited());
     assert_eq!(app.scenario(), page().scenario());
@@ -310,10 +311,12 @@ fn edit() -> impl Strategy<Value = Edit> {
     let millis = 0u64..30_000;
     let pause = || (0usize..3, 0usize..3).prop_map(|(process, index)| PauseRef { process, index });
     prop_oneof![
-        (pause(), millis.clone())
-            .prop_map(|(pause, start)| Edit::Pause(pause, PauseEdit::Move(at(start)))),
+        (pause(), millis.clone()).prop_map(|(pause, start)| Edit::Pause(
+            pause,
+            PauseEdit::Move(PauseStart::At(at(start)))
+        )),
         (pause(), millis.clone(), millis.clone()).prop_map(|(pause, from, to)| {
-            Edit::Pause(pause, PauseEdit::Range(TimeRange::new(at(from), at(to))))
+            Edit::Pause(pause, PauseEdit::Range(PauseStart::At(at(from)), at(to).since(at(from))))
         }),
         pause().prop_map(Edit::RemovePause),
         (0u8..3, millis.clone()).prop_map(|(process, start)| {

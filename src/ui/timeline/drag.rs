@@ -13,6 +13,7 @@
 use crate::app::command::Command;
 use crate::app::edit::Edit;
 use crate::app::playground::intent::Intent;
+use crate::app::playground::snapping::SnapPoint;
 use crate::ui::pending::Scheduled;
 use crate::ui::screen::ScreenPoint;
 use gloo_render::{AnimationFrame, request_animation_frame};
@@ -134,6 +135,11 @@ impl Drag {
     /// Returns the cursor of the press, which stays the same while the drawing changes under it.
     pub(super) fn cursor(&self) -> Option<&'static str> {
         self.press.as_ref().map(|press| press.intent.cursor())
+    }
+
+    /// Returns the point to which a dragged pause has snapped.
+    pub(super) fn snap_point(&self) -> Option<&SnapPoint> {
+        self.press.as_ref()?.intent.subject.as_ref()?.snap_point()
     }
 
     /// Starts tracking a press.

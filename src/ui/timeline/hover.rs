@@ -5,6 +5,7 @@ use super::StageProps;
 use super::spotlight::overlay;
 use crate::app::command::Command;
 use crate::app::playground::intent::Intent;
+use crate::app::playground::snapping::SnapPoint;
 use crate::app::playground::subject::Subject;
 use leaseline_draw::render::plain;
 use leaseline_draw::view::{Point, PointerTarget, Px, Scene};
@@ -22,18 +23,19 @@ pub(super) fn promise(scene: &Scene, props: &StageProps, intent: &Intent, at: Po
         let style = position(scene, Point::new(at.x, area.y));
         return html! { <p class="strip-tip" data-testid="strip-tip" {style}>{ text }</p> };
     }
-    if let Some(Subject::Stroke { insertion, .. }) = &intent.subject
-        && let Some(lane) = scene.lane(insertion.process)
+    if let Some(subject @ Subject::Stroke(drag)) = &intent.subject
+        && let Some(lane) = scene.lane(drag.insertion.process)
     {
+        let insertion = &drag.insertion;
         let click_adds = matches!(intent.on_click, Some(Command::Edit(_)));
-        let added = click_adds.then(|| insertion.range_of_click(shown));
-        let hint = insertion.tool.hint(shown, &lane.name, added.is_some());
-        return overlay(
-            scene,
-            "ghost",
-            "ll ghost-layer",
-            plain(&scene.ghost(lane, at.x, added, &hint)),
-        );
+        let added =
+            if click_adds { insertion.range_of_click(shown) } else { insertion.stroke.range() };
+        let hint = match subject.snap_point() {
+            Some(point) => format!("Pause {} {}", lane.name, point.hint),
+            None => insertion.tool.hint(shown, &lane.name, click_adds),
+        };
+        let shapes = [vec![scene.ghost(lane, added)], scene.hint(lane, at.x, &hint)].concat();
+        return overlay(scene, "ghost", "ll ghost-layer", plain(&shapes));
     }
 
     let tooltip = match intent.target {
@@ -47,6 +49,12 @@ pub(super) fn promise(scene: &Scene, props: &StageProps, intent: &Intent, at: Po
         </>
     };
     overlay(scene, "grabbed", "ll ghost-layer", content)
+}
+
+/// Says where the pause that is being dragged has snapped to.
+pub(super) fn snap_hint(scene: &Scene, point: &SnapPoint) -> Option<Html> {
+    let shapes = scene.hint(scene.lane(point.process)?, scene.frame.x(point.at), point.hint);
+    Some(overlay(scene, "snap-hint", "ll ghost-layer", plain(&shapes)))
 }
 
 /// Returns a style that sets `--x` and `--y` to a point of the drawing, in percent of its size.

@@ -26,12 +26,15 @@ impl StageState {
             event.prevent_default();
             event.stop_propagation();
         }
+        // A key may undo, zoom or play, but a modifier may only prepare the next drag.
+        if !matches!(event.key().as_str(), "Alt" | "Shift") {
+            self.refit();
+        }
     }
 
     /// Acts on a key. Returns whether the timeline has used it.
     fn handle_key(&self, event: &KeyboardEvent, target: &Element) -> bool {
         if event.key() == "Escape" && self.drag.borrow_mut().cancel(&self.props.dispatch) {
-            self.end_gesture();
             return true;
         }
         if let Some(direction) = mark_key(event) {

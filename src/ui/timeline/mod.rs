@@ -233,13 +233,14 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
         (props.shown.clone(), props.lesson.clone(), props.can_edit, props.is_edited, props.tab);
     let controls = use_memo(control_inputs, |_| Controls::new(props));
 
-    // Keys and fields preview edits too, but only a pointer pins the axis.
-    let is_dragging = props.previewing && pinned_range.is_some();
-    let scene = use_scene(props, &controls, layout, is_dragging);
+    // Keys and fields preview edits too.
+    let drag = use_mut_ref(Drag::default);
+    let is_dragging = props.previewing && drag.borrow().is_active();
+    let marks_later_writes = is_dragging || (pinned_range.is_some() && props.window.is_none());
+    let scene = use_scene(props, &controls, layout, marks_later_writes);
     let before_drag = use_handle_scene(is_dragging, &scene);
 
     // Handle the pointer, the keyboard and the focus.
-    let drag = use_mut_ref(Drag::default);
     use_touch_drag(&node, &drag);
     let hover = use_state_eq(|| None);
     let stage = Rc::new(StageState {
@@ -287,8 +288,12 @@ pub(crate) fn Stage(props: &StageProps) -> Html {
     let held_cursor = stage.drag.borrow().cursor();
     let hovered = hover.filter(|_| !is_dragging && !props.playing);
     let intent = hovered.and_then(|at| stage.surface().intent(at, Pointer::Mouse));
-    let cursor = held_cursor.or(intent.as_ref().map(Intent::cursor));
+    let is_on_edge_mark = marks_later_writes && hovered.is_some_and(|at| stage.is_at_edge(at));
+    let cursor = held_cursor
+        .or(is_on_edge_mark.then_some("pointer"))
+        .or(intent.as_ref().map(Intent::cursor));
     let promise = intent.zip(hovered).map(|(it, at)| hover::promise(&scene, props, &it, at));
+    let promise = promise.or_else(|| hover::snap_hint(&scene, stage.drag.borrow().snap_point()?));
     let lesson = props.lesson.as_ref().filter(|_| !props.is_in_playback());
     let lesson_overlay =
         lesson.map(|lesson| lesson.overlay(&scene, props.shown.run(), &props.dispatch));

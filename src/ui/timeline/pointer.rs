@@ -47,7 +47,7 @@ pub(super) struct StageState {
     pub(super) scene: Rc<Scene>,
     pub(super) node: NodeRef,
     pub(super) drag: Rc<RefCell<Drag>>,
-    /// The time range on display when the drag began.
+    /// The time range on display when the drag began. It stays until [`Self::refit`].
     pub(super) pinned_range: UseStateHandle<Option<TimeRange>>,
     /// Sets the position of the mouse over the drawing.
     pub(super) hover: UseStateSetter<Option<Point>>,
@@ -132,7 +132,7 @@ impl StageState {
     }
 
     pub(super) fn pointer_down(&self, event: &PointerEvent) {
-        let Some(press) = self.press(event) else { return };
+        let Some(press) = self.press(event) else { return self.refit() };
         let Some(stage) = self.element() else { return };
         let dispatch = &self.props.dispatch;
 
@@ -182,7 +182,7 @@ impl StageState {
         }
         let threshold = match &intent.subject {
             _ if may_scroll => Threshold::Sideways(TOUCH_SLOP),
-            Some(Subject::Stroke { .. }) => Threshold::Sideways(DRAWING_SLOP),
+            Some(Subject::Stroke(_)) => Threshold::Sideways(DRAWING_SLOP),
             Some(subject) if subject.can_change_lanes() => Threshold::AnyDirection(MOVING_SLOP),
             _ => Threshold::Along(MOVING_SLOP),
         };
@@ -243,24 +243,36 @@ impl StageState {
         if self.props.lesson.is_some() && self.props.can_scrub() {
             self.props.dispatch.emit(Command::Commit);
         }
-        self.end_gesture();
-        // The axis may change under the mouse, and a hint there would cover what was just drawn.
+        // What a mouse has let go of stays under it, unless the drag has run out of room.
+        let has_room = self.position(event).is_some_and(|at| !self.is_at_edge(at));
+        if !has_room || event.pointer_type() == "touch" || self.props.lesson.is_some() {
+            self.refit();
+        }
+        // A hint waits for the next move.
         self.hover.set(None);
     }
 
     pub(super) fn pointer_cancel(&self, event: &PointerEvent) {
         if self.drag.borrow_mut().cancel_pointer(event.pointer_id(), &self.props.dispatch) {
-            self.end_gesture();
+            self.refit();
         }
     }
 
-    /// Lets the axis fit the story again.
-    pub(super) fn end_gesture(&self) {
-        self.pinned_range.set(None);
+    /// Returns whether a point is at the end of the time axis, where later writes leave their marks.
+    pub(super) fn is_at_edge(&self, at: Point) -> bool {
+        at.x.get() >= self.scene.frame.scale.end().get() - DRAWING_SLOP
+    }
+
+    /// Lets the axis fit the story again, unless a pointer is down.
+    pub(super) fn refit(&self) {
+        if !self.drag.borrow().is_active() {
+            self.pinned_range.set(None);
+        }
     }
 
     pub(super) fn pointer_leave(&self, _: &PointerEvent) {
         self.hover.set(None);
+        self.refit();
     }
 
     /// Handles focus loss. `self.drag` may already be borrowed, because this handler also runs when
@@ -287,6 +299,7 @@ impl StageState {
             let factor = (-event.delta_y() / WHEEL_ZOOM_DISTANCE).exp();
             let factor = factor.clamp(1.0 / MAX_WHEEL_ZOOM, MAX_WHEEL_ZOOM);
             let range = screen_map.scale.zoomed(x, factor, full_range);
+            self.refit();
             self.props.dispatch.emit(Command::SetWindow(Some(range)));
             return;
         }
@@ -301,6 +314,7 @@ impl StageState {
         if is_zoomed_in && pan_delta != 0.0 {
             event.prevent_default();
             let range = screen_map.scale.panned(pan_delta * screen_map.zoom, full_range);
+            self.refit();
             self.props.dispatch.emit(Command::SetWindow(Some(range)));
         }
     }

@@ -12,20 +12,20 @@ pub(super) fn use_scene(
     props: &StageProps,
     controls: &Rc<Controls>,
     layout: Layout,
-    is_dragging: bool,
+    is_pinned: bool,
 ) -> Rc<Scene> {
     let StageProps { shown, lesson, strip, now, .. } = props;
     let last = use_mut_ref(|| None::<Rc<Scene>>);
     let inputs =
-        (shown.clone(), lesson.clone(), strip.clone(), controls.clone(), layout, *now, is_dragging);
-    let scene = use_memo(inputs, |(shown, lesson, strip, controls, layout, now, is_dragging)| {
+        (shown.clone(), lesson.clone(), strip.clone(), controls.clone(), layout, *now, is_pinned);
+    let scene = use_memo(inputs, |(shown, lesson, strip, controls, layout, now, is_pinned)| {
         let options = SceneOptions {
             // The position of a knob would give away what happens later.
             sliders: if now.is_some() { &[] } else { &controls.sliders },
             emphasis: controls.emphasis,
             switch: controls.lane_switch_slot(),
             strip: strip.as_deref(),
-            marks_later_writes: *is_dragging,
+            marks_later_writes: *is_pinned,
             ..SceneOptions::default()
         };
         let now = now.unwrap_or(shown.plan().until());

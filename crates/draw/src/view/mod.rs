@@ -58,10 +58,11 @@ pub use geometry::scale::{TimeScale, snap, tick_for_range};
 pub use geometry::shape::{
     Appearance, Arrow, Class, Delivery, Figure, Hatch, Shape, Sign, Subject,
 };
+pub use geometry::size::MIN_SLANT;
 pub(crate) use geometry::story_range::picture_range;
 pub use geometry::story_range::story_range;
 pub use interaction::strip::Strip;
-pub use scene::stroke::{Stroke, StrokeDrag};
+pub use scene::stroke::Stroke;
 pub use scene::target::{Pointer, PointerTarget};
 pub use scene::{ExtraLane, Handle, Lane, Scene};
 pub use story::slides::Slide;

@@ -8,7 +8,7 @@ use crate::app::edit::group::move_transfer;
 use crate::app::edit::selection::Selection;
 use crate::app::edit::tab::process_name;
 use crate::app::edit::{EditError, FaultEdit, PauseEdit, PauseRef, not_found};
-use leaseline::scenario::{FirstClient, Timestamp};
+use leaseline::scenario::{FirstClient, PauseStart, Timestamp};
 use leaseline::sim::time::{Duration, HORIZON, Instant, TimeRange};
 use leaseline::{Run, Scenario};
 
@@ -146,23 +146,12 @@ fn extend_run(scenario: &mut Scenario, until: Instant, old: Option<Instant>, new
     }
 }
 
-/// Returns when a pause first starts in a run.
-fn pause_start_in(run: &Run, pause: PauseRef) -> Option<Instant> {
-    let first = run.report.history.pauses.iter().find(|span| {
-        let info = &run.plan.run_info.pauses[usize::from(span.pause)];
-        info.process.index() == pause.process && info.index == pause.index
-    });
-    first.map(|span| span.range.from)
-}
-
 impl Period {
     fn start(self, scenario: &Scenario, run: &Run) -> Option<Instant> {
         match self {
             Self::Fault(index) => Some(scenario.faults.get(index)?.time()?.start),
             // A pause that is pinned to a step has a start time only in the run.
-            Self::Pause(pause) => {
-                pause.get(scenario)?.start.at().or_else(|| pause_start_in(run, pause))
-            }
+            Self::Pause(pause) => pause.get(scenario)?.start.at().or_else(|| pause.start_in(run)),
         }
     }
 
@@ -186,8 +175,9 @@ impl Period {
                 range.map_or(FaultEdit::Move(start), FaultEdit::Range).apply(scenario, index)
             }
             Self::Pause(pause) => {
-                let edit = range.map_or(PauseEdit::Move(start), PauseEdit::Range);
-                edit.apply(pause.get_mut(scenario)?);
+                let pause = pause.get_mut(scenario)?;
+                let duration = range.map_or(pause.duration, TimeRange::duration);
+                PauseEdit::Range(PauseStart::At(start), duration).apply(pause);
                 Ok(())
             }
         }

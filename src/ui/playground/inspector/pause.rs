@@ -108,12 +108,12 @@ fn start_menu(
     // When the user switches to a fixed time, use the time at which the pause started in this run.
     let actual_start = Moment::Start(Period::Pause(pause_ref)).time(&shown.scenario, shown.run());
     let choose = dispatch.reform(move |value: String| {
-        let edit = if value == FIXED_TIME {
-            PauseEdit::Move(actual_start.unwrap_or_default())
+        let start = if value == FIXED_TIME {
+            PauseStart::At(actual_start.unwrap_or_default())
         } else {
-            PauseEdit::Pin(value)
+            PauseStart::After(value)
         };
-        Command::Edit(Edit::Pause(pause_ref, edit))
+        Command::Edit(Edit::Pause(pause_ref, PauseEdit::Move(start)))
     });
     menu("Starts", "pause-pin", &selected, choices, choose)
 }

@@ -185,6 +185,7 @@ impl Scene {
         motion::draw(&mut canvas);
         let knobs = knobs::place_knobs(&mut canvas);
         let switch_area = knobs::reserve_switch_area(&mut canvas);
+        let symbol_areas = canvas.symbols.areas();
         let (background, lanes) = canvas.finish();
 
         let mut summary = description(run, &frame, &lanes, notice);
@@ -205,6 +206,7 @@ impl Scene {
             knobs,
             switch_area,
             strip_area,
+            symbol_areas,
             extra_lanes,
             background,
             tick_labels,

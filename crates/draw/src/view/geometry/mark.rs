@@ -133,6 +133,10 @@ impl Symbols {
         self.obstacle(area).is_some()
     }
 
+    pub(crate) fn areas(&self) -> Vec<Area> {
+        self.0.iter().map(|symbol| symbol.area).collect()
+    }
+
     fn obstacle(&self, area: Area) -> Option<Symbol> {
         self.0.iter().rev().find(|symbol| symbol.area.overlaps(area)).copied()
     }

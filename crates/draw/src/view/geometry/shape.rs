@@ -112,8 +112,6 @@ pub enum Subject {
         /// The head.
         to: Point,
     },
-    /// A leader's check of its own lease, with the center of its diamond.
-    Check(Point),
     /// A lease bar in the lock service's lane.
     Grant {
         /// The grant's id.

@@ -43,7 +43,7 @@ pub(crate) const TWO_LINES: Px = px(28);
 /// A bar or a fault that would be too short to see.
 pub(crate) const MIN_BAR: Px = px(6);
 /// The distance along the time axis below which two instants look like one.
-pub(crate) const MIN_SLANT: Px = px(7);
+pub const MIN_SLANT: Px = px(7);
 /// The shortest interval that gets a label.
 pub(crate) const MIN_LABELED: Px = px(24);
 /// The room for one short word.

@@ -64,6 +64,8 @@ fn last_event(run: &Run) -> Option<Instant> {
     }
     times.extend(history.writes.iter().chain(&history.reads).map(|op| op.decided_at));
     times.extend(history.pauses.iter().map(|pause| pause.ends_at));
+    // A pause that never started is drawn too.
+    times.extend(run.plan.kernel.pauses.iter().filter_map(|pause| pause.at));
     times.extend(history.clock_steps.iter().map(|step| step.at));
     times.extend(info.faults.iter().map(|fault| fault.at + fault.duration.unwrap_or_default()));
     times.extend(run.report.key_records.iter().map(|record| record.at));

@@ -101,7 +101,7 @@ impl Part {
 
 impl Precision {
     /// Returns the snapping interval, given the interval at [`Self::Normal`].
-    pub(crate) const fn scale(self, tick: Duration) -> Duration {
+    pub const fn scale(self, tick: Duration) -> Duration {
         match self {
             Self::Fine => tick.divided_by(10),
             Self::Normal => tick,
@@ -114,23 +114,6 @@ impl Change {
     /// Returns the new end time.
     pub fn end(self) -> Instant {
         self.start + self.duration
-    }
-    /// Snaps the start to the nearest of `instants` within 15 ms. The window between a check and
-    /// the action it guards is often narrower than a pixel, yet that is where a pause matters most.
-    #[must_use]
-    pub fn snapped_to(self, part: Part, instants: &[Instant]) -> Self {
-        const SNAP_DISTANCE: Duration = Duration::from_millis(15);
-
-        let distance = |at: &Instant| at.since(self.start).max(self.start.since(*at));
-        let nearest = instants.iter().copied().min_by_key(distance);
-        let Some(start) = nearest.filter(|at| distance(at) <= SNAP_DISTANCE) else { return self };
-
-        let end = self.end();
-        match part {
-            Part::Body => Self { start, ..self },
-            Part::Start if start < end => Self { start, duration: end.since(start), ..self },
-            Part::Start | Part::End => self,
-        }
     }
 }
 
@@ -259,18 +242,6 @@ mod tests {
         assert_eq!(micros(drag(Part::End, 11.0, Precision::Fine)), 11_280_000);
         assert_eq!(micros(drag(Part::End, 11.0, Precision::Normal)), 11_300_000);
         assert_eq!(micros(drag(Part::End, 51.0, Precision::Coarse)), 11_800_000, "ends at 16 s");
-    }
-
-    #[test]
-    fn pause_snaps_to_a_nearby_check() {
-        let millis = |millis: u64| Instant::from_micros(millis * 1000);
-        let change = |at| Change { start: millis(at), ..grip(Part::Body).unchanged() };
-        let checks = [millis(252), millis(900)];
-        let start = |at| change(at).snapped_to(Part::Body, &checks).start;
-        assert_eq!([240, 260, 270].map(start), [252, 252, 270].map(millis));
-        let longer = change(260).snapped_to(Part::Start, &checks);
-        assert_eq!(longer.duration, Duration::from_millis(11_008), "its end stays");
-        assert_eq!(change(260).snapped_to(Part::End, &checks), change(260));
     }
 
     #[test]

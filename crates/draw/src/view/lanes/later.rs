@@ -1,10 +1,9 @@
 //! The marks of the writes that a drag has pushed past the end of the time axis.
 //!
-//! The axis stays as it is until the drag ends. Meanwhile, each client's most important write out
+//! The axis stays as it is until the pointer leaves. Meanwhile, each client's most important write out
 //! there leaves its sign in the right margin.
 
-use leaseline::report::table::{Row, Status};
-use leaseline::sim::protocol::Outcome;
+use leaseline::report::table::Row;
 
 use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::Tone;
@@ -20,7 +19,7 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>) {
     let is_later = |row: &&Row| row.at > frame.scale.range().to && !row.is_read();
     for client in info.clients() {
         let rows = run.report.table.rows.iter().filter(|row| row.client == client);
-        let signed = rows.filter(is_later).filter_map(|row| Some((row, sign(row)?)));
+        let signed = rows.filter(is_later).filter_map(|row| Some((row, Sign::from_row(row)?)));
         let worst = signed.min_by_key(|(_, sign)| match sign {
             Sign::Harmful => 0,
             Sign::Accepted => 2,
@@ -31,18 +30,6 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>) {
         }
     }
     canvas.select_lane(None);
-}
-
-/// Returns the sign of a write, unless nothing decided on it.
-fn sign(row: &Row) -> Option<Sign> {
-    let Status::Decided(outcome) = row.status else { return None };
-    Some(match outcome {
-        Outcome::Accepted if row.is_harmful() => Sign::Harmful,
-        Outcome::Accepted if row.is_late() => Sign::Late,
-        Outcome::Accepted => Sign::Accepted,
-        Outcome::Rejected => Sign::Rejected,
-        Outcome::Deduplicated => Sign::Deduplicated,
-    })
 }
 
 fn draw_mark(canvas: &mut Canvas<'_>, row: &Row, sign: Sign) {

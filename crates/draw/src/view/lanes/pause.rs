@@ -4,15 +4,16 @@
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::Thread;
+use leaseline::sim::protocol::RequestKind;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::history::PauseSpan;
+use leaseline::trace::history::{Message, PauseSpan};
 use leaseline::trace::{PauseInfo, describe};
 
 use crate::view::canvas::{Canvas, LabelAction, Priority};
 use crate::view::geometry::labels::{Anchor, Tone};
 use crate::view::geometry::mark::{Mark, MarkKind, Moment, Outline};
 use crate::view::geometry::metrics::Room;
-use crate::view::geometry::px::{Area, Span, px};
+use crate::view::geometry::px::{Area, Px, Span, px};
 use crate::view::geometry::shape::{Depth, Figure, Hatch, Shape};
 use crate::view::geometry::site::Site;
 use crate::view::geometry::size;
@@ -58,6 +59,77 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, process: ProcessId, y_span: Span) {
             history.outages_of(process).filter_map(|it| canvas.frame.area(it.range, y_span));
         let room = uncovered_part(block.area, cover.map(|(_, other)| other.area).chain(outages));
         label_block(canvas, block, room);
+    }
+    draw_unstarted(canvas, process, y_span);
+}
+
+/// Returns the position nearest to `x` from which a write does not seem to leave a paused client.
+pub(crate) fn tail_outside(canvas: &Canvas<'_>, message: &Message, x: Px) -> Px {
+    let Canvas { info, history, frame, .. } = *canvas;
+    let stops_write = |pause: &&PauseSpan| {
+        message.name.kind == RequestKind::Write
+            && !message.name.reply
+            && info.pauses[usize::from(pause.pause)].scope != Thread::Renewer
+    };
+    let pauses = || history.pauses_of(message.from).filter(stops_write);
+    let later = pauses().filter(|pause| pause.start_record > message.record);
+    let earlier = pauses().filter(|pause| pause.range.to <= message.sent_at);
+
+    // The grip reaches out of its block.
+    let x = later.map(|it| frame.scale.x_from_instant(it.range.from) - size::DOT).fold(x, Px::min);
+    earlier.map(|pause| frame.scale.x_from_instant(pause.range.to)).fold(x, Px::max)
+}
+
+/// Draws the pauses that never started as faint blocks, so that they can still be moved.
+fn draw_unstarted(canvas: &mut Canvas<'_>, process: ProcessId, y_span: Span) {
+    let Canvas { run, info, history, frame, .. } = *canvas;
+    // A pause whose step is never reached stands just after the mark where its program stopped.
+    let crash = history.outages_of(process).find(|it| !it.has_ended).map(|it| it.range.from);
+    let stop = history.clients.get(process.index()).and_then(|it| it.program_end).or(crash);
+    let after_stop = stop.map(|at| frame.scale.instant_from_x((frame.x(at) + size::ROW).get()));
+
+    for (number, (pause, setup)) in info.pauses.iter().zip(&run.plan.kernel.pauses).enumerate() {
+        let has_started = history.pauses.iter().any(|it| usize::from(it.pause) == number);
+        let is_skipped = pause.process == process && !has_started && !frame.is_in_progress;
+        let Some(start) = setup.at.or(after_stop).filter(|_| is_skipped) else { continue };
+        let range = TimeRange::new(start, start + setup.duration);
+        let Some(area) = frame.area(range, y_span) else { continue };
+
+        reserve_grips(canvas, range, y_span);
+        canvas.add(Depth::Pauses, Shape::hatched(area, Hatch::Pause, "pause pale"));
+        let name = info.name(process);
+        canvas.add_handle(Handle {
+            name: Some(format!("{name} pause {}, with no effect", pause.index + 1)),
+            title: format!("This pause has no effect, because {name} is not running"),
+            ..handle(canvas, pause, area, range)
+        });
+    }
+}
+
+/// Keeps symbols clear of the grips. Whatever else happens at an edge happens outside the pause.
+fn reserve_grips(canvas: &mut Canvas<'_>, range: TimeRange, y_span: Span) {
+    let start = Moment { at: range.from, sequence: usize::MAX };
+    let end = Moment { at: range.to, sequence: 0 };
+    for moment in [start, end] {
+        let grip = Span::around(canvas.frame.x(moment.at), size::GAP_M);
+        canvas.symbols.add(Area::from_spans(grip, y_span), moment);
+    }
+}
+
+/// Returns the handle of a pause, without its words.
+fn handle(canvas: &Canvas<'_>, info: &PauseInfo, area: Area, range: TimeRange) -> Handle {
+    Handle {
+        item: TimelineItem::Pause { process: info.process, index: info.index },
+        area,
+        range,
+        duration: Some(range.duration()),
+        record: None,
+        test_id: format!("pause-{}-{}", canvas.info.name(info.process), info.index + 1),
+        name: None,
+        title: String::new(),
+        ring: None,
+        sends: None,
+        grip: None,
     }
 }
 
@@ -107,16 +179,15 @@ fn draw_block<'a>(
     canvas.placer.block(area.grown(label_clearance));
     let mark = canvas.add_mark(MarkKind::Interval, Outline::Box(area));
 
-    // Symbols keep clear of the grips. Whatever else happens at an edge happens outside the pause.
-    let start = Moment { at: range.from, sequence: usize::MAX };
-    let end = Moment { at: range.to, sequence: 0 };
-    for moment in [start, end] {
-        let grip = Span::around(frame.x(moment.at), size::GAP_M);
-        canvas.symbols.add(Area::from_spans(grip, y_span), moment);
-    }
+    reserve_grips(canvas, range, y_span);
 
     let hatch = Some(if info.slices.is_some() { Hatch::Throttle } else { Hatch::Pause });
-    let rect = Shape::Rect { area, radius: px(2), class: "pause".into(), hatch };
+    let has_nothing_to_stop = canvas.history.clients.get(process.index()).is_some_and(|client| {
+        client.program_end.is_some_and(|end| end <= range.from)
+            && client.beliefs.iter().all(|belief| belief.range.to <= range.from)
+    });
+    let class = if has_nothing_to_stop { "pause pale" } else { "pause" };
+    let rect = Shape::Rect { area, radius: px(2), class: class.into(), hatch };
     canvas.add(Depth::Pauses, Figure::new(vec![rect]).record(pause.start_record));
 
     // While the pause is going on, its tooltip counts up instead of revealing its length.
@@ -129,21 +200,15 @@ fn draw_block<'a>(
     let to = frame.time(ends_at);
     let title =
         format!("{subject} is {}, from {from} to {to}", describe::pause_effect(info, duration));
-    let item = TimelineItem::Pause { process, index: info.index };
-    canvas.set_label_action(mark, LabelAction::Grab(item));
-    canvas.add_handle(Handle {
-        item,
-        area,
-        range,
+    let handle = Handle {
         duration: Some(pause.ends_at.since(range.from)),
         record: Some(pause.start_record),
-        test_id: format!("pause-{}-{}", canvas.info.name(process), info.index + 1),
         name: Some(name),
         title,
-        ring: None,
-        sends: None,
-        grip: None,
-    });
+        ..handle(canvas, info, area, range)
+    };
+    canvas.set_label_action(mark, LabelAction::Grab(handle.item));
+    canvas.add_handle(handle);
 
     let priority = canvas.fault_priority(pause.start_record);
     let is_endless = pause.ends_at > frame.until;

@@ -36,6 +36,8 @@ pub struct Scene {
     pub switch_area: Option<Area>,
     /// The bars of the strip, if it has any.
     pub strip_area: Option<Area>,
+    /// The boxes of the small symbols, such as checks and crosses.
+    pub(crate) symbol_areas: Vec<Area>,
     /// Shapes that belong to no lane.
     pub(crate) background: Stack,
     /// The labels of the time axis, stored separately because the playhead hides some of them.

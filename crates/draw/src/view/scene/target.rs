@@ -13,7 +13,7 @@ use crate::view::geometry::size;
 use crate::view::interaction::gesture::{Part, TimelineItem};
 use crate::view::scene::{Handle, Lane, Scene};
 
-/// The distance from an arrow within which a press is on it, whatever else is there.
+/// The distance from an arrow within which a press is on it.
 const ARROW_REACH: Px = px(4);
 
 /// A pointing device.
@@ -106,25 +106,32 @@ impl Scene {
             Pointer::Finger => (size::HOVER, size::HOVER),
         };
         let is_on_line = |lane: &Lane| lane.can_pause && lane.is_near_line(at, line_reach);
-        // On a client's line, a drag draws rather than taking a label or a nearby arrow.
         let is_clear_of_lines = !self.lanes.iter().any(is_on_line);
+        // A line wins over the arrows, tokens and labels that touch it, but not over a handle.
+        let slack = if pointer == Pointer::Mouse { size::GAP_M } else { size::GAP_XL };
+        let line_wins = self.lanes.iter().any(|it| it.can_pause && it.is_near_line(at, slack));
+        let is_available = |zone: &Zone| match zone.target {
+            PointerTarget::Message(_) | PointerTarget::Background => !line_wins,
+            PointerTarget::Item(TimelineItem::Message(name), _) if name.reply => !line_wins,
+            _ => true,
+        };
+        let arrows = || self.arrows().filter(is_available);
+        let captions = || self.captions().filter(|_| is_clear_of_lines);
+        // A long block must not hide a short one, such as a pause during an outage.
+        let bodies = self.bodies().filter(|zone| zone.distance(at) == 0.0);
 
         let mut targets = vec![
             nearest(self.buttons(), at, Px::ZERO),
-            nearest(self.symbols(), at, Px::ZERO),
-            // A write often follows a pause at once. Next to the pause's grip, its arrow yields.
-            nearest(self.arrows(size::PILL.half() + ARROW_REACH), at, ARROW_REACH),
-            nearest(self.arrowheads(), at, Px::ZERO),
-            nearest(self.captions().filter(|_| is_clear_of_lines), at, Px::ZERO),
-            nearest(self.margins_of_symbols(), at, Px::ZERO),
-            nearest(self.arrows(Px::ZERO), at, ARROW_REACH),
-            nearest(self.bodies(), at, Px::ZERO),
-            nearest(self.tails(), at, Px::ZERO),
+            nearest(self.symbols().into_iter().filter(is_available), at, Px::ZERO),
+            nearest(arrows(), at, ARROW_REACH),
+            nearest(self.arrowheads().filter(is_available), at, Px::ZERO),
+            nearest(captions(), at, Px::ZERO),
+            nearest(self.margins_of_symbols().into_iter().filter(is_available), at, Px::ZERO),
+            bodies.min_by_key(|zone| zone.outline.bounds().w).map(|zone| zone.target),
+            nearest(self.tails().filter(|_| is_clear_of_lines), at, Px::ZERO),
+            nearest(arrows().filter(|_| is_clear_of_lines), at, margin),
+            nearest(captions(), at, size::GAP_S),
         ];
-        if is_clear_of_lines {
-            targets.push(nearest(self.arrows(Px::ZERO), at, margin));
-            targets.push(nearest(self.captions(), at, size::GAP_S));
-        }
 
         let lane = self.lanes.iter().find(|lane| is_on_line(lane)).or_else(|| self.lane_at(at));
         if let Some(lane) = lane.filter(|_| self.frame.axis_span().contains(at.x)) {
@@ -174,7 +181,7 @@ impl Scene {
             _ => zone.target == target,
         };
         let zones: Vec<_> = match target {
-            PointerTarget::Message(_) => self.arrows(Px::ZERO).chain(self.captions()).collect(),
+            PointerTarget::Message(_) => self.arrows().chain(self.captions()).collect(),
             PointerTarget::Item(_, Part::Body) => self.bodies().collect(),
             PointerTarget::Item(..) | PointerTarget::Knob(_) => {
                 let mut symbols = self.symbols();
@@ -230,11 +237,6 @@ impl Scene {
         let tokens = self.lanes.iter().flat_map(|lane| &lane.tokens);
         let mut zones: Vec<_> =
             tokens.map(|token| Zone::area(target_of(token.owner), token.area)).collect();
-        for figure in self.figures() {
-            if let Subject::Check(at) = figure.subject {
-                zones.push(Zone::disc(PointerTarget::Background, at, size::SIGN));
-            }
-        }
         for handle in self.handles() {
             let end = PointerTarget::Item(handle.item, Part::End);
             let middle = handle.area.middle();
@@ -277,16 +279,19 @@ impl Scene {
         zones
     }
 
-    /// Returns the arrows, without the first `setback` pixels from their clients' lines.
-    fn arrows(&self, setback: Px) -> impl Iterator<Item = Zone> {
-        self.figures().filter_map(move |figure| match figure.subject {
+    /// Returns the outlines of everything that a hint must not cover.
+    pub(super) fn marks(&self) -> Vec<Outline> {
+        let zones = self.symbols().into_iter().chain(self.arrows()).chain(self.bodies());
+        let mut marks: Vec<_> = zones.map(|zone| zone.outline).collect();
+        marks.extend(self.labels().map(|label| Outline::Box(label.area())));
+        marks.extend(self.symbol_areas.iter().copied().map(Outline::Box));
+        marks
+    }
+
+    fn arrows(&self) -> impl Iterator<Item = Zone> {
+        self.figures().filter_map(|figure| match figure.subject {
             Subject::Message(Arrow { name, from, to, .. }) => {
-                let client = self.lane(name.client);
-                let trim = |end: Point, other: Point| {
-                    let is_on_line = client.is_some_and(|it| it.is_near_line(end, size::GAP_S));
-                    if is_on_line { end.toward(other, setback.get()) } else { end }
-                };
-                Some(Zone::line(PointerTarget::Message(name), trim(from, to), trim(to, from)))
+                Some(Zone::line(PointerTarget::Message(name), from, to))
             }
             Subject::Traffic { from, to } => Some(Zone::line(PointerTarget::Background, from, to)),
             _ => None,

@@ -28,8 +28,8 @@ use crate::view::geometry::site::Site;
 use crate::view::geometry::size;
 use crate::view::geometry::text::Font;
 use crate::view::lanes::lock::message::{self, ArrowClasses, fault_text, is_lost};
-use crate::view::lanes::motion;
 use crate::view::lanes::resource::ResourceTrack;
+use crate::view::lanes::{motion, pause};
 use crate::view::scene::Lane;
 
 /// The traffic between one client and one resource.
@@ -869,6 +869,7 @@ impl<'a> ArrowSpec<'a> {
                 from.x = to.x;
             }
         }
+        from.x = pause::tail_outside(canvas, message, from.x);
 
         let arrow = Arrow { name, from, to, delivery: flight.delivery };
         // A sign that has moved aside may stand just outside the plot.

@@ -15,7 +15,7 @@ use crate::view::canvas::{BAR_TEXT_INDENT, Canvas, Priority};
 use crate::view::geometry::labels::{Anchor, CENTER_TO_BASELINE, LabelRequest, Placement, Tone};
 use crate::view::geometry::mark::{MarkKind, Outline};
 use crate::view::geometry::px::{Point, Px, Span, px};
-use crate::view::geometry::shape::{Depth, Figure, Shape, Subject};
+use crate::view::geometry::shape::{Depth, Figure, Shape};
 use crate::view::geometry::site::Site;
 use crate::view::geometry::size;
 use crate::view::interaction::control::Target;
@@ -396,7 +396,7 @@ pub(super) fn draw_reused_check(canvas: &mut Canvas<'_>, group: Group<'_>, track
     let appearance = leader.appearance();
     canvas.select_lane(Some(leader.process));
     let diamond = Figure::new(vec![Shape::diamond(center, appearance.stroke())]);
-    canvas.add(Depth::Marks, diamond.subject(Subject::Check(center)));
+    canvas.add(Depth::Marks, diamond);
     let mark = canvas.add_mark(MarkKind::Check, Outline::Disc { center, radius: size::SIGN });
     let texts = texts!["still mine? yes, and it does not check again", "still mine? yes"];
     let site = Site::Beside(mark.outline.bounds());
