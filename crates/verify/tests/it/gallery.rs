@@ -1,15 +1,18 @@
 //! Checks that every gallery scenario and variant meets its expectations.
 
 use leaseline::Run;
+use leaseline::analysis::explore::without_faults;
 use leaseline::check::Severity;
 use leaseline::model::resource::Check;
 use leaseline::report::{Expectation, compare};
 use leaseline::run::{compile, unmatched_faults, write_outcome};
-use leaseline::scenario::{Document, Scenario};
+use leaseline::scenario::{Document, PauseStart, Scenario};
+use leaseline::sim::protocol::Outcome::Accepted;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline_course::gallery::gallery;
 use leaseline_verify::fixtures::{
-    NamedDocument, Version, documents_in, gallery_documents, versions,
+    NamedDocument, Version, documents_in, gallery_document, gallery_documents, gallery_variant,
+    versions,
 };
 
 /// Returns the differences between the run of a scenario and its expectation.
@@ -153,5 +156,34 @@ fn recorded_outcome_detects_changes() {
             }
             assert!(altered_count > 0, "{}: no mutant changed the outcome", entry.name);
         }
+    }
+}
+
+fn charges(scenario: &Scenario) -> usize {
+    let run = Scenario { until: None, ..scenario.clone() }.run().expect("a valid scenario");
+    let writes = run.report.history.writes.iter();
+    writes.filter(|it| run.name(it.resource) == "payments" && it.outcome == Accepted).count()
+}
+
+#[test]
+fn without_a_fault_the_billing_job_charges_everyone_once_whenever_its_servers_start() {
+    for Version { variant, scenario, .. } in versions(&gallery_document("billing-twice")) {
+        assert_eq!(scenario.clients[0].steps, scenario.clients[1].steps, "{variant:?}");
+        for client in 0..2 {
+            for millis in (0..50_000).step_by(500) {
+                let mut moved = without_faults(scenario);
+                moved.clients[client].starts = Some(Instant::ZERO + Duration::from_millis(millis));
+                assert_eq!(charges(&moved), 3, "{variant:?}: client {client} at {millis} ms");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_pause_between_the_run_record_and_a_charge_repeats_that_charge() {
+    let mut scenario = gallery_variant("billing-twice", "run record");
+    for record in ["write#1", "write#3", "write#5"] {
+        scenario.clients[0].pauses[0].start = PauseStart::After(record.to_owned());
+        assert_eq!(charges(&scenario), 4, "{record}");
     }
 }
