@@ -7,7 +7,7 @@
 use std::ops::ControlFlow;
 
 use crate::scenario::names::parse_ordinal;
-use crate::scenario::{Action, Client, Step};
+use crate::scenario::{Action, Client, PauseStart, Step};
 use crate::sim::id::StepId;
 use crate::sim::protocol::RequestKind;
 use crate::sim::time::Duration;
@@ -83,6 +83,34 @@ impl Action {
             Self::Release => Some(RequestKind::Release),
             _ => None,
         }
+    }
+}
+
+impl Client {
+    /// Pins each pause that came just before a write in `old` before that write again. Both clients
+    /// must have the same pauses and writes.
+    #[doc(hidden)]
+    pub fn keep_pauses_before_writes(&mut self, old: &Self) {
+        let old_program = flatten(old);
+        let program = flatten(self);
+        let write_number = |op: &FlatOp<'_>| match op.kind {
+            FlatKind::Step(Step { action: Action::Write(_), .. }) => Some(op.n),
+            _ => None,
+        };
+        let new_start = |start: &PauseStart| {
+            let PauseStart::After(name) = start else { return None };
+            let n = write_number(old_program.get(find_step(&old_program, name)? + 1)?)?;
+            let write = program.iter().position(|op| write_number(op) == Some(n))?;
+            step_name(&program, write.checked_sub(1)?).map(PauseStart::After)
+        };
+
+        let mut pauses = old.pauses.clone();
+        for pause in &mut pauses {
+            if let Some(start) = new_start(&pause.start) {
+                pause.start = start;
+            }
+        }
+        self.pauses = pauses;
     }
 }
 

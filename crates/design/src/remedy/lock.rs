@@ -10,7 +10,7 @@
 use leaseline::analysis::explore::without_faults;
 use leaseline::model::service::MIN_HOLD;
 use leaseline::scenario::defaults::lease_settings;
-use leaseline::scenario::{Action, CheckMethod, CheckStep, Clock, Service, Step};
+use leaseline::scenario::{Action, CheckMethod, CheckStep, Client, Clock, Service, Step};
 use leaseline::sim::protocol::{
     AfterRestart, AutoRelease, CountedFrom, InFlight, LeaseOverrides, LeaseSettings, LossDetection,
     OnDeniedRenewal, OnLoss, ReleaseChecks, RenewalMode, Ttl,
@@ -304,7 +304,7 @@ pub(super) fn check_before_write(editor: &mut Editor<'_>) -> Option<String> {
     let check = Action::Check(CheckStep { method: CheckMethod::Service, on_failure: None });
     let mut changed = false;
     for client in holders(editor.scenario) {
-        changed |= insert_before(&mut client.steps, &is_write, &check);
+        changed |= add_checks(client, &is_write, &check);
     }
     changed.then(|| "Check the lease right before writing".to_owned())
 }
@@ -329,7 +329,7 @@ pub(super) fn stop_before_expiry(editor: &mut Editor<'_>) -> Option<String> {
         client.lease.renew_every = Some(Some(renew_every));
 
         changed |= client.lease != old_overrides;
-        changed |= insert_before(&mut client.steps, &is_write, &check);
+        changed |= add_checks(client, &is_write, &check);
     }
     if !renews {
         editor.label = Some("renewing and stopping before expiry");
@@ -457,6 +457,15 @@ fn renewal_interval(ttl: Duration) -> Duration {
     } else {
         Duration::from_millis(millis.max(1))
     }
+}
+
+/// Inserts `check` before each matching write. A pause that is pinned just before a write stays
+/// there, or the check would seem to help against it. Returns whether anything changed.
+fn add_checks(client: &mut Client, is_write: &dyn Fn(&Step) -> bool, check: &Action) -> bool {
+    let old = client.clone();
+    let changed = insert_before(&mut client.steps, is_write, check);
+    client.keep_pauses_before_writes(&old);
+    changed
 }
 
 /// Inserts `new` before each matching step, unless it is already there. Returns whether anything
