@@ -381,7 +381,7 @@ fn a_pause_of_a_process_that_is_down_has_no_effect_and_can_be_moved() {
     for app in [restarted, bank.click(bank.on_line(A, 1.5))] {
         assert!(app.shown().run().report.history.pauses.is_empty());
         let down = Playground::new(app);
-        let moved = down.drag(&[down.on_line(A, 8.0), down.on_line(A, 7.0)]);
+        let moved = down.drag(&[down.on_line(A, 2.5), down.on_line(A, 1.5)]);
         assert_eq!(moved.scenario().pauses(0)[0].start, PauseStart::At(at(1.0)));
     }
 }

@@ -77,6 +77,11 @@ pub(super) fn use_gesture_cleanup(stage: &Rc<StageState>) {
         stage.pinned_range.set(None);
     }
 
+    // A field can change the run while the mouse rests on the drawing.
+    if stage.props.previewing {
+        stage.refit();
+    }
+
     let drag = stage.drag.clone();
     let dispatch = stage.props.dispatch.clone();
     let pinned_range = stage.pinned_range.setter();

@@ -34,7 +34,8 @@ pub(super) fn promise(scene: &Scene, props: &StageProps, intent: &Intent, at: Po
             Some(point) => format!("Pause {} {}", lane.name, point.hint),
             None => insertion.tool.hint(shown, &lane.name, click_adds),
         };
-        let shapes = [vec![scene.ghost(lane, added)], scene.hint(lane, at.x, &hint)].concat();
+        let mut shapes = vec![scene.ghost(lane, added)];
+        shapes.extend(scene.hint(lane, at.x, &hint, subject.snap_point().is_some()));
         return overlay(scene, "ghost", "ll ghost-layer", plain(&shapes));
     }
 
@@ -53,7 +54,9 @@ pub(super) fn promise(scene: &Scene, props: &StageProps, intent: &Intent, at: Po
 
 /// Says where the pause that is being dragged has snapped to.
 pub(super) fn snap_hint(scene: &Scene, point: &SnapPoint) -> Option<Html> {
-    let shapes = scene.hint(scene.lane(point.process)?, scene.frame.x(point.at), point.hint);
+    let lane = scene.lane(point.process)?;
+    let is_essential = true;
+    let shapes = scene.hint(lane, scene.frame.x(point.at), point.hint, is_essential);
     Some(overlay(scene, "snap-hint", "ll ghost-layer", plain(&shapes)))
 }
 

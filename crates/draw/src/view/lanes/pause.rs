@@ -92,14 +92,21 @@ fn draw_unstarted(canvas: &mut Canvas<'_>, process: ProcessId, y_span: Span) {
         let has_started = history.pauses.iter().any(|it| usize::from(it.pause) == number);
         let is_skipped = pause.process == process && !has_started && !frame.is_in_progress;
         let Some(start) = setup.at.or(after_stop).filter(|_| is_skipped) else { continue };
-        let range = TimeRange::new(start, start + setup.duration);
+        // The block must not cover what a restarted process does.
+        let outage = history.outages_of(process).find(|outage| outage.range.contains(start));
+        let restart = outage.map_or(Instant::MAX, |outage| outage.range.to);
+        let range = TimeRange::new(start, restart.min(start + setup.duration));
         let Some(area) = frame.area(range, y_span) else { continue };
 
         reserve_grips(canvas, range, y_span);
         canvas.add(Depth::Pauses, Shape::hatched(area, Hatch::Pause, "pause pale"));
+        let mark = canvas.add_mark(MarkKind::Interval, Outline::Box(area));
+        let texts = texts!["pause with no effect", "no effect"];
+        canvas.label_mark(mark, Priority::State, Site::Around(area), Tone::Strong, texts);
         let name = info.name(process);
         canvas.add_handle(Handle {
             name: Some(format!("{name} pause {}, with no effect", pause.index + 1)),
+            duration: Some(setup.duration),
             title: format!("This pause has no effect, because {name} is not running"),
             ..handle(canvas, pause, area, range)
         });
@@ -116,13 +123,13 @@ fn reserve_grips(canvas: &mut Canvas<'_>, range: TimeRange, y_span: Span) {
     }
 }
 
-/// Returns the handle of a pause, without its words.
+/// Returns the handle of a pause, without its duration and words.
 fn handle(canvas: &Canvas<'_>, info: &PauseInfo, area: Area, range: TimeRange) -> Handle {
     Handle {
         item: TimelineItem::Pause { process: info.process, index: info.index },
         area,
         range,
-        duration: Some(range.duration()),
+        duration: None,
         record: None,
         test_id: format!("pause-{}-{}", canvas.info.name(info.process), info.index + 1),
         name: None,

@@ -121,8 +121,10 @@ impl Handle {
         };
 
         let mut edges = vec![edge(Part::Start, self.range.from)];
-        // Where the playhead cuts an item off, it does not end.
-        if frame.now() != Some(self.range.to) {
+        // Where the playhead cuts an item off, it does not end. Nor does a pause that never started,
+        // where a restart cuts it off.
+        let is_cut_off = self.record.is_none() && self.duration > Some(self.range.duration());
+        if frame.now() != Some(self.range.to) && !is_cut_off {
             edges.push(edge(Part::End, self.range.to));
         }
         edges

@@ -41,8 +41,9 @@ impl Scene {
     }
 
     /// Returns a hint about the position `x` on a lane's line, in the nearest place where it covers
-    /// neither the cursor nor a mark. The result is empty if there is no such place.
-    pub fn hint(&self, lane: &Lane, x: Px, text: &str) -> Vec<Shape> {
+    /// neither the cursor nor a mark. If there is no such place, the result is empty, unless the hint
+    /// `is_essential`.
+    pub fn hint(&self, lane: &Lane, x: Px, text: &str, is_essential: bool) -> Vec<Shape> {
         let mut places = Vec::new();
         for dx in (1..=12).map(|step| size::TAG * step) {
             for dy in [0, -8, 8, -26, 26, -36, 36].map(px) {
@@ -54,17 +55,19 @@ impl Scene {
 
         let marks = self.marks();
         let plate = |label: &Label| label.area().grown(size::GAP_XS);
+        places.retain(|label| self.frame.bounds().covers(plate(label)));
         let is_free = |label: &Label| {
             let area = plate(label);
             let covers = |mark: &Outline| match *mark {
                 Outline::Line { from, to } => area.intersects_line(from, to),
                 _ => area.overlaps(mark.bounds()),
             };
-            lane.area.grown(size::GAP_M).covers(area)
-                && self.frame.bounds().covers(area)
-                && !marks.iter().any(covers)
+            lane.area.grown(size::GAP_M).covers(area) && !marks.iter().any(covers)
         };
-        let Some(label) = places.into_iter().find(is_free) else { return Vec::new() };
+        let last_resort = places.first().filter(|_| is_essential).cloned();
+        let Some(label) = places.into_iter().find(is_free).or(last_resort) else {
+            return Vec::new();
+        };
         vec![Shape::rounded(plate(&label), size::CORNER, "ghost-hint"), Shape::Text(label)]
     }
 }
