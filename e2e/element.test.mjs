@@ -102,40 +102,47 @@ async function postFromFrame(page, frame, payload) {
   await page.evaluate(() => window.handled);
 }
 
-test("embed.js is at most 9 kB gzipped", () => {
+test("embed.js is at most 9.5 kB gzipped", () => {
   const size = gzipSync(SCRIPT, { level: 9 }).length;
   console.log(`embed.js: ${size} bytes gzipped`);
-  assert.ok(size <= 9000);
+  assert.ok(size <= 9500);
 });
 
-test("attributes map to the frame's query parameters", async (t) => {
-  const page = await openHost(
-    t,
-    `<lease-timeline scenario="paused-holder" variant="fencing off" theme="dark" t="15.4s" edit="0" view="simple">${PLACEHOLDER}</lease-timeline>`,
+test("each attribute can be set as React sets it, and reaches the frame", async (t) => {
+  const page = await openHost(t, "");
+  const query =
+    "scenario=a&variant=b+c&lesson=d&step=2&ui=none&edit=0&view=simple&strip=1&tokens=1&code=1&controls=fencing&t=0s&workbench=0&theme=dark";
+  const settings = Object.fromEntries(new URLSearchParams(query));
+  const others = { src: "#1.abc", height: 300, label: "Mine", loading: "eager", autoplay: "" };
+  await page.evaluate(
+    (props) => {
+      const element = document.createElement("lease-timeline");
+      for (const [name, value] of Object.entries(props)) {
+        if (name in element) Object.assign(element, { [name]: value });
+        else element.setAttribute(name, value);
+      }
+      document.body.append(element);
+    },
+    { ...settings, ...others },
   );
-  const url = new URL((await liveFrame(page)).url());
-  assert.equal(url.pathname, "/v1/frame.html");
-  assert.deepEqual(Object.fromEntries(url.searchParams), {
-    scenario: "paused-holder",
-    variant: "fencing off",
-    edit: "0",
-    view: "simple",
-    t: "15.4s",
-    ui: "min",
-    theme: "dark",
-  });
+  assert.equal((await liveFrame(page)).url(), `${shared.url}/v1/frame.html?${query}#1.abc`);
+  assert.equal((await page.getByTitle("Mine").boundingBox()).height, 300);
 });
 
-test("a fragment in src is appended to the frame's URL", async (t) => {
-  const page = await openHost(
-    t,
-    `<lease-timeline src="#1.abc" ui="none" theme="light"></lease-timeline>`,
-  );
-  const url = new URL((await liveFrame(page)).url());
-  assert.equal(
-    `${url.pathname}${url.search}${url.hash}`,
-    "/v1/frame.html?ui=none&theme=light#1.abc",
-  );
+test("a figure that needs more room stays a picture, unless it is alone on its line", async (t) => {
+  const image = (more) => `<img src="a.leaseline.svg" width="48%" ${more}>`;
+  for (const [body, isLive] of [
+    [`<details><h1>Closed</h1></details>${image("")}`, true],
+    [`${image("")} <img src="b.svg" width="48%">`, false],
+    [`${image('align="right"')} Text`, false],
+  ]) {
+    const page = await openHost(t, `<main>${body}</main>`);
+    const frame = await liveFrame(page);
+    const { width } = await page.locator("iframe").boundingBox();
+    await postFromFrame(page, frame, { leaseline: { v: 1, type: "resize", width, height: 700 } });
+    assert.equal(await page.locator("main > img").first().isHidden(), isLive, body);
+    assert.equal((await height(page)) === 700, isLive, body);
+  }
 });
 
 test("no src can run a script, or make the element throw", async (t) => {
@@ -179,10 +186,10 @@ test("a figure's image stays in its place, and the element follows it", async (t
   await page.locator("lease-timeline").waitFor({ state: "detached" });
 });
 
-test("a figure in a grid takes no cell", async (t) => {
+test("a figure in a grid takes no cell, and moves with the text above it", async (t) => {
   const page = await openHost(
     t,
-    `<figure id="grid"><img src="a.leaseline.svg"><i>Caption</i></figure>`,
+    `<textarea id="above"></textarea><figure id="grid"><img src="a.leaseline.svg"><i>Caption</i></figure>`,
   );
   await liveFrame(page);
   await page.evaluate(() => (window.grid.style.cssText = "display: grid; grid: auto / 3fr 1fr"));
@@ -192,6 +199,13 @@ test("a figure in a grid takes no cell", async (t) => {
   const picture = await page.locator("#grid > img").boundingBox();
   assert.equal(picture.x, (await page.locator("#grid").boundingBox()).x);
   assert.deepEqual(await page.locator("iframe").boundingBox(), picture);
+
+  // No observer reports this change.
+  await page.evaluate(() => (window.above.rows = 10));
+  assert.deepEqual(
+    await page.locator("iframe").boundingBox(),
+    await page.locator("#grid > img").boundingBox(),
+  );
 });
 
 test("the placeholder shows until the frame responds, and in print", async (t) => {

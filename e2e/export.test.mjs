@@ -18,7 +18,7 @@ async function clickAndDownload(page, locator) {
   return { name: download.suggestedFilename(), bytes: await readFile(await download.path()) };
 }
 
-const renderWithCli = (...args) => runCli("svg", ...args);
+const renderWithCli = (...args) => runCli("svg", "--tokens", ...args);
 
 test("the exported SVG matches the CLI's in every theme", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });

@@ -26,6 +26,7 @@
     "edit",
     "view",
     "strip",
+    "tokens",
     "code",
     "controls",
     "t",
@@ -72,6 +73,27 @@
     }
   }
 
+  const isLayout = (element) => /flex|grid/.test(getComputedStyle(element).display);
+
+  /** Returns whether a block can go above an element without rearranging its neighbors. */
+  function canGrow(element) {
+    const parent = element.parentElement;
+    const { float, position } = getComputedStyle(element);
+    if (!parent || isLayout(parent) || float !== "none" || position === "absolute") return false;
+    const { top, bottom } = element.getBoundingClientRect();
+    const sharesLine = (node) => {
+      if (node === element || node.localName === NAME) return false;
+      const range = new Range();
+      range.selectNode(node);
+      // A range would include the hidden content of a closed <details>.
+      const boxes = [...(node instanceof Element ? node : range).getClientRects()];
+      // The lines of tightly set text overlap by a few pixels.
+      return boxes.some((box) => box.width > 0 && box.top < bottom - 4 && box.bottom > top + 4);
+    };
+    if ([...parent.childNodes].some(sharesLine)) return false;
+    return getComputedStyle(parent).display !== "inline" || canGrow(parent);
+  }
+
   /** Fetches a figure, and returns the query and fragment that open its source in a frame. */
   async function readFigure(url) {
     if (url.startsWith("file:")) throw new Error("Local files cannot be read. Use a web server.");
@@ -93,10 +115,11 @@
       throw new Error(`Its source is not valid JSON; ${advice}`);
     }
 
-    const { view, strip, at, bare, edit, code, controls } = source.figure ?? {};
+    const { view, strip, tokens, at, bare, edit, code, controls } = source.figure ?? {};
     const query = new URLSearchParams();
     if (view) query.set("view", view);
     if (strip) query.set("strip", 1);
+    if (tokens) query.set("tokens", 1);
     if (at) query.set("t", at);
     if (bare) query.set("ui", "none");
     if (edit === false) query.set("edit", 0);
@@ -145,6 +168,9 @@
     #figureUrl = "";
     /** The height that a covering element needs, if that is more than its image's. */
     #grownHeight = 0;
+    /** Whether the page cannot give it that height, so that it stays a picture. */
+    #isCramped = false;
+    #isReady = false;
     // Changing a size inside the callback would raise an error event on the page.
     #sizeObserver = new ResizeObserver(() => requestAnimationFrame(() => this.#align()));
     /** The query and fragment that the figure's source gives, once it has been read. */
@@ -229,22 +255,33 @@
 
       if (style.width !== `${width}px`) this.#grownHeight = 0;
       // In a flexbox or a grid, any element in the flow would take a cell.
-      const isInLayout = /flex|grid/.test(getComputedStyle(this.parentElement).display);
-      const growth = isInLayout ? 0 : Math.max(0, this.#grownHeight - height);
-      style.position = isInLayout ? "absolute" : "";
+      style.position = isLayout(this.parentElement) ? "absolute" : "";
+      const shortfall = this.#grownHeight - height;
+      const growth = shortfall > 0 && canGrow(covered) ? shortfall : 0;
+      const isInUse = this.shadowRoot.activeElement === this.#frame;
+      this.#isCramped = !isInUse && this.#grownHeight > (height + growth) * MAX_SQUEEZE;
+      this.#syncLive();
       style.width = `${width}px`;
       style.height = `${height + growth}px`;
       style.margin = `0 ${-width}px ${-height}px 0`;
       // A float disturbs neither lines nor margins, but only a block can push the text down.
       style.float = growth > 0 ? "none" : "left";
-      style.inset = "0 auto auto 0";
+      // Unlike an inset, a translation lets even an absolute element move with its parent.
+      style.translate = "";
 
       const from = this.getBoundingClientRect();
       const to = covered.getBoundingClientRect();
       // A deck scales its slides.
       const scale = to.width / width || 1;
-      style.top = `${(to.top - from.top) / scale - growth}px`;
-      style.left = `${(to.left - from.left) / scale}px`;
+      const down = (to.top - from.top) / scale - growth;
+      style.translate = `${(to.left - from.left) / scale}px ${down}px`;
+    }
+
+    /** Shows either the frame or the picture. */
+    #syncLive() {
+      const isLive = this.#isReady && !this.#isCramped;
+      this.toggleAttribute("live", isLive);
+      this.covered?.toggleAttribute(COVERED, isLive);
     }
 
     /** Catches up with an image that the page has moved, hidden or replaced. */
@@ -269,6 +306,11 @@
       const theme = this.getAttribute("theme");
       if (theme === "light" || theme === "dark") return theme;
       return hasLightText(this) ? "dark" : "light";
+    }
+
+    /** React assigns any attribute that is also a property. */
+    set theme(theme) {
+      this.setAttribute("theme", theme ?? "auto");
     }
 
     get #hasTarget() {
@@ -393,8 +435,8 @@
       this.#frame?.remove();
       this.#frame = null;
       this.#note.replaceChildren();
-      this.removeAttribute("live");
-      this.covered?.removeAttribute(COVERED);
+      this.#isReady = false;
+      this.#syncLive();
     }
 
     /** Keeps the picture, and says what went wrong. A figure is complete, so it tells only the console. */
@@ -438,6 +480,7 @@
       if (this.covered) {
         this.#grownHeight = pixels;
         this.#align();
+        if (this.#isCramped) console.warn(`Leaseline: "${this.#label}" has no room to be live.`);
       } else {
         this.style[this.#image ? "minHeight" : "height"] = `${pixels}px`;
       }
@@ -464,8 +507,8 @@
       if (data.type === "ready" || data.type === "pong") {
         clearInterval(this.#timer);
         const hadFocus = this.shadowRoot.activeElement === this.#fallback;
-        this.toggleAttribute("live", true);
-        this.covered?.setAttribute(COVERED, "");
+        this.#isReady = true;
+        this.#syncLive();
         if (hadFocus) this.#frame.focus();
         this.#note.replaceChildren();
         this.syncTheme();
@@ -591,6 +634,7 @@
       "class",
       "style",
       "hidden",
+      "open",
       "contenteditable",
       "data-has-hydrated",
     ];

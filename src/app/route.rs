@@ -54,6 +54,8 @@ pub struct Settings {
     pub view: ViewMode,
     /// Whether an embedded timeline has the strip of outcomes. The playground always has it.
     pub strip: bool,
+    /// Whether an embedded timeline has tokens even if nothing checks them, like the playground.
+    pub tokens: bool,
     /// Whether the code panel is open at first.
     pub code: bool,
 }
@@ -117,6 +119,7 @@ impl Default for Settings {
             playground: true,
             view: ViewMode::Simple,
             strip: false,
+            tokens: false,
             code: false,
         }
     }
@@ -223,6 +226,7 @@ impl Route {
                     .and_then(|text| ViewMode::from_keyword(&text))
                     .unwrap_or(Settings::default().view),
                 strip: query("strip").as_deref() == Some("1"),
+                tokens: query("tokens").as_deref() == Some("1"),
                 code: query("code").as_deref() == Some("1"),
             },
         }
@@ -296,6 +300,7 @@ mod tests {
                     handles: vec!["/service/ttl".to_owned()],
                 }),
                 settings: Settings {
+                    tokens: false,
                     code: false,
                     theme: Theme::Dark,
                     ui: Ui::Minimal,

@@ -44,6 +44,9 @@ pub(crate) struct Arguments {
     /// Add a strip that shows the outcome for every position of the end of the first pause.
     #[arg(long, conflicts_with_all = ["at", "story"])]
     strip: bool,
+    /// Draw tokens even if nothing checks them, as the playground does.
+    #[arg(long)]
+    tokens: bool,
     /// Hide everything after this time: a duration such as 15.3s, a time of day such as 03:00:07 if
     /// the scenario sets `began`, or `verdict` for the deciding moment.
     #[arg(long, value_name = "TIME", value_parser = parse_playhead)]
@@ -118,6 +121,7 @@ pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
         view: arguments.view.or(stored.view),
         heading: arguments.no_heading.then_some(false).or(stored.heading),
         strip: arguments.strip.then_some(true).or(stored.strip),
+        tokens: arguments.tokens.then_some(true).or(stored.tokens),
         at: arguments.at.map(|at| at.resolve(scenario, &run)).transpose()?.or(stored.at),
         ..stored
     };

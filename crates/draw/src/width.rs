@@ -11,6 +11,7 @@ use std::str::FromStr;
 use leaseline::Run;
 use leaseline::sim::time::Instant;
 
+use crate::view::Layers;
 use crate::view::{
     Font, Layout, Px, Scene, SceneOptions, Slide, Widescreen, picture_range, slides,
 };
@@ -73,22 +74,21 @@ impl Width {
     /// do not fit.
     pub fn lay_out(self, run: &Run, view: ViewMode) -> Scene {
         let options = SceneOptions { shows_summary: true, ..SceneOptions::default() };
-        self.lay_out_at(run, run.plan.until(), view, options)
+        self.lay_out_at(run, run.plan.until(), Layers::of_picture(run, view), options)
     }
 
-    /// Lays out a run as it stands at the instant `now`, in the frame of the whole run. Tokens are
-    /// drawn only if something checks them.
+    /// Lays out a run as it stands at the instant `now`, in the frame of the whole run.
     pub fn lay_out_at(
         self,
         run: &Run,
         now: Instant,
-        view: ViewMode,
+        layers: Layers,
         options: SceneOptions<'_>,
     ) -> Scene {
-        let Some(area) = self.slide_area(run, now, view, options) else {
-            return self.fit(run, now, view, options);
+        let Some(area) = self.slide_area(run, now, layers, options) else {
+            return self.fit(run, now, layers, options);
         };
-        let mut scene = lay_out_in(area, run, now, view, options);
+        let mut scene = lay_out_in(area, run, now, layers, options);
         area.apply(&mut scene);
         scene
     }
@@ -97,14 +97,18 @@ impl Width {
     pub(crate) fn placement(
         self,
         run: &Run,
-        view: ViewMode,
+        layers: Layers,
         options: SceneOptions<'_>,
     ) -> Placement {
         let end = run.plan.until();
-        let area = self.slide_area(run, end, view, options);
-        let base = area.map_or(Layout::full(self.pixels).with_view(view), |area| area.layout(view));
-        let frame = self.lay_out_at(run, end, view, options).frame;
-        Placement { layout: picture_layout(base, run), width: frame.size.x, top: frame.lanes.start }
+        let area = self.slide_area(run, end, layers, options);
+        let base = area.map_or(Layout::full(self.pixels), Widescreen::layout);
+        let frame = self.lay_out_at(run, end, layers, options).frame;
+        Placement {
+            layout: picture_layout(base, run, layers),
+            width: frame.size.x,
+            top: frame.lanes.start,
+        }
     }
 
     /// Returns the area that a run fills, if this is the width of a slide.
@@ -112,24 +116,23 @@ impl Width {
         self,
         run: &Run,
         now: Instant,
-        view: ViewMode,
+        layers: Layers,
         options: SceneOptions<'_>,
     ) -> Option<Widescreen> {
-        let measure = |area| lay_out_in(area, run, now, view, options).frame.size;
+        let measure = |area| lay_out_in(area, run, now, layers, options).frame.size;
         (self.medium == Medium::Slide).then(|| Widescreen::around(measure))
     }
 
     /// Lays out a captioned image for each event of a run's story, and a last one for the outcome.
     /// All have the same size, axis and lanes.
-    pub fn slides(self, run: &Run, view: ViewMode) -> Vec<Slide> {
+    pub fn slides(self, run: &Run, layers: Layers) -> Vec<Slide> {
         let options = SceneOptions::default();
-        let mentions_tokens = run.plan.run_info.uses_tokens();
         if self.medium != Medium::Slide {
-            return slides(run, mentions_tokens, |now| self.fit(run, now, view, options));
+            return slides(run, layers.tokens, |now| self.fit(run, now, layers, options));
         }
 
         let draw =
-            |area| slides(run, mentions_tokens, |now| lay_out_in(area, run, now, view, options));
+            |area| slides(run, layers.tokens, |now| lay_out_in(area, run, now, layers, options));
         // A story has at least the slide with the outcome.
         let area = Widescreen::around(|area| draw(area)[0].scene.frame.size);
         let mut story = draw(area);
@@ -140,8 +143,8 @@ impl Width {
     }
 
     /// Lays out a run for a screen or for paper.
-    fn fit(self, run: &Run, now: Instant, view: ViewMode, options: SceneOptions<'_>) -> Scene {
-        let layout = picture_layout(Layout::full(self.pixels).with_view(view), run);
+    fn fit(self, run: &Run, now: Instant, layers: Layers, options: SceneOptions<'_>) -> Scene {
+        let layout = picture_layout(Layout::full(self.pixels), run, layers);
         Scene::at(run, now, &layout, options)
     }
 
@@ -175,18 +178,16 @@ fn lay_out_in(
     area: Widescreen,
     run: &Run,
     now: Instant,
-    view: ViewMode,
+    layers: Layers,
     options: SceneOptions<'_>,
 ) -> Scene {
-    let layout = picture_layout(area.layout(view), run);
+    let layout = picture_layout(area.layout(), run, layers);
     Scene::at(run, now, &layout, SceneOptions { top_margin: area.top_margin, ..options })
 }
 
 /// Adapts a layout to the picture of a run. Its lanes are steady, like those of a live figure.
-fn picture_layout(base: Layout, run: &Run) -> Layout {
-    let mut layout = Layout { steady: true, range: Some(picture_range(run)), ..base };
-    layout.layers.tokens = run.plan.run_info.uses_tokens();
-    layout
+fn picture_layout(base: Layout, run: &Run, layers: Layers) -> Layout {
+    Layout { steady: true, range: Some(picture_range(run)), layers, ..base }
 }
 
 impl FromStr for Width {
@@ -264,7 +265,12 @@ mod tests {
                 [(ViewMode::Simple, true), (ViewMode::Simple, false), (ViewMode::Detailed, true)]
             {
                 let options = SceneOptions { shows_summary, ..SceneOptions::default() };
-                let scene = Width::SLIDE.lay_out_at(&run, run.plan.until(), view, options);
+                let scene = Width::SLIDE.lay_out_at(
+                    &run,
+                    run.plan.until(),
+                    Layers::of_picture(&run, view),
+                    options,
+                );
                 let frame = scene.frame;
                 let case = format!("{name}, {view:?}: {frame:?}");
                 assert_eq!(frame.pixel_size(), Point::new(px(1280), px(720)), "{case}");
@@ -291,7 +297,7 @@ mod tests {
                     assert_eq!(has_token, is_fenced, "{width:?}, {view:?}");
                 }
             }
-            let story = Width::SCREEN.slides(&run, ViewMode::Simple);
+            let story = Width::SCREEN.slides(&run, Layers::of_picture(&run, ViewMode::Simple));
             assert_eq!(story.iter().any(|slide| slide.caption.contains("33")), is_fenced);
         }
     }

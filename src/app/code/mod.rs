@@ -10,7 +10,7 @@ mod rules;
 mod tests;
 
 pub(crate) use notes::{LineNote, Spot, line_notes};
-pub(crate) use program::{Statement, statements};
+pub(crate) use program::{Statement, checks_owner, statements};
 pub(crate) use resource::{check_label, write_handler};
 pub(crate) use rules::{RuleLine, RuleSetting, reaction_label, rule_lines};
 
@@ -85,8 +85,12 @@ impl Tab {
                 };
                 editable.extend(scenario.service.settings.iter().map(|(key, _)| key));
                 add_except(own, &editable);
-                let shared = ["network", "seed"].into_iter().filter(|key| json.get(key).is_some());
-                keys.extend(shared.map(str::to_owned));
+                // The lock's tab has a field for the network's usual delay.
+                let network = if scenario.group.is_some() { "network" } else { "network/links" };
+                let is_set = |key: &&str| json.pointer(&format!("/{key}")).is_some();
+                keys.extend(
+                    [network, "seed"].into_iter().filter(is_set).map(|it| it.replace('/', ".")),
+                );
             }
         }
         keys.sort_unstable();

@@ -5,6 +5,7 @@ use leaseline::scenario::{
     Action, Check, CheckMethod, Condition, Else, TokenChoice, Write, WriteElse,
 };
 use leaseline::sim::id::{ProcessId, ResourceId};
+use leaseline::sim::protocol::ReleaseChecks;
 use leaseline::sim::time::Instant;
 
 use crate::app::describe;
@@ -64,6 +65,13 @@ pub(crate) fn statements(
         Statement { path: step.path, ..printer.statement(step.action, &ops) }
     };
     outline(&program.steps).into_iter().map(line).collect()
+}
+
+/// Returns whether a client's release checks the owner, or `None` if the lock leaves no choice.
+pub(crate) fn checks_owner(shown: &ShownScenario, client: usize) -> Option<bool> {
+    let allowed = shown.scenario.service.features().release_checks;
+    let checks = shown.plan().clients[client].lease.ownership.release_checks;
+    allowed.contains(&ReleaseChecks::Nothing).then_some(checks != ReleaseChecks::Nothing)
 }
 
 /// Names a client's variables and prints its steps.
@@ -167,6 +175,9 @@ impl<'a> Printer<'a> {
             Action::Read { .. } => self.read(&self.settings.program[ops[0]].kind),
             Action::Write(write) => self.write(write, ops),
             Action::FenceOut { client, .. } => Statement::plain(format!("fence_out({client})")),
+            Action::Release if checks_owner(self.shown, self.client.index()) == Some(false) => {
+                Statement::plain("release(check_owner=false)")
+            }
             Action::Release => Statement::plain("release()"),
             Action::Exit => Statement::plain("quit"),
             Action::Repeat { times, every, .. } => {

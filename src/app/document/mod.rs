@@ -60,7 +60,8 @@ pub(in crate::app) enum Gesture {
 pub(in crate::app) enum RunEnd {
     /// It stays where it is, as a lesson's task requires.
     Fixed,
-    /// It moves if the edit would push a read, a write, a pause or a fault past it.
+    /// It moves if the edit would push a read, a write, a pause or a fault past it, or if a typed value
+    /// leaves most of the run empty.
     FollowsStory,
 }
 
@@ -188,6 +189,12 @@ impl OpenDocument {
             && let Some(longer) = shown.extended_after_edit(&before)
         {
             shown = ShownScenario::new(Rc::new(longer))?;
+        } else if end == RunEnd::FollowsStory
+            && gesture != Gesture::Drag
+            && edit.can_be_typed()
+            && shown.scenario.until == before.scenario.until
+        {
+            shown = shown.fitted_to_story().unwrap_or(shown);
         }
         self.shown = Shared::new(shown);
         self.preview = Some(Preview { edit, gesture, before });

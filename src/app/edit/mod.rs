@@ -265,6 +265,20 @@ impl Edit {
         }
     }
 
+    /// Returns whether the edit sets a value that has a text field.
+    pub(crate) const fn can_be_typed(&self) -> bool {
+        matches!(
+            self,
+            Self::Ttl(_)
+                | Self::Moment(..)
+                | Self::Value(..)
+                | Self::Pause(_, PauseEdit::Duration(_))
+                | Self::Fault(_, FaultEdit::Duration(_))
+                | Self::Message(_, MessageEdit::Delay(_))
+                | Self::Client { edit: ClientEdit::Change(..), .. }
+        )
+    }
+
     /// Returns `true` if both edits have the same target and so belong to one gesture.
     pub(crate) fn continues(&self, other: &Self) -> bool {
         match (self, other) {

@@ -1,4 +1,4 @@
-//! Runs that end too early.
+//! Runs that end too early or too late.
 //!
 //! A run ends at the scenario's `until`. It is *cut off* if a client had not finished its reads and
 //! writes by then.
@@ -8,6 +8,8 @@ use leaseline::run::Extent;
 use leaseline::scenario::Scenario;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe;
+use leaseline_draw::view::last_event;
+use std::rc::Rc;
 
 /// A run that ended too early.
 #[derive(Debug)]
@@ -30,6 +32,16 @@ impl ShownScenario {
         Extent::of(&before.scenario, before.run()).extend(&self.scenario, self.run())
     }
 
+    /// Returns this scenario without its `until`, if the whole story is over in under half that time.
+    pub(in crate::app) fn fitted_to_story(&self) -> Option<Self> {
+        let half = self.scenario.until?.micros() / 2;
+        let open_ended = Scenario { until: None, ..Scenario::clone(&self.scenario) };
+        let fitted = Self::new(Rc::new(open_ended)).ok()?;
+        let is_short = last_event(fitted.run())?.micros() < half;
+        // An open axis leaves room for the first lease, which may be long.
+        (is_short && fitted.axis_end() < self.axis_end()).then_some(fitted)
+    }
+
     fn find_cut_off(&self) -> Option<CutOff> {
         let sentence =
             describe::sentence(&self.plan().run_info, self.run().report.cut_off_clause.as_ref()?);
@@ -49,7 +61,6 @@ mod tests {
     use leaseline::sim::protocol::Ttl;
     use leaseline::sim::time::Duration;
     use leaseline_course::gallery::gallery;
-    use std::rc::Rc;
 
     fn page(scenario: &str, variant: Option<&str>) -> App {
         App::new(&Route {
@@ -98,5 +109,18 @@ mod tests {
                 assert!(shown.cut_off().is_none(), "{}, {name}: {:?}", entry.name, shown.cut_off());
             }
         }
+    }
+
+    #[test]
+    fn a_typed_value_fits_the_axis_to_a_short_story_but_a_drag_does_not() {
+        let until_after = |command: fn(Edit) -> Command, seconds| {
+            let mut app = page("two-deposits", None);
+            let edit = PauseEdit::Duration(Duration::from_seconds(seconds));
+            app.apply(command(Edit::Pause(PauseRef { process: 0, index: 0 }, edit)));
+            app.scenario().until
+        };
+        assert_eq!(until_after(Command::Preview, 1), None);
+        assert!(until_after(Command::Preview, 5).is_some());
+        assert!(until_after(Command::Drag, 1).is_some());
     }
 }

@@ -120,6 +120,11 @@ mod tests {
     }
 
     #[test]
+    fn a_new_figure_has_the_tokens_that_its_author_saw() {
+        assert!(svg(&page("two-deposits")).contains("token 34"));
+    }
+
+    #[test]
     fn a_slide_does_not_take_the_name_of_the_figure_in_the_notes() {
         let app = open(&svg(&page("two-deposits")));
         let slide = FigureOptions { width: Some("slide".to_owned()), ..FigureOptions::default() };

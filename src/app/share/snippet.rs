@@ -88,12 +88,13 @@ impl LinkTarget {
 impl Snippet {
     /// Returns `ui` and the non-default settings as key-value pairs.
     fn settings(&self) -> impl Iterator<Item = (&'static str, &'static str)> {
-        let Settings { theme, ui, edit, strip, .. } = self.settings;
+        let Settings { theme, ui, edit, strip, tokens, .. } = self.settings;
         let view = self.settings.view_parameter().map(|view| ("view", view));
         let theme = (theme != Theme::Auto).then_some(("theme", theme.keyword()));
         let edit = (!edit).then_some(("edit", "0"));
         let strip = strip.then_some(("strip", "1"));
-        [Some(("ui", ui.keyword())), theme, edit, view, strip].into_iter().flatten()
+        let tokens = tokens.then_some(("tokens", "1"));
+        [Some(("ui", ui.keyword())), theme, edit, view, strip, tokens].into_iter().flatten()
     }
 
     /// Returns the frame's URL.

@@ -27,9 +27,11 @@ impl App {
         rule_lines(self.shown(), client, self.code_time(), self.shows_tokens())
     }
 
-    /// Returns whether the code mentions tokens. Like its drawing, an embed hides unchecked ones.
+    /// Returns whether the page mentions tokens. By default, an embed hides unchecked ones.
     pub(crate) fn shows_tokens(&self) -> bool {
-        !self.settings.is_embedded() || self.shown().plan().run_info.uses_tokens()
+        !self.settings.is_embedded()
+            || self.settings.tokens
+            || self.shown().plan().run_info.uses_tokens()
     }
 
     /// Returns the instant that the panel describes, or `None` for the whole run.

@@ -50,8 +50,7 @@ impl App {
         let shown = self.drawn_scenario();
         let Some(lesson) = self.lesson() else {
             let range = TimeRange::new(Instant::ZERO, shown.axis_end());
-            let hides_tokens = self.settings.is_embedded() && !shown.plan().run_info.uses_tokens();
-            let tell = if hides_tokens { Story::without_tokens } else { Story::new };
+            let tell = if self.shows_tokens() { Story::new } else { Story::without_tokens };
             return Rc::new(tell(shown.run(), range));
         };
 

@@ -89,6 +89,7 @@ impl App {
             heading: if is_choice_new { Some(!is_bare) } else { figure.options.heading },
             view: Some(self.settings.view),
             strip: Some(settings.strip),
+            tokens: Some(true),
             bare: Some(is_bare),
             edit: Some(settings.edit),
             ..figure.options

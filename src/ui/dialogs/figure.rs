@@ -58,7 +58,8 @@ fn initial_options(version: &Version) -> FigureOptions {
 pub(super) fn FigureExport(Props { figure, version, shown, view, dispatch }: &Props) -> Html {
     let options = use_state(|| initial_options(version));
     let mut figure = figure.clone();
-    figure.options = FigureOptions { view: Some(*view), ..FigureOptions::clone(&options) };
+    figure.options =
+        FigureOptions { view: Some(*view), tokens: Some(true), ..FigureOptions::clone(&options) };
     let width = options.width.clone().unwrap_or_else(|| WIDTHS[3].value.to_owned());
     let theme = options.theme.unwrap_or_default();
     let has_heading = options.heading != Some(false);

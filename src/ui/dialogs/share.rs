@@ -292,7 +292,8 @@ fn lesson_snippet(app: &App, base_url: &str, target: LinkTarget, is_exercise: bo
 
 /// Returns the snippet that embeds the scenario's timeline in the current view.
 fn timeline_snippet(app: &App, base_url: &str, target: LinkTarget) -> Snippet {
-    let settings = Settings { view: app.settings.view, ..app.panels.layout.embed.settings };
+    let settings =
+        Settings { view: app.settings.view, tokens: true, ..app.panels.layout.embed.settings };
     let title = app.scenario().title.clone();
     let height = height_for(app.shown().run(), settings);
     Snippet { base_url: base_url.to_owned(), target, title, settings, height }

@@ -115,6 +115,7 @@ pub(super) fn editor(app: &App, context: &PageContext) -> Html {
                 shortcuts={app.panels.layout.shortcuts}
                 magnified={app.panels.layout.presenting}
                 embedded={app.settings.is_embedded()}
+                shows_tokens={app.shows_tokens()}
                 picture={app.picture}
                 view={app.settings.view}
                 {dispatch}

@@ -132,6 +132,9 @@ pub(crate) struct StageProps {
     pub shortcuts: bool,
     /// Whether to use the compact layout for embedding.
     pub embedded: bool,
+    /// Whether tokens are drawn. A lesson step overrides it.
+    #[prop_or_default]
+    pub shows_tokens: bool,
     /// The picture whose place a live figure takes.
     #[prop_or_default]
     pub picture: Option<Placement>,
@@ -201,10 +204,7 @@ impl StageProps {
         };
         let unedited_range = base.range.filter(|_| !self.is_edited);
 
-        // In an embedded timeline, tokens that nothing checks would only distract.
-        let uses_tokens = self.shown.plan().run_info.uses_tokens();
-        let shows_tokens = uses_tokens || !self.embedded || self.view == ViewMode::Detailed;
-
+        let shows_tokens = self.shows_tokens || self.view == ViewMode::Detailed;
         let layout = Layout {
             range: pinned_range.or(self.window).or(unedited_range),
             collapse: self.collapses_gaps,

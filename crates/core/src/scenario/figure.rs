@@ -26,6 +26,9 @@ pub struct FigureOptions {
     /// Whether to add the strip of outcomes. The default is false.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub strip: Option<bool>,
+    /// Whether to draw tokens even if nothing checks them. The default is false.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub tokens: Option<bool>,
     /// The position of the playhead. Later events are hidden.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub at: Option<Instant>,
@@ -67,6 +70,7 @@ impl FigureOptions {
             heading: self.heading.filter(|is_on| !is_on),
             view: self.view.filter(|view| *view != ViewMode::Simple),
             strip: self.strip.filter(|is_on| *is_on),
+            tokens: self.tokens.filter(|is_on| *is_on),
             bare: self.bare.filter(|is_on| *is_on),
             edit: self.edit.filter(|is_on| !is_on),
             code: self.code.filter(|is_on| *is_on),

@@ -14,7 +14,7 @@ use leaseline::{Document, Errors, Run, Scenario};
 use serde_json::{Value, json};
 
 use crate::pictures::{Picture, stable_hash};
-use crate::view::{SceneOptions, Strip};
+use crate::view::{Layers, SceneOptions, Strip};
 use crate::{Placement, Width};
 
 pub use read::{FigureSource, is_only_a_picture, is_svg};
@@ -106,7 +106,7 @@ impl FigureFile {
         let options = self.scene_options(strip.as_ref());
         let end = run.plan.until();
         let playhead = self.options.at.map(|at| at.min(end));
-        let scene = width.lay_out_at(run, playhead.unwrap_or(end), self.view(), options);
+        let scene = width.lay_out_at(run, playhead.unwrap_or(end), self.layers(run), options);
         Ok(Picture {
             playhead,
             theme: self.options.theme.unwrap_or_default(),
@@ -119,7 +119,11 @@ impl FigureFile {
     pub fn placement(&self, run: &Run) -> Option<Placement> {
         // An empty strip takes as much room, and needs no sweep.
         let strip = self.has_strip(run).then(Strip::default);
-        Some(self.width().ok()?.placement(run, self.view(), self.scene_options(strip.as_ref())))
+        Some(self.width().ok()?.placement(
+            run,
+            self.layers(run),
+            self.scene_options(strip.as_ref()),
+        ))
     }
 
     /// Returns why the figure would stay a picture in notes, if it would.
@@ -141,7 +145,7 @@ impl FigureFile {
     ///
     /// Fails like [`Self::width`].
     pub fn story(&self, run: &Run) -> Result<Vec<Picture>, &'static str> {
-        let slides = self.width()?.slides(run, self.view());
+        let slides = self.width()?.slides(run, self.layers(run));
         let pictures = slides.into_iter().map(|slide| Picture {
             playhead: slide.playhead,
             theme: self.options.theme.unwrap_or_default(),
@@ -164,8 +168,10 @@ impl FigureFile {
         }
     }
 
-    fn view(&self) -> ViewMode {
-        self.options.view.unwrap_or(ViewMode::Simple)
+    fn layers(&self, run: &Run) -> Layers {
+        let mut layers = Layers::of_picture(run, self.options.view.unwrap_or(ViewMode::Simple));
+        layers.tokens |= self.options.tokens == Some(true);
+        layers
     }
 
     fn source(&self) -> Value {

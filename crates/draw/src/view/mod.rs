@@ -60,7 +60,7 @@ pub use geometry::shape::{
 };
 pub use geometry::size::MIN_SLANT;
 pub(crate) use geometry::story_range::picture_range;
-pub use geometry::story_range::story_range;
+pub use geometry::story_range::{last_event, story_range};
 pub use interaction::strip::Strip;
 pub use scene::stroke::Stroke;
 pub use scene::target::{Pointer, PointerTarget};

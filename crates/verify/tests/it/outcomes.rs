@@ -1,10 +1,11 @@
 //! What a run says about writes that were not made, and about faults that did little or nothing.
 
+use leaseline::analysis::sweep::RunOutcome;
 use leaseline::table::Stop;
 use leaseline::trace::describe::plain;
 use leaseline::{Fate, FindingId, Run, Scenario, Verdict};
 use leaseline_verify::fixtures::{
-    NamedDocument, Version, documents_in, gallery_variant, has_finding, load, parse, versions,
+    NamedDocument, Version, documents_in, gallery_variant, has_finding, load, parse, run, versions,
 };
 use serde_json::{Value, json};
 
@@ -214,4 +215,19 @@ fn no_write_is_given_up_because_the_run_is_shown_only_in_part() {
             assert!(report.missing_writes.iter().all(|it| !it.fate.is_failure()), "{now}");
         }
     }
+}
+
+#[test]
+fn an_unchecked_release_makes_two_holders_and_is_not_simulated_after_a_denial() {
+    let client = |name: &str, starts: &str, work: &str| {
+        let steps = json!([{ "acquire": {} }, { "work": work }, { "release": {} }]);
+        json!({ "name": name, "starts": starts, "lease": { "release_checks": "none" }, "steps": steps })
+    };
+    let clients = [client("A", "0s", "14s"), client("B", "11s", "8s"), client("C", "15s", "2s")];
+    let mut file = json!({ "leaseline": 1, "clients": clients });
+    assert_eq!(RunOutcome::of(&run(&file), None).unwrap().label, "two clients hold the lock");
+    assert_eq!(run(&file).warnings, []);
+
+    file["clients"][1]["steps"][0] = json!({ "try_acquire": { "else": "continue" } });
+    assert!(run(&file).warnings[0].message.contains("is not simulated"));
 }

@@ -29,11 +29,19 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>) -> Fields {
             { ttl_field(shown, "lock-ttl", dispatch) }
             if !preset_sets_renewal { { renewal_field(shown, dispatch) } }
             if issues_tokens(shown.run()) == Some(true) { { first_token_field(service, dispatch) } }
+            { network_field(&shown.scenario, dispatch) }
         </>
     };
     let more =
         library_fields(service, dispatch).into_iter().chain(system_fields(service, dispatch));
     Fields { usual, more: more.collect() }
+}
+
+fn network_field(scenario: &Scenario, dispatch: &Callback<Command>) -> Html {
+    let delay = scenario.network.default_one_way();
+    let field = TimeField::new("Network delay, one way", "network-delay", Some(delay));
+    let path = Path::default().key("network").key("one_way");
+    time_field(field, put_duration(dispatch, path), dispatch)
 }
 
 fn first_token_field(service: &Service, dispatch: &Callback<Command>) -> Html {

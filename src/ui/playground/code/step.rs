@@ -1,10 +1,11 @@
 //! The inputs of one step: its argument in the line of code, and the options below that line.
 
 use super::program::{LineProps, OpenLine};
+use crate::app::code::checks_owner;
 use crate::app::command::Command;
 use crate::app::direction::Direction;
 use crate::app::edit::program::{destination, step_at};
-use crate::app::edit::{ClientEdit, Edit, StepEdit};
+use crate::app::edit::{ClientEdit, Edit, StepEdit, ValueEdit};
 use crate::ui::playground::fields::Input;
 use crate::ui::widgets::{Choice, TimeField, keyword_menu, menu, time_field};
 use crate::web;
@@ -94,6 +95,7 @@ pub(super) fn options(line: &LineProps) -> Html {
             html! { <>{ method }{ failure_menu(line, check.on_failure) }</> }
         }
         Some(Action::TryAcquire { on_failure }) => failure_menu(line, *on_failure),
+        Some(Action::Release) => owner_menu(line),
         Some(Action::Read { from, .. }) => resource_menu(line, from.as_ref()),
         Some(Action::Write(write)) => write_options(line, write),
         _ => Html::default(),
@@ -147,6 +149,18 @@ fn failure_menu(line: &LineProps, current: Option<Else>) -> Html {
         name,
         line.on_choice(StepEdit::OnFailure),
     )
+}
+
+fn owner_menu(line: &LineProps) -> Html {
+    let editor = line.editor.clone();
+    let Some(checks) = checks_owner(&line.shown, editor.client) else { return Html::default() };
+    let choices = vec![Choice::new("owner", "yes"), Choice::new("none", "no, deletes any lock")];
+    let choose = line.editor.dispatch.reform(move |choice: String| {
+        // Each lock has its own way to check, which is its default.
+        let edit = if choice == "none" { ValueEdit::Put(choice.into()) } else { ValueEdit::Remove };
+        Command::Edit(editor.edit(ClientEdit::Lease("release_checks", edit)))
+    });
+    menu("Checks the owner", "step-owner", if checks { "owner" } else { "none" }, choices, choose)
 }
 
 fn resource_menu(line: &LineProps, current: Option<&ProcessName>) -> Html {

@@ -16,7 +16,7 @@ pub enum OutcomeClass {
     Harm,
     /// A write was rejected, lost or never sent.
     Stopped,
-    /// A write was accepted after its lease had ended.
+    /// A write was accepted after its lease had ended, or two clients held the lock.
     Late,
     /// The verdict is Degraded.
     Degraded,
@@ -128,7 +128,11 @@ impl RunOutcome {
             _ if is_unfinished => {
                 outcome(OutcomeClass::Unfinished, "the run ends too soon to tell", "not known")
             }
-            _ => outcome(OutcomeClass::Fine, fine_label(run), "fine"),
+            _ if let Some(label) = writes_label(run) => outcome(OutcomeClass::Fine, label, "fine"),
+            _ if has(FindingId::Overlap) && report.history.group.is_none() => {
+                outcome(OutcomeClass::Late, "two clients hold the lock", "two holders")
+            }
+            _ => outcome(OutcomeClass::Fine, "nothing goes wrong", "fine"),
         }
     }
 
@@ -181,21 +185,22 @@ fn loss_labels(run: &Run) -> Option<[&'static str; 2]> {
     })
 }
 
-fn fine_label(run: &Run) -> &'static str {
+/// Sums up the writes of a run without failures, if there is anything to say about them.
+fn writes_label(run: &Run) -> Option<&'static str> {
     let info = &run.plan.run_info;
     let history = &run.report.history;
     if info.resources().any(|resource| history.oversale(info, resource, history.end).is_some()) {
-        return "the count goes below zero";
+        return Some("the count goes below zero");
     }
     let mut deposits = Vec::new();
     for (client, program) in info.clients().zip(&info.programs) {
         deposits.extend(program.writes.iter().map(|write| info.deposit(client, write.n)));
     }
     let are_deposits = deposits.iter().all(Option::is_some);
-    match deposits.len() {
-        _ if !run.report.missing_writes.is_empty() => "nothing goes wrong",
-        _ if history.first_skip().is_some() => "nothing goes wrong",
-        0 | 1 => "nothing goes wrong",
+    Some(match deposits.len() {
+        _ if !run.report.missing_writes.is_empty() => return None,
+        _ if history.first_skip().is_some() => return None,
+        0 | 1 => return None,
         _ if history.writes.iter().any(|it| it.outcome == Outcome::Deduplicated) => {
             "repeats are skipped"
         }
@@ -203,7 +208,7 @@ fn fine_label(run: &Run) -> &'static str {
         2 => "both writes land",
         _ if are_deposits => "all deposits land",
         _ => "all writes land",
-    }
+    })
 }
 
 /// Returns the label and the short label of a harm.

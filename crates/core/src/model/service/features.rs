@@ -47,7 +47,7 @@ pub struct Features {
     /// The kinds of renewal that a client can choose from. Empty if there is no choice.
     pub(crate) renewal_modes: &'static [RenewalMode],
     /// The kinds of release that a client can choose from. Empty if there is no choice.
-    pub(crate) release_checks: &'static [ReleaseChecks],
+    pub release_checks: &'static [ReleaseChecks],
     /// Whether a former holder's release reports success, which hides the loss from that client.
     pub(crate) confirms_stale_release: bool,
     /// Whether a release marks the work as done, so that nobody is granted the lock again.

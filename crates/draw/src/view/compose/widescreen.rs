@@ -6,7 +6,6 @@
 use crate::view::geometry::layout::Layout;
 use crate::view::geometry::px::{Point, Px, px};
 use crate::view::scene::Scene;
-use leaseline::scenario::ViewMode;
 
 /// The least space above and below the drawing, together.
 const VERTICAL_MARGINS: Px = px(12);
@@ -37,8 +36,8 @@ impl Widescreen {
     }
 
     /// Returns the layout that fills the area's width.
-    pub(crate) fn layout(self, view: ViewMode) -> Layout {
-        let layout = Layout::full(Self::WIDTH).with_view(view);
+    pub(crate) fn layout(self) -> Layout {
+        let layout = Layout::full(Self::WIDTH);
         Layout { width: (16 * self.unit * layout.zoom() / 100) as u32, ..layout }
     }
 

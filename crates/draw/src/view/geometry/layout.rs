@@ -1,5 +1,6 @@
 //! The size and level of detail of a drawing.
 
+use leaseline::Run;
 use leaseline::scenario::ViewMode;
 use leaseline::sim::time::TimeRange;
 
@@ -78,6 +79,12 @@ impl Layers {
         remarks: true,
         folds: Folding::Repeats,
     };
+
+    /// Returns the default content of a picture, which has tokens only if something checks them.
+    pub fn of_picture(run: &Run, view: ViewMode) -> Self {
+        let tokens = run.plan.run_info.uses_tokens();
+        Self { tokens, messages: view == ViewMode::Detailed, ..Self::DEFAULT }
+    }
 }
 
 impl Layout {

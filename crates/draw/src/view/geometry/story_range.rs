@@ -47,7 +47,7 @@ fn fit_range(run: &Run, needs_room: bool) -> TimeRange {
 
 /// Returns the time of the last event worth showing, or `None` if the story is still going on at
 /// the end of the run.
-fn last_event(run: &Run) -> Option<Instant> {
+pub fn last_event(run: &Run) -> Option<Instant> {
     let history = &run.report.history;
     let info = &run.plan.run_info;
     // An election can follow the last read or write, and the default end leaves room for it.

@@ -106,6 +106,7 @@ fn text_width(scene: &Scene) -> Px {
 mod tests {
     use super::*;
     use crate::Width;
+    use crate::view::Layers;
     use crate::view::tests::{gallery_run, paused_holder, unfenced_paused_holder};
     use leaseline::scenario::ViewMode;
 
@@ -132,7 +133,8 @@ mod tests {
                 ("12cm", ViewMode::Detailed),
                 ("slide", ViewMode::Simple),
             ] {
-                let slides = width.parse::<Width>().unwrap().slides(&run, view);
+                let slides =
+                    width.parse::<Width>().unwrap().slides(&run, Layers::of_picture(&run, view));
                 let (outcome, events) = slides.split_last().unwrap();
                 assert!(events.len() >= 3 && events.iter().all(|slide| slide.playhead.is_some()));
                 assert!(outcome.caption.ends_with(&run.report.headline.to_string()));

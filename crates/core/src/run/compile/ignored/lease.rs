@@ -16,7 +16,7 @@ use crate::model::service::Features;
 use crate::run::compile::Compiler;
 use crate::run::compile::network::is_hosted;
 use crate::scenario::error::Path;
-use crate::scenario::{Client, Resource};
+use crate::scenario::{Client, Else, Resource};
 use crate::sim::protocol::{
     AfterLoss, CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck, OnDoubt, OnLoss,
     OnUnansweredAcquire, ReleaseChecks, RenewalMode, Transport,
@@ -136,6 +136,15 @@ impl<'a> LeaseUsage<'a> {
 
     fn has_step(&self, predicate: fn(&OpKind) -> bool) -> bool {
         self.settings.program.iter().any(|op| predicate(&op.kind))
+    }
+
+    /// Returns whether the program can reach an unchecked release although it was denied the lock.
+    fn may_delete_after_denial(&self) -> bool {
+        let ops = self.settings.program.iter().map(|op| &op.kind);
+        let mut later =
+            ops.skip_while(|op| **op != OpKind::TryAcquire { on_failure: Else::Continue });
+        self.lease.ownership.release_checks == ReleaseChecks::Nothing
+            && later.any(|op| *op == OpKind::Release)
     }
 
     fn renews(&self) -> bool {
@@ -318,6 +327,10 @@ impl<'a> LeaseUsage<'a> {
             "retry_every" | "retry_jitter" if retries_at_expiry(self.lease, self.features) => {
                 Some(RETRIES_AT_EXPIRY)
             }
+            "release_checks" if self.may_delete_after_denial() => Some(
+                "a release after a denied try_acquire is not simulated; a real one would delete \
+                 the holder's lock",
+            ),
             "renewal_window" if self.stops_before_retrying_renewal() => {
                 Some("the deadline passes before a renewal is retried")
             }
