@@ -179,7 +179,7 @@ impl ShownScenario {
                 "For {}, two clients believed they held the lock, but no harm was done",
                 describe::duration(overlap.duration())
             ),
-            _ if followed => "The data stays safe even if two clients hold the lock".to_owned(),
+            _ if followed => "The checks work even if two clients hold the lock".to_owned(),
             _ => "The data is safe only while the lease holds".to_owned(),
         };
         Advice {

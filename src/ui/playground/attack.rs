@@ -30,7 +30,7 @@ pub(super) fn attacks(props: &AttackProps) -> Html {
     if design.answer == Some(Answer::Protected) {
         return html! {
             <div id={ASSUMPTIONS_ID} popover="auto" class="card drop-menu" data-testid="assumptions">
-                <b>{ "The data is safe as long as" }</b>
+                <b>{ "The protection lasts as long as" }</b>
                 <ul>{ for design.assumes.iter().map(|it| assumption(props, it)) }</ul>
                 <a href="?page=check" onclick={follow(dispatch, Command::GoTo(Place::Check))}>
                     { "See the full report" }

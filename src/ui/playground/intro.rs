@@ -113,8 +113,7 @@ fn answer_chip(app: &App, context: &PageContext) -> Html {
     // A run that went badly was not lucky.
     let run = context.settled.shown().run();
     let is_degraded = run.report.verdict == Verdict::Degraded;
-    let run_info = &run.plan.run_info;
-    let has_separate_resources = run_info.has_job_across_resources() && run_info.jobs.is_empty();
+    let has_separate_resources = run.plan.run_info.writes_to_several_resources();
     let title = match displayed {
         Some(Answer::Lucky) if is_degraded => Some(Rating::Lucky.title()),
         answer => answer.map(Answer::title),

@@ -104,7 +104,7 @@ impl fmt::Display for Cause {
 
 /// Returns the cause that best explains a run on its own. One of several clocks or programs would
 /// not have been enough, so those come together.
-pub(super) fn main_causes(causes: &[Cause]) -> Vec<&Cause> {
+pub(crate) fn main_causes(causes: &[Cause]) -> Vec<&Cause> {
     // No lease setting protects a paused client, so blaming one would suggest a false fix.
     let has_pause =
         causes.iter().any(|cause| matches!(cause.topic, Topic::Pause | Topic::LabeledPause));

@@ -50,6 +50,7 @@ pub(crate) enum Circumstance {
         is_addition: bool,
     },
     JobProgress {
+        jobs: usize,
         landed: usize,
         planned: usize,
     },
@@ -221,9 +222,7 @@ impl<'a> Facts<'a> {
                     })
                 }))?
             }
-            Outcome::HalfDone(clients) if clients.len() == 1 => {
-                self.job_progress(finding?.request?)
-            }
+            Outcome::HalfDone(_) => self.job_progress(),
             Outcome::KeyCollisions(_) => Some(Circumstance::KeyReused { count }),
             Outcome::Deduplicated { clients, .. } => {
                 Some(Circumstance::KeyKnown { count: clients.len() })
@@ -312,17 +311,23 @@ impl<'a> Facts<'a> {
             .then_some(Circumstance::Denied(client))
     }
 
-    /// Counts the writes that landed, of the job to which the `missing` one belongs.
-    fn job_progress(&self, missing: MessageName) -> Option<Circumstance> {
-        let mut jobs = self.run_info.jobs.iter();
-        let job =
-            jobs.find(|job| job.client == missing.client && job.parts.contains(&missing.n))?;
-        let has_landed = |n: &&u16| {
-            let mut writes = self.history.writes.iter();
-            writes.any(|it| it.client == job.client && it.n == **n && it.outcome == Accepted)
-        };
-        let landed = job.parts.iter().filter(has_landed).count();
-        Some(Circumstance::JobProgress { landed, planned: job.parts.len() })
+    /// Counts the writes of the jobs that are half done.
+    fn job_progress(&self) -> Option<Circumstance> {
+        let mut landed = 0;
+        let mut planned = 0;
+        for finding in self.findings(FindingId::HalfDone) {
+            let MessageName { client, n, .. } = finding.request?;
+            let mut jobs = self.run_info.jobs.iter();
+            let job = jobs.find(|job| job.client == client && job.parts.contains(&n))?;
+            let has_landed = |n: &&u16| {
+                let mut writes = self.history.writes.iter();
+                writes.any(|it| it.client == client && it.n == **n && it.outcome == Accepted)
+            };
+            landed += job.parts.iter().filter(has_landed).count();
+            planned += job.parts.len();
+        }
+        let jobs = self.findings(FindingId::HalfDone).count();
+        Some(Circumstance::JobProgress { jobs, landed, planned })
     }
 
     fn rejection(&self, row: &Row, operation: &Operation) -> Option<Circumstance> {

@@ -30,8 +30,8 @@ mod warning;
 mod wording;
 
 pub use answer::Answer;
-pub(crate) use cause::Topic;
 pub use cause::{Cause, CauseKind};
+pub(crate) use cause::{Topic, main_causes};
 pub use expectation::{
     AvailabilityLimits, Bounds, Expectation, ExpectedFindings, ExpectedGrant, ExpectedLeader,
     ExpectedRead, ExpectedWrite, Mismatch, Protection, compare,

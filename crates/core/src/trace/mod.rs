@@ -94,8 +94,6 @@ pub(crate) struct ProgramInfo {
     pub(crate) last_start: Instant,
     /// Whether a lost lease can start the program over.
     pub(crate) restarts_on_loss: bool,
-    /// Whether a read or write that gets no response times out.
-    pub(crate) has_request_timeout: bool,
     /// The time at which the program would end if it never had to wait.
     pub(crate) earliest_end: Instant,
     /// The library's name for the setting that limits a wait for the lock, if only one does.
@@ -415,10 +413,10 @@ impl RunInfo {
         self.additions.get(&WriteStep { client, n }).map(|addition| addition.amount)
     }
 
-    /// Returns whether some program writes to more than one resource.
-    pub fn has_job_across_resources(&self) -> bool {
-        let mut neighbors = self.programs.iter().flat_map(|program| program.writes.array_windows());
-        neighbors.any(|[one, next]| one.resource != next.resource)
+    /// Returns whether the programs write to more than one resource.
+    pub fn writes_to_several_resources(&self) -> bool {
+        let mut writes = self.programs.iter().flat_map(|program| &program.writes);
+        writes.next().is_some_and(|first| writes.any(|other| other.resource != first.resource))
     }
 
     /// Returns whether a resource holds something that can run out: a number that a condition tests,

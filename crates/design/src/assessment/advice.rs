@@ -37,6 +37,8 @@ const NO_UNSTICK: &str = "No change that we tried keeps the lock from getting st
 
 /// The gain of a change that ends the harm in a run without faults.
 const HARMLESS: &str = "A run without faults then does no harm.";
+/// The gain of a change that ends the harm in the user's own run.
+const RELIEVES: &str = "Your run then does no harm.";
 /// The gain of the checks that a design with a job across resources can still get.
 const PROTECTS_RESOURCES: &str = "Protects each resource, but a job can still be left half done.";
 
@@ -51,6 +53,8 @@ enum Goal {
     Recover,
     /// Protect the data.
     Protect,
+    /// Undo the setting that the headline of the user's own run blames.
+    Undo,
     /// End the harm in the user's own run, even if another run still does harm.
     Relieve,
     /// Keep a waiter from giving up while the holder works.
@@ -104,6 +108,8 @@ pub(super) struct Adviser {
     calm_work: usize,
     availability: Availability,
     attempts: Vec<Attempt>,
+    /// The change for [`Goal::Undo`], which may have been tried for an earlier goal.
+    undo: Option<Proposal>,
 }
 
 impl Adviser {
@@ -129,6 +135,7 @@ impl Adviser {
             calm_work: finished_work(&without_faults(scenario)),
             availability: availability.clone(),
             attempts: Vec::new(),
+            undo: None,
         }
     }
 
@@ -161,9 +168,17 @@ impl Adviser {
         // A guarded design that rejects every write needs a repair, and not another guard.
         let needs_only_repair =
             is_guarded(&scenario) && self.drops_writes && self.loses_lease_without_fault();
-        if !self.rating.is_safe() && !needs_only_repair {
+        let needs_guard = !self.rating.is_safe() && !needs_only_repair;
+        if needs_guard {
             let guards = planner.combinations(&[Role::Guard, Role::Support]);
             self.try_all(Goal::Protect, guards, options);
+        }
+
+        if self.has_incident || self.rating == Rating::Broken || self.entered_outage().is_some() {
+            self.try_undo(&planner, options);
+        }
+
+        if needs_guard {
             if self.has_incident {
                 let planner =
                     Planner::new(&scenario, explorer).outlasting(longest_fault(&scenario));
@@ -190,7 +205,9 @@ impl Adviser {
         }
 
         let outage_tolerance = self.availability.value(AvailabilityMetric::OutageTolerance);
-        if outage_tolerance == FigureValue::Time(Duration::ZERO) {
+        // Advice to work through an outage would contradict a fix that stops the holder sooner.
+        let undoes_harm = self.has_incident && self.undo.is_some();
+        if outage_tolerance == FigureValue::Time(Duration::ZERO) && !undoes_harm {
             self.try_all(Goal::Endure, planner.single_changes(&[Role::Tolerance]), options);
         }
 
@@ -201,6 +218,17 @@ impl Adviser {
         if self.rating == Rating::Protected && detail == Detail::Full {
             self.try_all(Goal::Weaken, weakenings(&scenario), options);
         }
+    }
+
+    /// Tries undoing the setting that the headline blames, unless that already serves another goal.
+    fn try_undo(&mut self, planner: &Planner<'_>, options: Options) {
+        self.undo = planner.undo().and_then(|undo| self.refitted(undo));
+        let Some(undo) = self.undo.clone() else { return };
+        self.attempts.retain(|attempt| {
+            let changed = &attempt.proposal.scenario;
+            *changed != undo.scenario || attempt.gain.is_some() || is_guarded(changed)
+        });
+        self.try_all(Goal::Undo, vec![undo], options);
     }
 
     pub(super) fn unfinished_trials(&mut self) -> Vec<&mut dyn SearchTask> {
@@ -252,7 +280,7 @@ impl Adviser {
         let has_room = self.rating.is_safe() && advice.limits.is_empty();
         helpful.retain(|change| change.goal != Goal::HandOver || has_room);
         helpful.sort_by_key(|change| (change.goal, change.breaks_job));
-        let offered = choose(&helpful);
+        let offered = choose(&helpful, self.undo.as_ref());
         for (index, Helpful { mut fix, breaks_job, .. }) in helpful.into_iter().enumerate() {
             if offered.contains(&index) {
                 self.add_costs(&mut fix);
@@ -429,9 +457,12 @@ impl Adviser {
             Goal::Repair => Some(HARMLESS.to_owned()),
             // A change for one of these goals is pointless without its gain.
             Goal::Recover => Some(Outage::of(&self.scenario)?.improvement(changed)?),
-            Goal::Relieve => {
-                Some(self.relieves(&proposal).then(|| "Your run then does no harm.".to_owned())?)
-            }
+            Goal::Relieve => Some(self.relieves(&proposal).then(|| RELIEVES.to_owned())?),
+            Goal::Undo => Some(match self.entered_outage() {
+                Some(outage) => outage.improvement(changed)?,
+                None if is_harmless(changed) => RELIEVES.to_owned(),
+                None => "That removes one cause, but your run still does harm.".to_owned(),
+            }),
             Goal::Release if releases_foreign_lock(changed) || proposal.id != "release-own" => {
                 return None;
             }
@@ -600,7 +631,7 @@ impl Adviser {
             {
                 Some(format!("Still not protected. {}", safety.sentence))
             }
-            Rating::Lucky if matches!(attempt.goal, Goal::Repair | Goal::Relieve) => {
+            Rating::Lucky if matches!(attempt.goal, Goal::Repair | Goal::Undo | Goal::Relieve) => {
                 Some(format!("Still not protected. {}", attempt.trial.weakness()?))
             }
             Rating::Lucky | Rating::Broken => Some("It does not protect the data.".to_owned()),
@@ -771,7 +802,8 @@ impl Adviser {
 
 /// Returns the indexes of the fixes to offer: the best for each goal, then the runners-up. A
 /// problem that the user already has gets two fixes, because they usually involve a trade-off.
-fn choose(helpful: &[Helpful]) -> Vec<usize> {
+/// The best guard and `undo` always get a place.
+fn choose(helpful: &[Helpful], undo: Option<&Proposal>) -> Vec<usize> {
     let place_within_goal = |index: &usize| {
         let goal = helpful[*index].goal;
         let place = helpful[..*index].iter().filter(|other| other.goal == goal).count();
@@ -783,10 +815,17 @@ fn choose(helpful: &[Helpful]) -> Vec<usize> {
     // A change that breaks the job is offered only if nothing else protects the data.
     let guards = indexes.iter().copied().filter(|index| helpful[*index].fix.adds_protection);
     let best_guard = guards.min_by_key(|index| helpful[*index].breaks_job);
-    indexes.retain(|index| !helpful[*index].breaks_job || Some(*index) == best_guard);
+    let undo = undo.and_then(|undo| {
+        helpful.iter().position(|it| it.fix.id == undo.id || it.fix.scenario == undo.scenario)
+    });
+    let is_reserved = |index: &usize| [best_guard, undo].contains(&Some(*index));
+    indexes.retain(|index| !helpful[*index].breaks_job || is_reserved(index));
     // One change that does not protect the data is enough.
-    indexes.retain(|index| helpful[*index].goal != Goal::Relieve || place_within_goal(index) == 0);
-    indexes.sort_by_key(place_within_goal);
+    let first_relief = helpful.iter().position(|change| change.goal == Goal::Relieve);
+    let relief = undo.filter(|index| !helpful[*index].fix.adds_protection).or(first_relief);
+    indexes
+        .retain(|it| helpful[*it].goal != Goal::Relieve || Some(*it) == relief || is_reserved(it));
+    indexes.sort_by_key(|index| (!is_reserved(index), place_within_goal(index)));
     indexes.truncate(MAX_FIXES);
     indexes
 }

@@ -5,7 +5,7 @@
 //! change that can help in two ways is listed once for each role.
 
 use crate::remedy::editor::Editor;
-use crate::remedy::{guard, lock, outage, raft};
+use crate::remedy::{guard, lock, outage, raft, undo};
 
 /// Edits a scenario the way its author would and returns a title. If the change does not apply,
 /// the function returns `None` and the caller discards the edited scenario.
@@ -46,6 +46,8 @@ pub(crate) enum Role {
     Availability,
     /// Lets a job finish that another change would cut short.
     Completion,
+    /// Undoes the setting that the headline blames, if no other change does.
+    Undo,
 }
 
 /// Returns a change to the user's own code or storage.
@@ -145,6 +147,7 @@ pub(super) const LOCK: &[Candidate] = &[
     library("wait-longer", Role::Completion, lock::wait_longer).labeled("a longer wait"),
     own("wait-for-lock", Role::Completion, lock::wait_for_lock).labeled("a wait for the lock"),
     own("redo-rejected", Role::Completion, guard::redo_rejected).labeled("a retry"),
+    library(undo::ID, Role::Undo, undo::undo_blamed_setting),
 ];
 
 /// Changes to a design with a Raft group.

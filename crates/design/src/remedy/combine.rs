@@ -16,7 +16,7 @@ use leaseline::sim::time::Duration;
 
 use crate::remedy::catalog::{self, Candidate, Role};
 use crate::remedy::editor::{Editor, preserve_kinds, uses_lock};
-use crate::remedy::library;
+use crate::remedy::{library, undo};
 
 /// A changed design that has yet to be simulated. Its texts are in Markdown.
 #[derive(Clone, Debug)]
@@ -183,6 +183,17 @@ impl<'a> Planner<'a> {
         proposals
     }
 
+    /// Returns the change that undoes the setting that the headline blames, if the user can make it.
+    pub(crate) fn undo(&self) -> Option<Proposal> {
+        let blamed = self.scenario.explain().ok()?.blamed_setting()?;
+        let roles = [Role::Guard, Role::Support, Role::Mitigation, Role::Availability, Role::Undo];
+        let changes = self.changes(&roles);
+        undo::remedies_for(&blamed.key).find_map(|id| {
+            let mut matching = changes.iter().filter(|change| self.candidate(**change).id == id);
+            matching.find_map(|&change| self.propose(change, &Changes::from([change])))
+        })
+    }
+
     /// Returns the sets of changes to propose for `main_change`, best first: one that covers the
     /// design, then one that covers each resource, and then the change by itself.
     fn sets_around(&self, main_change: Change) -> Vec<Changes> {
@@ -213,9 +224,10 @@ impl<'a> Planner<'a> {
         if wordings.is_empty() {
             return None;
         }
-        // The compiler warns about each setting that has no effect.
+        // The compiler warns about each setting that has no effect. A rerun has shown the effect of an
+        // undo, if only on one client.
         let adds_warning = warning_count(&scenario)? > warning_count(self.scenario)?;
-        if adds_warning {
+        if adds_warning && self.role(main_change) != Role::Undo {
             return None;
         }
 

@@ -89,5 +89,5 @@ fn changes_only_settings(before: &Scenario, after: &Scenario) -> bool {
     keeps_clients
         && !adds_ttl
         && before.resources == after.resources
-        && before.service.settings == after.service.settings
+        && after.service.settings.iter().all(|it| before.service.settings.contains(it))
 }

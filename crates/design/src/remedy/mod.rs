@@ -12,6 +12,7 @@ mod outage;
 mod patch;
 mod raft;
 mod safeguard;
+mod undo;
 
 pub(crate) use catalog::{Role, has_role};
 pub(crate) use combine::{Planner, Proposal};

@@ -567,7 +567,7 @@ fn a_guarantee_that_depends_on_timing_does_not_claim_to_survive_every_delay() {
     );
     assert_eq!(
         analyze(&design("etcd", "token", "acquire write write")).reason,
-        "The fence at storage rejects writes with an old token. The data is safe as long as each \
+        "The fence at storage rejects writes with an old token. The protection lasts as long as each \
          holder's own writes arrive in order."
     );
 

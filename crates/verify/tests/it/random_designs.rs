@@ -3,16 +3,18 @@
 //! A design is *covered* if the guarantee analysis finds every access guarded. A *schedule* adds
 //! pauses and faults to it. The *oracle* judges harm independently of the monitors.
 
+use leaseline_design::assessment::Stage;
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::analysis::explore::Budget;
+use leaseline::analysis::explore::{Budget, Rating};
 use leaseline::scenario::FenceOn;
 use leaseline::{Answer, Options};
-use leaseline_verify::fixtures::{parse, run};
+use leaseline_verify::cases;
+use leaseline_verify::fixtures::{parse, run, safety_after};
 use leaseline_verify::guarantees::{
     Damage, check_monitors, check_soundness, check_stable_analysis, check_stable_answer, damage,
-    harmful_schedules,
+    harmful_schedules, random_design,
 };
 use serde_json::json;
 
@@ -52,6 +54,22 @@ fn the_monitors_report_all_the_damage_that_the_oracle_sees() {
         seen.is_superset(&[Damage::OldData, Damage::LostUpdate, Damage::DoneTwice].into()),
         "{seen:?}"
     );
+}
+
+#[test]
+fn a_design_whose_own_run_is_unsafe_is_never_rated_not_known() {
+    // With so little to spend, the search misses most harm.
+    let options = Options::default().with_budget(Budget { singles: 1, pairs: 1, shards: 1 });
+    let mut unsafe_count = 0;
+    for seed in 0..cases(150) {
+        let design = random_design(seed);
+        for attack in harmful_schedules(&mut Rng::with_seed(seed), &design, &[], 100).take(3) {
+            let rating = safety_after(&attack.scenario, options, Stage::Safety).rating;
+            assert!(matches!(rating, Rating::Lucky | Rating::Broken), "{}", json!(attack.scenario));
+            unsafe_count += 1;
+        }
+    }
+    assert!(unsafe_count >= cases(50), "{unsafe_count}");
 }
 
 #[test]

@@ -3,15 +3,17 @@
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::analysis::explore::{Options, Rating};
+use leaseline::analysis::explore::{Options, Rating, without_faults};
+use leaseline::analysis::guarantee::Breach;
 use leaseline::check::{FindingId, Severity};
-use leaseline::scenario::{Fault, Scenario};
+use leaseline::scenario::{Client, Fault, Scenario};
 use leaseline::sim::protocol::Outcome;
-use leaseline::{Answer, Instant, Run, Verdict};
+use leaseline::{Answer, Duration, Instant, Run, Verdict};
 use leaseline_design::assessment::{Detail, assess};
 use leaseline_verify::cases;
 use leaseline_verify::files::walk;
 use leaseline_verify::fixtures::{load, parse, run};
+use leaseline_verify::guarantees::harmful_schedules;
 use serde_json::{Value, json};
 
 use crate::reference::reference;
@@ -28,8 +30,11 @@ fn options() -> Options {
 
 #[test]
 fn reported_designs_get_their_verdict_and_their_fix() {
-    let others =
-        ["crates/verify/tests/it/writes/foreign-release.json", "scenarios/half-a-transfer.json"];
+    let others = [
+        "crates/verify/tests/it/writes/foreign-release.json",
+        "scenarios/half-a-transfer.json",
+        "scenarios/cases/reinhardt-740-release-without-owner.json",
+    ];
     let mut lines = Vec::new();
     for path in walk(DIRECTORY).into_iter().chain(others.map(str::to_owned)) {
         let scenario = load(&path).scenario;
@@ -98,6 +103,41 @@ fn keys_protect_a_job_only_if_someone_reruns_it() {
     transfer.clients.pop();
     assert_eq!(transfer.explore(options()).unwrap().answer, Answer::Unsafe);
     assert_eq!(assess(&transfer, options(), Detail::Brief).unwrap().safety.rating, Rating::Lucky);
+}
+
+#[test]
+fn the_search_finds_a_restart_that_keeps_its_token() {
+    let design = without_faults(&example("harm-not-known"));
+    assert_eq!(design.explore(options()).unwrap().answer, Answer::Lucky);
+}
+
+#[test]
+fn rerunning_each_interrupted_transfer_makes_the_money_add_up() {
+    let mut file = json!(without_faults(&example("idempotent-transfer")));
+    // B makes a transfer of its own, so it cannot finish A's.
+    file["clients"][1] = file["clients"][1].to_string().replace("t1-", "t2-").parse().unwrap();
+    let design = parse(&file);
+    let breaches = design.guarantee().unwrap().assumptions.into_iter().map(|it| it.breach);
+    let excluded: Vec<_> = breaches.filter(|breach| *breach != Breach::JobAbandoned).collect();
+
+    let mut rerun_count = 0;
+    for attack in harmful_schedules(&mut Rng::with_seed(0), &design, &excluded, cases(2000)) {
+        let mut scenario = attack.scenario;
+        let end = scenario.until.take().unwrap();
+        for client in &design.clients {
+            let name = format!("{} again", client.name).into();
+            let starts = Some(end + Duration::from_seconds(600));
+            scenario.clients.push(Client { name, starts, ..client.clone() });
+        }
+
+        let Run { plan, report, .. } = scenario.run().unwrap();
+        let balance = |account| report.history.balances(account).last().unwrap().actual;
+        let balances: Vec<_> = plan.run_info.resources().map(balance).collect();
+        assert_eq!(balances, [80, 120], "{}", json!(scenario));
+        assert_ne!(report.verdict, Verdict::Violated, "{}", json!(scenario));
+        rerun_count += 1;
+    }
+    assert!(rerun_count >= cases(100), "{rerun_count}");
 }
 
 #[test]

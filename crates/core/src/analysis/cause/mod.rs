@@ -16,7 +16,7 @@ use crate::analysis::cause::faults::{Incident, IncidentKind};
 use crate::analysis::cause::rerun::Reruns;
 use crate::check::{FindingId, RawFinding, Severity, Verdict};
 use crate::report::evidence::Proof;
-use crate::report::{Cause, CauseKind, Headline, MissingWrites, Problem, Warning};
+use crate::report::{Cause, CauseKind, Headline, MissingWrites, Problem, Warning, main_causes};
 use crate::run::Run;
 use crate::scenario::{Errors, Scenario};
 use crate::sim::sort::SortCompact as _;
@@ -35,7 +35,25 @@ impl Scenario {
     }
 }
 
+/// A setting that a headline blames.
+#[derive(Clone, Debug)]
+pub struct BlamedSetting {
+    /// Its key in the scenario, such as `grace_period`.
+    pub key: String,
+    /// The scenario with a safer value, in which the problem is gone.
+    pub repaired: Scenario,
+}
+
 impl Run {
+    /// Returns the run's main cause, if [`Run::with_causes`] has found that to be a setting.
+    #[doc(hidden)]
+    pub fn blamed_setting(&self) -> Option<BlamedSetting> {
+        let cause = main_causes(&self.report.causes).pop()?;
+        let Some(Proof::Setting { repair, .. }) = cause.proof else { return None };
+        let key = cause.path.rsplit('.').next()?.split('[').next()?.to_owned();
+        Some(BlamedSetting { key, repaired: self.repairs[repair].clone() })
+    }
+
     /// Fills in the report's causes, and gives the most telling cause as the headline's
     /// reason. Warns about each fault that never happened. `scenario` must be the scenario that
     /// produced this run.

@@ -112,6 +112,7 @@ impl Explorer {
     pub fn for_design(scenario: &Scenario, options: Options) -> Result<Self, Errors> {
         let mut explorer = Self::new(&design_of(scenario), options)?;
         explorer.search.shorten_cross_check();
+        explorer.search.witness(scenario);
         explorer.rates_design = true;
         Ok(explorer)
     }

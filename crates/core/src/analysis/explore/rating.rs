@@ -18,6 +18,9 @@ use crate::sim::setting::keyword_enums;
 use crate::sim::time::Duration;
 use crate::trace::describe;
 
+/// The weakness of a design that only the scenario's own run has harmed.
+const INCIDENT: &str = "The faults in this scenario lead to harm.";
+
 keyword_enums! {
     /// Whether a design keeps its data safe. Unlike an [`Answer`](super::Answer), a rating says
     /// nothing about the scenario's own run, or about a lock that can get stuck.
@@ -89,7 +92,7 @@ impl Search {
     pub(super) fn rating(&self) -> Rating {
         if self.fault_free_harm().is_some() || self.dropped_writes().is_some() {
             Rating::Broken
-        } else if self.stats.nearest.is_some() {
+        } else if self.stats.nearest.is_some() || self.incident.is_some() {
             Rating::Lucky
         } else if !self.is_proven() {
             Rating::NotKnown
@@ -149,6 +152,10 @@ impl Search {
                     safety.harmful_pause = pause.duration();
                 }
             }
+            (Rating::Lucky, None, _) => {
+                safety.sentence = format!("{INCIDENT} {}", self.guarantee.reason);
+                safety.counterexample.clone_from(&self.incident);
+            }
             (Rating::Protected, ..) => {
                 safety.sentence = self.describe_protection();
                 safety.assumes = self.untested_assumptions();
@@ -163,8 +170,9 @@ impl Search {
 
     /// Names the smallest harmful fault found, without the reason that a guard fails to stop it.
     pub(super) fn weakness(&self) -> Option<String> {
-        let example = self.shortest.as_ref().or(self.stats.nearest.as_ref())?;
-        Some(self.describe_weakness(example))
+        let example = self.shortest.as_ref().or(self.stats.nearest.as_ref());
+        let incident = self.incident.as_ref().map(|_| INCIDENT.to_owned());
+        example.map(|example| self.describe_weakness(example)).or(incident)
     }
 
     fn describe_weakness(&self, example: &Counterexample) -> String {
@@ -270,7 +278,14 @@ impl Search {
     fn describe_protection(&self) -> String {
         let assumptions = self.guarantee.assumptions.iter();
         let clauses: Vec<_> = assumptions.map(|assumed| assumed.sentence.as_str()).collect();
+        let is_separate = self.original().plan.run_info.writes_to_several_resources();
         match &self.guarantee.mechanism {
+            Some(mechanism) if is_separate && !clauses.is_empty() => {
+                format!(
+                    "{mechanism} The protection lasts as long as {}.",
+                    describe::clauses(&clauses)
+                )
+            }
             Some(mechanism) if !clauses.is_empty() => {
                 format!("The data is safe as long as {}. {mechanism}", describe::clauses(&clauses))
             }

@@ -24,6 +24,7 @@ use crate::analysis::explore::staging::without_faults;
 use crate::analysis::explore::sweep::{Sweep, SweepPoint};
 use crate::analysis::explore::{Budget, FaultBounds, Rating, SearchTask};
 use crate::analysis::guarantee::Guarantee;
+use crate::check::Verdict;
 use crate::model::client::OpKind;
 use crate::scenario::{Errors, Scenario};
 use crate::sim::id::ProcessId;
@@ -55,6 +56,8 @@ pub(super) struct Search {
     pub(super) illustration: Option<Counterexample>,
     /// A shorter fault than that of the nearest counterexample, if [`Search::find_shortest`] found one.
     pub(super) shortest: Option<Counterexample>,
+    /// The user's own run, if it does harm with faults that the search of its design leaves out.
+    pub(super) incident: Option<Scenario>,
     /// The races, until they have ended.
     races: Option<Races>,
     /// Whether the first counterexample ends the search.
@@ -187,6 +190,13 @@ impl Search {
         Ok(search)
     }
 
+    /// Counts the run of `scenario` against the design, whatever else the search finds.
+    pub(super) fn witness(&mut self, scenario: &Scenario) {
+        let does_harm = *scenario != self.original().scenario
+            && scenario.run().is_ok_and(|run| run.report.verdict == Verdict::Violated);
+        self.incident = does_harm.then(|| scenario.clone());
+    }
+
     /// Makes the search stop at its first counterexample instead of looking for the nearest.
     pub(super) fn until_first_harm(self) -> Self {
         Self { stops_at_harm: true, ..self }
@@ -245,6 +255,7 @@ impl Search {
             blocked: None,
             illustration: None,
             shortest: None,
+            incident: None,
             races: None,
             stops_at_harm: false,
             max_records,

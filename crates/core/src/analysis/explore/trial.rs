@@ -127,7 +127,8 @@ impl Trial {
         } else {
             options.budget
         };
-        let search = Search::new(&design, bounds, budget).ok()?;
+        let mut search = Search::new(&design, bounds, budget).ok()?;
+        search.witness(changed);
         Some(Self { search: search.until_first_harm() })
     }
 

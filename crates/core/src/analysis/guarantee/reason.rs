@@ -75,17 +75,21 @@ pub(super) fn describe(
         &mut conditions,
         assumed.iter().filter_map(|breach| breach.timing_condition(plan)),
     );
-    let sentence = if conditions.is_empty() {
-        format!("{mechanism}, so no pause or delay can {harm}{caveat}.")
-    } else {
-        format!("{mechanism}{caveat}. The data is safe as long as {}.", conditions.join(" and "))
-    };
-    let scope = if plan.run_info.has_job_across_resources() && plan.run_info.jobs.is_empty() {
-        " Each resource is protected separately, so a job can be left half done."
+    let is_separate = plan.run_info.writes_to_several_resources();
+    let scope = if is_separate {
+        "Each resource is protected. Nothing makes the writes to different resources atomic. "
     } else {
         ""
     };
-    Reason { sentence: sentence + scope, mechanism: Some(format!("{mechanism}{caveat}.{scope}")) }
+    let guards = format!("{scope}{mechanism}{caveat}.");
+    let sentence = if !conditions.is_empty() {
+        format!("{guards} The protection lasts as long as {}.", conditions.join(" and "))
+    } else if is_separate {
+        guards.clone()
+    } else {
+        format!("{mechanism}, so no pause or delay can {harm}{caveat}.")
+    };
+    Reason { sentence, mechanism: Some(guards) }
 }
 
 /// Lists the names of the resources at which `guard` covers an access.

@@ -39,6 +39,11 @@ struct Write {
     applied: Option<RecordId>,
     /// Whether the client has seen that the work was done before.
     is_unneeded: bool,
+    /// Whether the program's latest decision was to skip the write, because too little was left.
+    is_declined: bool,
+    is_sent: bool,
+    /// The amount that the write adds to a number, if it is an addition.
+    amount: Option<i64>,
     /// The event with which the program went beyond `last_chance`, unless it has come back since.
     passed: Option<Event>,
     /// The time at which the latest attempt was handled or lost.
@@ -59,11 +64,8 @@ enum Work {
 struct Worker {
     last_start: Instant,
     restarts_on_loss: bool,
-    has_request_timeout: bool,
     /// The event with which the client quit or crashed, unless it has started again.
     stop: Option<Event>,
-    /// The loss of a request or response for which the current step waits without a timeout.
-    hang: Option<Event>,
     /// Whether the program has reached its end, after which a restarted process does not rerun it.
     has_finished: bool,
     believes: bool,
@@ -95,6 +97,12 @@ impl Work {
 }
 
 impl Write {
+    /// Returns whether, of its program's `writes`, only additions that cancel out were sent before it.
+    fn follows_balanced_work(&self, writes: &[Self]) -> bool {
+        let sent = writes.iter().filter(|write| write.is_sent && write.step < self.step);
+        sent.map(|write| write.amount.map(i128::from)).sum::<Option<i128>>() == Some(0)
+    }
+
     fn does_same_as(&self, other: &Self) -> bool {
         self.resource == other.resource && self.work == other.work
     }
@@ -103,7 +111,6 @@ impl Write {
 impl Worker {
     fn on_note(&mut self, note: Note, event: Event) {
         match note {
-            Note::StepStarted { .. } => self.hang = None,
             Note::BeliefStarted { .. } => self.believes = true,
             Note::BeliefEnded { .. } => self.believes = false,
             Note::ProgramEnded => self.has_finished = true,
@@ -123,8 +130,8 @@ impl Worker {
     fn will_start_over(&self, end: Instant) -> bool {
         let awaits_restart = self.last_start > end && !self.has_finished;
         // The loss of the lease makes such a client redo a job that it knows to be unfinished.
-        let is_stuck = self.has_rejection || self.hang.is_some();
-        let awaits_loss = self.restarts_on_loss && self.believes && self.stop.is_none() && is_stuck;
+        let awaits_loss =
+            self.restarts_on_loss && self.believes && self.stop.is_none() && self.has_rejection;
         awaits_restart || awaits_loss
     }
 }
@@ -142,7 +149,6 @@ impl Jobs {
             self.workers.push(Worker {
                 last_start: program.last_start,
                 restarts_on_loss: program.restarts_on_loss,
-                has_request_timeout: program.has_request_timeout,
                 ..Worker::default()
             });
             for write in &program.writes {
@@ -158,6 +164,9 @@ impl Jobs {
                     last_chance: write.step.max(last_jump.step),
                     applied: None,
                     is_unneeded: false,
+                    is_declined: false,
+                    is_sent: false,
+                    amount: run_info.addition(client, write.n),
                     passed: None,
                     settled_at: Instant::ZERO,
                 });
@@ -198,10 +207,10 @@ impl Jobs {
         let event = Event { at: record.at, record: record.number };
         match (record.kind, self.workers.get_mut(record.process.index())) {
             (RecordKind::Sent { label, payload: Payload::Write(_), .. }, Some(_)) => {
-                self.in_flight.push(MessageName::from_label(label));
+                self.on_sent(MessageName::from_label(label));
             }
             (RecordKind::Lost { label, .. }, _) => {
-                self.on_lost(MessageName::from_label(label), event)
+                self.settle(MessageName::from_label(label), event.at)
             }
             (RecordKind::Note { note: Note::Decided(write), .. }, _) if write.is_write => {
                 self.on_decided(&write, event)
@@ -214,7 +223,7 @@ impl Jobs {
                 worker.stop.get_or_insert(event);
             }
             (RecordKind::Restarted, Some(worker)) => {
-                *worker = Worker { stop: None, hang: None, has_rejection: false, ..*worker };
+                *worker = Worker { stop: None, has_rejection: false, ..*worker };
                 if !worker.has_finished {
                     self.move_to(record.process, Some(StepId(0)), event);
                 }
@@ -223,13 +232,12 @@ impl Jobs {
         }
     }
 
-    fn on_lost(&mut self, name: MessageName, event: Event) {
-        self.settle(name, event.at);
-        if let Some(worker) = self.workers.get_mut(name.client.index())
-            && matches!(name.kind, RequestKind::Read | RequestKind::Write)
-            && !worker.has_request_timeout
-        {
-            worker.hang = Some(event);
+    fn on_sent(&mut self, name: MessageName) {
+        self.in_flight.push(name);
+        for write in self.writes.iter_mut().filter(|write| write.step.client == name.client) {
+            write.is_sent |= write.step.n == name.n;
+            // A program that has gone back decides anew.
+            write.is_declined &= write.step.n < name.n;
         }
     }
 
@@ -264,6 +272,11 @@ impl Jobs {
                     write.is_unneeded = true;
                 }
             }
+            Note::WriteNotNeeded { first, last, .. } => {
+                for write in self.writes.iter_mut().filter(|write| write.step.client == client) {
+                    write.is_declined |= (first..=last).contains(&write.step.n);
+                }
+            }
             _ => {}
         }
     }
@@ -287,6 +300,9 @@ impl Jobs {
 
     /// Returns a finding if `missing` leaves its job half done. `writes` are those of its client.
     fn half_done(&self, missing: &Write, writes: &[Write], end: Instant) -> Option<RawFinding> {
+        if missing.is_declined && !missing.is_sent && missing.follows_balanced_work(writes) {
+            return None;
+        }
         let given_up = self.given_up(missing, end)?;
         let parts = writes.iter().filter(|write| write.job == missing.job);
         let applied = parts
@@ -330,6 +346,6 @@ impl Jobs {
         if is_done || is_in_flight || worker.will_start_over(end) {
             return None;
         }
-        write.passed.or(worker.stop).or(worker.hang)
+        write.passed.or(worker.stop)
     }
 }

@@ -42,8 +42,9 @@ impl Circumstance {
             Self::Repeated { by, after, .. } => {
                 format!("{} redid {}'s work", name(by), name(after))
             }
-            Self::JobProgress { landed, planned } => {
-                format!("only {landed} of its {planned} writes landed")
+            Self::JobProgress { jobs, landed, planned } => {
+                let whose = if jobs == 1 { "its" } else { "their" };
+                format!("only {landed} of {whose} {planned} writes landed")
             }
             Self::KeyReused { count: 1 } => "a different write had used the same key".to_owned(),
             Self::KeyReused { .. } => "different writes had used the same keys".to_owned(),

@@ -20,7 +20,7 @@ use crate::scenario::{
 };
 use crate::sim::id::{IdentityId, KeyId, ProcessId, ResourceId, StepId, ValueId};
 use crate::sim::kernel::{PauseSetup, Thread};
-use crate::sim::protocol::{AfterRestart, LeaseSettings, OnLoss, RequestKind};
+use crate::sim::protocol::{AfterRestart, LeaseSettings, OnLoss};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::Instant;
 use crate::trace::{
@@ -174,7 +174,6 @@ impl<'a> Compiler<'a> {
             final_write,
             last_start: restarts.fold(starts, Instant::max),
             restarts_on_loss: lease.loss.on_loss == OnLoss::Restart,
-            has_request_timeout: lease.retry.timeout_for(RequestKind::Write).is_some(),
             earliest_end: starts + total_duration(&client.steps),
             wait_limit_name: wait_limit.and_then(|key| self.scenario.service.setting_name(key)),
         }

@@ -11,7 +11,7 @@ use crate::trace::{Job, Round, RunInfo, WriteInfo};
 
 /// Returns the jobs that change more than one resource.
 pub(super) fn find(run_info: &RunInfo) -> Vec<Job> {
-    if run_info.numeric.is_empty() || !run_info.has_job_across_resources() {
+    if run_info.numeric.is_empty() || !run_info.writes_to_several_resources() {
         return Vec::new();
     }
     run_info.clients().flat_map(|client| jobs_of(run_info, client)).collect()

@@ -1,11 +1,11 @@
 //! The definition of a half-done job, applied to a complete trace.
 
+use std::collections::BTreeSet;
+
 use leaseline::model::client::{Op, OpKind, WriteElse, WriteOp};
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::kernel::FaultKind;
-use leaseline::sim::protocol::{
-    ExitCause, MessageName, Note, OnLoss, Outcome, Payload, RequestKind, SkipCause,
-};
+use leaseline::sim::protocol::{ExitCause, MessageName, Note, OnLoss, Outcome, Payload, SkipCause};
 use leaseline::trace::{Job, RecordKind};
 
 use super::{Checker, Operation};
@@ -24,7 +24,7 @@ impl<'a> Checker<'a> {
     pub(super) fn has_half_done_job(&self) -> bool {
         self.run_info.jobs.iter().any(|job| {
             let parts = self.parts(job);
-            parts.iter().any(|missing| {
+            parts.iter().filter(|part| !self.is_waived(**part)).any(|missing| {
                 let is_applied_elsewhere = |part: &&PlannedWrite<'_>| {
                     part.op.store != missing.op.store && self.accepted(**part).is_some()
                 };
@@ -36,6 +36,27 @@ impl<'a> Checker<'a> {
                 })
             })
         })
+    }
+
+    /// Returns whether a program chose to skip `write`, after nothing but additions that cancel out.
+    fn is_waived(&self, write: PlannedWrite<'_>) -> bool {
+        let mut sent = BTreeSet::new();
+        let mut is_skipped = false;
+        for record in self.records.iter().filter(|record| record.process == write.client) {
+            match record.kind {
+                RecordKind::Sent { label, payload: Payload::Write(_), .. } => {
+                    let n = MessageName::from_label(label).n;
+                    sent.insert(n);
+                    is_skipped &= n > write.n;
+                }
+                RecordKind::Note { note: Note::WriteNotNeeded { first, last, .. }, .. } => {
+                    is_skipped |= (first..=last).contains(&write.n);
+                }
+                _ => {}
+            }
+        }
+        let amounts = sent.range(..write.n).map(|n| self.run_info.addition(write.client, *n));
+        is_skipped && !sent.contains(&write.n) && amounts.sum::<Option<i64>>() == Some(0)
     }
 
     /// Returns whether `write` has a key, but is part of a job that differs from `job` in `applied`.
@@ -130,11 +151,11 @@ impl<'a> Checker<'a> {
         });
         let restarts_at_loss = settings.lease.loss.on_loss == OnLoss::Restart
             && self.believed_grant(write.client, self.end()).is_some()
-            && (state.has_rejection || state.hangs);
+            && state.has_rejection;
         if (restarts_later && !state.has_finished) || restarts_at_loss {
             return false;
         }
-        state.has_stopped || state.hangs || state.step > self.last_chance(write)
+        state.has_stopped || state.step > self.last_chance(write)
     }
 
     fn is_in_flight(&self, write: PlannedWrite<'_>) -> bool {
@@ -174,17 +195,9 @@ impl<'a> Checker<'a> {
     }
 
     fn final_state(&self, client: ProcessId) -> ProgramState {
-        let retry = self.plan.clients[client.index()].lease.retry;
         let mut state = ProgramState::default();
         for record in self.records {
             match record.kind {
-                RecordKind::Lost { label, .. } => {
-                    let name = MessageName::from_label(label);
-                    let is_access = matches!(name.kind, RequestKind::Read | RequestKind::Write);
-                    state.hangs |= name.client == client
-                        && is_access
-                        && retry.timeout_for(name.kind).is_none();
-                }
                 RecordKind::Note { note: Note::Decided(it), .. } if it.client == client => {
                     state.has_rejection |= it.is_write && it.outcome == Outcome::Rejected;
                 }
@@ -214,17 +227,12 @@ struct ProgramState {
     has_finished: bool,
     has_stopped: bool,
     has_rejection: bool,
-    /// Whether the current step waits forever for a lost message.
-    hangs: bool,
 }
 
 impl ProgramState {
     fn on_note(&mut self, note: Note) {
         match note {
-            Note::StepStarted { step, .. } => {
-                self.step = step.index();
-                self.hangs = false;
-            }
+            Note::StepStarted { step, .. } => self.step = step.index(),
             Note::ProgramEnded => {
                 self.step = usize::MAX;
                 self.has_finished = true;

@@ -369,6 +369,12 @@ impl Races {
             let repeated_request = Move::Duplicate { message, after: hold_duration };
             self.try_arrival_times(harness, target, &[repeated_request], late_write);
         }
+
+        // A token that counts changes of owner repeats only if the client is back before a rival.
+        let downtime = harness.plan.ttl.map_or(SECOND, |ttl| ttl.divided_by(10).min(SECOND));
+        let restart_after = Some(downtime);
+        let restart = Move::Crash { process: target.client, at: client_crashes_at, restart_after };
+        self.try_arrival_times(harness, target, &[restart], late_write);
     }
 
     /// Shortens `hold` so that the access lands soon after each event that it could conflict with.
