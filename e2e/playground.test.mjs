@@ -191,13 +191,13 @@ for (const [method, input, screen] of POINTERS) {
     await input.draw(page, "A", 9, 17);
     await assertPeriod(page, "pause-A-1", [3, 6]);
     await assertPeriod(page, "pause-A-2", [9, 17]);
-    await input.shift(page, page.getByTestId("pause-A-2-body"), 2);
-    await assertPeriod(page, "pause-A-2", [11, 19], 0.35);
+    await input.shift(page, page.getByTestId("pause-A-2-body"), -2);
+    await assertPeriod(page, "pause-A-2", [7, 15], 0.35);
     await input.shift(page, page.getByTestId("pause-A-2-end"), -3);
     await tap(page, "pause-A-1-body");
     await tap(page, "remove");
     assert.equal(await pauseCount(page), 1);
-    await assertPeriod(page, "pause-A-1", [11, 16], 0.45);
+    await assertPeriod(page, "pause-A-1", [7, 12], 0.45);
   });
 
   test(`a lane gets a pause ${method} without a drag, unless that closes a popover`, async (t) => {
