@@ -477,6 +477,11 @@ impl Adviser {
             Goal::HandOver => Some(self.handover_gain(changed)?),
             Goal::Protect | Goal::Weaken => None,
         };
+        // A change that protects the data is a fix, even if the holder still loses its lease.
+        let adds_guard = || is_guarded(changed) && !is_guarded(&self.scenario);
+        if goal == Goal::Repair && gain.is_none() && adds_guard() {
+            goal = Goal::Protect;
+        }
         let trial = Trial::new(changed, options)?;
         Some(Attempt { goal, proposal, gain, breaks_job, trial })
     }

@@ -6,6 +6,7 @@ use fastrand::Rng;
 use leaseline::analysis::explore::{Options, Rating, without_faults};
 use leaseline::analysis::guarantee::Breach;
 use leaseline::check::{FindingId, Severity};
+use leaseline::report::table::Status;
 use leaseline::scenario::{Client, Fault, Scenario};
 use leaseline::sim::protocol::Outcome;
 use leaseline::{Answer, Duration, Instant, Run, Verdict};
@@ -103,6 +104,12 @@ fn keys_protect_a_job_only_if_someone_reruns_it() {
     transfer.clients.pop();
     assert_eq!(transfer.explore(options()).unwrap().answer, Answer::Unsafe);
     assert_eq!(assess(&transfer, options(), Detail::Brief).unwrap().safety.rating, Rating::Lucky);
+}
+
+#[test]
+fn one_decision_to_skip_several_writes_has_one_row() {
+    let table = example("second-payment-declined").run().unwrap().report.table;
+    assert_eq!(table.rows.iter().filter(|row| row.status == Status::NotNeeded).count(), 2);
 }
 
 #[test]

@@ -226,7 +226,7 @@ impl Search {
     fn describe_luck(&self, example: &Counterexample) -> String {
         if self.blames_entered_faults() {
             return format!(
-                "The data is safe only if {}. The faults that you entered break that assumption.",
+                "The design is protected only if {}. The faults that you entered break that assumption.",
                 describe::clauses(&self.broken_assumption_clauses())
             );
         }
@@ -249,6 +249,7 @@ impl Search {
             {
                 weakness
             }
+            Some(_) if example.harm.id == FindingId::HalfDone => weakness,
             Some(Gap::TokensRepeat | Gap::TokensReset(_)) if self.tokens_increase(example) => {
                 format!("{weakness} There is a second flaw. {}", self.guarantee.reason)
             }

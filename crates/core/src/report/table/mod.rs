@@ -61,8 +61,13 @@ impl Table {
     /// Adds the writes that a client skipped because of what it had read.
     fn add_unneeded_rows(&mut self, facts: Facts<'_>) {
         for (client, history) in facts.run_info.clients().zip(&facts.history.clients) {
+            let mut rest = None;
             for entry in &history.notes {
                 let Note::WriteNotNeeded { first, last, cause } = entry.note else { continue };
+                // One decision can skip several writes, each of which has a note.
+                if rest.replace(first + 1..=last) == Some(first..=last) {
+                    continue;
+                }
                 let Some(write) = facts.run_info.write_info(client, first) else { continue };
                 let intent = Intent::Unsent((first..=last).collect());
                 self.rows.push(Row {
