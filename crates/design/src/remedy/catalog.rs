@@ -148,6 +148,7 @@ pub(super) const LOCK: &[Candidate] = &[
     own("wait-for-lock", Role::Completion, lock::wait_for_lock).labeled("a wait for the lock"),
     own("redo-rejected", Role::Completion, guard::redo_rejected).labeled("a retry"),
     library(undo::ID, Role::Undo, undo::undo_blamed_setting),
+    library("reset-option", Role::Undo, undo::reset_option),
 ];
 
 /// Changes to a design with a Raft group.

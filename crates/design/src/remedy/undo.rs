@@ -3,6 +3,7 @@
 use leaseline::analysis::cause::BlamedSetting;
 use leaseline::scenario::defaults::lease_settings;
 use leaseline::sim::protocol::LeaseOverrides;
+use leaseline::{Scenario, Verdict};
 
 use crate::remedy::editor::{Editor, holders};
 
@@ -31,7 +32,7 @@ pub(super) fn remedies_for(key: &str) -> impl Iterator<Item = &'static str> {
         "without" => &["check-each-read", "every-rule"],
         _ => &[],
     };
-    specific.iter().copied().chain([ID])
+    specific.iter().copied().chain([ID, "reset-option"])
 }
 
 /// Gives the blamed setting the value with which a rerun avoided the problem.
@@ -76,4 +77,20 @@ pub(super) fn undo_blamed_setting(editor: &mut Editor<'_>) -> Option<String> {
         _ => return None,
     };
     Some(title.to_owned())
+}
+
+/// Resets an option of the library without which the run does no harm. The blamed setting may be
+/// fixed in the library, and matter only because of that option.
+pub(super) fn reset_option(editor: &mut Editor<'_>) -> Option<String> {
+    let does_harm = |it: &Scenario| it.run().map(|run| run.report.verdict == Verdict::Violated);
+    let original = editor.original;
+    let library = original.service.preset.as_ref().filter(|_| does_harm(original) == Ok(true))?;
+    let mut options = library.preset.settings.iter().filter(|it| !it.choices.is_empty());
+    options.find_map(|option| {
+        let mut reset = library.clone();
+        reset.replace(&option.name, None);
+        editor.scenario.service.preset = Some(reset);
+        let title = format!("Set `{}` back to `{}`", option.name, option.default);
+        (does_harm(editor.scenario) == Ok(false)).then_some(title)
+    })
 }
