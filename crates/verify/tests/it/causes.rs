@@ -7,7 +7,7 @@ use leaseline::{Document, Run, Verdict};
 use leaseline_course::gallery::gallery;
 use leaseline_design::questionnaire::most_instructive;
 use leaseline_verify::files;
-use leaseline_verify::fixtures::{has_finding, parse};
+use leaseline_verify::fixtures::{has_finding, load, parse};
 use serde_json::{Value, json};
 
 /// Runs a scenario and looks for its causes. Unless it has resources, it gets one without checks.
@@ -231,4 +231,11 @@ fn a_stale_write_is_not_blamed_on_the_rightful_holders_deadline() {
     let run = most_instructive(&parse(&design)).explain().unwrap();
     assert_eq!(run.report.verdict, Verdict::Violated);
     assert!(paths(&run).iter().all(|path| !path.starts_with("clients[1]")), "{:?}", paths(&run));
+}
+
+#[test]
+fn a_fault_is_not_blamed_for_a_wait_that_is_as_long_without_it() {
+    let scenario = load("crates/verify/tests/it/wait-with-two-causes.json").scenario;
+    let causes = scenario.explain().unwrap().report.causes;
+    assert!(causes.iter().all(|cause| cause.path != "faults[0]"), "{causes:?}");
 }

@@ -195,8 +195,15 @@ impl<'a> Search<'a> {
 
     /// Returns whether the problem is gone in `scenario`, or `None` if that is not known.
     fn is_gone(&mut self, scenario: &Scenario) -> Option<bool> {
-        if self.finding.is_some() {
-            return self.measure(scenario).map(|size| self.is_resolved(size));
+        if let Some(finding) = self.finding {
+            let size = self.measure(scenario)?;
+            if self.is_resolved(size) && is_wait(&finding) {
+                // The same wait can come back as another kind of finding.
+                return Some(
+                    self.reruns.run(scenario)?.report.headline != self.run.report.headline,
+                );
+            }
+            return Some(self.is_resolved(size));
         }
         let is_same = |one: &MissingWrites, other: &MissingWrites| {
             one.client == other.client && one.numbers == other.numbers && one.stop == other.stop
