@@ -131,6 +131,14 @@ fn rerunning_each_interrupted_transfer_makes_the_money_add_up() {
     for attack in harmful_schedules(&mut Rng::with_seed(0), &design, &excluded, cases(2000)) {
         let mut scenario = attack.scenario;
         let end = scenario.until.take().unwrap();
+        // No rerun can finish while a server stays down.
+        for fault in &mut scenario.faults {
+            if let Fault::Crash { process, restart_after, .. } = fault
+                && scenario.clients.iter().all(|client| client.name != *process)
+            {
+                restart_after.get_or_insert(Duration::from_seconds(300));
+            }
+        }
         for client in &design.clients {
             let name = format!("{} again", client.name).into();
             let starts = Some(end + Duration::from_seconds(600));
