@@ -17,7 +17,7 @@ test("the notes follow a drag, and the keyboard's focus follows a moved step", a
   await page.getByTestId("spotlight").waitFor();
 
   await page.getByTestId("step-6").getByRole("button").focus();
-  for (const key of ["Enter", "Tab", "Enter", "Enter"]) {
+  for (const key of ["Enter", "Tab", "Tab", "Enter", "Enter"]) {
     await page.keyboard.press(key);
     await idle(page);
   }
