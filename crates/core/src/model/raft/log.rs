@@ -33,6 +33,15 @@ pub(super) struct AppendResponse {
     pub(super) match_index: u32,
 }
 
+/// A batch that the leader sent again after a rejection.
+#[derive(Clone, Copy, Debug, Default)]
+pub(super) struct Resend {
+    /// The round in which it was sent.
+    round: u32,
+    /// The index of its first entry.
+    next_index: u32,
+}
+
 impl Replica {
     /// Appends a command to the leader's log and returns its index. The next round replicates it.
     pub(super) fn propose(&mut self, command: Command) -> u32 {
@@ -120,11 +129,18 @@ impl Replica {
             self.commit_to(cx, leader_commit.min(match_index));
             match_index
         } else {
-            // A hint from which the leader backtracks until the logs match.
-            last_index.min(prev_log.index.saturating_sub(1))
+            self.backtracking_hint(prev_log.index)
         };
         let message = RaftMessage::AppendEntriesResponse { term, round, success, match_index };
         self.send(cx, from, message);
+    }
+
+    /// Returns the index after which the leader should resume, given that the logs do not match at
+    /// `index`. Skipping the whole conflicting term takes one round trip per term (Raft §5.3).
+    fn backtracking_hint(&self, index: u32) -> u32 {
+        let Some(conflict) = self.log.get(index as usize - 1) else { return self.log.len() as u32 };
+        let earlier_terms = self.log.partition_point(|entry| entry.term < conflict.term);
+        self.volatile.commit_index.max(earlier_terms as u32)
     }
 
     /// Stores `entry` after `prev_index`, truncating any conflicting suffix. Returns the match
@@ -163,12 +179,22 @@ impl Replica {
         if success {
             leader_state.match_index[peer] = leader_state.match_index[peer].max(match_index);
             leader_state.next_index[peer] = leader_state.next_index[peer].max(match_index + 1);
+            // A follower that is far behind need not wait for the next heartbeat.
+            if leader_state.next_index[peer] as usize <= self.log.len() {
+                self.send_append(cx, from);
+            }
             self.maybe_commit(cx);
             self.maybe_send_timeout_now(cx);
         } else {
             // Back up to the follower's hint, but not past the entries that are known to match.
-            leader_state.next_index[peer] = match_index.max(leader_state.match_index[peer]) + 1;
-            self.send_append(cx, from);
+            let next_index = match_index.max(leader_state.match_index[peer]) + 1;
+            // Each message of a batch is rejected, but only one rejection may cause a new batch.
+            let last = leader_state.last_resend[peer];
+            if round > last.round || next_index < last.next_index {
+                leader_state.last_resend[peer] = Resend { round: leader_state.round, next_index };
+                leader_state.next_index[peer] = next_index;
+                self.send_append(cx, from);
+            }
         }
         self.maybe_confirm_round(cx, round);
     }

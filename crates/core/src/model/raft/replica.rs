@@ -1,7 +1,7 @@
 //! Replica state (Raft, Figure 2) and event dispatch.
 
 use crate::model::raft::election::{Campaign, VoteRequest};
-use crate::model::raft::log::{AppendRequest, AppendResponse};
+use crate::model::raft::log::{AppendRequest, AppendResponse, Resend};
 use crate::model::raft::serve::Request;
 use crate::model::raft::{GroupSettings, ReplicaSettings};
 use crate::sim::id::ProcessId;
@@ -165,6 +165,8 @@ pub(super) struct LeaderState {
     pub(super) next_index: [u32; MAX_REPLICAS],
     /// The highest index up to which each replica's log is known to match the leader's.
     pub(super) match_index: [u32; MAX_REPLICAS],
+    /// The last batch that each replica was sent again.
+    pub(super) last_resend: [Resend; MAX_REPLICAS],
     /// The latest round that each replica has acknowledged.
     pub(super) acked_round: [u32; MAX_REPLICAS],
     /// The number of rounds (`AppendEntries` broadcasts) started in this term.
@@ -195,6 +197,7 @@ impl Default for LeaderState {
         Self {
             next_index: [1; MAX_REPLICAS],
             match_index: [0; MAX_REPLICAS],
+            last_resend: [Resend::default(); MAX_REPLICAS],
             acked_round: [0; MAX_REPLICAS],
             round: 0,
             sent_at: [LocalTime::default(); ROUND_HISTORY],
