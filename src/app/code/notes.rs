@@ -6,7 +6,7 @@
 use leaseline::scenario::step_path;
 use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::{MessageName, Note, Outcome, Payload, RequestKind};
+use leaseline::sim::protocol::{MessageName, Note, Outcome, Payload, RequestKind, RoundSkip};
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe::{self, short_duration};
 use leaseline::trace::history::{ClientStatus, DeniedRequest, Message, Operation, StepStart};
@@ -287,6 +287,7 @@ fn result(note: Note, request: Option<RequestKind>, shows_tokens: bool) -> Optio
         (Note::BeliefStarted { .. }, RequestKind::Acquire) => "granted",
         (Note::Checked { holds: true, .. }, _) => "passed",
         (Note::Checked { holds: false, .. }, _) => "failed",
+        (Note::RoundSkipped { cause: RoundSkip::Denied, .. }, _) => "round skipped",
         (Note::WriteSkipped, _) => "skipped: read failed",
         (Note::WriteNotNeeded { cause, .. }, _) => {
             return Some(format!("skipped: {}", cause.label()));

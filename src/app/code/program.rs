@@ -1,6 +1,6 @@
 //! A client's steps as pseudocode.
 
-use leaseline::model::client::{ClientSettings, OpKind, WriteOp};
+use leaseline::model::client::{ClientSettings, OnDenial, OpKind, WriteOp};
 use leaseline::scenario::{
     Action, Check, CheckMethod, Condition, Else, TokenChoice, Write, WriteElse,
 };
@@ -24,6 +24,8 @@ pub(crate) struct Statement {
     pub tail: String,
     /// Whether this is a check whose failure makes the client start over.
     pub starts_over: bool,
+    /// Whether this is a lock request in a repeat with `every`, whose denial can skip the round.
+    pub can_skip_round: bool,
 }
 
 impl Statement {
@@ -113,7 +115,7 @@ impl<'a> Printer<'a> {
     pub(super) fn initial_values(&self) -> Vec<String> {
         let ops = || self.settings.program.iter().map(|op| &op.kind);
         let mut before_grant = ops().take_while(|op| {
-            !matches!(op, OpKind::Acquire { .. } | OpKind::TryAcquire { on_failure: Else::Exit })
+            !op.is_acquire() || **op == OpKind::TryAcquire { on_failure: OnDenial::Continue }
         });
         let mut values = Vec::new();
         if before_grant.any(|op| self.sends_token(op)) {
@@ -142,9 +144,21 @@ impl<'a> Printer<'a> {
         let binding = if self.has_token { "token = " } else { "" };
         match action {
             Action::Acquire { .. } => Statement::plain(format!("{binding}acquire()")),
-            Action::TryAcquire { on_failure } => {
-                let fallback = if *on_failure == Some(Else::Continue) { "" } else { " or quit" };
-                Statement::plain(format!("{binding}try_acquire(){fallback}"))
+            Action::TryAcquire { .. } => {
+                let fallback = match self.settings.program[ops[0]].kind {
+                    OpKind::TryAcquire { on_failure: OnDenial::Continue } => "",
+                    OpKind::TryAcquire { on_failure: OnDenial::SkipRound(_) } => {
+                        " or skip this round"
+                    }
+                    _ => " or quit",
+                };
+                let can_skip_round = self.settings.program[..ops[0]].iter().any(
+                    |op| matches!(op.kind, OpKind::AwaitRound(round) if ops[0] < round.end.into()),
+                );
+                Statement {
+                    can_skip_round,
+                    ..Statement::plain(format!("{binding}try_acquire(){fallback}"))
+                }
             }
             Action::Work(duration) => {
                 Statement::around("work(", StepEdit::Duration(*duration), ")")

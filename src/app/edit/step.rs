@@ -71,7 +71,7 @@ pub(crate) enum StepEdit {
     /// The way a check is made.
     Method(CheckMethod),
     /// The reaction to a failed check or lock request.
-    OnFailure(Else),
+    OnFailure(Option<Else>),
     /// The reaction to a rejected write.
     OnRejection(WriteElse),
 }
@@ -168,8 +168,8 @@ impl StepEdit {
             (Self::Target(name), Action::Read { from, .. }) => *from = Some(name),
             (Self::Rounds(rounds), Action::Repeat { times, .. }) => *times = rounds,
             (Self::Method(method), Action::Check(check)) => check.method = method,
-            (Self::OnFailure(new), Action::Check(check)) => check.on_failure = Some(new),
-            (Self::OnFailure(new), Action::TryAcquire { on_failure }) => *on_failure = Some(new),
+            (Self::OnFailure(new), Action::Check(check)) => check.on_failure = new,
+            (Self::OnFailure(new), Action::TryAcquire { on_failure }) => *on_failure = new,
             (Self::OnRejection(new), Action::Write(write)) => write.on_failure = Some(new),
             _ => {}
         }

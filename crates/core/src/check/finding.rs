@@ -48,7 +48,7 @@ keyword_enums! {
         Unavailability = "unavailable",
         /// A resource rejected a write by the current holder or leader.
         ValidWriteRejected = "valid-write-rejected",
-        /// Every write was rejected, although the run has no pause or fault.
+        /// Every write was rejected, although no pause or fault disturbed the work.
         AllWritesRejected = "all-writes-rejected",
         /// A crashed or exited holder kept others waiting.
         OrphanedLock = "orphaned-lock",

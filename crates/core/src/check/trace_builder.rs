@@ -130,11 +130,8 @@ impl TraceBuilder {
             ..RunInfo::default()
         };
 
-        let config = MonitorConfig {
-            is_fault_free: false,
-            ttl: Some(instant(TTL).since(Instant::ZERO)),
-            until: instant(until),
-        };
+        let config =
+            MonitorConfig { ttl: Some(instant(TTL).since(Instant::ZERO)), until: instant(until) };
         // The storage has seen the token before that of the first grant.
         let highest = token_of(0);
         Self { run_info, config, trace: Trace::default(), highest, version: 0, grant_count: 0 }

@@ -15,7 +15,7 @@ use crate::check::{FindingId, Monitors, RawFinding};
 use crate::model::resource::Check;
 use crate::sim::id::{GrantId, ProcessId, RecordId};
 use crate::sim::kernel::Thread;
-use crate::sim::protocol::{BeliefEnd, Decision, ExitCause, Note, Outcome, Reason};
+use crate::sim::protocol::{BeliefEnd, Decision, ExitCause, Note, Outcome, Reason, RoundSkip};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::history::{Grant, History, Operation, PauseSpan};
@@ -186,12 +186,18 @@ impl<'a> Facts<'a> {
         !has_finished && !has_released && (has_stopped_believing || has_crashed)
     }
 
-    /// Returns the abandoned grant that made a client exit, once for each such exit.
+    /// Returns the abandoned grant that made a client exit or skip a round, once for each time.
     pub(super) fn skipped_runs(&self) -> impl Iterator<Item = &Grant> {
         self.run_info.clients().flat_map(move |client| {
             let notes = self.history.clients[client.index()].notes.iter();
             notes
-                .filter(|entry| entry.note == Note::Exited { reason: ExitCause::NotGranted })
+                .filter(|entry| {
+                    matches!(
+                        entry.note,
+                        Note::Exited { reason: ExitCause::NotGranted }
+                            | Note::RoundSkipped { cause: RoundSkip::Denied, .. }
+                    )
+                })
                 .filter_map(move |exit| {
                     let holder = self.other_holder(client, exit.at)?;
                     self.is_abandoned(holder, exit.at).then_some(holder)

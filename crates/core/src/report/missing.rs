@@ -8,7 +8,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use crate::report::facts::{Facts, Termination};
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::LossCause;
-use crate::sim::protocol::{ExitCause, GrantEnd, LossSignal, Note, Outcome, RequestKind};
+use crate::sim::protocol::{
+    ExitCause, GrantEnd, LossSignal, Note, Outcome, RequestKind, RoundSkip,
+};
 use crate::sim::setting::keyword_enums;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::history::{ClientNote, ClientStatus, Grant, Message};
@@ -67,6 +69,10 @@ pub enum Stop {
     StoodBy(ProcessId),
     /// It tried once, while this client had the lock.
     SkippedTurn(ProcessId),
+    /// It was paused, down or still busy when a round of its scheduled job was due.
+    MissedTick,
+    /// Its program started over during a round of its scheduled job, and went on with the next.
+    LeftRound,
     /// The queue had no job left for it.
     NoWork,
     /// It crashed or was shut down.
@@ -184,6 +190,7 @@ impl<'a> Facts<'a> {
             if !self.run_info.tested_resources.is_empty() {
                 unsent.retain(|n| self.history.skip_cause(client, *n).is_none());
             }
+            missing.extend(self.take_skipped_rounds(client, &mut unsent));
             if let Some(Ending { stop, record }) = self.ending(client)
                 && let Some(entry) = self.entry(client, unsent, stop.fate(), record)
             {
@@ -191,6 +198,31 @@ impl<'a> Facts<'a> {
             }
         }
         missing
+    }
+
+    /// Removes the writes of skipped rounds from `unsent`, and returns one entry for each reason.
+    fn take_skipped_rounds(&self, client: ProcessId, unsent: &mut Vec<u16>) -> Vec<MissingWrites> {
+        let mut entries: Vec<MissingWrites> = Vec::new();
+        for skip in &self.history.clients[client.index()].notes {
+            let Note::RoundSkipped { from, to, cause, .. } = skip.note else { continue };
+            let stop = match cause {
+                RoundSkip::Denied => self.denial_stop(client, skip),
+                RoundSkip::MissedTick => Stop::MissedTick,
+                RoundSkip::Restarted => Stop::LeftRound,
+            };
+            let is_skipped = |n: &mut u16| {
+                self.run_info.write_info(client, *n).is_some_and(|it| (from..to).contains(&it.step))
+            };
+            let numbers: Vec<_> = unsent.extract_if(.., is_skipped).collect();
+            match entries.iter_mut().find(|entry| entry.stop == Some(stop)) {
+                Some(entry) => entry.numbers.extend(numbers),
+                None => {
+                    let entry = self.entry(client, numbers, stop.fate(), Some(skip.record));
+                    entries.extend(entry.map(|it| MissingWrites { stop: Some(stop), ..it }));
+                }
+            }
+        }
+        entries
     }
 
     /// Returns the requests that a client sent for each of its writes, by the write's number.
@@ -330,15 +362,26 @@ impl<'a> Facts<'a> {
                 let wait = history.waits.iter().rfind(|wait| wait.start_record < exit.record);
                 Stop::GaveUpWaiting(exit.at.since(wait.map_or(exit.at, |wait| wait.range.from)))
             }
-            ExitCause::NotGranted if self.has_slept_through_grant(client, exit) => Stop::Overslept,
-            ExitCause::NotGranted => match self.other_holder(client, exit.at) {
-                Some(holder) if !self.is_abandoned(holder, exit.at) => {
-                    Stop::SkippedTurn(holder.client)
-                }
-                _ => Stop::NotGranted { had_lock: !history.beliefs.is_empty() },
-            },
+            ExitCause::NotGranted => self.denial_stop(client, exit),
             ExitCause::NoWork => Stop::NoWork,
             ExitCause::Shutdown | ExitCause::Step => Stop::Terminated(Termination::ShutDown),
+        }
+    }
+
+    /// Returns the stop of a client that did not get the lock, and reacted to that at `reaction`.
+    fn denial_stop(&self, client: ProcessId, reaction: &ClientNote) -> Stop {
+        if self.has_slept_through_grant(client, reaction) {
+            return Stop::Overslept;
+        }
+        match self.other_holder(client, reaction.at) {
+            Some(holder) if !self.is_abandoned(holder, reaction.at) => {
+                Stop::SkippedTurn(holder.client)
+            }
+            _ => {
+                let is_repeat = matches!(reaction.note, Note::RoundSkipped { .. });
+                let beliefs = &self.history.clients[client.index()].beliefs;
+                Stop::NotGranted { had_lock: !is_repeat && !beliefs.is_empty() }
+            }
         }
     }
 

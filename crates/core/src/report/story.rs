@@ -142,6 +142,7 @@ const fn is_notable(note: Note) -> bool {
             | Note::Decided(_)
             | Note::CacheRead { .. }
             | Note::FencedOut { .. }
+            | Note::RoundSkipped { .. }
             | Note::WriteSkipped
             | Note::WriteNotNeeded { .. }
             | Note::RequestFailed { .. }

@@ -7,9 +7,9 @@
 use crate::model::client::{ClientSettings, Op, OpKind};
 use crate::run::{Plan, Simulator};
 use crate::sim::id::ProcessId;
-use crate::sim::kernel::{FaultKind, FaultSetup, MessageFault, Observer, Setup};
+use crate::sim::kernel::{FaultKind, FaultSetup, MessageFault, Observer};
 use crate::sim::protocol::{MessageName, Note, Payload};
-use crate::sim::time::{Duration, HORIZON, Instant, Offset};
+use crate::sim::time::{Duration, HORIZON, Instant};
 use crate::trace::{Record, RecordKind};
 
 /// The number of times that the programs may run before they are considered to loop forever.
@@ -181,7 +181,10 @@ impl Observer<Payload, Note> for Progress {
                 }
             }
             // These only update `last_active_at`, below.
-            RecordKind::Note { note: Note::ProgramEnded | Note::Exited { .. }, .. } => {}
+            RecordKind::Note {
+                note: Note::ProgramEnded | Note::Exited { .. } | Note::RoundSkipped { .. },
+                ..
+            } => {}
             RecordKind::Note {
                 note: Note::CacheRead { .. } | Note::WriteNotNeeded { .. }, ..
             } => {
@@ -247,7 +250,7 @@ fn longest_wait(plan: &Plan) -> Duration {
     }
 
     // A wrong wall clock can extend a lease by the size of its error.
-    wait + total_clock_error(kernel)
+    wait + plan.clock_error
 }
 
 /// Returns the longest time that one of a client's attempts to acquire the lock can take.
@@ -261,22 +264,4 @@ fn longest_attempt(client: &ClientSettings) -> Duration {
     });
     let longest_timer = timers.fold(retry.retry_every, Duration::max);
     longest_timer + retry.retry_jitter + retry.timeout_with_backoff()
-}
-
-/// Sums the magnitudes of all offsets and steps of wall clocks.
-fn total_clock_error(kernel: &Setup) -> Duration {
-    let magnitude = |offset: Offset| Duration::from_micros(offset.micros().unsigned_abs());
-    let mut total = Duration::ZERO;
-    for process in &kernel.processes {
-        total += magnitude(process.offset);
-        for step in &process.clock_steps {
-            total += magnitude(step.by);
-        }
-    }
-    for fault in &kernel.faults {
-        if let FaultKind::ClockStep(_, by) = fault.kind {
-            total += magnitude(by);
-        }
-    }
-    total
 }

@@ -22,6 +22,8 @@ pub struct Plan {
     pub clients: Vec<ClientSettings>,
     /// The longest TTL that any client requests, or `None` if no lease expires.
     pub ttl: Option<Duration>,
+    /// The sum of the magnitudes of the wall clock offsets and steps that the run can depend on.
+    pub(crate) clock_error: Duration,
     /// Whether the end of the run is an estimate, because the scenario has no `until`.
     pub has_default_end: bool,
 }
@@ -34,8 +36,6 @@ impl Plan {
 
     /// Returns the configuration for the run's monitors.
     pub fn config(&self) -> MonitorConfig {
-        let kernel::Setup { pauses, faults, message_faults, until, .. } = &self.kernel;
-        let is_fault_free = pauses.is_empty() && faults.is_empty() && message_faults.is_empty();
-        MonitorConfig { is_fault_free, ttl: self.ttl, until: *until }
+        MonitorConfig { ttl: self.ttl, until: self.until() }
     }
 }

@@ -168,14 +168,23 @@ impl Service {
     }
 }
 
-/// Returns a client's lease settings with defaults filled in.
+/// Returns a client's lease settings with defaults filled in. A value that the lock service does not
+/// support counts as omitted.
 #[doc(hidden)]
 pub fn lease_settings(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseSettings {
+    let features = scenario.service.features();
+    let mut overrides = *overrides;
+    for key in LeaseOverrides::KEYS {
+        if !features.supports(key, &overrides) {
+            overrides.clear(key);
+        }
+    }
+
     let ttl = overrides.ttl.unwrap_or(scenario.service.effective_ttl());
     let mut lease = overrides.or(&scenario.service.default_client(ttl));
 
     // Setting a deadline implies that the client enforces it.
-    if overrides.loss_detection.is_none() && sets_deadline(overrides) {
+    if overrides.loss_detection.is_none() && sets_deadline(&overrides) {
         lease.loss.loss_detection = lease.loss.loss_detection.max(LossDetection::Deadline);
     }
     // Asking for detection by reply implies that a denied renewal counts as a loss.

@@ -2,15 +2,15 @@
 //!
 //! Unrolling turns the nested steps of a scenario into a flat list of *operations*. A repeat with
 //! `every` also gets *timing operations*, one before each round. For example, two rounds of a read
-//! and a write become `RepeatStart, read#1, write#1, AwaitIteration, read#2, write#2`.
+//! and a write become `AwaitRound, read#1, write#1, AwaitRound, read#2, write#2`.
 
 use std::ops::ControlFlow;
 
+use crate::model::client::TimedRound;
 use crate::scenario::names::parse_ordinal;
 use crate::scenario::{Action, Client, PauseStart, Step};
 use crate::sim::id::StepId;
 use crate::sim::protocol::RequestKind;
-use crate::sim::time::Duration;
 use crate::trace::Round;
 
 /// One operation of an unrolled program.
@@ -29,13 +29,8 @@ pub(crate) struct FlatOp<'a> {
 pub(crate) enum FlatKind<'a> {
     /// A step other than a repeat.
     Step(&'a Step),
-    /// Records the start time of a repeat that has `every`.
-    RepeatStart {
-        /// The place where the start time is kept: the number of enclosing repeats with `every`.
-        slot: u8,
-    },
-    /// Delays the next round until `after` has elapsed since the repeat started.
-    AwaitIteration { slot: u8, after: Duration },
+    /// Waits until a round of a repeat with `every` is due.
+    AwaitRound(TimedRound),
 }
 
 impl Action {
@@ -132,7 +127,7 @@ pub fn step_count(steps: &[Step]) -> u64 {
 pub(crate) fn flatten(client: &Client) -> Vec<FlatOp<'_>> {
     let mut flat = Vec::new();
     for (source, step) in client.steps.iter().enumerate() {
-        unroll_step(&mut flat, step, source as u16, 0);
+        unroll_step(&mut flat, step, source as u16);
     }
 
     // Number the requests of each kind separately. The table is indexed by kind, and no step sends
@@ -149,39 +144,39 @@ pub(crate) fn flatten(client: &Client) -> Vec<FlatOp<'_>> {
     flat
 }
 
-/// Appends the operations of `step`. `slot` is the number of enclosing repeats with `every`.
-fn unroll_step<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16, slot: u8) {
+/// Appends the operations of `step`.
+fn unroll_step<'a>(flat: &mut Vec<FlatOp<'a>>, step: &'a Step, source: u16) {
+    let op = |kind| FlatOp { kind, n: 0, source, round: None };
     let Action::Repeat { times, every, steps } = &step.action else {
-        flat.push(FlatOp { kind: FlatKind::Step(step), n: 0, source, round: None });
-        return;
+        return flat.push(op(FlatKind::Step(step)));
     };
-    if every.is_some() {
-        flat.push(FlatOp { kind: FlatKind::RepeatStart { slot }, n: 0, source, round: None });
-    }
 
-    let inner_slot = if every.is_some() { slot.saturating_add(1) } else { slot };
-    for round in 0..*times {
-        if round > 0
-            && let Some(every) = every
-        {
-            let after = every.times(u64::from(round));
-            flat.push(FlatOp {
-                kind: FlatKind::AwaitIteration { slot, after },
-                n: 0,
-                source,
-                round: None,
-            });
-        }
+    let repeat = flat.len() as u16;
+    let is_scheduled = takes_lock(steps);
+    for index in 0..*times as u16 {
+        let timed = every.map(|every| TimedRound { repeat, index, end: 0, every, is_scheduled });
+        flat.extend(timed.map(|round| op(FlatKind::AwaitRound(round))));
 
         let start = flat.len();
         for step in steps {
-            unroll_step(flat, step, source, inner_slot);
+            unroll_step(flat, step, source);
         }
         let end = flat.len();
         for op in &mut flat[start..] {
             op.round.get_or_insert(Round { start, end });
         }
+        if let Some(round) = timed {
+            flat[start - 1].kind = FlatKind::AwaitRound(TimedRound { end: end as u16, ..round });
+        }
     }
+}
+
+/// Returns whether any of the steps, or of those that they repeat, requests the lock.
+pub(crate) fn takes_lock(steps: &[Step]) -> bool {
+    steps.iter().any(|step| match &step.action {
+        Action::Repeat { steps, .. } => takes_lock(steps),
+        action => action.request() == Some(RequestKind::Acquire),
+    })
 }
 
 /// Maps an unrolled step back to the scenario: its top-level index, then its index in each nested
@@ -202,7 +197,7 @@ fn find_path(steps: &[Step], remaining: &mut usize) -> ControlFlow<Option<Vec<us
             continue;
         };
         for _ in 0..*times {
-            // With `every`, each round starts with a `RepeatStart` or `AwaitIteration` operation.
+            // With `every`, each round starts with a timing operation.
             // If that is the operation to find, it has no path.
             if every.is_some() {
                 let Some(rest) = remaining.checked_sub(1) else { return ControlFlow::Break(None) };
@@ -282,6 +277,7 @@ fn nth_matching_step(
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::sim::time::Duration;
 
     /// Builds a client from steps of the form `keyword` or `label:keyword`.
     fn program(steps: &[&str]) -> Client {

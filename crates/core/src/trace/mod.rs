@@ -293,8 +293,6 @@ pub struct StepInfo {
 /// The parameters of the monitors.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct MonitorConfig {
-    /// Whether the run has no pauses and no faults.
-    pub is_fault_free: bool,
     /// The TTL, used as the threshold for unavailability; `None` if leases never expire.
     pub ttl: Option<Duration>,
     /// The scheduled end of the run.

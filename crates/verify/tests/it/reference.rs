@@ -11,12 +11,13 @@
 //! - A *copy* is a second delivery of a write, after a retry or a duplicated message.
 //! - A *run of a program* lasts until the client crashes, exits or starts over.
 
+mod faults;
 mod jobs;
 
 use std::collections::BTreeSet;
 
 use leaseline::check::{Metrics, Verdict};
-use leaseline::model::client::OpKind;
+use leaseline::model::client::{OpKind, reachable};
 use leaseline::model::resource::{Check, ResourceKind};
 use leaseline::report::Overlap;
 use leaseline::run::Plan;
@@ -239,11 +240,7 @@ impl Checker<'_> {
         }
 
         let writes = || self.operations().filter(|op| op.decision.is_write);
-        let mut ops = self
-            .plan
-            .clients
-            .iter()
-            .flat_map(|it| it.program.iter().take_while(|op| op.kind != OpKind::Exit));
+        let mut ops = self.plan.clients.iter().flat_map(|it| reachable(&it.program));
         let means_to_write = ops.any(|op| matches!(op.kind, OpKind::Write(_)));
         let rejects_all = means_to_write
             && self.operations().any(|op| !op.is_accepted())
@@ -251,7 +248,7 @@ impl Checker<'_> {
         let is_degraded = self.any_client(|client| self.blocks_waiters(client))
             || metrics.longest_unavailable > self.max_wait()
             || metrics.valid_writes_rejected > 0
-            || (rejects_all && self.config.is_fault_free)
+            || (rejects_all && !self.has_relevant_fault())
             || self.operations().any(|op| self.is_swallowed(op));
         if is_degraded { Verdict::Degraded } else { Verdict::Safe }
     }

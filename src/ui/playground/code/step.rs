@@ -140,15 +140,21 @@ pub(super) fn options(line: &LineProps) -> Html {
 }
 
 fn failure_menu(line: &LineProps, current: Option<Else>) -> Html {
+    const SKIP: &str = "skip";
     let exit = if line.statement.starts_over { "start over" } else { "quit" };
-    let name = |reaction| if reaction == Else::Exit { exit } else { "carry on" }.to_owned();
-    keyword_menu(
-        "If the answer is no",
-        "step-else",
-        current.unwrap_or(Else::Exit),
-        name,
-        line.on_choice(StepEdit::OnFailure),
-    )
+    let mut choices = vec![
+        Choice::new(Else::Exit.as_keyword(), exit),
+        Choice::new(Else::Continue.as_keyword(), "carry on"),
+    ];
+    let mut default = Else::Exit.as_keyword();
+    if line.statement.can_skip_round {
+        choices.insert(0, Choice::new(SKIP, "skip this round"));
+        default = SKIP;
+    }
+    // Skipping has no keyword: it is what a step without `else` does.
+    let choose = line.on_choice(|choice: String| StepEdit::OnFailure(Else::from_keyword(&choice)));
+    let current = current.map_or(default, Else::as_keyword);
+    menu("If the answer is no", "step-else", current, choices, choose)
 }
 
 fn owner_menu(line: &LineProps) -> Html {

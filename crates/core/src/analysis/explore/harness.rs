@@ -384,17 +384,11 @@ fn program_time(plan: &Plan, client: ProcessId) -> Duration {
     let round_trip = plan.kernel.one_way.iter().max().copied().unwrap_or_default().times(2);
 
     let mut total = Duration::ZERO;
-    // Loops are unrolled, and `AwaitIteration` holds each round until a time `after` the start of
-    // its loop. This is that time for the current round.
-    let mut iteration_start = Duration::ZERO;
     for op in &settings.program {
         match op.kind {
             OpKind::Work(duration) | OpKind::Wait(duration) => total += duration,
-            OpKind::RepeatStart { .. } => iteration_start = Duration::ZERO,
-            OpKind::AwaitIteration { after, .. } => {
-                total += after.saturating_sub(iteration_start);
-                iteration_start = after;
-            }
+            OpKind::AwaitRound(round) if round.index > 0 => total += round.every,
+            OpKind::AwaitRound(_) => {}
             OpKind::Acquire { retry_every, .. } => {
                 total += retry_every.unwrap_or(settings.lease.retry.retry_every) + round_trip;
             }

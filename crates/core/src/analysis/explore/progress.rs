@@ -114,7 +114,7 @@ fn shorten_program(steps: &mut [Step]) {
                 step.action = Action::Work(MIN_WORK);
             }
             Action::Repeat { every, steps, .. } => {
-                *every = None;
+                *every = every.map(|_| MIN_WORK);
                 shorten_program(steps);
             }
             _ => {}

@@ -13,7 +13,7 @@ use crate::run::Simulator;
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::Observer;
-use crate::sim::protocol::{ExitCause, GrantEnd, Note, Outcome, Payload, RequestKind};
+use crate::sim::protocol::{ExitCause, GrantEnd, Note, Outcome, Payload, RequestKind, RoundSkip};
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{Record, RecordKind, Trace};
 
@@ -149,10 +149,11 @@ impl Runner {
         moves: &[Move],
         from: Instant,
     ) -> RunSummary {
-        if from == Instant::ZERO {
-            return self.run(harness, moves);
-        }
         harness.apply(moves);
+        if from == Instant::ZERO || harness.plan.kernel.has_union_across(from) {
+            self.rewind(harness);
+            return self.finish(harness, 0);
+        }
 
         if self.has_checkpoint {
             self.simulator.clone_from(&self.checkpoint.simulator);
@@ -288,7 +289,8 @@ impl Observer<Payload, Note> for Observers {
             Note::Exited {
                 reason:
                     ExitCause::NotGranted | ExitCause::GaveUp | ExitCause::NoWork | ExitCause::Step,
-            } => {
+            }
+            | Note::RoundSkipped { cause: RoundSkip::Denied, .. } => {
                 self.progress.gave_up.insert(record.process);
             }
             _ => {}

@@ -1,14 +1,14 @@
 //! Follows every path through each program, and finds what may be true at its reads and writes.
 //!
 //! This is a forward data-flow analysis. A step leads to the next step, a rejected write with
-//! `else: again` leads back to its read, and a restart leads from any step to the first.
+//! `else: again` leads back to its read, a skipped round leads to its end, and a restart leads from any step to the first.
 //!
 //! The state at a step is a [`MayBe`]: the facts that are true on at least one path to it. Paths
 //! that meet combine their facts, until nothing changes. Each reachable read or write then becomes
 //! a *site*, about which `rules` argues. Loops with a fixed count are already unrolled.
 
 use crate::model::client::Background;
-use crate::model::client::{Else, Op, OpKind, WriteElse, WriteOp};
+use crate::model::client::{Else, OnDenial, Op, OpKind, WriteElse, WriteOp, reachable};
 use crate::run::Plan;
 use crate::sim::id::{ProcessId, ResourceId, StepId};
 use crate::sim::protocol::{MessageName, RequestKind};
@@ -99,9 +99,8 @@ impl<'a> ClientSummary<'a> {
     pub(super) fn new(plan: &'a Plan, client: ProcessId) -> Self {
         let settings = &plan.clients[client.index()];
         let library = settings.behavior.background;
-        let states = reachable_states(&settings.program, library);
-        // Leave out the steps after an exit.
-        let program = &settings.program[..states.len()];
+        let program = reachable(&settings.program);
+        let states = reachable_states(program, library);
         let in_loop = steps_in_loops(program);
 
         let mut summary = Self {
@@ -116,6 +115,7 @@ impl<'a> ClientSummary<'a> {
         };
 
         for (index, (op, may)) in program.iter().zip(states).enumerate() {
+            let Some(may) = may else { continue };
             let site = |resource, request: Option<RequestKind>, write| AccessSite {
                 client,
                 step: StepId(index as u16),
@@ -188,8 +188,10 @@ impl MayBe {
     fn after(self, op: &OpKind, library: Background) -> Option<Self> {
         Some(match *op {
             OpKind::Acquire { retry_every: _, give_up_after: _ }
-            | OpKind::TryAcquire { on_failure: Else::Exit } => self.after_grant(library),
-            OpKind::TryAcquire { on_failure: Else::Continue } => {
+            | OpKind::TryAcquire { on_failure: OnDenial::Exit | OnDenial::SkipRound(_) } => {
+                self.after_grant(library)
+            }
+            OpKind::TryAcquire { on_failure: OnDenial::Continue } => {
                 self.after_grant(library).or(self.after_denial())
             }
             OpKind::Release => Self { released: true, unread: ResourceSet::ALL, ..self },
@@ -209,10 +211,7 @@ impl MayBe {
             | OpKind::Work(_)
             | OpKind::Wait(_)
             | OpKind::WaitUntil(_)
-            | OpKind::RepeatStart { slot: _ }
-            | OpKind::AwaitIteration { slot: _, after: _ } => {
-                Self { polled: self.polled || op.polls(), ..self }
-            }
+            | OpKind::AwaitRound(_) => Self { polled: self.polled || op.polls(), ..self },
         })
     }
 
@@ -236,41 +235,44 @@ impl MayBe {
     }
 }
 
-/// Returns the state before each step. The list ends at the last step that can be reached.
-fn reachable_states(program: &[Op], library: Background) -> Vec<MayBe> {
-    let mut states = vec![MayBe::START];
+/// Returns the state before each step and after the last, or `None` where no path leads.
+fn reachable_states(program: &[Op], library: Background) -> Vec<Option<MayBe>> {
+    let mut states = vec![None; program.len() + 1];
+    states[0] = Some(MayBe::START);
     // Facts are only ever added, so a few passes reach the fixed point.
     loop {
         let previous_pass = states.clone();
         for (index, op) in program.iter().enumerate() {
-            let before = states[index];
+            let Some(before) = states[index] else { continue };
+            let mut reach = |target: usize, state: MayBe| {
+                states[target] = Some(states[target].map_or(state, |known| known.or(state)));
+            };
             // A rejected write jumps back with the state from before it, so the jump does not count
             // that write. `Analysis::counted_once` covers the case that it was applied after all.
             if let Some(target) = jump_target(op) {
-                states[target] = states[target].or(before);
+                reach(target, before);
             }
-            let Some(after) = before.after(&op.kind, library) else { break };
+            let Some(after) = before.after(&op.kind, library) else { continue };
+            reach(index + 1, after);
 
-            // The program can start over after any step. Without its grant, it starts in the state
-            // `START`, which the first step already has.
-            if library.restarts_with_grant {
-                let written = if library.restarts_with_live_grant {
-                    after.written
-                } else {
-                    ResourceSet::EMPTY
-                };
-                states[0] = states[0].or(MayBe { written, ..after });
-            }
-
-            // The first pass extends the list by one step at a time.
-            match states.get_mut(index + 1) {
-                Some(next) => *next = next.or(after),
-                None => states.push(after),
+            match op.kind {
+                OpKind::AwaitRound(round) if round.is_scheduled => reach(round.end.into(), after),
+                OpKind::TryAcquire { on_failure: OnDenial::SkipRound(round) } => {
+                    reach(round.end.into(), before.after_denial())
+                }
+                _ => {}
             }
         }
+
+        // The program can start over after any step. Without its grant, it starts in the state
+        // `START`, which the first step already has.
+        if library.restarts_with_grant {
+            let any = states.iter().flatten().fold(MayBe::START, |any, state| any.or(*state));
+            let written =
+                if library.restarts_with_live_grant { any.written } else { ResourceSet::EMPTY };
+            states[0] = states[0].map(|start| start.or(MayBe { written, ..any }));
+        }
         if states == previous_pass {
-            // The last entry may be the state after the last step.
-            states.truncate(program.len());
             return states;
         }
     }

@@ -7,6 +7,7 @@ mod beliefs;
 mod client_set;
 mod confirmed;
 mod coordinator;
+mod disturbance;
 mod effects;
 mod grants;
 mod handover;
@@ -33,6 +34,7 @@ use crate::sim::time::{Duration, Instant, TimeRange};
 use crate::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
 
 use coordinator::CoordinatorMonitor;
+use disturbance::Disturbance;
 use interval::Interval;
 use jobs::Jobs;
 use resources::{Classification, Resources};
@@ -80,7 +82,7 @@ pub struct RawFinding {
 pub struct Monitors {
     /// The scheduled end of the run.
     until: Instant,
-    is_fault_free: bool,
+    disturbance: Disturbance,
     resources: Resources,
     jobs: Jobs,
     coordinator: CoordinatorMonitor,
@@ -92,7 +94,7 @@ pub struct Monitors {
 
 clone_in_place!(Monitors {
     until,
-    is_fault_free,
+    disturbance,
     resources,
     jobs,
     coordinator,
@@ -136,7 +138,7 @@ impl Monitors {
     /// Prepares for a new run, keeping the buffers.
     pub fn reset(&mut self, run_info: &RunInfo, config: &MonitorConfig) {
         self.until = config.until;
-        self.is_fault_free = config.is_fault_free;
+        self.disturbance.reset(run_info);
         self.resources.reset(run_info);
         self.jobs.reset(run_info);
         self.coordinator.reset(run_info, config.ttl);
@@ -169,7 +171,7 @@ impl Monitors {
         self.jobs.finish(end, &mut self.findings);
         // A rejected holder is a hindrance already. After a fault, a rejection is the check at work.
         let is_reported = self.findings.iter().any(|it| it.id == FindingId::ValidWriteRejected);
-        if self.is_fault_free && !is_reported && !self.coordinator.is_raft {
+        if !self.disturbance.is_disturbed() && !is_reported && !self.coordinator.is_raft {
             self.findings.extend(self.resources.all_writes_rejected());
         }
         self.metrics = Metrics {
@@ -232,6 +234,7 @@ impl Monitors {
     fn dispatch(&mut self, record: &Record) {
         self.resources.observe(record, &self.coordinator, &mut self.findings);
         self.jobs.observe(record);
+        self.disturbance.observe(record);
         self.coordinator.observe(record, &mut self.findings);
         if matches!(record.kind, RecordKind::Truncated) {
             self.truncated_at = Some(record.at);
@@ -265,13 +268,13 @@ impl Observer<Payload, Note> for Monitors {
     fn wants_message(&self, payload: &Payload) -> bool {
         match payload {
             Payload::Read { .. } | Payload::ReadResponse { .. } | Payload::WriteResponse { .. } => {
-                self.coordinator.is_raft
+                self.coordinator.is_raft || self.disturbance.wants_messages()
             }
             Payload::Write(_)
             | Payload::LockAvailable
             | Payload::StillHeld { .. }
             | Payload::Acquire { waits: false, .. } => true,
-            _ => false,
+            _ => self.disturbance.wants_messages(),
         }
     }
 

@@ -38,6 +38,8 @@ pub(super) struct Acquisition {
     retry_after: Option<Duration>,
     /// The last attempt that timed out and may have been granted, unless a later one succeeded.
     unanswered: Option<MessageName>,
+    /// The last response that the client answered with a commit.
+    pub(super) committed: Option<MessageName>,
 }
 
 impl Acquisition {

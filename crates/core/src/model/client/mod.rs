@@ -22,20 +22,21 @@ mod renewal;
 mod request;
 mod responses;
 mod retries;
+mod rounds;
 mod settings;
 mod steps;
 
 pub use behavior::Behavior;
 pub(crate) use behavior::{Background, Surroundings};
 pub(crate) use context::Wiring;
-pub use program::MAX_REPEAT_DEPTH;
 pub use settings::{
-    ClientSettings, Condition, Else, Op, OpKind, PinnedPause, TokenChoice, WriteElse, WriteOp,
+    ClientSettings, Condition, Else, OnDenial, Op, OpKind, PinnedPause, TimedRound, TokenChoice,
+    WriteElse, WriteOp, reachable,
 };
 
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::IdentityId;
-use crate::sim::kernel::{Readings, Thread, Wake};
+use crate::sim::kernel::{Effect, Readings, Thread, Wake};
 use crate::sim::protocol::{
     BeliefEnd, Effects, ExitCause, LossSignal, MessageName, OnDeniedRenewal, OnDoubt, OnLoss,
     Payload, RenewsUntil, RequestKind, Serial,
@@ -114,11 +115,11 @@ impl Client {
 
         match wake {
             Wake::Step { scheduled_at } => self.step(cx, scheduled_at),
-            Wake::Message { label, payload, .. } => {
-                self.handle_message(cx, MessageName::from_label(label), payload)
+            Wake::Message { from, label, payload, .. } => {
+                self.handle_message(cx, from, MessageName::from_label(label), payload)
             }
-            Wake::ConnectionRefused { label } => {
-                self.handle_refusal(cx, MessageName::from_label(label))
+            Wake::ConnectionRefused { by, label } => {
+                self.handle_refusal(cx, by, MessageName::from_label(label))
             }
             Wake::Timer { slot } => self.handle_timer(cx, slot),
             Wake::Crashed => self.crash(cx),
@@ -138,6 +139,10 @@ impl Client {
                 // The operating system closes the connections of a dead process.
                 self.send_disconnect(cx);
             }
+        }
+        // A renewal thread that outlives the program keeps the process alive.
+        if self.program.phase() == Phase::Exited && !self.renewal.is_active() {
+            cx.out.push(Effect::Halt);
         }
     }
 

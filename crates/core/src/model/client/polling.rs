@@ -8,7 +8,7 @@ use std::mem;
 
 use crate::model::client::context::{Context, slot};
 use crate::model::client::program::Phase;
-use crate::model::client::{Client, OpKind};
+use crate::model::client::{Client, OpKind, TimedRound};
 use crate::sim::id::GrantId;
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{LossSignal, Membership, Note, OnLoss, Payload, ReleaseChecks};
@@ -129,7 +129,7 @@ impl OpKind {
                 | Self::TryAcquire { .. }
                 | Self::Wait(_)
                 | Self::WaitUntil(_)
-                | Self::AwaitIteration { .. }
+                | Self::AwaitRound(TimedRound { index: 1.., .. })
         )
     }
 }

@@ -5,15 +5,15 @@ use std::mem::take;
 use crate::model::client::context::{Context, slot};
 use crate::model::client::job::Job;
 use crate::model::client::request::Request;
-use crate::model::client::{ClientSettings, OpKind, PinnedPause, TokenChoice, WriteOp};
+use crate::model::client::rounds::{Rounds, Turn};
+use crate::model::client::{ClientSettings, OpKind, PinnedPause, TimedRound, TokenChoice, WriteOp};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{FencingToken, ProcessId, ResourceId, StepId};
 use crate::sim::kernel::{Effect, Thread, When};
-use crate::sim::protocol::{ExitCause, InFlight, MessageName, Note, Payload, RequestKind};
-use crate::sim::time::{Duration, Instant, LocalTime};
-
-/// The maximum nesting depth of periodic repeats.
-pub const MAX_REPEAT_DEPTH: usize = 8;
+use crate::sim::protocol::{
+    ExitCause, InFlight, MessageName, Note, Payload, RequestKind, RoundSkip,
+};
+use crate::sim::time::Instant;
 
 /// The stage that a program has reached.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -73,8 +73,7 @@ pub(super) struct Program {
     versions: Vec<Versions>,
     /// The token fetched for [`TokenChoice::Reread`].
     fetched_token: Option<FencingToken>,
-    /// The monotonic time at which each periodic repeat started, by nesting depth.
-    repeat_starts: [LocalTime; MAX_REPEAT_DEPTH],
+    rounds: Rounds,
 }
 
 clone_in_place!(Program {
@@ -90,7 +89,7 @@ clone_in_place!(Program {
     attempts,
     versions,
     fetched_token,
-    repeat_starts
+    rounds
 });
 
 impl Program {
@@ -105,7 +104,10 @@ impl Program {
         // The extra entry is for the Raft register.
         versions.resize(resource_count + 1, Versions::default());
 
-        *self = Self { attempts, versions, ..Self::default() };
+        let mut rounds = take(&mut self.rounds);
+        rounds.clear();
+
+        *self = Self { attempts, versions, rounds, ..Self::default() };
     }
 
     pub(super) const fn phase(&self) -> Phase {
@@ -149,11 +151,14 @@ impl Program {
         let mut is_paused = false;
         while let Some(&PinnedPause { after_step, pause }) =
             cx.settings.pinned_pauses.get(usize::from(self.next_pinned_pause))
-            && Some(after_step) == self.last_completed
+            && Some(after_step) <= self.last_completed
         {
-            cx.out.push(Effect::StartPause { pause });
             self.next_pinned_pause += 1;
-            is_paused = true;
+            // A pause after a step that was skipped never starts.
+            if Some(after_step) == self.last_completed {
+                cx.out.push(Effect::StartPause { pause });
+                is_paused = true;
+            }
         }
         if is_paused {
             // Try again once the pause is over.
@@ -170,8 +175,8 @@ impl Program {
     ) -> Option<&'a OpKind> {
         let op = self.op(cx);
         match op {
-            // These only time a repeat, and are not steps of the scenario.
-            Some(OpKind::RepeatStart { .. } | OpKind::AwaitIteration { .. }) => {}
+            // This only times a repeat, and is not a step of the scenario.
+            Some(OpKind::AwaitRound(_)) => {}
             Some(_) => cx.note(Note::StepStarted { step: StepId(self.pc), scheduled_at }),
             None => {
                 self.phase = Phase::Idle;
@@ -364,18 +369,28 @@ impl Program {
         self.start_at(cx, step);
     }
 
-    pub(super) fn start_repeat(&mut self, cx: &mut Context<'_>, depth: u8) {
-        self.repeat_starts[usize::from(depth)] = cx.now.monotonic;
-        self.complete_step(cx);
+    /// Starts or skips `round` if it is due, and otherwise sleeps until it is.
+    pub(super) fn await_round(&mut self, cx: &mut Context<'_>, round: TimedRound) {
+        match self.rounds.turn(round, cx.now.monotonic) {
+            Turn::Start => self.complete_step(cx),
+            Turn::WaitUntil(due_at) => cx.sleep_until(When::Monotonic(due_at)),
+            Turn::Skip(cause) => self.skip_round(cx, round, cause),
+            Turn::Pass => self.leave_round(cx, round),
+        }
     }
 
-    /// Waits until `offset` after the start of the repeat at `depth`.
-    pub(super) fn await_iteration(&mut self, cx: &mut Context<'_>, depth: u8, offset: Duration) {
-        let due_at = self.repeat_starts[usize::from(depth)] + offset;
-        if due_at <= cx.now.monotonic {
-            self.complete_step(cx);
-        } else {
-            cx.sleep_until(When::Monotonic(due_at));
+    /// Completes the current step, and leaves out the rest of `round`.
+    pub(super) fn skip_round(&mut self, cx: &mut Context<'_>, round: TimedRound, cause: RoundSkip) {
+        let from = StepId(self.pc);
+        cx.note(Note::RoundSkipped { round: round.index + 1, from, to: StepId(round.end), cause });
+        self.leave_round(cx, round);
+    }
+
+    fn leave_round(&mut self, cx: &mut Context<'_>, round: TimedRound) {
+        let is_interrupted = self.is_interrupted();
+        self.complete_step(cx);
+        if !is_interrupted {
+            self.pc = self.pc.max(round.end);
         }
     }
 

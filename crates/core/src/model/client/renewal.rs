@@ -29,6 +29,10 @@ pub(super) struct Renewal {
     worker_due_at: Option<LocalTime>,
     /// The number of renewals sent, not counting retries.
     sent_count: u16,
+    /// The number of renewals that belong to an earlier process, session or grant.
+    disowned_count: u16,
+    /// The response to the latest renewal that has had one.
+    latest_response: Option<MessageName>,
     reacquisition: Option<Reacquisition>,
 }
 
@@ -46,6 +50,7 @@ impl Renewal {
     /// Starts renewing a new grant or queue entry.
     pub(super) fn start(&mut self, cx: &mut Context<'_>, program: &Program) {
         self.complete(cx);
+        self.disown_sent();
         self.is_active = cx.lease().renew_every.is_some();
         self.schedule_next(cx, program);
     }
@@ -58,6 +63,7 @@ impl Renewal {
         is_refused: bool,
     ) {
         self.complete(cx);
+        self.disown_sent();
         self.is_active = true;
         self.reacquisition = Some(Reacquisition { has_requested: false, is_refused });
         self.schedule_retry(cx, program);
@@ -105,6 +111,33 @@ impl Renewal {
         self.worker_due_at = None;
         self.unanswered = None;
         self.reacquisition = None;
+        self.disown_sent();
+    }
+
+    /// Keeps the responses to all renewals so far from counting for a later one.
+    pub(super) const fn disown_sent(&mut self) {
+        self.disowned_count = self.sent_count;
+    }
+
+    /// Returns whether `name` belongs to a renewal of the current process, session and grant.
+    fn owns(&self, name: MessageName) -> bool {
+        name.kind == RequestKind::Renew && name.n > self.disowned_count
+    }
+
+    /// Remembers a message that has been handled, so that a copy of it cannot count again.
+    pub(super) fn record_response(&mut self, name: MessageName) {
+        if self.owns(name) {
+            self.latest_response = self.latest_response.max(Some(name));
+        }
+    }
+
+    pub(super) const fn is_active(&self) -> bool {
+        self.is_active
+    }
+
+    /// Returns whether a message is news for the background requests for a lost lock.
+    pub(super) fn is_about_reacquisition(&self, name: MessageName) -> bool {
+        self.is_reacquiring() && (name.kind == RequestKind::Event || self.owns(name))
     }
 
     /// Schedules a renewal without a delay.
@@ -206,7 +239,9 @@ impl Renewal {
     /// timeout, several renewals can be in flight.
     fn accepts_earlier(&self, cx: &Context<'_>, response: MessageName) -> bool {
         let retry = &cx.lease().retry;
-        if response.kind != RequestKind::Renew || retry.renewal_timeout.is_none() {
+        let is_new = self.owns(response) && Some(response) > self.latest_response;
+        // Votes add up to a quorum only if they are about the same request.
+        if !is_new || retry.renewal_timeout.is_none() || cx.needs_client_quorum() {
             return false;
         }
         match cx.lease().deadline.counted_from {

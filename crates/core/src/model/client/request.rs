@@ -8,7 +8,7 @@ use std::mem;
 
 use crate::model::client::context::Context;
 use crate::model::client::lease::deadline;
-use crate::sim::id::GrantId;
+use crate::sim::id::{GrantId, ProcessId};
 use crate::sim::kernel::Readings;
 use crate::sim::protocol::{
     DenialReason, MessageName, Note, Payload, RequestError, RequestKind, WaitsFor,
@@ -21,8 +21,10 @@ pub(super) struct Request {
     pub(super) name: MessageName,
     /// The time of the latest attempt.
     pub(super) sent_at: Readings,
-    /// The number of responses still expected. Exceeds 1 only for a request to several resources.
-    pub(super) responses_left: u8,
+    /// The number of resources that must respond. Exceeds 1 only for a `fence_out` step.
+    pub(super) recipient_count: u8,
+    /// The nodes or resources that have responded, as a bit set.
+    responders: u16,
     /// The number of retries left after timeouts.
     retries_left: u16,
     /// The number of retries left after refused connections.
@@ -51,7 +53,8 @@ impl Request {
         Self {
             name,
             sent_at: cx.now,
-            responses_left: 1,
+            recipient_count: 1,
+            responders: 0,
             retries_left: retry.retries,
             // The limit includes the first attempt.
             reconnects_left: retry.connect_attempts.saturating_sub(1),
@@ -97,30 +100,51 @@ impl Request {
         if is_due {
             self.sent_at = cx.now;
             self.votes = Votes::default();
+            self.responders = 0;
         }
         is_due
     }
 
-    /// Counts a vote and returns the combined response once the client has enough votes.
-    ///
-    /// A response that is not a vote is returned unchanged.
+    /// Counts a response of one of several nodes or resources, and returns the combined response
+    /// once enough of them have responded. Any other response is returned unchanged.
     #[inline]
-    pub(super) fn tally(&mut self, cx: &Context<'_>, response: Payload) -> Option<Payload> {
+    pub(super) fn tally(
+        &mut self,
+        cx: &Context<'_>,
+        from: ProcessId,
+        response: Payload,
+    ) -> Option<Payload> {
         let node_count = cx.settings.fanout;
-        let votes = &mut self.votes;
-        match response {
-            Payload::Vote { grant } => {
-                votes.yes_count += 1;
-                votes.grant = votes.grant.or(grant);
-            }
+        let is_vote = match response {
+            Payload::Vote { .. } => true,
             // Once the vote is closed, a denial is the combined response from `close_vote`.
-            Payload::Denied { reason } if cx.needs_client_quorum() && !votes.is_closed => {
-                votes.no_count += 1;
-                votes.denial = Some(reason);
+            Payload::Denied { .. } => cx.needs_client_quorum() && !self.votes.is_closed,
+            Payload::FencedOut { .. } => {
+                self.responders |= 1 << (from.0 - cx.wiring.first_resource.0);
+                let is_last = self.responders.count_ones() == u32::from(self.recipient_count);
+                return is_last.then_some(response);
             }
-            _ => return Some(response),
+            _ => false,
+        };
+        if !is_vote {
+            return Some(response);
         }
 
+        // Each node has one vote, however often its response arrives.
+        let node = 1 << (from.0 - cx.wiring.service.0);
+        if self.responders & node != 0 {
+            return None;
+        }
+        self.responders |= node;
+
+        let votes = &mut self.votes;
+        if let Payload::Denied { reason } = response {
+            votes.no_count += 1;
+            votes.denial = Some(reason);
+        } else if let Payload::Vote { grant } = response {
+            votes.yes_count += 1;
+            votes.grant = votes.grant.or(grant);
+        }
         let has_all_votes = votes.yes_count + votes.no_count >= node_count;
         let may_decide = has_all_votes || cx.lease().retry.waits_for == WaitsFor::Quorum;
         if may_decide { self.outcome(cx) } else { None }

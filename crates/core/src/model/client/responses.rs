@@ -11,7 +11,7 @@ use crate::model::client::context::{Context, slot};
 use crate::model::client::lease::{presumed_start, record_read_payload};
 use crate::model::client::request::Request;
 use crate::model::client::{Client, Else, OpKind, WriteElse};
-use crate::sim::id::{FencingToken, GrantId};
+use crate::sim::id::{FencingToken, GrantId, ProcessId};
 use crate::sim::kernel::Readings;
 use crate::sim::protocol::{
     DenialReason, ExitCause, LossSignal, Membership, MessageName, Note, OnLoss, OnRejection,
@@ -30,6 +30,7 @@ impl Client {
     pub(super) fn handle_message(
         &mut self,
         cx: &mut Context<'_>,
+        from: ProcessId,
         name: MessageName,
         payload: Payload,
     ) {
@@ -51,7 +52,7 @@ impl Client {
             }
             // A background request is next in line. Confirm this with a new request.
             Payload::LockAvailable | Payload::Granted { .. }
-                if self.renewal.is_reacquiring()
+                if self.renewal.is_about_reacquisition(name)
                     && self.renewal.request_for(cx, name).is_none() =>
             {
                 self.renew(cx)
@@ -60,7 +61,9 @@ impl Client {
             Payload::LockAvailable if name.kind == RequestKind::Event => {
                 self.handle_lock_available(cx)
             }
-            Payload::Uncommitted => self.commit(cx, name),
+            Payload::Uncommitted { connection } if connection == cx.connection => {
+                self.commit(cx, name)
+            }
             Payload::Revoke { grant } => self.handle_revoke(cx, grant),
             Payload::TtlAdjusted { ttl } => self.lease.set_ttl(ttl),
             _ if self.lease.auto_release().is_some_and(|request| request.response() == name) => {
@@ -68,11 +71,13 @@ impl Client {
             }
             // The response is too late. The deadline timer is about to report the loss.
             _ if name.kind == RequestKind::Renew && self.lease.is_renewal_overdue(cx) => {}
-            _ => self.route_response(cx, name, payload),
+            _ => self.route_response(cx, from, name, payload),
         }
+        self.renewal.record_response(name);
     }
 
     /// Commits the transaction that sent `response`, or rolls it back if its request was abandoned.
+    /// A copy of the response must not roll back a transaction whose commit is on its way.
     fn commit(&mut self, cx: &mut Context<'_>, response: MessageName) {
         if let Some(mut request) = self.program.request().copied()
             && request.is_answered_by(response)
@@ -80,7 +85,8 @@ impl Client {
             request.name = self.program.next_message_name(cx, RequestKind::Acquire);
             let commit = Payload::Commit { connection: cx.connection };
             self.program.send(cx, cx.wiring.service, request, commit);
-        } else {
+            self.acquisition.committed = Some(response);
+        } else if self.acquisition.committed != Some(response) || !self.program.is_acquiring(cx) {
             let attempt = MessageName { reply: false, ..response };
             let name = self.next_event_name(cx);
             roll_back(cx, name, attempt);
@@ -88,23 +94,27 @@ impl Client {
     }
 
     /// Matches a response to its request. Late responses are dropped, even grants.
-    fn route_response(&mut self, cx: &mut Context<'_>, name: MessageName, response: Payload) {
+    fn route_response(
+        &mut self,
+        cx: &mut Context<'_>,
+        from: ProcessId,
+        name: MessageName,
+        response: Payload,
+    ) {
         if let Some(request) = self.renewal.request_for(cx, name) {
-            let Some(response) = request.tally(cx, response) else { return };
+            let Some(response) = request.tally(cx, from, response) else { return };
             let request = *request;
             self.route_renewal_response(cx, request, response);
         } else if let Some(request) = self.program.request()
             && request.is_answered_by(name)
         {
-            let Some(response) = request.tally(cx, response) else { return };
+            let Some(response) = request.tally(cx, from, response) else { return };
             match response {
                 Payload::Queued => self.handle_queued(cx),
                 Payload::Redirect { node } => {
                     let request = *request;
                     self.follow_redirect(cx, request, node);
                 }
-                // A request to several resources completes with the last response.
-                _ if request.responses_left > 1 => request.responses_left -= 1,
                 _ => {
                     let request = *request;
                     self.handle_response(cx, request, response);
@@ -154,7 +164,7 @@ impl Client {
 
         let name = request.name.response();
         let Some(response) = request.close_vote(cx) else { return false };
-        self.route_response(cx, name, response);
+        self.route_response(cx, cx.wiring.service, name, response);
         true
     }
 
@@ -252,7 +262,7 @@ impl Client {
                 self.acquisition.record_failure(cx, &request);
                 match self.program.op(cx) {
                     Some(OpKind::TryAcquire { on_failure }) => {
-                        self.fail_step(cx, *on_failure, ExitCause::NoWork)
+                        self.fail_try_acquire(cx, *on_failure, ExitCause::NoWork)
                     }
                     _ => self.exit(cx, ExitCause::NoWork),
                 }
@@ -351,7 +361,7 @@ impl Client {
         self.lose_membership(cx);
         match self.program.op(cx) {
             Some(OpKind::TryAcquire { on_failure }) => {
-                self.fail_step(cx, *on_failure, ExitCause::NotGranted)
+                self.fail_try_acquire(cx, *on_failure, ExitCause::NotGranted)
             }
             Some(OpKind::Acquire { .. }) if self.acquisition.is_last_attempt() => {
                 self.exit(cx, ExitCause::GaveUp)
@@ -433,6 +443,7 @@ impl Client {
                 self.acquisition.record_success();
                 self.lease.observe_write(cx, &request);
                 self.lease.adopt_from_renewal(cx, start, grant, token);
+                self.renewal.disown_sent();
             }
             // A service that decides expiry itself has denied the renewal.
             _ if !self.lease.uses_record() => {

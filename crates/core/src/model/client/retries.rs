@@ -4,6 +4,7 @@ use crate::model::client::Client;
 use crate::model::client::context::{Context, slot};
 use crate::model::client::request::Request;
 use crate::model::client::responses::StepResult;
+use crate::sim::id::ProcessId;
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{
     DenialReason, ExitCause, MessageName, Note, Payload, RenewsUntil, RequestError, RequestKind,
@@ -22,12 +23,17 @@ impl Client {
     }
 
     /// Handles a refused connection, unless the client has stopped waiting for `attempt`.
-    pub(super) fn handle_refusal(&mut self, cx: &mut Context<'_>, attempt: MessageName) {
+    pub(super) fn handle_refusal(
+        &mut self,
+        cx: &mut Context<'_>,
+        by: ProcessId,
+        attempt: MessageName,
+    ) {
         let error = RequestError::ConnectionRefused;
         if cx.needs_client_quorum() {
             // An independent node that is down counts as a vote against the request.
             let denial = Payload::Denied { reason: DenialReason::Disconnected };
-            self.handle_message(cx, attempt.response(), denial);
+            self.handle_message(cx, by, attempt.response(), denial);
         } else if self.lease.auto_release() == Some(attempt) {
             cx.note(Note::RequestFailed { request: attempt, error, is_final: true });
             self.end_auto_release(cx);

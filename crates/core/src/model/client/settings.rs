@@ -78,7 +78,7 @@ pub enum OpKind {
     /// Requests the lock once.
     TryAcquire {
         /// The reaction to a denial or timeout.
-        on_failure: Else,
+        on_failure: OnDenial,
     },
     /// Computes for the given duration. Paused time does not count.
     Work(Duration),
@@ -116,18 +116,50 @@ pub enum OpKind {
     Release,
     /// Ends the program without releasing the lock.
     Exit,
-    /// Marks the start of a periodic repeat. Does not appear in the trace.
-    RepeatStart {
-        /// The nesting depth of the repeat.
-        slot: u8,
-    },
-    /// Waits for the next round of a periodic repeat. Does not appear in the trace.
-    AwaitIteration {
-        /// The nesting depth of the repeat.
-        slot: u8,
-        /// The offset from the start of the repeat.
-        after: Duration,
-    },
+    /// Waits until a round of a repeat with `every` is due. Is not a step in the trace.
+    AwaitRound(TimedRound),
+}
+
+/// One round of a repeat with `every`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct TimedRound {
+    /// The index in the program of the repeat's first operation, which identifies the repeat.
+    pub repeat: u16,
+    /// The number of earlier rounds.
+    pub index: u16,
+    /// The index in the program of the first operation after the round.
+    pub end: u16,
+    /// The least time between the starts of two rounds.
+    pub every: Duration,
+    /// Whether the repeat takes the lock itself. It is then a *scheduled job*: each round has a fixed
+    /// time, its *tick*, and is skipped if it cannot start at that time.
+    pub is_scheduled: bool,
+}
+
+/// The reaction to a `try_acquire` that fails.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum OnDenial {
+    /// Ends the program.
+    Exit,
+    /// Goes on without the lock.
+    Continue,
+    /// Skips the rest of this round.
+    SkipRound(TimedRound),
+}
+
+/// Returns a program up to its first `exit` step that no skipped round can bypass.
+pub fn reachable(program: &[Op]) -> &[Op] {
+    let mut skippable_until = 0;
+    for (index, op) in program.iter().enumerate() {
+        match op.kind {
+            OpKind::AwaitRound(round) if round.is_scheduled => {
+                skippable_until = skippable_until.max(usize::from(round.end));
+            }
+            OpKind::Exit if index >= skippable_until => return &program[..index],
+            _ => {}
+        }
+    }
+    program
 }
 
 impl OpKind {

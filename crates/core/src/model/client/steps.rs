@@ -6,12 +6,12 @@ use crate::model::client::context::Context;
 use crate::model::client::lease::Credentials;
 use crate::model::client::program::{Ending, Phase};
 use crate::model::client::request::Request;
-use crate::model::client::{Client, Else, OpKind, TokenChoice, WriteElse, WriteOp};
+use crate::model::client::{Client, Else, OnDenial, OpKind, TokenChoice, WriteElse, WriteOp};
 use crate::sim::id::{ProcessId, ResourceId};
 use crate::sim::kernel::{Thread, When};
 use crate::sim::protocol::{
     BeliefEnd, ExitCause, LossSignal, Membership, Note, OnReentry, Payload, RenewsUntil,
-    RequestKind, WriteRequest,
+    RequestKind, RoundSkip, WriteRequest,
 };
 use crate::sim::time::{Duration, Instant};
 
@@ -68,10 +68,7 @@ impl Client {
                 self.program.start_ending(Ending::ExitStep);
                 self.program.complete_step(cx);
             }
-            OpKind::RepeatStart { slot: depth } => self.program.start_repeat(cx, depth),
-            OpKind::AwaitIteration { slot: depth, after } => {
-                self.program.await_iteration(cx, depth, after)
-            }
+            OpKind::AwaitRound(round) => self.program.await_round(cx, round),
         }
     }
 
@@ -92,12 +89,12 @@ impl Client {
     }
 
     /// Requests the lock once.
-    fn try_acquire(&mut self, cx: &mut Context<'_>, on_failure: Else) {
+    fn try_acquire(&mut self, cx: &mut Context<'_>, on_failure: OnDenial) {
         if self.acquire_without_request(cx) {
             return;
         }
         if self.denies_reentry(cx) {
-            return self.fail_step(cx, on_failure, ExitCause::NotGranted);
+            return self.fail_try_acquire(cx, on_failure, ExitCause::NotGranted);
         }
 
         self.acquisition.start(cx);
@@ -134,7 +131,10 @@ impl Client {
     /// Carries on, starts over or quits after a failed check of either kind.
     pub(super) fn fail_check(&mut self, cx: &mut Context<'_>, on_failure: Else) {
         if !cx.settings.lease.restarts_at(&cx.settings.program, self.program.position()) {
-            return self.fail_step(cx, on_failure, ExitCause::CheckFailed);
+            return match on_failure {
+                Else::Continue => self.program.complete_step(cx),
+                Else::Exit => self.exit(cx, ExitCause::CheckFailed),
+            };
         }
         self.lease.mark_lost(cx, LossSignal::CheckFailed);
         self.abandon_lease(cx, BeliefEnd::Lost(LossSignal::CheckFailed));
@@ -226,24 +226,29 @@ impl Client {
     }
 
     /// Continues the current step after a sleep: an acquire step has backed off, a release step
-    /// has waited for a renewal, and any other step is done.
+    /// has waited for a renewal, a round is due, and any other step is done.
     pub(super) fn resume_step(&mut self, cx: &mut Context<'_>) {
         match self.program.op(cx) {
             Some(OpKind::Acquire { .. }) => self.send_request(cx, RequestKind::Acquire),
             Some(OpKind::Release) => self.send_release(cx),
+            Some(OpKind::AwaitRound(round)) => self.program.await_round(cx, *round),
             Some(_) => self.program.complete_step(cx),
             None => {}
         }
     }
 
-    /// Takes the current step's `else` branch. `cause` is recorded if that ends the program.
-    pub(super) fn fail_step(&mut self, cx: &mut Context<'_>, action: Else, cause: ExitCause) {
+    /// Reacts to a `try_acquire` that has failed. `cause` is recorded if that ends the program.
+    pub(super) fn fail_try_acquire(
+        &mut self,
+        cx: &mut Context<'_>,
+        action: OnDenial,
+        cause: ExitCause,
+    ) {
+        self.acquisition.dequeue();
         match action {
-            Else::Continue => {
-                self.acquisition.dequeue();
-                self.program.complete_step(cx);
-            }
-            Else::Exit => self.exit(cx, cause),
+            OnDenial::Continue => self.program.complete_step(cx),
+            OnDenial::SkipRound(round) => self.program.skip_round(cx, round, RoundSkip::Denied),
+            OnDenial::Exit => self.exit(cx, cause),
         }
     }
 
@@ -350,7 +355,7 @@ impl Client {
             return self.program.complete_step(cx);
         }
 
-        request.responses_left = resources.len() as u8;
+        request.recipient_count = resources.len() as u8;
         for resource in resources {
             let to = cx.wiring.resource(ResourceId(resource));
             self.program.send(cx, to, request, Payload::FenceOut { client });

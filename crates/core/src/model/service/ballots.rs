@@ -15,8 +15,8 @@ use crate::sim::protocol::{GrantEnd, Note};
 #[derive(Clone, Copy, Debug)]
 pub(super) struct Ballot {
     attempt: Label,
-    /// The number of nodes that ever accepted the attempt.
-    yes_count: u32,
+    /// The nodes that ever accepted the attempt, as a bit set.
+    accepted_by: u32,
     /// The nodes that still have the key, as a bit set.
     held_by: u32,
     /// Set once a majority has accepted.
@@ -25,20 +25,20 @@ pub(super) struct Ballot {
     has_quorum: bool,
     /// The label of the latest renewal, or of the attempt until there is one.
     renewal: Label,
-    /// The number of nodes that applied that renewal.
-    renewal_count: u32,
+    /// The nodes that applied that renewal, as a bit set.
+    renewed_by: u32,
 }
 
 impl Ballot {
     const fn new(attempt: Label) -> Self {
         Self {
             attempt,
-            yes_count: 0,
+            accepted_by: 0,
             held_by: 0,
             grant: None,
             has_quorum: false,
             renewal: attempt,
-            renewal_count: 0,
+            renewed_by: 0,
         }
     }
 }
@@ -48,7 +48,7 @@ impl Node<'_> {
         u32::from(self.settings.node_count) / 2 + 1
     }
 
-    /// Returns this node's bit in [`Ballot::held_by`].
+    /// Returns this node's bit in the sets of a [`Ballot`].
     fn node_mask(&self) -> u32 {
         1 << (self.me.0 - self.settings.first_node.0)
     }
@@ -68,7 +68,7 @@ impl Node<'_> {
             ballots.len() - 1
         });
         let ballot = &mut ballots[index];
-        ballot.yes_count += 1;
+        ballot.accepted_by |= self.node_mask();
         ballot.held_by |= self.node_mask();
 
         if let Some(grant) = ballot.grant
@@ -78,7 +78,7 @@ impl Node<'_> {
             // Late votes have made up for keys that expired.
             ballot.has_quorum = true;
             note_until(Note::GrantRevived { grant }, until, out);
-        } else if ballot.grant.is_none() && ballot.yes_count >= self.majority() {
+        } else if ballot.grant.is_none() && ballot.accepted_by.count_ones() >= self.majority() {
             let grant = self.next_grant();
             ballot.grant = Some(grant);
             ballot.has_quorum = true;
@@ -104,12 +104,14 @@ impl Node<'_> {
 
         if ballot.renewal != renewal {
             ballot.renewal = renewal;
-            ballot.renewal_count = 0;
+            ballot.renewed_by = 0;
         }
-        ballot.renewal_count += 1;
+        let is_copy = ballot.renewed_by & self.node_mask() != 0;
+        ballot.renewed_by |= self.node_mask();
         // The trace shows the renewal once, when it reaches a majority.
         if let Some(grant) = ballot.grant
-            && ballot.renewal_count == self.majority()
+            && !is_copy
+            && ballot.renewed_by.count_ones() == self.majority()
         {
             note_until(Note::Renewed { grant }, until, out);
         }

@@ -1,6 +1,8 @@
 //! The optional features of a lock service, which determine the settings that take effect.
 
-use crate::sim::protocol::{ReleaseChecks, RenewalMode};
+use crate::sim::protocol::{
+    AfterLoss, CountedFrom, LeaseOverrides, LossDetection, ReleaseChecks, RenewalMode,
+};
 use crate::sim::time::Duration;
 
 /// The optional behavior of a lock service. Using an unsupported feature causes a warning.
@@ -57,6 +59,28 @@ pub struct Features {
     pub(crate) cleanup_interval: Option<Duration>,
     /// The system-specific setting that the server caps, if any.
     pub capped_setting: Option<CappedSetting>,
+}
+
+impl Features {
+    /// Returns whether the lock service supports the value that `lease` has for the setting `key`.
+    pub(crate) fn supports(&self, key: &str, lease: &LeaseOverrides) -> bool {
+        match key {
+            "unknown_acquire" => self.tracks_requests,
+            "after_loss" => self.has_sessions || lease.after_loss != Some(AfterLoss::Reacquire),
+            "counted_from" => {
+                self.has_timestamp || lease.counted_from != Some(CountedFrom::Timestamp)
+            }
+            "takeover_ttl" => self.has_client_side_expiry,
+            "renewal_mode" => lease.renewal_mode.is_none_or(|it| self.renewal_modes.contains(&it)),
+            "release_checks" => {
+                lease.release_checks.is_none_or(|it| self.release_checks.contains(&it))
+            }
+            "loss_detection" => {
+                self.has_events || lease.loss_detection != Some(LossDetection::Event)
+            }
+            _ => true,
+        }
+    }
 }
 
 /// A duration setting that the server may lower.

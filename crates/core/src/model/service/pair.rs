@@ -74,7 +74,7 @@ struct Holder {
 
 impl Machine for Pair {
     fn features(&self, _: &ServiceSettings) -> Features {
-        Features { has_ttl: true, has_tokens: true, ..Features::default() }
+        Features { has_ttl: true, has_tokens: true, has_events: true, ..Features::default() }
     }
 
     fn reset(&mut self, node: &Node<'_>, out: &mut Effects) {

@@ -138,7 +138,7 @@ impl Transactions {
             started_at: now,
             has_blocked_others: false,
         });
-        requester.respond(Payload::Uncommitted, out);
+        requester.respond(Payload::Uncommitted { connection: connection.number }, out);
 
         for index in 0..self.blocked.len() {
             let waiter = self.blocked[index];

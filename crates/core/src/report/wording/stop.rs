@@ -51,6 +51,8 @@ impl Stop {
             Self::Unfinished => return format!("the run ended before {name} got that far"),
             Self::StoodBy(_) => "stood by",
             Self::SkippedTurn(_) => "skipped its turn",
+            Self::MissedTick => "missed a tick",
+            Self::LeftRound => "restarted during a round",
             Self::NoWork => "found the job already done",
             Self::Terminated(termination) => termination.verb(),
             Self::CheckFailed => "quit after a failed check",

@@ -7,9 +7,10 @@
 use std::collections::BTreeMap;
 
 use crate::model::client::{
-    Behavior, ClientSettings, Condition, Else, Op, OpKind, PinnedPause, Surroundings, TokenChoice,
-    WriteElse, WriteOp,
+    Behavior, ClientSettings, Condition, Else, OnDenial, Op, OpKind, PinnedPause, Surroundings,
+    TimedRound, TokenChoice, WriteElse, WriteOp, reachable,
 };
+use crate::model::resource::ResourceKind;
 use crate::model::service::Owner;
 use crate::run::compile::until::total_duration;
 use crate::run::compile::{Compiler, validated};
@@ -89,8 +90,14 @@ impl<'a> Compiler<'a> {
     /// Compiles a client's unrolled steps, and describes them in the run's info.
     fn compile_program(&mut self, process: ProcessId, flat: &[FlatOp<'_>]) -> Vec<Op> {
         let mut program: Vec<Op> = Vec::with_capacity(flat.len());
+        // The rounds of repeats with `every` that contain the operation, outermost first.
+        let mut rounds: Vec<TimedRound> = Vec::new();
         for op in flat {
-            let kind = self.compile_op(op, &program);
+            rounds.retain(|round| program.len() < usize::from(round.end));
+            let kind = match op.kind {
+                FlatKind::Step(step) => self.compile_step(step, &program, &rounds),
+                FlatKind::AwaitRound(round) => OpKind::AwaitRound(*rounds.push_mut(round)),
+            };
             program.push(Op { kind, n: op.n, source: op.source });
         }
         mark_last_writes(&mut program, flat);
@@ -122,12 +129,12 @@ impl<'a> Compiler<'a> {
         program: &[Op],
         lease: &LeaseSettings,
     ) -> ProgramInfo {
-        let reachable = || program.iter().take_while(|op| op.kind != OpKind::Exit);
+        let ops = || reachable(program).iter();
 
         // The rounds of a loop refer to the same step, so its address identifies it.
         let mut rounds = BTreeMap::<*const Step, u16>::new();
         let mut writes = Vec::new();
-        for (index, (op, flat_op)) in reachable().zip(flat).enumerate() {
+        for (index, (op, flat_op)) in ops().zip(flat).enumerate() {
             if let (OpKind::Write(write), FlatKind::Step(step)) = (&op.kind, flat_op.kind) {
                 let round = rounds.entry(step).or_default();
                 let resource = self.run_info.resource(write.store);
@@ -147,7 +154,7 @@ impl<'a> Compiler<'a> {
             }
         }
 
-        let last_op = reachable().filter(|op| op.kind != OpKind::Release).last();
+        let last_op = ops().filter(|op| op.kind != OpKind::Release).last();
         let final_write = last_op.filter(|op| matches!(op.kind, OpKind::Write(_))).map(|op| op.n);
 
         let starts = client.starts.unwrap_or_default();
@@ -162,7 +169,7 @@ impl<'a> Compiler<'a> {
         });
 
         let has_own_limit =
-            reachable().any(|op| matches!(op.kind, OpKind::Acquire { give_up_after: Some(_), .. }));
+            ops().any(|op| matches!(op.kind, OpKind::Acquire { give_up_after: Some(_), .. }));
         let wait_limit = match (lease.retry.acquire_attempts, lease.retry.acquire_timeout) {
             _ if has_own_limit => None,
             (1.., None) => Some("acquire_attempts"),
@@ -276,21 +283,20 @@ impl<'a> Compiler<'a> {
         IdentityId { name: first.unwrap_or(0) as u8, incarnation: 0 }
     }
 
-    /// Compiles one operation. `preceding` is the part of the program that is already compiled.
-    fn compile_op(&mut self, op: &FlatOp<'_>, preceding: &[Op]) -> OpKind {
-        let step = match op.kind {
-            FlatKind::Step(step) => step,
-            FlatKind::RepeatStart { slot } => return OpKind::RepeatStart { slot },
-            FlatKind::AwaitIteration { slot, after } => {
-                return OpKind::AwaitIteration { slot, after };
-            }
-        };
+    /// Compiles one step, which is in the timed `rounds`. `preceding` is the part of the program
+    /// that is already compiled.
+    fn compile_step(&mut self, step: &Step, preceding: &[Op], rounds: &[TimedRound]) -> OpKind {
         match &step.action {
             Action::Acquire { retry_every, give_up_after } => {
                 OpKind::Acquire { retry_every: *retry_every, give_up_after: *give_up_after }
             }
             Action::TryAcquire { on_failure } => {
-                OpKind::TryAcquire { on_failure: on_failure.unwrap_or(Else::Exit) }
+                let on_failure = match (on_failure, rounds.last()) {
+                    (None, Some(round)) => OnDenial::SkipRound(*round),
+                    (None | Some(Else::Exit), _) => OnDenial::Exit,
+                    (Some(Else::Continue), _) => OnDenial::Continue,
+                };
+                OpKind::TryAcquire { on_failure }
             }
             Action::Work(duration) => OpKind::Work(*duration),
             Action::Wait(duration) => OpKind::Wait(*duration),
@@ -305,7 +311,7 @@ impl<'a> Compiler<'a> {
                 from: self.resource_id(from.as_deref()),
                 cached: *served_by == Some(ServedBy::OwnCopy),
             },
-            Action::Write(write) => OpKind::Write(self.compile_write(write, preceding)),
+            Action::Write(write) => OpKind::Write(self.compile_write(write, preceding, rounds)),
             Action::FenceOut { client, from } => OpKind::FenceOut {
                 client: validated(self.names.client(client)),
                 from: from.as_deref().map(|name| self.resource_id(Some(name))),
@@ -328,7 +334,7 @@ impl<'a> Compiler<'a> {
         }
     }
 
-    fn compile_write(&mut self, write: &Write, preceding: &[Op]) -> WriteOp {
+    fn compile_write(&mut self, write: &Write, preceding: &[Op], rounds: &[TimedRound]) -> WriteOp {
         // The client sends the write to `recipient`, and `store` applies it. They differ only if
         // the recipient is a Raft group whose leader forwards its writes to a resource.
         let recipient = self.resource_id(write.to.as_deref());
@@ -340,11 +346,16 @@ impl<'a> Compiler<'a> {
         let reads_store = |op: &Op| matches!(op.kind, OpKind::Read { from, .. } if from == store);
         let retry_from = preceding.iter().rposition(reads_store).unwrap_or(own_index);
 
+        // Each round has effects of its own, which are the same for every client.
+        let has_effects = self.run_info.kinds.get(store.index()) == Some(&ResourceKind::Effects);
+        let suffix = if has_effects { round_suffix(rounds) } else { String::new() };
+
         let keys = &mut self.run_info.keys;
-        let key = write.idempotency_key.as_deref().map(|key| KeyId(intern(keys, key)));
+        let key = write.idempotency_key.as_ref().map(|key| format!("{key}{suffix}"));
+        let key = key.map(|key| KeyId(intern(keys, &key)));
         let text = match write.add {
             Some(amount) if write.value.is_empty() => format!("{amount:+}"),
-            _ => write.value.clone(),
+            _ => format!("{}{suffix}", write.value),
         };
 
         // Equal texts normally share a value ID, and the monitors take the same value under the
@@ -388,6 +399,15 @@ impl<'a> Compiler<'a> {
     }
 }
 
+/// Returns what tells the effects of a later round from those of the first, such as " (round 2)".
+fn round_suffix(rounds: &[TimedRound]) -> String {
+    if rounds.iter().all(|round| round.index == 0) {
+        return String::new();
+    }
+    let numbers: Vec<_> = rounds.iter().map(|round| (round.index + 1).to_string()).collect();
+    format!(" (round {})", numbers.join("."))
+}
+
 /// Tells each write which write is the last of its round. `program` is compiled from `flat`.
 fn mark_last_writes(program: &mut [Op], flat: &[FlatOp<'_>]) {
     let is_write = |index: &usize| matches!(program[*index].kind, OpKind::Write(_));
@@ -412,7 +432,7 @@ fn intern(table: &mut Vec<String>, text: &str) -> u16 {
 fn step_info(op: &FlatOp<'_>) -> StepInfo {
     let (kind, label) = match op.kind {
         FlatKind::Step(step) => (step.action.keyword(), step.label.clone()),
-        FlatKind::RepeatStart { .. } | FlatKind::AwaitIteration { .. } => ("repeat", None),
+        FlatKind::AwaitRound(_) => ("repeat", None),
     };
     StepInfo { kind, label, source: usize::from(op.source) }
 }

@@ -96,6 +96,8 @@ struct Compiler<'a> {
     /// The settings of the lock service. The plan of a Raft group discards them.
     service: ServiceSettings,
     warnings: Vec<Warning>,
+    /// See [`Plan::clock_error`].
+    clock_error: Duration,
 }
 
 impl<'a> Compiler<'a> {
@@ -126,6 +128,7 @@ impl<'a> Compiler<'a> {
                 ..defaults::service(&scenario.service, first_node, node_count as u8)
             },
             warnings: Vec::new(),
+            clock_error: Duration::ZERO,
         }
     }
 
@@ -134,6 +137,7 @@ impl<'a> Compiler<'a> {
     fn compile(mut self) -> Compiled {
         self.compile_processes();
         self.compile_network();
+        let resources = self.compile_resources();
 
         let clients: Vec<ClientSettings> =
             self.scenario.clients.iter().map(|client| self.compile_client(client)).collect();
@@ -148,7 +152,6 @@ impl<'a> Compiler<'a> {
         self.compile_outages(&clients);
         self.mark_forwarded_writes(&clients);
 
-        let resources = self.compile_resources();
         self.run_info.aliases = aliases::find(&clients, &self.run_info);
         self.run_info.jobs = jobs::find(&self.run_info);
         self.warn_about_numeric_writes(&clients);
@@ -170,6 +173,7 @@ impl<'a> Compiler<'a> {
             plan: Plan {
                 has_default_end: self.scenario.until.is_none(),
                 ttl,
+                clock_error: self.clock_error,
                 coordinator: group.map_or(Coordinator::Lock(self.service), Coordinator::Raft),
                 run_info: self.run_info,
                 kernel: self.kernel,

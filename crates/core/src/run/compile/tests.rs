@@ -1,6 +1,6 @@
 //! Tests the plans and the warnings that scenarios compile to.
 
-use crate::model::client::{OpKind, PinnedPause};
+use crate::model::client::{OpKind, PinnedPause, TimedRound};
 use crate::model::resource::Check;
 use crate::model::service::ScheduledFault;
 use crate::report::Warning;
@@ -76,11 +76,13 @@ fn unrolls_repeats_and_numbers_requests_in_program_order() {
     .plan;
     let program = &plan.clients[0].program;
 
-    let await_round =
-        |seconds| OpKind::AwaitIteration { slot: 0, after: Duration::from_seconds(seconds) };
-    assert_eq!(program[2].kind, OpKind::RepeatStart { slot: 0 });
-    assert_eq!(program[6].kind, await_round(1));
-    assert_eq!(program[10].kind, await_round(2));
+    let await_round = |index, end| {
+        let every = Duration::from_seconds(1);
+        OpKind::AwaitRound(TimedRound { repeat: 2, index, end, every, is_scheduled: false })
+    };
+    assert_eq!(program[2].kind, await_round(0, 6));
+    assert_eq!(program[6].kind, await_round(1, 10));
+    assert_eq!(program[10].kind, await_round(2, 14));
 
     // Each kind of request is numbered separately. A round's timing operation has the number 0.
     let expected_numbers: [&[u16]; 5] = [

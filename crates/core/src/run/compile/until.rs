@@ -2,6 +2,7 @@
 
 use crate::run::ending::last_activity;
 use crate::run::{Plan, Simulator};
+use crate::scenario::program::takes_lock;
 use crate::scenario::{Action, Client, Clock, Fault, Node, Scenario, Step, defaults};
 use crate::sim::protocol::Ttl;
 use crate::sim::time::{Duration, HORIZON, Instant};
@@ -89,7 +90,11 @@ pub(super) fn total_duration(steps: &[Step]) -> Duration {
             Action::Repeat { times, every, steps } => {
                 // Each round but the last also waits for the next one to be due.
                 let round = total_duration(steps);
-                let period = every.map_or(round, |every| every.max(round));
+                let period = match *every {
+                    // A scheduled job skips the rounds that it has no time for.
+                    Some(every) if takes_lock(steps) => every,
+                    every => every.unwrap_or_default().max(round),
+                };
                 total += period.times(u64::from(times.saturating_sub(1))) + round;
             }
             _ => {}

@@ -81,7 +81,7 @@ pub enum Action {
     },
     /// Requests the lock once.
     TryAcquire {
-        /// The reaction to a denial (default `exit`).
+        /// The reaction to a denial (default: skip the round of a repeat with `every`, or else `exit`).
         #[serde(rename = "else", skip_serializing_if = "Option::is_none")]
         on_failure: Option<Else>,
     },

@@ -5,7 +5,8 @@
 //! whose program requests the lock.
 
 use super::Library;
-use crate::scenario::{Action, Client, Scenario, Service, Step};
+use crate::scenario::program::takes_lock;
+use crate::scenario::{Client, Scenario, Service};
 use crate::sim::protocol::Ttl;
 use crate::sim::setting::{SettingType as _, SettingValue};
 
@@ -110,13 +111,6 @@ impl Client {
     /// Returns whether the client's program has a step that requests the lock.
     #[doc(hidden)]
     pub fn acquires(&self) -> bool {
-        acquires(&self.steps)
+        takes_lock(&self.steps)
     }
-}
-
-fn acquires(steps: &[Step]) -> bool {
-    steps.iter().any(|step| match &step.action {
-        Action::Repeat { steps, .. } => acquires(steps),
-        action => matches!(action, Action::Acquire { .. } | Action::TryAcquire { .. }),
-    })
 }

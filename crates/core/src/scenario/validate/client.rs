@@ -1,6 +1,5 @@
 //! Rules for clients, their programs and their pauses.
 
-use crate::model::client::MAX_REPEAT_DEPTH;
 use crate::scenario::defaults::{lease_settings, throttle_slices};
 use crate::scenario::error::Path;
 use crate::scenario::program::{FlatKind, FlatOp, find_step, flatten};
@@ -10,6 +9,9 @@ use crate::scenario::{
     quoted,
 };
 use crate::sim::protocol::LeaseOverrides;
+
+/// The deepest nesting of repeats with `every`. Each level adds an operation to every round.
+const MAX_REPEAT_DEPTH: usize = 8;
 
 impl Validator<'_> {
     pub(super) fn check_client(&mut self, path: &Path<'_>, client: &Client) {
@@ -22,17 +24,13 @@ impl Validator<'_> {
         }
         self.check_steps(&path.key("steps"), &client.steps, &mut Vec::new());
 
-        let program = flatten(client);
-        // A client has a fixed number of slots for the start times of nested repeats.
-        let is_too_deep = |op: &FlatOp<'_>| match op.kind {
-            FlatKind::RepeatStart { slot } => usize::from(slot) >= MAX_REPEAT_DEPTH,
-            _ => false,
-        };
-        if program.iter().any(is_too_deep) {
+        if timed_depth(&client.steps) > MAX_REPEAT_DEPTH {
             let message =
                 format!("must not nest repeats with \"every\" more than {MAX_REPEAT_DEPTH} deep");
             self.errors.add(path.key("steps"), message);
+            return;
         }
+        let program = flatten(client);
 
         for (i, pause) in client.pauses.iter().enumerate() {
             self.check_pause(&path.key("pauses").item(i), pause, client, &program);
@@ -263,4 +261,13 @@ fn list_step_names(program: &[FlatOp<'_>]) -> String {
         });
     }
     if names.is_empty() { "it has none".into() } else { names.join(", ") }
+}
+
+/// Returns how deeply repeats with `every` are nested.
+fn timed_depth(steps: &[Step]) -> usize {
+    let depths = steps.iter().map(|step| match &step.action {
+        Action::Repeat { every, steps, .. } => usize::from(every.is_some()) + timed_depth(steps),
+        _ => 0,
+    });
+    depths.max().unwrap_or(0)
 }

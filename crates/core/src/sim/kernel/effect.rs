@@ -49,6 +49,8 @@ pub(crate) enum Effect<P, N> {
     Step,
     /// Takes the process down, in response to [`Wake::Shutdown`].
     Exit,
+    /// Tells the kernel that the last thread has ended, so that pauses and shutdowns have no effect.
+    Halt,
     /// Pauses the process.
     StartPause {
         /// An index into [`Setup::pauses`](super::Setup::pauses).
@@ -72,6 +74,8 @@ pub(crate) enum Wake<P> {
     },
     /// A server that is down refused the connection for a message that the process had sent.
     ConnectionRefused {
+        /// The server.
+        by: ProcessId,
         /// The name of the message.
         label: Label,
     },

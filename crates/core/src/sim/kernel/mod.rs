@@ -14,6 +14,7 @@ mod retransmission;
 mod setup;
 mod simulation;
 mod throttle;
+mod union;
 
 pub(crate) use effect::{Effect, Wake};
 pub use process::Readings;

@@ -6,6 +6,7 @@
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::retransmission::Stall;
+use crate::sim::kernel::union::FaultUnion;
 use crate::sim::kernel::{FaultKind, Hop, Label, MessageFault, Setup, Thread};
 use crate::sim::time::{Duration, Instant};
 
@@ -75,13 +76,15 @@ impl Network {
     pub(crate) fn retransmit(
         &mut self,
         setup: &Setup,
+        faults: &[FaultUnion],
         link: Hop,
         label: Label,
         sent_at: Instant,
         now: Instant,
     ) -> Option<Instant> {
-        let stall =
-            self.stall(link, now).or_else(|| Stall::begin(setup, link, label, sent_at, now))?;
+        let stall = self
+            .stall(link, now)
+            .or_else(|| Stall::begin(setup, faults, link, label, sent_at, now))?;
         if stall.is_shared {
             // Later messages on the connection have to wait for the same retransmission.
             self.stalls.retain(|other| other.link != link);

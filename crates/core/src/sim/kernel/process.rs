@@ -103,6 +103,8 @@ pub(crate) struct Process {
     /// kernel can drop those from before the last crash.
     pub(crate) incarnation: u16,
     pub(crate) is_down: bool,
+    /// Whether the process has exited by itself, and has not crashed since.
+    pub(crate) is_halted: bool,
     /// The earliest time at which the process restarts after the shutdown in progress.
     pub(crate) restarts_at: Option<Instant>,
     /// See [`ProcessSetup::hosted_by`].
@@ -131,6 +133,7 @@ impl Process {
     const INITIAL: Self = Self {
         incarnation: 0,
         is_down: false,
+        is_halted: false,
         restarts_at: None,
         host: None,
         paused: PausedUntil::NONE,
@@ -158,6 +161,7 @@ impl Process {
         let Self {
             incarnation,
             is_down,
+            is_halted,
             restarts_at,
             host,
             paused,
@@ -174,6 +178,7 @@ impl Process {
         } = self;
         *incarnation = 0;
         *is_down = false;
+        *is_halted = false;
         *restarts_at = None;
         *host = setup.hosted_by;
         *paused = PausedUntil::NONE;

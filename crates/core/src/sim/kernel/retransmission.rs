@@ -4,8 +4,8 @@
 //! after 0.21, 0.42, 0.85, 1.7, 3.3, 6.8 and 13.4 s. The first attempt is a tail loss probe, which
 //! does not double the timeout.
 
-use crate::sim::id::ProcessId;
-use crate::sim::kernel::{Connections, FaultKind, FaultSetup, Hop, Label, Setup};
+use crate::sim::kernel::union::FaultUnion;
+use crate::sim::kernel::{Connections, FaultKind, Hop, Label, Setup};
 use crate::sim::time::{Duration, Instant};
 
 const MIN_BACKOFF: Duration = Duration::from_millis(210);
@@ -28,25 +28,24 @@ pub(crate) struct Stall {
 impl Stall {
     /// Returns the stall that begins when a message is lost at `now`, or `None` if the message is
     /// not retransmitted. The sender's timeout counts from `sent_at`.
-    ///
-    /// Only faults that have already started count, so that a run's past never depends on later
-    /// faults. The explorer relies on this when it resumes from a checkpoint.
+    /// `faults` are those that have started.
     pub(crate) fn begin(
         setup: &Setup,
+        faults: &[FaultUnion],
         link: Hop,
         label: Label,
         sent_at: Instant,
         now: Instant,
     ) -> Option<Self> {
         let connections = setup.connections(link.from, link.to)?;
-        let started = setup.faults.iter().filter(|fault| fault.at <= now);
-        let outages = started.filter_map(|fault| Outage::of(fault, setup, connections, link));
+        let outages =
+            faults.iter().filter_map(|fault| Outage::of(*fault, setup, connections, link));
         // The link reopens when the last of its current outages ends.
         let Outage { reopens_at, shared_timeout } =
             outages.filter(|outage| now < outage.reopens_at).max()?;
 
         let mut timeout = shared_timeout.unwrap_or_else(|| own_timeout(connections, link, label));
-        if is_crashed(setup, link.from, now) {
+        if faults.iter().any(|fault| fault.keeps_down(setup, link.from, now)) {
             // The operating system of a crashed sender keeps retransmitting, but not for as long.
             timeout = timeout.min(ORPHAN_TIMEOUT);
         }
@@ -71,16 +70,6 @@ fn own_timeout(connections: &Connections, link: Hop, label: Label) -> Duration {
     if is_notification { Connections::KERNEL_TIMEOUT } else { connections.timeout }
 }
 
-/// Returns whether `process` has crashed and has yet to restart at `now`.
-fn is_crashed(setup: &Setup, process: ProcessId, now: Instant) -> bool {
-    setup.faults.iter().any(|fault| match fault.kind {
-        FaultKind::Crash(target, downtime) if target == process => {
-            fault.at <= now && downtime.is_none_or(|downtime| now < fault.at + downtime)
-        }
-        _ => false,
-    })
-}
-
 /// A fault's effect on one link. Outages sort by their end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 struct Outage {
@@ -91,21 +80,17 @@ struct Outage {
 
 impl Outage {
     /// Returns the outage that `fault` causes on `link`, if any.
-    fn of(fault: &FaultSetup, setup: &Setup, connections: &Connections, link: Hop) -> Option<Self> {
+    fn of(fault: FaultUnion, setup: &Setup, connections: &Connections, link: Hop) -> Option<Self> {
         let receiver = setup.processes[link.to.index()].hosted_by.unwrap_or(link.to);
-        let end_after = |duration: Option<Duration>| {
-            duration.map_or(Instant::MAX, |duration| fault.at + duration)
-        };
-        match &fault.kind {
-            FaultKind::Partition(links) if links.contains(&link) => Some(Self {
-                reopens_at: end_after(fault.duration),
-                shared_timeout: connections.shared_timeout,
-            }),
+        match fault.kind(setup) {
+            FaultKind::Partition(links) if links.contains(&link) => {
+                Some(Self { reopens_at: fault.until, shared_timeout: connections.shared_timeout })
+            }
             // A crash resets every connection, and each request then tries to open a new one.
-            FaultKind::Crash(process, downtime)
+            FaultKind::Crash(process, _)
                 if *process == receiver && connections.servers.contains(process) =>
             {
-                Some(Self { reopens_at: end_after(*downtime), shared_timeout: None })
+                Some(Self { reopens_at: fault.until, shared_timeout: None })
             }
             _ => None,
         }

@@ -7,7 +7,7 @@ use crate::sim::kernel::{PauseSetup, Thread, ThrottleSlices};
 use crate::sim::time::{Duration, Instant, TimeRange};
 
 /// Alternates between running for `run` microseconds and stalling for `stall`.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Throttle {
     from: Instant,
     until: Instant,
@@ -115,8 +115,16 @@ impl Throttles {
         self.0.clear();
     }
 
+    /// Starts a throttle. If a like one is still in effect, that one goes on in its rhythm instead.
     pub(super) fn start(&mut self, throttle: Throttle) {
-        self.0.push(throttle);
+        let is_continued = |old: &&mut Throttle| {
+            throttle.from <= old.until
+                && **old == Throttle { from: old.from, until: old.until, ..throttle }
+        };
+        match self.0.iter_mut().find(is_continued) {
+            Some(old) => old.until = old.until.max(throttle.until),
+            None => self.0.push(throttle),
+        }
     }
 
     /// Removes the throttles that have ended.

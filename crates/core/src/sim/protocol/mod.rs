@@ -16,7 +16,7 @@ pub use lease_settings::{
     UnknownAcquire, WaitsFor,
 };
 pub use note::{
-    BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note, RequestError, SkipCause,
+    BeliefEnd, Decision, ExitCause, GrantEnd, LossSignal, Note, RequestError, RoundSkip, SkipCause,
 };
 pub use payload::{
     DenialReason, ErrorNames, LockRecord, Membership, MessageName, Outcome, Payload, Reason,

@@ -206,6 +206,28 @@ pub enum Note {
         /// What the client had read.
         cause: SkipCause,
     },
+    /// A client left out a round of a scheduled job, or the rest of one.
+    RoundSkipped {
+        /// The number of the round, starting at 1.
+        round: u16,
+        /// The step at which the client left the round.
+        from: StepId,
+        /// The first step after the round.
+        to: StepId,
+        /// The reason.
+        cause: RoundSkip,
+    },
+}
+
+/// The reason that a client skips a round of a scheduled job.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum RoundSkip {
+    /// Its `try_acquire` was denied or got no response.
+    Denied,
+    /// It was paused, down or still busy at the round's tick.
+    MissedTick,
+    /// It had begun the round before its program started over.
+    Restarted,
 }
 
 /// The reason that the condition of a write is false.

@@ -237,7 +237,10 @@ pub enum Payload {
     },
 
     /// Confirms that a lock request has updated the record in a transaction that is still open.
-    Uncommitted,
+    Uncommitted {
+        /// The connection that has the transaction open.
+        connection: Serial,
+    },
     /// Commits the client's transaction. The response is `Granted` or `Denied`.
     Commit {
         /// The connection that has the transaction open.

@@ -7,7 +7,7 @@ use crate::sim::id::{FencingToken, GrantId, ProcessId, StepId};
 use crate::sim::kernel::{MessageFault, Thread};
 use crate::sim::protocol::{
     BeliefEnd, Decision, DenialReason, ErrorNames, ExitCause, GrantEnd, LockRecord, MessageName,
-    Note, Outcome, Payload, Reason, ReleaseChecks, RequestError, RequestKind, Ttl,
+    Note, Outcome, Payload, Reason, ReleaseChecks, RequestError, RequestKind, RoundSkip, Ttl,
 };
 use crate::sim::time::Instant;
 use crate::trace::describe::{
@@ -371,6 +371,15 @@ impl<'a> EventFormatter<'a> {
             Note::WriteNotNeeded { cause, .. } => {
                 format!("{subject} skips its write because {}", cause.clause())
             }
+            Note::RoundSkipped { round, cause, .. } => match cause {
+                RoundSkip::Denied => {
+                    format!("{subject} skips round {round}: it was not granted the lock")
+                }
+                RoundSkip::MissedTick => {
+                    format!("{subject} skips round {round}: it missed the tick")
+                }
+                RoundSkip::Restarted => format!("{subject} does not run round {round} again"),
+            },
             Note::WriteSkipped => format!("{subject} skips its write because its read failed"),
             Note::FenceForgotten => format!("{subject} restarts and forgets its fence"),
             Note::Decided(decision) => self.describe_decision(subject, decision),
@@ -538,7 +547,7 @@ fn describe_response(errors: &ErrorNames, payload: &Payload, holder: Option<&str
         Payload::Record(_) => denial(&ErrorNames::NONE, DenialReason::Held, holder),
         Payload::Vote { .. } => "yes".to_owned(),
         Payload::HeldFor { .. } => format!("no, {}", denial(errors, DenialReason::Held, holder)),
-        Payload::Uncommitted => "updated, not yet committed".to_owned(),
+        Payload::Uncommitted { .. } => "updated, not yet committed".to_owned(),
         Payload::Queued => "queued".to_owned(),
         Payload::Renewed { .. } => "renewed".to_owned(),
         Payload::Released { .. } => "released".to_owned(),

@@ -3,7 +3,9 @@
 //! An experiment does not run the user's program. It runs a short program of its own, with the
 //! lease settings of a [`Contender`] and the few durations that [`Usage`] takes from the original.
 
-use leaseline::model::client::{Else, MAX_REPEAT_DEPTH, OpKind};
+use std::collections::BTreeMap;
+
+use leaseline::model::client::{OnDenial, OpKind};
 use leaseline::run::Plan;
 use leaseline::scenario::defaults::lease_settings;
 use leaseline::scenario::{Client, Clock, ProcessName, Scenario};
@@ -256,13 +258,13 @@ impl Usage {
 /// Estimates the time at each step of a program, without simulating it.
 struct ProgramClock {
     now: Instant,
-    /// The start of the current `repeat` at each depth.
-    repeat_starts: [Instant; MAX_REPEAT_DEPTH],
+    /// The start of each `repeat`, by the index of its first operation.
+    repeat_starts: BTreeMap<u16, Instant>,
 }
 
 impl ProgramClock {
     const fn new(start: Instant) -> Self {
-        Self { now: start, repeat_starts: [Instant::ZERO; MAX_REPEAT_DEPTH] }
+        Self { now: start, repeat_starts: BTreeMap::new() }
     }
 
     /// Lets the time of a step's work or sleep pass. The caller adds the time of any requests.
@@ -270,9 +272,9 @@ impl ProgramClock {
         match *step {
             OpKind::Work(duration) | OpKind::Wait(duration) => self.now += duration,
             OpKind::WaitUntil(at) => self.now = self.now.max(at),
-            OpKind::RepeatStart { slot } => self.repeat_starts[usize::from(slot)] = self.now,
-            OpKind::AwaitIteration { slot, after } => {
-                self.now = self.now.max(self.repeat_starts[usize::from(slot)] + after);
+            OpKind::AwaitRound(round) => {
+                let start = *self.repeat_starts.entry(round.repeat).or_insert(self.now);
+                self.now = self.now.max(start + round.every.times(round.index.into()));
             }
             _ => {}
         }
@@ -280,7 +282,7 @@ impl ProgramClock {
 }
 
 const fn is_sleep(step: &OpKind) -> bool {
-    matches!(step, OpKind::Wait(_) | OpKind::WaitUntil(_) | OpKind::AwaitIteration { .. })
+    matches!(step, OpKind::Wait(_) | OpKind::WaitUntil(_) | OpKind::AwaitRound(_))
 }
 
 /// Returns how long a client keeps trying if every attempt is denied, or `None` if it never stops.
@@ -292,7 +294,9 @@ fn patience(plan: &Plan, client: ProcessId) -> Option<Duration> {
     let mut clock = ProgramClock::new(settings.starts_at);
     let mut first_attempt = None;
     let mut patience = Duration::ZERO;
-    for op in &settings.program {
+    let mut next = 0;
+    while let Some(op) = settings.program.get(next) {
+        next += 1;
         match op.kind {
             OpKind::Acquire { retry_every, give_up_after } => {
                 let period =
@@ -309,8 +313,10 @@ fn patience(plan: &Plan, client: ProcessId) -> Option<Duration> {
             OpKind::TryAcquire { on_failure } => {
                 let first_at = *first_attempt.get_or_insert(clock.now);
                 patience = clock.now.since(first_at);
-                if on_failure == Else::Exit {
-                    break;
+                match on_failure {
+                    OnDenial::Exit => break,
+                    OnDenial::SkipRound(round) => next = round.end.into(),
+                    OnDenial::Continue => {}
                 }
                 clock.now += round_trip;
             }

@@ -5,6 +5,7 @@
 //! time, and a box for one that lasts.
 
 use leaseline::sim::id::{ProcessId, RecordId};
+use leaseline::sim::protocol::Note;
 use leaseline::sim::time::TimeRange;
 use leaseline::trace::history::FaultSpan;
 use leaseline::trace::{FaultInfo, Role, SlowLink, describe};
@@ -212,12 +213,23 @@ impl Fault<'_> {
         is_plain(self) && is_plain(other) && self.range == other.range
     }
 
+    /// Returns whether a shutdown finds no process that is not already on its way out.
+    fn is_ignored(&self, canvas: &Canvas<'_>) -> bool {
+        let mut notes = canvas.history.clients[self.process.index()].notes.iter();
+        !notes.any(|it| it.note == Note::ShutdownStarted && it.at == self.range.from)
+    }
+
     /// Draws a crash as a cross and a shutdown as a stop sign, and any restart as a ring.
     fn draw_termination(&self, canvas: &mut Canvas<'_>, slot: Slot) {
         let Canvas { frame, history, .. } = *canvas;
         let TimeRange { from, to } = self.range;
         let line = slot.bar.center();
-        let restarts = self.info.duration.is_some() && to < frame.until && frame.shows(to);
+        // Of several faults that keep a process down, the one that ends last shows the restart.
+        let mut outages = history.outages_of(slot.process);
+        let outage = outages.find(|outage| outage.range.to >= to).filter(|it| it.has_ended);
+        let restarts = self.info.duration.is_some()
+            && outage.is_some_and(|it| it.range.to == to || it.range.from == it.range.to)
+            && frame.shows(to);
         let is_brief = frame.shows(from) && frame.distance(from, to) < size::SHORT_LABEL;
 
         if frame.shows(from) {
@@ -230,6 +242,7 @@ impl Fault<'_> {
                 false => (Shape::cross(at, radius, "lost crash"), "crashes"),
                 // A paused client cannot act on the signal yet.
                 true if is_paused => (stop_sign, "told to shut down"),
+                true if self.is_ignored(canvas) => (stop_sign, "no effect"),
                 true => (stop_sign, "shuts down"),
             };
             let texts = match &self.info.label {

@@ -1,6 +1,6 @@
 //! The marks of writes that were never sent.
 //!
-//! A client gets at most one: the dashed stub of an arrow, at the moment when its fate was settled.
+//! The writes that share a reason get one: the dashed stub of an arrow, where their fate was settled.
 //! The mark is gray, because no harm was done.
 
 use leaseline::sim::sort::SortCompact as _;

@@ -182,8 +182,10 @@ fn overlapping_throttles_merge_their_stalls() {
     // If both throttles stall at the same times, the second has no effect: 1.5 s of work is done
     // by 15.2 s.
     run(second("1200ms", "process"), "15800ms");
-    // Shifted by 50 ms, the second throttle blocks five of the 10 ms slices in which A would run.
-    run(second("1250ms", "process"), "15850ms");
+    // A throttle that differs only in its times is a part of the first one.
+    run(second("1250ms", "process"), "15800ms");
+    // Shifted by 50 ms, another throttle blocks five of the 10 ms slices in which A would run.
+    run(second("1250ms", "worker"), "15850ms");
     // Throttling the renewer does not affect the worker.
     run(second("1250ms", "renewer"), "15800ms");
 }

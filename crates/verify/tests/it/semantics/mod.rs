@@ -12,6 +12,7 @@ mod faults;
 mod findings;
 mod ordering;
 mod resources;
+mod schedules;
 mod sessions;
 mod shutdowns;
 mod transactions;

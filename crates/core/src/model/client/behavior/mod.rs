@@ -9,7 +9,7 @@ mod background;
 
 pub(crate) use background::Background;
 
-use crate::model::client::{Else, Op, OpKind};
+use crate::model::client::{Else, Op, OpKind, reachable};
 use crate::sim::protocol::{
     AfterRestart, AutoRelease, ClockKind, CountedFrom, DoubtCountedFrom, InFlight, LeaseOverrides,
     LeaseSettings, LocalCheck, LossDetection, OnDoubt, OnLoss, UnknownAcquire,
@@ -108,8 +108,7 @@ impl Behavior {
             && deadline.deadline_clock == ClockKind::Monotonic
             && lease.margin() > delay + deadline.poll_interval;
 
-        let exit = program.iter().position(|op| op.kind == OpKind::Exit);
-        let reachable = &program[..exit.unwrap_or(program.len())];
+        let reachable = reachable(program);
         let last = |is_match: fn(&OpKind) -> bool| {
             reachable.iter().rposition(|op| is_match(&op.kind)).map(|index| index as u16)
         };
@@ -120,7 +119,7 @@ impl Behavior {
             && lease.renew_every.is_none()
             && lease.ttl.duration().is_some()
             && last_write == last(|_| true);
-        let is_leader = exit.is_none()
+        let is_leader = count(|op| *op == OpKind::Exit) == 0
             && last_acquire > last(|op| *op == OpKind::Release)
             && !lets_lease_expire;
 

@@ -12,21 +12,32 @@ use crate::run::compile::Compiler;
 use crate::run::compile::ignored::lease::{LeaseUsage, NEVER_ACQUIRES, NO_TTL};
 use crate::scenario::error::Path;
 use crate::scenario::{Clock, Group};
+use crate::sim::kernel::FaultKind;
 use crate::sim::protocol::{ClockKind, CountedFrom};
 use crate::sim::setting::SettingValue;
-use crate::sim::time::Duration;
+use crate::sim::time::{Duration, Offset};
 
 const NO_TIMESTAMP: &str = "this lock never compares one machine's clock with another's";
 
 impl Compiler<'_> {
     /// Warns about each offset of a clock that is never compared with another clock, and about the
-    /// jumps of a client's clock that is never read.
+    /// jumps of a client's clock that is never read. All others count as the error of the clocks.
     pub(super) fn check_clocks(&mut self, clients: &[ClientSettings], features: Features) {
         let usage = ClockUsage { clients, features, node_count: self.run_info.node_count };
         self.check_client_clocks(&usage);
         match &self.scenario.group {
             Some(group) => self.check_replica_clocks(group),
             None => self.check_server_clocks(&usage),
+        }
+
+        let servers = self.scenario.nodes().iter().map(|node| &node.clock);
+        for clock in servers.chain([&self.scenario.service.clock]) {
+            self.add_steps_to_error(clock);
+        }
+        for fault in &self.kernel.faults {
+            if let FaultKind::ClockStep(_, by) = fault.kind {
+                self.clock_error += magnitude(by);
+            }
         }
     }
 
@@ -43,7 +54,9 @@ impl Compiler<'_> {
             let reads_wall_clock = why_unused.is_none()
                 || deadline.deadline_clock == ClockKind::Wall
                 || deadline.counted_from == CountedFrom::Timestamp;
-            if !client.clock.steps.is_empty() && !reads_wall_clock {
+            if reads_wall_clock {
+                self.add_steps_to_error(&client.clock);
+            } else if !client.clock.steps.is_empty() {
                 let reason = "only the wall clock jumps, and this client times its lease with its \
                     monotonic clock";
                 self.warn_no_effect(path.key("clock").key("steps"), reason);
@@ -67,10 +80,9 @@ impl Compiler<'_> {
 
         // A node's offset keeps the node from inheriting the service's clock settings. If there are
         // any, even an unused offset therefore has an effect.
-        if service.clock == Clock::default() {
-            for (index, node) in service.nodes.iter().enumerate() {
-                self.check_offset(&path.key("nodes").item(index), &node.clock, why_unused);
-            }
+        let why_unused_at_node = why_unused.filter(|_| service.clock == Clock::default());
+        for (index, node) in service.nodes.iter().enumerate() {
+            self.check_offset(&path.key("nodes").item(index), &node.clock, why_unused_at_node);
         }
 
         // These settings choose the clock that stamps or compares the expiry.
@@ -85,12 +97,25 @@ impl Compiler<'_> {
     }
 
     /// Warns about the offset of the process at `path`, if there is a `reason` that it is unused.
+    /// Otherwise adds it to the error of the clocks.
     fn check_offset(&mut self, path: &Path<'_>, clock: &Clock, reason: Option<&str>) {
-        let has_offset = clock.offset.is_some_and(|offset| offset.micros() != 0);
-        if let Some(reason) = reason.filter(|_| has_offset) {
-            self.warn_no_effect(path.key("clock").key("offset"), reason);
+        let error = magnitude(clock.offset.unwrap_or_default());
+        match reason {
+            None => self.clock_error += error,
+            Some(_) if error == Duration::ZERO => {}
+            Some(reason) => self.warn_no_effect(path.key("clock").key("offset"), reason),
         }
     }
+
+    fn add_steps_to_error(&mut self, clock: &Clock) {
+        for step in &clock.steps {
+            self.clock_error += magnitude(step.by);
+        }
+    }
+}
+
+const fn magnitude(offset: Offset) -> Duration {
+    Duration::from_micros(offset.micros().unsigned_abs())
 }
 
 /// The way a lock and its clients use wall clocks.

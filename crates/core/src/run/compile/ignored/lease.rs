@@ -10,16 +10,16 @@
 //! Settings are identified by their keys in the scenario file. What the client does with them
 //! is up to its [`Behavior`].
 
-use crate::model::client::{Behavior, ClientSettings, OpKind};
+use crate::model::client::{Behavior, ClientSettings, OnDenial, OpKind};
 use crate::model::resource::Check;
 use crate::model::service::Features;
 use crate::run::compile::Compiler;
 use crate::run::compile::network::is_hosted;
 use crate::scenario::error::Path;
-use crate::scenario::{Client, Else, Resource};
+use crate::scenario::{Client, Resource};
 use crate::sim::protocol::{
-    AfterLoss, CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck, OnDoubt, OnLoss,
-    OnUnansweredAcquire, ReleaseChecks, RenewalMode, Transport,
+    CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck, OnDoubt, OnLoss, OnUnansweredAcquire,
+    ReleaseChecks, RenewalMode, Transport,
 };
 use crate::sim::time::Duration;
 
@@ -97,7 +97,7 @@ impl Compiler<'_> {
                 self.check_ttl(path, settings.lease.ttl, features);
             } else if defaults.get(key) == Some(value) {
                 // A setting that restates the default describes what the client does anyway.
-            } else if !usage.is_supported(key) {
+            } else if !usage.is_supported(key, &client.lease) {
                 let title = service.system.title;
                 self.warn_at(path, &format!("\"{value}\" is not supported by the {title}"));
             } else if let Some(reason) = usage.why_unused(key) {
@@ -142,7 +142,7 @@ impl<'a> LeaseUsage<'a> {
     fn may_delete_after_denial(&self) -> bool {
         let ops = self.settings.program.iter().map(|op| &op.kind);
         let mut later =
-            ops.skip_while(|op| **op != OpKind::TryAcquire { on_failure: Else::Continue });
+            ops.skip_while(|op| **op != OpKind::TryAcquire { on_failure: OnDenial::Continue });
         self.lease.ownership.release_checks == ReleaseChecks::Nothing
             && later.any(|op| *op == OpKind::Release)
     }
@@ -160,28 +160,18 @@ impl<'a> LeaseUsage<'a> {
     fn uses_identity(&self) -> bool {
         let LeaseSettings { renewal, ownership, .. } = self.lease;
         let on_acquire = self.features.recognizes_holder && !self.features.ignores_identity;
-        let on_renewal =
-            renewal.renewal_mode == RenewalMode::Owner && self.is_supported("renewal_mode");
-        let on_release =
-            ownership.release_checks == ReleaseChecks::Owner && self.is_supported("release_checks");
+        let on_renewal = renewal.renewal_mode == RenewalMode::Owner
+            && self.features.renewal_modes.contains(&RenewalMode::Owner);
+        let on_release = ownership.release_checks == ReleaseChecks::Owner
+            && self.features.release_checks.contains(&ReleaseChecks::Owner);
         self.features.checks_identity || on_acquire || on_renewal || on_release
     }
 
-    /// Returns whether the lock service supports the client's value of the setting `key`.
-    fn is_supported(&self, key: &str) -> bool {
-        let Self { lease, features, .. } = self;
+    /// Returns whether the lock service supports the value that `lease` has for the setting `key`.
+    fn is_supported(&self, key: &str, lease: &LeaseOverrides) -> bool {
         match key {
             "connect_attempts" => self.settings.waits_for_every_node(),
-            "unknown_acquire" => features.tracks_requests,
-            "after_loss" => features.has_sessions || lease.loss.after_loss == AfterLoss::GiveUp,
-            "counted_from" => {
-                features.has_timestamp || lease.deadline.counted_from != CountedFrom::Timestamp
-            }
-            "takeover_ttl" => features.has_client_side_expiry,
-            "renewal_mode" => features.renewal_modes.contains(&lease.renewal.renewal_mode),
-            "release_checks" => features.release_checks.contains(&lease.ownership.release_checks),
-            "loss_detection" => features.has_events || !lease.watches_lock(),
-            _ => true,
+            _ => self.features.supports(key, lease),
         }
     }
 

@@ -12,6 +12,7 @@ use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::{CappedSetting, Features, IDLE_TIMEOUT};
 use crate::run::compile::Compiler;
 use crate::scenario::error::Path;
+use crate::scenario::program::takes_lock;
 use crate::scenario::{Action, Client, FenceOn, Group, Pause, PauseCause, Resource, Step, Write};
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{LeaseSettings, ReadMode, RenewedBy, SafetyRule, Ttl};
@@ -251,7 +252,7 @@ impl Compiler<'_> {
                 }
                 Action::Write(write) => self.check_write(&path, write, features),
                 Action::Repeat { times, every, steps } => {
-                    if *times == 1 && every.is_some() {
+                    if *times == 1 && every.is_some() && !takes_lock(steps) {
                         self.warn_no_effect(path.key("every"), "there is only one round");
                     }
                     self.check_steps(&path.key("steps"), steps, lease, features);

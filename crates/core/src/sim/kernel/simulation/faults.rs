@@ -2,10 +2,11 @@
 
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::queue::{Class, Event};
+use crate::sim::kernel::union::FaultUnion;
 use crate::sim::kernel::{
     FaultKind, Kernel, KernelRecordKind, Observer, PauseSetup, Setup, Thread, Wake, When,
 };
-use crate::sim::time::{Duration, Instant, Offset};
+use crate::sim::time::{Instant, Offset};
 
 impl<P: Copy> Kernel<P> {
     pub(super) fn start_pause<N: Copy, O: Observer<P, N>>(
@@ -16,8 +17,7 @@ impl<P: Copy> Kernel<P> {
     ) {
         let spec = &setup.pauses[pause as usize];
         let PauseSetup { process, duration, .. } = *spec;
-        // Only its machine can be paused while a process is down.
-        if self.processes[process.index()].is_down && !spec.survives_crash {
+        if !self.can_start_pause(setup, pause) {
             return;
         }
         self.charge_cpu_time(process);
@@ -28,6 +28,33 @@ impl<P: Copy> Kernel<P> {
         self.record(process, KernelRecordKind::PauseStarted { pause, until }, observer);
         self.queue.push(until, Class::Resume, Event::PauseEnd { pause });
         self.reschedule_cpu_timers(process);
+    }
+
+    fn can_start_pause(&self, setup: &Setup, pause: u16) -> bool {
+        let spec = &setup.pauses[usize::from(pause)];
+        let state = &self.processes[spec.process.index()];
+        // Only its machine can be paused while a process is down.
+        let has_target = !state.is_halted && (!state.is_down || spec.survives_crash);
+        // What has ended a pause, or kept it from starting, does so for the rest of its union.
+        let mut active = self.active_pauses.iter().map(|it| &setup.pauses[usize::from(*it)]);
+        let is_union_over = setup.pauses.iter().any(|earlier| spec.continues(earlier))
+            && !active.any(|other| other.is_like(spec));
+        has_target && !is_union_over && !self.active_pauses.contains(&pause)
+    }
+
+    /// Starts the like pauses that are due at the end of `ending`, so that the process cannot run
+    /// in between.
+    pub(super) fn start_touching_pauses<N: Copy, O: Observer<P, N>>(
+        &mut self,
+        setup: &Setup,
+        ending: u16,
+        observer: &mut O,
+    ) {
+        for (index, next) in setup.pauses.iter().enumerate() {
+            if next.at == Some(self.now) && next.is_like(&setup.pauses[usize::from(ending)]) {
+                self.start_pause(setup, index as u16, observer);
+            }
+        }
     }
 
     pub(super) fn end_pause<N: Copy, O: Observer<P, N>>(
@@ -86,19 +113,24 @@ impl<P: Copy> Kernel<P> {
         let number = self.record(process, KernelRecordKind::FaultStarted { fault }, observer);
         self.cause = Some(number);
 
-        let ends_at = spec.duration.map(|duration| self.now + duration);
+        if let FaultKind::Custom(_) = spec.kind {
+            return Some((process, Wake::Fault { fault }));
+        }
+        if self.unions.iter().any(|union| union.includes(setup, spec)) {
+            return None;
+        }
+        let union = FaultUnion::new(setup, fault);
+        self.unions.push(union);
+
+        let ends_at = union.end();
         match spec.kind {
-            FaultKind::Crash(_, restart_after) => {
-                return self.crash(setup, process, restart_after, observer);
-            }
+            FaultKind::Crash(..) => return self.crash(setup, process, ends_at, observer),
             FaultKind::Shutdown(_) => {
                 self.request_shutdown(process, ends_at, number);
                 return None;
             }
-            FaultKind::Custom(_) => return Some((process, Wake::Fault { fault })),
             FaultKind::Stall(_) => {
-                self.processes[process.index()]
-                    .pause_machine(ends_at.unwrap_or(Instant::MAX), Thread::Any);
+                self.processes[process.index()].pause_machine(union.until, Thread::Any);
             }
             _ => self.network.apply(fault, &spec.kind),
         }
@@ -126,25 +158,36 @@ impl<P: Copy> Kernel<P> {
         }
     }
 
-    /// Brings a process back up. `cause` is the record of its crash or exit.
+    /// Brings a process back up, unless a crash keeps it down for longer. `cause` is the record of
+    /// its crash or exit.
     pub(super) fn restart<N: Copy, O: Observer<P, N>>(
         &mut self,
+        setup: &Setup,
         process: ProcessId,
         cause: RecordId,
         observer: &mut O,
-    ) {
+    ) -> Option<(ProcessId, Wake<P>)> {
         let state = &mut self.processes[process.index()];
+        if let Some(crash) = self.unions.iter().find(|it| it.keeps_down(setup, process, self.now)) {
+            state.restarts_at = crash.end();
+            if let Some(at) = crash.end() {
+                self.queue.push(at, Class::Resume, Event::Restart { process, cause });
+            }
+            return None;
+        }
+
         state.is_down = false;
         state.restarts_at = None;
         let kind = KernelRecordKind::Restarted;
         self.cause = Some(self.record_with_cause(process, Some(cause), kind, observer));
+        Some((process, Wake::Restarted))
     }
 
     fn crash<N: Copy, O: Observer<P, N>>(
         &mut self,
         setup: &Setup,
         process: ProcessId,
-        restart_after: Option<Duration>,
+        restarts_at: Option<Instant>,
         observer: &mut O,
     ) -> Option<(ProcessId, Wake<P>)> {
         if self.processes[process.index()].is_down {
@@ -156,9 +199,9 @@ impl<P: Copy> Kernel<P> {
         let number = self.record(process, KernelRecordKind::Crashed, observer);
         self.cause = Some(number);
         self.end_own_pauses(setup, process, observer);
-        if let Some(downtime) = restart_after {
+        if let Some(at) = restarts_at {
             let event = Event::Restart { process, cause: number };
-            self.queue.push(self.now + downtime, Class::Resume, event);
+            self.queue.push(at, Class::Resume, event);
         }
         Some((process, Wake::Crashed))
     }
@@ -211,6 +254,7 @@ impl<P: Copy> Kernel<P> {
     fn take_down(&mut self, process: ProcessId) {
         let state = &mut self.processes[process.index()];
         state.is_down = true;
+        state.is_halted = false;
         state.incarnation += 1;
         state.cancel_timers();
         self.network.disconnect(process);

@@ -80,7 +80,8 @@ impl<P: Copy> Kernel<P> {
         } else if self.network.is_partitioned(from, to) {
             // TCP turns the outage into a delay, unless it gives up first.
             let link = Hop { from, to };
-            let resent_at = self.network.retransmit(setup, link, label, self.now, self.now);
+            let resent_at =
+                self.network.retransmit(setup, &self.unions, link, label, self.now, self.now);
             delivery.delay += resent_at.unwrap_or(self.now).since(self.now);
             resent_at.is_none().then_some(LossCause::Partition)
         } else {
@@ -163,8 +164,14 @@ impl<P: Copy> Kernel<P> {
             && !self.network.is_partitioned(to, from);
         let sent_at = self.now - self.network.latency(setup, from, to);
         if !is_refused
-            && let Some(arrives_at) =
-                self.network.retransmit(setup, Hop { from, to }, label, sent_at, self.now)
+            && let Some(arrives_at) = self.network.retransmit(
+                setup,
+                &self.unions,
+                Hop { from, to },
+                label,
+                sent_at,
+                self.now,
+            )
         {
             return self.queue.push(arrives_at, Class::Delivery, Event::Deliver { message: index });
         }
@@ -205,7 +212,7 @@ impl<P: Copy> Kernel<P> {
         self.free_slots.push(index);
         self.cause = delivery_record;
         if is_refused {
-            return Some((to, Wake::ConnectionRefused { label }));
+            return Some((to, Wake::ConnectionRefused { by: from, label }));
         }
         Some((to, Wake::Message { from, thread, label, payload }))
     }

@@ -12,6 +12,7 @@ use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::network::{Message, Network};
 use crate::sim::kernel::process::{Process, TIMER_SLOTS};
 use crate::sim::kernel::queue::{Class, Event, Key, Queue};
+use crate::sim::kernel::union::FaultUnion;
 use crate::sim::kernel::{
     ClockStepSetup, Effect, FaultKind, KernelRecord, KernelRecordKind, Observer, Readings, Setup,
     Thread, Wake,
@@ -44,6 +45,8 @@ pub(crate) struct Kernel<P> {
     processes: Vec<Process>,
     /// The pauses in progress, as indexes into [`Setup::pauses`].
     active_pauses: Vec<u16>,
+    /// The faults that have started, including those that are over.
+    unions: Vec<FaultUnion>,
     network: Network,
     /// The messages in flight. Events refer to them by index, which keeps the queue small.
     messages: Vec<Message<P>>,
@@ -56,8 +59,8 @@ pub(crate) struct Kernel<P> {
 }
 
 clone_in_place!(Kernel<P> {
-    now, record_count, timer_count, is_truncated, queue, processes, active_pauses, network,
-    messages, free_slots, cause, current_event,
+    now, record_count, timer_count, is_truncated, queue, processes, active_pauses, unions,
+    network, messages, free_slots, cause, current_event,
 });
 
 impl<P> Default for Kernel<P> {
@@ -70,6 +73,7 @@ impl<P> Default for Kernel<P> {
             queue: Queue::default(),
             processes: Vec::new(),
             active_pauses: Vec::new(),
+            unions: Vec::new(),
             network: Network::default(),
             messages: Vec::new(),
             free_slots: Vec::new(),
@@ -97,6 +101,7 @@ impl<P: Copy> Kernel<P> {
         self.processes.extend(added.map(Process::new));
 
         self.active_pauses.clear();
+        self.unions.clear();
         self.network.reset(setup.processes.len());
         self.messages.clear();
         self.free_slots.clear();
@@ -225,6 +230,11 @@ impl<P: Copy> Kernel<P> {
             Event::Step { process, incarnation, cause } => self
                 .reaches_worker(key, event, process, incarnation, cause)
                 .then(|| (process, Wake::Step { scheduled_at: key.original_time() })),
+            // A process that has exited gets no signal, and so does not restart either.
+            Event::Shutdown { process, .. } if self.processes[process.index()].is_halted => {
+                self.processes[process.index()].restarts_at = None;
+                None
+            }
             Event::Shutdown { process, incarnation, cause } => self
                 .reaches_worker(key, event, process, incarnation, Some(cause))
                 .then_some((process, Wake::Shutdown)),
@@ -234,6 +244,7 @@ impl<P: Copy> Kernel<P> {
                 None
             }
             Event::PauseEnd { pause } => {
+                self.start_touching_pauses(setup, pause, observer);
                 self.end_pause(setup, pause, observer);
                 None
             }
@@ -246,10 +257,7 @@ impl<P: Copy> Kernel<P> {
                 self.end_fault(setup, fault, observer);
                 None
             }
-            Event::Restart { process, cause } => {
-                self.restart(process, cause, observer);
-                Some((process, Wake::Restarted))
-            }
+            Event::Restart { process, cause } => self.restart(setup, process, cause, observer),
         }
     }
 
@@ -325,6 +333,10 @@ impl<P: Copy> Kernel<P> {
                     self.queue.push_step(self.now, self.current_event, event);
                 }
                 Effect::Exit => self.exit(process),
+                Effect::Halt => {
+                    let state = &mut self.processes[process.index()];
+                    state.is_halted = !state.is_down;
+                }
                 Effect::StartPause { pause } => {
                     self.start_pause(setup, pause, observer);
                     // Keep the next step from inheriting a deferred event's original time.

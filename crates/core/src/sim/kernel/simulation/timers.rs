@@ -128,6 +128,10 @@ impl<P: Copy> Kernel<P> {
         let now = self.now;
         let cause = self.cause;
         let state = &mut self.processes[process.index()];
+        // A fault can wake a process that is down, but nothing runs in it afterward.
+        if state.is_down {
+            return;
+        }
         // The CPU timer of a paused worker is queued when the worker resumes.
         let is_blocked = matches!(when, When::CpuTime(_)) && state.is_worker_paused(now);
         let due_at = if is_blocked { None } else { Some(state.reached_at(now, when)) };

@@ -5,7 +5,7 @@
 
 use leaseline::sim::id::{ProcessId, RecordId};
 use leaseline::sim::protocol::{
-    BeliefEnd, CountedFrom, ExitCause, GrantEnd, LossSignal, Note, RequestKind,
+    BeliefEnd, CountedFrom, ExitCause, GrantEnd, LossSignal, Note, RequestKind, RoundSkip,
 };
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::sim::time::{Instant, TimeRange};
@@ -637,6 +637,9 @@ impl Event {
                 event(EventKind::Quits, &["then quits", "quits"])
             }
             Note::Exited { .. } => event(EventKind::Quits, &["quits"]),
+            Note::RoundSkipped { cause: RoundSkip::Denied, .. } => {
+                event(EventKind::Other, &["no lock, so it skips the round", "skips"])
+            }
             Note::ProgramRestarted => event(EventKind::Other, &["starts over"]),
             // Writes that are skipped together get one mark.
             Note::WriteNotNeeded { first, last, cause } if first == last => {
