@@ -311,7 +311,7 @@ mod tests {
         let scenario = page("paused-holder").scenario().clone();
         let reports = System::ALL.iter().filter_map(|system| run_with(&scenario, *system).ok());
         let reports: Vec<_> = reports.map(|run| run.report.clone()).collect();
-        let accepted = |sentence: &str| sentence.contains("A's late write. No newer write");
+        let accepted = |sentence: &str| sentence.contains("accepted A's late write.");
         assert!(reports.iter().any(|report| accepted(&report.headline.to_string())));
     }
 

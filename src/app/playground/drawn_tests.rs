@@ -3,8 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::FindingId;
-use leaseline::TimeRange;
 use leaseline::analysis::sweep::{RunOutcome, Stretch, Sweep};
 use leaseline::model::client::OpKind;
 use leaseline::model::service::System;
@@ -221,19 +219,12 @@ fn check_claims(run: &Run) -> Result<(), String> {
 
     let is_in_time = |write: &Operation| write.outcome == Outcome::Accepted && !write.late;
     let all_in_time = history.writes.iter().all(is_in_time) && report.harms.is_empty();
-    let none_failed = report.missing_writes.iter().all(|it| !it.fate.is_failure());
+    let none_failed = report.missing_writes.iter().all(|it| !it.is_failure());
     claim("deposits landed", all_in_time && none_failed)?;
     claim("Both deposits landed", report.missing_writes.is_empty())?;
     claim("Nothing was written", history.writes.is_empty())?;
     claim("update was lost", !report.harms.is_empty())?;
-    // A wait goes on while the holder does not know of its lease.
-    let unaware = report.findings.iter().filter(|it| it.id == FindingId::UnawareHolder);
-    let unaware = unaware.filter_map(|it| Some(TimeRange::new(it.at, it.at + it.duration?)));
-    let mut periods: Vec<_> = report.unavailable.iter().copied().chain(unaware).collect();
-    periods.sort_by_key(|period| period.from);
-    let joined = periods.chunk_by(|one, next| next.from <= one.to);
-    let mut waits =
-        joined.filter_map(|it| Some(it.iter().map(|it| it.to).max()?.since(it[0].from)));
+    let mut waits = report.waits.iter().map(|wait| wait.range.duration());
     claim("could work for", waits.any(|wait| says_duration("could work for", wait)))?;
 
     for client in run.plan.run_info.clients() {

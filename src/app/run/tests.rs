@@ -6,10 +6,8 @@
 
 use crate::app::run::Run;
 use leaseline::sim::id::ProcessId;
-use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::{ExitCause, Note, Outcome};
+use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Duration, Instant, TimeRange};
-use leaseline::trace::RecordKind;
 use leaseline::trace::history::{ClientStatus, Grant, Operation};
 use leaseline_verify::strategy::lock_scenarios;
 use proptest::prelude::*;
@@ -32,20 +30,6 @@ fn intervals(run: &Run, predicate: impl Fn(Instant) -> bool) -> Vec<TimeRange> {
     ranges
 }
 
-/// Returns `true` if the client is up and its worker is not paused.
-fn can_work(run: &Run, client: ProcessId, at: Instant) -> bool {
-    let run_info = &run.plan.run_info;
-    let history = &run.report.history;
-    let is_paused = history.pauses_of(client).any(|pause| {
-        let info = &run_info.pauses[usize::from(pause.pause)];
-        // A throttled process still runs in slices, and a paused renewer leaves the worker alone.
-        let stops_worker = info.slices.is_none() && info.scope != Thread::Renewer;
-        stops_worker && pause.range.contains(at)
-    });
-    let activity = history.activity_at(client, at).status;
-    !is_paused && !matches!(activity, ClientStatus::Down | ClientStatus::Exited(_))
-}
-
 proptest! {
     #![proptest_config(ProptestConfig { max_shrink_iters: 500, ..Default::default() })]
 
@@ -66,25 +50,6 @@ proptest! {
         let believer_count = |at| clients().filter(|client| believes(*client, at)).count();
         let overlaps: Vec<_> = report.overlaps.iter().map(|overlap| overlap.range).collect();
         prop_assert_eq!(intervals(&run, |at| believer_count(at) > 1), overlaps);
-
-        // The lock is unavailable while a client waits for it and no holder can work.
-        let unavailable = intervals(&run, |at| {
-            let mut holding = history.grants.iter().filter(|grant| grant.holds_at(at));
-            let works = holding.any(|grant| can_work(&run, grant.client, at));
-            !works && clients().any(|client| history.is_waiting_at(client, at))
-        });
-        // The monitor also counts denied `try_acquire` steps and leaked locks. The reference
-        // implementation in `leaseline-verify` checks the exact intervals.
-        // It leaves out the wait of a worker that then finds its job done.
-        let finds_job_done = |range: &TimeRange| run.trace.records.iter().any(|record| {
-            let no_work = Note::Exited { reason: ExitCause::NoWork };
-            matches!(record.kind, RecordKind::Note { note, .. } if note == no_work)
-                && range.from < record.at
-        });
-        for range in unavailable.into_iter().filter(|range| !finds_job_done(range)) {
-            let covers = |outer: &TimeRange| outer.from <= range.from && range.to <= outer.to;
-            prop_assert!(report.unavailable.iter().any(covers), "{:?}", range);
-        }
 
         // The metric adds up the time for which beliefs outlasted their leases.
         let parts = history.beliefs().flat_map(|belief| history.belief_parts(belief));

@@ -44,17 +44,17 @@ keyword_enums! {
         KeyCollision = "key-collision",
         /// A client's writes were applied out of order.
         OwnWritesReordered = "own-writes-reordered",
-        /// No work was possible for more than one TTL or two election timeouts.
+        /// A wait lasted for more than one TTL or two election timeouts.
         Unavailability = "unavailable",
         /// A resource rejected a write by the current holder or leader.
         ValidWriteRejected = "valid-write-rejected",
         /// Every write was rejected, although no pause or fault disturbed the work.
         AllWritesRejected = "all-writes-rejected",
-        /// A crashed or exited holder kept others waiting.
+        /// A holder that was gone without releasing kept others waiting.
         OrphanedLock = "orphaned-lock",
         /// A holder with a paused worker kept others waiting.
         StuckHolder = "stuck-holder",
-        /// A holder that was unaware of its lease kept clients waiting.
+        /// A holder that did not know of its lease, or had sent a release, kept others waiting.
         UnawareHolder = "unaware-holder",
         /// A running holder gave up or lost its lease, although the lock service was reachable
         /// before the lease would have expired.

@@ -26,7 +26,7 @@ pub struct Metrics {
     pub stale_reads: u32,
     /// The total duration of all overlaps.
     pub overlap: Duration,
-    /// The longest period of unavailability.
+    /// The length of the longest wait.
     pub longest_unavailable: Duration,
     /// The time that clients believed they held a lease that had ended, summed over clients.
     pub believed_after_expiry: Duration,
@@ -53,7 +53,7 @@ keyword_enums! {
         StaleReads = "stale_reads",
         /// The total duration of all overlaps.
         Overlap = "overlap",
-        /// The longest period of unavailability.
+        /// The length of the longest wait.
         LongestUnavailable = "longest_unavailable",
         /// The time spent believing in an ended lease, summed over clients.
         BelievedAfterExpiry = "believed_after_expiry",

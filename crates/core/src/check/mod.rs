@@ -11,4 +11,4 @@ pub(crate) mod trace_builder;
 pub use finding::{FindingId, Severity, Verdict};
 pub use metrics::{Metric, Metrics};
 pub(crate) use monitors::{ClientSet, Evidence};
-pub use monitors::{Monitors, RawFinding, is_linearizable};
+pub use monitors::{IdleHolder, Monitors, RawFinding, Termination, is_linearizable};

@@ -10,7 +10,7 @@ keyword_enums! {
     /// The way a cause contributed to the harm or the wait.
     #[non_exhaustive]
     pub enum CauseKind {
-        /// A fault, pause or clock error that the outcome depends on.
+        /// A fault, pause or clock error that the outcome depends on, or that fills a wait.
         Fault = "fault",
         /// A setting for which a safer value avoids the outcome in this schedule.
         Setting = "setting",
@@ -51,6 +51,8 @@ pub struct Cause {
     pub kind: CauseKind,
     /// Its path in the scenario, such as `clients[0].pauses[0]`. The key may be an omitted default.
     pub path: String,
+    /// The key of a setting, such as `grace_period`. The path may have a library's name for it.
+    pub(crate) key: Option<&'static str>,
     /// The evidence. It is `None` only while the cause is a suspect.
     #[doc(hidden)]
     pub proof: Option<Proof>,
@@ -80,6 +82,7 @@ impl Cause {
             kind,
             path,
             topic,
+            key: None,
             proof: None,
             is_ordinary: false,
             process: None,

@@ -2,11 +2,12 @@
 //!
 //! A circumstance is true of every row that the outcome counts. If the rows differ, there is none.
 
-use crate::check::{FindingId, RawFinding};
+use crate::check::{FindingId, RawFinding, Termination};
 use crate::report::cause::Topic;
-use crate::report::facts::{Facts, Termination, only};
+use crate::report::facts::{Facts, only};
+use crate::report::hindrance::Hindrance;
 use crate::report::missing::{Loss, Stop};
-use crate::report::outcome::{Hindrance, Outcome, Requests};
+use crate::report::outcome::{Outcome, Requests};
 use crate::report::raft::RaftFacts;
 use crate::report::table::{Ground, LeaseState, Row};
 use crate::sim::id::{ProcessId, RecordId};
@@ -48,6 +49,11 @@ pub(crate) enum Circumstance {
         by: ProcessId,
         after: ProcessId,
         is_addition: bool,
+    },
+    /// The client did its work again after its program had been ended and restarted.
+    Rerun {
+        client: ProcessId,
+        after: Termination,
     },
     JobProgress {
         jobs: usize,
@@ -99,10 +105,6 @@ pub(crate) enum Circumstance {
         holder: ProcessId,
         by: Termination,
     },
-    /// The client never learned of its grant.
-    Unaware(ProcessId),
-    /// The client's uncommitted lock request blocked the others.
-    Uncommitted(ProcessId),
     /// The lock service was reachable before the lease ran out.
     Reachable,
     GaveUp {
@@ -157,7 +159,6 @@ impl Circumstance {
             | Self::AllFromHolder => None,
             // The drawing shows a pause or a crash, but not the check or release that is missing.
             Self::Unchecked { .. } | Self::Abandoned { .. } => Some(Topic::Pause),
-            Self::Unaware(_) => Some(Topic::Surprise),
             _ => Some(Topic::Flaw),
         }
     }
@@ -214,12 +215,7 @@ impl<'a> Facts<'a> {
                 }
                 only(self.findings(FindingId::DuplicateEffect).map(|repeat| {
                     let write = self.operation(repeat.evidence.offending)?;
-                    let after = self.operation(repeat.evidence.earlier)?.client;
-                    Some(Circumstance::Repeated {
-                        by: write.client,
-                        after,
-                        is_addition: write.addition.is_some(),
-                    })
+                    Some(self.repetition(self.operation(repeat.evidence.earlier)?, write))
                 }))?
             }
             Outcome::HalfDone(_) => self.job_progress(),
@@ -235,17 +231,21 @@ impl<'a> Facts<'a> {
                 grounds.next().copied().map(Circumstance::Rejections)
             }
             Outcome::LateWrites(_) => of_all(&|_, write| self.luck(write)),
-            Outcome::ForeignRelease { .. } | Outcome::Hindered(Hindrance::StepDown { .. })
+            Outcome::ForeignRelease { .. } | Outcome::Hindered(Hindrance::StepDown(_))
                 if let Some(overlap) = self.overlap_after(finding?) =>
             {
                 Some(overlap)
             }
-            &Outcome::Hindered(Hindrance::Stopped { client, .. }) => Some(Circumstance::GaveUp {
-                client,
-                signal: self.loss_signal(finding?.evidence.earlier)?,
-            }),
-            Outcome::Missing { step_down: Some(_), .. }
-            | Outcome::Hindered(Hindrance::StepDown { .. }) => Some(Circumstance::Reachable),
+            Outcome::Hindered(Hindrance::StepDown(step_down)) if !step_down.is_needless => {
+                let signal = self.loss_signal(finding?.evidence.earlier)?;
+                Some(Circumstance::GaveUp { client: step_down.client, signal })
+            }
+            Outcome::Missing { step_down: Some(step_down), .. }
+            | Outcome::Hindered(Hindrance::StepDown(step_down))
+                if step_down.is_needless =>
+            {
+                Some(Circumstance::Reachable)
+            }
             Outcome::Missing { writes, .. } if writes.stop.is_some() => {
                 self.aftermath(writes.client)
             }
@@ -260,16 +260,35 @@ impl<'a> Facts<'a> {
             Outcome::SkippedRuns(_) => {
                 self.abandonment(only(self.skipped_runs())?, self.history.end)
             }
-            Outcome::Hindered(Hindrance::NoWork { .. } | Hindrance::Stuck { by: None, .. }) => {
-                self.blocker(finding?)
-            }
             Outcome::Landed { .. }
+            | Outcome::DoneOnce { .. }
             | Outcome::Overlap(_)
             | Outcome::StartedOver(_)
             | Outcome::Unlocked(_)
             | Outcome::NothingWritten => self.remark(rows),
             Outcome::Answered { .. } | Outcome::Unanswered => self.raft()?.circumstance(),
             _ => None,
+        }
+    }
+
+    /// Returns how `write` came to repeat the work of an `earlier` one.
+    fn repetition(&self, earlier: &Operation, write: &Operation) -> Circumstance {
+        let between = TimeRange::new(earlier.sent_at, write.sent_at);
+        let mut outages = self.history.outages_of(write.client);
+        match outages.find(|it| between.contains(it.range.from)) {
+            Some(outage) if earlier.client == write.client => Circumstance::Rerun {
+                client: write.client,
+                after: if outage.is_shutdown {
+                    Termination::ShutDown
+                } else {
+                    Termination::Crashed
+                },
+            },
+            _ => Circumstance::Repeated {
+                by: write.client,
+                after: earlier.client,
+                is_addition: write.addition.is_some(),
+            },
         }
     }
 
@@ -393,27 +412,6 @@ impl<'a> Facts<'a> {
         let belief = beliefs.last().filter(|belief| belief.range.to >= at)?;
         let next = self.history.grants.get(belief.grant.index() + 1)?;
         Some(Circumstance::Takeover { successor: next.client, delay: next.at.since(at) })
-    }
-
-    /// Returns what held the lock for most of a wait.
-    fn blocker(&self, finding: &RawFinding) -> Option<Circumstance> {
-        let wait = self.whole_wait(finding);
-        let middle = wait.from + wait.duration().divided_by(2);
-        if let Some(grant) = self.history.holder_at(middle) {
-            let was_known = self.history.beliefs().any(|belief| belief.grant == grant.id);
-            if finding.id == FindingId::UnawareHolder && !was_known {
-                return Some(Circumstance::Unaware(grant.client));
-            }
-            return self.abandonment(grant, middle);
-        }
-        let mut earlier = self.trace.records.iter().rev().filter(|record| record.at <= middle);
-        earlier.find_map(|record| match record.kind {
-            RecordKind::Note { note: Note::Blocked { by, .. }, .. } => {
-                Some(Some(Circumstance::Uncommitted(by)))
-            }
-            RecordKind::Note { note: Note::Unblocked, .. } => Some(None),
-            _ => None,
-        })?
     }
 
     /// Returns how the holder of `grant` had left it behind by the time `at`.

@@ -50,6 +50,9 @@ pub enum Proof {
     /// The problem is gone without the fault. If that is a fault of a client or the network, the
     /// problem also occurs with no other.
     Fault,
+    /// The fault began the state that fills most of a wait, extended the unused lease, or is the
+    /// outage behind a step-down. It was not rerun.
+    Recorded,
     /// The scenario at this index of `Run::repairs` has fewer or shorter findings of this kind,
     /// counting only those about `client` if it is set.
     Setting { finding: FindingId, client: Option<ProcessId>, repair: usize },

@@ -11,13 +11,13 @@
 //!
 //! Record ids increase through the trace, so comparing them orders events within one instant.
 
-use crate::check::{FindingId, Monitors, RawFinding};
+use crate::check::{FindingId, Monitors, RawFinding, Termination};
 use crate::model::resource::Check;
 use crate::sim::id::{GrantId, ProcessId, RecordId};
 use crate::sim::kernel::Thread;
 use crate::sim::protocol::{BeliefEnd, Decision, ExitCause, Note, Outcome, Reason, RoundSkip};
 use crate::sim::sort::SortCompact as _;
-use crate::sim::time::{Duration, Instant, TimeRange};
+use crate::sim::time::{Instant, TimeRange};
 use crate::trace::history::{Grant, History, Operation, PauseSpan};
 use crate::trace::{MonitorConfig, RecordKind, RunInfo, Trace};
 
@@ -31,20 +31,6 @@ pub(super) struct Facts<'a> {
     pub(super) monitors: &'a Monitors,
     /// The clients that would read or write if the run went on, or `None` if that is not known.
     pub(super) cut_off: Option<&'a [ProcessId]>,
-}
-
-/// The way in which a client's program ended.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
-pub enum Termination {
-    /// Its process crashed.
-    Crashed,
-    /// It was asked to shut down.
-    ShutDown,
-    /// It exited early.
-    Exited,
-    /// It ran its last step.
-    Finished,
 }
 
 impl<'a> Facts<'a> {
@@ -103,22 +89,6 @@ impl<'a> Facts<'a> {
         }
     }
 
-    /// Returns the time from a `work-stopped` finding to the takeover, which is its offending
-    /// record. Returns `None` if nobody took over.
-    pub(super) fn time_to_takeover(&self, finding: &RawFinding) -> Option<Duration> {
-        Some(self.trace.get(finding.evidence.offending?).at.since(finding.at))
-    }
-
-    /// Returns the whole period without work that a wait belongs to. It can outlast the lease,
-    /// because of a lock delay or the time between a waiter's attempts.
-    pub(super) fn whole_wait(&self, finding: &RawFinding) -> TimeRange {
-        // The monitor counts a running holder as able to work, even if it is unaware of its lease.
-        let unaware = self.findings(FindingId::UnawareHolder).map(RawFinding::range);
-        let periods = self.monitors.unavailable().iter().map(|interval| interval.range);
-        let mut waits = merged(periods.chain(unaware).collect()).into_iter();
-        waits.find(|wait| wait.contains(finding.at)).unwrap_or(finding.range())
-    }
-
     /// Returns the findings of one kind, in chronological order.
     pub(super) fn findings(&self, id: FindingId) -> impl Iterator<Item = &'a RawFinding> + use<'a> {
         self.monitors.findings().iter().filter(move |finding| finding.id == id)
@@ -145,15 +115,6 @@ impl<'a> Facts<'a> {
                 _ => None,
             }
         })
-    }
-
-    /// Returns how the holder in a `work-stopped` finding stopped, or `None` if it gave up.
-    pub(super) fn forced_stop(&self, finding: &RawFinding) -> Option<Termination> {
-        match self.trace.get(finding.evidence.earlier?).kind {
-            RecordKind::Crashed => Some(Termination::Crashed),
-            RecordKind::Note { note: Note::ShutdownStarted, .. } => Some(Termination::ShutDown),
-            _ => None,
-        }
     }
 
     /// Returns whether the holder of `grant` had sent its release by the time `at`.

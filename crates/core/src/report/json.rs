@@ -196,9 +196,13 @@ impl Report {
             .overlaps
             .iter()
             .map(|span| Overlap { clients: names(&span.clients), range: range(&span.range) });
-        let data = run_info
-            .resources()
-            .map(|id| (run_info.name(id).to_owned(), history.data_at(id, Instant::MAX).into()));
+        let data = run_info.resources().map(|id| {
+            let content = match history.balance_at(id, Instant::MAX) {
+                Some(balance) => balance.actual.into(),
+                None => history.data_at(id, Instant::MAX).into(),
+            };
+            (run_info.name(id).to_owned(), content)
+        });
         let findings = self.findings.iter().map(|finding| Finding {
             id: finding.id.keyword(),
             severity: finding.id.severity().keyword(),
@@ -226,7 +230,7 @@ impl Report {
             writes: history.writes.iter().map(|write| operation(run_info, write)).collect(),
             reads: history.reads.iter().map(|read| operation(run_info, read)).collect(),
             overlaps: overlaps.collect(),
-            unavailable: self.unavailable.iter().map(range).collect(),
+            unavailable: self.waits.iter().map(|wait| range(&wait.range)).collect(),
             data: data.collect(),
             findings: findings.collect(),
             metrics: metrics.collect(),

@@ -1,7 +1,7 @@
 //! Selects the records behind a headline. A drawing keeps them on its axis and out of its folds,
 //! and playback stops at them.
 
-use crate::check::{FindingId, RawFinding};
+use crate::check::FindingId;
 use crate::report::facts::Facts;
 use crate::report::raft::RaftFacts;
 use crate::report::subject::Subject;
@@ -20,7 +20,7 @@ impl Facts<'_> {
     pub(super) fn key_records(
         &self,
         subject: Subject<'_>,
-        wait: Option<&RawFinding>,
+        hindrance: Option<TimeRange>,
     ) -> Vec<Record> {
         let focus = self.focus(subject);
         let mut ids = Vec::new();
@@ -37,8 +37,7 @@ impl Facts<'_> {
             (_, Subject::Finding(finding)) if finding.id == FindingId::Overlap => {
                 ids.extend(self.turns(finding.range()))
             }
-            _ if let Some(wait) = wait => {
-                let range = self.whole_wait(wait);
+            _ if let Some(range) = hindrance => {
                 ids.extend(self.turns(range));
                 let waits = self.history.clients.iter().flat_map(|client| &client.waits);
                 ids.extend(

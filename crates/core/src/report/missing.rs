@@ -5,7 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::report::facts::{Facts, Termination};
+use crate::check::Termination;
+use crate::report::facts::Facts;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::kernel::LossCause;
 use crate::sim::protocol::{
@@ -14,7 +15,7 @@ use crate::sim::protocol::{
 use crate::sim::setting::keyword_enums;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::history::{ClientNote, ClientStatus, Grant, Message};
-use crate::trace::{ProgramInfo, WriteInfo};
+use crate::trace::{ProgramInfo, WriteInfo, WriteStep};
 
 keyword_enums! {
     /// What became of a write that no resource handled.
@@ -51,6 +52,8 @@ pub struct MissingWrites {
     pub at: Instant,
     /// Why the client did not send them, or `None` if it did.
     pub stop: Option<Stop>,
+    /// Whether other clients did the same work, so that these writes would only have repeated it.
+    pub is_work_done: bool,
     /// The record that settled the fate, or else the last record of the run.
     pub record: RecordId,
 }
@@ -139,9 +142,15 @@ pub(super) struct Ending {
     pub(super) record: Option<RecordId>,
 }
 
+impl MissingWrites {
+    /// Returns whether the work should have been done, and never will be.
+    pub const fn is_failure(&self) -> bool {
+        self.fate.is_failure() && !self.is_work_done
+    }
+}
+
 impl Fate {
-    /// Returns whether the writes should have been made, and never will be.
-    pub const fn is_failure(self) -> bool {
+    pub(super) const fn is_failure(self) -> bool {
         matches!(self, Self::Lost | Self::NeverSent)
     }
 }
@@ -197,7 +206,28 @@ impl<'a> Facts<'a> {
                 missing.push(MissingWrites { stop: Some(stop), ..entry });
             }
         }
+        for writes in &mut missing {
+            let client = writes.client;
+            writes.is_work_done = writes.numbers.iter().all(|n| self.is_work_done(client, *n));
+        }
         missing
+    }
+
+    /// Returns whether the effect of a write has happened, or its job's addition has been made.
+    pub(super) fn is_work_done(&self, client: ProcessId, n: u16) -> bool {
+        let run_info = self.run_info;
+        let deposit =
+            |client, n| run_info.additions.get(&WriteStep { client, n }).map(|it| it.deposit);
+        let Some(&WriteInfo { resource, value, .. }) = run_info.write_info(client, n) else {
+            return false;
+        };
+        self.history.accepted_writes(resource).any(|other| match deposit(client, n) {
+            Some(own) => deposit(other.client, other.n) == Some(own),
+            None => {
+                run_info.has_effects(resource)
+                    && other.effect == run_info.effect_name(resource, value)
+            }
+        })
     }
 
     /// Removes the writes of skipped rounds from `unsent`, and returns one entry for each reason.
@@ -279,6 +309,7 @@ impl<'a> Facts<'a> {
             numbers,
             at: record.map_or(self.history.end, |record| self.trace.get(record).at),
             stop: None,
+            is_work_done: false,
             record: record.unwrap_or(self.trace.records.last()?.number),
         })
     }

@@ -12,6 +12,7 @@ pub mod evidence;
 mod expectation;
 mod facts;
 mod finding;
+mod hindrance;
 mod json;
 mod key_records;
 mod missing;
@@ -26,6 +27,7 @@ mod summary;
 pub mod table;
 #[cfg(test)]
 mod tests;
+mod wait;
 mod warning;
 mod wording;
 
@@ -44,5 +46,6 @@ pub use raft::LeaderChange;
 pub use run::{Overlap, Report};
 pub use story::{Event, story};
 pub use subject::Focus;
+pub use wait::{IdleWaiter, Wait, WaitPart, WaitState};
 pub use warning::Warning;
 pub use wording::{Cells, Harm, Headline};

@@ -1,11 +1,11 @@
 //! What a headline reports, as values that reruns can compare.
 
 use crate::check::RawFinding;
-use crate::report::facts::{Termination, only};
+use crate::report::facts::only;
+use crate::report::hindrance::{Hindrance, StepDown};
 use crate::report::missing::Stop;
 use crate::report::table::Row;
 use crate::sim::id::ProcessId;
-use crate::sim::time::Duration;
 
 /// The first sentence of a headline. Each count is a count of the table's rows.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,11 +55,11 @@ pub(crate) enum Outcome {
     },
     Reordered(Requests),
     LateWrites(Requests),
-    /// The writes of one client never arrived, possibly after a needless `step_down`.
+    /// The writes of one client never arrived, possibly after its `step_down`.
     Missing {
         writes: Omission,
         has_written: bool,
-        step_down: Option<Hindrance>,
+        step_down: Option<StepDown>,
     },
     /// Writes of several clients never arrived.
     SeveralMissing {
@@ -86,6 +86,11 @@ pub(crate) enum Outcome {
         are_deposits: bool,
         is_complete: bool,
     },
+    /// `count` different effects happened once, and the writes that are missing would repeat them.
+    DoneOnce {
+        first: String,
+        count: usize,
+    },
     NothingWritten,
     /// No program has a write, and this client stopped early.
     Interrupted {
@@ -104,35 +109,6 @@ pub(crate) enum Outcome {
     /// The writes of a Raft group's leaders arrived in the order of their terms.
     InTermOrder,
     NoReads,
-}
-
-/// The way in which the work was held up.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Hindrance {
-    /// No client could work for `duration`, of which `lock_delay` is a part.
-    NoWork {
-        duration: Duration,
-        lock_delay: Option<Duration>,
-    },
-    NoLeader(Duration),
-    /// A lock without a TTL was never released. `by` is how its holder terminated, if it did.
-    Stuck {
-        holder: ProcessId,
-        by: Option<Termination>,
-    },
-    /// Others waited for this client's lease after its TTL had passed.
-    Overdue(ProcessId),
-    /// A holder lost a lease that it could have renewed, or `gave_up` on it.
-    StepDown {
-        client: ProcessId,
-        gave_up: bool,
-    },
-    /// A holder stopped. `gap` is the time until the next grant, if there was one.
-    Stopped {
-        client: ProcessId,
-        by: Option<Termination>,
-        gap: Option<Duration>,
-    },
 }
 
 /// The part of a client's missing writes that does not depend on their timing.

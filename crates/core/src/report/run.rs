@@ -4,11 +4,13 @@ use crate::check::{FindingId, Metrics, Monitors, Verdict};
 use crate::report::cause::Cause;
 use crate::report::facts::Facts;
 use crate::report::finding::Finding;
+use crate::report::hindrance::{Hindrance, WaitReason};
 use crate::report::missing::MissingWrites;
 use crate::report::raft::LeaderChange;
 use crate::report::subject::Focus;
 use crate::report::summary::Summary;
 use crate::report::table::Table;
+use crate::report::wait::Wait;
 use crate::report::wording::{Harm, Headline, cut_off_clause, harms};
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::time::{Instant, TimeRange};
@@ -54,8 +56,8 @@ pub struct Report {
     pub history: History,
     /// All overlaps, in chronological order.
     pub overlaps: Vec<Overlap>,
-    /// The periods in which clients waited and no holder could work.
-    pub unavailable: Vec<TimeRange>,
+    /// All waits, in chronological order. A Raft group has none.
+    pub waits: Vec<Wait>,
     /// All findings, in chronological order.
     pub findings: Vec<Finding>,
     /// The operations that did harm, ordered by record.
@@ -76,6 +78,14 @@ impl Report {
     /// Returns whether the run has a finding of this kind.
     pub fn has_finding(&self, id: FindingId) -> bool {
         self.findings.iter().any(|finding| finding.id == id)
+    }
+
+    /// Returns the wait whose length the headline gives, if it gives one.
+    #[doc(hidden)]
+    pub fn reported_wait(&self) -> Option<TimeRange> {
+        let hindrance = self.summary.hindrance.as_ref()?;
+        matches!(hindrance.kind, Hindrance::Wait(WaitReason { duration: Some(_), .. }))
+            .then_some(hindrance.range)
     }
 
     /// Returns whether a resource skipped a write because a different write had used its key.
@@ -114,7 +124,9 @@ impl Report {
         let verdict = monitors.verdict();
         let missing_writes = facts.missing_writes();
         let table = Table::new(facts, &missing_writes);
-        let hindrance = facts.main_hindrance().filter(|_| verdict == Verdict::Degraded);
+        let waits = facts.waits();
+        let hindrance = facts.main_hindrance(&waits).filter(|_| verdict == Verdict::Degraded);
+        let hindrance = hindrance.as_ref();
         let subject = facts.select_subject(hindrance, &missing_writes, &table);
         let summary = Summary::new(facts, subject, hindrance, &missing_writes, &table);
         let overlaps = monitors
@@ -127,7 +139,7 @@ impl Report {
             headline: Headline::new(run_info, &history, &summary, &[]),
             summary,
             focus: facts.focus(subject),
-            key_records: facts.key_records(subject, hindrance),
+            key_records: facts.key_records(subject, hindrance.map(|it| it.range)),
             harms: harms(run_info, &history, monitors, &table),
             causes: Vec::new(),
             has_untested_causes: false,
@@ -135,7 +147,7 @@ impl Report {
             missing_writes,
             findings: monitors.findings().iter().map(Finding::new).collect(),
             overlaps: overlaps.collect(),
-            unavailable: monitors.unavailable().iter().map(|span| span.range).collect(),
+            waits,
             metrics: *monitors.metrics(),
             leader_change: facts.raft().and_then(|raft| raft.leader_change()),
             cut_off_clause: cut_off_clause(run_info, history.end, cut_off.unwrap_or_default()),

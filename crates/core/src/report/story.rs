@@ -96,8 +96,9 @@ fn line_of(run_info: &RunInfo, history: &History, record: &Record) -> Option<Lin
         RecordKind::FaultStarted { fault } | RecordKind::FaultEnded { fault } => {
             let is_end = matches!(record.kind, RecordKind::FaultEnded { .. });
             let info = run_info.faults.get(usize::from(fault))?;
-            // A crash and a restart have their own records.
-            let is_redundant = (info.crashed.is_some() && info.label.is_none())
+            // A crash and a restart have their own records. One fault can have several parts.
+            let mut parts = run_info.faults.iter().filter(|part| part.index == info.index);
+            let is_redundant = (parts.any(|part| part.crashed.is_some()) && info.label.is_none())
                 || (is_end && info.is_instantaneous);
             return (!is_redundant).then_some(Line::Fault { fault, is_end });
         }

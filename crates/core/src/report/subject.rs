@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 
 use crate::check::{FindingId, RawFinding, Severity};
 use crate::report::facts::Facts;
+use crate::report::hindrance::MainHindrance;
 use crate::report::missing::MissingWrites;
 use crate::report::table::Table;
 use crate::sim::id::RecordId;
@@ -24,6 +25,7 @@ pub(super) enum Subject<'a> {
     Missing(&'a MissingWrites),
     /// Clients that exited because the lock's holder had stopped without releasing it.
     SkippedRuns,
+    Hindrance(&'a MainHindrance),
     /// An uneventful run.
     Nothing,
 }
@@ -49,7 +51,7 @@ impl<'a> Facts<'a> {
     /// Selects the earliest event of the most serious kind.
     pub(super) fn select_subject(
         &self,
-        hindrance: Option<&'a RawFinding>,
+        hindrance: Option<&'a MainHindrance>,
         missing: &'a [MissingWrites],
         table: &Table,
     ) -> Subject<'a> {
@@ -57,7 +59,7 @@ impl<'a> Facts<'a> {
         let write = |outcome: Outcome| {
             self.history.writes.iter().find(|write| write.outcome == outcome).map(Subject::Write)
         };
-        let failures = || missing.iter().filter(|writes| writes.fate.is_failure());
+        let failures = || missing.iter().filter(|writes| writes.is_failure());
         let first_failure = failures().min_by_key(|writes| (writes.at, writes.record));
         // One client that misses its write is named. Several that skip their run are counted.
         let skipped_count = self.skipped_runs().count();
@@ -78,8 +80,12 @@ impl<'a> Facts<'a> {
         let missing_amount = failures().find(|writes| {
             writes.numbers.iter().any(|n| self.run_info.addition(writes.client, *n).is_some())
         });
-        let harmless_write =
-            || write(Outcome::Deduplicated).or_else(|| finding(&[FindingId::LateWriteAccepted]));
+        // Writes are late because of a release of another client's lock, and not the other way.
+        let foreign_release =
+            self.main_overlap().filter(|overlap| self.foreign_release_before(overlap).is_some());
+        let late_write = finding(&[FindingId::LateWriteAccepted])
+            .map(|late| foreign_release.map_or(late, Subject::Finding));
+        let harmless_write = write(Outcome::Deduplicated).or(late_write);
 
         self.main_harm(table)
             .map(Subject::Finding)
@@ -90,12 +96,10 @@ impl<'a> Facts<'a> {
             .or_else(|| finding(&[FindingId::StaleWriteRejected]))
             .or_else(|| write(Outcome::Rejected))
             .or_else(|| finding(&[FindingId::OwnWritesReordered]))
-            .or_else(|| {
-                harmless_write().map(|write| missing_amount.map_or(write, Subject::Missing))
-            })
+            .or(harmless_write.map(|write| missing_amount.map_or(write, Subject::Missing)))
             .or_else(|| has_skipped_runs.then_some(Subject::SkippedRuns))
             .or(first_failure.map(Subject::Missing))
-            .or(hindrance.map(Subject::Finding))
+            .or(hindrance.map(Subject::Hindrance))
             .or_else(|| self.main_overlap().map(Subject::Finding))
             .unwrap_or(Subject::Nothing)
     }
@@ -146,38 +150,6 @@ impl<'a> Facts<'a> {
     fn main_overlap(&self) -> Option<&'a RawFinding> {
         let overlaps = self.findings(FindingId::Overlap);
         overlaps.min_by_key(|overlap| self.foreign_release_before(overlap).is_none())
-    }
-
-    /// Returns the hindrance that best explains why the work was held up.
-    pub(super) fn main_hindrance(&self) -> Option<&'a RawFinding> {
-        use FindingId::{
-            ExpiredLate, LockDelay, NeedlessStepDown, OrphanedLock, StuckHolder, Unavailability,
-            UnawareHolder, WorkStopped,
-        };
-
-        // A holder that gave up, and that nobody ever replaced.
-        let final_stop =
-            self.monitors.findings().iter().find(|finding| {
-                finding.id == WorkStopped && self.time_to_takeover(finding).is_none()
-            });
-
-        // Or one that gave up and left its own lock behind.
-        let orphaned_by = self.first_finding(&[OrphanedLock]).map(|orphaned| orphaned.clients);
-        let gave_up = |stop: &&RawFinding| {
-            Some(stop.clients) == orphaned_by && self.forced_stop(stop).is_none()
-        };
-        let final_stop = final_stop.or(self.first_finding(&[WorkStopped]).filter(gave_up));
-        // An orphaned lock comes first, unless a step-down precedes it and explains the wait.
-        let step_down = self.first_finding(&[NeedlessStepDown]).or(final_stop);
-        let orphaned_lock = self
-            .first_finding(&[OrphanedLock])
-            .filter(|orphaned| step_down.is_none_or(|step_down| step_down.at > orphaned.at));
-
-        orphaned_lock
-            .or_else(|| self.first_finding(&[NeedlessStepDown]))
-            .or(final_stop)
-            .or_else(|| self.first_finding(&[StuckHolder, UnawareHolder]))
-            .or_else(|| self.first_finding(&[Unavailability, ExpiredLate, LockDelay, WorkStopped]))
     }
 }
 

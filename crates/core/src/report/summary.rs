@@ -1,18 +1,20 @@
 //! Sums up the table of writes for the headline.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::check::{FindingId, RawFinding, Severity, Verdict};
 use crate::report::circumstance::Circumstance;
 use crate::report::facts::Facts;
+use crate::report::hindrance::{Hindrance, MainHindrance};
 use crate::report::missing::{Fate, MissingWrites, Stop};
-use crate::report::outcome::{Hindrance, Omission, Outcome, Problem, Requests};
+use crate::report::outcome::{Omission, Outcome, Problem, Requests};
 use crate::report::raft::RaftFacts;
 use crate::report::subject::Subject;
 use crate::report::table::{Intent, Row, Status, Table};
 use crate::sim::id::ProcessId;
 use crate::sim::protocol::{self, LossSignal, Note};
 use crate::trace::history::Operation;
+use crate::trace::{RecordKind, WriteStep};
 
 const ACCEPTED: Status = Status::Decided(protocol::Outcome::Accepted);
 const REJECTED: Status = Status::Decided(protocol::Outcome::Rejected);
@@ -27,8 +29,12 @@ pub(crate) struct Summary {
     pub(super) other_harm: Requests,
     /// The accepted late writes of a run that did harm.
     pub(super) late_writes: Requests,
-    /// How the work was held up, if the outcome is about something else.
-    pub(crate) wait: Option<Hindrance>,
+    /// The deposits that did not land, apart from those that the outcome counts.
+    pub(super) other_deposits: Vec<WriteStep>,
+    /// The writes that did not land, although their work was not done.
+    pub(super) failed_writes: Vec<WriteStep>,
+    /// How the work was held up, whichever sentence of the headline says so.
+    pub(crate) hindrance: Option<MainHindrance>,
     pub(super) circumstance: Option<Circumstance>,
     pub(crate) problem: Option<Problem>,
 }
@@ -45,34 +51,37 @@ struct Summarizer<'a> {
     facts: Facts<'a>,
     table: &'a Table,
     missing: &'a [MissingWrites],
-    /// The finding that best explains why a degraded run was held up.
-    hindrance: Option<&'a RawFinding>,
+    hindrance: Option<Hindrance>,
 }
 
 impl Summary {
     pub(super) fn new(
         facts: Facts<'_>,
         subject: Subject<'_>,
-        hindrance: Option<&RawFinding>,
+        hindrance: Option<&MainHindrance>,
         missing: &[MissingWrites],
         table: &Table,
     ) -> Self {
-        let summarizer = Summarizer { facts, table, missing, hindrance };
+        let summarizer =
+            Summarizer { facts, table, missing, hindrance: hindrance.map(|it| it.kind) };
         let Tally { outcome, rows } = summarizer.tally(subject);
-        let finding = if let Subject::Finding(finding) = subject { Some(finding) } else { None };
+        let finding = match subject {
+            Subject::Finding(finding) => Some(finding),
+            Subject::Hindrance(hindrance) => Some(&hindrance.finding),
+            _ => None,
+        };
         let is_bad = |finding: &&RawFinding| finding.id.severity() != Severity::Remark;
-        let wait = hindrance
-            .filter(|_| finding.filter(is_bad).is_none())
-            .and_then(|hindrance| summarizer.hindrance(hindrance))
-            .filter(|wait| summarizer.adds_to(*wait, &outcome));
+        let hindrance = hindrance.filter(|hindrance| match subject {
+            Subject::Finding(finding) if is_bad(&finding) => false,
+            _ => summarizer.adds_to(hindrance, &outcome),
+        });
 
         let verdict = facts.monitors.verdict();
         // The harm may be yet to come.
         let caveat = facts.early_end().filter(|_| verdict == Verdict::Safe);
         let problem = match outcome {
             _ if caveat.is_some() => None,
-            _ if wait.is_some() => hindrance.copied().map(Problem::Finding),
-            Outcome::Missing { step_down: Some(_), .. } => hindrance.copied().map(Problem::Finding),
+            _ if let Some(hindrance) = hindrance => Some(Problem::Finding(hindrance.finding)),
             Outcome::Missing { .. } | Outcome::SeveralMissing { .. } => {
                 Some(Problem::MissingWrites)
             }
@@ -86,19 +95,31 @@ impl Summary {
             summarizer.rows(|row| row.is_harmful() && row.finding != finding.map(|it| it.id));
         let late_writes = summarizer
             .rows(|row| verdict == Verdict::Violated && row.status == ACCEPTED && row.is_late());
+        let failed_writes = summarizer.failed_writes();
+        let is_counted = |step: &WriteStep| match &outcome {
+            Outcome::Missing { writes, .. } => {
+                writes.client == step.client && writes.numbers.contains(&step.n)
+            }
+            Outcome::SeveralMissing { .. } => summarizer
+                .undone()
+                .any(|it| it.client == step.client && it.numbers.contains(&step.n)),
+            Outcome::HalfDone(clients) => clients.contains(&step.client),
+            Outcome::Failures { .. } => table.sent_writes().any(|row| row.step() == Some(*step)),
+            _ => rows.iter().any(|row| row.step() == Some(*step)),
+        };
+        let mut other_deposits = failed_writes.clone();
+        other_deposits
+            .retain(|it| facts.run_info.deposit(it.client, it.n).is_some() && !is_counted(it));
         Self {
+            other_deposits,
+            failed_writes,
             circumstance: caveat.or_else(|| facts.circumstance(&outcome, finding, &rows)),
             outcome,
             other_harm: Requests::new(&other_harm),
             late_writes: Requests::new(&late_writes),
-            wait,
+            hindrance: hindrance.cloned(),
             problem,
         }
-    }
-
-    /// Returns how the work was held up, whichever sentence of the headline says so.
-    pub(crate) const fn hindrance(&self) -> Option<Hindrance> {
-        if let Outcome::Hindered(hindrance) = self.outcome { Some(hindrance) } else { self.wait }
     }
 }
 
@@ -138,6 +159,9 @@ impl<'a> Summarizer<'a> {
             }
             Subject::Missing(writes) => self.missing(writes),
             Subject::SkippedRuns => Outcome::SkippedRuns(self.facts.skipped_runs().count()).into(),
+            Subject::Hindrance(hindrance) => {
+                self.done_once().unwrap_or(Outcome::Hindered(hindrance.kind)).into()
+            }
             Subject::Nothing => self.uneventful(),
         }
     }
@@ -191,7 +215,6 @@ impl<'a> Summarizer<'a> {
                 None => Outcome::Overlap(finding.clients.iter().collect()),
             },
             _ if let Some(rejected) = operation => return self.rejection(rejected),
-            _ if let Some(hindrance) = self.hindrance(finding) => Outcome::Hindered(hindrance),
             _ => return self.uneventful(),
         };
         Tally { outcome, rows }
@@ -218,7 +241,7 @@ impl<'a> Summarizer<'a> {
     fn rejection(self, operation: &Operation) -> Tally<'a> {
         let rows = self.writes(REJECTED);
         // A lost attempt is no news if its retry landed.
-        let has_losses = self.missing.iter().any(|writes| writes.fate == Fate::Lost);
+        let has_losses = self.undone().any(|writes| writes.fate == Fate::Lost);
         if rows.len() <= 1 && !has_losses {
             let is_rightful = operation.is_rightful();
             let own = self.rows(|row| row.record == operation.record);
@@ -239,7 +262,7 @@ impl<'a> Summarizer<'a> {
 
     /// Names the `writes` that never arrived, or counts them if there are others.
     fn missing(self, writes: &MissingWrites) -> Tally<'a> {
-        let failures = || self.missing.iter().filter(|it| it.fate.is_failure());
+        let failures = || self.undone();
         if failures().count() > 1 {
             let clients = self.clients(|client| failures().any(|it| it.client == client));
             let count = failures().map(|it| it.numbers.len()).sum();
@@ -248,11 +271,12 @@ impl<'a> Summarizer<'a> {
         }
 
         let client = writes.client;
-        let is_own_step_down = |finding: &&RawFinding| {
-            finding.id == FindingId::NeedlessStepDown && finding.clients.contains(client)
+        let step_down = match self.hindrance {
+            Some(Hindrance::StepDown(it)) if it.client == client && writes.stop.is_some() => {
+                Some(it)
+            }
+            _ => None,
         };
-        let step_down = self.hindrance.filter(is_own_step_down).filter(|_| writes.stop.is_some());
-        let step_down = step_down.and_then(|finding| self.hindrance(finding));
         let has_written = self.table.sent_writes().any(|row| row.client == client);
         let writes = Omission { client, numbers: writes.numbers.clone(), stop: writes.stop };
         Tally {
@@ -261,65 +285,62 @@ impl<'a> Summarizer<'a> {
         }
     }
 
-    /// Returns how a finding held up the work. A wait counts in full, even if the finding covers
-    /// only a part of it.
-    fn hindrance(self, finding: &RawFinding) -> Option<Hindrance> {
-        let facts = self.facts;
-        if facts.raft().is_some() {
-            return Some(Hindrance::NoLeader(finding.range().duration()));
+    /// Returns whether a headline that starts with `outcome` should tell a hindrance.
+    fn adds_to(self, hindrance: &MainHindrance, outcome: &Outcome) -> bool {
+        let is_missing =
+            matches!(outcome, Outcome::Missing { .. } | Outcome::SeveralMissing { .. });
+        let is_blocked = self.undone().any(|it| matches!(it.stop, Some(Stop::Blocked { .. })));
+        match (hindrance.kind, outcome) {
+            // The outcome has already said that the client stopped.
+            (Hindrance::Stopped { client, .. }, Outcome::Missing { writes, .. }) => {
+                writes.client != client
+            }
+            // The others would read as the reason for the outcome.
+            (Hindrance::StepDown(_), Outcome::Missing { step_down, .. }) => step_down.is_some(),
+            (Hindrance::Overdue { .. }, _) => !is_missing,
+            (Hindrance::Wait(_), _) if is_missing && is_blocked => {
+                hindrance.range.to == self.facts.history.end
+            }
+            _ => true,
         }
-        let client = finding.clients.iter().next();
-        let stuck = facts.history.holder_at(finding.at).filter(|grant| {
-            grant.ended.is_none() && grant.expires_at.is_none() && facts.config.ttl.is_none()
-        });
-        Some(match finding.id {
-            FindingId::NeedlessStepDown => {
-                // The client records its own decision, but the lock service records an expiry.
-                let recorder = finding.evidence.offending.map(|it| facts.trace.get(it).process);
-                Hindrance::StepDown { client: client?, gave_up: recorder == client }
-            }
-            FindingId::WorkStopped => Hindrance::Stopped {
-                client: client?,
-                by: facts.forced_stop(finding),
-                gap: facts.time_to_takeover(finding),
-            },
-            FindingId::ExpiredLate => Hindrance::Overdue(facts.grant(finding.grant)?.client),
-            FindingId::OrphanedLock | FindingId::UnawareHolder if let Some(grant) = stuck => {
-                Hindrance::Stuck { holder: grant.client, by: facts.termination(grant, finding.at) }
-            }
-            _ => {
-                let wait = facts.whole_wait(finding);
-                let delays = facts.history.lock_delays.iter().filter(|it| it.overlaps(wait));
-                let shares = delays.map(|it| it.to.min(wait.to).since(it.from.max(wait.from)));
-                let lock_delay = shares.reduce(|sum, share| sum + share);
-                Hindrance::NoWork { duration: wait.duration(), lock_delay }
-            }
-        })
     }
 
-    /// Returns whether `wait` is worth a second sentence after `outcome`.
-    fn adds_to(self, wait: Hindrance, outcome: &Outcome) -> bool {
-        let is_told = match outcome {
-            Outcome::Missing { writes, step_down, .. } => {
-                step_down.is_some() || matches!(writes.stop, Some(Stop::Blocked { .. }))
-            }
-            Outcome::SkippedRuns(_) => true,
-            _ => false,
+    /// Returns the missing writes whose work nobody did.
+    fn undone(self) -> impl Iterator<Item = &'a MissingWrites> {
+        self.missing.iter().filter(|writes| writes.is_failure())
+    }
+
+    /// Returns the writes that were rejected for good, lost or never sent.
+    fn failed_writes(self) -> Vec<WriteStep> {
+        let Facts { run_info, history, trace, .. } = self.facts;
+        // A deposit is owed even if another client had the lock, unless it is part of a schedule.
+        let is_owed = |writes: &&MissingWrites| {
+            let is_round = matches!(
+                trace.get(writes.record).kind,
+                RecordKind::Note { note: Note::RoundSkipped { .. }, .. }
+            );
+            matches!(writes.stop, Some(Stop::StoodBy(_) | Stop::SkippedTurn(_)))
+                && !is_round
+                && writes.numbers.iter().all(|n| run_info.deposit(writes.client, *n).is_some())
         };
-        match wait {
-            // These would read as the reason for the outcome.
-            Hindrance::Overdue(_)
-                if matches!(outcome, Outcome::Missing { .. } | Outcome::SeveralMissing { .. }) =>
-            {
-                false
-            }
-            Hindrance::StepDown { client, .. } if let Outcome::Missing { writes, .. } = outcome => {
-                writes.client == client && !is_told
-            }
-            // Nobody could have taken over from the only client.
-            Hindrance::Stopped { gap: None, .. } if self.facts.run_info.client_count == 1 => false,
-            _ => !is_told,
+        let unsent = self.undone().chain(self.missing.iter().filter(is_owed));
+        let mut steps: BTreeSet<_> =
+            history.failed_writes().map(|it| WriteStep { client: it.client, n: it.n }).collect();
+        for MissingWrites { client, numbers, .. } in unsent {
+            steps.extend(numbers.iter().map(|n| WriteStep { client: *client, n: *n }));
         }
+        steps.into_iter().filter(|it| !self.facts.is_work_done(it.client, it.n)).collect()
+    }
+
+    /// Returns the effects that happened, if the only missing writes would have repeated them.
+    fn done_once(self) -> Option<Outcome> {
+        let Facts { run_info, history, .. } = self.facts;
+        let effects = self.writes(ACCEPTED);
+        let is_all_done = !self.missing.is_empty()
+            && self.missing.iter().all(|writes| writes.is_work_done)
+            && effects.iter().all(|row| run_info.has_effects(row.resource));
+        let first = history.operation(effects.first().filter(|_| is_all_done)?.record)?;
+        Some(Outcome::DoneOnce { first: first.effect.clone(), count: effects.len() })
     }
 
     /// Returns a decision of a program that is news even if every write landed in time.
@@ -341,6 +362,9 @@ impl<'a> Summarizer<'a> {
         }
         if let Some(write) = history.writes.iter().find(|write| write.grant.is_none()) {
             return Outcome::Unlocked(write.client).into();
+        }
+        if let Some(outcome) = self.done_once() {
+            return Tally { outcome, rows: self.writes(ACCEPTED) };
         }
         if !history.writes.is_empty() {
             let are_deposits =

@@ -249,6 +249,8 @@ pub struct FaultInfo {
     pub is_instantaneous: bool,
     /// The process that it crashes or shuts down, if any.
     pub crashed: Option<ProcessId>,
+    /// The name of the lock service's fault that it is a part of, such as "leader change".
+    pub(crate) service_fault: Option<&'static str>,
     /// Whether it is a clean shutdown.
     pub is_shutdown: bool,
     /// The directed links that it cuts.
@@ -422,6 +424,11 @@ impl RunInfo {
     pub(crate) fn is_stock(&self, resource: ProcessId) -> bool {
         self.tested_resources.iter().any(|id| self.resource(*id) == resource)
             || self.numeric(resource).is_some_and(|it| !it.is_money() && !it.unit.is_empty())
+    }
+
+    /// Returns whether the scenario's faults keep a client from reaching the lock service.
+    pub(crate) fn is_cut_off(&self, client: ProcessId, at: Instant) -> bool {
+        self.outages.iter().any(|outage| outage.client == client && outage.range.contains(at))
     }
 
     pub(crate) fn write_info(&self, client: ProcessId, n: u16) -> Option<&WriteInfo> {

@@ -188,7 +188,7 @@ impl<'a> Planner<'a> {
         let blamed = self.scenario.explain().ok()?.blamed_setting()?;
         let roles = [Role::Guard, Role::Support, Role::Mitigation, Role::Availability, Role::Undo];
         let changes = self.changes(&roles);
-        undo::remedies_for(&blamed.key).find_map(|id| {
+        undo::remedies_for(blamed.key).find_map(|id| {
             let mut matching = changes.iter().filter(|change| self.candidate(**change).id == id);
             matching.find_map(|&change| self.propose(change, &Changes::from([change])))
         })

@@ -45,18 +45,18 @@ pub(super) fn undo_blamed_setting(editor: &mut Editor<'_>) -> Option<String> {
     }
 
     let value_in =
-        |lease: &LeaseOverrides| LeaseOverrides::from(lease_settings(original, lease)).get(&key);
+        |lease: &LeaseOverrides| LeaseOverrides::from(lease_settings(original, lease)).get(key);
     let (old, new) =
         original.clients.iter().zip(&repaired.clients).find(|(old, new)| old != new)?;
-    let safer = new.lease.get(&key)?;
+    let safer = new.lease.get(key)?;
     // Any client with the same value can do the same harm.
     for client in holders(editor.scenario) {
         if value_in(&client.lease) == value_in(&old.lease) {
-            client.lease.set(&key, safer);
+            client.lease.set(key, safer);
         }
     }
 
-    let title = match (key.as_str(), safer.to_string().as_str()) {
+    let title = match (key, safer.to_string().as_str()) {
         ("counted_from", _) => "Count the deadline from the request that succeeded",
         ("deadline_clock", _) => "Measure the deadline with a monotonic clock",
         ("grace_period", _) => "Drop the grace period",

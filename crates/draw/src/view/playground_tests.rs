@@ -197,7 +197,7 @@ fn the_cause_of_each_story_is_labeled() {
         ("old-commit", "to shipping"),
         ("leader-paused", "fine"),
         ("drift-within-allowance", "allows for 10% drift"),
-        ("crashed-holder", "no client can work for 10.6"),
+        ("crashed-holder", "no client can work for 10.7"),
         ("gray-cheriton-clocks", "s too late"),
         ("frangipani-margin", "s margin"),
         ("forgotten-counter", "33 again"),

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 
 use leaseline::report::evidence::{Consequence, Flaw, Proof, WriteStatus};
+use leaseline::report::{Finding, MissingWrites};
 use leaseline::scenario::print;
 use leaseline::sim::protocol::{BeliefEnd, Decision, Note, Outcome};
 use leaseline::trace::WriteStep;
@@ -228,11 +229,29 @@ fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> 
 fn is_proven(cause: &Cause, scenario: &Scenario, run: &Run) -> Option<bool> {
     match cause.proof.as_ref()? {
         Proof::Fault => {
-            // What a reader sees must change without the fault.
-            let headline = |run: Run| run.report.headline;
+            // Some finding or missing write must be gone without the fault.
+            let rerun = rerun_without(scenario, &[&cause.path])?.report;
+            let stays = |writes: &MissingWrites| {
+                rerun.missing_writes.iter().any(|other| {
+                    other.client == writes.client
+                        && other.numbers == writes.numbers
+                        && other.fate == writes.fate
+                        && other.stop == writes.stop
+                })
+            };
+            let recurs = |finding: &Finding| {
+                rerun.findings.iter().any(|it| it.id == finding.id && it.clients == finding.clients)
+            };
             Some(
-                headline(rerun_without(scenario, &[&cause.path])?)
-                    != headline(scenario.run().ok()?),
+                !run.report.findings.iter().all(recurs)
+                    || !run.report.missing_writes.iter().all(stays),
+            )
+        }
+        // The tests of waits check the state itself. Here, the fault only has to have happened.
+        Proof::Recorded => {
+            let rerun = rerun_without(scenario, &[&cause.path])?;
+            Some(
+                run.report.verdict == Verdict::Degraded && rerun.trace.records != run.trace.records,
             )
         }
         Proof::Setting { finding, client, repair } => {

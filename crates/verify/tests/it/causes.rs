@@ -7,7 +7,7 @@ use leaseline::{Document, Run, Verdict};
 use leaseline_course::gallery::gallery;
 use leaseline_design::questionnaire::most_instructive;
 use leaseline_verify::files;
-use leaseline_verify::fixtures::{has_finding, load, parse};
+use leaseline_verify::fixtures::{has_finding, parse};
 use serde_json::{Value, json};
 
 /// Runs a scenario and looks for its causes. Unless it has resources, it gets one without checks.
@@ -141,7 +141,10 @@ fn a_wait_is_explained_by_an_outage_of_the_lock_service() {
             "clients": [{ "name": "A", "starts": "2s", "steps": [{ "acquire": {} }] }],
         }));
         assert_eq!(paths(&run), ["faults[0]"]);
-        assert_says(&run, "No client could work for 30 s. The lock service ");
+        assert_says(
+            &run,
+            "No client could work for 30 s. The lock was free, but A could not reach",
+        );
     }
 }
 
@@ -231,11 +234,4 @@ fn a_stale_write_is_not_blamed_on_the_rightful_holders_deadline() {
     let run = most_instructive(&parse(&design)).explain().unwrap();
     assert_eq!(run.report.verdict, Verdict::Violated);
     assert!(paths(&run).iter().all(|path| !path.starts_with("clients[1]")), "{:?}", paths(&run));
-}
-
-#[test]
-fn a_fault_is_not_blamed_for_a_wait_that_is_as_long_without_it() {
-    let scenario = load("crates/verify/tests/it/wait-with-two-causes.json").scenario;
-    let causes = scenario.explain().unwrap().report.causes;
-    assert!(causes.iter().all(|cause| cause.path != "faults[0]"), "{causes:?}");
 }

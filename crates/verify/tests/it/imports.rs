@@ -181,6 +181,8 @@ fn the_facts_of_a_report_come_before_their_wording() {
         "raft",
         "missing",
         "table",
+        "wait",
+        "hindrance",
         "subject",
         "key_records",
         "outcome",
@@ -191,7 +193,8 @@ fn the_facts_of_a_report_come_before_their_wording() {
     assert_order(REPORT, "report", &[&facts[..], &words].concat());
     let table = ["row", "fold", "ledger", "resource", "group"];
     assert_order(&format!("{REPORT}table/"), "report::table", &table);
-    let wording = ["harm", "finding", "stop", "table", "outcome", "circumstance", "headline"];
+    let wording =
+        ["harm", "finding", "stop", "table", "hindrance", "outcome", "circumstance", "headline"];
     assert_order(&format!("{REPORT}wording/"), "report::wording", &wording);
 
     for file in files::walk(REPORT) {

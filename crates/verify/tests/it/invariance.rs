@@ -7,7 +7,7 @@ use leaseline::check::FindingId;
 use leaseline::model::service::FaultEffect;
 use leaseline::scenario::{Client, Fault, FaultTime, Pause, PauseStart, print};
 use leaseline::sim::id::{FencingToken, ProcessId};
-use leaseline::sim::protocol::{LeaseOverrides, Note, Outcome, Reason, RenewsUntil};
+use leaseline::sim::protocol::{LeaseOverrides, Note, Outcome, Reason, RenewsUntil, Ttl};
 use leaseline::sim::time::{Duration, Instant, Offset, TimeRange};
 use leaseline::trace::RecordKind;
 use leaseline::trace::history::Message;
@@ -318,6 +318,9 @@ fn an_ignored_setting_changes_nothing() {
     check_law(|rng, scenario| {
         let offset = Offset::from_micros(rng.i64(..) % 100_000_000);
         scenario.service.clock.offset = scenario.group.is_none().then_some(offset);
+        if !scenario.service.features().has_ttl && scenario.group.is_none() {
+            scenario.clients[0].lease.ttl = Some(Ttl::After(Duration::from_millis(300)));
+        }
         let warnings: Vec<_> = run(scenario).warnings;
         let is_ignored = |path: String| {
             let mut own = warnings.iter().filter(|it| it.path == path);
@@ -346,7 +349,7 @@ fn an_ignored_setting_changes_nothing() {
 }
 
 /// Replaces a name wherever it is a whole string, or the start of a message's name.
-fn rename(value: &mut Value, old: &str, new: &str) {
+pub(crate) fn rename(value: &mut Value, old: &str, new: &str) {
     match value {
         Value::Array(items) => items.iter_mut().for_each(|item| rename(item, old, new)),
         Value::Object(map) => map.values_mut().for_each(|item| rename(item, old, new)),

@@ -86,7 +86,7 @@ fn a_longer_outage_that_still_costs_the_lease_is_still_degraded() {
                 // The exception: a step-down is needless only if the outage ends before the lease.
                 // After a longer one, a successor that takes over promptly is the lock at work.
                 let is_replaced_promptly = run.report.history.grants.len() > 1
-                    && run.report.unavailable.iter().all(|wait| wait.duration() < length);
+                    && run.report.waits.iter().all(|wait| wait.range.duration() < length);
                 assert!(
                     !(was_degraded && is_safe) || is_replaced_promptly,
                     "{service}, at {at} for {length}: {}",

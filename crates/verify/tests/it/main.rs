@@ -57,6 +57,7 @@ mod settings;
 mod systems;
 mod textbook;
 mod verdicts;
+mod waits;
 mod writes;
 
 use leaseline_verify::files;

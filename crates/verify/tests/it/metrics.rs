@@ -65,8 +65,8 @@ fn waiting_for_a_job_that_is_already_done_is_not_unavailability() {
         ],
     });
     let Run { plan, trace, report, .. } = run(&parse(&file));
-    assert!(report.unavailable.iter().all(|period| period.to.micros() < 5_000_000));
-    assert_eq!(report.unavailable, reference(&plan, &trace).unavailable);
+    assert!(report.waits.iter().all(|wait| wait.range.to.micros() < 5_000_000));
+    assert_eq!(report.waits, reference(&plan, &trace).waits);
 }
 
 proptest! {
@@ -97,7 +97,7 @@ proptest! {
         let late = operations().filter(|op| op.late).map(|op| op.record).collect();
         prop_assert_eq!(expected.late, late);
         prop_assert_eq!(expected.overlaps, report.overlaps);
-        prop_assert_eq!(expected.unavailable, report.unavailable);
+        prop_assert_eq!(expected.waits, report.waits);
     }
 
     #[test]
@@ -225,7 +225,9 @@ fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
         "verdict": report_json["verdict"],
         "grants": array("grants").iter().map(expected_grant).collect::<Value>(),
         "writes": array("writes").iter().map(expected_write).collect::<Value>(),
-        "data": report_json["data"],
+        "data": Value::from_iter(plan.run_info.resources().map(|id| {
+            (plan.run_info.name(id), report.history.data_at(id, Instant::MAX))
+        })),
         "findings": { "has": finding_ids },
     });
 

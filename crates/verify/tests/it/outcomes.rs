@@ -101,10 +101,7 @@ fn a_crash_is_degraded_only_if_nobody_takes_over() {
 
     let last = crash("B", "6s");
     assert!(has_finding(&last.report, FindingId::WorkStopped));
-    assert_eq!(
-        headline(&last),
-        "B crashed and never made its deposit. Nobody took the lock afterward."
-    );
+    assert_eq!(headline(&last), "B crashed and never made its deposit.");
     assert_eq!(crash("B", "15s").report.verdict, Verdict::Safe, "its work was done");
 }
 
@@ -123,10 +120,7 @@ fn pauses_that_do_harm_only_together_are_not_blamed() {
 fn a_stop_is_not_blamed_on_the_pause_of_another_client() {
     let mut file = with_pause(bank(), 0, "2s", "13s");
     file["faults"] = json!([{ "at": "12.5s", "crash": { "process": "B" } }]);
-    assert_eq!(
-        headline(&explain(&parse(&file))),
-        "B crashed and never made its deposit. Nobody took the lock afterward."
-    );
+    assert_eq!(headline(&explain(&parse(&file))), "B crashed and never made its deposit.");
 }
 
 #[test]
@@ -212,7 +206,7 @@ fn no_write_is_given_up_because_the_run_is_shown_only_in_part() {
         let mut plan = run.plan.clone();
         plan.kernel.until = now;
         for report in [run.so_far(now).report, plan.run().report] {
-            assert!(report.missing_writes.iter().all(|it| !it.fate.is_failure()), "{now}");
+            assert!(report.missing_writes.iter().all(|it| !it.is_failure()), "{now}");
         }
     }
 }

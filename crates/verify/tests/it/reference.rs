@@ -13,19 +13,17 @@
 
 mod faults;
 mod jobs;
+pub(crate) mod waits;
 
 use std::collections::BTreeSet;
 
-use leaseline::check::{Metrics, Verdict};
+use leaseline::check::{IdleHolder, Metrics, Verdict};
 use leaseline::model::client::{OpKind, reachable};
 use leaseline::model::resource::{Check, ResourceKind};
-use leaseline::report::Overlap;
+use leaseline::report::{Overlap, Wait, WaitPart, WaitState};
 use leaseline::run::Plan;
 use leaseline::sim::id::{GrantId, KeyId, ProcessId, RecordId, ValueId};
-use leaseline::sim::kernel::Thread;
-use leaseline::sim::protocol::{
-    Decision, ExitCause, MessageName, Note, Outcome, Payload, RequestKind,
-};
+use leaseline::sim::protocol::{Decision, MessageName, Note, Outcome};
 use leaseline::sim::time::{Duration, Instant, TimeRange};
 use leaseline::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
 
@@ -40,20 +38,13 @@ pub(crate) struct Reference {
     /// The records of operations whose grant had ended when the resource decided them.
     pub(crate) late: BTreeSet<RecordId>,
     pub(crate) overlaps: Vec<Overlap>,
-    pub(crate) unavailable: Vec<TimeRange>,
+    pub(crate) waits: Vec<Wait>,
 }
 
 /// Computes the expected results for a run.
 pub(crate) fn reference(plan: &Plan, trace: &Trace) -> Reference {
-    // The refusals are found by the same queries as everything else, so start without them.
-    let checker = Checker {
-        plan,
-        run_info: &plan.run_info,
-        config: &plan.config(),
-        records: &trace.records,
-        refusals: &[],
-    };
-    Checker { refusals: &checker.find_refusals(), ..checker }.reference()
+    Checker { plan, run_info: &plan.run_info, config: &plan.config(), records: &trace.records }
+        .reference()
 }
 
 /// The longest acceptable wait for a lock that has no TTL.
@@ -66,13 +57,6 @@ struct Checker<'a> {
     run_info: &'a RunInfo,
     config: &'a MonitorConfig,
     records: &'a [Record],
-    refusals: &'a [Refusal],
-}
-
-/// A period in which a client counts as waiting because its `try_acquire` was refused.
-struct Refusal {
-    client: ProcessId,
-    range: TimeRange,
 }
 
 /// A read or write that a resource has decided.
@@ -128,10 +112,11 @@ impl Deposit {
 impl Checker<'_> {
     fn reference(&self) -> Reference {
         let overlaps = self.overlaps();
-        let unavailable = self.unavailable();
+        let waits = waits::waits(self.plan, self.records, self.end());
 
         let mut metrics = self.counts();
-        metrics.longest_unavailable = longest(&unavailable);
+        metrics.longest_unavailable =
+            waits.iter().map(|it| it.range.duration()).max().unwrap_or_default();
         for overlap in &overlaps {
             metrics.overlap += overlap.range.duration();
         }
@@ -148,12 +133,12 @@ impl Checker<'_> {
         let late = self.operations().filter(|op| self.is_late(*op)).map(|op| op.record);
         Reference {
             metrics,
-            verdict: self.verdict(&metrics),
+            verdict: self.verdict(&metrics, &waits),
             is_half_done: self.has_half_done_job(),
             stale: stale.chain(self.stale_cache_reads()).map(|record| record.number).collect(),
             late: late.map(|record| record.number).collect(),
             overlaps,
-            unavailable,
+            waits,
         }
     }
 
@@ -174,33 +159,6 @@ impl Checker<'_> {
             self.is_current(grant, at) || !self.has_finished(*client, at)
         };
         self.run_info.clients().filter(believes).collect()
-    }
-
-    /// Returns the periods of unavailability, without the waiting that led up to a worker's finding
-    /// that the job was already done.
-    fn unavailable(&self) -> Vec<TimeRange> {
-        let mut periods = self.intervals(|at| self.is_unavailable(at));
-        for record in self.records {
-            let RecordKind::Note { note: Note::Exited { reason: ExitCause::NoWork }, .. } =
-                record.kind
-            else {
-                continue;
-            };
-            for period in &mut periods {
-                if period.from < record.at && record.at <= period.to {
-                    period.from = record.at;
-                }
-            }
-        }
-        periods.retain(|period| !period.is_empty());
-        periods
-    }
-
-    /// Returns whether a client waits for the lock while no holder can work.
-    fn is_unavailable(&self, at: Instant) -> bool {
-        let has_active_holder =
-            self.any_client(|client| self.holds(client, at) && self.can_run(client, at));
-        !has_active_holder && self.has_waiter(at)
     }
 
     fn counts(&self) -> Metrics {
@@ -227,7 +185,7 @@ impl Checker<'_> {
         metrics
     }
 
-    fn verdict(&self, metrics: &Metrics) -> Verdict {
+    fn verdict(&self, metrics: &Metrics, waits: &[Wait]) -> Verdict {
         let violation_counts = [
             metrics.stale_writes_accepted,
             metrics.writes_without_lock,
@@ -245,7 +203,7 @@ impl Checker<'_> {
         let rejects_all = means_to_write
             && self.operations().any(|op| !op.is_accepted())
             && !writes().any(|op| op.is_accepted());
-        let is_degraded = self.any_client(|client| self.blocks_waiters(client))
+        let is_degraded = waits.iter().any(|wait| self.has_blocking_holder(wait))
             || metrics.longest_unavailable > self.max_wait()
             || metrics.valid_writes_rejected > 0
             || (rejects_all && !self.has_relevant_fault())
@@ -257,52 +215,23 @@ impl Checker<'_> {
         self.config.ttl.unwrap_or(MAX_WAIT_WITHOUT_TTL)
     }
 
-    /// Returns whether `holder` keeps others waiting for too long without using the lock.
-    fn blocks_waiters(&self, holder: ProcessId) -> bool {
-        let blocks_while = |is_idle: &dyn Fn(Instant) -> bool| {
-            self.intervals(|at| self.holds(holder, at) && is_idle(at) && self.has_waiter(at))
+    /// Returns whether a wait that is no longer than the TTL counts because of its holder.
+    fn has_blocking_holder(&self, wait: &Wait) -> bool {
+        let unaware_holder = |part: &WaitPart| match part.state {
+            WaitState::Held(holder, IdleHolder::Unaware | IdleHolder::Releasing) => Some(holder),
+            _ => None,
         };
-
-        // The periods in which the holder is dead, is paused, or does not know that it is the
-        // holder.
-        let dead = blocks_while(&|at| self.is_dead(holder, at));
-        let paused = blocks_while(&|at| !self.is_dead(holder, at) && self.is_paused(holder, at));
-        let unaware = blocks_while(&|at| {
-            self.can_run(holder, at) && self.believed_grant(holder, at).is_none()
-        });
-
-        // A grant whose response was lost lasts exactly one TTL, so the last bound is inclusive.
-        let max_wait = self.max_wait();
-        if longest(&dead) > max_wait || longest(&paused) > max_wait || longest(&unaware) >= max_wait
-        {
-            return true;
-        }
-        if self.config.ttl.is_some() {
-            return false;
-        }
-
+        // A grant whose response was lost lasts exactly one TTL.
+        let lasts_whole_ttl = wait.range.duration() == self.max_wait()
+            && wait.parts.iter().all(|it| unaware_holder(it).is_some())
+            && wait.parts.iter().all(|it| unaware_holder(it) == unaware_holder(&wait.parts[0]));
         // Without a TTL, even a short wait counts if nothing is going to end it.
-        let reaches_end =
-            |ranges: &[TimeRange]| ranges.last().is_some_and(|last| last.to == self.end());
-        let blocks_at_end = reaches_end(&paused) || reaches_end(&unaware);
-        let stays_dead = !dead.is_empty() && self.has_abandoned_lock(holder);
-        let stays_unaware = unaware.last().is_some_and(|last| self.stays_unused(last.from));
-        blocks_at_end || stays_dead || stays_unaware
-    }
-
-    /// Returns whether a client is dead at the end of the run, but still holds the lock.
-    fn has_abandoned_lock(&self, client: ProcessId) -> bool {
-        self.holds(client, self.end()) && self.is_dead(client, self.end())
-    }
-
-    /// Returns whether the lock is unused from `from` on, and is not left with a dead client.
-    fn stays_unused(&self, from: Instant) -> bool {
-        // Start with the last record at `from`, which completes the state at that instant.
-        let is_relevant =
-            |index: &usize| self.records.get(index + 1).is_none_or(|next| next.at > from);
-        let mut indexes = (0..self.records.len()).filter(is_relevant);
-        !self.any_client(|client| self.has_abandoned_lock(client))
-            && indexes.all(|index| self.is_unused_after(index))
+        let is_permanent = |part: &WaitPart| {
+            matches!(part.state, WaitState::Held(..))
+                && (part.range.to == self.end()
+                    || waits::is_abandoned_from(self.plan, self.records, part.range.from))
+        };
+        lasts_whole_ttl || (self.config.ttl.is_none() && wait.parts.iter().any(is_permanent))
     }
 }
 
@@ -724,125 +653,6 @@ impl<'a> Checker<'a> {
         })
     }
 
-    fn has_waiter(&self, at: Instant) -> bool {
-        self.any_client(|client| self.is_waiting(client, at))
-    }
-
-    fn is_waiting(&self, client: ProcessId, at: Instant) -> bool {
-        let latest_change = self.client_records(client, at).find_map(|record| match record.kind {
-            RecordKind::Note { note: Note::WaitStarted, .. } => Some(true),
-            RecordKind::Note { note: Note::WaitEnded | Note::Exited { .. }, .. } => Some(false),
-            RecordKind::Crashed => Some(false),
-            _ => None,
-        });
-        let was_refused = self
-            .refusals
-            .iter()
-            .any(|refusal| refusal.client == client && refusal.range.contains(at));
-        latest_change == Some(true) || was_refused || self.is_blocked_by_transaction(client, at)
-    }
-
-    /// Returns whether the client's lock request waits for another client's open transaction.
-    fn is_blocked_by_transaction(&self, client: ProcessId, at: Instant) -> bool {
-        let latest_change = self.records_newest_first(at).find_map(|record| {
-            let RecordKind::Note { note, .. } = record.kind else { return None };
-            match note {
-                Note::Blocked { client: blocked, .. } if blocked == client => Some(true),
-                Note::Unblocked => Some(false),
-                _ => None,
-            }
-        });
-        latest_change == Some(true)
-    }
-
-    /// Returns, for each `try_acquire`, the period for which the lock then stays held but unused.
-    /// The period is empty if the lock is free or in use.
-    fn find_refusals(&self) -> Vec<Refusal> {
-        let mut refusals = Vec::new();
-        for (start, record) in self.records.iter().enumerate() {
-            if let RecordKind::Sent { payload, label, .. } = record.kind
-                && matches!(payload, Payload::Acquire { waits: false, .. })
-                && MessageName::from_label(label).kind == RequestKind::Acquire
-            {
-                let end = (start..self.records.len()).find(|index| !self.is_unused_after(*index));
-                let to = end.map_or(self.end(), |index| self.records[index].at);
-                refusals
-                    .push(Refusal { client: record.process, range: TimeRange::new(record.at, to) });
-            }
-        }
-        refusals
-    }
-
-    /// Returns whether the lock is held, but not by a working client, after the record at `index`.
-    fn is_unused_after(&self, index: usize) -> bool {
-        let past = Self { records: &self.records[..=index], ..*self };
-        // The shortened trace ends at that record, so its final state is the one in question.
-        let at = Instant::MAX;
-        let holds = |client| past.holds(client, at);
-        let works = |client| past.can_run(client, at) && past.believed_grant(client, at).is_some();
-        past.any_client(holds) && !past.any_client(|client| holds(client) && works(client))
-    }
-
-    /// Returns whether the program that ends with `end` should have released its lock.
-    fn leaks_lock(&self, end: &Record) -> bool {
-        let count = self.records.partition_point(|record| record.number < end.number);
-        let past = Self { records: &self.records[..count], ..*self };
-        if past.believed_grant(end.process, end.at).is_none() {
-            return false;
-        }
-
-        // Without a TTL, renewals or an idle timeout, only a release can end the lock.
-        let lease = self.plan.clients[end.process.index()].lease;
-        let has_idle_timeout =
-            self.plan.coordinator.lock().is_some_and(|service| service.idle_timeout().is_some());
-        let never_expires =
-            lease.ttl.duration().is_none() && lease.renew_every.is_none() && !has_idle_timeout;
-        // A reentrant lock that was acquired more often than released.
-        let is_partial_release = |record: &Record| {
-            matches!(record.kind, RecordKind::Sent { to, payload: Payload::StillHeld { .. }, .. }
-                if to == end.process)
-        };
-        never_expires || past.records.iter().any(is_partial_release)
-    }
-
-    /// Returns whether a client has crashed, exited, or ended with a lock that it should release.
-    fn is_dead(&self, client: ProcessId, at: Instant) -> bool {
-        let latest_change = self.client_records(client, at).find_map(|record| match record.kind {
-            RecordKind::Crashed | RecordKind::Note { note: Note::Exited { .. }, .. } => Some(true),
-            RecordKind::Note { note: Note::ProgramEnded, .. } if self.leaks_lock(record) => {
-                Some(true)
-            }
-            RecordKind::Restarted | RecordKind::Note { note: Note::ProgramRestarted, .. } => {
-                Some(false)
-            }
-            _ => None,
-        });
-        latest_change == Some(true)
-    }
-
-    /// Returns whether the client's program is stopped. Throttling only slows it down.
-    fn is_paused(&self, client: ProcessId, at: Instant) -> bool {
-        let stops_worker = |pause: u16| {
-            let info = &self.run_info.pauses[pause as usize];
-            let is_throttle = info.slices.is_some();
-            !is_throttle && info.scope != Thread::Renewer
-        };
-        // Pauses can overlap, so count those that have started but not ended.
-        let depth: i32 = self
-            .client_records(client, at)
-            .map(|record| match record.kind {
-                RecordKind::PauseStarted { pause, .. } if stops_worker(pause) => 1,
-                RecordKind::PauseEnded { pause } if stops_worker(pause) => -1,
-                _ => 0,
-            })
-            .sum();
-        depth > 0
-    }
-
-    fn can_run(&self, client: ProcessId, at: Instant) -> bool {
-        !self.is_dead(client, at) && !self.is_paused(client, at)
-    }
-
     /// Returns the instants before the end at which the state can change, in order.
     fn event_times(&self) -> Vec<Instant> {
         let mut instants = vec![Instant::ZERO];
@@ -870,8 +680,4 @@ impl<'a> Checker<'a> {
         }
         intervals
     }
-}
-
-fn longest(ranges: &[TimeRange]) -> Duration {
-    ranges.iter().map(|range| range.duration()).max().unwrap_or_default()
 }

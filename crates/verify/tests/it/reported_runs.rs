@@ -39,11 +39,11 @@ fn headlines_use_the_terms_of_the_library() {
         ),
         (
             "operator-exits-in-api-outage",
-            "operator gave up, and nobody took the lock afterward. No renewal succeeded within RenewDeadline.",
+            "operator gave up its lease. operator could not renew for 12 s; Kubernetes was down for 20 s.",
         ),
         (
             "slow-failover-after-kill",
-            "No client could work for 40 s, including 15 s of lock delay. active crashed without \
+            "No client could work for 40 s, including 15 s of lock delay. active had crashed without \
              releasing the lock.",
         ),
     ] {

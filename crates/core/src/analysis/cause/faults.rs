@@ -157,7 +157,11 @@ fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> 
             let name = names.message(message).ok();
             let sent = history.messages.iter().find(|sent| Some(sent.name) == name);
             let process = name.map(|name| name.client);
-            Incident { has_started: sent.is_some(), ..incident(Network, noun, process) }
+            Incident {
+                has_started: sent.is_some(),
+                records: Vec::from_iter(sent.map(|sent| sent.record)),
+                ..incident(Network, noun, process)
+            }
         }
         Fault::Partition { cut, .. } => {
             let process = match cut {

@@ -1,5 +1,5 @@
-//! Finds the faults and settings that cause a run's harm or long wait, by rerunning the scenario
-//! without them.
+//! Finds the faults and settings that cause a run's problem, by rerunning the scenario without them.
+//! The faults behind a wait are read from the record instead.
 //!
 //! The *problem* is what the headline complains of. A *suspect* is a fault or setting that may have
 //! caused it. [`Search::is_to_blame`] has the rule for a fault. Each risky setting is replaced with a
@@ -19,6 +19,7 @@ use crate::report::evidence::Proof;
 use crate::report::{Cause, CauseKind, Headline, MissingWrites, Problem, Warning, main_causes};
 use crate::run::Run;
 use crate::scenario::{Errors, Scenario};
+use crate::sim::id::RecordId;
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{Role, RunInfo};
@@ -39,7 +40,7 @@ impl Scenario {
 #[derive(Clone, Debug)]
 pub struct BlamedSetting {
     /// Its key in the scenario, such as `grace_period`.
-    pub key: String,
+    pub key: &'static str,
     /// The scenario with a safer value, in which the problem is gone.
     pub repaired: Scenario,
 }
@@ -50,8 +51,7 @@ impl Run {
     pub fn blamed_setting(&self) -> Option<BlamedSetting> {
         let cause = main_causes(&self.report.causes).pop()?;
         let Some(Proof::Setting { repair, .. }) = cause.proof else { return None };
-        let key = cause.path.rsplit('.').next()?.split('[').next()?.to_owned();
-        Some(BlamedSetting { key, repaired: self.repairs[repair].clone() })
+        Some(BlamedSetting { key: cause.key?, repaired: self.repairs[repair].clone() })
     }
 
     /// Fills in the report's causes, and gives the most telling cause as the headline's
@@ -67,10 +67,15 @@ impl Run {
         let Some(problem) = self.report.summary.problem else { return self };
 
         let mut search = Search::new(&self, problem);
-        let mut causes = search.blame_faults(scenario, &faults);
+        let explained = self.report.summary.hindrance.as_ref().filter(|it| it.kind.is_explained());
+        let mut causes = match explained {
+            Some(hindrance) => search.recorded_faults(&faults, &hindrance.records),
+            None => search.blame_faults(scenario, &faults),
+        };
         // Almost any setting can shift an overlap that does no harm.
         if let Some(finding) = search.finding.filter(|it| it.id != FindingId::Overlap) {
-            let is_fault_free = search.is_fault_free(scenario, &faults, &causes);
+            let is_fault_free =
+                explained.is_none() && search.is_fault_free(scenario, &faults, &causes);
             let suspects = settings::suspects(scenario, &self, &finding, is_fault_free);
             causes.extend(search.try_settings(scenario, suspects));
             let is_unexplained = is_fault_free && !causes.iter().any(Cause::is_necessary);
@@ -105,6 +110,10 @@ impl Suspect {
 
     fn with_incident(self, incident: Incident) -> Self {
         Self { incident: Some(incident), ..self }
+    }
+
+    fn records(&self) -> &[RecordId] {
+        self.incident.as_ref().map_or(&[], |incident| &incident.records)
     }
 
     fn has_started(&self) -> bool {
@@ -187,29 +196,22 @@ impl<'a> Search<'a> {
         Some(problem_size(similar.map(|other| other.duration)))
     }
 
-    /// Returns whether a rerun's `size` means that the problem is gone. A wait counts as gone if it
-    /// is at least a quarter shorter, because the headline explains the length of the wait.
+    /// Returns whether a rerun's `size` means that a setting fixes the problem. A wait has to be at
+    /// least a quarter shorter.
     fn is_resolved(&self, size: u64) -> bool {
         size == 0 || (self.finding.as_ref().is_some_and(is_wait) && size <= self.size / 4 * 3)
     }
 
     /// Returns whether the problem is gone in `scenario`, or `None` if that is not known.
     fn is_gone(&mut self, scenario: &Scenario) -> Option<bool> {
-        if let Some(finding) = self.finding {
-            let size = self.measure(scenario)?;
-            if self.is_resolved(size) && is_wait(&finding) {
-                // The same wait can come back as another kind of finding.
-                return Some(
-                    self.reruns.run(scenario)?.report.headline != self.run.report.headline,
-                );
-            }
-            return Some(self.is_resolved(size));
+        if self.finding.is_some() {
+            return Some(self.measure(scenario)? == 0);
         }
         let is_same = |one: &MissingWrites, other: &MissingWrites| {
             one.client == other.client && one.numbers == other.numbers && one.stop == other.stop
         };
         let remaining = self.reruns.run(scenario)?.report.missing_writes;
-        let mut failures = self.run.report.missing_writes.iter().filter(|it| it.fate.is_failure());
+        let mut failures = self.run.report.missing_writes.iter().filter(|it| it.is_failure());
         Some(!failures.any(|failure| {
             remaining.iter().any(|other| other.fate == failure.fate && is_same(failure, other))
         }))
@@ -219,8 +221,8 @@ impl<'a> Search<'a> {
     fn recurs(&mut self, scenario: &Scenario) -> Option<bool> {
         let original = &self.run.report;
         let rerun = self.reruns.run(scenario)?.report;
-        Some(match original.summary.hindrance() {
-            Some(hindrance) => rerun.summary.hindrance() == Some(hindrance),
+        Some(match &original.summary.hindrance {
+            Some(hindrance) => rerun.summary.hindrance.is_some_and(|it| it.kind == hindrance.kind),
             None => rerun.summary.outcome == original.summary.outcome,
         })
     }
@@ -260,16 +262,26 @@ impl<'a> Search<'a> {
         let started = (0..faults.len()).filter(|index| faults[*index].has_started());
         let indexes =
             started.filter(|index| self.is_to_blame(scenario, faults, *index) == Some(true));
-        let mut blamed: Vec<_> = indexes.map(|index| &faults[index]).collect();
-        blamed.sort_compact_by_key(|fault| fault.at);
+        let blamed = indexes.map(|index| &faults[index]).collect();
+        self.confirm(blamed, &Proof::Fault)
+    }
+
+    /// Returns the faults that begin with one of these `records`, in chronological order.
+    fn recorded_faults(&self, faults: &[Suspect], records: &[RecordId]) -> Vec<Cause> {
+        let is_recorded = |fault: &&Suspect| fault.records().iter().any(|it| records.contains(it));
+        self.confirm(faults.iter().filter(is_recorded).collect(), &Proof::Recorded)
+    }
+
+    fn confirm(&self, mut faults: Vec<&Suspect>, proof: &Proof) -> Vec<Cause> {
+        faults.sort_compact_by_key(|fault| fault.at);
         let confirm = |fault: &Suspect| Cause {
-            proof: Some(Proof::Fault),
+            proof: Some(proof.clone()),
             is_ordinary: fault.is_ordinary(&self.run.plan.run_info),
             process: fault.incident.as_ref().and_then(|incident| incident.process),
-            records: fault.incident.iter().flat_map(|incident| incident.records.clone()).collect(),
+            records: fault.records().to_vec(),
             ..fault.cause.clone()
         };
-        blamed.into_iter().map(confirm).collect()
+        faults.into_iter().map(confirm).collect()
     }
 
     /// Returns whether the problem occurs without any of the faults, of which none is `blamed`.

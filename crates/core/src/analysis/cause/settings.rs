@@ -78,16 +78,17 @@ impl Suspects<'_> {
         self
     }
 
-    /// Adds the setting at `path`, with the edit that replaces it with a safer value.
+    /// Adds the setting `key` at `path`, with the edit that replaces it with a safer value.
     fn add(
         &mut self,
+        key: &'static str,
         path: String,
         subject: &str,
         predicate: &str,
         fix: impl Fn(&mut Scenario) + 'static,
     ) {
         let cause = Cause::new(CauseKind::Setting, self.topic, path, subject, predicate);
-        self.list.push(Suspect::new(cause, Instant::ZERO, fix));
+        self.list.push(Suspect::new(Cause { key: Some(key), ..cause }, Instant::ZERO, fix));
     }
 
     /// Adds a client's lease setting, with the value to try instead.
@@ -102,7 +103,7 @@ impl Suspects<'_> {
         let value = safer_value.to_value();
         let path = format!("clients[{index}].lease.{key}");
         let name = self.run.plan.run_info.name(client);
-        self.add(path, name, predicate, move |scenario| {
+        self.add(key, path, name, predicate, move |scenario| {
             scenario.clients[index].lease.set(key, value)
         });
     }
@@ -304,11 +305,17 @@ impl Suspects<'_> {
         let indexes: Vec<usize> = alike.map(|(index, _)| index).collect();
         self.long_jobs.extend(&indexes);
         let value = safer_value.to_value();
-        self.add(self.path_of(client, limit.key), "the job", &predicate, move |scenario| {
-            for index in &indexes {
-                scenario.clients[*index].lease.set(key, value);
-            }
-        });
+        self.add(
+            limit.key,
+            self.path_of(client, limit.key),
+            "the job",
+            &predicate,
+            move |scenario| {
+                for index in &indexes {
+                    scenario.clients[*index].lease.set(key, value);
+                }
+            },
+        );
     }
 
     /// Returns the place in the scenario that determines a client's setting. The client's own value
@@ -424,7 +431,7 @@ impl Suspects<'_> {
             let predicate = format!("kept a safety margin of {}", short_duration(margin));
             let path = format!("clients[{}].lease.safety_margin", client.index());
             // A successor with the same margin would step down in the same way.
-            self.add(path, self.run.name(client), &predicate, |scenario| {
+            self.add("safety_margin", path, self.run.name(client), &predicate, |scenario| {
                 for client in &mut scenario.clients {
                     client.lease.safety_margin = Some(Duration::ZERO);
                 }
@@ -513,10 +520,16 @@ impl Suspects<'_> {
         let mut earlier_clients = plan.clients[..index].iter();
         if let Some(twin) = earlier_clients.position(|other| other.identity == settings.identity) {
             let predicate = format!("had the same identity as {}", plan.run_info.names[twin]);
-            self.add(format!("clients[{index}].identity"), name, &predicate, move |scenario| {
-                scenario.clients[index].identity = None;
-                scenario.clients[twin].identity = None;
-            });
+            self.add(
+                "identity",
+                format!("clients[{index}].identity"),
+                name,
+                &predicate,
+                move |scenario| {
+                    scenario.clients[index].identity = None;
+                    scenario.clients[twin].identity = None;
+                },
+            );
         }
 
         // Some systems keep a separate lock on each node. Try moving everyone to the first
@@ -524,9 +537,15 @@ impl Suspects<'_> {
         if self.scenario.group.is_none() && settings.node != plan.clients[0].node {
             let predicate =
                 format!("took the lock on a different node than {}", plan.run_info.names[0]);
-            self.add(format!("clients[{index}].connects_to"), name, &predicate, move |scenario| {
-                scenario.clients[index].connects_to = scenario.clients[0].connects_to.clone();
-            });
+            self.add(
+                "connects_to",
+                format!("clients[{index}].connects_to"),
+                name,
+                &predicate,
+                move |scenario| {
+                    scenario.clients[index].connects_to = scenario.clients[0].connects_to.clone();
+                },
+            );
         }
     }
 
@@ -539,7 +558,7 @@ impl Suspects<'_> {
             if !is_default && !self.enables_tokens(index) {
                 let name = describe::service(&self.run.plan.run_info);
                 let predicate = format!("ran with “{key}: {value}”");
-                self.add(format!("service.{key}"), name, &predicate, move |scenario| {
+                self.add(key, format!("service.{key}"), name, &predicate, move |scenario| {
                     scenario.service.settings.remove(index);
                 });
             }
@@ -573,15 +592,21 @@ impl Suspects<'_> {
                 SafetyRule::CheckForEachRead => ("the leader", "reused an old lease check"),
                 SafetyRule::MonotonicClock => ("leases", "relied on the wall clock"),
             };
-            self.add(format!("group.without[{index}]"), subject, predicate, move |scenario| {
-                if let Some(group) = &mut scenario.group {
-                    group.disabled_rules.remove(index);
-                }
-            });
+            self.add(
+                "without",
+                format!("group.without[{index}]"),
+                subject,
+                predicate,
+                move |scenario| {
+                    if let Some(group) = &mut scenario.group {
+                        group.disabled_rules.remove(index);
+                    }
+                },
+            );
         }
         if matches!(group.reads, Some(ReadMode::LeaseWithoutClock | ReadMode::Local)) {
             let predicate = "were not confirmed by a majority";
-            self.add("group.reads".to_owned(), "reads", predicate, |scenario| {
+            self.add("reads", "group.reads".to_owned(), "reads", predicate, |scenario| {
                 if let Some(group) = &mut scenario.group {
                     group.reads = Some(ReadMode::ReadIndex);
                 }
@@ -598,13 +623,13 @@ impl Suspects<'_> {
                 let path = format!("resources[{index}].retention");
                 let predicate =
                     format!("forgot idempotency keys after {}", short_duration(retention));
-                self.add(path, &resource.name, &predicate, move |scenario| {
+                self.add("retention", path, &resource.name, &predicate, move |scenario| {
                     scenario.resources[index].retention = None;
                 });
             }
             if finding.id == FindingId::LostUpdate && run_info.compares_tokens(id) {
                 let path = format!("resources[{index}].fence_on");
-                self.add(path, "reads", "did not raise the fence", move |scenario| {
+                self.add("fence_on", path, "reads", "did not raise the fence", move |scenario| {
                     scenario.resources[index].fence_on = Some(FenceOn::ReadsAndWrites);
                 });
             }
@@ -619,9 +644,15 @@ impl Suspects<'_> {
             let [one, other] = link.between.each_ref().map(|name| process_name(self.run, name));
             let subject = format!("messages between {one} and {other}");
             let predicate = format!("took {}", short_duration(link.one_way));
-            self.add(format!("network.links[{index}]"), &subject, &predicate, move |scenario| {
-                scenario.network.links.remove(index);
-            });
+            self.add(
+                "links",
+                format!("network.links[{index}]"),
+                &subject,
+                &predicate,
+                move |scenario| {
+                    scenario.network.links.remove(index);
+                },
+            );
         }
     }
 }

@@ -83,7 +83,7 @@ impl RunOutcome {
             [client] => return stopped(client, "rejected"),
             ref clients => return Some(Self::rejection(run, clients, subject)),
         }
-        if let Some(missing) = report.missing_writes.iter().find(|it| it.fate.is_failure()) {
+        if let Some(missing) = report.missing_writes.iter().find(|it| it.is_failure()) {
             let client = missing.client;
             let has_only_waited = report.history.grants.iter().all(|it| it.client != client)
                 && report.history.outages_of(client).next().is_none()

@@ -53,14 +53,14 @@ impl CoordinatorMonitor {
         }
     }
 
-    /// Ends the run and returns the longest period of unavailability.
+    /// Ends the run and returns the length of the longest wait.
     pub(super) fn finish(&mut self, end: Instant, findings: &mut Vec<RawFinding>) -> Duration {
         if self.is_raft {
             self.leaders.finish(end, findings);
             self.leaders.longest_gap
         } else {
             self.lock.finish(end, findings);
-            self.lock.availability.unavailable.longest()
+            self.lock.waits.longest()
         }
     }
 

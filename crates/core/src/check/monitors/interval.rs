@@ -17,6 +17,13 @@ pub(crate) struct Interval {
 }
 
 impl Interval {
+    /// Appends an interval that starts where this one ends.
+    pub(crate) const fn extend(&mut self, next: Self) {
+        self.range.to = next.range.to;
+        self.clients = self.clients.union(next.clients);
+        self.end_record = next.end_record;
+    }
+
     pub(crate) fn finding(&self, id: FindingId) -> RawFinding {
         let evidence = Evidence { earlier: Some(self.start_record), offending: self.end_record };
         RawFinding::during(id, self.range, self.clients, evidence)
@@ -44,30 +51,9 @@ impl Intervals {
     /// Appends a non-empty interval, merging it with the previous one if they are adjacent.
     pub(crate) fn add(&mut self, interval: Interval) {
         match self.list.last_mut() {
-            Some(last) if last.range.to == interval.range.from => {
-                last.range.to = interval.range.to;
-                last.clients = last.clients.union(interval.clients);
-                last.end_record = interval.end_record;
-            }
+            Some(last) if last.range.to == interval.range.from => last.extend(interval),
             _ => self.list.push(interval),
         }
-    }
-
-    /// Like [`Self::add`], but merges only intervals with the same clients.
-    pub(crate) fn add_per_client_set(&mut self, interval: Interval) {
-        match self.list.last_mut() {
-            Some(last) if last.clients == interval.clients => self.add(interval),
-            _ => self.list.push(interval),
-        }
-    }
-
-    /// Removes the last interval, if it ends at `at`.
-    pub(crate) fn discard_until(&mut self, at: Instant) {
-        self.list.pop_if(|last| last.range.to == at);
-    }
-
-    pub(crate) fn longest(&self) -> Duration {
-        self.list.iter().map(|interval| interval.range.duration()).max().unwrap_or_default()
     }
 
     pub(crate) fn total(&self) -> Duration {

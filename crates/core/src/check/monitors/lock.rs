@@ -3,12 +3,12 @@
 //! [`LockMonitor`] passes each record on to the monitors that need it. It reports only defective
 //! tokens and revived grants itself.
 
-use crate::check::monitors::availability::{Availability, MAX_WAIT_WITHOUT_TTL};
 use crate::check::monitors::beliefs::Beliefs;
 use crate::check::monitors::grants::{GrantState, GrantTable};
 use crate::check::monitors::handover::Handover;
 use crate::check::monitors::step_downs::StepDowns;
 use crate::check::monitors::succession::Succession;
+use crate::check::monitors::waits::{MAX_WAIT_WITHOUT_TTL, Waits};
 use crate::check::{ClientSet, Evidence, FindingId, RawFinding};
 use crate::sim::copy::clone_in_place;
 use crate::sim::id::GrantId;
@@ -21,28 +21,20 @@ pub(super) struct LockMonitor {
     ttl: Option<Duration>,
     pub(super) grants: GrantTable,
     pub(super) beliefs: Beliefs,
-    pub(super) availability: Availability,
+    pub(super) waits: Waits,
     handover: Handover,
     step_downs: StepDowns,
     succession: Succession,
 }
 
-clone_in_place!(LockMonitor {
-    ttl,
-    grants,
-    beliefs,
-    availability,
-    handover,
-    step_downs,
-    succession
-});
+clone_in_place!(LockMonitor { ttl, grants, beliefs, waits, handover, step_downs, succession });
 
 impl LockMonitor {
     pub(super) fn reset(&mut self, run_info: &RunInfo, ttl: Option<Duration>) {
         self.ttl = ttl;
         self.grants.reset(run_info.client_count);
         self.beliefs.reset(run_info.client_count);
-        self.availability.reset(run_info);
+        self.waits.reset(run_info);
         self.step_downs.reset(run_info);
         self.handover = Handover::default();
         self.succession.reset(run_info, ttl.unwrap_or(MAX_WAIT_WITHOUT_TTL));
@@ -50,7 +42,7 @@ impl LockMonitor {
 
     #[inline]
     pub(super) fn observe(&mut self, record: &Record, findings: &mut Vec<RawFinding>) {
-        self.availability.observe(record);
+        self.waits.observe(record);
         match &record.kind {
             RecordKind::Note { note, refers_to } => {
                 // The order matters: each call reads the state that the previous one has updated.
@@ -65,7 +57,7 @@ impl LockMonitor {
                 self.step_downs.on_pause_cut_short(record.process, record.at)
             }
             RecordKind::Sent { to, payload: Payload::LockAvailable, .. }
-                if self.availability.clients.waiting.contains(*to) =>
+                if self.waits.waiting.contains(*to) =>
             {
                 self.handover.on_notified(record, *to, findings)
             }
@@ -83,9 +75,9 @@ impl LockMonitor {
 
     pub(super) fn finish(&mut self, end: Instant, findings: &mut Vec<RawFinding>) {
         self.beliefs.finish(end, &self.grants, findings);
-        self.handover.finish(end, self.availability.clients.waiting, findings);
-        self.succession.finish(end, self.availability.clients.waiting, findings);
-        self.availability.finish(end, self.ttl, findings);
+        self.handover.finish(end, self.waits.waiting, findings);
+        self.succession.finish(end, self.waits.waiting, findings);
+        self.waits.finish(end, self.ttl, findings);
     }
 
     /// Handles a note. `until` is the time that the note refers to, such as an expiry.
@@ -99,7 +91,7 @@ impl LockMonitor {
     ) {
         let at = record.at;
         let record_id = record.number;
-        let waiting = self.availability.clients.waiting;
+        let waiting = self.waits.waiting;
         // Without a TTL, no expiry can be late.
         let expiry = self.ttl.and(until);
         let finding = |id, client, grant, earlier| RawFinding {
@@ -125,8 +117,6 @@ impl LockMonitor {
                 self.handover.set_expiry(record, grant, expiry);
             }
             Note::Renewed { grant } => self.handover.set_expiry(record, grant, expiry),
-            Note::Blocked { client, .. } => self.availability.update(record).blocked.insert(client),
-            Note::Unblocked => self.availability.update(record).blocked = ClientSet::EMPTY,
             Note::LockDelayed => self.handover.start_delay(record, until.unwrap_or(at), waiting),
             Note::GrantEnded { grant, .. } => {
                 self.handover.on_grant_ended(at, Some(record_id), waiting, findings);
@@ -146,6 +136,6 @@ impl LockMonitor {
 
     fn on_grant_changed(&mut self, grant: GrantId, record: &Record) {
         self.beliefs.on_grant_changed(grant, record, &self.grants);
-        self.availability.update(record).holding = self.grants.holders;
+        self.waits.set_holders(record, self.grants.holders);
     }
 }

@@ -2,7 +2,6 @@
 //! thousands of runs without allocating or storing a trace.
 
 mod additions;
-mod availability;
 mod beliefs;
 mod client_set;
 mod confirmed;
@@ -23,6 +22,7 @@ mod succession;
 #[cfg(test)]
 mod tests;
 mod updates;
+mod waits;
 
 use crate::check::{FindingId, Metrics, Severity, Verdict};
 use crate::sim::copy::clone_in_place;
@@ -38,9 +38,12 @@ use disturbance::Disturbance;
 use interval::Interval;
 use jobs::Jobs;
 use resources::{Classification, Resources};
+use waits::Waits;
 
 pub(crate) use client_set::ClientSet;
 pub use linearizable::is_linearizable;
+pub use waits::{IdleHolder, Termination};
+pub(crate) use waits::{LockState, Phase, span};
 
 /// The records that prove a finding.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -213,9 +216,9 @@ impl Monitors {
         self.coordinator.lock.beliefs.overlaps.as_slice()
     }
 
-    /// Returns the intervals in which clients waited and no holder could work.
-    pub(crate) fn unavailable(&self) -> &[Interval] {
-        self.coordinator.lock.availability.unavailable.as_slice()
+    /// Returns the waits, in which clients wanted the lock and no holder was using it.
+    pub(crate) const fn waits(&self) -> &Waits {
+        &self.coordinator.lock.waits
     }
 
     /// Returns the classification of every operation, in the order they were handled.
@@ -273,6 +276,10 @@ impl Observer<Payload, Note> for Monitors {
             Payload::Write(_)
             | Payload::LockAvailable
             | Payload::StillHeld { .. }
+            | Payload::Release { .. }
+            | Payload::ReleaseRecord { .. }
+            | Payload::Withdraw { .. }
+            | Payload::Rollback { .. }
             | Payload::Acquire { waits: false, .. } => true,
             _ => self.disturbance.wants_messages(),
         }

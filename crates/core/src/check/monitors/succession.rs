@@ -172,7 +172,7 @@ impl Succession {
     ) {
         let Some(Stop { finding, cause }) = self.stop else { return };
         let has_stopped = match cause {
-            // If somebody waits in vain, the monitor of availability reports that.
+            // If somebody waits in vain, the monitor of waits reports that.
             StopCause::OwnFault => waiting.is_empty() && self.last_start <= end,
             StopCause::Outage => waiting.is_empty() || end.since(finding.at) > self.max_gap,
             StopCause::TotalOutage => true,

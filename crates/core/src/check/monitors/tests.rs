@@ -52,8 +52,8 @@ fn the_fence_makes_the_late_write_harmless() {
         stale_writes_rejected: 1,
         // B learns of its grant at 11.3 s, and A keeps its belief until 15.4 s.
         overlap: tenths(154 - 113),
-        // B waits for the paused A from 4.2 s until its own grant at 11 s.
-        longest_unavailable: tenths(110 - 42),
+        // B waits for the paused A from 4.2 s until it learns of its own grant.
+        longest_unavailable: tenths(113 - 42),
         // A's lease ends at 10.5 s. B's ends at 21 s, one second before the run does.
         believed_after_expiry: tenths(154 - 105) + tenths(220 - 210),
         ..Metrics::default()
@@ -521,7 +521,7 @@ fn running_holder_counts_as_available() {
     let ended = with_waiter(|builder| {
         builder.note(20, A, Note::ProgramEnded);
     });
-    assert_eq!(metrics(&ended).longest_unavailable, Duration::ZERO, "still running");
+    assert_eq!(metrics(&ended).longest_unavailable, tenths(130), "finished without renewals");
 
     let renewer = with_waiter(|builder| {
         builder.start_pause(20, A, RENEWER_PAUSE, 180);
@@ -578,10 +578,11 @@ fn holder_paused_longer_than_a_ttl_is_stuck() {
         builder.start_pause(20, A, WORKER_PAUSE, 140);
         builder.end_grant(105, 1, GrantEnd::Expiry);
         builder.grant_to(106, B);
+        builder.start_belief(106, B, 2);
         builder.resume(140, A, WORKER_PAUSE);
         builder.end_belief(140, A, 1);
     });
-    assert_eq!(ids(&short), NO_FINDINGS);
+    assert_eq!(ids(&short), ["overlap"]);
 }
 
 #[test]
@@ -600,8 +601,7 @@ fn a_lease_that_outlives_its_holder_by_a_ttl_is_orphaned() {
         builder.event(20, A, RecordKind::Crashed);
         builder.event(90, A, RecordKind::Restarted);
     });
-    assert_eq!(ids(&restarted), ["work-stopped"]);
-    assert_eq!(metrics(&restarted).longest_unavailable, tenths(70));
+    assert_eq!(ids(&restarted), ids(&crashed), "the new process does not know of the grant");
 }
 
 #[test]
@@ -642,7 +642,7 @@ fn lock_without_a_ttl_is_reported_if_its_holder_never_comes_back() {
 fn unaware_holder_blocks_other_clients() {
     let unaware = |granted_at, ends_at| {
         let mut builder = TraceBuilder::new(200);
-        builder.note(1, B, Note::WaitStarted);
+        builder.note(granted_at, B, Note::WaitStarted);
         builder.grant_to(granted_at, A);
         builder.end_grant(ends_at, 1, GrantEnd::Expiry);
         builder.grant_to(ends_at, B);
@@ -656,7 +656,7 @@ fn unaware_holder_blocks_other_clients() {
     let gave_up = with_waiter(|builder| {
         builder.end_belief(20, A, 1);
     });
-    assert_eq!(ids(&gave_up), ["unaware-holder"]);
+    assert_eq!(ids(&gave_up), ["unavailable", "unaware-holder"]);
 
     let aware = with_waiter(|builder| {
         builder.end_belief(20, A, 1);
@@ -675,7 +675,7 @@ fn unaware_holder_without_a_ttl_is_reported_unless_it_lets_go() {
         add_events(&mut builder);
         builder
     };
-    assert_eq!(ids(&without_ttl(|_| {})), ["unaware-holder"]);
+    assert_eq!(ids(&without_ttl(|_| {})), ["unavailable", "unaware-holder"]);
 
     let released = without_ttl(|builder| {
         builder.end_grant(100, 1, GrantEnd::Release);

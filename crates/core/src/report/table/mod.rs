@@ -29,7 +29,7 @@ pub use row::{
 };
 #[doc(inline)]
 pub use {
-    crate::report::facts::Termination,
+    crate::check::Termination,
     crate::report::missing::{Loss, Obstacle, Stop},
     crate::sim::id::KeyId,
     crate::sim::kernel::LossCause,

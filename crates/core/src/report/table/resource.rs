@@ -108,6 +108,7 @@ impl Table {
             let intent = write_intent(facts, step, &write, balances);
             let mut row = Row {
                 request: Some(message.name),
+                is_retry: facts.history.is_retry(message),
                 sent_record: Some(message.record),
                 status: Status::Missing(Fate::InFlight),
                 grounds: vec![Ground::RunEnded],
@@ -167,6 +168,7 @@ impl<'a> ResourceState<'a> {
         Row {
             replica: (sender != client).then_some(sender),
             request: Some(request.name),
+            is_retry: facts.history.is_retry(request),
             sent_record: Some(request.record),
             status: Status::Decided(operation.outcome),
             grounds: self.grounds(facts, operation, version),

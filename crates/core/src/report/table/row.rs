@@ -37,6 +37,8 @@ pub struct Row {
     pub sent_record: Option<RecordId>,
     /// Whether the network delivered the same request before.
     pub is_duplicate: bool,
+    /// Whether it is a retry. A program that has started over does not retry, but writes again.
+    pub is_retry: bool,
     /// What the client asked for.
     pub intent: Intent,
     /// The fencing token or Raft term that the request carried.
@@ -289,6 +291,12 @@ impl Table {
 }
 
 impl Row {
+    /// Returns the write step that sent the request.
+    pub(crate) fn step(&self) -> Option<WriteStep> {
+        let request = self.request.filter(|_| !self.is_read())?;
+        Some(WriteStep { client: self.client, n: request.n })
+    }
+
     /// Creates the row of an accepted request, without any details.
     pub(super) const fn new(
         at: Instant,
@@ -306,6 +314,7 @@ impl Row {
             request: None,
             sent_record: None,
             is_duplicate: false,
+            is_retry: false,
             intent,
             token: None,
             lease: None,

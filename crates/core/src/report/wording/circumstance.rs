@@ -42,6 +42,13 @@ impl Circumstance {
             Self::Repeated { by, after, .. } => {
                 format!("{} redid {}'s work", name(by), name(after))
             }
+            Self::Rerun { client, after } => {
+                format!(
+                    "{} {}, and ran its job again after the restart",
+                    name(client),
+                    after.verb()
+                )
+            }
             Self::JobProgress { jobs, landed, planned } => {
                 let whose = if jobs == 1 { "its" } else { "their" };
                 format!("only {landed} of {whose} {planned} writes landed")
@@ -96,10 +103,6 @@ impl Circumstance {
                 format!("then {} each believed they held it", names(run_info, clients))
             }
             Self::SteppedDown(client) => format!("{} stepped down early", name(client)),
-            Self::Unaware(holder) => format!("{} held the lock without knowing", name(holder)),
-            Self::Uncommitted(client) => {
-                format!("{}'s uncommitted lock request blocked the others", name(client))
-            }
             Self::Reachable => format!("{service} was reachable before the lease ran out"),
 
             Self::Skipped { client, cause } => {

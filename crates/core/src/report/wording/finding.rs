@@ -17,15 +17,17 @@ impl Finding {
             }
             FindingId::Overlap => format!("{who} both believed they held the lease"),
             FindingId::Unavailability if run_info.group.is_none() => {
-                format!("nobody worked while {who} waited")
+                format!("no client could work, although {who} wanted the lock")
             }
             FindingId::Unavailability | FindingId::NoLeader => {
                 "no leader reached a majority".to_owned()
             }
-            FindingId::OrphanedLock => format!("{who} had stopped, but held the lock"),
+            FindingId::OrphanedLock => format!("{who} was gone, but held the lock"),
             FindingId::StuckHolder => format!("{who} was paused, but held the lock"),
             FindingId::UnawareHolder => format!("{who} held the lock, but was not using it"),
-            FindingId::NeedlessStepDown => format!("{who} lost a lease that it could have renewed"),
+            FindingId::NeedlessStepDown => {
+                format!("{who} did not keep a lease that it could have renewed")
+            }
             FindingId::WorkStopped => format!("{who} stopped with its work unfinished"),
             FindingId::HalfDone => format!("{who} left a job half done"),
             FindingId::ExpiredLate => format!("{who} waited for a lease that had outlived its TTL"),

@@ -6,6 +6,7 @@ mod circumstance;
 mod finding;
 mod harm;
 mod headline;
+mod hindrance;
 mod outcome;
 mod stop;
 mod table;

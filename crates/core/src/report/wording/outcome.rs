@@ -1,12 +1,10 @@
 //! The first sentence of a headline.
 
-use crate::report::facts::Termination;
 use crate::report::missing::Stop;
-use crate::report::outcome::{Hindrance, Omission, Outcome, Requests};
+use crate::report::outcome::{Omission, Outcome, Requests};
 use crate::report::wording::stop::writes_were;
 use crate::sim::id::ProcessId;
-use crate::sim::time::Duration;
-use crate::trace::describe::{self, short_duration};
+use crate::trace::describe;
 use crate::trace::history::History;
 use crate::trace::{Role, RunInfo};
 
@@ -44,12 +42,8 @@ impl Outcome {
                 repeated_additions(run_info, *writes, *amount)
             }
             Self::RepeatedEffects { first, count, are_all_twice } => {
-                let others = match count {
-                    ..=1 => String::new(),
-                    _ => format!(" and {}", counted(count - 1, "other")),
-                };
                 let times = if *are_all_twice { "twice" } else { "more than once" };
-                format!("{}{others} happened {times}", quoted_value(first))
+                format!("{} happened {times}", effects(first, *count))
             }
             Self::HalfDone(clients) => match &clients[..] {
                 [only] => format!("{}'s job is half done", name(only)),
@@ -96,7 +90,7 @@ impl Outcome {
             Self::LateWrites(writes) => writes.decision(run_info, "accepted", "late "),
             Self::Missing { writes, has_written, step_down } => {
                 let event = match writes.stop {
-                    _ if let Some(step_down) = step_down => step_down.clause(run_info, None),
+                    _ if let Some(step_down) = step_down => step_down.clause(run_info),
                     Some(stop @ Stop::Blocked { .. }) => return stop.event(name(&writes.client)),
                     Some(stop) => stop.event(name(&writes.client)),
                     None => {
@@ -112,7 +106,7 @@ impl Outcome {
             Self::SeveralMissing { count, .. } => format!("{count} writes were lost or never sent"),
             Self::SkippedRuns(1) => "a run was skipped".to_owned(),
             Self::SkippedRuns(count) => format!("{count} runs were skipped"),
-            Self::Hindered(hindrance) => hindrance.clause(run_info, None),
+            Self::Hindered(hindrance) => hindrance.clause(run_info),
 
             Self::Overlap(clients) => {
                 let all = if clients.len() == 2 { "both" } else { "each" };
@@ -138,6 +132,10 @@ impl Outcome {
                     count => format!("all {} {noun}s landed", describe::count(count)),
                 }
             }
+            Self::DoneOnce { first, count } => {
+                let each = if *count > 1 { " each" } else { "" };
+                format!("{} happened once{each}", effects(first, *count))
+            }
             Self::NothingWritten => "nothing was written".to_owned(),
             Self::Interrupted { client, stop } => stop.event(name(client)),
             Self::Held(holders) => match &holders[..] {
@@ -152,59 +150,6 @@ impl Outcome {
             Self::Unanswered => "no read was answered".to_owned(),
             Self::InTermOrder => "no write came after one with a higher term".to_owned(),
             Self::NoReads => "there were no reads".to_owned(),
-        }
-    }
-}
-
-impl Hindrance {
-    /// `stopped` is a client whose stop the headline has already told.
-    pub(super) fn clause(self, run_info: &RunInfo, stopped: Option<ProcessId>) -> String {
-        match self {
-            // The rest of such a wait is the time that a request takes.
-            Self::NoWork { duration, lock_delay: Some(delay) }
-                if duration < delay + Duration::from_seconds(1) =>
-            {
-                format!("clients waited out a lock delay of {}", short_duration(delay))
-            }
-            Self::NoWork { duration, lock_delay } => {
-                let delay = lock_delay
-                    .map(|delay| format!(", including {} of lock delay", short_duration(delay)));
-                format!(
-                    "no client could work for {}{}",
-                    short_duration(duration),
-                    delay.unwrap_or_default()
-                )
-            }
-            Self::NoLeader(duration) => {
-                format!("no leader could reach a majority for {}", short_duration(duration))
-            }
-            Self::Stuck { holder, by: Some(by) } if stopped != Some(holder) => format!(
-                "{} {}, and without a TTL the lock is stuck",
-                run_info.name(holder),
-                by.verb()
-            ),
-            Self::Stuck { .. } => "the lock is stuck, because it has no TTL".to_owned(),
-            Self::Overdue(holder) => {
-                format!("{}'s lease outlived its TTL while others waited", run_info.name(holder))
-            }
-            Self::StepDown { client, gave_up } => {
-                let verb = if gave_up { "gave up" } else { "lost" };
-                format!("{} {verb} its lease needlessly", run_info.name(client))
-            }
-            Self::Stopped { client, by, gap } => {
-                let vacancy = match gap {
-                    Some(gap) => format!("nobody took the lock for {}", short_duration(gap)),
-                    None => "nobody took the lock afterward".to_owned(),
-                };
-                if stopped == Some(client) {
-                    return vacancy;
-                }
-                format!(
-                    "{} {}, and {vacancy}",
-                    run_info.name(client),
-                    by.map_or("gave up", Termination::verb)
-                )
-            }
         }
     }
 }
@@ -238,6 +183,14 @@ impl Requests {
             }
             None => self.passive(run_info, adjective, verb),
         }
+    }
+}
+
+/// Names the first of `count` effects, and counts the others.
+fn effects(first: &str, count: usize) -> String {
+    match count {
+        ..=1 => quoted_value(first),
+        _ => format!("{} and {}", quoted_value(first), counted(count - 1, "other")),
     }
 }
 

@@ -1,6 +1,6 @@
 //! The wording of writes that never arrived, and of clients that stopped early.
 
-use crate::report::facts::Termination;
+use crate::check::Termination;
 use crate::report::missing::{Fate, Loss, MissingWrites, Obstacle, Stop};
 use crate::sim::id::ProcessId;
 use crate::sim::kernel::LossCause;

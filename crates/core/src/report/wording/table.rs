@@ -2,7 +2,7 @@
 
 use crate::check::FindingId;
 use crate::model::resource::Numeric;
-use crate::report::missing::Fate;
+use crate::report::missing::{Fate, Stop};
 use crate::report::table::{
     Content, Data, FenceOrigin, Ground, Intent, LeaseState, Row, Status, Update, Updates,
 };
@@ -112,8 +112,7 @@ impl Row {
 
     fn action_text(&self, run_info: &RunInfo) -> String {
         let numeric = run_info.numeric(self.resource);
-        let is_retry = self.request.is_some_and(|it| it.attempt > 1) && self.replica.is_none();
-        let verb = if is_retry { "retries" } else { "writes" };
+        let verb = if self.is_retry { "retries" } else { "writes" };
         let text = match &self.intent {
             Intent::Add { base, amount } => {
                 let format = |number| operand(numeric, number);
@@ -214,6 +213,10 @@ impl Row {
             // The client holds the lock again, under a newer lease than the write's.
             Ground::NotHolder(Some(_)) => "the lock check failed".to_owned(),
             Ground::FencedOut => format!("{client} is fenced out"),
+            // The decision has already said so.
+            Ground::Stopped(Stop::SkippedTurn(holder) | Stop::StoodBy(holder)) => {
+                format!("{} had the lock", run_info.name(holder))
+            }
             Ground::Stopped(stop) => stop.reason(run_info, self.client),
             Ground::Condition(cause) => format!("{client} saw that {}", cause.clause()),
             Ground::Lost(loss) => loss.clause_about(run_info, "it"),

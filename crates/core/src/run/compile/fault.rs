@@ -178,7 +178,9 @@ impl Compiler<'_> {
         }
 
         let info = self.add_timed_fault(index, setup, format!("{}{detail}", fault.title));
-        info.short_description = format!("{}{detail}", fault.short_title.unwrap_or(fault.title));
+        let name = fault.short_title.unwrap_or(fault.title);
+        info.service_fault = Some(name);
+        info.short_description = format!("{name}{detail}");
         info.forgets_tokens = is_notification && fault.resets_tokens();
     }
 
@@ -223,6 +225,7 @@ impl Compiler<'_> {
             duration: reported_duration,
             is_instantaneous,
             crashed,
+            service_fault: None,
             is_shutdown: matches!(kind, FaultKind::Shutdown(_)),
             forgets_tokens: false,
         };

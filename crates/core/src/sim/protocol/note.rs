@@ -336,6 +336,13 @@ pub enum LossSignal {
     Revoked,
 }
 
+impl LossSignal {
+    /// Returns whether the client only assumes the loss, so that its lease may still be valid.
+    pub const fn is_guess(self) -> bool {
+        matches!(self, Self::Deadline | Self::Silence | Self::WatchFailed | Self::Disconnected)
+    }
+}
+
 /// The reason that a request got no response.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum RequestError {

@@ -12,7 +12,7 @@ use crate::sim::protocol::{
 use crate::sim::time::Instant;
 use crate::trace::describe::{
     TimeFormat, clock_step, denial, duration, exit_cause, grant_end, group, loss_cause,
-    loss_signal, pause_effect, pause_subject, process, quoted,
+    loss_signal, pause_effect, pause_subject, process, quoted, service,
 };
 use crate::trace::history::{History, Message, PauseSpan};
 use crate::trace::{FaultInfo, Record, RecordKind, RunInfo};
@@ -112,7 +112,13 @@ impl<'a> EventFormatter<'a> {
                 format!("{subject} stays paused: one of its pauses ends")
             }
             RecordKind::PauseEnded { .. } => format!("{subject} resumes"),
+            RecordKind::Crashed if let Some(fault) = self.service_fault(record) => {
+                format!("{subject} goes down ({fault})")
+            }
             RecordKind::Crashed => format!("{subject} crashes"),
+            RecordKind::Restarted if self.service_fault(record).is_some() => {
+                format!("{subject} is back up")
+            }
             RecordKind::Restarted => format!("{subject} restarts"),
             RecordKind::ClockStepped { by } => {
                 let owner = if subject.is_empty() { "its" } else { &format!("{subject}'s") };
@@ -198,6 +204,15 @@ impl<'a> EventFormatter<'a> {
             .map_or("a fault", |fault| fault.label.as_ref().unwrap_or(&fault.description))
     }
 
+    /// Returns the name of the lock service's fault whose downtime starts or ends with a record.
+    fn service_fault(&self, record: &Record) -> Option<&'static str> {
+        self.run_info.faults.iter().find_map(|fault| {
+            let is_edge = fault.at == record.at
+                || fault.duration.is_some_and(|it| fault.at + it == record.at);
+            fault.service_fault.filter(|_| is_edge && fault.crashed == Some(record.process))
+        })
+    }
+
     /// Returns whether the record's whole process is paused at the time of the record.
     fn is_paused(&self, record: &Record) -> bool {
         let stops_process = |pause: &PauseSpan| {
@@ -219,7 +234,9 @@ impl<'a> EventFormatter<'a> {
     fn message(&self, record: &Record, name: MessageName) -> String {
         let request = request(name.kind);
         let client = self.run_info.name(name.client);
-        if !name.reply {
+        if name.kind == RequestKind::Event {
+            format!("{}'s {request}", service(self.run_info))
+        } else if !name.reply {
             format!("{client}'s {request}")
         } else if name.client == record.process {
             format!("the response to its {request}")
@@ -339,7 +356,12 @@ impl<'a> EventFormatter<'a> {
                 format!("{subject} has not polled for too long, so its library releases the lease")
             }
             Note::LossDetected { signal, .. } => {
-                format!("{subject} learns that its lease is gone: {}", loss_signal(*signal))
+                let verb = if signal.is_guess() {
+                    "gives up its lease"
+                } else {
+                    "learns that its lease is gone"
+                };
+                format!("{subject} {verb}: {}", loss_signal(*signal))
             }
             Note::Checked { at_service: true, holds: true } => {
                 format!("{subject} learns that it still holds the lease")
@@ -424,6 +446,14 @@ impl<'a> EventFormatter<'a> {
             Some(at) => format!("until {}", self.instant(at)),
             None => "with no expiry".to_owned(),
         };
+        // The node that completes a majority records its decision.
+        let is_majority = !subject.is_empty()
+            && !self.history.node_keys.is_empty()
+            && matches!(
+                note,
+                Note::Granted { .. } | Note::Renewed { .. } | Note::GrantRevived { .. }
+            );
+        let subject = if is_majority { "a majority of the nodes" } else { subject };
         match note {
             Note::Granted { client, token, .. } => {
                 format!(

@@ -16,9 +16,9 @@ use crate::trace::history::activity::ActivityTracker;
 use crate::trace::history::data::Addition;
 use crate::trace::history::types::{ActivityChange, Lapse};
 use crate::trace::history::{
-    Arrival, Belief, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan, FenceState,
-    Grant, GrantEnding, GrantRenewal, GroupHistory, History, Message, NodeKey, Operation, Outage,
-    PauseSpan, ResourceHistory, ServiceState, StepStart, Wait, Waiter,
+    AcquireSpan, Arrival, Belief, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan,
+    FenceState, Grant, GrantEnding, GrantRenewal, GroupHistory, History, Message, NodeKey,
+    Operation, Outage, PauseSpan, ResourceHistory, ServiceState, StepStart, Waiter,
 };
 use crate::trace::{MonitorConfig, Record, RecordKind, Role, RunInfo, Trace};
 
@@ -409,7 +409,7 @@ impl Builder<'_> {
                 client.steps.push(StepStart { step, at, due_at: scheduled_at, record: record_id });
             }
             Note::WaitStarted => {
-                client.waits.push(Wait { range, start_record: record_id, has_ended: false });
+                client.waits.push(AcquireSpan { range, start_record: record_id, has_ended: false });
             }
             Note::WaitEnded => self.stop_waiting(record),
             Note::BeliefStarted { grant, .. } => {

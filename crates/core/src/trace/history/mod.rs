@@ -21,13 +21,13 @@ pub use group::{
 };
 use types::ResourceHistory;
 pub use types::{
-    Arrival, Belief, BeliefPart, ClientHistory, ClientNote, ClockJump, DeniedRequest, FaultSpan,
-    FenceState, Grant, GrantEnding, GrantRenewal, Message, NodeKey, Operation, Outage, PauseSpan,
-    ServiceState, SessionChange, SessionState, StepStart, Wait, Waiter,
+    AcquireSpan, Arrival, Belief, BeliefPart, ClientHistory, ClientNote, ClockJump, DeniedRequest,
+    FaultSpan, FenceState, Grant, GrantEnding, GrantRenewal, Message, NodeKey, Operation, Outage,
+    PauseSpan, ServiceState, SessionChange, SessionState, StepStart, Waiter,
 };
 
 use crate::sim::id::{GrantId, ProcessId, RecordId};
-use crate::sim::protocol::{LossSignal, Note, Payload};
+use crate::sim::protocol::{LossSignal, MessageName, Note, Payload};
 use crate::sim::time::{Duration, Instant, TimeRange};
 
 /// The indexed events of one run. Queries for an instant include all events at that instant.
@@ -234,6 +234,22 @@ impl History {
     pub fn message(&self, record: RecordId) -> Option<&Message> {
         let index = self.messages.binary_search_by_key(&record, |message| message.record).ok()?;
         self.messages.get(index)
+    }
+
+    /// Returns whether a request repeats an attempt from the same run of its client's program.
+    pub fn is_retry(&self, request: &Message) -> bool {
+        let name = request.name;
+        let previous = MessageName { attempt: name.attempt.saturating_sub(1), ..name };
+        let earlier =
+            &self.messages[..self.messages.partition_point(|it| it.record < request.record)];
+        let previous = (name.attempt > 1).then(|| earlier.iter().rfind(|it| it.name == previous));
+        previous.flatten().is_some_and(|previous| {
+            let between = previous.record..request.record;
+            let mut notes =
+                self.clients[name.client.index()].notes_between(previous.sent_at, request.sent_at);
+            !self.outages_of(name.client).any(|outage| between.contains(&outage.start_record))
+                && !notes.any(|it| it.note == Note::ProgramRestarted)
+        })
     }
 
     /// Returns all beliefs, grouped by client.

@@ -104,6 +104,7 @@ fn overwrite_revives_an_old_grant() {
 fn losing_the_lock_record_clears_the_newest_token() {
     let mut builder = TraceBuilder::new(300);
     let info = FaultInfo {
+        service_fault: None,
         cuts: Vec::new(),
         slow_link: None,
         description: String::new(),

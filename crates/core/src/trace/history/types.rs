@@ -312,7 +312,7 @@ pub struct ClientHistory {
     /// The periods in which it believed it held the lease.
     pub beliefs: Vec<Belief>,
     /// The periods in which it waited for the lock.
-    pub(crate) waits: Vec<Wait>,
+    pub(crate) waits: Vec<AcquireSpan>,
     /// Its notes, except those about steps and waits.
     pub notes: Vec<ClientNote>,
     /// The time at which its program finished or exited, unless it restarted afterward.
@@ -379,7 +379,7 @@ pub struct BeliefPart {
 
 /// An interval in which one client waited for the lock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Wait {
+pub struct AcquireSpan {
     /// The period of waiting.
     pub(crate) range: TimeRange,
     /// The record that started the wait.

@@ -251,7 +251,7 @@ impl Resource<'_> {
 
     fn describe_missing(&self) -> Option<String> {
         let missing = self.run.report.missing_writes.iter().filter(|writes| {
-            writes.fate.is_failure() && writes.resource == self.id && writes.at <= self.now
+            writes.is_failure() && writes.resource == self.id && writes.at <= self.now
         });
         match missing.collect::<Vec<_>>()[..] {
             [] => None,

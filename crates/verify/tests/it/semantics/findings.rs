@@ -296,7 +296,7 @@ fn a_lost_grant_response_blocks_other_clients_for_a_ttl() {
         "faults": [{ "drop": { "message": "A.acquire#1.reply" } }],
         "expect": {
             "verdict": "degraded",
-            "findings": { "has": ["unaware-holder"], "lacks": ["unavailable"] },
+            "findings": { "has": ["unaware-holder"], "lacks": ["orphaned-lock"] },
         },
     }));
 }

@@ -427,13 +427,9 @@ impl Link<'_> {
                 |response: &Message| is_write && response.arrives_at.is_some_and(is_down);
             let response =
                 responses.get(&request.record).copied().filter(|response| !is_unseen(response));
-            // After a crash, the client does not know that it sent the request before.
-            let is_repeat = exchanges.last().is_some_and(|last| {
-                let between = last.request.sent_at..request.sent_at;
-                last.request.payload == request.payload
-                    && !history.outages_of(client).any(|it| between.contains(&it.range.from))
-            });
-            let is_retry = is_repeat && request.name.attempt > 1;
+            let is_repeat =
+                exchanges.last().is_some_and(|last| last.request.payload == request.payload);
+            let is_retry = is_repeat && history.is_retry(request);
             exchanges.push(Exchange { request, response, is_retry });
         }
         exchanges

@@ -16,10 +16,9 @@ mod service;
 mod tests;
 mod traffic;
 
-use leaseline::check::FindingId;
+use leaseline::Run;
 use leaseline::sim::id::ProcessId;
 use leaseline::trace::describe;
-use leaseline::{Run, Verdict};
 
 use crate::view::canvas::Canvas;
 use crate::view::canvas::options::SceneOptions;
@@ -260,20 +259,12 @@ impl CoordinatorLanes for Tracks {
     }
 }
 
-/// Measures the longest time in which no client could work, if that is what the verdict is about.
+/// Measures the wait that the headline gives.
 /// The line lies at `y`, and is left out where it would cross anything.
 fn draw_longest_wait(canvas: &mut Canvas<'_>, y: Px) {
-    let Canvas { run, frame, history, layout, .. } = *canvas;
-    let report = &run.report;
-    let Some(&wait) = report.unavailable.iter().max_by_key(|range| range.duration()) else {
-        return;
-    };
-    // The wait for a lock that never expires has no length.
-    let is_bounded = history.grants.iter().all(|grant| grant.expires_at.is_some());
-    let is_wanted = report.verdict == Verdict::Degraded && layout.layers.remarks && is_bounded;
-    // The headline also counts the wait for a holder that never learned of its grant.
-    let is_whole_wait = !report.has_finding(FindingId::UnawareHolder);
-    if is_wanted && is_whole_wait && !frame.is_in_progress && !canvas.is_quiet() {
+    let Canvas { run, frame, layout, .. } = *canvas;
+    let Some(wait) = run.report.reported_wait() else { return };
+    if layout.layers.remarks && !frame.is_in_progress && !canvas.is_quiet() {
         let text = format!("no client can work for {}", describe::short_duration(wait.duration()));
         draw_measure(canvas, frame.span(wait), y, &text);
     }
