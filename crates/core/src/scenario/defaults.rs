@@ -180,7 +180,10 @@ pub fn lease_settings(scenario: &Scenario, overrides: &LeaseOverrides) -> LeaseS
         }
     }
 
-    let ttl = overrides.ttl.unwrap_or(scenario.service.effective_ttl());
+    let service = &scenario.service;
+    let default_ttl =
+        if features.has_ttl { service.effective_ttl() } else { service.default_ttl() };
+    let ttl = overrides.ttl.unwrap_or(default_ttl);
     let mut lease = overrides.or(&scenario.service.default_client(ttl));
 
     // Setting a deadline implies that the client enforces it.

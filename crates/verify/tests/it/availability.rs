@@ -242,6 +242,19 @@ fn the_holder_survives_each_tolerance_at_every_phase_and_fails_just_above_it() {
 }
 
 #[test]
+fn the_failover_of_a_scheduled_job_includes_the_wait_for_a_tick() {
+    let mut file = lock(&json!({ "preset": "shedlock" }), &json!({}));
+    for client in file["clients"].as_array_mut().unwrap() {
+        client["steps"][ACQUIRE] = json!({ "try_acquire": {} });
+        client["steps"] =
+            json!([{ "repeat": { "times": 2, "every": "1h", "steps": client["steps"] } }]);
+    }
+    let figure = design(&file).figure(AvailabilityMetric::Failover);
+    let FigureValue::Time(failover) = figure.value else { panic!("{figure:?}") };
+    assert!(failover >= Duration::from_seconds(3600), "{failover}");
+}
+
+#[test]
 fn a_holder_that_exceeds_its_work_limit_tolerates_nothing() {
     let mut file = lock(&json!({ "system": "kafka-group" }), &json!({}));
     file["clients"][0]["steps"][WORK] = json!({ "work": "6m" });

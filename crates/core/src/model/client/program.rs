@@ -371,7 +371,7 @@ impl Program {
 
     /// Starts or skips `round` if it is due, and otherwise sleeps until it is.
     pub(super) fn await_round(&mut self, cx: &mut Context<'_>, round: TimedRound) {
-        match self.rounds.turn(round, cx.now.monotonic) {
+        match self.rounds.turn(round, cx.now.monotonic, cx.settings.local_start) {
             Turn::Start => self.complete_step(cx),
             Turn::WaitUntil(due_at) => cx.sleep_until(When::Monotonic(due_at)),
             Turn::Skip(cause) => self.skip_round(cx, round, cause),

@@ -35,18 +35,29 @@ pub(super) enum Turn {
     Pass,
 }
 
+impl Turn {
+    fn at_tick(tick: LocalTime, now: LocalTime) -> Self {
+        // A fast clock can step over the microsecond of the tick.
+        let is_missed = tick + Duration::from_micros(1) < now;
+        if is_missed { Self::Skip(RoundSkip::MissedTick) } else { Self::Start }
+    }
+}
+
 impl Rounds {
     pub(super) fn clear(&mut self) {
         self.repeats.clear();
     }
 
     /// Decides on `round` at the monotonic time `now`, and records any decision but to wait.
-    pub(super) fn turn(&mut self, round: TimedRound, now: LocalTime) -> Turn {
+    /// `start` is the time at which the client was due to start.
+    pub(super) fn turn(&mut self, round: TimedRound, now: LocalTime, start: LocalTime) -> Turn {
         let TimedRound { repeat, index, every, is_scheduled, .. } = round;
         let started = Progress { repeat, index, started_at: now };
         let Some(last) = self.repeats.iter_mut().find(|it| it.repeat == repeat) else {
-            self.repeats.push(started);
-            return Turn::Start;
+            // A schedule that opens the program does not move with a pause or a crash at the start.
+            let tick = if is_scheduled && repeat == 0 { start.min(now) } else { now };
+            self.repeats.push(Progress { started_at: tick, ..started });
+            return Turn::at_tick(tick, now);
         };
         if is_scheduled && index <= last.index {
             return if index == last.index { Turn::Skip(RoundSkip::Restarted) } else { Turn::Pass };
@@ -62,8 +73,6 @@ impl Rounds {
         }
 
         *last = Progress { started_at: due_at, ..started };
-        // A fast clock can step over the microsecond of the tick.
-        let is_missed = due_at + Duration::from_micros(1) < now;
-        if is_missed { Turn::Skip(RoundSkip::MissedTick) } else { Turn::Start }
+        Turn::at_tick(due_at, now)
     }
 }

@@ -4,7 +4,7 @@ use crate::model::client::Behavior;
 use crate::sim::id::{IdentityId, KeyId, ProcessId, ResourceId, ValueId};
 use crate::sim::protocol::{LeaseSettings, WaitsFor};
 use crate::sim::setting::keyword_enums;
-use crate::sim::time::{Duration, Instant};
+use crate::sim::time::{Duration, Instant, LocalTime};
 
 /// A pause that starts when a step completes. Pins are ordered by step, and then by pause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -26,6 +26,8 @@ pub struct ClientSettings {
     pub node: ProcessId,
     /// The time of the first step.
     pub starts_at: Instant,
+    /// The reading of its monotonic clock at that time, unless it is suspended first.
+    pub(crate) local_start: LocalTime,
     /// The seed for retry jitter.
     pub seed: u64,
     /// The way the client handles its lease.

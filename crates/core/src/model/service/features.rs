@@ -65,6 +65,7 @@ impl Features {
     /// Returns whether the lock service supports the value that `lease` has for the setting `key`.
     pub(crate) fn supports(&self, key: &str, lease: &LeaseOverrides) -> bool {
         match key {
+            "ttl" => self.has_ttl,
             "unknown_acquire" => self.tracks_requests,
             "after_loss" => self.has_sessions || lease.after_loss != Some(AfterLoss::Reacquire),
             "counted_from" => {

@@ -20,7 +20,7 @@ use crate::scenario::{
     Write, defaults,
 };
 use crate::sim::id::{IdentityId, KeyId, ProcessId, ResourceId, StepId, ValueId};
-use crate::sim::kernel::{PauseSetup, Thread};
+use crate::sim::kernel::{PauseSetup, Thread, drifted};
 use crate::sim::protocol::{AfterRestart, LeaseSettings, OnLoss};
 use crate::sim::sort::SortCompact as _;
 use crate::sim::time::Instant;
@@ -70,11 +70,13 @@ impl<'a> Compiler<'a> {
             keeps_identity: !new_identity_on_restart,
         };
 
+        let starts_at = client.starts.unwrap_or_default();
         ClientSettings {
             identity: self.identity(client),
             new_identity_on_restart,
             node: chosen_node.unwrap_or(self.run_info.service()),
-            starts_at: client.starts.unwrap_or_default(),
+            starts_at,
+            local_start: drifted(starts_at, client.clock.rate_ppm.unwrap_or(0).into()),
             seed: self.scenario.seed.unwrap_or_default(),
             lease,
             fanout,
@@ -349,6 +351,16 @@ impl<'a> Compiler<'a> {
         // Each round has effects of its own, which are the same for every client.
         let has_effects = self.run_info.kinds.get(store.index()) == Some(&ResourceKind::Effects);
         let suffix = if has_effects { round_suffix(rounds) } else { String::new() };
+        let is_later_round = rounds.iter().any(|round| round.is_scheduled && round.index > 0);
+        if is_later_round && !has_effects && write.idempotency_key.is_some() {
+            let path = format!("resources[{}].kind", store.index());
+            if self.warnings.iter().all(|warning| warning.path != path) {
+                self.warn(
+                    &path,
+                    "all rounds share one idempotency key, unless this is \"effects\"",
+                );
+            }
+        }
 
         let keys = &mut self.run_info.keys;
         let key = write.idempotency_key.as_ref().map(|key| format!("{key}{suffix}"));

@@ -54,8 +54,7 @@ fn longest_ttl(scenario: &Scenario) -> Duration {
     if let Some(group) = &scenario.group {
         return group.election_timeout.unwrap_or(defaults::ELECTION_TIMEOUT);
     }
-    let default_ttl = scenario.service.effective_ttl();
-    let ttls = scenario.clients.iter().map(|client| client.lease.ttl.unwrap_or(default_ttl));
+    let ttls = scenario.clients.iter().map(|it| defaults::lease_settings(scenario, &it.lease).ttl);
     ttls.filter_map(Ttl::duration).max().unwrap_or(FALLBACK_TTL)
 }
 

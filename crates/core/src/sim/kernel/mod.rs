@@ -18,7 +18,7 @@ mod union;
 
 pub(crate) use effect::{Effect, Wake};
 pub use process::Readings;
-pub(crate) use process::{TIMER_SLOTS, When};
+pub(crate) use process::{TIMER_SLOTS, When, drifted};
 pub(crate) use random::scramble_seed;
 pub use random::splitmix64;
 pub use readings::readings_at;

@@ -37,6 +37,11 @@ pub struct Readings {
     pub wall: LocalTime,
 }
 
+/// Returns the reading of a clock that has run at this rate since time zero.
+pub(crate) const fn drifted(at: Instant, rate_ppm: i64) -> LocalTime {
+    LocalTime::from_micros(at.micros() as i64 * (MILLION + rate_ppm) / MILLION)
+}
+
 /// The state of a timer slot.
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct Timer {
@@ -226,7 +231,7 @@ impl Process {
         if self.rate_ppm == 0 {
             return micros as i64;
         }
-        micros as i64 * (MILLION + self.rate_ppm) / MILLION
+        drifted(Instant::from_micros(micros), self.rate_ppm).micros()
     }
 
     /// Converts local microseconds to true ones, rounding up.

@@ -197,8 +197,12 @@ impl Usage {
                     usage.gives_up |= give_up_after.is_some();
                     held_since = Some(clock.now);
                 }
-                OpKind::TryAcquire { .. } => {
-                    usage.retry_every = usage.retry_every.max(lease.retry.retry_every);
+                OpKind::TryAcquire { on_failure } => {
+                    let interval = match on_failure {
+                        OnDenial::SkipRound(round) => round.every,
+                        _ => lease.retry.retry_every,
+                    };
+                    usage.retry_every = usage.retry_every.max(interval);
                     usage.gives_up = true;
                     usage.makes_single_attempts = true;
                     held_since = Some(clock.now);

@@ -78,6 +78,25 @@ fn a_missed_tick_uses_up_its_round() {
 }
 
 #[test]
+fn a_missed_first_tick_does_not_move_the_schedule() {
+    let mut paused = cron("5s");
+    paused["clients"][1]["pauses"] = json!([{ "at": "1.9s", "for": "5s" }]);
+    let mut crashed = cron("5s");
+    crashed["faults"] = json!([{ "at": "1s", "crash": { "process": "B", "restart_after": "6s" } }]);
+    for scenario in [paused, crashed] {
+        assert_writes(scenario, "safe", &[("A", 5), ("A", 65), ("A", 125)]);
+    }
+}
+
+#[test]
+fn a_key_that_all_rounds_share_gets_a_warning() {
+    let mut scenario = cron("5s");
+    scenario["resources"] = json!([{ "name": "jobs", "check": "idempotency-key" }]);
+    let warnings = parse(&scenario).run().expect("a valid scenario").warnings;
+    assert_eq!(Vec::from_iter(warnings.iter().map(|it| &it.path)), ["resources[0].kind"]);
+}
+
+#[test]
 fn a_restarted_node_goes_on_with_the_next_tick() {
     let mut scenario = cron("5s");
     scenario["faults"] =

@@ -19,8 +19,9 @@ use crate::scenario::error::Path;
 use crate::scenario::{Client, Resource};
 use crate::sim::protocol::{
     CountedFrom, LeaseOverrides, LeaseSettings, LocalCheck, OnDoubt, OnLoss, OnUnansweredAcquire,
-    ReleaseChecks, RenewalMode, Transport,
+    ReleaseChecks, RenewalMode, Transport, Ttl,
 };
+use crate::sim::setting::SettingType as _;
 use crate::sim::time::Duration;
 
 const GIVES_UP_BEFORE_DEADLINE: &str =
@@ -94,7 +95,7 @@ impl Compiler<'_> {
             } else if !settings.behavior.acquires && !applies_to_resources {
                 self.warn_no_effect(path, NEVER_ACQUIRES);
             } else if key == "ttl" {
-                self.check_ttl(path, settings.lease.ttl, features);
+                self.check_ttl(path, Ttl::from_value(value).unwrap_or(Ttl::Never), features);
             } else if defaults.get(key) == Some(value) {
                 // A setting that restates the default describes what the client does anyway.
             } else if !usage.is_supported(key, &client.lease) {

@@ -175,7 +175,7 @@ fn check_before_main_operation(canvas: &Canvas<'_>, client: ProcessId) -> Option
 }
 
 /// Returns the time from the start of a step until the `next` one starts, the program ends, or the
-/// client goes down.
+/// client goes down or skips its round.
 fn step_range(
     canvas: &Canvas<'_>,
     client: ProcessId,
@@ -186,7 +186,13 @@ fn step_range(
     let program_end = history.clients[client.index()].program_end.unwrap_or(frame.until);
     let normal_end = next.map_or(program_end, |next| next.at);
     let crashes = history.outages_of(client).map(|outage| outage.range.from);
-    let end = crashes.filter(|at| *at > step.at).fold(normal_end, Instant::min);
+    let mut notes = history.clients[client.index()].notes.iter();
+    let skip =
+        notes.find(|it| it.record > step.record && matches!(it.note, Note::RoundSkipped { .. }));
+    let end = crashes
+        .filter(|at| *at > step.at)
+        .chain(skip.map(|it| it.at))
+        .fold(normal_end, Instant::min);
     TimeRange::new(step.at, end)
 }
 
