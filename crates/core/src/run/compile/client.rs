@@ -156,7 +156,7 @@ impl<'a> Compiler<'a> {
             }
         }
 
-        let last_op = ops().filter(|op| op.kind != OpKind::Release).last();
+        let last_op = ops().rfind(|op| op.kind != OpKind::Release);
         let final_write = last_op.filter(|op| matches!(op.kind, OpKind::Write(_))).map(|op| op.n);
 
         let starts = client.starts.unwrap_or_default();
