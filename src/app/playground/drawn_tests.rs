@@ -199,7 +199,9 @@ fn check_faults(app: &App) -> Result<(), String> {
     }
     for fault in &run.report.history.faults {
         let at = run.trace.get(fault.start_record).at;
-        let is_crash = run.plan.run_info.faults[usize::from(fault.fault)].crashed.is_some();
+        let all = &run.plan.run_info.faults;
+        let index = all[usize::from(fault.fault)].index;
+        let is_crash = all.iter().any(|part| part.index == index && part.crashed.is_some());
         // Crashing a process that is already down is no event.
         ensure(is_crash || run.story().iter().any(|it| it.at == at), "a fault is in the story")?;
     }

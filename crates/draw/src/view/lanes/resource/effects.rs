@@ -116,7 +116,7 @@ impl Rows {
 
     fn name(&self, row: usize) -> String {
         match self.effects(row) {
-            [effect] => effect.name.clone(),
+            [effect] => effect.name.replace('\n', " "),
             effects => format!("{} more", effects.len()),
         }
     }
