@@ -39,7 +39,7 @@ test("figures load when they are near, without moving the text", async (t) => {
       document.documentElement.scrollHeight,
     ]);
   const before = await size();
-  for (const index of [1, 8]) assert.equal(await verdict(await scrollTo(page, index)), "violated");
+  for (const index of [1, 8]) assert.equal(await verdict(await scrollTo(page, index)), "harmful");
   assert.deepEqual(await size(), before);
   assert.equal(await page.evaluate(() => window.shifts.length), 0);
 });
@@ -49,7 +49,7 @@ test("Tab reaches a figure that has yet to load, and its suggested handle comes 
   const figure = page.locator("lease-timeline").nth(5);
   await figure.locator("figure").focus();
   const frame = await scrollTo(page, 5);
-  assert.equal(await verdict(frame), "violated", "the figure is complete");
+  assert.equal(await verdict(frame), "harmful", "the figure is complete");
   await page.keyboard.press("Tab");
   const focused = await frame.evaluate(() => document.activeElement.dataset.control);
   assert.equal(focused, "/resources/0/fence_on");

@@ -20,16 +20,16 @@ async function inPlayground(page, action) {
   return result;
 }
 
-test("a lucky run is flagged, with a link to a nearby violation", async (t) => {
+test("a harmless run of an unprotected design links to a harmful one", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
   await setPauseLength(page, "3");
-  assert.equal(await verdict(page), "safe");
-  await waitForAnswer(page, "lucky");
+  assert.equal(await verdict(page), "harmless");
+  await waitForAnswer(page, "unprotected");
   await press(page, "answer");
   await press(page, "show-harm");
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
   await press(page, "undo");
-  assert.equal(await verdict(page), "safe");
+  assert.equal(await verdict(page), "harmless");
 });
 
 test("both answers fit a laptop, a fix links to its code, and a protected design exports a check", async (t) => {
@@ -64,7 +64,7 @@ test("a search that fails to start or crashes is reported and can be retried", a
   });
   await press(page, "example-paused-holder");
   await press(page, "answer");
-  await waitForAnswer(page, "not-known");
+  await waitForAnswer(page, "unknown");
   await page.context().unroute(bindings);
   await retry.click();
   await waitForAnswer(page, "protected");
@@ -77,7 +77,7 @@ test("a search that fails to start or crashes is reported and can be retried", a
   );
   await retry.click();
   await inPlayground(page, () => press(page, "fencing"));
-  await waitForAnswer(page, "lucky");
+  await waitForAnswer(page, "unprotected");
   assert.equal(await retry.count(), 0);
 });
 
@@ -97,7 +97,7 @@ test("an assumption is one click away from the run that breaks it", async (t) =>
     .getByText(/[\d,]+ schedules: none does harm/)
     .waitFor({ state: "attached" });
   await page.getByTestId("assumption-durable-fence").getByRole("button").click();
-  await waitForAnswer(page, "unsafe");
+  await waitForAnswer(page, "unprotected");
   assert.match(await page.getByTestId("timeline").textContent(), /restart/i);
   await press(page, "undo");
   await waitForAnswer(page, "protected");

@@ -65,7 +65,7 @@ test("a write is delayed by a drag, and delayed, dropped or duplicated in its co
   await press(page, "undo");
   assert.equal(await page.getByTestId("message-B.write#1.again").count(), 0);
   await select(page, "head-B.write#1");
-  await press(page, "message-lost");
+  await press(page, "message-dropped");
   assert.equal(await outcome(page, "B"), null, "it never arrived");
 });
 

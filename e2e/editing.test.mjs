@@ -65,10 +65,10 @@ test("the fencing switch is undone and redone by keyboard, and agrees with the r
   await press(page, "fencing");
   await page.keyboard.press("ControlOrMeta+z");
   await idle(page);
-  assert.equal(await verdict(page), "safe");
+  assert.equal(await verdict(page), "harmless");
   await page.keyboard.press("ControlOrMeta+Shift+z");
   await idle(page);
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
   assert.match(await status(page), /Redone/);
 
   await select(page, "name-storage");
@@ -141,7 +141,7 @@ test("an edit survives a reload, and Reset restores the original", async (t) => 
   assert.deepEqual(await period(page, "pause-A-1"), [4.2, 7.2]);
   await press(page, "reset");
   assert.deepEqual(await period(page, "pause-A-1"), [4.2, 15.2]);
-  assert.equal(await verdict(page), "violated", "the variant that was edited");
+  assert.equal(await verdict(page), "harmful", "the variant that was edited");
 });
 
 test("a scenario too large for a link survives a reload despite edits in another tab", async (t) => {

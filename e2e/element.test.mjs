@@ -288,11 +288,11 @@ test("only well-formed change messages dispatch an event", async (t) => {
   });
   const change = (fields) =>
     postFromFrame(page, frame, { leaseline: { v: 1, type: "change", ...fields } });
-  await change({ verdict: "violated", findings: ["overlap", 7, "stale-write-accepted"] });
+  await change({ verdict: "harmful", findings: ["overlap", 7, "stale-write-accepted"] });
   await change({ verdict: 3, findings: [] });
-  await change({ verdict: "safe" });
+  await change({ verdict: "harmless" });
   assert.deepEqual(await page.evaluate(() => window.changes), [
-    { verdict: "violated", findings: ["overlap", "stale-write-accepted"] },
+    { verdict: "harmful", findings: ["overlap", "stale-write-accepted"] },
   ]);
 });
 

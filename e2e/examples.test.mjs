@@ -40,7 +40,7 @@ test("every chosen incident is listed, and opens by a click or by its link", asy
   const assertOpened = async () => {
     await ready(page);
     assert.match(await page.locator("#title").innerText(), /^The leader releases/);
-    assert.equal(await verdict(page), "violated");
+    assert.equal(await verdict(page), "harmful");
   };
   await cards(page).first().click();
   await assertOpened();
@@ -58,11 +58,8 @@ test("the gallery remains if the incidents cannot be loaded", async (t) => {
   assert.ok(await page.getByTestId("example-paused-holder").isVisible());
 });
 
-test("old links to the incidents lead to the page, which passes axe and fits a phone", async (t) => {
-  const page = await open(t, { viewport: PHONE });
-  await page.goto(new URL("cases.html", page.url()).href, { waitUntil: "commit" });
-  await page.getByTestId("examples").waitFor();
-  await ready(page);
+test("the page passes axe and fits a phone", async (t) => {
+  const page = await open(t, { query: "?page=examples", viewport: PHONE });
   assert.deepEqual(await axeViolationsInBothThemes(page), []);
   assert.ok(await page.evaluate(() => document.documentElement.scrollWidth <= innerWidth));
 

@@ -27,7 +27,7 @@ test("a teacher turns a figure into an exercise, hands it out and grades the sol
   const [editor, bar] = [teacher.locator("#source-text"), teacher.getByTestId("exercise")];
   await press(teacher, "exercise-edit");
   const text = await editor.inputValue();
-  await editor.fill(text.replace('"violated"', '"degraded"'));
+  await editor.fill(text.replace('"harmful"', '"harmless"'));
   await bar.getByText("does not solve the task").waitFor();
   await press(teacher, "exercise-link");
   await teacher.getByTestId("not-ready").waitFor();

@@ -137,7 +137,7 @@ test("exports the edited scenario as JSON and as a check", async (t) => {
   assert.match(name, /\.json$/);
   assert.equal(JSON.parse(bytes.toString("utf8")).leaseline, 1);
   const check = await clickAndDownload(page, page.getByTestId("export-check"));
-  assert.equal(JSON.parse(check.bytes.toString("utf8")).expect.verdict, "violated");
+  assert.equal(JSON.parse(check.bytes.toString("utf8")).expect.verdict, "harmful");
   await page.keyboard.press("Escape");
   assert.equal(await page.getByTestId("sheet").count(), 0);
 });

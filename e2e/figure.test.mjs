@@ -41,9 +41,9 @@ test("a figure is opened, edited, embedded, dragged and printed", async (t) => {
   await ready(frame);
   assert.match(await frame.getByTestId("timeline").textContent(), /TTL 8\ss/);
   assert.equal(await frame.getByTestId("strip").count(), 1);
-  assert.equal(await verdict(frame), "violated");
+  assert.equal(await verdict(frame), "harmful");
   await drag(frame, frame.getByTestId("pause-A-1-end"), { x: -370, y: 0 });
-  assert.equal(await verdict(frame), "safe");
+  assert.equal(await verdict(frame), "harmless");
 
   assert.ok(await notes.getByAltText("Tellers").isHidden());
   await notes.emulateMedia({ media: "print" });

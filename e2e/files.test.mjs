@@ -81,7 +81,7 @@ test("a scenario with a start timestamp uses wall-clock times", async (t) => {
   scenario.clients[0].pauses = [{ at: "03:00:04.2", for: "11s" }];
   await dispatchData(page, "paste", { text: JSON.stringify(scenario) });
   await idle(page);
-  assert.equal(await verdict(page), "safe");
+  assert.equal(await verdict(page), "harmless");
   const texts = await page.getByTestId("timeline").locator("text").allTextContents();
   assert.ok(texts.includes("03:00:10"), `the axis: ${texts}`);
   await page.getByTestId("pause-A-1-body").focus();

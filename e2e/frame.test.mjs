@@ -96,13 +96,13 @@ test("a frame in an opaque sandbox works, without storage", async (t) => {
   const frame = await mountFrame(page, "?ui=min&scenario=paused-holder", {
     sandbox: "allow-scripts",
   });
-  assert.equal(await verdict(frame), "safe");
+  assert.equal(await verdict(frame), "harmless");
   await frame.getByTestId("fencing").click();
   await settle(frame);
-  assert.equal(await verdict(frame), "violated");
+  assert.equal(await verdict(frame), "harmful");
   await frame.getByTestId("reset").click();
   await settle(frame);
-  assert.equal(await verdict(frame), "safe");
+  assert.equal(await verdict(frame), "harmless");
 });
 
 test("without workers, the search runs on the main thread and restarts after a crash", async (t) => {
@@ -111,7 +111,7 @@ test("without workers, the search runs on the main thread and restarts after a c
     sandbox: "allow-scripts",
     width: "1200",
   });
-  await frame.locator("[data-testid=answer][data-answer=unsafe]").waitFor();
+  await frame.locator("[data-testid=answer][data-answer=unprotected]").waitFor();
   await press(frame, "answer");
   await frame.locator("[data-testid^=remedy-][data-answer=protected]").first().waitFor();
   assert.equal(page.workers().length, 0);
@@ -145,7 +145,7 @@ test("a frame never changes its URL, and its link to the full page preserves edi
   await page.goto("about:blank");
   await page.goto(fullPageUrl);
   await page.waitForFunction(() => document.documentElement.dataset.leaseline === "ready");
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
 });
 
 /** Mounts a `<lease-timeline>` and records its events in `window.changes`. */
@@ -200,7 +200,7 @@ test("the element loads the real page, resizes, follows the theme and reports ch
   await page.evaluate(() => (document.body.style.color = "white"));
   await frame.waitForFunction(() => document.documentElement.dataset.theme === "dark");
   await frame.getByTestId("fencing").click();
-  await page.waitForFunction(() => window.changes.at(-1).verdict === "violated");
+  await page.waitForFunction(() => window.changes.at(-1).verdict === "harmful");
   const last = await page.evaluate(() => window.changes.at(-1));
   assert.ok(last.findings.includes("stale-write-accepted"));
 });

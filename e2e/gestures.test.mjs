@@ -187,7 +187,7 @@ test("a finger leaves the playhead's mode by its button", async (t) => {
   await touch.press(page, page.getByTestId("time-axis"));
   await touch.press(page, exit);
   assert.equal(await exit.count(), 0);
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
 });
 
 test("a click on the first balance edits it, and Delete on a name removes the client", async (t) => {

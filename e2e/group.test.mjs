@@ -28,27 +28,27 @@ async function openGroup(t, name, { view = "simple", ...options } = {}) {
 
 test("a shorter leader pause, a quorum read or an earlier read prevents the stale read", async (t) => {
   const page = await openGroup(t, "leader-paused");
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
   const scale = await pixelsPerSecond(page, "pause-A-1", 1.3975);
   await drag(page, page.getByTestId("pause-A-1-end"), { x: -0.5 * scale.x, y: 0 }, async () => {
-    assert.equal(await verdict(page), "safe", "while dragging");
+    assert.equal(await verdict(page), "harmless", "while dragging");
   });
   await press(page, "undo");
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
   await page.getByTestId("reads").selectOption("read-index");
   await idle(page);
-  assert.equal(await verdict(page), "safe");
+  assert.equal(await verdict(page), "harmless");
   await press(page, "undo");
   await drag(page, page.getByTestId("hold-reader-1"), { x: -0.4 * scale.x, y: 0 });
-  assert.equal(await verdict(page), "safe", "sent at 1.1 s; confirmed at 1.24 s");
+  assert.equal(await verdict(page), "harmless", "sent at 1.1 s; confirmed at 1.24 s");
 });
 
 test("a faster follower clock makes the read stale", async (t) => {
   const page = await openGroup(t, "drift-within-allowance", { searches: true });
-  assert.equal(await verdict(page), "safe");
+  assert.equal(await verdict(page), "harmless");
   await select(page, "name-B");
   await fill(page, "clock-speed", "130");
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
   await press(page, "check-design");
   await page.getByTestId("ways").waitFor();
   assert.equal(
@@ -77,7 +77,7 @@ test("a replica's pause is added by a click or a key, and removed", async (t) =>
 
 test("dragging a promise's end changes the clock rate, and dragging the lease's end shortens it", async (t) => {
   const page = await openGroup(t, "drift-within-allowance");
-  assert.equal(await verdict(page), "safe");
+  assert.equal(await verdict(page), "harmless");
   const scale = (await pointAt(page, "A", 1)).x - (await pointAt(page, "A", 0)).x;
   const value = async (tab, field) => {
     await press(page, "code");
@@ -86,13 +86,17 @@ test("dragging a promise's end changes the clock rate, and dragging the lease's 
     return percent;
   };
   await drag(page, page.getByTestId("scale-end-B"), { x: -0.18 * scale, y: 0 }, async () => {
-    assert.equal(await verdict(page), "violated", "while dragging");
+    assert.equal(await verdict(page), "harmful", "while dragging");
   });
   const faster = Number(await value("tab-B", "clock-speed")) - 100;
   assert.ok(faster > 25 && faster < 35, `${faster} %`);
   await drag(page, page.getByTestId("scale-end-A"), { x: -0.2 * scale, y: 0 });
   assert.ok(Number(await value("tab-Group", "allowance")) > 30);
-  assert.equal(await verdict(page), "safe", "a lease that allows for the drift expires in time");
+  assert.equal(
+    await verdict(page),
+    "harmless",
+    "a lease that allows for the drift expires in time",
+  );
 });
 
 test("Ctrl+Z undoes an edit in a duration field, and the search result updates", async (t) => {
@@ -101,12 +105,12 @@ test("Ctrl+Z undoes an edit in a duration field, and the search result updates",
   await field.fill("3");
   await field.press("Enter");
   await idle(page);
-  assert.equal(await verdict(page), "safe");
+  assert.equal(await verdict(page), "harmless");
   await field.press("ControlOrMeta+z");
   await idle(page);
   assert.equal(await field.inputValue(), "1");
-  assert.equal(await verdict(page), "violated");
-  await page.locator("[data-testid=answer][data-answer=unsafe]").waitFor();
+  assert.equal(await verdict(page), "harmful");
+  await page.locator("[data-testid=answer][data-answer=unprotected]").waitFor();
 });
 
 test("a pause dropped near the lease check snaps to just after it", async (t) => {
@@ -135,9 +139,9 @@ test("adds, drags and removes a leader transfer", async (t) => {
 
 test("a partition is dragged with Messages on, and the legend explains the marks", async (t) => {
   const page = await openGroup(t, "fast-follower-clock", { view: "detailed" });
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
   await mouse.shift(page, page.getByTestId("fault-2").locator("[data-grip=body]"), 0.5);
-  assert.equal(await verdict(page), "safe");
+  assert.equal(await verdict(page), "harmless");
   await press(page, "key");
   assert.match(await page.getByTestId("legend").innerText(), /lease or promise/);
 });

@@ -107,7 +107,7 @@ test("the URL and the browser's history follow the steps and the list of lessons
 
 test("a gallery scenario that shares a lesson's name keeps its variants and links to the lesson", async (t) => {
   const page = await open(t, { query: "?scenario=crashed-holder&variant=ttl%20never" });
-  assert.equal(await verdict(page), "degraded");
+  assert.equal(await page.getByTestId("verdict").getAttribute("data-progress"), "false");
   await press(page, "open-lesson");
   assert.equal(await title(page), COURSE[1].title);
 });
@@ -118,7 +118,7 @@ test("answers can be given in the drawing, and the menu remembers them", async (
   await mouse.drop(
     page,
     page.getByTestId("placed-guard"),
-    page.getByRole("button", { name: "Put “Guard” on Storage" }),
+    page.getByRole("button", { name: "Put “Check” on Storage" }),
   );
   assert.equal(await taskState(page), "solved", "a placed guard can be moved");
   await press(page, "lesson-next");

@@ -36,9 +36,9 @@ test("a drawn pause loses a deposit, and the exported picture says so", async (t
   const page = await open(t, { query: BANK });
   await select(page, "pause-A-1-body");
   await press(page, "remove");
-  assert.equal(await verdict(page), "safe");
+  assert.equal(await verdict(page), "harmless");
   await mouse.draw(page, "A", 2, 16);
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
 
   await press(page, "export");
   const [file] = await Promise.all([
@@ -52,7 +52,7 @@ test("on a phone, a student adds a check, attacks it, and breaks an assumption o
   const page = await open(t, { query: BANK, viewport: PHONE, searches: true });
   await press(page, "code");
   await press(page, "add-check");
-  assert.equal(await verdict(page), "safe");
+  assert.equal(await verdict(page), "harmless");
   const drawing = await page.getByTestId("timeline").boundingBox();
   const panel = await page.getByTestId("code-panel").boundingBox();
   assert.ok(drawing.y >= 0 && drawing.y + drawing.height <= panel.y, "the drawing stays in view");
@@ -61,7 +61,7 @@ test("on a phone, a student adds a check, attacks it, and breaks an assumption o
   assert.match(await page.getByTestId("step-6").innerText(), /lost/);
   await press(page, "fencing");
   await press(page, "break-durable-fence");
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
 });
 
 test("Share copies a link that opens", async (t) => {
@@ -76,7 +76,7 @@ test("Share copies a link that opens", async (t) => {
   await page.keyboard.press("Escape");
   assert.equal(await page.getByTestId("sheet").count(), 0);
   const reader = await open(t, { hash: new URL(link).hash });
-  assert.equal(await verdict(reader), "violated");
+  assert.equal(await verdict(reader), "harmful");
 });
 
 test("a figure that is embedded in the chapter can be dragged", async (t) => {
@@ -86,9 +86,9 @@ test("a figure that is embedded in the chapter can be dragged", async (t) => {
   await figure.scrollIntoViewIfNeeded();
   await figure.locator("iframe").waitFor();
   const frame = await (await figure.locator("iframe").elementHandle()).contentFrame();
-  assert.equal(await verdict(frame), "violated");
+  assert.equal(await verdict(frame), "harmful");
   await drag(frame, frame.locator("[data-control]"), { x: -320, y: 0 });
-  assert.equal(await verdict(frame), "safe");
+  assert.equal(await verdict(frame), "harmless");
 });
 
 test("with a fence the design is protected; without it a remedy is applied in one step", async (t) => {
@@ -96,13 +96,13 @@ test("with a fence the design is protected; without it a remedy is applied in on
   const answer = (value) => page.locator(`[data-testid=answer][data-answer=${value}]`).waitFor();
   await answer("protected");
   await press(page, "fencing");
-  await answer("unsafe");
+  await answer("unprotected");
   await press(page, "answer");
   const remedy = page.locator("[data-testid^=remedy-][data-answer=protected]").first();
   await remedy.getByRole("button", { name: "Apply" }).click();
   await answer("protected");
   await press(page, "playground");
-  assert.equal(await verdict(page), "safe");
+  assert.equal(await verdict(page), "harmless");
   await press(page, "undo");
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
 });

@@ -34,7 +34,7 @@ test("each public test id appears exactly once", async (t) => {
   await assertUnique(`${TEST_IDS} message-A.acquire#1.reply resource-check`);
   assert.equal(await page.getByTestId("grant-2").getAttribute("data-token"), "34");
   assert.equal(await page.getByTestId("write-A-1").getAttribute("data-outcome"), "accepted");
-  assert.equal(await page.getByTestId("verdict").getAttribute("data-verdict"), "violated");
+  assert.equal(await page.getByTestId("verdict").getAttribute("data-verdict"), "harmful");
   await press(page, "check-design");
   await page.getByTestId("availability").waitFor();
   await assertUnique("answer availability figure-failover questionnaire show-design");
@@ -52,8 +52,8 @@ for (const [device, viewport] of [
     };
     assert.deepEqual(await violations(), []);
     await press(page, "fencing");
-    assert.equal(await verdict(page), "violated");
-    assert.deepEqual(await violations(), [], "when unsafe");
+    assert.equal(await verdict(page), "harmful");
+    assert.deepEqual(await violations(), [], "when harmful");
     await press(page, "check-design");
     await page.locator("[data-testid=results][aria-busy=false]").waitFor();
     await page.locator("details").evaluateAll((folds) => {

@@ -157,7 +157,7 @@ test("an edit survives a panic while it is rendered, even if another tab saves l
   const reload = page.getByRole("link", { name: "Reload the page" });
   await Promise.all([page.waitForEvent("load"), reload.click()]);
   await ready(page);
-  assert.equal(await page.getByTestId("verdict").getAttribute("data-verdict"), "violated");
+  assert.equal(await page.getByTestId("verdict").getAttribute("data-verdict"), "harmful");
 });
 
 test("history entries from earlier releases still load", async (t) => {

@@ -62,7 +62,7 @@ test("a screen reader hears each task, each new outcome and a changed rating", a
   }
   const [silence, harm, luck] = heard;
   assert.equal(silence, "");
-  assert.match(harm, /^Unsafe\. .*\$120; should be \$170\.$/);
+  assert.match(harm, /^Harmful\. .*\$120; should be \$170\.$/);
   assert.match(luck, /late, but accepted\. Final balance: \$170/);
 
   const playground = await open(t, { query: "?scenario=paused-holder", searches: true });
@@ -70,7 +70,7 @@ test("a screen reader hears each task, each new outcome and a changed rating", a
   await press(playground, "fencing");
   await playground
     .getByTestId("spoken-answer")
-    .getByText("The design: Unsafe")
+    .getByText("Design: Unprotected")
     .waitFor({ state: "attached" });
 });
 

@@ -345,7 +345,7 @@ test("the fencing switch says why it cannot be turned on, and offers something t
   assert.match(await page.getByTestId("no-fencing").innerText(), /token/);
   assert.ok(await isUnedited(page));
   await press(page, "fencing-alternative");
-  assert.notEqual(await verdict(page), "violated");
+  assert.notEqual(await verdict(page), "harmful");
   assert.equal(await page.getByTestId("no-fencing").count(), 0);
 });
 
@@ -415,7 +415,7 @@ test("fencing is switched, a client is added, and lanes are renamed", async (t) 
   const page = await open(t, { query: OPENING, ...TOUCH_PHONE });
   const tap = (testId) => touch.press(page, page.getByTestId(testId));
   await tap("fencing");
-  assert.deepEqual([await verdict(page), await outcome(page, "A")], ["violated", "accepted"]);
+  assert.deepEqual([await verdict(page), await outcome(page, "A")], ["harmful", "accepted"]);
   await tap("add-client");
   assert.equal((await writes(page)).length, 3);
 
@@ -444,7 +444,7 @@ test("a pause is drawn on a Raft replica, and a client is added", async (t) => {
   const page = await open(t, { query: "?scenario=leader-paused", ...LAPTOP });
   await mouse.draw(page, "C", 0.5, 1.8);
   await assertPeriod(page, "pause-C-1", [0.5, 1.8], 0.03);
-  assert.equal(await verdict(page), "safe", "without C, no new leader is elected");
+  assert.equal(await verdict(page), "harmless", "without C, no new leader is elected");
   await press(page, "add-client");
   assert.equal(await page.getByTestId("lane-D").count(), 1);
 });

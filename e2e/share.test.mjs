@@ -26,7 +26,7 @@ test("the URL updates on every edit and restores the scenario", async (t) => {
   await page.goto("about:blank");
   await page.goto(href);
   await ready(page);
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
   assert.equal(await outcome(page, "A"), "accepted");
   await press(page, "fencing");
   assert.notEqual((await currentUrl(page)).href, href);
@@ -47,13 +47,13 @@ test("malicious links show an error and leave the page usable", async (t) => {
     }, link);
     if (elapsed > slowest[0]) slowest = [elapsed, name];
     assert.match(await page.getByRole("alert").first().innerText(), /could not be opened/, name);
-    assert.equal(await verdict(page), "safe", name);
+    assert.equal(await verdict(page), "harmless", name);
   }
   console.log(
     `the slowest response, to ${slowest[1]}: ${slowest[0].toFixed(0)} ms, two frames included`,
   );
   await press(page, "fencing");
-  assert.equal(await verdict(page), "violated");
+  assert.equal(await verdict(page), "harmful");
   await idle(page);
 });
 

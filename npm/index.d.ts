@@ -58,7 +58,7 @@ export interface LeaseTimelineElement extends HTMLElement {
 /** The `detail` of a `leaseline-change` event. */
 export interface LeaselineChange {
   /** The outcome of the current run. */
-  verdict: "safe" | "degraded" | "violated";
+  verdict: "harmless" | "harmful";
   /** The ids of the run's findings. */
   findings: string[];
   /** Whether the task is solved. Absent if the timeline shows no task. */

@@ -70,7 +70,7 @@ try {
   await deselect(page); // Uncover the drawing.
   await page.locator("[data-testid=strip]:not(.is-pending)").waitFor();
   await record(2500);
-  assert.equal(await verdict(page), "violated", "the pause must lose money");
+  assert.equal(await verdict(page), "harmful", "the pause must lose money");
 
   const still = await page.screenshot({ clip, style: "#pointer { display: none }" });
   const background = await page.evaluate(() => getComputedStyle(document.body).backgroundColor);
@@ -88,7 +88,7 @@ try {
 
   await press("attack");
   await record(3000);
-  assert.equal(await verdict(page), "violated", "Attack must defeat the check");
+  assert.equal(await verdict(page), "harmful", "Attack must defeat the check");
 
   await press("fencing");
   await page.getByTestId("answer").filter({ hasText: "Protected" }).waitFor();

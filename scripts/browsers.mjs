@@ -101,7 +101,7 @@ async function download(driver, css) {
 const playgroundChecks = (driver, url) => ({
   async load() {
     await open(driver, url);
-    assert.equal(await verdict(driver), "violated");
+    assert.equal(await verdict(driver), "harmful");
   },
   async draw() {
     await drag(driver, testId("line-B"), -150, -100);
@@ -111,10 +111,10 @@ const playgroundChecks = (driver, url) => ({
   async drag() {
     const { width } = await measure(driver, find(driver, testId("pause-A-1-body")));
     await drag(driver, testId("pause-A-1-end"), -0.75 * width);
-    assert.equal(await verdict(driver), "safe");
+    assert.equal(await verdict(driver), "harmless");
   },
   async search() {
-    await find(driver, `${testId("answer")}[data-answer=lucky]`);
+    await find(driver, `${testId("answer")}[data-answer=unprotected]`);
     await press(driver, testId("answer"));
     await find(driver, "[data-testid^=remedy-][data-answer=protected]");
     await press(driver, testId("playground"));

@@ -233,7 +233,7 @@ async function testEmbed(browser, url, name) {
     await frame.waitForURL(/ui=min/);
     await ready(frame);
     await page.locator("lease-timeline:not([live])").waitFor({ state: "detached" });
-    assert.equal(await verdict(frame), "violated", "without fencing, A's late write is accepted");
+    assert.equal(await verdict(frame), "harmful", "without fencing, A's late write is accepted");
     await page.screenshot({ path: `target/embeds/${name.replace(/\W+/g, "-")}.png` });
     const handle = frame.getByTestId("pause-A-1-end");
     // Measure in the page's pixels, because a deck scales its slides.
@@ -241,7 +241,7 @@ async function testEmbed(browser, url, name) {
     // Scripts run in the frame, but the mouse belongs to the page.
     const input = { mouse: page.mouse, evaluate: (script) => frame.evaluate(script) };
     await drag(input, handle, { x: 0.75 * (start.x - end.x), y: 0.75 * (start.y - end.y) });
-    assert.equal(await verdict(frame), "safe", "A wakes before its lease runs out");
+    assert.equal(await verdict(frame), "harmless", "A wakes before its lease runs out");
     if (name.startsWith("docusaurus")) {
       await switchToDark(page);
       assert.deepEqual(errors, []);

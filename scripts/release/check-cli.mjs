@@ -26,7 +26,7 @@ test("the command line tool runs, searches and draws with nothing on PATH", () =
     json("run", "paused-holder").writes.map((write) => write.outcome),
     ["accepted", "rejected"],
   );
-  assert.equal(json("explore", "paused-holder", "--variant", "fencing off").answer, "lucky");
+  assert.equal(json("explore", "paused-holder", "--variant", "fencing off").rating, "unprotected");
   leaseline("svg", "paused-holder", "-o", "figure.svg");
   assert.match(readFileSync(path.join(cwd, "figure.svg"), "utf8"), /<svg/);
   assert.match(readFileSync(unpacked("THIRD-PARTY-LICENSES.txt"), "utf8"), /^clap v/m);

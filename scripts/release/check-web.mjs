@@ -111,6 +111,6 @@ test("a TypeScript program that uses the npm package compiles and runs", async (
       .frameLocator("iframe")
       .getByTestId("fencing")
       .click();
-    await page.waitForFunction(() => document.title === "violated");
+    await page.waitForFunction(() => document.title === "harmful");
   });
 });

@@ -343,9 +343,9 @@ impl Connection {
 
     /// Returns the update to show now. A response to a superseded request is ignored, and a
     /// response that arrives while the search is paused is deferred.
-    fn receive_design(&mut self, id: RequestId, state: DesignState) -> Option<DesignUpdate> {
+    fn receive_design(&mut self, id: RequestId, state: Rc<DesignState>) -> Option<DesignUpdate> {
         let scenario = current_input(self.design.as_ref(), id)?.clone();
-        let update = DesignUpdate { scenario, state: Rc::new(state) };
+        let update = DesignUpdate { scenario, state };
         if self.is_paused {
             self.deferred = Some(update);
             return None;
@@ -393,12 +393,17 @@ mod tests {
         let design = Some(Sent { id: current_id, input: Rc::default() });
         let mut connection = Connection { design, is_paused: true, ..Connection::default() };
 
-        assert_eq!(connection.receive_design(current_id, DesignState::default()), None);
-        assert_eq!(connection.receive_design(superseded_id, DesignState::default()), None);
+        let conclusion = crate::app::state::page("paused-holder")
+            .scenario()
+            .explore(leaseline::Options::default().with_moves(1))
+            .unwrap();
+        let state = Rc::new(DesignState { conclusion, is_searched: true, is_done: true });
+        assert_eq!(connection.receive_design(current_id, state.clone()), None);
+        assert_eq!(connection.receive_design(superseded_id, state.clone()), None);
         assert!(connection.deferred.is_some());
 
         connection.is_paused = false;
-        assert!(connection.receive_design(current_id, DesignState::default()).is_some());
+        assert!(connection.receive_design(current_id, state.clone()).is_some());
         assert_eq!(connection.deferred, None);
     }
 }

@@ -13,7 +13,7 @@ use leaseline::run::write_outcome;
 use leaseline::scenario::Variant;
 use leaseline::scenario::quoted;
 use leaseline::trace::describe;
-use leaseline::{Answer, Conclusion, Document, Options, Run, Scenario};
+use leaseline::{Conclusion, Document, Options, Rating, Run, Scenario};
 use leaseline_course::judge::verify_lesson;
 use leaseline_design::assessment::wrap_after;
 use leaseline_design::availability;
@@ -147,7 +147,7 @@ fn write_outcomes(names: &[String]) -> Result<()> {
     })
 }
 
-/// Finds the answer for a design that is expected to be protected.
+/// Rates a design that is expected to be protected.
 fn explore(input: &Input<'_>, scenario: &Scenario, expected: &Protection) -> Result<Conclusion> {
     // A misspelled assumption is bad input rather than a failed expectation.
     let known_ids = assumption_ids();
@@ -165,7 +165,7 @@ fn explore(input: &Input<'_>, scenario: &Scenario, expected: &Protection) -> Res
     let options = defaults.with_max_duration(expected.within).with_moves(moves);
     let mut explorer = Explorer::new(scenario, options).map_err(|errors| input.invalid(&errors))?;
 
-    // The answer is known once the search ends, so the explorer's later phases are not needed.
+    // The rating is known once the search ends, so the explorer's later phases are not needed.
     let progress = Progress::new("Trying other schedules");
     while explorer.phase() == Phase::Search {
         explorer.step_with(|tasks| run_in_parallel(tasks, &progress));
@@ -176,12 +176,14 @@ fn explore(input: &Input<'_>, scenario: &Scenario, expected: &Protection) -> Res
 /// Describes the guarantee of a design, or returns the ways in which it falls short of `expected`.
 fn expect_protected(conclusion: &Conclusion, expected: &Protection) -> Result<String, Vec<String>> {
     let sentence = describe::plain(&conclusion.sentence);
-    if conclusion.answer != Answer::Protected {
-        let answer = conclusion.answer.keyword();
-        return Err(vec![format!("protected: expected protected, found {answer}. {sentence}")]);
+    if conclusion.rating != Rating::Protected {
+        let rating = conclusion.rating.keyword();
+        return Err(vec![format!("protected: expected protected, found {rating}. {sentence}")]);
     }
 
-    let mut lines = vec![format!("Protected. {sentence}")];
+    // The sentence would repeat the assumptions.
+    let reason = if conclusion.assumes.is_empty() { format!(" {sentence}") } else { String::new() };
+    let mut lines = vec![format!("Protected.{reason}")];
     let mut unlisted = Vec::new();
     for assumed in &conclusion.assumes {
         let id = &assumed.id;

@@ -7,15 +7,13 @@
 
 use std::io::ErrorKind;
 
-use leaseline::analysis::explore::{
-    Budget, Clocks, Coverage, Rating, Safety, SearchTask, TestedAssumption,
-};
+use leaseline::analysis::explore::{Budget, Clocks, Conclusion, SearchTask, TestedAssumption};
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::quoted;
 use leaseline::scenario::{Keyword as _, parse_duration};
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::plain;
-use leaseline::{Options, Scenario};
+use leaseline::{Options, Rating, Scenario};
 use leaseline_design::assessment::{Assessor, DesignReport, Detail, Fix, Stage};
 use leaseline_design::availability::{AvailabilityMetric, Design, Figure, Proposal, Tuning};
 use leaseline_design::remedy::patch_between;
@@ -129,12 +127,13 @@ pub(crate) fn explore(arguments: &Arguments) -> Result<Output> {
 
     if let Some(id) = &arguments.why {
         let report = run_through(&mut assessor, Stage::Assumptions);
-        let example = counterexample(&report.safety, id).map_err(|message| input.error(message))?;
+        let example =
+            counterexample(&report.conclusion, id).map_err(|message| input.error(message))?;
         return Ok(output.with_json(example));
     }
     if arguments.json {
         let report = run_through(&mut assessor, Stage::Needs);
-        let json = ReportJson::new(original, &report, assessor.explorer().coverage());
+        let json = ReportJson::new(original, &report);
         return Ok(output.with_json(&json));
     }
     if arguments.markdown {
@@ -193,17 +192,17 @@ impl Arguments {
 /// Returns the closing line, which says how to get more.
 fn hint(report: &DesignReport, detail: Detail) -> &'static str {
     match detail {
-        Detail::Brief if report.safety.rating == Rating::NotKnown => {
+        Detail::Brief if report.conclusion.rating == Rating::Unknown => {
             "Use --thorough or --within to search further, and --verbose for details.\n"
         }
-        Detail::Full if report.safety.rating == Rating::NotKnown => {
+        Detail::Full if report.conclusion.rating == Rating::Unknown => {
             "\nUse --thorough or --within to search further.\n"
         }
         Detail::Brief if report.needs.is_empty() => {
             "Use --verbose for details and code, or state a need such as --outage 60s.\n"
         }
         Detail::Brief => "Use --verbose for details and code.\n",
-        Detail::Full if failing_run(&report.safety).is_none() => {
+        Detail::Full if failing_run(&report.conclusion).is_none() => {
             "\nUse --why with a figure such as failover to get its schedule.\n"
         }
         Detail::Full => {
@@ -241,21 +240,21 @@ pub(crate) fn run_in_parallel(tasks: &mut [&mut dyn SearchTask], progress: &Prog
 }
 
 /// Returns the run that shows why a design is not protected.
-fn failing_run(safety: &Safety) -> Option<&Scenario> {
-    safety.counterexample.as_ref().or(safety.dropped_writes.as_ref())
+fn failing_run(conclusion: &Conclusion) -> Option<&Scenario> {
+    conclusion.counterexample.as_ref().or(conclusion.blocked_run.as_ref())
 }
 
 /// Returns the harmful schedule, or the scenario that breaks the assumption `id`, or an error
 /// message.
-fn counterexample<'a>(safety: &'a Safety, id: &str) -> Result<&'a Scenario, String> {
+fn counterexample<'a>(conclusion: &'a Conclusion, id: &str) -> Result<&'a Scenario, String> {
     if id == "harm"
-        && let Some(example) = failing_run(safety)
+        && let Some(example) = failing_run(conclusion)
     {
         return Ok(example);
     }
 
     // Assumptions about different resources can share an ID.
-    let matching: Vec<_> = safety.assumes.iter().filter(|assumed| assumed.id == id).collect();
+    let matching: Vec<_> = conclusion.assumes.iter().filter(|assumed| assumed.id == id).collect();
     if let Some(example) = matching.iter().find_map(|assumed| assumed.counterexample.as_ref()) {
         return Ok(example);
     }
@@ -273,10 +272,10 @@ fn counterexample<'a>(safety: &'a Safety, id: &str) -> Result<&'a Scenario, Stri
     }
 
     let mut allowed = Vec::new();
-    if failing_run(safety).is_some() {
+    if failing_run(conclusion).is_some() {
         allowed.push("harm");
     }
-    allowed.extend(safety.assumes.iter().map(|assumed| assumed.id.as_str()));
+    allowed.extend(conclusion.assumes.iter().map(|assumed| assumed.id.as_str()));
     allowed.extend(AvailabilityMetric::keywords());
     Err(format!(
         "for this design, --why must be one of {} (found {})",
@@ -288,7 +287,7 @@ fn counterexample<'a>(safety: &'a Safety, id: &str) -> Result<&'a Scenario, Stri
 /// The output of `--json`.
 #[derive(Serialize)]
 struct ReportJson {
-    answer: Rating,
+    rating: Rating,
     /// The number of schedules checked.
     tried: u64,
     /// The number of moves per schedule that the search finished.
@@ -312,12 +311,13 @@ struct ReportJson {
 
 impl ReportJson {
     /// Converts `report`. Its patches are relative to `scenario`, which is the user's own file.
-    fn new(scenario: &Scenario, report: &DesignReport, coverage: Coverage) -> Self {
+    fn new(scenario: &Scenario, report: &DesignReport) -> Self {
+        let coverage = report.conclusion.coverage;
         let advice = report.advice.clone().unwrap_or_default();
         let mut remedies = Vec::new();
         for (kind, fixes) in [
-            ("fix", &advice.fixes),
-            ("alternative", &advice.alternatives),
+            ("protects", &advice.protects),
+            ("helps", &advice.helps),
             ("not-enough", &advice.insufficient),
         ] {
             remedies.extend(fixes.iter().map(|fix| fix_json(kind, fix, scenario)));
@@ -326,15 +326,15 @@ impl ReportJson {
         let figure_entry =
             |figure: &Figure| (figure.metric.keyword(), figure_json(figure, &report.needs));
         Self {
-            answer: report.safety.rating,
+            rating: report.conclusion.rating,
             tried: coverage.schedules,
             moves: coverage.moves,
             within_us: coverage.bounds.max_duration.micros(),
-            sentence: plain(&report.safety.sentence),
-            nearest: report.safety.counterexample.clone(),
+            sentence: plain(&report.conclusion.sentence),
+            nearest: report.conclusion.counterexample.clone(),
             remedies,
             limits: advice.limits.iter().map(|limit| plain(&limit.text)).collect(),
-            assumes: report.safety.assumes.iter().map(assumption_json).collect(),
+            assumes: report.conclusion.assumes.iter().map(assumption_json).collect(),
             availability: report.figures.iter().map(figure_entry).collect(),
             needs: report.tuning.as_ref().map(|tuning| tuning_json(tuning, scenario)),
         }
@@ -355,7 +355,7 @@ fn fix_json(kind: &str, fix: &Fix, scenario: &Scenario) -> Value {
     json!({
         "id": fix.id,
         "kind": kind,
-        "answer": fix.rating,
+        "rating": fix.rating,
         "title": plain(&fix.title),
         "sentence": plain(&format!("{}. {}", fix.title, fix.explanation())),
         "patch": patch_between(scenario, &fix.scenario),

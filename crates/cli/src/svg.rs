@@ -260,7 +260,7 @@ mod tests {
         let picture = output.stdout;
         assert!(picture.starts_with("<svg xmlns="));
         assert!(picture.contains("<title>Paused holder, late write (fencing off)</title>"));
-        assert!(picture.contains("<desc>Unsafe: "));
+        assert!(picture.contains("<desc>Harmful: "));
         assert!(picture.contains(r#"data-testid="write-A-1" data-outcome="accepted""#));
         assert!(picture.contains(r#"data-testid="playhead""#));
     }

@@ -1,9 +1,9 @@
 //! Formats a run for a terminal of 80 columns.
 
+use leaseline::Run;
 use leaseline::report::Cells;
 use leaseline::table::{Length, Line, Row};
 use leaseline::trace::describe;
-use leaseline::{Run, Verdict};
 use leaseline_design::assessment::{wrap, wrap_after};
 
 /// Formats the table and then the verdict, which thus stays on the screen. With `is_verbose`, the
@@ -30,9 +30,9 @@ pub(crate) fn report_text(run: &Run, title: &str, is_verbose: bool) -> String {
         sections.push(table(run, Length::Summary));
     }
 
-    let mut verdict = wrap(&format!("{}: {}", report.title(), report.headline));
-    // The headline of a harmless run says so itself.
-    if report.verdict != Verdict::Safe {
+    let mut verdict = wrap(&format!("{}: {}", report.verdict.title(), report.headline));
+    // Otherwise, the headline says so itself.
+    if !report.is_clean() {
         let truncation = report.history.is_truncated.then_some("the run was too long to finish");
         let caveat = truncation.or(report.cut_off_clause.as_deref());
         verdict.extend(caveat.map(|clause| wrap(&describe::sentence(run_info, clause))));

@@ -6,7 +6,7 @@
 //!
 //! ```
 //! use leaseline::scenario::Check;
-//! use leaseline::{Answer, Document, Options, Verdict};
+//! use leaseline::{Rating, Document, Options, Verdict};
 //!
 //! let mut scenario = Document::parse(r#"{
 //!     "leaseline": 1,
@@ -20,15 +20,15 @@
 //! }"#)?.scenario;
 //!
 //! // Without fencing, the storage accepts A's stale write.
-//! assert_eq!(scenario.run()?.report.verdict, Verdict::Violated);
+//! assert_eq!(scenario.run()?.report.verdict, Verdict::Harmful);
 //!
 //! // With fencing, it rejects the write.
 //! scenario.resources[0].check = Some(Check::Token.into());
-//! assert_eq!(scenario.run()?.report.verdict, Verdict::Safe);
+//! assert!(scenario.run()?.report.is_clean());
 //!
 //! // That was not luck: no other single pause, delay or crash does harm either.
 //! let conclusion = scenario.explore(Options::default().with_moves(1))?;
-//! assert_eq!(conclusion.answer, Answer::Protected);
+//! assert_eq!(conclusion.rating, Rating::Protected);
 //! # Ok::<(), leaseline::Errors>(())
 //! ```
 //!
@@ -98,7 +98,7 @@ pub use {
 // Running it.
 #[doc(inline)]
 pub use {
-    check::{FindingId, Metric, Metrics, Severity, Verdict},
+    check::{FindingId, Metric, Metrics, Rating, Severity, Verdict},
     report::{
         Cause, CauseKind, Event, Fate, Finding, Headline, MissingWrites, Overlap, Report, Warning,
         table,
@@ -119,6 +119,5 @@ pub use report::{
 // Exploring the design.
 #[doc(inline)]
 pub use analysis::explore::{
-    Answer, Budget, Clocks, Conclusion, Coverage, FaultBounds, Options, Rating, Safety,
-    TestedAssumption,
+    Budget, Clocks, Conclusion, Coverage, FaultBounds, Options, TestedAssumption,
 };

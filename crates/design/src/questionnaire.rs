@@ -6,12 +6,13 @@
 //! [`Questionnaire::design`] gives the scenario without faults. [`most_instructive`] then adds a
 //! *schedule*: the pause or crash that best shows what the design does or prevents.
 
+use leaseline::Rating;
 use leaseline::analysis::explore::{Explorer, Options, without_faults};
 use leaseline::check::{FindingId, Verdict};
 use leaseline::model::client::Condition;
 use leaseline::model::resource::{Check, ResourceKind};
 use leaseline::model::service::{KeywordSetting, System};
-use leaseline::report::{Answer, AvailabilityLimits};
+use leaseline::report::AvailabilityLimits;
 use leaseline::run::{Run, compile};
 use leaseline::scenario::defaults::lease_settings;
 use leaseline::scenario::{
@@ -492,7 +493,7 @@ pub fn most_instructive(design: &Scenario) -> Scenario {
 
 /// Returns `None` if the design is invalid, fails without faults, or never grants the lock.
 fn find_schedule(design: &Scenario) -> Option<Scenario> {
-    let run = design.run().ok().filter(|run| run.report.verdict != Verdict::Violated)?;
+    let run = design.run().ok().filter(|run| run.report.verdict != Verdict::Harmful)?;
     if run.report.findings.iter().any(|finding| finding.id == FindingId::AllWritesRejected) {
         return None;
     }
@@ -581,7 +582,7 @@ fn grant_time(run: &Run, client: ProcessId) -> Option<Instant> {
 }
 
 fn does_harm(schedule: &Scenario) -> bool {
-    schedule.run().is_ok_and(|run| run.report.verdict == Verdict::Violated)
+    schedule.run().is_ok_and(|run| run.report.verdict == Verdict::Harmful)
 }
 
 /// Returns whether the schedule would do harm if the target checked nothing.
@@ -600,11 +601,10 @@ fn counterexample(design: &Scenario) -> Option<Scenario> {
         return None;
     }
     let options = Options::default().with_moves(1);
-    let mut explorer = Explorer::new(design, options).ok()?;
-    while explorer.answer() != Answer::Lucky && explorer.step(STEP_RECORDS) {}
+    let mut explorer = Explorer::new(design, options).ok()?.with_attack();
+    while explorer.rating() != Some(Rating::Unprotected) && explorer.step(STEP_RECORDS) {}
 
-    let conclusion = explorer.conclusion();
-    let example = conclusion.illustration.or(conclusion.counterexample)?;
+    let example = explorer.conclusion().counterexample?;
     // The form could not show a schedule that adds a client or moves a start.
     if bare_design(&example) != bare_design(design) && Questionnaire::describing(design).is_some() {
         return None;

@@ -54,7 +54,7 @@ struct Comparison {
 fn compare(scenario: &Scenario, sample_size: Option<usize>) -> Result<Comparison, Errors> {
     let budget = Budget { singles: BUDGET, pairs: BUDGET, shards: 1 };
     let conclusion = scenario.explore(Options::default().with_budget(budget))?;
-    let title = conclusion.answer.title();
+    let title = conclusion.rating.title();
 
     // If the explorer found harm, its counterexample must show that harm without further changes.
     let mut search = BruteForce::default();

@@ -60,7 +60,7 @@ impl BruteForce {
         self.monitors.reset(&plan.run_info, &plan.config());
         self.simulator.run(plan, &mut self.monitors);
         self.monitors.finish();
-        self.monitors.verdict() == Verdict::Violated
+        self.monitors.verdict() == Verdict::Harmful
     }
 }
 

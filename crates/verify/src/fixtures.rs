@@ -1,10 +1,10 @@
 //! Loads and runs scenarios for tests. These functions panic if a scenario is invalid.
 
-use leaseline::analysis::explore::{Explorer, Safety};
+use leaseline::analysis::explore::Explorer;
 use leaseline::check::FindingId;
 use leaseline::report::Expectation;
 use leaseline::scenario::{Library, Preset, parse_duration, print};
-use leaseline::{Answer, Conclusion, Document, Options, Report, Run, Scenario};
+use leaseline::{Conclusion, Document, Options, Report, Run, Scenario};
 use leaseline_course::gallery::{gallery, gallery_entry};
 use leaseline_design::assessment::{Assessor, Detail, Stage};
 use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
@@ -99,11 +99,11 @@ pub fn has_finding(report: &Report, id: FindingId) -> bool {
 }
 
 /// Rates a design, and stops after `last_stage` instead of going on to the figures and the fixes.
-pub fn safety_after(scenario: &Scenario, options: Options, last_stage: Stage) -> Safety {
+pub fn safety_after(scenario: &Scenario, options: Options, last_stage: Stage) -> Conclusion {
     const RECORDS_PER_STEP: u64 = 20_000;
     let mut assessor = Assessor::new(scenario, options, Detail::Full).expect("a valid scenario");
     while assessor.stage() <= last_stage && assessor.step(RECORDS_PER_STEP) {}
-    assessor.report().safety
+    assessor.report().conclusion
 }
 
 /// Explores until the answer is known or the budget is spent, which is faster than a full search.
@@ -114,7 +114,7 @@ pub fn explore_until_known(
     records_per_step: u64,
 ) -> Conclusion {
     let mut explorer = Explorer::new(scenario, options).expect("a valid scenario");
-    while explorer.conclusion().answer == Answer::NotKnown && explorer.step(records_per_step) {}
+    while explorer.rating().is_none() && explorer.step(records_per_step) {}
     explorer.conclusion()
 }
 

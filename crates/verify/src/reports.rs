@@ -70,11 +70,12 @@ pub fn check_report(design: &Scenario) -> Result<(), String> {
         format!("{claim} is false in {}", leaseline::scenario::print(scenario))
     };
     let shorter =
-        report.safety.harmful_pause.and_then(|pause| shorter_harmful_pause(design, pause));
+        report.conclusion.harmful_pause.and_then(|pause| shorter_harmful_pause(design, pause));
     if let Some(scenario) = &shorter {
-        return Err(refuted(&report.safety.sentence, scenario));
+        return Err(refuted(&report.conclusion.sentence, scenario));
     }
-    if let (Some(timing), Some(scenario)) = (&report.safety.timing, &report.safety.timed_run)
+    if let (Some(timing), Some(scenario)) =
+        (&report.conclusion.timing, &report.conclusion.timed_run)
         && !can_be_reproduced(timing, design, scenario)
     {
         return Err(refuted("“How it breaks”", scenario));
@@ -83,7 +84,7 @@ pub fn check_report(design: &Scenario) -> Result<(), String> {
     // A new Kafka producer fences the old one in the middle of its job, so any protection costs that job.
     // The report must then warn about it.
     let preempts = design.service.system.keyword == "kafka";
-    let fixes = report.advice.iter().flat_map(|advice| &advice.fixes);
+    let fixes = report.advice.iter().flat_map(|advice| advice.offered());
     let mut fixes = fixes.filter(|fix| !(preempts && fix.adds_protection && fix.cost.is_some()));
     match fixes.find(|fix| finished_jobs(&fix.scenario) < finished_jobs(design)) {
         Some(fix) => Err(refuted(&format!("That “{}” keeps the jobs", fix.title), design)),
@@ -109,7 +110,7 @@ fn can_be_reproduced(timing: &str, design: &Scenario, scenario: &Scenario) -> bo
         }
     }
     numbers.iter().all(|number| timing.contains(&format!(" {number}")))
-        && scenario.run().is_ok_and(|run| run.report.verdict == Verdict::Violated)
+        && scenario.run().is_ok_and(|run| run.report.verdict == Verdict::Harmful)
 }
 
 /// Tries a grid of pauses that are at most 0.8 times as long as `reported`, and of rivals' arrivals.
@@ -132,7 +133,7 @@ fn shorter_harmful_pause(design: &Scenario, reported: Duration) -> Option<Scenar
                     ..Pause::default()
                 });
                 scenario.clients[1].starts = Some(start + duration.times(percent).divided_by(100));
-                if scenario.run().is_ok_and(|run| run.report.verdict == Verdict::Violated) {
+                if scenario.run().is_ok_and(|run| run.report.verdict == Verdict::Harmful) {
                     return Some(scenario);
                 }
             }
@@ -154,5 +155,5 @@ fn finished_jobs(design: &Scenario) -> usize {
         };
     let job_count = if design.service.system.keyword == "job-queue" { 1 } else { 2 };
     let written_count = (0..design.clients.len()).filter(succeeds).take(job_count).count();
-    written_count.saturating_sub(usize::from(report.verdict == Verdict::Violated))
+    written_count.saturating_sub(usize::from(report.verdict == Verdict::Harmful))
 }

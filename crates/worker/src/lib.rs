@@ -14,7 +14,7 @@ use std::rc::Rc;
 
 use leaseline::analysis::explore::{Explorer, Phase};
 use leaseline::analysis::sweep::Sweeper;
-use leaseline::{Answer, Conclusion, Options, Scenario};
+use leaseline::{Options, Scenario};
 use leaseline_design::questionnaire::most_instructive;
 
 use exercise::Grading;
@@ -56,7 +56,7 @@ struct Pending<T> {
 struct Exploration {
     id: RequestId,
     explorer: Explorer,
-    /// The phase in which the latest update was sent.
+    /// The phase in which the latest update was sent. There is none before the rating is known.
     reported_phase: Option<Phase>,
 }
 
@@ -151,7 +151,7 @@ impl Worker {
 impl Exploration {
     /// Starts an exploration, or returns `None` if the scenario is invalid.
     fn new(id: RequestId, scenario: &Scenario, options: Options) -> Option<Self> {
-        let explorer = Explorer::new(scenario, options).ok()?;
+        let explorer = Explorer::new(scenario, options).ok()?.with_attack();
         Some(Self { id, explorer, reported_phase: None })
     }
 
@@ -159,34 +159,20 @@ impl Exploration {
     fn step(&mut self) -> Option<WorkerResponse> {
         self.explorer.step(STEP_RECORDS);
         let phase = self.explorer.phase();
-        if self.reported_phase == Some(phase) {
+        if self.explorer.rating().is_none() || self.reported_phase == Some(phase) {
             return None;
         }
         self.reported_phase = Some(phase);
-        Some(WorkerResponse::Design(self.id, DesignState::from(&self.explorer)))
+        Some(WorkerResponse::Design(self.id, Rc::new(DesignState::from(&self.explorer))))
     }
 }
 
 impl From<&Explorer> for DesignState {
     fn from(explorer: &Explorer) -> Self {
-        let Conclusion {
-            answer, sentence, assumes, counterexample, illustration, coverage, ..
-        } = explorer.conclusion();
-        let is_searching = explorer.phase() == Phase::Search;
-        // Protected comes from the analysis, so it is shown early, although the search can still
-        // overturn it. Any other answer depends on the search, so the page gets an empty state.
-        if is_searching && answer != Answer::Protected {
-            return Self::default();
-        }
         Self {
-            answer: Some(answer),
-            sentence,
-            assumes,
-            is_searched: !is_searching,
+            conclusion: explorer.conclusion(),
+            is_searched: explorer.phase() > Phase::Search,
             is_done: explorer.phase() == Phase::Done,
-            counterexample: counterexample.map(Rc::new),
-            illustration: illustration.map(Rc::new),
-            survived: coverage.schedules - coverage.harmful,
         }
     }
 }

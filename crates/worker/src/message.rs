@@ -2,9 +2,8 @@
 
 use std::rc::Rc;
 
-use leaseline::analysis::explore::TestedAssumption;
 use leaseline::analysis::sweep::{Stretch, Sweep};
-use leaseline::{Answer, Scenario};
+use leaseline::{Conclusion, Scenario};
 use leaseline_course::judge::Grade;
 use leaseline_design::assessment::DesignReport;
 use serde::de::DeserializeOwned;
@@ -44,7 +43,7 @@ pub enum WorkerRequest {
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 pub enum WorkerResponse {
     /// The results so far. Updates follow until the exploration ends.
-    Design(RequestId, DesignState),
+    Design(RequestId, Rc<DesignState>),
     /// The report so far, which has at least both answers. Updates follow until it is complete.
     Report(RequestId, Rc<DesignReport>),
     /// A new design at its most instructive schedule.
@@ -57,28 +56,15 @@ pub enum WorkerResponse {
     Grades(RequestId, Result<Vec<Grade>, String>),
 }
 
-/// The state of an exploration, ready for display.
-///
-/// An answer is sent only when it is final. The exception is an early Protected, which the search
-/// can still overturn, for example by finding a blocked client.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+/// The state of an exploration whose rating is known.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct DesignState {
-    /// The answer, or `None` if there is none yet.
-    pub answer: Option<Answer>,
-    /// The reason for the answer.
-    pub sentence: String,
-    /// The assumptions of a protected design.
-    pub assumes: Vec<TestedAssumption>,
-    /// Whether the search has ended, so that the answer is final.
+    /// The results so far.
+    pub conclusion: Conclusion,
+    /// Whether the search has ended, so that the conclusion has its attack.
     pub is_searched: bool,
     /// Whether the search for counterexamples to the assumptions has ended too.
     pub is_done: bool,
-    /// The harmful schedule closest to the scenario.
-    pub counterexample: Option<Rc<Scenario>>,
-    /// A harmful schedule that is easy to read.
-    pub illustration: Option<Rc<Scenario>>,
-    /// The number of schedules that the search has found harmless.
-    pub survived: u64,
 }
 
 // Both directions go through `serde_json::Value`, as scenario files do, so the WebAssembly needs

@@ -2,7 +2,7 @@
 
 use leaseline::analysis::sweep::{Parameter, Sweep};
 use leaseline::sim::time::{Duration, Instant};
-use leaseline::{Document, Scenario, Verdict};
+use leaseline::{Document, Rating, Scenario, Verdict};
 use leaseline_course::gallery::{gallery, gallery_entry};
 use leaseline_design::assessment::{DesignReport, Detail, assess};
 
@@ -51,7 +51,7 @@ impl Page {
     }
 
     /// Returns the first state of the exploration that meets `condition`.
-    fn wait_for(&mut self, condition: fn(&DesignState) -> bool) -> DesignState {
+    fn wait_for(&mut self, condition: fn(&DesignState) -> bool) -> Rc<DesignState> {
         loop {
             match self.receive() {
                 WorkerResponse::Design(_, state) if condition(&state) => return state,
@@ -67,8 +67,8 @@ fn a_new_request_supersedes_the_old_one() {
     // Let the first exploration get under way.
     page.receive();
     page.send(WorkerRequest::Design(2, unfenced()));
-    assert!(matches!(page.receive(), WorkerResponse::Design(2, _)));
-    assert_eq!(page.wait_for(|state| state.is_searched).answer, Some(Answer::Unsafe));
+    let WorkerResponse::Design(2, state) = page.receive() else { panic!("an outdated response") };
+    assert_eq!(state.conclusion.rating, Rating::Unprotected);
 }
 
 #[test]
@@ -126,19 +126,19 @@ fn a_report_arrives_in_two_updates_and_is_reused_for_a_new_need() {
 fn a_protected_design_is_answered_first_and_later_results_only_add_to_it() {
     let mut page = Page::exploring(scenario("paused-holder"));
     let first = page.wait_for(|_| true);
-    assert_eq!(first.answer, Some(Answer::Protected));
+    assert_eq!(first.conclusion.rating, Rating::Protected);
     assert!(!first.is_searched);
 
     // The updates continue until every assumption has a counterexample, each of which does harm.
-    let last =
-        page.wait_for(|state| state.assumes.iter().all(|assumed| assumed.counterexample.is_some()));
+    let last = page.wait_for(|state| state.is_done).conclusion.clone();
+    let first = first.conclusion.clone();
     assert_eq!(first.sentence, last.sentence);
     assert_eq!(first.assumes.len(), last.assumes.len());
     assert!(!last.assumes.is_empty());
     for (early, late) in first.assumes.into_iter().zip(last.assumes) {
         assert_eq!(early.sentence, late.sentence);
         let run = late.counterexample.expect(&late.id).run().unwrap();
-        assert_eq!(run.report.verdict, Verdict::Violated, "{}", late.id);
+        assert_eq!(run.report.verdict, Verdict::Harmful, "{}", late.id);
     }
 }
 
@@ -156,9 +156,8 @@ fn the_page_agrees_with_the_command_line_on_the_whole_gallery() {
         page.send(WorkerRequest::Design(1, scenario));
         let state = page.wait_for(|state| state.is_searched);
 
-        assert_eq!(state.answer, Some(conclusion.answer), "{name}");
-        assert_eq!(state.sentence, conclusion.sentence, "{name}");
-        assert_eq!(state.counterexample.as_deref(), conclusion.counterexample.as_ref(), "{name}");
+        let state = &state.conclusion;
+        assert_eq!(state.rating, conclusion.rating, "{name}");
         let ids = state.assumes.iter().map(|assumed| &assumed.id);
         assert!(ids.eq(conclusion.assumes.iter().map(|assumed| &assumed.id)), "{name}");
     }

@@ -193,7 +193,7 @@ impl Reader<'_> {
         spot.lanes[1] = message.to;
         match message.arrival.filter(|arrival| arrival.at <= self.now) {
             None => note.events.push("in flight".to_owned()),
-            Some(arrival) if arrival.loss.is_some() => note.events.push("lost".to_owned()),
+            Some(arrival) if arrival.loss.is_some() => note.events.push("dropped".to_owned()),
             Some(_) => {}
         }
 

@@ -1,5 +1,6 @@
 use std::collections::BTreeSet;
 
+use leaseline::analysis::explore::Explorer;
 use leaseline::analysis::explore::Options;
 use leaseline::scenario::{
     Action, Check, CheckMethod, Condition, Document, Fault, PauseStart, WriteElse, step_path,
@@ -8,7 +9,7 @@ use leaseline::sim::kernel::Thread;
 use leaseline::sim::protocol::{Note, Outcome, Ttl};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
-use leaseline::{Answer, Verdict};
+use leaseline::{Rating, Verdict};
 use leaseline_verify::cases;
 use leaseline_verify::files::walk;
 use leaseline_verify::fixtures::{gallery_documents, load, versions};
@@ -150,7 +151,7 @@ fn the_last_seat_is_sold_twice_unless_it_is_fenced() {
     let fenced = bank([seats.clone(), Edit::Fencing(true), for_both(lease("on_loss", "restart"))]);
     assert_eq!(fenced.line_notes(0)[4].text(), "rejected, skipped: none left");
     assert!(fenced.scenario().guarantee().unwrap().is_covered());
-    assert!(attack_if_lucky(&mut bank([seats, for_both(ClientEdit::Add(NewStep::Check))])));
+    assert!(try_attack(&mut bank([seats, for_both(ClientEdit::Add(NewStep::Check))])));
 }
 
 /// Lists each edit that the panel offers on the bank, with one typical value for each field.
@@ -214,7 +215,7 @@ fn headlines_after_each_single_edit() {
                 .iter()
                 .map(|it| format!("{} {}", run.name(it.client), it.outcome.keyword()));
             let writes = writes.collect::<Vec<_>>().join(", ");
-            let result = format!("{}: {} [{writes}]", report.title(), report.headline);
+            let result = format!("{}: {} [{writes}]", report.verdict.title(), report.headline);
             lines.push(format!("  {name:10} {}", app.panels.notice.as_ref().unwrap_or(&result)));
         }
     }
@@ -235,22 +236,23 @@ fn pauses_and_faults_stay_with_their_steps() {
     assert_eq!(scenario.faults, lose("A.check#2"));
 }
 
-/// Attacks a lucky run, checks that the design stays, and returns whether the run was lucky.
-fn attack_if_lucky(app: &mut App) -> bool {
+/// Attacks the run if that is offered, checks that the design stays, and returns whether it was.
+fn try_attack(app: &mut App) -> bool {
     let own = app.scenario().clone();
-    if app.shown().run().report.verdict == Verdict::Violated
-        || own.guarantee().unwrap().is_covered()
+    if app.shown().run().report.verdict == Verdict::Harmful || own.guarantee().unwrap().is_covered()
     {
         return false;
     }
-    let conclusion = own.explore(Options::default().with_moves(1)).unwrap();
-    if conclusion.answer != Answer::Lucky {
+    let mut explorer = Explorer::new(&own, Options::default().with_moves(1)).unwrap().with_attack();
+    while explorer.step(u64::MAX) {}
+    let conclusion = explorer.conclusion();
+    if conclusion.rating != Rating::Unprotected || own.does_harm() {
         return false;
     }
     app.apply(Command::Edit(
-        attack(&own, &conclusion.illustration.unwrap(), "").expect(&own.title),
+        attack(&own, &conclusion.attack.unwrap().scenario, "").expect(&own.title),
     ));
-    assert_eq!(app.shown().run().report.verdict, Verdict::Violated, "{}", own.title);
+    assert_eq!(app.shown().run().report.verdict, Verdict::Harmful, "{}", own.title);
     assert_eq!(app.scenario().resources, own.resources);
     assert_eq!(app.scenario().service.settings, own.service.settings);
     for (index, old) in own.clients.iter().enumerate() {
@@ -273,7 +275,7 @@ fn attack_beats_each_obvious_fix_with_one_round_pause() {
     ] {
         let mut app = bank([fix.clone()]);
         let own = app.scenario().clone();
-        assert!(attack_if_lucky(&mut app), "{fix:?}");
+        assert!(try_attack(&mut app), "{fix:?}");
 
         let history = &app.shown().run().report.history;
         let [pause] = history.pauses[..] else { panic!("{fix:?}") };
@@ -288,11 +290,10 @@ fn attack_beats_each_obvious_fix_with_one_round_pause() {
 }
 
 #[test]
-fn attack_keeps_the_design_of_every_lucky_example() {
+fn attack_keeps_the_design_of_every_example() {
     let mut count = 0;
     for file in gallery_documents() {
-        count +=
-            versions(&file.document).filter(|it| attack_if_lucky(&mut open(it.scenario))).count();
+        count += versions(&file.document).filter(|it| try_attack(&mut open(it.scenario))).count();
     }
     assert!(count > 20);
 }

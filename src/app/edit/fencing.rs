@@ -295,7 +295,7 @@ fn alternative(scenario: &Scenario, targets: &[usize]) -> Option<Alternative> {
     let is_covered =
         |scenario: &Scenario| scenario.guarantee().is_ok_and(|it| it.covers_each_resource());
     let is_harmless = |scenario: &Scenario| {
-        scenario.run().is_ok_and(|run| run.report.verdict != Verdict::Violated)
+        scenario.run().is_ok_and(|run| run.report.verdict != Verdict::Harmful)
     };
 
     let mut working = candidates(scenario, targets);
@@ -466,7 +466,7 @@ mod tests {
                 });
                 assert_ne!(
                     protected.run().unwrap().report.verdict,
-                    Verdict::Violated,
+                    Verdict::Harmful,
                     "{name} on {}",
                     lock.name
                 );

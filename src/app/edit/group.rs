@@ -111,7 +111,6 @@ mod tests {
     use crate::app::command::Command;
     use crate::app::run::Run;
     use crate::app::state::page;
-    use leaseline::Verdict;
 
     #[test]
     fn describes_clock_rate_edits() {
@@ -134,6 +133,6 @@ mod tests {
         let scenario =
             with_election_timeout(page("leader-paused").shown(), Duration::from_seconds(3));
         let run = Run::from_scenario(&scenario).expect("first timeouts are scaled");
-        assert_eq!(run.report.verdict, Verdict::Safe, "{}", run.report.headline);
+        assert!(run.report.is_clean(), "{}", run.report.headline);
     }
 }

@@ -11,7 +11,7 @@ use leaseline::sim::time::{Duration, HORIZON};
 pub(crate) enum MessageEdit {
     /// Sets the delay on top of the normal latency.
     Delay(Duration),
-    /// Sets whether the message is lost.
+    /// Sets whether the message is dropped.
     Lost(bool),
     /// Delivers a duplicate after the given delay. `None` removes the duplicate.
     Duplicate(Option<Duration>),
@@ -22,7 +22,7 @@ pub(crate) enum MessageEdit {
 pub(crate) struct MessageFaults {
     /// The delay on top of the normal latency.
     pub delay: Duration,
-    /// Whether the message is lost.
+    /// Whether the message is dropped.
     pub lost: bool,
     /// The delay of the duplicate, if there is one.
     pub duplicate_after: Option<Duration>,
@@ -118,8 +118,8 @@ pub(super) fn describe_message_edit(name: &str, edit: MessageEdit) -> String {
     match edit {
         MessageEdit::Delay(Duration::ZERO) => format!("{name} is not delayed."),
         MessageEdit::Delay(by) => format!("{name} is delayed by {}.", describe::duration(by)),
-        MessageEdit::Lost(true) => format!("{name} is lost."),
-        MessageEdit::Lost(false) => format!("{name} is not lost."),
+        MessageEdit::Lost(true) => format!("{name} is dropped."),
+        MessageEdit::Lost(false) => format!("{name} is not dropped."),
         MessageEdit::Duplicate(Some(after)) => {
             format!("{name} arrives again {} later.", describe::duration(after))
         }

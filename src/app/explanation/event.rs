@@ -203,7 +203,7 @@ fn fold_row(run_info: &RunInfo, fold: &Fold, first: &Row) -> Row {
     let text = match fold.bracket.result {
         FoldKind::Denied => format!("{name} requests the lock {count} more times and is denied"),
         FoldKind::Renewed => format!("{name} renews its lease {count} more times"),
-        FoldKind::RenewalLost => format!("{count} more renewals from {name} are lost"),
+        FoldKind::RenewalLost => format!("{count} more renewals from {name} are dropped"),
         FoldKind::Written => {
             let to = describe::process(run_info, fold.bracket.to);
             format!("{to} accepts {count} more writes from {name}")

@@ -84,20 +84,20 @@ impl Goal {
 
     fn expectation(self) -> Value {
         match self {
-            Self::Harm => json!({ "verdict": "violated" }),
+            Self::Harm => json!({ "verdict": "harmful" }),
             Self::Rejection => json!({ "stale_writes_rejected": { "min": 1 } }),
-            Self::Safety => json!({ "verdict": "safe" }),
+            Self::Safety => json!({ "verdict": "harmless", "progress": true }),
         }
     }
 
     pub(crate) fn is_met(self, run: &Run) -> bool {
         let mut writes = run.report.history.writes.iter();
         match self {
-            Self::Harm => run.report.verdict == Verdict::Violated,
+            Self::Harm => run.report.verdict == Verdict::Harmful,
             Self::Rejection => {
                 writes.any(|write| write.stale && write.outcome == Outcome::Rejected)
             }
-            Self::Safety => run.report.verdict == Verdict::Safe,
+            Self::Safety => run.report.is_clean(),
         }
     }
 }

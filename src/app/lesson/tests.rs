@@ -171,9 +171,9 @@ fn the_course_ends_in_a_playground_where_fencing_works() {
     let mut app = at_step(LESSONS[COURSE_LENGTH - 1], LAST_STEP);
     send(&mut app, LessonCommand::Next);
     assert!(app.lesson().is_none());
-    assert_eq!(app.shown().run().report.verdict, Verdict::Safe);
+    assert!(app.shown().run().report.is_clean());
     app.apply(Command::Edit(Edit::Fencing(false)));
-    assert_eq!(app.shown().run().report.verdict, Verdict::Violated);
+    assert_eq!(app.shown().run().report.verdict, Verdict::Harmful);
 }
 
 /// Visits every step as a student who presses Next.
@@ -246,7 +246,7 @@ fn neither_its_position_nor_its_length_gives_the_right_answer_away() {
 #[test]
 fn an_old_link_opens_the_same_step_or_its_topic() {
     for (name, step, words) in [
-        ("old-leader", 3, "Drag the guard"),
+        ("old-leader", 3, "Drag the check"),
         ("old-leader", 4, "until A's answer is wrong"),
         ("old-leader", 7, "Speed up B's clock"),
         ("challenges", 3, "inherited a lock"),

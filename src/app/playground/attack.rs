@@ -22,7 +22,7 @@ pub(crate) fn attack(own: &Scenario, harmful: &Scenario, summary: &str) -> Optio
                     .iter()
                     .all(|wanted| report.findings.iter().any(|it| it.id == wanted.id))
             };
-            (report.verdict == Verdict::Violated || has_same_findings()).then_some(scenario)
+            (report.verdict == Verdict::Harmful || has_same_findings()).then_some(scenario)
         })?;
 
     let mut sentences = vec![summary.to_owned()];

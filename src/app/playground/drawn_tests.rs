@@ -284,7 +284,8 @@ fn outcomes(run: &Run) -> Vec<String> {
         let n = write_number(run, write);
         format!("{:?} {n:?} {:?} {}", write.client, write.outcome, write.late)
     });
-    let mut outcomes: Vec<_> = writes.chain([run.report.verdict.keyword().to_owned()]).collect();
+    let verdict = format!("{:?} {}", run.report.verdict, run.report.progress);
+    let mut outcomes: Vec<_> = writes.chain([verdict]).collect();
     outcomes.sort();
     outcomes
 }

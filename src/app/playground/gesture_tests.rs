@@ -316,9 +316,9 @@ fn a_pause_from_the_foot_of_a_write_stays_before_it_until_its_start_is_dragged_a
         assert_eq!(bank.drag(&[bank.on_line(A, 17.0), foot]).scenario(), paused.app.scenario());
 
         let mut app = paused.app.clone();
-        assert_eq!(app.shown().run().report.verdict, Verdict::Violated);
+        assert_eq!(app.shown().run().report.verdict, Verdict::Harmful);
         app.apply(Command::Edit(check.clone()));
-        assert_eq!(app.shown().run().report.verdict, Verdict::Violated);
+        assert_eq!(app.shown().run().report.verdict, Verdict::Harmful);
         app.apply(Command::Edit(Edit::Fencing(true)));
         let mut writes = app.shown().run().report.history.writes.iter();
         assert_eq!(writes.find(|it| it.client == A).unwrap().outcome, Outcome::Rejected);

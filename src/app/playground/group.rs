@@ -21,30 +21,30 @@ pub(crate) fn read_mode_runs(shown: &ShownScenario) -> Vec<(ReadMode, Run)> {
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct ReadSummary {
     pub verdict: Verdict,
+    /// Whether the run made progress, and every read was answered.
+    pub progress: bool,
     /// A few words, such as "stale" or "no answer".
     pub text: String,
 }
 
-/// Sums up a run's reads in a few words. A run that leaves a read unanswered counts as degraded.
+/// Sums up a run's reads in a few words.
 pub(crate) fn summarize_reads(run: &Run) -> ReadSummary {
     let report = &run.report;
-    if report.verdict == Verdict::Violated {
+    if report.verdict == Verdict::Harmful {
         let is_stale = report.leader_change.iter().any(|change| !change.stale_reads.is_empty());
         let text = if is_stale { "stale" } else { "harm" }.to_owned();
-        return ReadSummary { verdict: Verdict::Violated, text };
+        return ReadSummary { verdict: report.verdict, progress: report.progress, text };
     }
     let reads = report.history.group.iter().flat_map(|group| group.reads());
     // This is `None` if any read has no response.
     let latencies: Option<Vec<_>> =
         reads.map(|read| Some(read.completed_at?.since(read.sent_at))).collect();
-    match latencies.as_deref() {
-        None => ReadSummary { verdict: Verdict::Degraded, text: "no answer".to_owned() },
-        Some([]) => ReadSummary { verdict: report.verdict, text: "no reads".to_owned() },
-        Some([.., last]) => ReadSummary {
-            verdict: report.verdict,
-            text: format!("fresh, {}", describe::duration(*last)),
-        },
-    }
+    let text = match latencies.as_deref() {
+        None => "no answer".to_owned(),
+        Some([]) => "no reads".to_owned(),
+        Some([.., last]) => format!("fresh, {}", describe::duration(*last)),
+    };
+    ReadSummary { verdict: report.verdict, progress: report.progress && latencies.is_some(), text }
 }
 
 /// Describes the latency of the last read and whether it needed a quorum round.
@@ -105,7 +105,7 @@ mod tests {
         assert_eq!(runs.len(), ReadMode::ALL.len());
         for (mode, run) in runs {
             let asks_a_quorum = matches!(mode, ReadMode::ReadIndex | ReadMode::Log);
-            let verdict = if asks_a_quorum { Verdict::Safe } else { Verdict::Violated };
+            let verdict = if asks_a_quorum { Verdict::Harmless } else { Verdict::Harmful };
             assert_eq!(run.report.verdict, verdict, "{mode:?}");
 
             let rounds = if asks_a_quorum { "1 quorum round" } else { "no quorum round" };
@@ -124,10 +124,15 @@ mod tests {
         let unanswered = summary("fast-follower-clock", ReadMode::ReadIndex);
         assert_eq!(
             unanswered,
-            ReadSummary { verdict: Verdict::Degraded, text: "no answer".to_owned() }
+            ReadSummary {
+                verdict: Verdict::Harmless,
+                progress: false,
+                text: "no answer".to_owned()
+            }
         );
         let stale = summary("fast-follower-clock", ReadMode::Lease);
-        assert_eq!(stale, ReadSummary { verdict: Verdict::Violated, text: "stale".to_owned() });
+        assert_eq!(stale.verdict, Verdict::Harmful);
+        assert_eq!(stale.text, "stale");
         let text = summary("read-index-waits", ReadMode::ReadIndex).text;
         assert!(text.starts_with("fresh, 83"), "{text}");
     }
@@ -150,9 +155,9 @@ mod tests {
         let pause = PauseRef { process: replica, index: 0 };
         let shorter = PauseEdit::Duration(Duration::from_millis(900));
         app.apply(Command::Edit(Edit::Pause(pause, shorter)));
-        assert_eq!(app.shown().run().report.verdict, Verdict::Safe);
+        assert!(app.shown().run().report.is_clean());
         assert_eq!(app.document.last_change(), "A's pause lasts 0.9\u{a0}s.");
         app.apply(Command::Undo);
-        assert_eq!(app.shown().run().report.verdict, Verdict::Violated);
+        assert_eq!(app.shown().run().report.verdict, Verdict::Harmful);
     }
 }

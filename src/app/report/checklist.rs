@@ -171,7 +171,7 @@ impl ShownScenario {
         let report = &self.run().report;
         let overlap = report.overlaps.first().map(|overlap| overlap.range);
         let guarantee = Guarantee::new(&self.scenario, self.plan());
-        let does_harm = report.verdict == Verdict::Violated;
+        let does_harm = report.verdict == Verdict::Harmful;
         let followed = guarantee.is_covered() && !does_harm;
         let evidence = match overlap {
             _ if does_harm => "No check prevented the harm in this run".to_owned(),

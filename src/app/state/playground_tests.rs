@@ -15,7 +15,6 @@ use crate::app::place::Place;
 use crate::app::report::DesignForm;
 use crate::app::route::Route;
 use crate::app::state::{App, page};
-use leaseline::Verdict;
 use leaseline::sim::id::{ProcessId, StepId};
 use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::time::Instant;
@@ -155,7 +154,7 @@ fn a_third_client_adds_to_the_balance_like_the_others() {
     let mut app = page("course/two-holders");
     app.apply(Command::Edit(Edit::AddClient));
     assert_eq!(writes(&app).len(), 3);
-    assert_eq!(app.shown().run().report.verdict, Verdict::Safe);
+    assert!(app.shown().run().report.is_clean());
     let data = crate::app::describe::contents(
         app.shown().run(),
         app.shown().plan().run_info.resources().next().unwrap(),

@@ -24,10 +24,10 @@ use crate::app::lesson::progress::TaskStatus;
 use crate::app::lesson::{OpenLesson, TaskCommand};
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
+use leaseline::Verdict;
 use leaseline::scenario::{Control, Errors, Scenario, Span, Task, print};
 use leaseline::sim::time::Instant;
-use leaseline::{Answer, Verdict};
-use leaseline_course::judge::{self, Attack, SearchResult, UnmetGoal, Volley};
+use leaseline_course::judge::{self, Attack, UnmetGoal, Volley};
 use leaseline_draw::Shared;
 use leaseline_worker::DesignState;
 use std::rc::Rc;
@@ -218,9 +218,9 @@ impl TaskRunner<'_> {
     fn attack(&mut self, search: Option<&DesignState>) -> Result<(), Errors> {
         let Some(task) = self.lesson.task().filter(|task| task.has_attack()) else { return Ok(()) };
         let attempt = self.attempt();
-        let is_harmful = self.document.shown().run().report.verdict == Verdict::Violated;
+        let is_harmful = self.document.shown().run().report.verdict == Verdict::Harmful;
         let attack = match self.judge(task) {
-            Ok(()) => judge::attack(task, &attempt, search.map(search_result).as_ref()),
+            Ok(()) => judge::attack(task, &attempt, search.map(|it| &it.conclusion)),
             // The student's own run defeats the design, and the goal says how to go on.
             Err(unmet) if is_harmful && task.wants_protection() => Some(Attack {
                 passed: false,
@@ -258,7 +258,8 @@ impl TaskRunner<'_> {
         } else {
             Volley::default()
         };
-        let survived_in_search = search.map_or(0, |search| search.survived);
+        let survived_in_search =
+            search.map(|it| it.conclusion.coverage).map_or(0, |it| it.schedules - it.harmful);
         let Some(reel) = AttackReel::new(&attempt, attack.clone(), volley, survived_in_search)
         else {
             return self.apply_attack(&attack);
@@ -442,21 +443,6 @@ fn controls_match(controls: &[Control], first: &Scenario, second: &Scenario) -> 
     let second = print(second);
     let mut paths = controls.iter().filter_map(|control| control.path.as_deref());
     paths.all(|path| first.pointer(path) == second.pointer(path))
-}
-
-/// Converts the worker's message into what the judge needs.
-fn search_result(state: &DesignState) -> SearchResult {
-    let assumes = state.assumes.iter().map(|assumption| judge::StatedAssumption {
-        id: assumption.id.clone(),
-        sentence: assumption.sentence.clone(),
-        counterexample: assumption.counterexample.clone(),
-    });
-    SearchResult {
-        answer: state.answer.unwrap_or(Answer::NotKnown),
-        sentence: state.sentence.clone(),
-        counterexample: state.counterexample.as_deref().cloned(),
-        assumes: assumes.collect(),
-    }
 }
 
 /// Parses the text that leads to the next task, in which `**text**` is the instruction.

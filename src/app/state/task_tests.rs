@@ -13,7 +13,7 @@ use crate::app::route::Route;
 use crate::app::state::App;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Duration, Instant};
-use leaseline::{Answer, Scenario, Verdict};
+use leaseline::{Rating, Scenario, Verdict};
 use leaseline_course::gallery::gallery_entry;
 use leaseline_course::judge::describe_schedule;
 use leaseline_worker::DesignState;
@@ -44,7 +44,7 @@ fn open(steps: Value) -> App {
 
 /// Returns a step whose task is solved by lengthening A's pause until it does harm.
 fn harm_step() -> Value {
-    let task = json!({ "expect": { "verdict": "violated" }, "answer": { PAUSE: "13s" } });
+    let task = json!({ "expect": { "verdict": "harmful" }, "answer": { PAUSE: "13s" } });
     json!({ "say": "Break it.", "task": task })
 }
 
@@ -79,13 +79,14 @@ fn perform(app: &mut App, command: TaskCommand) {
 /// The number of schedules that did no harm in [`search_finished`].
 const SURVIVED_IN_SEARCH: u64 = 2000;
 
-/// Returns the command that delivers the result of a search.
-fn search_finished(answer: Answer) -> TaskCommand {
-    TaskCommand::SearchFinished(Some(Rc::new(DesignState {
-        answer: Some(answer),
-        survived: SURVIVED_IN_SEARCH,
-        ..Default::default()
-    })))
+fn search_finished(rating: Rating) -> TaskCommand {
+    let json = r#"{ "leaseline": 1, "clients": [{ "name": "A" }] }"#;
+    let scenario = leaseline::Document::parse(json).unwrap().scenario;
+    let mut conclusion = scenario.explore(leaseline::Options::default()).unwrap();
+    conclusion.rating = rating;
+    conclusion.coverage.schedules = SURVIVED_IN_SEARCH;
+    let state = DesignState { conclusion, is_searched: true, is_done: false };
+    TaskCommand::SearchFinished(Some(Rc::new(state)))
 }
 
 const fn pause_for(seconds: u64) -> Edit {
@@ -215,7 +216,7 @@ fn only_a_finished_search_of_the_attempt_proves_protection() {
     assert!(!lesson(&app).is_attack_run(app.scenario()));
 
     perform(&mut app, FENCE_ON);
-    perform(&mut app, search_finished(Answer::Protected));
+    perform(&mut app, search_finished(Rating::Protected));
     assert_eq!(
         lesson(&app).progress.status,
         TaskStatus::ReadyToAttack,
@@ -224,8 +225,8 @@ fn only_a_finished_search_of_the_attempt_proves_protection() {
 
     for (result, is_solved) in [
         (TaskCommand::SearchFinished(None), false),
-        (search_finished(Answer::NotKnown), false),
-        (search_finished(Answer::Protected), true),
+        (search_finished(Rating::Unknown), false),
+        (search_finished(Rating::Protected), true),
     ] {
         perform(&mut app, TaskCommand::Attack);
         assert!(lesson(&app).is_searching());
@@ -250,7 +251,7 @@ fn a_clicker_demonstrates_every_task_before_advancing() {
     assert_eq!(attempted_pause(&app), 13);
     assert_eq!(drawn_pause(&app), 13);
 
-    perform(&mut app, search_finished(Answer::Protected));
+    perform(&mut app, search_finished(Rating::Protected));
     navigate(&mut app, LessonCommand::Advance);
     assert_eq!(lesson(&app).index(), 1);
 }
@@ -287,7 +288,7 @@ fn watch_attack(app: &mut App) -> Vec<Seen> {
         let frame = lesson(app).attack_frame().expect("an attack is playing");
         let shown = app.drawn_scenario();
         let report = &shown.run().report;
-        assert_eq!(frame.outcome == FrameOutcome::Harmful, report.verdict == Verdict::Violated);
+        assert_eq!(frame.outcome == FrameOutcome::Harmful, report.verdict == Verdict::Harmful);
         if frame.outcome == FrameOutcome::Stopped {
             assert!(report.history.writes.iter().any(|write| write.outcome != Outcome::Accepted));
         }
@@ -327,7 +328,7 @@ fn a_won_attack_ends_on_a_rejected_write_and_counts_the_schedules() {
     let mut app = open(json!([{ "say": "Protect it.", "task": protection_task() }]));
     perform(&mut app, FENCE_ON);
     perform(&mut app, TaskCommand::Attack);
-    app.apply(Command::Task(search_finished(Answer::Protected)));
+    app.apply(Command::Task(search_finished(Rating::Protected)));
     let seen = watch_attack(&mut app);
     assert!(seen.iter().all(|frame| frame.scenario.resources == app.scenario().resources));
     assert!(seen.iter().any(|frame| frame.caption.ends_with(": rejected")));
@@ -360,7 +361,7 @@ fn an_attack_on_a_raft_group_shows_several_schedules() {
 #[test]
 fn an_attack_on_a_harmful_run_ends_on_that_run_with_the_feedback_of_its_goal() {
     let mut task = protection_task();
-    task["goals"] = json!([{ "expect": { "verdict": "safe" }, "feedback": "Raise the fence." }]);
+    task["goals"] = json!([{ "expect": { "verdict": "harmless", "progress": true }, "feedback": "Raise the fence." }]);
     let mut app = open(json!([{ "say": "Protect it.", "set": { PAUSE: "14s" }, "task": task }]));
     app.apply(Command::Task(TaskCommand::Attack));
     let last = watch_attack(&mut app).pop().unwrap();
@@ -373,7 +374,7 @@ fn an_attack_on_a_harmful_run_ends_on_that_run_with_the_feedback_of_its_goal() {
 fn a_successful_attack_is_not_held_against_later_attempts() {
     let task = json!({
         "controls": [{ "path": PAUSE }],
-        "expect": { "verdict": "safe" },
+        "expect": { "verdict": "harmless", "progress": true },
         "attack": [{ PAUSE: "13s" }]
     });
     let mut app = open(json!([{ "say": "Attack it.", "task": task }]));
@@ -394,7 +395,7 @@ fn open_conflicting_switches() -> App {
             { "label": "Pauses", "path": "/clients/0/pauses", "options": pauses },
             { "label": "Length", "path": PAUSE, "options": lengths }
         ],
-        "expect": { "verdict": "violated" },
+        "expect": { "verdict": "harmful" },
         "answer": { PAUSE: "13s" }
     });
     open(json!([{ "say": "Break it.", "task": task }]))

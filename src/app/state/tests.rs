@@ -76,7 +76,7 @@ fn route_sets_variant_and_playhead() {
         at: Some(PAST_THE_END),
         ..Route::default()
     });
-    assert_eq!(verdict(&app), Verdict::Violated);
+    assert_eq!(verdict(&app), Verdict::Harmful);
     assert_eq!(app.viewport.playhead, app.viewport.end, "clamped to the end");
 }
 

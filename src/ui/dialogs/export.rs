@@ -10,7 +10,7 @@ use crate::ui::dialogs::figure::FigureExport;
 use crate::ui::dialogs::standalone::standalone_form;
 use crate::ui::widgets::{close_dialog, dialog};
 use crate::web;
-use leaseline::analysis::explore::Answer;
+use leaseline::Rating;
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::Errors;
 use leaseline::trace::describe::short_duration;
@@ -54,15 +54,15 @@ pub(crate) fn blocked_download_notice() -> Html {
     }
 }
 
-/// Renders the Export dialog. `answer` is `None` while the search is still running.
+/// Renders the Export dialog. `rating` is `None` while the search is still running.
 pub(crate) fn export_dialog(
     app: &App,
-    answer: Option<Answer>,
+    rating: Option<Rating>,
     file: &ScenarioFile,
     dispatch: &Callback<Command>,
 ) -> Html {
     let version = app.document.version();
-    let is_protected = answer == Some(Answer::Protected);
+    let is_protected = rating == Some(Rating::Protected);
     let check = version.to_regression_check(is_protected);
 
     let figure = match version.figure() {
@@ -85,7 +85,7 @@ pub(crate) fn export_dialog(
                 { check_link(app, check, "As a check (JSON)") }
             </p>
             <p class="about-check" data-testid="about-check">
-                <b>{ "As a check: " }</b>{ check_scope(app, answer) }{ " " }{ check_usage(app) }
+                <b>{ "As a check: " }</b>{ check_scope(app, rating) }{ " " }{ check_usage(app) }
             </p>
         </div>
     };
@@ -93,14 +93,14 @@ pub(crate) fn export_dialog(
 }
 
 /// Renders the dialog that exports only the check.
-pub(crate) fn ci_dialog(app: &App, answer: Option<Answer>, dispatch: &Callback<Command>) -> Html {
-    let is_protected = answer == Some(Answer::Protected);
+pub(crate) fn ci_dialog(app: &App, rating: Option<Rating>, dispatch: &Callback<Command>) -> Html {
+    let is_protected = rating == Some(Rating::Protected);
     let check = app.document.version().to_design_check(is_protected);
     let children = html! {
         <div class="about-check" data-testid="about-check">
             <p class="row">{ check_link(app, check, "Download the check (JSON)") }</p>
             { blocked_download_notice() }
-            <p>{ check_scope(app, answer) }</p>
+            <p>{ check_scope(app, rating) }</p>
             <p>{ check_usage(app) }</p>
         </div>
     };
@@ -130,9 +130,9 @@ fn check_link(app: &App, check: Result<String, Errors>, label: &'static str) -> 
 }
 
 /// Says what makes the exported check fail.
-fn check_scope(app: &App, answer: Option<Answer>) -> String {
+fn check_scope(app: &App, rating: Option<Rating>) -> String {
     let needs = describe_needs(&app.scenario().needs);
-    let requires_protection = app.has_accesses() && answer == Some(Answer::Protected);
+    let requires_protection = rating == Some(Rating::Protected);
 
     let mut sentences = Vec::new();
     if !needs.is_empty() {
@@ -142,22 +142,22 @@ fn check_scope(app: &App, answer: Option<Answer>) -> String {
         sentences.push("The check only detects changes in the scenario’s outcome.".to_owned());
     }
     if app.has_accesses() {
-        sentences.push(protection_scope(answer).to_owned());
+        sentences.push(protection_scope(rating).to_owned());
     }
     sentences.join(" ")
 }
 
 /// Says whether the check requires the design to be protected, or why it cannot.
-const fn protection_scope(answer: Option<Answer>) -> &'static str {
-    match answer {
-        Some(Answer::Protected) => {
+const fn protection_scope(rating: Option<Rating>) -> &'static str {
+    match rating {
+        Some(Rating::Protected) => {
             "The design must stay protected, without any new assumption, or the check fails."
         }
-        Some(Answer::Blocked) => {
+        Some(Rating::Blocked) => {
             "The check cannot require protection while a client can be blocked."
         }
         Some(_) => "The check cannot require protection, because this design does not have it.",
-        None => "The search is still running. Wait for it if the check should require protection.",
+        None => "The design has no rating yet. Wait for it if the check should require protection.",
     }
 }
 

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 /// Renders the verdict sentence with its icon.
 pub(crate) fn verdict(run: &Shared<Run>) -> Html {
-    sentence(run, Some(verdict_glyph(run.report.verdict, 28)))
+    sentence(run, Some(verdict_glyph(run.report.verdict, run.report.progress, 28)))
 }
 
 /// Renders the verdict sentence on its own.
@@ -23,9 +23,9 @@ fn sentence(run: &Shared<Run>, glyph: Option<Html>) -> Html {
         report.headline.reason.as_ref().map(|text| format!(" {}", describe::typeset(text)));
     html! {
         <h2 class={classes!("verdict", report.verdict.keyword())} data-testid="verdict"
-            data-verdict={report.verdict.keyword()}>
+            data-verdict={report.verdict.keyword()} data-progress={report.progress.to_string()}>
             { for glyph }
-            <span><b>{ outcome }</b>{ for reason }</span>
+            <span><b>{ format!("{}: {outcome}", report.verdict.title()) }</b>{ for reason }</span>
         </h2>
     }
 }

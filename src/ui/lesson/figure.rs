@@ -1,6 +1,6 @@
 //! The card around a lesson's timeline, with the data summary, switches and badge on top.
 //!
-//! The badge says Unsafe or Protected. An *attack* tests the student's design against one fault
+//! The badge gives the run's verdict. An *attack* tests the student's design against one fault
 //! after another. While it plays, the card shows the current fault and its outcome instead.
 
 use crate::app::command::Command;
@@ -10,11 +10,12 @@ use crate::app::lesson::{OpenLesson, TaskCommand, plain_text};
 use crate::app::state::App;
 use crate::ui::lesson::targets::Shield;
 use crate::ui::widgets::{
-    Announcer, Switch, SwitchButton, answer_icon, caption, option_switch, play_button,
+    Announcer, Switch, SwitchButton, caption, option_switch, play_button, rating_icon,
+    verdict_glyph,
 };
 use leaseline::analysis::sweep::{OutcomeClass, RunOutcome};
 use leaseline::scenario::{AnswerStyle, Control};
-use leaseline::{Answer, Verdict};
+use leaseline::{Rating, Verdict};
 use leaseline_draw::render::{KEY_HINT, summary};
 use leaseline_draw::view::Summary;
 use yew::prelude::*;
@@ -69,7 +70,7 @@ fn spoken_outcome(app: &App, lesson: &OpenLesson) -> Option<String> {
         return None;
     }
     let run = lesson.truncated().unwrap_or(app.drawn_scenario()).run();
-    let badge = badge_answer(app, lesson, run.report.verdict).map(|it| it.title().to_owned());
+    let badge = Badge::of(app, lesson, run.report.verdict).map(Badge::text);
     // The writes of a run that stops early have no outcome yet.
     let writes = RunOutcome::of(run, None)
         .filter(|it| lesson.visible_until().is_none() && it.class != OutcomeClass::Unfinished);
@@ -98,11 +99,11 @@ pub(super) fn outcome(app: &App, lesson: &OpenLesson) -> Html {
     let playhead = lesson.has_playhead().then_some(app.viewport.playhead);
     let at = app.now().or(playhead).or(lesson.visible_until());
 
-    let answer = badge_answer(app, lesson, run.report.verdict);
+    let badge = Badge::of(app, lesson, run.report.verdict);
     let is_attack_run = lesson.is_attack_run(&drawn.scenario);
     let attack = lesson.attack_frame();
     // The warning about the damage gives way to a badge or to the attack's line.
-    let shows_cost = attack.is_none() && answer.is_none();
+    let shows_cost = attack.is_none() && badge.is_none();
     let at_end = None;
     html! {
         <div class="drawing-outcome">
@@ -117,41 +118,60 @@ pub(super) fn outcome(app: &App, lesson: &OpenLesson) -> Html {
             }
             if let Some(frame) = attack {
                 { attack_line(frame) }
-            } else if let Some(answer) = answer {
-                { badge(answer, is_attack_run) }
+            } else if let Some(badge) = badge {
+                { badge.render(is_attack_run) }
             }
         </div>
     }
 }
 
-/// Returns what the badge says about the run on display, or `None` if there is no badge.
-fn badge_answer(app: &App, lesson: &OpenLesson, verdict: Verdict) -> Option<Answer> {
-    let is_in_playback = app.now().is_some();
-    if lesson.step().hides("badge") || is_in_playback {
-        return None;
-    }
-    if verdict == Verdict::Violated {
-        return Some(Answer::Unsafe);
-    }
-
-    // Only an attack can show that a design is protected. Until then, a harmless run has no badge.
-    // The result applies to the student's design, and not to a demo that may be on display.
-    let drawn = &app.drawn_scenario().scenario;
-    let is_students_design = *drawn == lesson.progress.attempt || lesson.is_attack_run(drawn);
-    (lesson.progress.is_protected && is_students_design).then_some(Answer::Protected)
+/// What the badge says about the run on display.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Badge {
+    Harmful,
+    Protected,
 }
 
-fn badge(answer: Answer, is_attack_run: bool) -> Html {
-    let is_unsafe = answer == Answer::Unsafe;
-    html! {
-        <span class={classes!("lesson-badge", is_unsafe.then_some("is-unsafe"))}
-            data-testid="badge">
-            { answer_icon(Some(answer), 22) }
-            <span>
-                if is_attack_run && is_unsafe { <small>{ "Attack’s run: " }</small> }
-                { answer.title() }
+impl Badge {
+    fn of(app: &App, lesson: &OpenLesson, verdict: Verdict) -> Option<Self> {
+        let is_in_playback = app.now().is_some();
+        if lesson.step().hides("badge") || is_in_playback {
+            return None;
+        }
+        if verdict == Verdict::Harmful {
+            return Some(Self::Harmful);
+        }
+
+        // Only an attack can show that a design is protected. Until then, a harmless run has no
+        // badge. The result applies to the student's design, and not to a demo on display.
+        let drawn = &app.drawn_scenario().scenario;
+        let is_students_design = *drawn == lesson.progress.attempt || lesson.is_attack_run(drawn);
+        (lesson.progress.is_protected && is_students_design).then_some(Self::Protected)
+    }
+
+    fn text(self) -> String {
+        match self {
+            Self::Harmful => Verdict::Harmful.title().to_owned(),
+            Self::Protected => format!("Design: {}", Rating::Protected.title()),
+        }
+    }
+
+    fn render(self, is_attack_run: bool) -> Html {
+        let is_harmful = self == Self::Harmful;
+        html! {
+            <span class={classes!("lesson-badge", is_harmful.then_some("is-harmful"))}
+                data-testid="badge">
+                if is_harmful {
+                    { verdict_glyph(Verdict::Harmful, true, 22) }
+                } else {
+                    { rating_icon(Some(Rating::Protected), 22) }
+                }
+                <span>
+                    if is_attack_run && is_harmful { <small>{ "Attack’s run: " }</small> }
+                    { self.text() }
+                </span>
             </span>
-        </span>
+        }
     }
 }
 
@@ -160,7 +180,7 @@ fn attack_line(frame: &AttackFrame) -> Html {
     let class = match frame.outcome {
         FrameOutcome::Harmless => Some("is-neutral"),
         FrameOutcome::Stopped => None,
-        FrameOutcome::Harmful => Some("is-unsafe"),
+        FrameOutcome::Harmful => Some("is-harmful"),
     };
     html! {
         <span class={classes!("lesson-badge", "attack-line", class)} data-testid="attack-line">

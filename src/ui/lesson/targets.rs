@@ -39,7 +39,7 @@ pub(super) struct AnswerTarget {
     answer: TaskAnswer,
     /// Whether this is the answer that the student has tried last.
     is_chosen: bool,
-    /// The name of the piece that is dropped on a lane, such as "Guard".
+    /// The name of the piece that is dropped on a lane, such as "Check".
     piece: String,
 }
 

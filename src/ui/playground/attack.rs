@@ -8,7 +8,7 @@ use crate::app::playground::attack::attack;
 use crate::ui::navigation::follow;
 use crate::web;
 use leaseline::analysis::explore::TestedAssumption;
-use leaseline::{Answer, Scenario};
+use leaseline::{Rating, Scenario};
 use leaseline_draw::Shared;
 use leaseline_worker::DesignState;
 use yew::prelude::*;
@@ -24,14 +24,14 @@ pub(super) struct AttackProps {
     pub dispatch: Callback<Command>,
 }
 
-/// Renders Attack for a lucky run, or the assumptions of a protected design.
+/// Renders Attack for a harmless run of an unprotected design, or the assumptions of a protected design.
 pub(super) fn attacks(props: &AttackProps) -> Html {
     let AttackProps { scenario, design, dispatch } = props;
-    if design.answer == Some(Answer::Protected) {
+    if design.conclusion.rating == Rating::Protected {
         return html! {
             <div id={ASSUMPTIONS_ID} popover="auto" class="card drop-menu" data-testid="assumptions">
                 <b>{ "The protection lasts as long as" }</b>
-                <ul>{ for design.assumes.iter().map(|it| assumption(props, it)) }</ul>
+                <ul>{ for design.conclusion.assumes.iter().map(|it| assumption(props, it)) }</ul>
                 <a href="?page=check" onclick={follow(dispatch, Command::GoTo(Place::Check))}>
                     { "See the full report" }
                 </a>
@@ -39,7 +39,7 @@ pub(super) fn attacks(props: &AttackProps) -> Html {
         };
     }
 
-    let harmful = design.illustration.as_ref().filter(|_| design.answer == Some(Answer::Lucky));
+    let harmful = design.conclusion.attack.as_ref().map(|attack| &attack.scenario);
     let summary = "Attack kept your design and chose the pauses and faults.";
     html! {
         if let Some(edit) = harmful.and_then(|harmful| attack(scenario, harmful, summary)) {
@@ -67,7 +67,7 @@ fn assumption(props: &AttackProps, assumption: &TestedAssumption) -> Html {
             } else if !assumption.is_simulated {
                 <small>{ "Not simulated" }</small>
             } else {
-                <small>{ if props.design.is_done { "No example" } else { "Searching…" } }</small>
+                <small>{ if props.design.is_done { "No example" } else { "Attacking…" } }</small>
             }
         </li>
     }

@@ -1,6 +1,6 @@
 //! The scenario's title, the headline of its run, and the link to the report.
 //!
-//! The headline describes this one run. The link shows the *answer* about the design, which comes
+//! The headline describes this one run. The link shows the *rating* of the design, which comes
 //! from the worker's search of other schedules.
 
 use super::attack::{ASSUMPTIONS_ID, AttackProps, attacks};
@@ -15,10 +15,9 @@ use crate::ui::explorer::ExplorerResults;
 use crate::ui::lesson::lesson_link;
 use crate::ui::navigation::follow;
 use crate::ui::widgets::{
-    Announcer, Choice, Icon, answer_icon, caption, click, compact_menu, icon,
+    Announcer, Choice, Icon, caption, click, compact_menu, icon, rating_icon,
 };
-use leaseline::analysis::explore::Rating;
-use leaseline::{Answer, Verdict};
+use leaseline::{Rating, Verdict};
 use leaseline_draw::part::part;
 use yew::prelude::*;
 
@@ -84,78 +83,58 @@ fn variant_menu(version: &Version, dispatch: &Callback<Command>) -> Html {
     compact_menu("Variant", "variant", current, choices, choose)
 }
 
-/// Returns the best answer so far. A run that does harm settles it without a search.
-fn current_answer(app: &App, explorer: &ExplorerResults) -> Option<Answer> {
-    if let Some(answer) = explorer.design.as_ref().and_then(|state| state.answer) {
-        return Some(answer);
-    }
-    if app.shown().run().report.verdict == Verdict::Violated {
-        return Some(Answer::Unsafe);
+/// Returns the rating, if it is known yet. A harmful run settles it without a search.
+fn current_rating(app: &App, explorer: &ExplorerResults) -> Option<Rating> {
+    if app.shown().run().report.verdict == Verdict::Harmful {
+        return Some(Rating::Unprotected);
     }
     let has_search_failed = explorer.retry.is_some();
-    has_search_failed.then_some(Answer::NotKnown)
+    let rating = explorer.design.as_ref().map(|state| state.conclusion.rating);
+    rating.or(has_search_failed.then_some(Rating::Unknown))
 }
 
-/// Renders the answer about the design as a link to the report.
+/// Renders the rating of the design as a link to the report.
 fn answer_chip(app: &App, context: &PageContext) -> Html {
-    // The schedule behind an availability figure has no reads or writes. Its trivial Protected
-    // would read as an answer about the design.
+    // The schedule behind an availability figure has no reads or writes. Its rating
+    // would read as that of the design.
     if app.is_bare_worst_case() || app.now().is_some() {
         return Html::default();
     }
 
-    let answer = current_answer(&context.settled, &context.explorer);
-    // Without data, a green Protected would seem to approve of two holders at once.
-    let has_no_data = answer == Some(Answer::Protected) && !app.has_accesses();
-    let displayed = answer.filter(|_| !has_no_data);
+    let rating = current_rating(&context.settled, &context.explorer);
     let design = context.explorer.design.as_ref();
-    let has_assumptions = design.is_some_and(|design| !design.assumes.is_empty());
-    // A run that went badly was not lucky.
+    let is_protected = rating == Some(Rating::Protected);
+    let has_assumptions = design.is_some_and(|design| !design.conclusion.assumes.is_empty());
     let run = context.settled.shown().run();
-    let is_degraded = run.report.verdict == Verdict::Degraded;
-    let has_separate_resources = run.plan.run_info.writes_to_several_resources();
-    let title = match displayed {
-        Some(Answer::Lucky) if is_degraded => Some(Rating::Lucky.title()),
-        answer => answer.map(Answer::title),
-    };
-    let qualifier = match displayed {
-        None if has_no_data => "No reads or writes to protect",
-        Some(Answer::Protected) if has_separate_resources => ", each resource separately",
-        Some(Answer::Protected) if has_assumptions => ", with assumptions",
-        Some(Answer::Protected) => " by design",
-        Some(Answer::Lucky) if is_degraded => ": see why",
-        Some(Answer::Lucky) => ", not protected",
-        Some(Answer::Unsafe) => ": see what fixes it",
-        Some(Answer::NotKnown) if context.explorer.retry.is_some() => {
-            ": the search failed. Reload the page"
+    let title = rating.map(Rating::title);
+    let qualifier = match rating {
+        None => "checking…",
+        Some(Rating::Unknown) if context.explorer.retry.is_some() => ". Reload the page",
+        _ if is_protected && run.plan.run_info.writes_to_several_resources() => {
+            ", each resource separately"
         }
-        Some(Answer::Blocked | Answer::NotKnown) => ": see why",
-        None => "Checking the design…",
+        _ if is_protected && has_assumptions => ", with assumptions",
+        _ => "",
     };
 
-    let keyword = answer.map_or("", Answer::keyword);
+    let keyword = rating.map_or("", Rating::keyword);
     let is_outdated = app.document.is_previewing();
-    let class = classes!(
-        "answer-chip",
-        displayed.map(Answer::keyword),
-        is_outdated.then_some("is-outdated")
-    );
+    let class = classes!("answer-chip", keyword, is_outdated.then_some("is-outdated"));
     let content = html! {
         <>
-            { answer_icon(displayed, 16) }
-            <span><b>{ title }</b>{ qualifier }</span>
+            { rating_icon(rating, 16) }
+            <span>{ "Design: " }<b>{ title }</b>{ qualifier }</span>
         </>
     };
-    let spoken =
-        title.filter(|_| !is_outdated).map(|title| format!("The design: {title}{qualifier}."));
+    let spoken = title.filter(|_| !is_outdated).map(|title| format!("Design: {title}{qualifier}."));
     let attack_props = design.map(|design| AttackProps {
         scenario: app.document.version().scenario.clone().into(),
         design: design.clone().into(),
         dispatch: context.dispatch.clone(),
     });
-    let attack_props = attack_props.filter(|_| app.settings.edit);
-    let opens_in_place =
-        displayed == Some(Answer::Protected) && has_assumptions && app.settings.edit;
+    let is_harmless = run.report.verdict == Verdict::Harmless;
+    let attack_props = attack_props.filter(|_| app.settings.edit && is_harmless);
+    let opens_in_place = is_protected && has_assumptions && app.settings.edit;
     html! {
         // The answer is about the scenario before the edit in progress.
         <div class={classes!("answer-row", is_outdated.then_some("is-outdated"))}>

@@ -12,9 +12,10 @@ use crate::app::state::App;
 use crate::ui::explanation::headline;
 use crate::ui::explorer::Reports;
 use crate::ui::timeline::{use_scaled_width, use_width};
-use crate::ui::widgets::{RELOAD_ADVICE, answer_icon, click, with_code};
+use crate::ui::widgets::{RELOAD_ADVICE, click, rating_icon, with_code};
 use crate::web;
-use leaseline::analysis::explore::{Answer, Rating, TestedAssumption};
+use leaseline::Rating;
+use leaseline::analysis::explore::TestedAssumption;
 use leaseline::scenario::Scenario;
 use leaseline_design::assessment::{Card, DesignReport, Question};
 use leaseline_draw::Shared;
@@ -31,14 +32,14 @@ pub(super) fn cards(reports: &Reports, retry: Option<&Callback<()>>, can_edit: b
         Some(shown) => shown.report.cards(),
         None if has_failed => {
             let sentence = format!("The simulation failed to load or crashed. {RELOAD_ADVICE}");
-            placeholders("Not known", &sentence)
+            placeholders(Rating::Unknown.title(), &sentence)
         }
         None => placeholders("Simulating…", ""),
     };
     let is_outdated = latest.is_some_and(|shown| shown.is_outdated);
     let safety_rating = match latest {
-        Some(shown) => Some(shown.report.safety.rating),
-        None => has_failed.then_some(Rating::NotKnown),
+        Some(shown) => Some(shown.report.conclusion.rating),
+        None => has_failed.then_some(Rating::Unknown),
     };
 
     let render = |card: &Card| {
@@ -89,7 +90,7 @@ fn summary_card(card: &Card, extras: CardExtras<'_>) -> Html {
         card.is_bad.then_some("is-bad"),
         is_good.then_some("is-good")
     );
-    let icon = rating.map(|rating| rating_icon(rating, 22)).unwrap_or_default();
+    let icon = rating.map(|rating| rating_icon(Some(rating), 22)).unwrap_or_default();
     html! {
         <section {class} data-testid={testid} data-answer={answer_attribute}>
             <p class="question">
@@ -154,19 +155,19 @@ pub(super) fn evidence(app: &App, report: &DesignReport, dispatch: &Callback<Com
     if let Some(incident) = &report.incident {
         return picture("Your run", None, &incident.scenario, Command::GoTo(Place::Playground));
     }
-    let safety = &report.safety;
-    if let Some(scenario) = &safety.counterexample {
+    let conclusion = &report.conclusion;
+    if let Some(scenario) = &conclusion.counterexample {
         return picture(
             "How it breaks",
-            safety.caption.as_deref(),
+            conclusion.caption.as_deref(),
             scenario,
             app.opening_of(scenario),
         );
     }
 
-    let assumptions = safety.assumes.iter().map(|entry| assumption(entry, dispatch));
+    let assumptions = conclusion.assumes.iter().map(|entry| assumption(entry, dispatch));
     html! {
-        if !safety.assumes.is_empty() {
+        if !conclusion.assumes.is_empty() {
             <section data-testid="assumes">
                 <h2>{ "It assumes that" }</h2>
                 <ul class="card rows">{ for assumptions }</ul>
@@ -237,16 +238,4 @@ fn assumption(assumption: &TestedAssumption, dispatch: &Callback<Command>) -> Ht
             }
         </li>
     }
-}
-
-/// Renders the icon for a rating. A design without data has none.
-fn rating_icon(rating: Rating, size: u32) -> Html {
-    let answer = match rating {
-        Rating::Protected => Answer::Protected,
-        Rating::Lucky => Answer::Lucky,
-        Rating::Broken => Answer::Unsafe,
-        Rating::NotKnown => Answer::NotKnown,
-        Rating::NoData => return Html::default(),
-    };
-    answer_icon(Some(answer), size)
 }

@@ -6,8 +6,8 @@ use crate::app::describe;
 use crate::app::place::Place;
 use crate::app::report::checklist::Advice;
 use crate::app::run::ShownScenario;
-use crate::ui::widgets::{answer_icon, show_record};
-use leaseline::Answer;
+use crate::ui::widgets::{rating_icon, show_record};
+use leaseline::Rating;
 use leaseline_draw::Shared;
 use leaseline_draw::part::part;
 use yew::prelude::*;
@@ -36,7 +36,7 @@ fn items(SectionProps { shown, dispatch }: &SectionProps) -> Html {
         });
         html! {
             <li key={entry.advice}>
-                { answer_icon(entry.followed.then_some(Answer::Protected), 16) }
+                { rating_icon(entry.followed.then_some(Rating::Protected), 16) }
                 <div>
                     <b>{ entry.advice }</b>
                     <span>{ describe::typeset(&entry.evidence) }</span>

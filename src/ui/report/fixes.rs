@@ -1,7 +1,7 @@
 //! The fixes, the changes that are not enough, and the safeguards that a protected design has.
 //!
-//! The report tries changes to the design. The best of those that work are *offered* as fixes. The
-//! alternatives, and the changes that are not enough, are folded away. A *safeguard* is something
+//! The report tries changes to the design. The best of those that work are *offered* in two lists.
+//! The others, and the changes that are not enough, are folded away. A *safeguard* is something
 //! that the design already has, and its button shows what happens without it.
 
 use super::code::{change_code, show_applied_change};
@@ -9,39 +9,20 @@ use crate::app::command::Command;
 use crate::app::describe;
 use crate::app::edit::Edit;
 use crate::app::state::App;
-use crate::ui::widgets::{answer_icon, with_code};
-use leaseline::Answer;
-use leaseline::analysis::explore::Rating;
-use leaseline_design::assessment::{DesignReport, Fix};
+use crate::ui::widgets::{rating_icon, with_code};
+use leaseline::Rating;
+use leaseline_design::assessment::{DesignReport, Fix, FixGroup, FixList};
 use leaseline_design::remedy::READ_FIRST_ID;
 use yew::prelude::*;
 
-/// Renders the fixes, with everything else that was tried folded into one line.
+/// Renders the two lists of fixes, and one line for the changes that are not enough.
 pub(super) fn fixes(app: &App, report: &DesignReport, dispatch: &Callback<Command>) -> Html {
     let Some(advice) = &report.advice else { return Html::default() };
     let rows = Rows { app, dispatch };
-    let limits = advice.limits.iter().map(|limit| {
-        html! { <li data-testid="fix-limit"><div>{ with_code(&limit.text) }</div></li> }
-    });
-    let folded = advice.others_line().map(|line| {
-        let others = advice.alternatives.iter().chain(&advice.insufficient);
-        html! {
-            <details data-testid="no-remedy">
-                <summary>{ with_code(&line) }</summary>
-                <ul class="card rows">{ for others.map(|fix| rows.change(fix)) }</ul>
-            </details>
-        }
-    });
-    let offered = advice.fixes.iter().map(|fix| rows.change(fix));
     html! {
-        <div class="remedies">
-            if !advice.fixes.is_empty() || !advice.limits.is_empty() {
-                <section aria-labelledby="remedies-title" data-testid="fixes">
-                    <h2 id="remedies-title">{ report.fixes_heading() }</h2>
-                    <ul class="card rows">{ for offered.chain(limits) }</ul>
-                </section>
-            }
-            { folded.unwrap_or_default() }
+        <div class="remedies" data-testid="fixes">
+            { for advice.lists().map(|list| rows.list(&list)) }
+            { for advice.insufficient_groups().map(|group| rows.folded("no-remedy", group)) }
         </div>
     }
 }
@@ -55,7 +36,7 @@ pub(super) fn safeguards(app: &App, report: &DesignReport, dispatch: &Callback<C
         <div class="remedies">
             if !safeguards.is_empty() {
                 <details data-testid="safeguards">
-                    <summary>{ "What protects it" }</summary>
+                    <summary>{ "What the protection depends on" }</summary>
                     <ul class="card rows">{ for items }</ul>
                 </details>
             }
@@ -70,11 +51,38 @@ struct Rows<'a> {
 }
 
 impl Rows<'_> {
+    fn list(&self, list: &FixList<'_>) -> Html {
+        let offered = list.offered.iter().map(|fix| self.change(fix));
+        let limits = list.limits.iter().map(|limit| {
+            html! { <li data-testid="fix-limit"><div>{ with_code(&limit.text) }</div></li> }
+        });
+        html! {
+            <section aria-label={list.heading} data-testid={list.id}>
+                <h2>{ list.heading }</h2>
+                <ul class="card rows">{ for offered.chain(limits) }</ul>
+                { self.folded("more-fixes", list.others) }
+            </section>
+        }
+    }
+
+    /// Renders changes behind a line that names them, if there are any.
+    fn folded(&self, testid: &'static str, group: FixGroup<'_>) -> Html {
+        let changes = group.changes.iter().map(|fix| self.change(fix));
+        html! {
+            if let Some(line) = group.line() {
+                <details data-testid={testid}>
+                    <summary>{ with_code(&line) }</summary>
+                    <ul class="card rows">{ for changes }</ul>
+                </details>
+            }
+        }
+    }
+
     fn change(&self, fix: &Fix) -> Html {
-        // Only a change that protects the design gets a check mark.
-        let icon = match fix.rating {
-            Rating::Protected => answer_icon(Some(Answer::Protected), 16),
-            _ => html! { <i class="no-sign" /> },
+        let icon = if fix.adds_protection {
+            rating_icon(Some(Rating::Protected), 16)
+        } else {
+            html! { <i class="no-sign" /> }
         };
         html! {
             <li data-testid={format!("remedy-{}", fix.id)} data-answer={fix.rating.keyword()}>
@@ -100,7 +108,7 @@ impl Rows<'_> {
         };
         html! {
             <li data-testid={format!("remedy-{}", fix.id)} data-answer={fix.rating.keyword()}>
-                { answer_icon(Some(Answer::Protected), 16) }
+                { rating_icon(Some(Rating::Protected), 16) }
                 <div><b>{ with_code(&fix.title) }</b><span>{ &fix.effect }</span></div>
                 { button }
             </li>

@@ -20,7 +20,7 @@ use crate::ui::context::PageContext;
 use crate::ui::explorer::ShownReport;
 use crate::ui::widgets::with_code;
 use crate::web;
-use leaseline::analysis::explore::Rating;
+use leaseline::Rating;
 use leaseline_design::assessment::DesignReport;
 use leaseline_draw::Shared;
 use yew::prelude::*;
@@ -74,7 +74,7 @@ fn sections(app: &App, context: &PageContext, shown: &ShownReport) -> Html {
     let PageContext { settled, dispatch, .. } = context;
     let report = &shown.report;
     let has_lock_and_data =
-        app.scenario().group.is_none() && report.safety.rating != Rating::NoData;
+        app.scenario().group.is_none() && report.conclusion.data_rating != Rating::NoData;
 
     // Changes that only improve a sound design must not come between the user and their needs.
     let fixes = fixes::fixes(settled, report, dispatch);
@@ -126,7 +126,8 @@ fn method(report: &DesignReport) -> Html {
         Some(_) => "How this was checked, and what is not modeled",
         None => "How this was checked",
     };
-    let tried = report.coverage.iter().map(|line| html! { <li>{ line }</li> });
+    let tried =
+        report.conclusion.coverage.lines().into_iter().map(|line| html! { <li>{ line }</li> });
     html! {
         <details data-testid="tried">
             <summary>{ title }</summary>

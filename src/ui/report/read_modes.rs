@@ -42,7 +42,7 @@ fn read_mode_rows(SectionProps { shown, dispatch }: &SectionProps) -> Html {
 /// Renders a read mode's outcome on one line that expands, with a button that selects the mode.
 fn read_mode_row(group: &Group, mode: ReadMode, run: &Run, dispatch: &Callback<Command>) -> Html {
     let keyword = mode.keyword();
-    let ReadSummary { verdict, text: outcome } = summarize_reads(run);
+    let ReadSummary { verdict, progress, text: outcome } = summarize_reads(run);
     let is_current = mode == group.reads.unwrap_or_default();
     let action = if is_current { "In use" } else { "Use" };
     let onclick = (!is_current).then(|| click(dispatch, Command::Edit(set_read_mode(mode))));
@@ -52,7 +52,7 @@ fn read_mode_row(group: &Group, mode: ReadMode, run: &Run, dispatch: &Callback<C
         <div key={keyword} class="way" data-testid="way">
             <details>
                 <summary>
-                    { verdict_glyph(verdict, 16) }
+                    { verdict_glyph(verdict, progress, 16) }
                     <b>{ keyword }</b>
                     <span>{ outcome }</span>
                 </summary>

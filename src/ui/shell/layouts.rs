@@ -169,7 +169,7 @@ pub(super) fn full_page_url(app: &App, context: &PageContext) -> String {
 pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
     let panels = &app.panels.layout;
     let dispatch = &context.dispatch;
-    let answer = context.explorer.design.as_ref().and_then(|design| design.answer);
+    let answer = context.explorer.design.as_ref().map(|design| design.conclusion.rating);
     let open_dialog = match panels.card {
         Some(Card::Share) => share_dialog(app, &context.base_url, dispatch),
         Some(Card::Standalone) => standalone_dialog(app, dispatch),

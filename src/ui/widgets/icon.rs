@@ -1,6 +1,6 @@
 //! Decorative icons. Every control also has a text label.
 
-use leaseline::Answer;
+use leaseline::Rating;
 use leaseline::check::Verdict;
 use yew::prelude::*;
 
@@ -75,22 +75,19 @@ pub(crate) fn logo() -> Html {
     }
 }
 
-/// Renders a verdict's icon at `size` pixels. Icons differ in shape as well as color.
-pub(crate) fn verdict_glyph(verdict: Verdict, size: u32) -> Html {
+/// Renders a verdict's icon at `size` pixels. A run without `progress` never looks green. Icons differ
+/// in shape as well as color.
+pub(crate) fn verdict_glyph(verdict: Verdict, progress: bool, size: u32) -> Html {
     let size = size.to_string();
-    let class = match verdict {
-        Verdict::Safe => "glyph safe",
-        Verdict::Degraded => "glyph degraded",
-        Verdict::Violated => "glyph violated",
-    };
+    let class = classes!("glyph", verdict.keyword(), (!progress).then_some("no-progress"));
     let shapes = match verdict {
-        Verdict::Safe => html! {
+        Verdict::Harmless if progress => html! {
             <><circle cx="14" cy="14" r="13" /><path d="m8.2 14.4 4.1 4.4 7.6-9.1" /></>
         },
-        Verdict::Degraded => html! {
+        Verdict::Harmless => html! {
             <><rect x="2" y="2" width="24" height="24" rx="5" /><path d="M8 14h12" /></>
         },
-        Verdict::Violated => html! {
+        Verdict::Harmful => html! {
             <><path d="M14 2.5 27 25.5H1z" class="body" /><path d="M14 11v7M14 21.4v.2" /></>
         },
     };
@@ -101,32 +98,28 @@ pub(crate) fn verdict_glyph(verdict: Verdict, size: u32) -> Html {
     }
 }
 
-/// Renders the icon for an answer at `size` pixels, or an empty circle for `None`. Icons differ in
+/// Renders the icon for a rating at `size` pixels, or an empty circle for `None`. Icons differ in
 /// shape as well as color.
-pub(crate) fn answer_icon(answer: Option<Answer>, size: u32) -> Html {
-    let shapes = match answer {
-        Some(Answer::Protected) => html! {
+pub(crate) fn rating_icon(rating: Option<Rating>, size: u32) -> Html {
+    let shapes = match rating {
+        Some(Rating::Protected) => html! {
             <>
                 <circle class="full" cx="16" cy="16" r="14" />
                 <path class="on" d="m9.5 16.5 4.5 4.5 8.5-9" />
             </>
         },
-        Some(Answer::Lucky) => html! {
+        Some(Rating::Unprotected) => html! {
             <>
                 <circle class="broken" cx="16" cy="16" r="13" />
                 <path class="bare" d="M16 9.5v8M16 22.2v.2" />
             </>
         },
-        Some(Answer::Unsafe) => html! {
-            <>
-                <path class="harm" d="M16 3.5 30 28.5H2z" />
-                <path class="on" d="M16 12v8M16 24.2v.2" />
-            </>
-        },
-        Some(Answer::Blocked) => html! {
+        Some(Rating::Blocked) => html! {
             <><circle class="bare" cx="16" cy="16" r="13" /><path class="bare" d="M9 16h14" /></>
         },
-        Some(Answer::NotKnown) | None => html! { <circle class="open" cx="16" cy="16" r="13" /> },
+        Some(Rating::Unknown | Rating::NoData) | None => {
+            html! { <circle class="open" cx="16" cy="16" r="13" /> }
+        }
     };
     html! {
         <svg class="answer-sign" viewBox="0 0 32 32" width={size.to_string()}

@@ -20,7 +20,7 @@ pub(crate) use field::{
     TimeField, focused_text, input_text, mark_unit, restore_on_blur, time_field,
 };
 pub(crate) use filter::event_filter;
-pub(crate) use icon::{Icon, answer_icon, icon, logo, verdict_glyph};
+pub(crate) use icon::{Icon, icon, logo, rating_icon, verdict_glyph};
 pub(crate) use menu::{Choice, compact_menu, keyword_menu, menu, view_menu};
 pub(crate) use notice::{RELOAD_ADVICE, notice_bar};
 pub(crate) use playback::{

@@ -107,7 +107,7 @@ fn pick(list: &Value, keys: &[&str]) -> Value {
 #[test]
 fn run_prints_json() {
     let run = parse_json(&leaseline(&["run", "paused-holder", "--json"]));
-    assert_eq!(run["verdict"], "safe");
+    assert_eq!(run["verdict"], "harmless");
     assert_eq!(run["variant"], Value::Null);
 
     let grants = pick(&run["grants"], &["client", "token", "at_us"]);
@@ -121,10 +121,10 @@ fn run_prints_json() {
 }
 
 #[test]
-fn paused_holder_is_unsafe_without_fencing() {
+fn paused_holder_is_harmful_without_fencing() {
     let run =
         parse_json(&leaseline(&["run", "paused-holder", "--variant", "fencing off", "--json"]));
-    assert_eq!(run["verdict"], "violated");
+    assert_eq!(run["verdict"], "harmful");
     assert_eq!(run["variant"], "fencing off");
     assert_eq!(run["metrics"]["stale_writes_accepted"], 1);
     let expected = ["B: write under valid lease", "A: write from expired lease"];
@@ -140,6 +140,7 @@ fn json_has_exactly_the_documented_keys() {
         "title",
         "variant",
         "verdict",
+        "progress",
         "sentence",
         "causes",
         "cut_off",
@@ -198,15 +199,15 @@ fn a_file_is_not_overwritten_or_misnamed() {
 fn a_fragment_needs_no_hash_sign() {
     let link = stdout(&leaseline(&["link", "two-deposits"]));
     let (_, fragment) = link.trim().split_once('#').expect("a fragment");
-    assert_eq!(parse_json(&leaseline(&["run", fragment, "--json"]))["verdict"], "violated");
+    assert_eq!(parse_json(&leaseline(&["run", fragment, "--json"]))["verdict"], "harmful");
 }
 
 #[test]
 fn run_prints_report_events_and_trace() {
     let report = stdout(&leaseline(&["run", "paused-holder"]));
-    assert!(report.contains("No harm: Storage rejected A's late write"), "{report}");
+    assert!(report.contains("Harmless: Storage rejected A's late write"), "{report}");
     let unfenced = stdout(&leaseline(&["run", "paused-holder", "--variant", "fencing off"]));
-    assert!(unfenced.contains("\nUnsafe: "), "{unfenced}");
+    assert!(unfenced.contains("\nHarmful: "), "{unfenced}");
     let verbose = stdout(&leaseline(&["run", "paused-holder", "-v"]));
     assert!(verbose.contains("A's lease expires") && !report.contains("expires"), "{verbose}");
     let records = stdout(&leaseline(&["run", "paused-holder", "--trace"]));
@@ -308,7 +309,7 @@ fn file_and_stdin_give_the_same_result() {
 
 #[test]
 fn check_exits_with_0_on_success() {
-    let path = file("holds.json", &one_write(r#"{ "verdict": "safe" }"#));
+    let path = file("holds.json", &one_write(r#"{ "verdict": "harmless", "progress": true }"#));
     let output = leaseline(&["check", &path, "tokens-33-34"]);
     let text = stdout(&output);
     assert_eq!(text.lines().count(), 3, "one line per scenario, and a total: {text}");
@@ -318,7 +319,7 @@ fn check_exits_with_0_on_success() {
 
 #[test]
 fn check_exits_with_1_and_reports_mismatches() {
-    let expect = r#"{ "verdict": "degraded", "grants": [ { "client": "A", "at": "7s" } ] }"#;
+    let expect = r#"{ "verdict": "harmless", "progress": false, "grants": [ { "client": "A", "at": "7s" } ] }"#;
     let path = file("fails.json", &one_write(expect));
     let output = leaseline(&["check", "tokens-33-34", &path]);
     let text = failed_stdout(&output);
@@ -326,7 +327,7 @@ fn check_exits_with_1_and_reports_mismatches() {
     assert!(text.contains("FAIL"), "{text}");
     let stderr = stderr(&output);
     for part in
-        ["(base): verdict: expected degraded, found safe", "grants[0].at: expected 7s, found 1ms"]
+        ["(base): progress: expected false, found true", "grants[0].at: expected 7s, found 1ms"]
     {
         assert!(stderr.contains(part), "no {part:?} in: {stderr}");
     }
@@ -450,7 +451,7 @@ fn link_and_scenario_give_the_same_trace() {
     let run = parse_json(&leaseline(&["run", &link, "--json"]));
     let original =
         parse_json(&leaseline(&["run", "paused-holder", "--variant", "fencing off", "--json"]));
-    assert_eq!(run["verdict"], "violated");
+    assert_eq!(run["verdict"], "harmful");
     assert_eq!(run["trace_hash"], original["trace_hash"]);
 }
 
@@ -473,7 +474,7 @@ fn link_and_open_round_trip() {
 #[test]
 fn url_query_selects_a_gallery_scenario() {
     let url = "https://a.example/?scenario=paused-holder&variant=fencing%20off&theme=dark";
-    assert_eq!(parse_json(&leaseline(&["run", url, "--json"]))["verdict"], "violated");
+    assert_eq!(parse_json(&leaseline(&["run", url, "--json"]))["verdict"], "harmful");
     assert_bad_input(
         &leaseline(&["run", "https://a.example/?scenario=nothing"]),
         &["nothing", "leaseline list"],
@@ -582,8 +583,11 @@ fn explore_reports_answer_and_remedies() {
                          { "name": "B", "steps": [ { "acquire": {} }, { "write": "b" } ] } ] }"#,
     );
     let text = stdout(&leaseline(&["explore", &scenario, "--moves", "1"]));
-    assert!(text.starts_with("Is the data safe?    Not protected\n"), "{text}");
-    assert!(text.contains("What fixes it\n  1. Send a fencing token with every write\n"), "{text}");
+    assert!(text.starts_with("Is the data safe?    Unprotected\n"), "{text}");
+    assert!(
+        text.contains("What protects the data\n  1. Send a fencing token with every write\n"),
+        "{text}"
+    );
     assert!(text.lines().count() <= 25, "the brief report should fit on a screen: {text}");
 
     let common = ["explore", &scenario, "--moves", "1", "--within", "2500ms"];
@@ -591,7 +595,7 @@ fn explore_reports_answer_and_remedies() {
     let result = parse_json(&explore(&["--json"]));
     let keys: Vec<_> = result.as_object().expect("an object").keys().collect();
     let expected = [
-        "answer",
+        "rating",
         "tried",
         "moves",
         "within_us",
@@ -604,13 +608,13 @@ fn explore_reports_answer_and_remedies() {
         "needs",
     ];
     assert_eq!(keys, expected);
-    assert_eq!(result["answer"], "lucky");
+    assert_eq!(result["rating"], "unprotected");
     assert_eq!(result["within_us"], 2_500_000);
     assert_eq!(result["nearest"], parse_json(&explore(&["--why", "harm"])));
 
     // The counterexample reproduces the harm.
     let nearest = file("nearest.json", &result["nearest"].to_string());
-    assert_eq!(parse_json(&leaseline(&["run", &nearest, "--json"]))["verdict"], "violated");
+    assert_eq!(parse_json(&leaseline(&["run", &nearest, "--json"]))["verdict"], "harmful");
     assert_bad_input(&leaseline(&["explore", &scenario, "--within", "soon"]), &["--within"]);
 }
 
@@ -626,13 +630,13 @@ fn check_verifies_the_protected_expectation() {
         leaseline(&["check", &file(&format!("{variant}.json"), &scenario.to_string())])
     };
     let fenced = stdout(&check_with("no pause", r#"{ "moves": 1, "within": "25s" }"#));
-    assert!(fenced.contains("\n      base: Protected. "), "{fenced}");
+    assert!(fenced.contains("\n      base: Protected.\n"), "{fenced}");
     assert!(fenced.contains(" (durable-fence).\n"), "{fenced}");
 
     let unfenced = check_with("fencing off", r#"{ "moves": 1 }"#);
     assert!(failed_stdout(&unfenced).starts_with("FAIL"));
     let message = stderr(&unfenced);
-    assert!(message.contains("protected: expected protected, found unsafe. "), "{message}");
+    assert!(message.contains("protected: expected protected, found unprotected. "), "{message}");
     assert_bad_input(
         &check_with("no pause", "false"),
         &["expect.protected: must be true, or an object"],

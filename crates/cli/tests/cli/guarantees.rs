@@ -54,7 +54,7 @@ fn explore_lists_assumptions_with_their_counterexamples() {
     );
 
     let example = parse_json(&explore(&["--why", "durable-fence"], &file));
-    assert_eq!(parse_json(&run(&["run", "--json"], &example))["verdict"], "violated");
+    assert_eq!(parse_json(&run(&["run", "--json"], &example))["verdict"], "harmful");
 
     let result = parse_json(&explore(&["--json"], &file));
     let mut assumes = result["assumes"].as_array().expect("a list").iter();
@@ -89,13 +89,13 @@ fn check_refuses_assumptions_that_are_not_listed() {
 fn unguarded_design_fails_even_if_the_search_finds_nothing() {
     // No pause of at most 1 µs can do harm.
     let file = design("none", &json!({ "protected": { "within": "1us", "moves": 1 } }));
-    assert_check_fails(&file, "expected protected, found not-known");
+    assert_check_fails(&file, "expected protected, found unknown");
 }
 
 #[test]
 fn run_that_hits_the_record_limit_fails() {
     // B retries without a break for as long as the paused A holds the lock.
-    let mut file = design("none", &json!({ "verdict": "safe" }));
+    let mut file = design("none", &json!({ "verdict": "harmless", "progress": true }));
     file["until"] = json!("20s");
     file["service"]["ttl"] = json!("10s");
     file["network"] = json!({ "one_way": "100us" });

@@ -12,7 +12,7 @@ fn new(arguments: &str) -> Output {
 #[test]
 fn prints_a_scenario_that_runs() {
     for (arguments, verdict) in
-        [("patroni ttl=40", "violated"), ("generic ttl=5s --check token", "safe")]
+        [("patroni ttl=40", "harmful"), ("generic ttl=5s --check token", "harmless")]
     {
         let file = stdout(&new(arguments));
         let run = parse_json(&with_input(&["run", "--json", "-"], file.as_bytes()));

@@ -7,7 +7,6 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context as _, Result, bail};
-use leaseline::analysis::explore::Rating;
 use leaseline::run::compile;
 use leaseline::scenario::{Action, Fault, PauseStart, Step};
 use leaseline::sim::protocol::Note;
@@ -44,8 +43,7 @@ pub fn scenario_and_title(behavior: &Behavior) -> Result<(Value, String)> {
         Replay::Counterexample => (adapt_pauses(counterexample(&design)?, margin)?, title),
         Replay::Remedy => {
             let report = assess(&counterexample(&design)?, Options::default(), Detail::Brief)?;
-            let fixes = report.advice.unwrap_or_default().fixes;
-            let protective = fixes.into_iter().find(|fix| fix.rating == Rating::Protected);
+            let protective = report.advice.unwrap_or_default().protects.into_iter().next();
             let remedy = protective.context("there is no remedy")?;
             (adapt_pauses(remedy.scenario, margin)?, title.replace("{remedy}", &remedy.title))
         }

@@ -1,20 +1,34 @@
-//! The kinds of findings, their severities, and the verdict that follows from them.
+//! The kinds of findings, their severities, and the answers about a run and a design.
 
 // docs/reference/scenario-format.md defines the findings in full.
 
 use crate::sim::setting::keyword_enums;
 
 keyword_enums! {
-    /// The overall result of a run, displayed as "No harm", "Degraded" or "Unsafe".
+    /// Whether one run did harm.
     #[derive(Default)]
     pub enum Verdict {
-        /// Neither safety nor availability was affected.
+        /// No finding has [`Severity::Harm`]. Clients may still have been kept from working.
         #[default]
-        Safe = "safe",
-        /// No data was harmed, but a client could not make progress.
-        Degraded = "degraded",
-        /// Harm was done: see [`FindingId::severity`].
-        Violated = "violated",
+        Harmless = "harmless",
+        /// Some finding has [`Severity::Harm`].
+        Harmful = "harmful",
+    }
+}
+
+keyword_enums! {
+    /// Whether a design can do harm. The first value that applies is the rating.
+    pub enum Rating {
+        /// Some run does harm, which may be the scenario's own.
+        Unprotected = "unprotected",
+        /// No harm was found, but some client can never get the lock, or never have a write accepted.
+        Blocked = "blocked",
+        /// The analysis does not cover some read or write, but no harm was found.
+        Unknown = "unknown",
+        /// There is nothing to protect: no client writes, or reads from a Raft group.
+        NoData = "no-data",
+        /// The analysis covers every read and write, so no run within the assumptions does harm.
+        Protected = "protected",
     }
 }
 
@@ -89,7 +103,7 @@ keyword_enums! {
     pub enum Severity {
         /// A safety violation, such as corrupted data or a duplicate effect.
         Harm = "harm",
-        /// A client could not make progress, so the run is degraded.
+        /// A client could not make progress.
         Hindrance = "hindrance",
         /// Information that does not affect the verdict.
         Remark = "remark",
@@ -137,9 +151,21 @@ impl Verdict {
     /// Returns the display name.
     pub const fn title(self) -> &'static str {
         match self {
-            Self::Safe => "No harm",
-            Self::Degraded => "Degraded",
-            Self::Violated => "Unsafe",
+            Self::Harmless => "Harmless",
+            Self::Harmful => "Harmful",
+        }
+    }
+}
+
+impl Rating {
+    /// Returns the display name.
+    pub const fn title(self) -> &'static str {
+        match self {
+            Self::Unprotected => "Unprotected",
+            Self::Blocked => "Blocked",
+            Self::Unknown => "Unknown",
+            Self::NoData => "No data",
+            Self::Protected => "Protected",
         }
     }
 }

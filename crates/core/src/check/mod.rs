@@ -8,7 +8,7 @@ pub(crate) mod monitors;
 #[cfg(test)]
 pub(crate) mod trace_builder;
 
-pub use finding::{FindingId, Severity, Verdict};
+pub use finding::{FindingId, Rating, Severity, Verdict};
 pub use metrics::{Metric, Metrics};
 pub(crate) use monitors::{ClientSet, Evidence};
 pub use monitors::{IdleHolder, Monitors, RawFinding, Termination, is_linearizable};

@@ -27,14 +27,12 @@ pub(crate) fn unknown(name: &str, noun: &str, known: &[&str]) -> String {
 
 /// Suggests the format's keywords for a term that the page or other tools use.
 fn synonyms(name: &str, known: &[&str]) -> Option<String> {
-    const SYNONYMS: [(&str, &[&str]); 7] = [
+    const SYNONYMS: [(&str, &[&str]); 5] = [
         ("sleep", &["wait", "work"]),
         ("lock", &["acquire"]),
         ("unlock", &["release"]),
         ("loop", &["repeat"]),
         ("duration", &["for"]),
-        ("safe", &["protected", "lucky"]),
-        ("unsafe", &["violated"]),
     ];
     let (_, keywords) = SYNONYMS.iter().find(|(other, _)| *other == name)?;
     keywords.iter().all(|keyword| known.contains(keyword)).then(|| quoted_list(keywords, "or"))

@@ -3,7 +3,7 @@
 //! [`cause`](crate::analysis::cause) finds them and puts them into words afterward.
 //! `leaseline_verify::reasons` tests each kind against the trace or a rerun.
 
-use crate::check::{FindingId, Verdict};
+use crate::check::FindingId;
 use crate::sim::id::{ProcessId, RecordId};
 use crate::sim::time::Duration;
 use crate::trace::WriteStep;
@@ -19,14 +19,14 @@ pub enum Consequence {
     OtherHarm,
     /// A write's status is `actual` in the run and `otherwise` in the rerun.
     Write { write: WriteStep, actual: WriteStatus, otherwise: WriteStatus },
-    /// Only the run with the fault is degraded, by this finding.
+    /// Only the run with the fault is held up, by this finding.
     Hindrance(FindingId),
     /// A write is accepted more often in the run (`is_caused`) or in the rerun.
     Repeat { write: WriteStep, is_caused: bool },
     /// The writes have the same outcomes, but this one first arrives later or sooner.
     Timing { write: WriteStep, by: Duration, is_later: bool },
-    /// The writes are the same, but the rerun has this other verdict.
-    OtherVerdict(Verdict),
+    /// The writes are the same, but only the run with the fault makes progress.
+    PreventedHindrance,
     /// The writes and the verdict are the same, but only the run with the fault has an overlap.
     CausedOverlap,
     /// The verdict is the same, and so are the outcome and the first arrival of each write.

@@ -22,7 +22,7 @@ keyword_enums! {
     #[non_exhaustive]
     pub enum Fate {
         /// Every attempt to send it was lost.
-        Lost = "lost",
+        Lost = "dropped",
         /// It was sent, and had not been handled when the run ended.
         InFlight = "in-flight",
         /// Its client stopped, or is blocked for good.

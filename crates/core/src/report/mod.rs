@@ -4,7 +4,6 @@
 //! Their facts are values, which `wording` puts into words. [`compare`] checks a [`Report`] against
 //! an [`Expectation`].
 
-mod answer;
 mod cause;
 mod circumstance;
 #[doc(hidden)]
@@ -31,7 +30,6 @@ mod wait;
 mod warning;
 mod wording;
 
-pub use answer::Answer;
 pub use cause::{Cause, CauseKind};
 pub(crate) use cause::{Topic, main_causes};
 pub use expectation::{

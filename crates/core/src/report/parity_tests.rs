@@ -2,7 +2,7 @@
 
 use serde_json::{Value, json};
 
-use crate::check::{FindingId, Monitors, Verdict};
+use crate::check::{FindingId, Monitors};
 use crate::fixtures;
 use crate::report::Report;
 use crate::run::Simulator;
@@ -114,7 +114,7 @@ fn a_group_without_a_quorum_is_degraded() {
     scenario["until"] = json!("5s");
     scenario["faults"] =
         ["B", "C"].map(|id| json!({ "at": "1s", "crash": { "process": id } })).into();
-    assert_eq!(run(&scenario).verdict, Verdict::Degraded);
+    assert!(run(&scenario).is_held_up());
 }
 
 #[test]

@@ -30,8 +30,11 @@ pub struct Overlap {
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Report {
-    /// The overall result.
+    /// Whether the run did harm.
     pub verdict: Verdict,
+    /// Whether the clients made progress, which means that no finding is a
+    /// [hindrance](crate::Severity::Hindrance). A stale write that is rejected is none.
+    pub progress: bool,
     /// The outcome and its main reason, without the verdict's title.
     pub headline: Headline,
     /// The operations that the headline names.
@@ -125,7 +128,9 @@ impl Report {
         let missing_writes = facts.missing_writes();
         let table = Table::new(facts, &missing_writes);
         let waits = facts.waits();
-        let hindrance = facts.main_hindrance(&waits).filter(|_| verdict == Verdict::Degraded);
+        let progress = monitors.has_progress();
+        let is_held_up = verdict == Verdict::Harmless && !progress;
+        let hindrance = is_held_up.then(|| facts.main_hindrance(&waits)).flatten();
         let hindrance = hindrance.as_ref();
         let subject = facts.select_subject(hindrance, &missing_writes, &table);
         let summary = Summary::new(facts, subject, hindrance, &missing_writes, &table);
@@ -136,6 +141,7 @@ impl Report {
 
         Self {
             verdict,
+            progress,
             headline: Headline::new(run_info, &history, &summary, &[]),
             summary,
             focus: facts.focus(subject),
@@ -162,15 +168,16 @@ impl Report {
         self.harms.get(index)
     }
 
-    /// Returns the verdict's display name, or "Out of order" if the only blemish of a safe run is
-    /// that a client's own writes were applied in the wrong order.
-    pub fn title(&self) -> &'static str {
-        let is_reordered = self.has_finding(FindingId::OwnWritesReordered);
-        if self.verdict == Verdict::Safe && is_reordered {
-            "Out of order"
-        } else {
-            self.verdict.title()
-        }
+    /// Returns whether the run was harmless and made progress.
+    #[doc(hidden)]
+    pub fn is_clean(&self) -> bool {
+        self.verdict == Verdict::Harmless && self.progress
+    }
+
+    /// Returns whether the run was harmless, but did not make progress.
+    #[doc(hidden)]
+    pub fn is_held_up(&self) -> bool {
+        self.verdict == Verdict::Harmless && !self.progress
     }
 
     /// Returns whether the pause or fault that starts with `record` is one of the causes.

@@ -78,7 +78,9 @@ impl Summary {
 
         let verdict = facts.monitors.verdict();
         // The harm may be yet to come.
-        let caveat = facts.early_end().filter(|_| verdict == Verdict::Safe);
+        let caveat = facts
+            .early_end()
+            .filter(|_| verdict == Verdict::Harmless && facts.monitors.has_progress());
         let problem = match outcome {
             _ if caveat.is_some() => None,
             _ if let Some(hindrance) = hindrance => Some(Problem::Finding(hindrance.finding)),
@@ -94,7 +96,7 @@ impl Summary {
         let other_harm =
             summarizer.rows(|row| row.is_harmful() && row.finding != finding.map(|it| it.id));
         let late_writes = summarizer
-            .rows(|row| verdict == Verdict::Violated && row.status == ACCEPTED && row.is_late());
+            .rows(|row| verdict == Verdict::Harmful && row.status == ACCEPTED && row.is_late());
         let failed_writes = summarizer.failed_writes();
         let is_counted = |step: &WriteStep| match &outcome {
             Outcome::Missing { writes, .. } => {

@@ -51,19 +51,19 @@ fn register_keeps_the_last_value_and_log_keeps_all() {
 #[test]
 fn uneventful_runs_have_a_headline() {
     let mut builder = TraceBuilder::new(100);
-    assert_eq!(sentence(&builder), "safe: Nobody worked under the lock.");
+    assert_eq!(sentence(&builder), "harmless: Nobody worked under the lock.");
 
     builder.grant_to(5, A);
-    assert_eq!(sentence(&builder), "safe: Nobody worked under the lock.");
+    assert_eq!(sentence(&builder), "harmless: Nobody worked under the lock.");
 
     builder.note(6, A, Note::Exited { reason: ExitCause::CheckFailed });
-    assert_eq!(sentence(&builder), "safe: A quit after a failed check.");
+    assert_eq!(sentence(&builder), "harmless: A quit after a failed check.");
 
     builder.decide(7, write(A, 1));
     insta::assert_snapshot!("quiet", render(&builder.report()));
 
     builder.decide(8, Decision { grant: None, ..write(B, 1) });
-    assert_eq!(sentence(&builder), "safe: B wrote without the lock, but did no harm.");
+    assert_eq!(sentence(&builder), "harmless: B wrote without the lock, but did no harm.");
 }
 
 #[test]
@@ -134,7 +134,7 @@ fn the_same_value_accepted_twice_may_be_the_same_effect() {
 
     assert_eq!(
         sentence(&run(Check::External)),
-        "violated: “by A” happened twice. B redid A's work."
+        "harmful: “by A” happened twice. B redid A's work."
     );
 
     let mut register = run(Check::None);

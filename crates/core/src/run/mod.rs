@@ -84,7 +84,7 @@ impl Scenario {
     /// let json = std::fs::read_to_string("tests/paused-holder.json")?;
     /// let document = Document::parse(&json)?;
     /// let run = document.scenario.run()?;
-    /// assert_eq!(run.report.verdict, Verdict::Safe);
+    /// assert!(run.report.is_clean());
     /// assert_eq!(run.report.headline.outcome, "Storage rejected A's late write.");
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
@@ -128,7 +128,7 @@ impl Run {
     #[doc(hidden)]
     pub fn description(&self) -> String {
         let report = &self.report;
-        let mut text = format!("{}: {}", report.title(), report.headline);
+        let mut text = format!("{}: {}", report.verdict.title(), report.headline);
         for record in &report.key_records {
             let event = Event::new(&self.plan.run_info, &report.history, record, 1);
             text += &format!(" At {}: {}.", event.time, event.text);

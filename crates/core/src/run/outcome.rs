@@ -17,7 +17,8 @@ use crate::sim::sort::SortCompact as _;
 use crate::sim::time::Instant;
 
 /// The keys of `expect` that are rewritten, in addition to the harm counts.
-const GENERATED_KEYS: [&str; 6] = ["verdict", "grants", "writes", "leaders", "reads", "data"];
+const GENERATED_KEYS: [&str; 7] =
+    ["verdict", "progress", "grants", "writes", "leaders", "reads", "data"];
 
 /// The number of spaces for each level of nesting.
 const INDENT: usize = 2;
@@ -65,7 +66,11 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
     let run_info = &plan.run_info;
     let history = &report.history;
     let name = |process| run_info.name(process).to_owned();
-    let mut expect = Expectation { verdict: Some(report.verdict), ..Expectation::default() };
+    let mut expect = Expectation {
+        verdict: Some(report.verdict),
+        progress: (report.verdict == Verdict::Harmless).then_some(report.progress),
+        ..Expectation::default()
+    };
 
     if let Some(group) = &history.group {
         let leaders = group.leaders().map(|leader| ExpectedLeader {
@@ -107,8 +112,8 @@ fn expectation(Run { plan, report, .. }: &Run) -> Expectation {
         expect.data = run_info.resources().map(data).collect();
     }
 
-    // Record the harm counts only for a violation. With any other verdict, they are all zero.
-    if report.verdict == Verdict::Violated {
+    // Record the harm counts only for a harmful run. Otherwise, they are all zero.
+    if report.verdict == Verdict::Harmful {
         for metric in Metric::ALL.into_iter().filter(|metric| metric.is_harm()) {
             expect.metrics.push((metric, Bounds::exactly(report.metrics.get(metric))));
         }
@@ -184,7 +189,7 @@ mod tests {
     fn changes_only_the_expectations() {
         let before = r#"{
   "clients":   [ { "name": "A", "steps": [ { "acquire": {} } ] } ],
-  "expect": { "verdict": "violated", "stale_reads": 3, "holder_at": { "2s": "A" } },
+  "expect": { "verdict": "harmful", "stale_reads": 3, "holder_at": { "2s": "A" } },
   "variants": { "same": { "patch": [] },
     "other": {
       "patch": []
@@ -196,20 +201,23 @@ mod tests {
         let after = r#"{
   "clients":   [ { "name": "A", "steps": [ { "acquire": {} } ] } ],
   "expect": {
-    "verdict": "safe",
+    "verdict": "harmless",
+    "progress": true,
     "grants": [{ "client": "A", "token": 1, "at": "1ms" }],
     "writes": [],
     "holder_at": { "2s": "A" }
   },
   "variants": { "same": { "patch": [], "expect": {
-    "verdict": "safe",
+    "verdict": "harmless",
+    "progress": true,
     "grants": [{ "client": "A", "token": 1, "at": "1ms" }],
     "writes": []
   } },
     "other": {
       "patch": [],
       "expect": {
-        "verdict": "safe",
+        "verdict": "harmless",
+        "progress": true,
         "grants": [{ "client": "A", "token": 1, "at": "1ms" }],
         "writes": []
       }

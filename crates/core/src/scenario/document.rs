@@ -7,7 +7,7 @@ use crate::report::Expectation;
 use crate::scenario::error::Path;
 use crate::scenario::format::{File, VariantKeys, decode};
 use crate::scenario::{
-    Errors, FigureOptions, Lesson, PatchStep, Scenario, json, lesson, patch, upgrade, validate,
+    Errors, FigureOptions, Lesson, PatchStep, Scenario, json, lesson, patch, validate,
 };
 
 /// The maximum number of variants in a file.
@@ -90,7 +90,6 @@ impl Document {
 
     /// Deserializes and validates a file. `errors` holds any errors from the JSON parser.
     fn decode_and_validate(mut value: Value, mut errors: Errors) -> Result<Self, Errors> {
-        upgrade::upgrade(&mut value);
         let Some(file) = errors.ok_or_append(File::from_value(&value)) else { return Err(errors) };
         let File { scenario, variants, expect, lesson, figure, .. } = file;
 
@@ -246,7 +245,7 @@ mod tests {
         "resources": [ { "name": "storage", "check": "token" } ],
         "clients": [ { "name": "A", "steps": [ { "acquire": {} }, { "write": "x" } ] } ],
         "variants": VARIANTS,
-        "expect": { "verdict": "safe" }
+        "expect": { "verdict": "harmless", "progress": true }
     }"#;
 
     fn with_variants(variants: &str) -> Result<Document, Errors> {

@@ -23,7 +23,6 @@ mod preset;
 pub(crate) mod program;
 mod start_time;
 mod timestamp;
-mod upgrade;
 pub(crate) mod validate;
 
 pub use document::{Document, Variant};

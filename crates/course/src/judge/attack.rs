@@ -3,12 +3,12 @@
 //! An attack looks for a schedule of pauses and faults under which the attempt does harm. Its
 //! meaning depends on the task:
 //!
-//! - If the task asks for protection, harm fails the attempt, and only a Protected answer passes
+//! - If the task asks for protection, harm fails the attempt, and only a Protected rating passes
 //!   it.
 //! - Otherwise, the task is to expose a weakness, and harm solves it.
 
-use leaseline::analysis::explore::{Answer, Conclusion, Options};
-use leaseline::check::{FindingId, Verdict};
+use leaseline::analysis::explore::{Conclusion, Explorer, Options, TestedAssumption};
+use leaseline::check::{FindingId, Rating, Verdict};
 use leaseline::run::Run;
 use leaseline::scenario::{Errors, Scenario, Task};
 use leaseline::sim::protocol::Outcome;
@@ -30,64 +30,25 @@ pub struct Attack {
     pub next: Scenario,
 }
 
-/// The parts of a finished search that decide an attack. The page gets them from its worker.
-#[derive(Clone, Debug, PartialEq)]
-pub struct SearchResult {
-    /// Whether the design is protected.
-    pub answer: Answer,
-    /// The reason for the answer.
-    pub sentence: String,
-    /// The harmful schedule closest to the attempt.
-    pub counterexample: Option<Scenario>,
-    /// The assumptions of a protected design.
-    pub assumes: Vec<StatedAssumption>,
-}
-
-/// A condition that a protected design relies on.
-#[derive(Clone, Debug, PartialEq)]
-pub struct StatedAssumption {
-    /// A stable identifier, such as `durable-fence`.
-    pub id: String,
-    /// The condition, as a clause.
-    pub sentence: String,
-    /// A scenario that breaks the assumption and does harm.
-    pub counterexample: Option<Scenario>,
-}
-
-impl SearchResult {
-    /// Runs the playground's search on this thread.
-    ///
-    /// # Errors
-    ///
-    /// Returns the validation errors of an invalid scenario.
-    pub fn find(scenario: &Scenario) -> Result<Self, Errors> {
-        scenario.explore(Options::default()).map(Self::from)
-    }
-}
-
-impl From<Conclusion> for SearchResult {
-    fn from(Conclusion { answer, sentence, counterexample, assumes, .. }: Conclusion) -> Self {
-        let assumes = assumes.into_iter().map(|assumed| StatedAssumption {
-            id: assumed.id.to_owned(),
-            sentence: assumed.sentence,
-            counterexample: assumed.counterexample,
-        });
-        Self { answer, sentence, counterexample, assumes: assumes.collect() }
-    }
+/// Rates an attempt and looks for an attack on it, on this thread, as the page's worker does.
+pub(super) fn search(scenario: &Scenario, options: Options) -> Result<Conclusion, Errors> {
+    let mut explorer = Explorer::new(scenario, options)?.with_attack();
+    while explorer.step(u64::MAX) {}
+    Ok(explorer.conclusion())
 }
 
 /// Finished searches, by the scenario that was searched.
 #[derive(Debug, Default)]
 pub(super) struct SearchCache {
-    entries: Vec<(Scenario, SearchResult)>,
+    entries: Vec<(Scenario, Conclusion)>,
 }
 
 impl SearchCache {
-    pub(super) fn get(&self, scenario: &Scenario) -> Option<&SearchResult> {
+    pub(super) fn get(&self, scenario: &Scenario) -> Option<&Conclusion> {
         self.entries.iter().find(|(searched, _)| searched == scenario).map(|(_, result)| result)
     }
 
-    pub(super) fn insert(&mut self, scenario: &Scenario, result: SearchResult) {
+    pub(super) fn insert(&mut self, scenario: &Scenario, result: Conclusion) {
         self.entries.push((scenario.clone(), result));
     }
 }
@@ -96,7 +57,7 @@ impl SearchCache {
 /// protected if one of the task's schedules cannot be applied to the attempt.
 ///
 /// Returns `None` if the result depends on a search of the attempt and `search` is `None`.
-pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) -> Option<Attack> {
+pub fn attack(task: &Task, attempt: &Scenario, search: Option<&Conclusion>) -> Option<Attack> {
     attack_with_budget(task, attempt, search, &mut WorkBudget::task())
 }
 
@@ -104,7 +65,7 @@ pub fn attack(task: &Task, attempt: &Scenario, search: Option<&SearchResult>) ->
 pub(super) fn attack_with_budget(
     task: &Task,
     attempt: &Scenario,
-    search: Option<&SearchResult>,
+    search: Option<&Conclusion>,
     budget: &mut WorkBudget,
 ) -> Option<Attack> {
     let failure =
@@ -145,30 +106,24 @@ pub(super) fn attack_with_budget(
 }
 
 /// Decides an attack in which none of the fixed schedules did harm.
-fn judge_search(task: &Task, attempt: &Scenario, search: &SearchResult) -> Attack {
+fn judge_search(task: &Task, attempt: &Scenario, search: &Conclusion) -> Attack {
     let next = attempt.clone();
     if let Some(assumed) = disallowed_assumption(task, search) {
-        let feedback = format!("This design is safe only if {}.", assumed.sentence);
+        let feedback = format!("This design is protected only if {}.", assumed.sentence);
         return Attack { passed: false, feedback, replay: assumed.counterexample.clone(), next };
     }
-    let passed = if task.wants_protection() {
-        search.answer == Answer::Protected
-    } else {
-        search.answer.is_harmful()
-    };
+    let wanted = if task.wants_protection() { Rating::Protected } else { Rating::Unprotected };
+    let attack = search.attack.as_ref();
     Attack {
-        passed,
-        feedback: search.sentence.clone(),
-        replay: search.counterexample.clone(),
+        passed: search.rating == wanted,
+        feedback: attack.map_or(&search.sentence, |it| &it.sentence).clone(),
+        replay: attack.map(|it| it.scenario.clone()),
         next,
     }
 }
 
 /// Returns an assumption that the task does not allow, preferably one with a counterexample.
-fn disallowed_assumption<'a>(
-    task: &Task,
-    search: &'a SearchResult,
-) -> Option<&'a StatedAssumption> {
+fn disallowed_assumption<'a>(task: &Task, search: &'a Conclusion) -> Option<&'a TestedAssumption> {
     let allowed = task.expect.protected.as_ref()?.assumes.as_ref()?;
     let mut disallowed = search.assumes.iter().filter(|assumed| !allowed.contains(&assumed.id));
     let with_example = disallowed.clone().find(|assumed| assumed.counterexample.is_some());
@@ -177,7 +132,7 @@ fn disallowed_assumption<'a>(
 
 /// Describes the harm that a run does, if any.
 fn describe_harm(run: &Run) -> Option<String> {
-    if run.report.verdict != Verdict::Violated {
+    if run.report.verdict != Verdict::Harmful {
         return None;
     }
     // A duplicate gets its own wording. The headline describes any other harm.

@@ -54,6 +54,7 @@ fn requirements(expect: &Expectation, time: TimeFormat) -> Vec<Requirement> {
     // Naming every field makes a new one a compile error here. One run cannot check the last two.
     let Expectation {
         verdict,
+        progress,
         grants,
         leaders,
         reads,
@@ -73,11 +74,18 @@ fn requirements(expect: &Expectation, time: TimeFormat) -> Vec<Requirement> {
 
     if let Some(expected) = verdict {
         let text = match expected {
-            Verdict::Safe => "nothing goes wrong",
-            Verdict::Degraded => "a client is kept from working",
-            Verdict::Violated => "the run does damage",
+            Verdict::Harmless => "the run is harmless",
+            Verdict::Harmful => "the run is harmful",
         };
         require(text.to_owned(), Expectation { verdict, ..empty() });
+    }
+    if let Some(expected) = progress {
+        let text = if expected {
+            "no client is kept from working"
+        } else {
+            "a client is kept from working"
+        };
+        require(text.to_owned(), Expectation { progress, ..empty() });
     }
     if let Some(expected) = &grants {
         require(grants_text(expected, time), Expectation { grants, ..empty() });

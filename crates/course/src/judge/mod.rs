@@ -20,7 +20,7 @@ mod tests;
 mod verify;
 mod volley;
 
-pub use attack::{Attack, SearchResult, StatedAssumption, attack};
+pub use attack::{Attack, attack};
 pub use budget::WorkBudget;
 pub use direction::suggest_direction;
 pub use grade::{

@@ -3,8 +3,10 @@
 //! In that lesson, A gets the lock and pauses from 1 s to 16 s. B takes over and writes, and then
 //! the storage accepts A's stale write. The default task lets the student change the pause.
 
-use leaseline::analysis::explore::{Answer, Budget};
+use leaseline::Rating;
+use leaseline::analysis::explore::Budget;
 use leaseline::scenario::{Changes, Document, LessonStep, Span};
+use leaseline::{Conclusion, Options};
 use serde_json::{Value, json};
 
 use super::*;
@@ -77,9 +79,11 @@ fn task_with_controls(controls: Value) -> Value {
     })
 }
 
-/// Returns the result of a search that found no counterexample and no assumptions.
-fn search_result(answer: Answer) -> SearchResult {
-    SearchResult { answer, sentence: String::new(), counterexample: None, assumes: Vec::new() }
+/// Returns the result of a search that gave this rating.
+fn search_result(rating: Rating) -> Conclusion {
+    let mut conclusion = attempt(json!({})).explore(Options::default().with_moves(1)).unwrap();
+    conclusion.rating = rating;
+    conclusion
 }
 
 #[test]
@@ -209,17 +213,17 @@ fn an_attack_replays_the_first_harmful_schedule_against_the_attempt() {
 fn only_a_protected_design_survives_an_attack() {
     let task = task(json!({ "expect": { "protected": true } }));
     let attempt = attempt(json!({ PAUSE: "1s" }));
-    for answer in Answer::ALL {
-        let result = attack(&task, &attempt, Some(&search_result(answer))).unwrap();
-        assert_eq!(result.passed, answer == Answer::Protected);
+    for rating in Rating::ALL {
+        let result = attack(&task, &attempt, Some(&search_result(rating))).unwrap();
+        assert_eq!(result.passed, rating == Rating::Protected);
     }
 }
 
 #[test]
 fn each_task_starts_where_the_previous_task_ended() {
     let step = json!({
-        "say": "", "set": { PAUSE: "1s" }, "claim": { "design": "lucky" },
-        "task": { "attack": [{ PAUSE: "15s" }], "claim": { "design": "unsafe" } },
+        "say": "", "set": { PAUSE: "1s" }, "claim": { "run": { "verdict": "harmless" }, "design": "unprotected" },
+        "task": { "attack": [{ PAUSE: "15s" }], "claim": { "run": { "verdict": "harmful" }, "design": "unprotected" } },
         "then": [{ "expect": { "protected": true }, "answer": { CHECK: "token" },
                    "claim": { "run": { "stale_writes_rejected": 1 }, "design": "protected" } }],
     });
@@ -270,11 +274,16 @@ fn mistakes_are_reported_with_their_paths() {
         json!({ "task": task })
     };
     let range = json!({ "path": PAUSE, "min": "0s", "max": "1h", "step": "1us" });
-    let answer =
-        json!({ "answer": "Yes", "right": true, "claim": { "run": { "verdict": "safe" } } });
+    let answer = json!({ "answer": "Yes", "right": true, "claim": { "run": { "verdict": "harmless", "progress": true } } });
     for (mut step, expected) in [
-        (json!({ "claim": { "design": "lucky" } }), "claim.design: expected lucky, found unsafe"),
-        (json!({ "task": { "ask": [answer] } }), "task.ask[0].claim.run: verdict: expected safe"),
+        (
+            json!({ "claim": { "design": "protected" } }),
+            "claim.design: expected protected, found unprotected",
+        ),
+        (
+            json!({ "task": { "ask": [answer] } }),
+            "task.ask[0].claim.run: verdict: expected harmless",
+        ),
         (json!({ "set": { "/clients/7/name": "C" } }), "set: the scenario has no place"),
         (json!({ "hide": ["C"] }), "hide[0]: must be"),
         (json!({ "window": ["2s", "1s"] }), "window: must start"),
@@ -294,7 +303,7 @@ fn mistakes_are_reported_with_their_paths() {
         (protect(json!(true), json!({ PAUSE: "1s" })), "task.answer: does not solve"),
         (
             protect(json!({ "assumes": [] }), json!({ CHECK: "token" })),
-            "task.answer: does not solve the task. This design is safe only if",
+            "task.answer: does not solve the task. This design is protected only if",
         ),
     ] {
         step["say"] = "".into();
@@ -345,12 +354,6 @@ fn a_task_that_students_cannot_play_is_reported() {
 }
 
 #[test]
-fn a_claim_of_safe_is_not_corrected_to_unsafe() {
-    let problems = problems(json!({ "say": "", "claim": { "design": "safe" } }));
-    assert!(problems[0].contains(r#"calls this "protected" or "lucky""#), "{problems:?}");
-}
-
-#[test]
 fn steps_do_not_repeat_the_errors_of_the_base_scenario() {
     let file = json!({
         "leaseline": 1, "clients": [{ "name": "batch #1" }],
@@ -364,7 +367,7 @@ fn steps_do_not_repeat_the_errors_of_the_base_scenario() {
 fn a_schedule_that_cannot_be_applied_is_not_survived() {
     let mut task = task(json!({ "expect": { "protected": true } }));
     task.attack = serde_json::from_value(json!([{ PAUSE: "15s" }])).unwrap();
-    let search = search_result(Answer::Protected);
+    let search = search_result(Rating::Protected);
     let passes = |changes| attack(&task, &attempt(changes), Some(&search)).unwrap().passed;
     assert!(passes(json!({ CHECK: "token" })));
     assert!(!passes(json!({ CHECK: "token", "/clients/0/pauses": [] })));

@@ -9,8 +9,9 @@
 
 use std::fmt::Display;
 
-use leaseline::analysis::explore::{self, Budget, Explorer, Options, Phase};
+use leaseline::analysis::explore::{Budget, Conclusion, Explorer, Options};
 use leaseline::analysis::guarantee::assumption_ids;
+use leaseline::check::Rating;
 use leaseline::check::Verdict;
 use leaseline::run::Run;
 use leaseline::scenario::quoted;
@@ -25,7 +26,7 @@ use leaseline::trace::describe::plain;
 use crate::gallery::course_lesson;
 use crate::judge::attack::{SearchCache, attack_with_budget};
 use crate::judge::reach::{Unreachable, unreachable_parts};
-use crate::judge::{SearchResult, WorkBudget, judge_with_budget};
+use crate::judge::{WorkBudget, judge_with_budget};
 
 /// The number of records that a search simulates before its answer is checked again.
 const STEP_RECORDS: u64 = 20_000;
@@ -347,7 +348,7 @@ impl Verifier<'_> {
             })
             .collect();
         let does_harm = |schedule: &Scenario| {
-            self.work.run(schedule).is_ok_and(|run| run.report.verdict == Verdict::Violated)
+            self.work.run(schedule).is_ok_and(|run| run.report.verdict == Verdict::Harmful)
         };
         if !task.wants_protection() && !schedules.is_empty() && !schedules.iter().any(does_harm) {
             self.report(&format!("{path}.attack"), "has no schedule that does harm");
@@ -383,7 +384,7 @@ impl Verifier<'_> {
                 attack_with_budget(task, attempt, search.as_ref(), budget)
             })?;
         }
-        let result = result.ok_or("The search cannot run.")?;
+        let result = result.ok_or("The attack cannot run.")?;
         let shown = result.replay.unwrap_or_else(|| attempt.clone());
         if result.passed {
             Ok(TaskOutcome { shown, next: result.next })
@@ -405,37 +406,34 @@ impl Verifier<'_> {
 
         let Some(expected) = design else { return };
         if scenario.clients.iter().all(|client| client.steps.is_empty()) {
-            let message = "no client has a step, so the playground shows no answer";
+            let message = "no client has a step, so the playground shows no rating";
             return self.report(&format!("{path}.claim.design"), message);
         }
         if self.work.spend(SEARCH_WORK).is_err() {
             return;
         }
-        let actual = self.design_answer(scenario);
+        let actual = self.rating(scenario);
         if let Some(actual) = self.ok_or_report(actual, path).filter(|actual| actual != expected) {
             let message = format!("expected {}, found {}", expected.keyword(), actual.keyword());
             self.report(&format!("{path}.claim.design"), message);
         }
     }
 
-    /// Returns the playground's answer. The first harmful schedule settles it.
-    fn design_answer(&self, scenario: &Scenario) -> Result<explore::Answer, Errors> {
-        if let Some(search) = self.searches.get(scenario) {
-            return Ok(search.answer);
-        }
+    fn rating(&self, scenario: &Scenario) -> Result<Rating, Errors> {
         let mut explorer = Explorer::new(scenario, self.options)?;
-        while explorer.phase() == Phase::Search && !explorer.answer().is_harmful() {
+        loop {
+            if let Some(rating) = explorer.rating() {
+                return Ok(rating);
+            }
             explorer.step(STEP_RECORDS);
         }
-        Ok(explorer.answer())
     }
 
     /// Searches a scenario once. Returns `None` if it is invalid or the budget is exhausted.
-    fn search(&mut self, scenario: &Scenario) -> Option<&SearchResult> {
+    fn search(&mut self, scenario: &Scenario) -> Option<&Conclusion> {
         if self.searches.get(scenario).is_none() {
             self.work.spend(SEARCH_WORK).ok()?;
-            let conclusion = scenario.explore(self.options).ok()?;
-            self.searches.insert(scenario, conclusion.into());
+            self.searches.insert(scenario, super::attack::search(scenario, self.options).ok()?);
         }
         self.searches.get(scenario)
     }

@@ -147,7 +147,7 @@ fn harmless_trials(
         let last_write = run.report.history.writes.last();
         let hides_write =
             is_injected && last_write.is_some_and(|write| write.decided_at > window.to);
-        if run.report.verdict != Verdict::Violated && !hides_write {
+        if run.report.verdict != Verdict::Harmful && !hides_write {
             let stopped = stopped_write(&run, window);
             harmless.push(Candidate { kind, schedule: Trial { scenario, stopped } });
         }
@@ -190,7 +190,7 @@ pub fn describe_schedule(attempt: &Scenario, schedule: &Scenario) -> String {
             Fault::Delay { message: name, by, .. } => {
                 format!("{} takes {} longer", message(name), describe::duration(*by))
             }
-            Fault::Drop { message: name, .. } => format!("{} is lost", message(name)),
+            Fault::Drop { message: name, .. } => format!("{} is dropped", message(name)),
             Fault::Duplicate { message: name, .. } => format!("{} arrives twice", message(name)),
             Fault::Crash { process, .. } => format!("{process} crashes"),
             Fault::Partition { .. } => "a link fails".to_owned(),

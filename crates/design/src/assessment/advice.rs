@@ -6,24 +6,23 @@
 //!   that goal from the catalog of remedies, in which each remedy has a [`Role`].
 //! - The caller runs a [`Trial`] of each proposal, which searches the changed design for harm.
 //! - [`Adviser::advice`] offers the best changes that reached their goals.
-//!
-//! A design is rated `Broken` if it fails without any fault, `Lucky` if some schedule does harm,
-//! and `Protected` if none can.
+
+use std::collections::BTreeSet;
 
 use leaseline::analysis::explore::{
-    Explorer, ImpatientWaiter, Options, Rating, Safety, SearchTask, Trial, Writes,
+    Conclusion, Explorer, ImpatientWaiter, Options, SearchTask, Trial, Writes,
     covers_each_resource, design_of, finished_work, without_faults,
 };
 use leaseline::analysis::guarantee::Breach;
-use leaseline::check::{FindingId, Verdict};
+use leaseline::check::{FindingId, Rating, Verdict};
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::{Fault, Preset, ProcessName, Scenario};
 use leaseline::sim::time::Duration;
 use leaseline::trace::describe::short_duration;
 
 use crate::assessment::code::change_code;
-use crate::assessment::fix::{Limit, PROTECTS, new_risk, sentences};
-use crate::assessment::{Advice, Detail, Fix, MAX_FIXES};
+use crate::assessment::fix::{Limit, MAX_OFFERED, PROTECTS, new_risk, sentences};
+use crate::assessment::{Advice, Detail, Fix};
 use crate::availability::{
     Availability, AvailabilityMetric, Design, Figure, FigureValue, Tuning, tune,
 };
@@ -39,6 +38,8 @@ const NO_UNSTICK: &str = "No change that we tried keeps the lock from getting st
 const HARMLESS: &str = "A run without faults then does no harm.";
 /// The gain of a change that ends the harm in the user's own run.
 const RELIEVES: &str = "Your run then does no harm.";
+const STILL_UNPROTECTED: &str = "The design stays Unprotected.";
+const STILL_BLOCKED: &str = "The design is then Blocked, because the lock can get stuck.";
 /// The gain of the checks that a design with a job across resources can still get.
 const PROTECTS_RESOURCES: &str = "Protects each resource, but a job can still be left half done.";
 
@@ -94,7 +95,7 @@ pub(super) struct Adviser {
     scenario: Scenario,
     /// Whether the three questions of *Check my design* can describe the design.
     is_from_questions: bool,
-    rating: Rating,
+    design: Conclusion,
     /// Whether the user's own faults lead to harm.
     has_incident: bool,
     impatient_waiter: Option<ImpatientWaiter>,
@@ -124,7 +125,7 @@ impl Adviser {
         Self {
             scenario: scenario.clone(),
             is_from_questions,
-            rating: explorer.rating(),
+            design: explorer.conclusion(),
             has_incident,
             impatient_waiter,
             starves: explorer.starvation().is_some(),
@@ -144,12 +145,10 @@ impl Adviser {
         let scenario = self.scenario.clone();
         let planner = Planner::new(&scenario, explorer);
 
-        let repairs: &[Role] = match self.rating {
+        let repairs: &[Role] = match self.design.needs_no_fault {
             // Other timing would only hide that a check locks some client out.
-            Rating::Broken if self.drops_writes && !self.loses_lease_without_fault() => {
-                &[Role::Support]
-            }
-            Rating::Broken => &[Role::Support, Role::Mitigation],
+            true if self.drops_writes && !self.loses_lease_without_fault() => &[Role::Support],
+            true => &[Role::Support, Role::Mitigation],
             _ if self.loses_lease_without_fault() => &[Role::Mitigation],
             _ => &[],
         };
@@ -168,13 +167,13 @@ impl Adviser {
         // A guarded design that rejects every write needs a repair, and not another guard.
         let needs_only_repair =
             is_guarded(&scenario) && self.drops_writes && self.loses_lease_without_fault();
-        let needs_guard = !self.rating.is_safe() && !needs_only_repair;
+        let needs_guard = !self.design.is_sound() && !needs_only_repair;
         if needs_guard {
             let guards = planner.combinations(&[Role::Guard, Role::Support]);
             self.try_all(Goal::Protect, guards, options);
         }
 
-        if self.has_incident || self.rating == Rating::Broken || self.entered_outage().is_some() {
+        if self.has_incident || self.design.needs_no_fault || self.entered_outage().is_some() {
             self.try_undo(&planner, options);
         }
 
@@ -197,9 +196,10 @@ impl Adviser {
 
         if self.can_stick() {
             // A lock that starts to expire must not cost a protected design its protection.
-            let proposals = match self.rating {
-                Rating::Protected => planner.combinations(&[Role::Progress]),
-                _ => planner.single_changes(&[Role::Progress]),
+            let proposals = if self.design.protects_data() {
+                planner.combinations(&[Role::Progress])
+            } else {
+                planner.single_changes(&[Role::Progress])
             };
             self.try_all(Goal::Unstick, proposals, options);
         }
@@ -215,7 +215,7 @@ impl Adviser {
             self.try_all(Goal::HandOver, planner.single_changes(&[Role::Handover]), options);
         }
 
-        if self.rating == Rating::Protected && detail == Detail::Full {
+        if self.design.protects_data() && detail == Detail::Full {
             self.try_all(Goal::Weaken, weakenings(&scenario), options);
         }
     }
@@ -237,7 +237,7 @@ impl Adviser {
         trials.filter(|trial| !trial.is_done()).collect()
     }
 
-    /// Sorts the changes into fixes, alternatives, insufficient changes and safeguards. All trials
+    /// Sorts the changes into the two lists, insufficient changes and safeguards. All trials
     /// must have finished.
     pub(super) fn advice(&self) -> Advice {
         let mut advice = Advice::default();
@@ -245,53 +245,63 @@ impl Adviser {
         let broken = self.scenario.guarantee().map(|it| it.broken).unwrap_or_default();
         let rerun = broken.iter().find(|assumption| assumption.breach == Breach::Rerun);
         for attempt in &self.attempts {
-            let safety = attempt.trial.safety();
+            let changed = attempt.trial.conclusion();
             // A change that only shifts the write away from the user's crash has fixed nothing.
             let dodges_crash =
-                rerun.is_some_and(|it| safety.assumes.iter().any(|assumed| assumed.id == it.id));
+                rerun.is_some_and(|it| changed.assumes.iter().any(|assumed| assumed.id == it.id));
             if dodges_crash && matches!(attempt.goal, Goal::Protect | Goal::Relieve) {
                 continue;
             }
             if attempt.goal == Goal::Weaken {
-                advice.safeguards.extend(self.safeguard(attempt, &safety));
-            } else if let Some(effect) = self.benefit(attempt, &safety) {
+                advice.safeguards.extend(self.safeguard(attempt, &changed));
+            } else if let Some(effect) = self.benefit(attempt, &changed) {
                 let warnings = sentences([attempt.trial.store_caveat(), self.lost_work(attempt)]);
                 let cost = Some(warnings).filter(|warnings| !warnings.is_empty());
-                let fix = Fix { cost, ..self.fix(attempt, &safety, effect) };
+                let fix = Fix { cost, ..self.fix(attempt, &changed, effect) };
                 helpful.push(Helpful { goal: attempt.goal, fix, breaks_job: attempt.breaks_job });
-            } else if matches!(attempt.goal, Goal::Repair | Goal::Protect) && !self.rating.is_safe()
+            } else if matches!(attempt.goal, Goal::Repair | Goal::Protect)
+                && !self.design.is_sound()
             {
-                let effect = self.shortcoming(attempt, &safety);
+                let effect = self.shortcoming(attempt, &changed);
                 // After the shortcoming, a note on how to make the change would read as its remedy.
-                advice.insufficient.push(Fix { note: None, ..self.fix(attempt, &safety, effect) });
+                let fix = Fix { note: None, ..self.fix(attempt, &changed, effect) };
+                let adds_protection = changed.data_rating == Rating::Protected;
+                advice.insufficient.push(Fix { adds_protection, ..fix });
             }
         }
 
         // A change can be tried in two sizes, and is not "not enough" if one of them helps.
         advice.insufficient.retain(|fix| helpful.iter().all(|other| other.fix.id != fix.id));
 
+        advice.insufficient.sort_by_key(|fix| !fix.adds_protection);
+
         let solved = self.solved_goals(&helpful);
         advice.limits = self.limits(&solved, &advice.insufficient);
-        advice.is_optional = self.rating.is_safe()
+        advice.is_optional = self.design.is_sound()
             && advice.limits.is_empty()
             && solved.iter().all(|goal| *goal == Goal::HandOver);
 
         // The figure's row mentions a quicker handover, so it must not displace a real fix.
-        let has_room = self.rating.is_safe() && advice.limits.is_empty();
+        let has_room = self.design.is_sound() && advice.limits.is_empty();
         helpful.retain(|change| change.goal != Goal::HandOver || has_room);
-        helpful.sort_by_key(|change| (change.goal, change.breaks_job));
-        let offered = choose(&helpful, self.undo.as_ref());
-        for (index, Helpful { mut fix, breaks_job, .. }) in helpful.into_iter().enumerate() {
-            if offered.contains(&index) {
+        helpful.sort_by_key(|it| (it.breaks_job, !self.removes_blame(&it.fix), it.goal));
+
+        // A change that was tried in two sizes is offered in the one that ranks higher.
+        let mut offered = BTreeSet::new();
+        helpful.retain(|it| it.fix.adds_protection || offered.insert(it.fix.id.clone()));
+        for Helpful { mut fix, .. } in helpful {
+            let list = if fix.adds_protection { &mut advice.protects } else { &mut advice.helps };
+            if list.len() < MAX_OFFERED {
                 self.add_costs(&mut fix);
-                advice.fixes.push(fix);
-            } else if breaks_job && fix.adds_protection {
-                advice.insufficient.push(fix);
-            } else {
-                advice.alternatives.push(fix);
             }
+            list.push(fix);
         }
         advice
+    }
+
+    /// Returns whether a change removes what the headline of the user's own run blames.
+    fn removes_blame(&self, fix: &Fix) -> bool {
+        self.undo.as_ref().is_some_and(|undo| undo.id == fix.id || undo.scenario == fix.scenario)
     }
 
     /// Returns the goals that the `helpful` changes reach.
@@ -344,7 +354,7 @@ impl Adviser {
         // The three questions come with a pause or a crash that the user never entered.
         let is_generated = self.is_from_questions
             && self.scenario.faults.iter().all(|fault| matches!(fault, Fault::Crash { .. }));
-        if is_generated || self.scenario.run().ok()?.report.verdict != Verdict::Degraded {
+        if is_generated || !self.scenario.run().ok()?.report.is_held_up() {
             return None;
         }
         Outage::of(&self.scenario).filter(|outage| !outage.is_empty())
@@ -593,57 +603,61 @@ impl Adviser {
     }
 
     /// Describes what a change achieves, or returns `None` if it is not a fix.
-    fn benefit(&self, attempt: &Attempt, safety: &Safety) -> Option<String> {
+    fn benefit(&self, attempt: &Attempt, changed: &Conclusion) -> Option<String> {
         let writes = self.writes(attempt);
-        let loses_safety = self.rating.is_safe() && !safety.rating.is_safe();
-        let breaks = safety.rating == Rating::Broken && self.rating != Rating::Broken;
+        let loses_safety = self.design.is_sound() && !changed.is_sound();
+        let breaks = changed.needs_no_fault && !self.design.needs_no_fault;
         // Starvation is tolerated only if it is not new, and the change is not meant to end it.
         let starves = attempt.trial.starves() && (!self.starves || attempt.goal == Goal::Unstick);
         if loses_safety || breaks || starves || writes == Writes::AllFail {
             return None;
         }
 
-        let protects = safety.rating == Rating::Protected && self.rating != Rating::Protected;
+        let protects = changed.protects_data() && !self.design.protects_data();
+        let is_blocked = changed.rating == Rating::Blocked;
+        let protection =
+            sentences([Some(PROTECTS.to_owned()), is_blocked.then(|| STILL_BLOCKED.to_owned())]);
+        let needs_fault = changed.rating == Rating::Unprotected && !changed.needs_no_fault;
         if attempt.goal == Goal::Protect {
-            let guards_resources = safety.rating == Rating::Lucky
+            let guards_resources = needs_fault
                 && covers_each_resource(&attempt.proposal.scenario)
                 && !covers_each_resource(&self.scenario);
             if guards_resources {
                 return Some(PROTECTS_RESOURCES.to_owned());
             }
-            return protects.then(|| PROTECTS.to_owned());
+            return protects.then_some(protection);
         }
         if attempt.goal == Goal::Repair {
-            let is_repaired = safety.rating != Rating::Broken && writes == Writes::Succeed;
+            let is_repaired = !changed.needs_no_fault && writes == Writes::Succeed;
             // Keeping the lease is a gain even if the design has a second flaw.
-            let mends_one_flaw =
-                safety.rating == Rating::Broken && self.loses_lease_without_fault();
+            let mends_one_flaw = changed.needs_no_fault && self.loses_lease_without_fault();
             if !is_repaired && !mends_one_flaw {
                 return None;
             }
             if protects && !self.loses_lease_without_fault() {
-                return Some(PROTECTS.to_owned());
+                return Some(protection);
             }
         }
 
         // The change was proposed for another gain, so also say what it means for the data.
-        let data = match safety.rating {
-            Rating::Protected if protects => Some("It also protects the data.".to_owned()),
-            Rating::Protected | Rating::NoData => None,
+        let is_about_harm = matches!(attempt.goal, Goal::Repair | Goal::Undo | Goal::Relieve);
+        let data = match changed.data_rating {
+            _ if protects => Some(protection),
+            _ if changed.is_sound() => None,
             // The full sentence says why the new check can fail.
-            Rating::Lucky
-                if attempt.goal == Goal::Relieve && has_role(attempt.proposal.id, Role::Guard) =>
+            _ if needs_fault
+                && attempt.goal == Goal::Relieve
+                && has_role(attempt.proposal.id, Role::Guard) =>
             {
-                Some(format!("Still not protected. {}", safety.sentence))
+                Some(format!("{STILL_UNPROTECTED} {}", changed.sentence))
             }
-            Rating::Lucky if matches!(attempt.goal, Goal::Repair | Goal::Undo | Goal::Relieve) => {
-                Some(format!("Still not protected. {}", attempt.trial.weakness()?))
+            _ if needs_fault && is_about_harm => {
+                Some(format!("{STILL_UNPROTECTED} {}", attempt.trial.weakness()?))
             }
-            Rating::Lucky | Rating::Broken => Some("It does not protect the data.".to_owned()),
-            Rating::NotKnown if self.rating != Rating::NotKnown => {
-                Some("It is not known to protect the data.".to_owned())
+            Rating::Unknown if !changed.needs_no_fault => {
+                Some("Whether it protects the data is unknown.".to_owned())
             }
-            Rating::NotKnown => Some("Whether the data is safe is not known.".to_owned()),
+            _ => Some("It does not protect the data.".to_owned()),
         };
         Some(sentences([Some(attempt.gain.clone()?), data]))
     }
@@ -664,55 +678,50 @@ impl Adviser {
     }
 
     /// Explains why a change does not improve the answer.
-    fn shortcoming(&self, attempt: &Attempt, safety: &Safety) -> String {
-        match safety.rating {
+    fn shortcoming(&self, attempt: &Attempt, changed: &Conclusion) -> String {
+        match changed.data_rating {
             _ if self.writes(attempt) == Writes::AllFail => "No write succeeds.".to_owned(),
             _ if attempt.trial.starves() => "Some client never gets the lock.".to_owned(),
-            Rating::Broken if self.rating == Rating::Broken => {
-                "The design still fails in normal operation.".to_owned()
+            _ if changed.needs_no_fault => {
+                let adverb = if self.design.needs_no_fault { "still" } else { "then" };
+                format!("The design {adverb} fails without any fault.")
             }
-            Rating::Broken => "The design then fails in normal operation.".to_owned(),
             _ if attempt.goal == Goal::Repair && self.loses_lease_without_fault() => {
                 "The holder still loses its lease without any fault.".to_owned()
             }
-            Rating::Lucky => format!("Still not protected. {}", safety.sentence),
-            Rating::NotKnown => "No simulated run did harm, but a real one may.".to_owned(),
-            Rating::Protected | Rating::NoData => "Some client's work is lost.".to_owned(),
+            Rating::Unprotected => format!("{STILL_UNPROTECTED} {}", changed.sentence),
+            Rating::Unknown => "No simulated run did harm, but a real one may.".to_owned(),
+            _ => "Some client's work is lost.".to_owned(),
         }
     }
 
     /// Describes a safeguard, or returns `None` if the design is protected without it.
-    fn safeguard(&self, attempt: &Attempt, safety: &Safety) -> Option<Fix> {
+    fn safeguard(&self, attempt: &Attempt, changed: &Conclusion) -> Option<Fix> {
         let condition =
             if attempt.proposal.id == READ_FIRST_ID { "If they read first" } else { "Without it" };
-        let consequence = match safety.rating {
-            Rating::Broken => "the design fails in normal operation",
-            Rating::Lucky => "the design is not protected",
-            Rating::NotKnown => "the guarantee no longer holds",
-            Rating::Protected | Rating::NoData => return None,
-        };
-        Some(self.fix(attempt, safety, format!("{condition}, {consequence}.")))
+        let rating = changed.rating.title();
+        let effect = format!("{condition}, the design is {rating}.");
+        (!changed.is_sound()).then(|| self.fix(attempt, changed, effect))
     }
 
-    /// Presents a change for the report, without its cost. `safety` is the result of its trial.
-    fn fix(&self, attempt: &Attempt, safety: &Safety, effect: String) -> Fix {
+    /// Presents a change for the report, without its cost. `changed` is the result of its trial.
+    fn fix(&self, attempt: &Attempt, changed: &Conclusion, effect: String) -> Fix {
         let Proposal { id, title, label, note, scenario } = attempt.proposal.clone();
         let code = match attempt.goal {
             Goal::Weaken => Vec::new(),
             _ => change_code(&self.scenario, &scenario),
         };
         // The report already lists the assumptions of a design that is protected.
-        let guarantee = self.scenario.guarantee().ok().filter(|_| self.rating == Rating::Protected);
-        let listed = guarantee.map(|it| it.assumptions).unwrap_or_default();
-        let assumes = safety.assumes.iter().filter(|new| listed.iter().all(|old| old.id != new.id));
+        let listed = &self.design.assumes;
+        let assumes =
+            changed.assumes.iter().filter(|new| listed.iter().all(|old| old.id != new.id));
 
         Fix {
             id: id.to_owned(),
             title,
             label,
-            rating: safety.rating,
-            prevents_harm: safety.rating.is_safe() || attempt.trial.protects(),
-            adds_protection: safety.rating == Rating::Protected && self.rating != Rating::Protected,
+            rating: changed.rating,
+            adds_protection: changed.protects_data() && !self.design.protects_data(),
             effect,
             cost: None,
             figures: Vec::new(),
@@ -762,6 +771,7 @@ impl Adviser {
             };
             limits.push(Limit {
                 text: sentences([Some(general.to_owned()), preset_limit(role)]),
+                is_about_data: role == Role::Guard,
                 metric,
             });
         };
@@ -769,8 +779,9 @@ impl Adviser {
         if self.loses_lease_without_fault() && !solved.contains(&Goal::Repair) {
             explain(Role::Mitigation, &sentences([Some(NO_REPAIR.to_owned()), self.ttl_cap()]));
         }
-        if !self.rating.is_safe() {
-            if !self.attempts.iter().any(|attempt| attempt.trial.protects()) {
+        if !self.design.is_sound() {
+            let protects = |it: &Attempt| it.trial.conclusion().data_rating == Rating::Protected;
+            if !self.attempts.iter().any(protects) {
                 explain(Role::Guard, "No change that we tried protects the data.");
             } else if solved.is_empty() && !insufficient.is_empty() {
                 explain(
@@ -787,7 +798,7 @@ impl Adviser {
             let general = match longer_wait {
                 Some(attempt) => format!(
                     "A waiter gives up after {patience}, but waiting longer is not enough. {}",
-                    self.shortcoming(attempt, &attempt.trial.safety())
+                    self.shortcoming(attempt, &attempt.trial.conclusion())
                 ),
                 None => format!(
                     "A waiter gives up after {patience}, and no change that we tried lets it \
@@ -803,36 +814,6 @@ impl Adviser {
         }
         limits
     }
-}
-
-/// Returns the indexes of the fixes to offer: the best for each goal, then the runners-up. A
-/// problem that the user already has gets two fixes, because they usually involve a trade-off.
-/// The best guard and `undo` always get a place.
-fn choose(helpful: &[Helpful], undo: Option<&Proposal>) -> Vec<usize> {
-    let place_within_goal = |index: &usize| {
-        let goal = helpful[*index].goal;
-        let place = helpful[..*index].iter().filter(|other| other.goal == goal).count();
-        let is_current_problem = matches!(goal, Goal::Repair | Goal::Recover);
-        // The first two changes for such a goal share the first place.
-        if is_current_problem { place.saturating_sub(1) } else { place }
-    };
-    let mut indexes: Vec<_> = (0..helpful.len()).collect();
-    // A change that breaks the job is offered only if nothing else protects the data.
-    let guards = indexes.iter().copied().filter(|index| helpful[*index].fix.adds_protection);
-    let best_guard = guards.min_by_key(|index| helpful[*index].breaks_job);
-    let undo = undo.and_then(|undo| {
-        helpful.iter().position(|it| it.fix.id == undo.id || it.fix.scenario == undo.scenario)
-    });
-    let is_reserved = |index: &usize| [best_guard, undo].contains(&Some(*index));
-    indexes.retain(|index| !helpful[*index].breaks_job || is_reserved(index));
-    // One change that does not protect the data is enough.
-    let first_relief = helpful.iter().position(|change| change.goal == Goal::Relieve);
-    let relief = undo.filter(|index| !helpful[*index].fix.adds_protection).or(first_relief);
-    indexes
-        .retain(|it| helpful[*it].goal != Goal::Relieve || Some(*it) == relief || is_reserved(it));
-    indexes.sort_by_key(|index| (!is_reserved(index), place_within_goal(index)));
-    indexes.truncate(MAX_FIXES);
-    indexes
 }
 
 /// Returns the length of the longest pause, delay or outage in a scenario.
@@ -853,7 +834,7 @@ fn is_harmless(scenario: &Scenario) -> bool {
     let open_ended = Scenario { until: None, ..scenario.clone() };
     open_ended.run().is_ok_and(|run| {
         let is_complete = run.report.findings.iter().all(|it| it.id != FindingId::RunTruncated);
-        is_complete && run.report.verdict != Verdict::Violated
+        is_complete && run.report.verdict != Verdict::Harmful
     })
 }
 

@@ -43,8 +43,8 @@ const RECORDS_PER_STEP: u64 = 1_000_000;
 ///
 /// let scenario = Document::parse(include_str!("../../../../scenarios/two-deposits.json"))?.scenario;
 /// let report = assess(&scenario, Options::default().with_moves(1), Detail::Brief)?;
-/// assert_eq!(report.safety.rating, Rating::Lucky);
-/// let fixes = report.advice.expect("a finished report").fixes;
+/// assert_eq!(report.conclusion.rating, Rating::Unprotected);
+/// let fixes = report.advice.expect("a finished report").protects;
 /// assert_eq!(fixes[0].rating, Rating::Protected);
 /// # Ok::<(), leaseline::Errors>(())
 /// ```
@@ -128,7 +128,7 @@ impl Assessor {
             options,
             detail,
             stage: Stage::Safety,
-            explorer: Explorer::for_design(&scenario, options)?,
+            explorer: Explorer::new(&scenario, options)?,
             design: Design::of(&scenario)?,
             availability: Availability { figures: Vec::new() },
             adviser: None,
@@ -195,7 +195,7 @@ impl Assessor {
         DesignReport {
             title: self.scenario.title.clone(),
             facts: self.facts.clone(),
-            safety: self.explorer.safety(),
+            conclusion: self.explorer.conclusion(),
             incident: self.incident.clone(),
             figures: self.availability.figures.clone(),
             ends_with_connection: self.scenario.service.system.releases_on_disconnect,
@@ -205,21 +205,15 @@ impl Assessor {
             advice: self.advice.clone().map(|advice| self.in_view_of_needs(advice)),
             needs: self.needs,
             tuning: self.tuning.clone(),
-            coverage: self.explorer.coverage().lines(),
             not_modeled: library.map(|library| library.preset.not_modeled.clone()),
         }
-    }
-
-    /// Returns the search for harm in the design.
-    pub fn explorer(&self) -> &Explorer {
-        &self.explorer
     }
 
     /// Drops each fix that the settings for the needs replace, and each limit that they overcome.
     /// Adds a warning to each fix that changes a figure without making it meet its need.
     fn in_view_of_needs(&self, mut advice: Advice) -> Advice {
         if let Some(Tuning::Found(proposal)) = &self.tuning {
-            advice.fixes.retain(|fix| !self.replaces(proposal, fix));
+            advice.helps.retain(|fix| !self.replaces(proposal, fix));
         }
         for Proposal { figures, .. } in self.tuning.iter().flat_map(Tuning::proposals) {
             if figures.value(AvailabilityMetric::StuckLock) == FigureValue::No {
@@ -231,7 +225,12 @@ impl Assessor {
                     .retain(|limit| limit.metric != Some(AvailabilityMetric::PauseTolerance));
             }
         }
-        for fix in advice.fixes.iter_mut().filter(|fix| !fix.figures.is_empty()) {
+        for fix in advice
+            .protects
+            .iter_mut()
+            .chain(&mut advice.helps)
+            .filter(|fix| !fix.figures.is_empty())
+        {
             let figures = Availability { figures: fix.figures.clone() };
             if let Some(warning) = figures.missed_since(&self.availability, &self.needs) {
                 fix.cost = Some(sentences([fix.cost.take(), Some(warning)]));
@@ -259,14 +258,13 @@ impl Assessor {
 
     /// Returns whether a fix leaves the resources and the rating as they are, as far as faults go.
     fn changes_only_settings(&self, fix: &Fix) -> bool {
-        let gains_protection = fix.rating.is_safe() && !self.explorer.rating().is_safe();
-        fix.scenario.resources == self.scenario.resources && !gains_protection
+        fix.scenario.resources == self.scenario.resources && !fix.adds_protection
     }
 
     /// Returns the offered fixes that change only settings, and meet a need that the design misses.
     fn fixes_for_needs(&self) -> Vec<Proposal> {
         let is_measured = |fix: &Fix| {
-            let is_known = |figure: &Figure| figure.value != FigureValue::NotKnown;
+            let is_known = |figure: &Figure| figure.value != FigureValue::Unknown;
             !fix.figures.is_empty() && fix.figures.iter().all(is_known)
         };
         let meets_new_need = |fix: &Fix| {
@@ -274,7 +272,7 @@ impl Assessor {
                 new.meets(&self.needs) == Some(true) && old.meets(&self.needs) == Some(false)
             })
         };
-        let fixes = self.advice.iter().flat_map(|advice| &advice.fixes);
+        let fixes = self.advice.iter().flat_map(Advice::offered);
         fixes
             .filter(|fix| {
                 is_measured(fix) && self.changes_only_settings(fix) && meets_new_need(fix)
@@ -425,7 +423,7 @@ fn incident(scenario: &Scenario, is_from_questions: bool) -> Option<Incident> {
         return None;
     }
     let report = scenario.explain().ok()?.report;
-    if report.verdict != Verdict::Violated {
+    if report.verdict != Verdict::Harmful {
         return None;
     }
     // The three questions come with a pause or a crash that the user never entered.

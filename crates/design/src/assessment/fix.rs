@@ -1,26 +1,27 @@
 //! Design changes as a report presents them.
 
-use leaseline::analysis::explore::Rating;
+use leaseline::Rating;
 use leaseline::scenario::{CodeBlock, Library, PresetRemedy, Scenario};
 use leaseline::trace::describe;
 use serde::{Deserialize, Serialize};
 
 use crate::availability::{AvailabilityMetric, Figure};
 
-/// The number of fixes that a report offers at most.
-pub const MAX_FIXES: usize = 3;
+/// The number of changes that each list shows. The others are one step away.
+pub(super) const MAX_OFFERED: usize = 2;
 
 /// The design changes that were simulated.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Advice {
-    /// The best changes, most urgent first. There are at most [`MAX_FIXES`].
-    pub fixes: Vec<Fix>,
-    /// Whether the fixes only improve a design that has no problem.
+    /// The changes that protect the data, best first.
+    pub protects: Vec<Fix>,
+    /// The changes that do not, but that stop the harm of the user's run, shorten its wait, or keep
+    /// the work going. One that removes what the headline blames comes first.
+    pub helps: Vec<Fix>,
+    /// Whether the changes only improve a design that has no problem.
     pub is_optional: bool,
-    /// Other changes that help.
-    pub alternatives: Vec<Fix>,
-    /// Changes that do not improve the answer.
+    /// Changes that achieve nothing, or that protect the data only by losing work. Those come first.
     pub insufficient: Vec<Fix>,
     /// An explanation for each problem that no change fixes.
     pub limits: Vec<Limit>,
@@ -35,6 +36,8 @@ pub struct Advice {
 pub struct Limit {
     /// The explanation, in Markdown.
     pub text: String,
+    /// Whether the problem is harm, rather than work that does not continue.
+    pub is_about_data: bool,
     /// The figure that shows the problem, if one does.
     pub metric: Option<AvailabilityMetric>,
 }
@@ -42,45 +45,72 @@ pub struct Limit {
 /// The effect of a change that was made to protect the data, and does.
 pub(super) const PROTECTS: &str = "Protects the data.";
 
+/// One of the two lists of advice.
+#[derive(Clone, Debug)]
+pub struct FixList<'a> {
+    /// A stable identifier: `protects` or `helps`.
+    pub id: &'static str,
+    /// The heading.
+    pub heading: &'static str,
+    /// The best changes, which are shown.
+    pub offered: &'a [Fix],
+    /// The other changes.
+    pub others: FixGroup<'a>,
+    /// The problems that no change fixes.
+    pub limits: Vec<&'a Limit>,
+}
+
 impl Advice {
-    /// Returns every change that was simulated, best first, apart from the safeguards.
-    pub fn changes(&self) -> impl Iterator<Item = &Fix> {
-        self.fixes.iter().chain(&self.alternatives).chain(&self.insufficient)
-    }
-
-    /// Sums up the changes that are not offered in one line, if there are any.
-    pub fn others_line(&self) -> Option<String> {
-        let lists = self.others().map(|(heading, changes)| labels_sentence(heading, &changes));
-        Some(sentences(lists)).filter(|line| !line.is_empty())
-    }
-
-    /// Groups the changes that are not offered under their headings.
-    pub(super) fn others(&self) -> [(&'static str, Vec<&Fix>); 5] {
-        let (guards, others) = self.alternatives.iter().partition(|fix| fix.adds_protection);
-        let rated = |ratings: &[Rating]| {
-            self.insufficient
-                .iter()
-                .filter(|fix| !fix.prevents_harm && ratings.contains(&fix.rating))
-                .collect()
+    /// Returns each list that is not empty.
+    pub fn lists(&self) -> impl Iterator<Item = FixList<'_>> {
+        let list = |id, heading, is_about_data| {
+            let fixes = if is_about_data { &self.protects } else { &self.helps };
+            let (offered, others) = fixes.split_at(fixes.len().min(MAX_OFFERED));
+            let others = FixGroup { heading: "Also", changes: others };
+            let limits = self.limits.iter().filter(|limit| limit.is_about_data == is_about_data);
+            FixList { id, heading, offered, others, limits: limits.collect() }
         };
-        [
-            ("Also protects the data", guards),
-            ("Also helps", others),
-            (
-                "Protects the data, but loses work",
-                self.insufficient.iter().filter(|fix| fix.prevents_harm).collect(),
-            ),
-            ("Not enough to protect the data", rated(&[Rating::Lucky, Rating::Broken])),
-            ("Not known to protect the data", rated(&[Rating::NotKnown])),
-        ]
+        [list("protects", "What protects the data", true), list("helps", "What else helps", false)]
+            .into_iter()
+            .filter(|list| !list.offered.is_empty() || !list.limits.is_empty())
+    }
+
+    /// Returns the changes that the lists show, in order.
+    pub fn offered(&self) -> impl Iterator<Item = &Fix> {
+        self.lists().flat_map(|list| list.offered)
+    }
+
+    /// Returns every change that was simulated, apart from the safeguards.
+    pub fn changes(&self) -> impl Iterator<Item = &Fix> {
+        self.protects.iter().chain(&self.helps).chain(&self.insufficient)
+    }
+
+    /// Returns the changes that are not advised, in the groups that have any.
+    pub fn insufficient_groups(&self) -> impl Iterator<Item = FixGroup<'_>> {
+        self.insufficient.chunk_by(|a, b| a.adds_protection == b.adds_protection).map(|changes| {
+            let protects = changes[0].adds_protection;
+            let heading = if protects { "Protects the data, but loses work" } else { "Not enough" };
+            FixGroup { heading, changes }
+        })
     }
 }
 
-/// Lists the labels of `changes` after a heading, if there are any.
-fn labels_sentence(heading: &str, changes: &[&Fix]) -> Option<String> {
-    let mut labels: Vec<_> = changes.iter().map(|change| change.label.as_str()).collect();
-    labels.dedup();
-    (!labels.is_empty()).then(|| format!("{heading}: {}.", labels.join(", ")))
+/// Changes that a report only names, until the reader asks for more.
+#[derive(Clone, Copy, Debug)]
+pub struct FixGroup<'a> {
+    /// What the changes have in common.
+    pub heading: &'static str,
+    /// The changes.
+    pub changes: &'a [Fix],
+}
+
+impl FixGroup<'_> {
+    /// Names the changes in one sentence, if there are any.
+    pub fn line(&self) -> Option<String> {
+        let mut labels: Vec<_> = self.changes.iter().map(|change| change.label.as_str()).collect();
+        labels.dedup();
+        (!labels.is_empty()).then(|| format!("{}: {}.", self.heading, labels.join(", ")))
+    }
 }
 
 /// A design change and its simulated effect. Its texts are in Markdown.
@@ -95,8 +125,6 @@ pub struct Fix {
     pub label: String,
     /// The rating of the changed design.
     pub rating: Rating,
-    /// Whether no schedule does harm. That is also true of a design that rejects every write.
-    pub prevents_harm: bool,
     /// Whether the change protects a design that was not protected.
     pub adds_protection: bool,
     /// What the change achieves, or why it is not enough, in full sentences.

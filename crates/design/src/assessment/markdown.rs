@@ -21,16 +21,12 @@ impl DesignReport {
         if let Some(timing) = self.timing() {
             blocks.extend(["### How it breaks".to_owned(), escaped(&timing)]);
         }
-        if !self.safety.assumes.is_empty() {
-            let clauses = self.safety.assumes.iter().map(|assumed| assumed.sentence.clone());
+        if !self.conclusion.assumes.is_empty() {
+            let clauses = self.conclusion.assumes.iter().map(|assumed| assumed.sentence.clone());
             blocks.extend(["### It assumes that".to_owned(), bullets(clauses)]);
         }
 
-        let advice = self.relevant_advice().map(advice_blocks).unwrap_or_default();
-        if !advice.is_empty() {
-            blocks.push(format!("### {}", self.fixes_heading()));
-            blocks.extend(advice);
-        }
+        blocks.extend(self.relevant_advice().into_iter().flat_map(advice_blocks));
 
         blocks.extend(["### Does work continue?".to_owned(), self.figure_table()]);
         blocks.extend(self.tuning.iter().flat_map(|tuning| self.tuning_blocks(tuning)));
@@ -96,15 +92,20 @@ impl DesignReport {
     }
 }
 
-/// Returns the numbered list of fixes, and a paragraph for each remark about the other changes.
+/// Returns the two numbered lists, and a paragraph for each remark about the other changes.
 fn advice_blocks(advice: &Advice) -> Vec<String> {
     let mut blocks = Vec::new();
-    for (index, fix) in advice.fixes.iter().enumerate() {
-        let text = format!("**{}.** {}", escaped(&fix.title), escaped(&fix.explanation()));
-        blocks.push(list_item(&format!("{}.", index + 1), &text, &fix.code));
+    let mut numbers = 1..;
+    for list in advice.lists() {
+        blocks.push(format!("### {}", list.heading));
+        for (fix, number) in list.offered.iter().zip(&mut numbers) {
+            let text = format!("**{}.** {}", escaped(&fix.title), escaped(&fix.explanation()));
+            blocks.push(list_item(&format!("{number}."), &text, &fix.code));
+        }
+        blocks.extend(list.limits.iter().map(|limit| escaped(&limit.text)));
+        blocks.extend(list.others.line().map(|line| escaped(&line)));
     }
-    blocks.extend(advice.limits.iter().map(|limit| escaped(&limit.text)));
-    blocks.extend(advice.others_line().map(|line| escaped(&line)));
+    blocks.extend(advice.insufficient_groups().filter_map(|it| it.line()).map(|it| escaped(&it)));
     blocks
 }
 

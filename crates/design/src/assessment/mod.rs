@@ -16,7 +16,7 @@ mod sql;
 mod summary;
 mod text;
 
-use leaseline::analysis::explore::{Rating, Safety};
+use leaseline::Conclusion;
 use leaseline::report::AvailabilityLimits;
 use leaseline::scenario::{CodeBlock, Scenario};
 use serde::{Deserialize, Serialize};
@@ -25,7 +25,7 @@ use crate::availability::{AvailabilityMetric, Figure, Proposal, Tuning, with_omi
 
 pub use assessor::{Assessor, Detail, Stage, assess};
 pub use facts::{Fact, design_facts};
-pub use fix::{Advice, Fix, Limit, MAX_FIXES};
+pub use fix::{Advice, Fix, FixGroup, FixList, Limit};
 pub use summary::{Card, Question};
 pub use text::{wrap, wrap_after};
 
@@ -37,8 +37,8 @@ pub struct DesignReport {
     pub title: String,
     /// The lock, its settings, and what the resources check.
     pub facts: Vec<Fact>,
-    /// The answer to "Is the data safe?".
-    pub safety: Safety,
+    /// The rating, which answers "Is the data safe?".
+    pub conclusion: Conclusion,
     /// The user's own run, if its pauses or faults lead to harm.
     pub incident: Option<Incident>,
     /// The worst case of each availability metric, in the order of [`AvailabilityMetric::ALL`].
@@ -57,8 +57,6 @@ pub struct DesignReport {
     pub needs: AvailabilityLimits,
     /// The settings that meet the needs, once the search for them has ended.
     pub tuning: Option<Tuning>,
-    /// What the search did and did not cover, one item each.
-    pub coverage: Vec<String>,
     /// The behavior of the client library that the simulation leaves out.
     pub not_modeled: Option<String>,
 }
@@ -104,27 +102,9 @@ impl DesignReport {
 
     /// Returns "apply fix 2." if an offered fix makes the same change as `proposal`.
     fn fix_reference(&self, proposal: &Proposal) -> Option<String> {
-        let mut fixes = self.relevant_advice()?.fixes.iter();
+        let mut fixes = self.relevant_advice()?.offered();
         let index = fixes.position(|fix| fix.scenario == proposal.scenario)?;
         let claim = format!("apply fix {}.", index + 1);
         Some(with_omissions(&claim, &proposal.figures.figures, &self.needs))
-    }
-
-    /// Returns the heading of the list of fixes.
-    pub fn fixes_heading(&self) -> &'static str {
-        let has_settings = matches!(self.tuning, Some(Tuning::Found(_)));
-        match &self.advice {
-            Some(advice) if advice.fixes.is_empty() && has_settings => "With your current settings",
-            Some(advice) if advice.fixes.is_empty() && self.safety.rating.is_safe() => {
-                "No fix found to keep the work going"
-            }
-            Some(advice) if advice.fixes.is_empty() => "No fix found",
-            Some(advice) if advice.is_optional => "What would improve it",
-            Some(advice) if self.safety.rating == Rating::NotKnown => {
-                let protects = advice.fixes.iter().all(|fix| fix.rating.is_safe());
-                if protects { "What would protect it" } else { "What would help" }
-            }
-            _ => "What fixes it",
-        }
     }
 }

@@ -1,6 +1,6 @@
 //! The two answers at the top of a report.
 
-use leaseline::analysis::explore::Rating;
+use leaseline::Rating;
 use leaseline::trace::describe;
 
 use crate::assessment::{DesignReport, Incident};
@@ -43,12 +43,12 @@ pub struct Card {
 impl DesignReport {
     /// Returns both answers. A design without writes leads with availability.
     pub fn cards(&self) -> [Card; 2] {
-        let rating = self.safety.rating;
+        let rating = self.conclusion.rating;
         let safety = Card {
             question: Question::Safety,
             title: rating.title().to_owned(),
             sentence: self.safety_sentence(),
-            is_bad: matches!(rating, Rating::Lucky | Rating::Broken),
+            is_bad: matches!(rating, Rating::Unprotected | Rating::Blocked),
             metric: None,
         };
         let mut availability = self.problem().unwrap_or_else(|| self.failover_card());
@@ -60,27 +60,28 @@ impl DesignReport {
         if stuck.is_some() && !is_told {
             availability.sentence += " The lock can also get stuck.";
         }
-        if rating == Rating::NoData { [availability, safety] } else { [safety, availability] }
+        let has_data = self.conclusion.data_rating != Rating::NoData;
+        if has_data { [safety, availability] } else { [availability, safety] }
     }
 
     /// Returns the reason for the rating. The user's own run is the best evidence, unless the
     /// rating says more about that run.
     fn safety_sentence(&self) -> String {
         match &self.incident {
-            Some(incident) if self.safety.rating == Rating::Lucky && !self.explains(incident) => {
+            Some(incident) if !self.conclusion.needs_no_fault && !self.explains(incident) => {
                 format!("Your run shows it. {}", incident.headline)
             }
-            _ => self.safety.sentence.clone(),
+            _ => self.conclusion.sentence.clone(),
         }
     }
 
     fn explains(&self, incident: &Incident) -> bool {
-        self.safety.counterexample.as_ref() == Some(&incident.scenario)
+        self.conclusion.counterexample.as_ref() == Some(&incident.scenario)
     }
 
     /// Returns the exact timing of the counterexample, as a sentence or two.
     pub(super) fn timing(&self) -> Option<String> {
-        let timing = self.safety.timing.as_ref()?;
+        let timing = self.conclusion.timing.as_ref()?;
         let lead = if self.incident.is_some() { "Another run does harm too. " } else { "" };
         Some(format!("{lead}{timing}"))
     }
@@ -168,7 +169,7 @@ impl DesignReport {
 fn headline(figure: &Figure) -> String {
     let text = figure.text();
     match (figure.metric, figure.value) {
-        (_, FigureValue::NotKnown) => "Not known".to_owned(),
+        (_, FigureValue::Unknown) => "Unknown".to_owned(),
         (_, FigureValue::NotApplicable) => "No lock to wait for".to_owned(),
         (AvailabilityMetric::Failover, FigureValue::Time(_)) => format!("Failover takes {text}"),
         (AvailabilityMetric::CleanFailover, FigureValue::Time(_)) => {

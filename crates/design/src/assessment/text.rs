@@ -4,7 +4,7 @@ use leaseline::scenario::CodeBlock;
 use leaseline::trace::describe;
 use textwrap::{Options, WordSplitter};
 
-use crate::assessment::{Advice, DesignReport, Detail, Fix, Question};
+use crate::assessment::{Advice, DesignReport, Detail, Fix, FixGroup, Question};
 use crate::availability::Tuning;
 
 /// The length of the longest label of a figure.
@@ -26,7 +26,7 @@ impl DesignReport {
     pub fn details_text(&self, detail: Detail) -> String {
         let mut lines = self.tuning_lines();
         if let Some(advice) = self.relevant_advice() {
-            lines.extend(self.advice_lines(advice, detail));
+            lines.extend(advice_lines(advice, detail));
         }
 
         // The figures form a table with aligned columns.
@@ -48,8 +48,8 @@ impl DesignReport {
     /// Renders the code for each proposed change, and for the design itself.
     fn code_text(&self) -> String {
         let mut lines = Vec::new();
-        let fixes = self.relevant_advice().map_or(&[][..], |advice| &advice.fixes);
-        for (index, fix) in fixes.iter().enumerate() {
+        let fixes = self.relevant_advice().into_iter().flat_map(Advice::offered);
+        for (index, fix) in fixes.enumerate() {
             lines.extend(section(&format!("Code for fix {}", index + 1), code_lines(&fix.code)));
         }
         if let Some(Tuning::Found(proposal)) = &self.tuning
@@ -84,38 +84,10 @@ impl DesignReport {
         lines
     }
 
-    fn advice_lines(&self, advice: &Advice, detail: Detail) -> Vec<String> {
-        let mut lines = Vec::new();
-        for (index, fix) in advice.fixes.iter().enumerate() {
-            lines.push(format!("  {}. {}", index + 1, fix.title));
-            lines.push(match detail {
-                Detail::Brief => format!("     {}", fix.summary()),
-                Detail::Full => format!("     {}", fix.explanation()),
-            });
-        }
-        if !advice.limits.is_empty() {
-            lines.push(format!(
-                "  {}",
-                super::fix::sentences(advice.limits.iter().map(|it| Some(it.text.clone())))
-            ));
-        }
-
-        let mut lines = section(self.fixes_heading(), lines);
-        if detail == Detail::Full {
-            let entry =
-                |fix: &Fix| [format!("  {}", fix.title), format!("    {}", fix.explanation())];
-            let safeguards = ("What protects it", advice.safeguards.iter().collect());
-            for (heading, changes) in advice.others().into_iter().chain([safeguards]) {
-                lines.extend(section(heading, changes.into_iter().flat_map(entry).collect()));
-            }
-        }
-        lines
-    }
-
     fn evidence_lines(&self) -> Vec<String> {
         let indented = |text: &String| format!("  {text}");
         let facts = self.facts.iter().map(|fact| format!("  {}: {}", fact.topic, fact.text));
-        let assumptions = self.safety.assumes.iter().map(|assumed| {
+        let assumptions = self.conclusion.assumes.iter().map(|assumed| {
             // `leaseline explore --why ID` shows the counterexample of an assumption.
             if assumed.is_simulated {
                 format!("  {} (--why {})", assumed.sentence, assumed.id)
@@ -127,11 +99,41 @@ impl DesignReport {
             section("How it breaks", self.timing().iter().map(indented).collect()),
             section("It assumes that", assumptions.collect()),
             section("The design", facts.collect()),
-            section("How this was checked", self.coverage.iter().map(indented).collect()),
+            section(
+                "How this was checked",
+                self.conclusion.coverage.lines().iter().map(indented).collect(),
+            ),
             section("Not modeled", self.not_modeled.iter().map(indented).collect()),
         ]
         .concat()
     }
+}
+
+fn advice_lines(advice: &Advice, detail: Detail) -> Vec<String> {
+    let entry = |fix: &Fix| [format!("  {}", fix.title), format!("    {}", fix.explanation())];
+    let mut lines = Vec::new();
+    let mut numbers = 1..;
+    for list in advice.lists() {
+        let mut items = Vec::new();
+        for (fix, number) in list.offered.iter().zip(&mut numbers) {
+            let text = if detail == Detail::Full { fix.explanation() } else { fix.summary() };
+            items.extend([format!("  {number}. {}", fix.title), format!("     {text}")]);
+        }
+        items.extend(list.limits.iter().map(|limit| format!("  {}", limit.text)));
+        match detail {
+            Detail::Brief => items.extend(list.others.line().map(|line| format!("  {line}"))),
+            Detail::Full => items.extend(list.others.changes.iter().flat_map(entry)),
+        }
+        lines.extend(section(list.heading, items));
+    }
+    if detail == Detail::Full {
+        let safeguards =
+            FixGroup { heading: "What the protection depends on", changes: &advice.safeguards };
+        for FixGroup { heading, changes } in advice.insufficient_groups().chain([safeguards]) {
+            lines.extend(section(heading, changes.iter().flat_map(entry).collect()));
+        }
+    }
+    lines
 }
 
 fn code_lines(blocks: &[CodeBlock]) -> Vec<String> {

@@ -125,7 +125,7 @@ pub enum FigureValue {
     /// The question does not arise in this design.
     NotApplicable,
     /// The design could not be measured.
-    NotKnown,
+    Unknown,
 }
 
 impl FigureValue {
@@ -150,7 +150,7 @@ impl FigureValue {
             Self::Yes => "yes",
             Self::No => "no",
             Self::NotApplicable => "not-applicable",
-            Self::NotKnown => "not-known",
+            Self::Unknown => "unknown",
         }
     }
 }
@@ -233,7 +233,7 @@ impl Figure {
             FigureValue::Yes => "Yes",
             FigureValue::No => "No",
             FigureValue::NotApplicable => "not applicable",
-            FigureValue::NotKnown => "not known",
+            FigureValue::Unknown => "unknown",
         }
         .to_owned()
     }
@@ -255,7 +255,7 @@ impl Figure {
     /// Ranks the figures of one metric. A better figure has a higher rank.
     pub(super) const fn merit(&self) -> i64 {
         match self.value {
-            FigureValue::Never | FigureValue::Yes | FigureValue::NotKnown => i64::MIN,
+            FigureValue::Never | FigureValue::Yes | FigureValue::Unknown => i64::MIN,
             FigureValue::Time(time) if self.metric.is_tolerance() => time.micros() as i64,
             FigureValue::Time(time) => -(time.micros() as i64),
             FigureValue::Unlimited | FigureValue::No | FigureValue::NotApplicable => i64::MAX,
@@ -316,7 +316,7 @@ impl Availability {
     /// Returns the value of one metric.
     pub fn value(&self, metric: AvailabilityMetric) -> FigureValue {
         let figure = self.figures.iter().find(|figure| figure.metric == metric);
-        figure.map_or(FigureValue::NotKnown, |figure| figure.value)
+        figure.map_or(FigureValue::Unknown, |figure| figure.value)
     }
 
     /// Returns a message for each limit that is not met. An unmeasured figure meets no limit.

@@ -79,7 +79,7 @@ impl Design {
         Availability { figures: figures.collect() }
     }
 
-    /// Measures one figure. Its value is [`FigureValue::NotKnown`] if that takes too much work.
+    /// Measures one figure. Its value is [`FigureValue::Unknown`] if that takes too much work.
     pub fn figure(&self, metric: AvailabilityMetric) -> Figure {
         let without_schedule = |value, sentence: &str| Figure {
             metric,
@@ -95,7 +95,7 @@ impl Design {
             Ok(None) => {
                 without_schedule(FigureValue::NotApplicable, "No client acquires the lock.")
             }
-            Err(Unknown(reason)) => without_schedule(FigureValue::NotKnown, reason),
+            Err(Unknown(reason)) => without_schedule(FigureValue::Unknown, reason),
         }
     }
 

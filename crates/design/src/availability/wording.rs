@@ -110,7 +110,7 @@ impl<'a> Names<'a> {
             }
             (_, Some(Mishap::LostGrant)) => "the response to a lock request never arrives",
             (_, Some(Mishap::RepeatedGrant)) => {
-                "a client locks again after a lost response but unlocks only once"
+                "a client locks again after a dropped response but unlocks only once"
             }
             (_, Some(Mishap::LostRelease)) => "a release is lost",
         };
@@ -203,7 +203,7 @@ impl<'a> Names<'a> {
                 self.lifetime(lifetime)
             ),
             FigureReason::EndlessRenewal => {
-                "after a lost message, a client keeps renewing a lock that it does not use"
+                "after a dropped message, a client keeps renewing a lock that it does not use"
                     .to_owned()
             }
             FigureReason::Budget { gap, lifetime, margin } => {

@@ -125,6 +125,8 @@ pub(super) const LOCK: &[Candidate] = &[
     library("adopt-unknown", Role::Availability, outage::adopt_unknown),
     library("release-unknown", Role::Availability, outage::release_unknown),
     library("leases-end", Role::Availability, lock::add_ttl),
+    library("short-lease", Role::Availability, lock::renew_short_lease)
+        .labeled("a short {ttl} with renewals"),
     library("release", Role::Availability, outage::release_when_done),
     library("stop-renewing", Role::Availability, outage::stop_renewing),
     library("tolerate-suspension", Role::Availability, outage::tolerate_suspension),

@@ -185,10 +185,10 @@ impl<'a> Planner<'a> {
 
     /// Returns the change that undoes the setting that the headline blames, if the user can make it.
     pub(crate) fn undo(&self) -> Option<Proposal> {
-        let blamed = self.scenario.explain().ok()?.blamed_setting()?;
+        let key = self.scenario.explain().ok()?.blamed_key()?;
         let roles = [Role::Guard, Role::Support, Role::Mitigation, Role::Availability, Role::Undo];
         let changes = self.changes(&roles);
-        undo::remedies_for(blamed.key).find_map(|id| {
+        undo::remedies_for(key).find_map(|id| {
             let mut matching = changes.iter().filter(|change| self.candidate(**change).id == id);
             matching.find_map(|&change| self.propose(change, &Changes::from([change])))
         })

@@ -265,6 +265,19 @@ pub(super) fn renew(editor: &mut Editor<'_>) -> Option<String> {
     if all_renew(editor) { None } else { renew_often_enough(editor) }
 }
 
+/// Replaces a lease that covers the whole job with a short one that the holder renews.
+pub(super) fn renew_short_lease(editor: &mut Editor<'_>) -> Option<String> {
+    editor.vocabulary().ttl?;
+    let old = editor.ttl.filter(|_| !all_renew(editor))?;
+    // This is what most libraries that renew use by default.
+    let ttl = choose_ttl(&editor.scenario.service, Duration::from_seconds(30))
+        .filter(|ttl| ttl.times(2) <= old)?;
+    set_ttl(editor, ttl);
+    editor.ttl = Some(ttl);
+    let renewal = renew_often_enough(editor)?;
+    Some(format!("Lower {} to {}. {renewal}", editor.state_ttl_name(), short_duration(ttl)))
+}
+
 /// Shortens the renewal interval of holders that already renew.
 pub(super) fn renew_sooner(editor: &mut Editor<'_>) -> Option<String> {
     if !all_renew(editor) {

@@ -7,8 +7,6 @@
 //! `None` if it does not apply. The caller then discards the edit, so a remedy may give up halfway.
 //! Most change one lease setting with `set`, and those that have a size find it with `scale`.
 
-use leaseline::check::{FindingId, Monitors, RawFinding, Verdict};
-use leaseline::run::{compile, simulate};
 use leaseline::scenario::Scenario;
 use leaseline::scenario::defaults::lease_settings;
 use leaseline::sim::protocol::{
@@ -19,6 +17,7 @@ use leaseline::sim::setting::SettingType;
 use leaseline::sim::time::Duration;
 use leaseline::trace::RecordKind;
 use leaseline::trace::describe::duration;
+use leaseline::{Finding, FindingId, Run, TimeRange, Verdict};
 
 use crate::remedy::editor::{Editor, holders};
 use crate::remedy::lock::{add_releases, set_ttl};
@@ -43,16 +42,14 @@ impl Outage {
     /// Simulates a scenario. Returns `None` if it is invalid, does harm or is cut short.
     pub(crate) fn of(scenario: &Scenario) -> Option<Self> {
         use FindingId::{OrphanedLock, StuckHolder, Unavailability, UnawareHolder};
-        let plan = compile(scenario).ok()?.plan;
-        let trace = simulate(&plan);
-        let monitors = Monitors::replay(&plan.run_info, &plan.config(), &trace);
-        let has_finding = |id| monitors.findings().iter().any(|finding| finding.id == id);
-        if monitors.verdict() == Verdict::Violated || has_finding(FindingId::RunTruncated) {
+        let Run { trace, report, .. } = scenario.run().ok()?;
+        let has_finding = |id| report.has_finding(id);
+        if report.verdict == Verdict::Harmful || has_finding(FindingId::RunTruncated) {
             return None;
         }
 
         // These findings say for how long nobody could use the lock.
-        let waits = monitors.findings().iter().filter(|finding| {
+        let waits = report.findings.iter().filter(|finding| {
             matches!(finding.id, OrphanedLock | StuckHolder | UnawareHolder | Unavailability)
         });
         let notes = || {
@@ -64,16 +61,20 @@ impl Outage {
         let step_downs = notes()
             .filter(|note| matches!(note, Note::BeliefEnded { reason: BeliefEnd::Lost(_), .. }));
         // No setting keeps a holder from crashing or shutting down.
-        let is_given_up = |finding: &RawFinding| {
-            let end = finding.evidence.earlier.map(|record| trace.get(record).kind);
+        let is_given_up = |finding: &Finding| {
+            let end = finding.records.first().map(|record| trace.get(*record).kind);
             finding.id == FindingId::WorkStopped
                 && matches!(end, Some(RecordKind::Note { note, .. }) if note != Note::ShutdownStarted)
         };
         Some(Self {
             loses_holder: has_finding(FindingId::NeedlessStepDown)
-                || monitors.findings().iter().any(is_given_up),
+                || report.findings.iter().any(is_given_up),
             step_down_count: step_downs.count(),
-            wait: waits.filter_map(|finding| finding.duration).max().unwrap_or_default(),
+            wait: waits
+                .filter_map(|finding| finding.duration)
+                .chain(report.reported_wait().map(TimeRange::duration))
+                .max()
+                .unwrap_or_default(),
             has_grant: notes().any(|note| matches!(note, Note::BeliefStarted { .. })),
         })
     }

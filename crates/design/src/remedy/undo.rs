@@ -15,6 +15,7 @@ pub(super) fn remedies_for(key: &str) -> impl Iterator<Item = &'static str> {
     let specific: &[_] = match key {
         "after_restart" => &["forget-lease"],
         "auto_release" => &["no-auto-release"],
+        "clock" => &["server-clock"],
         "connects_to" => &["one-server"],
         "fence_on" => &["fence-reads"],
         "grace_period" => &["shorter-deadline"],
@@ -82,7 +83,7 @@ pub(super) fn undo_blamed_setting(editor: &mut Editor<'_>) -> Option<String> {
 /// Resets an option of the library without which the run does no harm. The blamed setting may be
 /// fixed in the library, and matter only because of that option.
 pub(super) fn reset_option(editor: &mut Editor<'_>) -> Option<String> {
-    let does_harm = |it: &Scenario| it.run().map(|run| run.report.verdict == Verdict::Violated);
+    let does_harm = |it: &Scenario| it.run().map(|run| run.report.verdict == Verdict::Harmful);
     let original = editor.original;
     let library = original.service.preset.as_ref().filter(|_| does_harm(original) == Ok(true))?;
     let mut options = library.preset.settings.iter().filter(|it| !it.choices.is_empty());

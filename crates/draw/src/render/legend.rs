@@ -58,7 +58,7 @@ const LOCK: &[Entry] = &[
     ("skipped as a duplicate", &[Symbol(Sign::Deduplicated)]),
     ("a series of writes", &[Path("h0-tint band", BAR), Symbol(Sign::Accepted)]),
     FAULT,
-    ("crash or lost message", &[Path("lost", "M8 2l10 10M18 2 8 12")]),
+    ("crash or dropped message", &[Path("lost", "M8 2l10 10M18 2 8 12")]),
     ("clean shutdown", &[Path("shutdown", "M8 2h10v10H8z")]),
     ("two clients think they hold the lock", &[Path("wash", BAR)]),
     ("lower tokens are rejected", FENCE),

@@ -157,7 +157,7 @@ impl BillingTrial {
     /// Reads the report. Panics unless it leads with a pause and offers the key.
     pub fn from_report() -> Self {
         let report = report(Self::LOCK, Work::Effect, &format!("{}s", Self::WORK_SECONDS));
-        let pause = report.safety.harmful_pause.expect("a pause");
+        let pause = report.conclusion.harmful_pause.expect("a pause");
         Self {
             // The report shows tenths of a second.
             pause_seconds: (pause.seconds() * 10.0).round() / 10.0,
@@ -195,21 +195,23 @@ fn report(lock: &str, work: Work, duration: &str) -> DesignReport {
 impl ReportCode {
     /// Cuts the code out of a report's Markdown.
     fn of(report: &DesignReport, fix_id: &str) -> Self {
-        let fixes = &report.advice.as_ref().expect("a finished report").fixes;
-        let index = fixes.iter().position(|fix| fix.adds_protection && fix.id == fix_id);
-        let index = index.expect("a protecting fix");
+        // The page has the code of every fix, but the Markdown has only that of the first two.
+        let mut report = report.clone();
+        let fixes = &mut report.advice.as_mut().expect("a finished report").protects;
+        fixes.retain(|fix| fix.id == fix_id);
+        let fix = fixes.first().expect("a protecting fix").title.clone();
 
         let markdown = report.to_markdown(None);
         let code_after =
             |marker: &str| code_blocks(&markdown[markdown.find(marker).expect("a section")..]);
         let control = code_after("### Code for this design");
-        let mut fixed = code_after(&format!("\n{}. **", index + 1));
+        let mut fixed = code_after("\n1. **");
         for block in &control {
             if fixed.iter().all(|other| other.title != block.title) {
                 fixed.push(block.clone());
             }
         }
-        Self { fix: fixes[index].title.clone(), control, fixed }
+        Self { fix, control, fixed }
     }
 
     /// Returns a hash of all the code.

@@ -22,7 +22,7 @@ use leaseline::scenario::{Action, Client, Resource, Step};
 use leaseline::sim::kernel::Observer as _;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Duration, Instant};
-use leaseline::{Answer, Conclusion, Document, Options, Run, Scenario, Verdict};
+use leaseline::{Conclusion, Document, Options, Rating, Run, Scenario, Verdict};
 use serde_json::value::Index;
 use serde_json::{Value, json};
 
@@ -106,7 +106,7 @@ pub fn damage(run: &Run) -> BTreeSet<Damage> {
 fn has_unreported_damage(scenario: &Scenario) -> bool {
     scenario
         .run()
-        .is_ok_and(|run| run.report.verdict != Verdict::Violated && !damage(&run).is_empty())
+        .is_ok_and(|run| run.report.verdict != Verdict::Harmful && !damage(&run).is_empty())
 }
 
 /// Checks that a covered design is Protected with the default budget if and only if it is Protected
@@ -118,7 +118,7 @@ pub fn check_thorough_answer(seed: u64) -> Result<(), String> {
         |budget| design.explore(Options::default().with_budget(budget)).expect("a valid design");
     let quick = explore(Budget::QUICK);
     let thorough = explore(Budget::THOROUGH);
-    if (quick.answer == Answer::Protected) == (thorough.answer == Answer::Protected) {
+    if (quick.rating == Rating::Protected) == (thorough.rating == Rating::Protected) {
         return Ok(());
     }
     Err(format!("seed {seed}: {}\n{}", thorough.sentence, json!(design)))
@@ -154,7 +154,7 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
     };
     let first = explore(&design, Options::default().with_moves(1));
     let second = explore(&varied, Options::default().with_moves(2));
-    if (first.answer == Answer::Protected) == (second.answer == Answer::Protected) {
+    if (first.rating == Rating::Protected) == (second.rating == Rating::Protected) {
         return Ok(());
     }
 
@@ -163,12 +163,13 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
     let checks_tokens = |resource: &Resource| {
         resource.check.iter().flat_map(|checks| checks.as_slice()).any(|it| it.compares_tokens())
     };
+    let blocks_writes = |it: &Conclusion| it.rating == Rating::Blocked && it.needs_no_fault;
     let is_locked_out = varied.clients.len() > design.clients.len()
-        && second.blocks_writes
+        && blocks_writes(&second)
         && design.resources.iter().any(checks_tokens);
     // Conversely, another instance can raise the tokens above a fence that starts out high.
     let is_let_in = varied.clients.len() > design.clients.len()
-        && first.blocks_writes
+        && blocks_writes(&first)
         && design.resources.iter().any(|it| checks_tokens(it) && it.highest_token.is_some());
     // A client that fences itself out may retry forever, and the timing decides who writes first.
     let fences_itself_out = |own: &Client| {
@@ -176,11 +177,11 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
             .iter()
             .any(|it| matches!(&it.action, Action::FenceOut { client, .. } if *client == own.name))
     };
-    let is_self_inflicted = [first.answer, second.answer].contains(&Answer::Blocked)
+    let is_self_inflicted = [first.rating, second.rating].contains(&Rating::Blocked)
         && design.clients.iter().any(fences_itself_out);
     // Finally, work that outlasts its lease can have every write rejected.
     let drops_all = |conclusion: &Conclusion, scenario| {
-        conclusion.answer == Answer::Blocked && rejects_every_write(scenario)
+        conclusion.rating == Rating::Blocked && rejects_every_write(scenario)
     };
     if is_locked_out
         || is_let_in
@@ -192,7 +193,7 @@ pub fn check_stable_answer(seed: u64) -> Result<(), String> {
     }
 
     let describe = |conclusion: &Conclusion, scenario: &Scenario| {
-        format!("{:?}: {}\n{}", conclusion.answer, conclusion.sentence, json!(scenario))
+        format!("{:?}: {}\n{}", conclusion.rating, conclusion.sentence, json!(scenario))
     };
     Err(format!(
         "seed {seed}: only one of these designs is Protected.\n{}\n{}",
@@ -256,7 +257,7 @@ fn guarantee(scenario: &Scenario) -> Guarantee {
 
 fn is_covered_and_harmed(scenario: &Scenario) -> bool {
     guarantee(scenario).is_covered()
-        && scenario.run().is_ok_and(|run| run.report.verdict == Verdict::Violated)
+        && scenario.run().is_ok_and(|run| run.report.verdict == Verdict::Harmful)
 }
 
 /// Removes keys and list items from a scenario for as long as it stays valid and `fails` holds.

@@ -51,11 +51,11 @@ pub fn check_run(scenario: &Scenario, run: &Run) -> Result<(), String> {
 ///
 /// Returns the first fault that breaks this rule, with the scenario.
 pub fn check_blame(scenario: &Scenario, run: &Run) -> Result<(), String> {
-    if run.report.verdict != Verdict::Violated {
+    if run.report.verdict != Verdict::Harmful {
         return Ok(());
     }
     let scenario = &Scenario { until: Some(run.plan.until()), ..scenario.clone() };
-    let does_harm = |rerun: Option<Run>| Some(rerun?.report.verdict == Verdict::Violated);
+    let does_harm = |rerun: Option<Run>| Some(rerun?.report.verdict == Verdict::Harmful);
     for path in fault_paths(scenario).iter().filter(|path| is_ordinary(scenario, path)) {
         let is_cause = does_harm(rerun_without(scenario, &[path])) == Some(false)
             && does_harm(rerun_with_only(scenario, path)) == Some(true);
@@ -170,7 +170,7 @@ fn status(run: &Run, write: WriteStep) -> WriteStatus {
 }
 
 fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> {
-    let does_harm = |run: &Run| run.report.verdict == Verdict::Violated;
+    let does_harm = |run: &Run| run.report.verdict == Verdict::Harmful;
     let arrival = |run, write| deliveries(run, write).next().map(|entry| entry.at);
     let landings = |run, write| {
         deliveries(run, write)
@@ -195,9 +195,7 @@ fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> 
         Consequence::Write { write, actual, otherwise } => {
             actual != otherwise && status(run, write) == actual && status(rerun, write) == otherwise
         }
-        Consequence::Hindrance(id) => {
-            has_finding(&run.report, id) && rerun.report.verdict == Verdict::Safe
-        }
+        Consequence::Hindrance(id) => has_finding(&run.report, id) && rerun.report.is_clean(),
         Consequence::Repeat { write, is_caused: true } => {
             landings(run, write) > landings(rerun, write)
         }
@@ -210,9 +208,7 @@ fn differs_by(consequence: Consequence, run: &Run, rerun: &Run) -> Option<bool> 
         Consequence::Timing { write, by, is_later: false } => {
             arrival(run, write)? + by == arrival(rerun, write)?
         }
-        Consequence::OtherVerdict(verdict) => {
-            rerun.report.verdict == verdict && run.report.verdict != verdict
-        }
+        Consequence::PreventedHindrance => run.report.is_clean() && rerun.report.is_held_up(),
         Consequence::CausedOverlap => {
             !run.report.overlaps.is_empty() && rerun.report.overlaps.is_empty()
         }
@@ -250,9 +246,7 @@ fn is_proven(cause: &Cause, scenario: &Scenario, run: &Run) -> Option<bool> {
         // The tests of waits check the state itself. Here, the fault only has to have happened.
         Proof::Recorded => {
             let rerun = rerun_without(scenario, &[&cause.path])?;
-            Some(
-                run.report.verdict == Verdict::Degraded && rerun.trace.records != run.trace.records,
-            )
+            Some(run.report.is_held_up() && rerun.trace.records != run.trace.records)
         }
         Proof::Setting { finding, client, repair } => {
             let repair = run.repairs.get(*repair)?;

@@ -49,7 +49,7 @@ fn assert_harmful_gap(file: &Value, gap: Gap) {
 }
 
 fn does_harm(file: &Value) -> bool {
-    parse(file.clone()).run().expect("a valid scenario").report.verdict == Verdict::Violated
+    parse(file.clone()).run().expect("a valid scenario").report.verdict == Verdict::Harmful
 }
 
 /// Expands a program written as words, with one step for each word. A duration stands for a `work`
@@ -390,7 +390,7 @@ fn a_persistent_redis_counter_is_lost_in_a_failover_but_not_in_a_restart() {
     let mut file = design("redis", "token", "acquire 1s write release");
     file["service"] = json!({ "system": "redis", "token": "counter", "appendonly": "yes" });
     let sentence = parse(file).explore(Options::default()).expect("a valid scenario").sentence;
-    assert!(sentence.starts_with("If") && sentence.contains("failover"), "{sentence}");
+    assert!(sentence.starts_with("A failover to a replica"), "{sentence}");
 }
 
 #[test]

@@ -413,7 +413,7 @@ fn a_design_without_a_number_says_why() {
             FigureValue::Never,
         ),
         (json!({ "ttl": "never" }), FigureValue::Unlimited),
-        (json!({ "ttl": "700h" }), FigureValue::NotKnown),
+        (json!({ "ttl": "700h" }), FigureValue::Unknown),
     ] {
         assert_eq!(pause_tolerance(&lock(&json!({}), &lease)), expected, "{lease}");
     }
@@ -489,7 +489,7 @@ fn every_figure_is_known_for_a_lease_of_hours() {
         json!({ "name": "dynamodb-lock-client", "leaseDuration": "24h" }),
     ] {
         for figure in design(&library(&preset, "2h10m")).measure().figures {
-            assert_ne!(figure.value, FigureValue::NotKnown, "{:?} {preset}", figure.metric);
+            assert_ne!(figure.value, FigureValue::Unknown, "{:?} {preset}", figure.metric);
         }
     }
 }

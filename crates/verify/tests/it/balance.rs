@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::analysis::explore::{Rating, Safety};
+use leaseline::Rating;
+use leaseline::analysis::explore::Conclusion;
 use leaseline::analysis::sweep::{OutcomeClass, RunOutcome};
 use leaseline::sim::protocol::{Note, Outcome};
 use leaseline::sim::time::Duration;
@@ -28,7 +29,7 @@ fn example(name: &str) -> Scenario {
     load(&format!("{DIRECTORY}/{name}.json")).scenario
 }
 
-fn safety(scenario: &Scenario) -> Safety {
+fn safety(scenario: &Scenario) -> Conclusion {
     safety_after(scenario, Options::default(), Stage::Assumptions)
 }
 
@@ -132,7 +133,7 @@ fn no_wrong_balance_goes_unreported() {
         outcomes.insert(audit.actual.cmp(&audit.expected));
 
         if audit.actual != audit.expected {
-            assert_eq!(run.report.verdict, Verdict::Violated, "{audit:?}: {file}");
+            assert_eq!(run.report.verdict, Verdict::Harmful, "{audit:?}: {file}");
             assert!(!parse(&file).guarantee().unwrap().is_covered(), "{file}");
         }
         let bank = run.plan.run_info.resources().next().unwrap();
@@ -159,14 +160,14 @@ fn a_client_that_starts_over_is_protected_and_each_assumption_is_needed() {
     assert!(safety.assumes.iter().any(|assumption| assumption.id == "no-rerun"));
     for assumption in safety.assumes {
         let schedule = assumption.counterexample.expect(&assumption.id);
-        assert_eq!(replay(&schedule).verdict, Verdict::Violated);
+        assert_eq!(replay(&schedule).verdict, Verdict::Harmful);
     }
 }
 
 #[test]
 fn only_a_crash_that_causes_a_rerun_breaks_the_assumption() {
     assert_eq!(safety(&example("crash-after-finishing")).rating, Rating::Protected);
-    assert_eq!(safety(&example("crash-before-confirmation")).rating, Rating::Lucky);
+    assert_eq!(safety(&example("crash-before-confirmation")).rating, Rating::Unprotected);
 }
 
 #[test]
@@ -192,14 +193,14 @@ fn a_leader_campaigns_again_without_repeating_its_deposit() {
 fn a_queue_needs_a_key_as_well_as_a_version() {
     let mut answers =
         Questionnaire { guard: TargetCheck::Version, ..answers("bullmq", Work::Update, "4s") };
-    assert_eq!(safety(&answers.design().unwrap()).rating, Rating::Lucky);
+    assert_eq!(safety(&answers.design().unwrap()).rating, Rating::Unprotected);
     answers.habits.target_checks = TargetCheck::Version.with_key().unwrap();
     assert_eq!(safety(&answers.design().unwrap()).rating, Rating::Protected);
 }
 
 #[test]
-fn a_design_whose_writes_are_all_rejected_fails_in_normal_operation() {
-    assert_eq!(safety(&example("every-commit-rejected")).rating, Rating::Broken);
+fn a_design_whose_writes_are_all_rejected_is_blocked() {
+    assert_eq!(safety(&example("every-commit-rejected")).rating, Rating::Blocked);
 }
 
 #[test]
@@ -216,7 +217,7 @@ fn a_run_that_ends_before_a_write_is_not_fine() {
 fn only_a_key_is_offered_against_a_rerun() {
     let report =
         assess(&example("crash-before-confirmation"), Options::default(), Detail::Full).unwrap();
-    let ids: Vec<_> = report.advice.unwrap().fixes.into_iter().map(|fix| fix.id).collect();
+    let ids: Vec<_> = report.advice.unwrap().protects.into_iter().map(|fix| fix.id).collect();
     assert_eq!(ids, ["idempotency-key"]);
 }
 
@@ -225,7 +226,7 @@ fn a_design_whose_reads_are_all_rejected_is_degraded() {
     let mut scenario = example("rejected-then-redone");
     scenario.clients.remove(0);
     scenario.resources[0].highest_token = Some(99);
-    assert_eq!(replay(&scenario).verdict, Verdict::Degraded);
+    assert!(replay(&scenario).is_held_up());
 }
 
 #[test]

@@ -173,7 +173,7 @@ fn every_harmful_incident_and_gallery_scenario_has_a_cause() {
     for text in incidents.chain(gallery().iter().map(|entry| entry.json.to_owned())) {
         let report = explain_file(&text).report;
         assert!(!report.has_untested_causes, "{}", report.headline);
-        if report.verdict == Verdict::Violated {
+        if report.verdict == Verdict::Harmful {
             let has_cause = report.causes.iter().any(|cause| cause.kind != CauseKind::Aggravating);
             assert!(has_cause, "{}", report.headline);
         }
@@ -232,6 +232,6 @@ fn a_stale_write_is_not_blamed_on_the_rightful_holders_deadline() {
     });
     // `most_instructive` adds the schedule that best shows the design's weakness.
     let run = most_instructive(&parse(&design)).explain().unwrap();
-    assert_eq!(run.report.verdict, Verdict::Violated);
+    assert_eq!(run.report.verdict, Verdict::Harmful);
     assert!(paths(&run).iter().all(|path| !path.starts_with("clients[1]")), "{:?}", paths(&run));
 }

@@ -188,7 +188,7 @@ fn a_token_or_a_lock_check_rejects_a_holder_that_a_fast_clock_replaced() {
             json!([{ "acquire": {} }, { "write": "b" }, { "work": "1m" }]);
         set_clock(&mut file, RIVAL, json!({ "offset": "10s" }));
         let story = story(&parse(&file));
-        assert!(story.starts_with("No harm: Storage rejected A's late write."), "{story}");
+        assert!(story.starts_with("Harmless: Storage rejected A's late write."), "{story}");
         assert!(story.contains("a new grant replaced it"), "{story}");
     }
 }

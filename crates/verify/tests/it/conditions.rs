@@ -6,7 +6,7 @@ use fastrand::Rng;
 use leaseline::check::FindingId;
 use leaseline::model::resource::Numeric;
 use leaseline::sim::protocol::{ExitCause, Note, Outcome};
-use leaseline::{Answer, Document, Options, Run, Verdict};
+use leaseline::{Document, Options, Rating, Run, Verdict};
 use leaseline_verify::fixtures::{parse, run};
 use serde_json::{Value, json};
 
@@ -41,8 +41,8 @@ fn writes(run: &Run) -> Vec<String> {
     writes.map(|write| format!("{} {}", run.name(write.client), write.value)).collect()
 }
 
-fn answer(file: &Value) -> Answer {
-    parse(file).explore(Options::default().with_moves(1)).expect("a valid scenario").answer
+fn answer(file: &Value) -> Rating {
+    parse(file).explore(Options::default().with_moves(1)).expect("a valid scenario").rating
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn a_buyer_who_finds_none_left_skips_its_other_writes_and_has_finished() {
         shop(&[read("hall"), read("till"), sale(), json!({ "write": { "add": 9, "to": "till" } })]);
     let sold = run(&file);
     assert_eq!(writes(&sold), ["A -1", "A +9"]);
-    assert_eq!(sold.report.verdict, Verdict::Safe);
+    assert!(sold.report.is_clean());
     assert_eq!(sold.report.missing_writes, []);
     assert_eq!(sold.report.headline.reason.unwrap(), "B saw that none were left.");
 
@@ -76,18 +76,18 @@ fn an_effect_that_has_happened_skips_only_itself() {
 #[test]
 fn a_condition_protects_nothing_and_costs_nothing() {
     let mut seats = shop(&[read("hall"), sale()]);
-    assert_eq!(answer(&seats), Answer::Lucky);
+    assert_eq!(answer(&seats), Rating::Unprotected);
     seats["resources"][0]["check"] = json!("token");
-    assert_eq!(answer(&seats), Answer::Lucky);
+    assert_eq!(answer(&seats), Rating::Unprotected);
     seats["resources"][0]["fence_on"] = json!("reads-and-writes");
-    assert_eq!(answer(&seats), Answer::Protected);
+    assert_eq!(answer(&seats), Rating::Protected);
 
     let mut effect = charge("a");
     effect["write"]["idempotency_key"] = json!("a");
     let mut charges = shop(&[read("cards"), effect]);
-    assert_eq!(answer(&charges), Answer::Lucky);
+    assert_eq!(answer(&charges), Rating::Unprotected);
     charges["resources"][1]["check"] = json!("idempotency-key");
-    assert_eq!(answer(&charges), Answer::Protected);
+    assert_eq!(answer(&charges), Rating::Protected);
 }
 
 #[test]
@@ -130,7 +130,7 @@ fn a_job_is_half_done_only_once_nothing_can_complete_it() {
 #[test]
 fn a_charge_without_its_seat_is_half_done() {
     let mut file = shop(&[read("hall"), read("cards"), sale(), charge("a")]);
-    assert_eq!(run(&file).report.verdict, Verdict::Safe);
+    assert!(run(&file).report.is_clean());
     file["faults"] = json!([{ "drop": { "message": "A.write#1" } }]);
     assert_eq!(
         run(&file).report.headline.to_string(),
@@ -216,7 +216,7 @@ fn every_oversold_run_is_unsafe_and_unprotected() {
         let sales: BTreeSet<_> = accepted.map(|write| (write.client, write.n)).collect();
         if sales.len() > stock {
             oversold_count += 1;
-            assert_eq!(report.verdict, Verdict::Violated, "{file}");
+            assert_eq!(report.verdict, Verdict::Harmful, "{file}");
             assert!(!is_protected, "{file}");
             let claim = format!("{} seats were sold, but", sales.len());
             assert!(report.headline.outcome.contains(&claim), "{file}");

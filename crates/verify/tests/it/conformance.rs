@@ -117,7 +117,7 @@ fn counterexamples_and_remedies_work_on_real_servers() {
                 events(find(id), ".write").iter().map(|write| write.answer.as_str()).collect();
             assert_eq!(writes, ["accepted", last_write], "{system}/{id}");
             let report = run(&find(id).scenario).report;
-            assert_eq!(report.verdict == Verdict::Violated, is_harmful, "{system}/{id}");
+            assert_eq!(report.verdict == Verdict::Harmful, is_harmful, "{system}/{id}");
         }
 
         assert_failover_is_within_prediction(system, find("failover"));

@@ -273,7 +273,7 @@ fn harmless_runs_that_miss_the_point_solve_nothing() {
         // The last task of the step that is not a question.
         let task = step(number).tasks().filter(|task| task.ask.is_empty()).last().unwrap();
         let attempt = attempt(number, values.clone());
-        assert_ne!(attempt.run().unwrap().report.verdict, Verdict::Violated, "{number}: {values}");
+        assert_ne!(attempt.run().unwrap().report.verdict, Verdict::Harmful, "{number}: {values}");
         assert!(!solves(task, &attempt), "{number}: {values}");
     }
 }

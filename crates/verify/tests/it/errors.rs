@@ -711,8 +711,7 @@ fn expectations_have_known_keys_and_valid_values() {
         Case {
             pointer,
             value: json!({ "verdict": "unsafe" }),
-            error: "expect.verdict: must be \"safe\", \"degraded\" or \"violated\" (found \
-                    \"unsafe\"; the file format calls this \"violated\")",
+            error: "expect.verdict: must be \"harmless\" or \"harmful\" (found \"unsafe\")",
         },
         Case {
             pointer,

@@ -1,9 +1,9 @@
 //! Tests the explorer's conclusions and remedies for lock service scenarios.
 //!
-//! The explorer reruns a scenario with extra faults, called *moves*, to look for harm. Its answer
-//! is *Unsafe* if the scenario's own run does harm, and *Lucky* if only such a rerun does.
+//! The explorer reruns a design with extra faults, called *moves*, to look for harm.
 
-use leaseline::analysis::explore::{Answer, Budget, Conclusion, Explorer, Options};
+use leaseline::Rating;
+use leaseline::analysis::explore::{Budget, Conclusion, Explorer, Options};
 use leaseline::check::{FindingId, Verdict};
 use leaseline::run::compile;
 use leaseline::scenario::{Fault, Pause, PauseStart, Scenario};
@@ -37,37 +37,37 @@ struct KnownAnswer {
     name: &'static str,
     /// Empty for the base scenario.
     variant: &'static str,
-    expected: Answer,
+    expected: Rating,
 }
 
 /// Scenarios that run quickly, with their expected answers.
 const ANSWERS: [KnownAnswer; 14] = [
-    KnownAnswer { name: "paused-holder", variant: "", expected: Answer::Protected },
-    KnownAnswer { name: "paused-holder", variant: "fencing off", expected: Answer::Unsafe },
-    KnownAnswer { name: "paused-holder", variant: "token equality", expected: Answer::Blocked },
-    KnownAnswer { name: "crashed-holder", variant: "ttl never", expected: Answer::Blocked },
-    KnownAnswer { name: "two-holders", variant: "", expected: Answer::Unsafe },
-    KnownAnswer { name: "two-holders-fenced", variant: "", expected: Answer::Protected },
+    KnownAnswer { name: "paused-holder", variant: "", expected: Rating::Protected },
+    KnownAnswer { name: "paused-holder", variant: "fencing off", expected: Rating::Unprotected },
+    KnownAnswer { name: "paused-holder", variant: "token equality", expected: Rating::Blocked },
+    KnownAnswer { name: "crashed-holder", variant: "ttl never", expected: Rating::Blocked },
+    KnownAnswer { name: "two-holders", variant: "", expected: Rating::Unprotected },
+    KnownAnswer { name: "two-holders-fenced", variant: "", expected: Rating::Protected },
     KnownAnswer {
         name: "check-then-write",
         variant: "paused before the check",
-        expected: Answer::Lucky,
+        expected: Rating::Unprotected,
     },
-    KnownAnswer { name: "external-api", variant: "", expected: Answer::Unsafe },
-    KnownAnswer { name: "external-api", variant: "idempotent", expected: Answer::Protected },
+    KnownAnswer { name: "external-api", variant: "", expected: Rating::Unprotected },
+    KnownAnswer { name: "external-api", variant: "idempotent", expected: Rating::Protected },
     KnownAnswer {
         name: "fence-not-yet-raised",
         variant: "compare and set",
-        expected: Answer::Protected,
+        expected: Rating::Protected,
     },
     KnownAnswer {
         name: "one-identity-two-processes",
         variant: "names of their own",
-        expected: Answer::Lucky,
+        expected: Rating::Unprotected,
     },
-    KnownAnswer { name: "plain-file", variant: "stop in time", expected: Answer::Lucky },
-    KnownAnswer { name: "write-in-flight", variant: "fencing on", expected: Answer::Protected },
-    KnownAnswer { name: "old-leader", variant: "reads", expected: Answer::Lucky },
+    KnownAnswer { name: "plain-file", variant: "stop in time", expected: Rating::Unprotected },
+    KnownAnswer { name: "write-in-flight", variant: "fencing on", expected: Rating::Protected },
+    KnownAnswer { name: "old-leader", variant: "reads", expected: Rating::Unprotected },
 ];
 
 #[test]
@@ -77,7 +77,7 @@ fn brute_force_agrees_with_the_explorer() {
     for KnownAnswer { name, variant, expected } in ANSWERS {
         let scenario = scenario(name, variant);
         let conclusion = explore(&scenario);
-        assert_eq!(conclusion.answer, expected, "{name}, {variant}: {}", conclusion.sentence);
+        assert_eq!(conclusion.rating, expected, "{name}, {variant}: {}", conclusion.sentence);
         assert_eq!(
             conclusion.counterexample.is_some(),
             conclusion.coverage.harmful > 0,
@@ -85,7 +85,7 @@ fn brute_force_agrees_with_the_explorer() {
         );
         if let Some(counterexample) = &conclusion.counterexample {
             let verdict = replay(counterexample).verdict;
-            assert_eq!(verdict, Verdict::Violated, "{name}, {variant}: {}", conclusion.sentence);
+            assert_eq!(verdict, Verdict::Harmful, "{name}, {variant}: {}", conclusion.sentence);
             continue;
         }
 
@@ -178,9 +178,9 @@ fn two_clients_with_work(ttl: &str, work: &str, check: &str) -> Scenario {
 fn an_unfenced_lease_is_unprotected_at_any_ttl() {
     for ttl in ["1s", "2s", "10s", "1m", "1h", "10h"] {
         let unfenced = explore(&two_clients(ttl, "none"));
-        assert_eq!(unfenced.answer, Answer::Lucky, "{ttl}: {}", unfenced.sentence);
+        assert_eq!(unfenced.rating, Rating::Unprotected, "{ttl}: {}", unfenced.sentence);
         let fenced = explore(&two_clients(ttl, "token"));
-        assert_eq!(fenced.answer, Answer::Protected, "{ttl}: {}", fenced.sentence);
+        assert_eq!(fenced.rating, Rating::Protected, "{ttl}: {}", fenced.sentence);
     }
 }
 
@@ -193,8 +193,8 @@ fn long_work_needs_longer_pauses() {
     }
     let records_per_step = 100_000;
     assert_eq!(
-        explore_until_known(&scenario, single_moves(), records_per_step).answer,
-        Answer::Lucky
+        explore_until_known(&scenario, single_moves(), records_per_step).rating,
+        Rating::Unprotected
     );
 }
 
@@ -204,7 +204,7 @@ fn enabling_token_resets_defeats_fencing() {
     let budget = Budget { shards: 1, ..Options::default().budget };
     let options = Options::default().with_token_resets(true).with_budget(budget);
     let conclusion = scenario.explore(options).unwrap();
-    assert_eq!(conclusion.answer, Answer::Lucky, "{}", conclusion.sentence);
+    assert_eq!(conclusion.rating, Rating::Unprotected, "{}", conclusion.sentence);
     let report = replay(&conclusion.counterexample.expect("a counterexample"));
     assert!(has_finding(&report, FindingId::StaleWriteAccepted), "{}", conclusion.sentence);
 }
@@ -216,9 +216,9 @@ fn only_the_analysis_decides_whether_a_design_is_protected() {
     for options in
         [single_moves().with_budget(budget), single_moves().with_max_duration(max_duration)]
     {
-        let answer = |check| two_clients("10s", check).explore(options).unwrap().answer;
-        assert_eq!(answer("token"), Answer::Protected);
-        assert!(matches!(answer("none"), Answer::NotKnown | Answer::Lucky));
+        let answer = |check| two_clients("10s", check).explore(options).unwrap().rating;
+        assert_eq!(answer("token"), Rating::Protected);
+        assert!(matches!(answer("none"), Rating::Unknown | Rating::Unprotected));
     }
 }
 
@@ -262,5 +262,5 @@ fn writes_are_reordered_around_grants_from_any_node() {
             },
         ],
     });
-    assert_eq!(explore(&parse(&file)).answer, Answer::Lucky);
+    assert_eq!(explore(&parse(&file)).rating, Rating::Unprotected);
 }

@@ -1,6 +1,7 @@
 //! Tests the explorer on Raft groups, with a counterexample for each leader lease assumption.
 
-use leaseline::analysis::explore::{Answer, Budget, Clocks, Conclusion, Options};
+use leaseline::Rating;
+use leaseline::analysis::explore::{Budget, Clocks, Conclusion, Options};
 use leaseline::check::{FindingId, Verdict};
 use leaseline::report::Report;
 use leaseline::scenario::{Document, Scenario};
@@ -21,6 +22,8 @@ fn document(file: &str) -> Document {
 fn explore(scenario: &Scenario) -> Conclusion {
     explore_with_clocks(scenario, None)
 }
+
+use crate::assessment::assess;
 
 /// Runs the guided search and a small sample of single faults. `clocks` overrides the default
 /// limits on clock errors.
@@ -56,7 +59,7 @@ fn dropping_any_lease_assumption_allows_a_stale_read() {
 
         let baseline = document(file).variant("undisturbed").expect("the variant exists").scenario;
         let conclusion = explore_with_clocks(&baseline, clocks);
-        assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
+        assert_eq!(conclusion.rating, Rating::Unprotected, "{file}: {}", conclusion.sentence);
         let report = replay_counterexample(&conclusion);
         assert!(has_finding(&report, FindingId::StaleRead), "{file}");
     }
@@ -66,7 +69,7 @@ fn dropping_any_lease_assumption_allows_a_stale_read() {
 #[test]
 fn a_fast_clock_is_reported_as_a_cause() {
     let scenario = document("fast-follower-clock").scenario;
-    let sentence = explore(&scenario).sentence;
+    let sentence = assess(&scenario).cards()[0].sentence.clone();
     assert!(sentence.contains("B's clock ran 30% fast"), "{sentence}");
 }
 
@@ -93,9 +96,9 @@ fn skipping_the_per_request_check_violates_safety() {
         let mut scenario = document(file).variant(variant).expect("the variant exists").scenario;
         scenario.group.iter_mut().for_each(|group| group.replicas[0].pauses.clear());
         let conclusion = explore(&scenario);
-        assert_eq!(conclusion.answer, Answer::Lucky, "{file}: {}", conclusion.sentence);
+        assert_eq!(conclusion.rating, Rating::Unprotected, "{file}: {}", conclusion.sentence);
         let report = replay_counterexample(&conclusion);
-        assert_eq!(report.verdict, Verdict::Violated, "{file}");
+        assert_eq!(report.verdict, Verdict::Harmful, "{file}");
         assert!(has_finding(&report, violation), "{file}");
     }
 }
@@ -118,8 +121,8 @@ fn the_explorer_confirms_protected_expectations() {
         let expect = document.expect.expect("an `expect` block");
         assert!(expect.protected.is_some(), "{file} {variant}");
         let conclusion = explore(&document.scenario);
-        let answer = conclusion.answer;
-        assert_eq!(answer, Answer::Protected, "{file} {variant}: {}", conclusion.sentence);
+        let answer = conclusion.rating;
+        assert_eq!(answer, Rating::Protected, "{file} {variant}: {}", conclusion.sentence);
     }
 }
 
@@ -134,14 +137,14 @@ fn read_index_prevents_a_stale_read_but_a_shorter_lease_does_not() {
         answers.push(format!("{}: {}", remedy.id, remedy.rating.keyword()));
     }
     let expected =
-        ["read-index: protected", "check-each-read: protected", "drift-allowance: lucky"];
+        ["check-each-read: protected", "read-index: protected", "drift-allowance: unprotected"];
     assert_eq!(answers, expected);
 }
 
 #[test]
 fn token_checks_do_not_depend_on_clocks() {
     let conclusion = explore(&document("term-as-token").scenario);
-    assert_eq!(conclusion.answer, Answer::Protected, "{}", conclusion.sentence);
+    assert_eq!(conclusion.rating, Rating::Protected, "{}", conclusion.sentence);
     assert!(conclusion.assumes.iter().all(|assumed| !assumed.sentence.contains("clock")));
 }
 
@@ -162,7 +165,7 @@ fn a_duplicate_write_forwarded_by_the_leader_is_unsafe() {
         "faults": [{ "duplicate": { "message": "w.write#1", "after": "100ms" } }],
     });
     let mut scenario = parse(&file);
-    assert_eq!(explore(&scenario).answer, Answer::Unsafe);
+    assert_eq!(explore(&scenario).rating, Rating::Unprotected);
     scenario.faults.clear();
-    assert_eq!(explore(&scenario).answer, Answer::Lucky);
+    assert_eq!(explore(&scenario).rating, Rating::Unprotected);
 }

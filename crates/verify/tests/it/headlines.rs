@@ -2,7 +2,7 @@
 
 use leaseline::scenario::LessonStep;
 use leaseline::trace::describe::plain;
-use leaseline::{Document, Headline, Scenario, Verdict};
+use leaseline::{Document, Headline, Scenario};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::{gallery_document, parse};
 use leaseline_verify::strategy::scenarios;
@@ -215,7 +215,7 @@ fn a_check_that_did_its_job_is_not_blamed_for_a_wait() {
         });
         let report = parse(&file).explain().expect("a valid scenario").report;
         let text = plain(&report.headline.to_string());
-        assert_eq!(report.verdict, Verdict::Degraded, "{check}: {text}");
+        assert!(report.is_held_up(), "{check}: {text}");
         assert!(report.headline.outcome.contains("late write"), "{text}");
         assert!(text.contains(". No client could work for "), "{text}");
     }

@@ -2,7 +2,8 @@
 //! lock service and preset.
 
 use fastrand::Rng;
-use leaseline::analysis::explore::{Budget, Explorer, Rating, is_covered, without_faults};
+use leaseline::Rating;
+use leaseline::analysis::explore::{Budget, is_covered, without_faults};
 use leaseline::check::FindingId;
 use leaseline::model::service::FaultEffect;
 use leaseline::scenario::{Client, Fault, FaultTime, Pause, PauseStart, print};
@@ -13,6 +14,7 @@ use leaseline::trace::RecordKind;
 use leaseline::trace::history::Message;
 use leaseline::{Document, Options, Run, Scenario};
 use leaseline_verify::cases;
+use leaseline_verify::fixtures::explore_until_known;
 use leaseline_verify::fixtures::parse;
 use leaseline_verify::random::{self, Coordinator};
 use leaseline_verify::reasons::{crowded_run, random_run};
@@ -74,9 +76,7 @@ fn run(scenario: &Scenario) -> Run {
 /// Rates a design with a search that is too short to be slow.
 fn rating(scenario: &Scenario) -> Rating {
     let options = Options::default().with_budget(Budget { singles: 2_000, pairs: 1, shards: 1 });
-    let mut explorer = Explorer::for_design(scenario, options).expect("a valid scenario");
-    while explorer.rating() == Rating::NotKnown && explorer.step(1_000) {}
-    explorer.rating()
+    explore_until_known(scenario, options, 1_000).rating
 }
 
 /// Returns a scenario with a fixed end that uses `service`, or any Raft group if that is `None`.

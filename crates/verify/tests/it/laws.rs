@@ -1,7 +1,8 @@
 //! Laws that hold for every design, checked on generated ones.
 
 use fastrand::Rng;
-use leaseline::analysis::explore::{Budget, Rating};
+use leaseline::Rating;
+use leaseline::analysis::explore::Budget;
 use leaseline::model::service::System;
 use leaseline::run::{compile, simulate};
 use leaseline::scenario::{Preset, print};
@@ -82,7 +83,7 @@ fn a_longer_outage_that_still_costs_the_lease_is_still_degraded() {
                 outage_lengths().map(|length| (length, partitioned_leader(&service, at, length)));
             let mut was_degraded = false;
             for (length, run) in runs.filter(|(_, run)| loses_lease(run)) {
-                let is_safe = run.report.verdict == Verdict::Safe;
+                let is_safe = run.report.is_clean();
                 // The exception: a step-down is needless only if the outage ends before the lease.
                 // After a longer one, a successor that takes over promptly is the lock at work.
                 let is_replaced_promptly = run.report.history.grants.len() > 1
@@ -107,13 +108,13 @@ fn a_rating_does_not_depend_on_until_and_its_counterexample_replays() {
             let safety =
                 safety_after(&Scenario { until, ..design.clone() }, options, Stage::Safety);
             if let Some(example) = &safety.counterexample {
-                assert_eq!(replay(example).verdict, Verdict::Violated, "{}", json!(example));
+                assert_eq!(replay(example).verdict, Verdict::Harmful, "{}", json!(example));
             }
             safety.rating
         };
         let ratings = [rate(Some(Instant::ZERO + Duration::from_millis(1))), rate(design.until)];
         // The exception: a search with a budget may give up before it finds a harmful schedule.
-        let is_open = ratings.contains(&Rating::NotKnown) && ratings.contains(&Rating::Lucky);
+        let is_open = ratings.contains(&Rating::Unknown) && ratings.contains(&Rating::Unprotected);
         assert!(ratings[0] == ratings[1] || is_open, "{ratings:?}: {}", json!(design));
     }
 }

@@ -14,7 +14,8 @@ use proptest::prelude::*;
 const PUBLISHED: &str = include_str!("links.txt");
 
 fn verdict(document: &Document) -> &'static str {
-    document.scenario.run().expect("a scenario that runs").report.verdict.keyword()
+    let report = document.scenario.run().expect("a scenario that runs").report;
+    if report.is_held_up() { "harmless, no progress" } else { report.verdict.keyword() }
 }
 
 proptest! {
@@ -75,7 +76,7 @@ fn every_published_link_opens_with_the_same_verdict() {
         assert!(seen.insert(link), "listed twice: {link}");
     }
     let verdicts: BTreeSet<_> = links.iter().filter_map(|line| line.split('\t').next()).collect();
-    assert_eq!(verdicts, BTreeSet::from(["degraded", "safe", "violated"]));
+    assert_eq!(verdicts, BTreeSet::from(["harmful", "harmless", "harmless, no progress"]));
 }
 
 #[test]

@@ -2,7 +2,6 @@
 
 mod allocations;
 mod analysis;
-mod answers;
 mod assessment;
 mod availability;
 mod balance;
@@ -44,6 +43,7 @@ mod outcomes;
 mod presets;
 mod questionnaire;
 mod random_designs;
+mod ratings;
 mod reasons;
 mod reference;
 mod regressions;

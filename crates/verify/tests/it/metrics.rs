@@ -1,7 +1,7 @@
 //! Property tests for the metrics, intervals, token order and expectations of random runs.
 
 use leaseline::Run;
-use leaseline::check::{FindingId, Metric};
+use leaseline::check::{FindingId, Metric, Verdict};
 use leaseline::report::{Finding, Report, ReportHeader, compare, story};
 use leaseline::run::Plan;
 use leaseline::scenario::{self, Document, Scenario};
@@ -35,7 +35,7 @@ fn a_lock_regranted_at_the_last_instant_is_held_unknowingly() {
         "clients": [{ "name": "A", "starts": "1.001s", "steps": [{ "acquire": {} }] }],
     });
     let Run { plan, trace, report, .. } = run(&parse(&file));
-    assert_eq!(report.verdict, reference(&plan, &trace).verdict);
+    assert_eq!(report.progress, reference(&plan, &trace).progress);
     assert!(has_finding(&report, FindingId::UnawareHolder));
 }
 
@@ -87,8 +87,9 @@ proptest! {
             !matches!(finding.id, ExpiredLate | LockDelay | NeedlessStepDown | WorkStopped)
         };
         prop_assert_eq!(report.has_finding(FindingId::HalfDone), expected.is_half_done);
-        if report.findings.iter().all(is_supported) {
-            prop_assert_eq!(report.verdict, expected.verdict);
+        prop_assert_eq!(report.verdict, expected.verdict);
+        if report.verdict == Verdict::Harmless && report.findings.iter().all(is_supported) {
+            prop_assert_eq!(report.progress, expected.progress);
         }
 
         let operations = || report.history.writes.iter().chain(&report.history.reads);
@@ -223,6 +224,7 @@ fn expectation(plan: &Plan, trace: &Trace, report: &Report) -> Value {
         array("findings").iter().map(|finding| finding["id"].clone()).collect();
     let mut expect = json!({
         "verdict": report_json["verdict"],
+        "progress": report_json["progress"],
         "grants": array("grants").iter().map(expected_grant).collect::<Value>(),
         "writes": array("writes").iter().map(expected_write).collect::<Value>(),
         "data": Value::from_iter(plan.run_info.resources().map(|id| {

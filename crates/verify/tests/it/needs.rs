@@ -93,7 +93,7 @@ fn every_library_gets_confirmed_settings_or_a_limit() {
     for name in Preset::names() {
         let design = Measured::new(&library(&json!(name), "4s"));
         assert!(
-            design.availability.figures.iter().all(|figure| figure.value != FigureValue::NotKnown),
+            design.availability.figures.iter().all(|figure| figure.value != FigureValue::Unknown),
             "{name}"
         );
         for needs in [json!({ "failover": "22s" }), json!({ "pause_tolerance": "45s" })] {

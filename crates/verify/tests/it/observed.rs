@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use leaseline::analysis::explore::{Rating, TestedAssumption};
+use leaseline::analysis::explore::TestedAssumption;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::Note;
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
-use leaseline::{Answer, Document, Options, Scenario, Verdict};
+use leaseline::{Document, Options, Rating, Scenario, Verdict};
 use leaseline_design::availability::{AvailabilityMetric, Design};
 use leaseline_design::questionnaire::most_instructive;
 use leaseline_verify::advice::{NO_SEARCH, changes};
@@ -97,7 +97,7 @@ fn no_design_that_did_harm_is_protected_without_naming_the_assumption_it_broke()
     let mut failures = Vec::new();
     for NamedDocument { name, document } in runs {
         let design = document.scenario;
-        if design.run().unwrap().report.verdict != Verdict::Violated {
+        if design.run().unwrap().report.verdict != Verdict::Harmful {
             continue;
         }
         harmful_count += 1;
@@ -170,7 +170,7 @@ fn a_kafka_transaction_lists_what_it_assumes_about_consumers() {
     let harmful_if_broken = |id: &str| Assumed {
         id: id.to_owned(),
         is_simulated: true,
-        verdict: Some(Verdict::Violated),
+        verdict: Some(Verdict::Harmful),
     };
 
     assert_eq!(assumes(json!({ "system": "kafka" })), [not_simulated("read-committed")]);
@@ -194,8 +194,8 @@ fn the_search_finds_harm_that_needs_only_a_rebalance() {
     let max_duration = Some(Duration::from_seconds(1));
     let options = Options::default().with_max_duration(max_duration).with_moves(1);
     let conclusion = design.explore(options).unwrap();
-    assert_eq!(conclusion.answer, Answer::Lucky);
-    assert!(conclusion.sentence.starts_with("If there is a rebalance"), "{}", conclusion.sentence);
+    assert_eq!(conclusion.rating, Rating::Unprotected);
+    assert!(conclusion.sentence.starts_with("A rebalance can"), "{}", conclusion.sentence);
 }
 
 #[test]
@@ -208,10 +208,10 @@ fn a_pause_defeats_the_generation_and_the_remedies_replace_its_check() {
     assert_eq!(harmful.faults.len(), 1);
 
     let conclusion = harmful.explore(Options::default().with_moves(1)).unwrap();
-    assert!(conclusion.sentence.contains("cleaned up empty groups"), "{}", conclusion.sentence);
+    assert!(conclusion.sentence.contains("cleanup of the empty"), "{}", conclusion.sentence);
 
     let best = changes(&harmful, NO_SEARCH).remove(0);
-    assert_eq!(conclusion.answer, Answer::Unsafe);
+    assert_eq!(conclusion.rating, Rating::Unprotected);
     assert_eq!(best.rating, Rating::Protected);
     assert!(!best.scenario.run().unwrap().report.history.writes.is_empty());
 }
@@ -228,5 +228,5 @@ fn a_slow_consumer_is_offered_more_time_between_polls() {
     let document = load("scenarios/slow-consumer.json");
     let remedies = changes(&document.scenario, NO_SEARCH);
     let remedy = remedies.iter().find(|remedy| remedy.id == "longer-work-limit").unwrap();
-    assert_ne!(remedy.scenario.run().unwrap().report.verdict, Verdict::Violated);
+    assert_ne!(remedy.scenario.run().unwrap().report.verdict, Verdict::Harmful);
 }

@@ -3,8 +3,8 @@
 //! A holder *steps down* when it gives up its lease. A *remedy* is a design change that the report
 //! proposes.
 
-use leaseline::analysis::explore::Rating;
-use leaseline::check::{FindingId, Verdict};
+use leaseline::Rating;
+use leaseline::check::FindingId;
 use leaseline::report::Report;
 use leaseline::scenario::{Document, Scenario};
 use leaseline_design::assessment::Fix;
@@ -67,17 +67,18 @@ fn reported_outages_are_flagged_and_their_real_fixes_are_among_the_first_remedie
     ] {
         let file: Value = files::read(&format!("{path}.json")).parse().unwrap();
         let document = Document::from_value(file.clone()).unwrap();
-        assert_eq!(report(&document.scenario).verdict, Verdict::Degraded, "{path}");
+        assert!(report(&document.scenario).is_held_up(), "{path}");
         if file["variants"]["fixed"].is_object() {
             let fixed = report(&document.variant("fixed").unwrap().scenario);
-            assert_eq!(fixed.verdict, Verdict::Safe, "{path}");
+            assert!(fixed.is_clean(), "{path}");
             assert!(!fixed.history.writes.is_empty(), "{path}");
         }
 
-        // The real fix must be among the best three.
+        // The real fix must be one of the two that the list shows.
         let remedies = remedies(&document.scenario);
-        let remedy = remedies.iter().take(3).find(|remedy| remedy.id == fix).expect(path);
-        assert_eq!(report(&remedy.scenario).verdict, Verdict::Safe, "{path}");
+        let helps = remedies.iter().filter(|remedy| !remedy.adds_protection);
+        let remedy = helps.take(2).find(|remedy| remedy.id == fix).expect(path);
+        assert!(report(&remedy.scenario).is_clean(), "{path}");
     }
 }
 
@@ -150,7 +151,7 @@ fn releasing_or_adopting_leaves_another_clients_lock_alone() {
 fn a_denied_try_acquire_counts_as_waiting_only_if_the_lock_is_unused() {
     let mut file = two_jobs(&json!({ "ttl": "never" }), &json!({}), &json!([]));
     file["clients"][0]["steps"] = json!([{ "acquire": {} }, { "work": "1m" }, { "release": {} }]);
-    assert_eq!(report(&parse(&file)).verdict, Verdict::Safe);
+    assert!(report(&parse(&file)).is_clean());
 
     file["clients"][0]["steps"] = json!([{ "acquire": {} }, { "work": "1s" }]);
     assert!(has(&file, FindingId::OrphanedLock));
@@ -165,7 +166,7 @@ fn a_retry_that_reenters_the_lock_leaves_it_stuck() {
     let mut file = two_jobs(&json!({ "system": "redisson" }), &json!({ "retries": 1 }), &faults);
     assert!(has(&file, FindingId::OrphanedLock));
     file["clients"][0]["lease"]["unknown_acquire"] = json!("adopt");
-    assert_eq!(report(&parse(&file)).verdict, Verdict::Safe);
+    assert!(report(&parse(&file)).is_clean());
 }
 
 #[test]

@@ -30,7 +30,12 @@ fn runs_that_users_made_are_told_in_full() {
 
             let title =
                 format!("{} {variant}", name.trim_start_matches(DIRECTORY).trim_start_matches('/'));
-            text += &format!("{}\n{}: {}\n", title.trim(), run.report.title(), run.report.headline);
+            text += &format!(
+                "{}\n{}: {}\n",
+                title.trim(),
+                run.report.verdict.title(),
+                run.report.headline
+            );
             for event in run.story() {
                 text += &format!("  {}  {}\n", event.time, event.text);
             }
@@ -47,7 +52,7 @@ fn an_outage_that_demotes_the_primary_is_degraded_at_every_length() {
         let mut time = scenario.faults[0].time().expect("a stall has a time");
         time.duration = Some(leaseline::Duration::from_seconds(seconds));
         scenario.faults[0].set_time(time);
-        assert_eq!(explain(&scenario).report.verdict, Verdict::Degraded, "{seconds} s");
+        assert!(explain(&scenario).report.is_held_up(), "{seconds} s");
     }
 }
 
@@ -93,7 +98,7 @@ fn a_crash_is_degraded_only_if_nobody_takes_over() {
         explain(&parse(&file))
     };
     let replaced = crash("A", "2s");
-    assert_eq!(replaced.report.verdict, Verdict::Safe);
+    assert!(replaced.report.is_clean());
     assert_eq!(
         headline(&replaced),
         "A crashed and never made its deposit. B took over 8.5 s later."
@@ -102,7 +107,7 @@ fn a_crash_is_degraded_only_if_nobody_takes_over() {
     let last = crash("B", "6s");
     assert!(has_finding(&last.report, FindingId::WorkStopped));
     assert_eq!(headline(&last), "B crashed and never made its deposit.");
-    assert_eq!(crash("B", "15s").report.verdict, Verdict::Safe, "its work was done");
+    assert!(crash("B", "15s").report.is_clean(), "its work was done");
 }
 
 #[test]
@@ -157,7 +162,7 @@ fn a_ttl_that_the_lock_service_ignores_is_not_blamed() {
     let mut file = bank();
     file["service"] = json!({ "system": "kafka", "ttl": "10s" });
     let run = explain(&parse(&file));
-    assert_eq!(run.report.verdict, Verdict::Violated);
+    assert_eq!(run.report.verdict, Verdict::Harmful);
     assert_eq!(run.report.causes, []);
 }
 

@@ -3,7 +3,7 @@
 use leaseline::analysis::guarantee::Gap;
 use leaseline::scenario::{Fault, Library, Preset, Service};
 use leaseline::sim::protocol::Ttl;
-use leaseline::{Answer, Options, Verdict};
+use leaseline::{Options, Rating, Verdict};
 use leaseline_design::questionnaire::{Habits, Questionnaire, TargetCheck, Work};
 use leaseline_verify::fixtures::explore_until_known;
 
@@ -44,7 +44,7 @@ fn check_schedule(preset: &Preset, answers: &Questionnaire) {
     let healthy = design.run().expect("a valid design");
     // A new Kafka producer takes over without waiting, so harm needs no fault.
     let preempts = preset.system.keyword == "kafka";
-    assert!(preempts || healthy.report.verdict == Verdict::Safe, "{answers:?}");
+    assert!(preempts || healthy.report.is_clean(), "{answers:?}");
 
     let scenario = answers.scenario().expect("valid answers");
     let run = scenario.run().expect("a valid scenario");
@@ -59,7 +59,7 @@ fn check_schedule(preset: &Preset, answers: &Questionnaire) {
         // No run can show a Kafka record that is delivered again.
         let guarantee = scenario.guarantee().expect("a valid scenario");
         let has_simulated_gap = guarantee.gaps().any(|(_, gap)| gap != Gap::OffsetUncommitted);
-        assert_eq!(run.report.verdict == Verdict::Violated, has_simulated_gap, "{answers:?}");
+        assert_eq!(run.report.verdict == Verdict::Harmful, has_simulated_gap, "{answers:?}");
     }
 }
 
@@ -82,16 +82,16 @@ fn a_deadline_that_must_count_from_the_renewal_is_not_blamed() {
 #[test]
 fn an_update_under_a_librarys_own_check_has_a_known_answer() {
     for (preset, expected) in [
-        ("kafka-controller", Answer::Protected),
-        ("patroni", Answer::Protected),
-        ("dynamodb-lock-client", Answer::Lucky),
-        ("azure-storage-blob", Answer::Lucky),
+        ("kafka-controller", Rating::Protected),
+        ("patroni", Rating::Protected),
+        ("dynamodb-lock-client", Rating::Unprotected),
+        ("azure-storage-blob", Rating::Unprotected),
     ] {
         let design = answers(Preset::named(preset).unwrap(), Work::Update, TargetCheck::LockKey)
             .design()
             .unwrap();
         let records_per_step = 10_000;
         let conclusion = explore_until_known(&design, Options::default(), records_per_step);
-        assert_eq!(conclusion.answer, expected, "{preset}");
+        assert_eq!(conclusion.rating, expected, "{preset}");
     }
 }

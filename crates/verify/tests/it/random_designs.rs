@@ -7,9 +7,9 @@ use leaseline_design::assessment::Stage;
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::analysis::explore::{Budget, Rating};
+use leaseline::analysis::explore::Budget;
 use leaseline::scenario::FenceOn;
-use leaseline::{Answer, Options};
+use leaseline::{Options, Rating};
 use leaseline_verify::cases;
 use leaseline_verify::fixtures::{parse, run, safety_after};
 use leaseline_verify::guarantees::{
@@ -65,7 +65,7 @@ fn a_design_whose_own_run_is_unsafe_is_never_rated_not_known() {
         let design = random_design(seed);
         for attack in harmful_schedules(&mut Rng::with_seed(seed), &design, &[], 100).take(3) {
             let rating = safety_after(&attack.scenario, options, Stage::Safety).rating;
-            assert!(matches!(rating, Rating::Lucky | Rating::Broken), "{}", json!(attack.scenario));
+            assert!(rating == Rating::Unprotected, "{}", json!(attack.scenario));
             unsafe_count += 1;
         }
     }
@@ -120,7 +120,7 @@ fn being_blocked_does_not_depend_on_the_number_of_instances() {
     let write = json!({ "write": { "add": 20 } });
     let never_reads = json!([acquire, write]);
     let fences_out = json!([acquire, { "read": {} }, write, { "fence_out": { "client": "A" } }]);
-    for (steps, expected) in [(never_reads, Answer::Blocked), (fences_out, Answer::Protected)] {
+    for (steps, expected) in [(never_reads, Rating::Blocked), (fences_out, Rating::Protected)] {
         let clients = ["A", "B"].map(|name| json!({ "name": name, "steps": steps }));
         for count in 1..=2 {
             let file = json!({
@@ -131,7 +131,7 @@ fn being_blocked_does_not_depend_on_the_number_of_instances() {
             let budget = Budget { singles: 1, pairs: 1, shards: 1 };
             let options = Options::default().with_budget(budget);
             let conclusion = parse(&file).explore(options).unwrap();
-            assert_eq!(conclusion.answer, expected, "{count} of {steps}");
+            assert_eq!(conclusion.rating, expected, "{count} of {steps}");
         }
     }
 }

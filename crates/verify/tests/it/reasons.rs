@@ -57,7 +57,7 @@ fn a_fault_causes_harm_if_it_is_both_necessary_and_enough() {
     for scenario in (0..1000).map(crowded_run) {
         let run = scenario.explain().unwrap();
         check_blame(&scenario, &run).unwrap_or_else(|claim| panic!("{claim}"));
-        let is_explained = run.report.verdict == Verdict::Violated && !run.report.causes.is_empty();
+        let is_explained = run.report.verdict == Verdict::Harmful && !run.report.causes.is_empty();
         blamed_among_several += usize::from(is_explained && fault_paths(&scenario).len() > 1);
     }
     assert!(blamed_among_several >= 50, "{blamed_among_several}");

@@ -32,6 +32,7 @@ use leaseline::trace::{MonitorConfig, Record, RecordKind, RunInfo, Trace};
 pub(crate) struct Reference {
     pub(crate) metrics: Metrics,
     pub(crate) verdict: Verdict,
+    pub(crate) progress: bool,
     pub(crate) is_half_done: bool,
     /// The records of stale operations.
     pub(crate) stale: BTreeSet<RecordId>,
@@ -133,7 +134,8 @@ impl Checker<'_> {
         let late = self.operations().filter(|op| self.is_late(*op)).map(|op| op.record);
         Reference {
             metrics,
-            verdict: self.verdict(&metrics, &waits),
+            verdict: self.verdict(&metrics),
+            progress: !self.is_held_up(&metrics, &waits),
             is_half_done: self.has_half_done_job(),
             stale: stale.chain(self.stale_cache_reads()).map(|record| record.number).collect(),
             late: late.map(|record| record.number).collect(),
@@ -185,7 +187,7 @@ impl Checker<'_> {
         metrics
     }
 
-    fn verdict(&self, metrics: &Metrics, waits: &[Wait]) -> Verdict {
+    fn verdict(&self, metrics: &Metrics) -> Verdict {
         let violation_counts = [
             metrics.stale_writes_accepted,
             metrics.writes_without_lock,
@@ -194,21 +196,23 @@ impl Checker<'_> {
             metrics.stale_reads,
         ];
         if violation_counts.iter().any(|count| *count > 0) || self.has_half_done_job() {
-            return Verdict::Violated;
+            return Verdict::Harmful;
         }
+        Verdict::Harmless
+    }
 
+    fn is_held_up(&self, metrics: &Metrics, waits: &[Wait]) -> bool {
         let writes = || self.operations().filter(|op| op.decision.is_write);
         let mut ops = self.plan.clients.iter().flat_map(|it| reachable(&it.program));
         let means_to_write = ops.any(|op| matches!(op.kind, OpKind::Write(_)));
         let rejects_all = means_to_write
             && self.operations().any(|op| !op.is_accepted())
             && !writes().any(|op| op.is_accepted());
-        let is_degraded = waits.iter().any(|wait| self.has_blocking_holder(wait))
+        waits.iter().any(|wait| self.has_blocking_holder(wait))
             || metrics.longest_unavailable > self.max_wait()
             || metrics.valid_writes_rejected > 0
             || (rejects_all && !self.has_relevant_fault())
-            || self.operations().any(|op| self.is_swallowed(op));
-        if is_degraded { Verdict::Degraded } else { Verdict::Safe }
+            || self.operations().any(|op| self.is_swallowed(op))
     }
 
     fn max_wait(&self) -> Duration {

@@ -1,6 +1,6 @@
 //! Runs the scenarios in `regressions/`, each of which once gave a wrong result.
 
-use leaseline::analysis::explore::Rating;
+use leaseline::Rating;
 use leaseline::sim::protocol::{Payload, RaftMessage};
 use leaseline::sim::time::Instant;
 use leaseline::{Options, Run, Scenario};

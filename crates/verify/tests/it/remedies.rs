@@ -1,6 +1,7 @@
 //! Tests which design changes the report offers, and what it says about them.
 
-use leaseline::analysis::explore::{Budget, Options, Rating};
+use leaseline::Rating;
+use leaseline::analysis::explore::{Budget, Options};
 use leaseline::model::service::System;
 use leaseline::scenario::{Document, print};
 use leaseline::trace::describe::plain;
@@ -87,10 +88,10 @@ fn every_system_has_a_protective_remedy_in_its_own_terms() {
     let mut table = String::new();
     for system in System::ALL {
         let remedies = remedies(&design(system.keyword, &json!({}), &overwrite()), NO_SEARCH);
-        assert_eq!(remedies[0].rating, Rating::Protected, "{system:?}");
+        assert!(remedies[0].adds_protection, "{system:?}");
         table += &format!("{}\n", system.name);
         for remedy in remedies {
-            let mark = if remedy.rating == Rating::Protected { '+' } else { '-' };
+            let mark = if remedy.adds_protection { '+' } else { '-' };
             table += &format!("  {mark} {}\n", plain(&remedy.title));
         }
     }
@@ -102,7 +103,7 @@ fn a_token_protects_a_paused_holder_and_timing_does_not() {
     let remedies = remedies(&gallery("paused-holder", "fencing off"), Budget::QUICK);
     assert_eq!(protective(&remedies), ["token", "lock-store", "compare-and-set"]);
     for id in ["longer-ttl", "renew", "check-first"] {
-        assert_eq!(find(&remedies, id).expect(id).rating, Rating::Lucky, "{id}");
+        assert_eq!(find(&remedies, id).expect(id).rating, Rating::Unprotected, "{id}");
     }
 }
 
@@ -225,11 +226,11 @@ fn a_blocked_design_gets_a_remedy_that_restores_progress() {
         (fenced("advisory-lock"), "token-source"),
     ] {
         let best = remedies(&file, NO_SEARCH).remove(0);
-        assert_eq!((best.id.as_str(), best.rating), (id, Rating::Protected));
+        assert_eq!((best.id.as_str(), best.rating), (id, Rating::Protected), "{file}");
     }
     // A counter lets writes through, but can repeat after a failover.
     let redis = remedies(&fenced("redis"), NO_SEARCH);
-    assert_eq!(redis[0].id, "token-source");
+    assert!(!find(&redis, "token-source").expect("a repair").adds_protection);
     assert_eq!(protective(&redis)[0], "lock-store");
 }
 

@@ -1,7 +1,7 @@
 //! Tests that the sentences and the code in a report are true, also for unusual designs.
 
 use leaseline::Document;
-use leaseline::analysis::explore::Rating;
+use leaseline::Rating;
 use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::Instant;
 use leaseline::trace::describe::plain;
@@ -11,7 +11,7 @@ use leaseline_design::questionnaire::{Questionnaire, TargetCheck, Work};
 use leaseline_verify::files;
 use leaseline_verify::fixtures::answers;
 
-use crate::assessment::{assess, design_report, duration, fixes, text};
+use crate::assessment::{assess, design_report, duration, first_help, fixes, text};
 
 fn figure_of(lock: &str, metric: AvailabilityMetric) -> Figure {
     let design = answers(lock, Work::Failover, "45s").design().expect("valid answers");
@@ -44,7 +44,7 @@ fn needs_that_take_a_fix_and_new_settings_get_both() {
 fn tokens_that_can_repeat_are_not_blamed_for_a_run_in_which_they_increase() {
     let plain = answers("redis-py timeout=10", Work::Update, "4s");
     let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
-    let sentence = report.safety.sentence;
+    let sentence = report.conclusion.sentence;
     assert!(sentence.contains("There is a second flaw. The check"), "{sentence}");
 }
 
@@ -97,7 +97,7 @@ fn a_token_that_restarts_after_a_cleanup_is_rated_alike_at_every_ttl() {
         let plain =
             answers(&format!("kafka-consumer session.timeout.ms={ttl}"), Work::Update, "4s");
         let report = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain });
-        assert_eq!(report.safety.rating, Rating::Broken, "{ttl}: {}", report.safety.sentence);
+        assert!(report.conclusion.needs_no_fault, "{ttl}: {}", report.conclusion.sentence);
     }
 }
 
@@ -111,7 +111,7 @@ fn a_lease_that_no_waiter_outlasts_is_not_said_to_be_lost() {
     assert!(pause.sentence.ends_with("Assumes a waiter that keeps trying."), "{}", pause.sentence);
     let advice = report.advice.as_ref().unwrap();
     let [limit] = &advice.limits[..] else { panic!("{:?}", advice.limits) };
-    assert!(limit.text.contains("then fails in normal operation"), "{limit:?}");
+    assert!(limit.text.contains("then fails without any fault"), "{limit:?}");
 }
 
 #[test]
@@ -231,7 +231,7 @@ fn a_change_that_is_not_enough_comes_without_instructions() {
 #[test]
 fn a_rival_that_is_never_denied_does_not_wait_for_the_holder_to_finish() {
     let report = design_report(&answers("kafka ttl=60s acquire_timeout=5s", Work::Update, "25s"));
-    assert_eq!(report.safety.rating, Rating::Broken);
+    assert!(report.conclusion.needs_no_fault);
     let shutdown = report.figure(AvailabilityMetric::CleanFailover).unwrap();
     assert!(!shutdown.sentence.contains("releases"), "{}", shutdown.sentence);
 }
@@ -242,7 +242,7 @@ fn a_fix_is_not_blamed_for_a_need_that_it_hardly_affects() {
     let mut design = Questionnaire { guard: TargetCheck::Token, ..plain }.design().unwrap();
     design.needs.pause_tolerance = Some(duration("15s"));
     let report = assess(&design);
-    let fix = fixes(&report).iter().find(|fix| fix.id == "compare-and-set").unwrap();
+    let fix = fixes(&report).into_iter().find(|fix| fix.id == "compare-and-set").unwrap();
     assert!(!fix.summary().contains("misses"), "{}", fix.summary());
 }
 
@@ -259,7 +259,7 @@ fn a_longer_wait_that_was_tried_is_not_said_to_be_missing() {
 #[test]
 fn a_copy_that_overwrites_newer_data_is_said_to_be_late() {
     let lock = "dynamodb ttl=15s renew_every=5s acquire_timeout=5s";
-    let sentence = design_report(&answers(lock, Work::Overwrite, "25s")).safety.sentence;
+    let sentence = design_report(&answers(lock, Work::Overwrite, "25s")).conclusion.sentence;
     assert!(sentence.ends_with("the copy arrives after the next holder's write."), "{sentence}");
 }
 
@@ -274,21 +274,17 @@ fn a_waiter_that_misses_its_grant_does_not_block_later_clients() {
 #[test]
 fn the_cost_of_a_fix_says_when_it_takes_a_longer_job() {
     let report = design_report(&answers("azure-storage-blob renew=5s", Work::Effect, "45s"));
-    let fix = fixes(&report).iter().find(|fix| fix.id == "leases-end").unwrap();
+    let fix = fixes(&report).into_iter().find(|fix| fix.id == "leases-end").unwrap();
     assert!(fix.summary().contains("(in a longer job) and a pause"), "{}", fix.summary());
 }
 
 #[test]
 fn a_design_that_drops_writes_comes_with_a_run_that_shows_it() {
     let plain = answers("kafka-consumer session.timeout.ms=10s", Work::Overwrite, "8s");
-    let safety = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain }).safety;
-    assert!(
-        safety.sentence.starts_with("Once the idle lock has been cleaned"),
-        "{}",
-        safety.sentence
-    );
+    let safety = design_report(&Questionnaire { guard: TargetCheck::Token, ..plain }).conclusion;
+    assert!(safety.sentence.contains("once the idle lock has been cleaned"), "{}", safety.sentence);
 
-    let schedule = safety.dropped_writes.unwrap();
+    let schedule = safety.blocked_run.unwrap();
     assert_eq!(schedule.faults, []);
     let run = schedule.run().unwrap();
     assert_ne!(run.report.history.writes.last().unwrap().outcome, Outcome::Accepted);
@@ -313,13 +309,13 @@ fn a_lock_that_can_get_stuck_is_mentioned_beside_an_unmet_need() {
 fn fixes_that_do_not_protect_are_not_listed_as_protection() {
     let plain = answers("sqs", Work::Update, "45s");
     let report = design_report(&Questionnaire { guard: TargetCheck::IdempotencyKey, ..plain });
-    assert_eq!(report.fixes_heading(), "What would help");
+    assert!(report.advice.unwrap().protects.iter().all(|fix| fix.rating == Rating::Protected));
 }
 
 #[test]
 fn the_most_attempts_that_are_allowed_are_offered_if_they_outlast_the_job() {
     let report = design_report(&answers("redsync WithExpiry=30s Extend=10s", Work::Update, "2m"));
-    let fix = fixes(&report).iter().find(|fix| fix.id == "wait-longer").unwrap();
+    let fix = fixes(&report).into_iter().find(|fix| fix.id == "wait-longer").unwrap();
     assert_eq!(plain(&fix.title), "Keep trying for about 2 min 30 s (`WithTries=1000`)");
 }
 
@@ -327,8 +323,8 @@ fn the_most_attempts_that_are_allowed_are_offered_if_they_outlast_the_job() {
 #[test]
 fn a_version_check_alone_does_not_protect_a_kafka_consumers_addition() {
     let plain = answers("kafka-consumer", Work::Update, "4s");
-    let rating = |guard| design_report(&Questionnaire { guard, ..plain.clone() }).safety.rating;
-    assert_eq!(rating(TargetCheck::Version), Rating::NotKnown);
+    let rating = |guard| design_report(&Questionnaire { guard, ..plain.clone() }).conclusion.rating;
+    assert_eq!(rating(TargetCheck::Version), Rating::Unknown);
     assert_eq!(rating(TargetCheck::LockKey), Rating::Protected);
 
     let text = text(&design_report(&plain));
@@ -338,7 +334,7 @@ fn a_version_check_alone_does_not_protect_a_kafka_consumers_addition() {
 #[test]
 fn a_higher_limit_on_the_work_does_not_lengthen_the_harmful_pause() {
     let pause = |lock, work, takes| {
-        let sentence = design_report(&answers(lock, work, takes)).safety.sentence;
+        let sentence = design_report(&answers(lock, work, takes)).conclusion.sentence;
         let rest = sentence.strip_prefix("A pause of ").expect(&sentence);
         let (seconds, _) = rest.split_once("\u{a0}s").expect(&sentence);
         seconds.parse::<f64>().expect(&sentence)
@@ -356,7 +352,7 @@ fn a_higher_limit_on_the_work_does_not_lengthen_the_harmful_pause() {
 
 #[test]
 fn harm_that_only_takes_another_start_time_is_said_to_need_no_fault() {
-    let sentence = design_report(&answers("sqs", Work::Update, "60s")).safety.sentence;
+    let sentence = design_report(&answers("sqs", Work::Update, "60s")).conclusion.sentence;
     assert!(sentence.starts_with("Even without a fault, unlucky timing can"), "{sentence}");
 }
 
@@ -387,7 +383,8 @@ fn a_lease_that_must_outlast_the_waiter_comes_with_a_longer_wait() {
 
 #[test]
 fn the_report_leads_with_the_plainest_fault() {
-    let lead = |lock, work, job| plain(&design_report(&answers(lock, work, job)).safety.sentence);
+    let lead =
+        |lock, work, job| plain(&design_report(&answers(lock, work, job)).conclusion.sentence);
     assert_eq!(
         lead("redis-py timeout=30", Work::Effect, "4s"),
         "A pause of 26 s can make the work happen twice."
@@ -424,10 +421,10 @@ fn a_fix_that_keeps_the_lease_also_keeps_the_waiter() {
         assert_eq!(fix.scenario.run().unwrap().writes().len(), 2, "{}", fix.title);
     }
     let report = design_report(&answers("redsync", Work::Effect, "20s"));
-    assert_eq!(assess(&fixes(&report)[0].scenario).impatience, None);
+    assert_eq!(assess(&first_help(&report).scenario).impatience, None);
     // No wait that we try is long enough here, but the lease still needs its fix.
     let report = design_report(&answers("redsync", Work::Effect, "5m"));
-    assert!(fixes(&report)[0].effect.starts_with("The lease then lasts"));
+    assert!(first_help(&report).effect.starts_with("The lease then lasts"));
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Scenarios in which two copies of one rule once disagreed. `laws.rs` generalizes several of them.
 
-use leaseline::analysis::explore::{Rating, Safety};
+use leaseline::Rating;
+use leaseline::analysis::explore::Conclusion;
 use leaseline::analysis::guarantee::assumption_ids;
 use leaseline::scenario::Keyword as _;
 use leaseline::sim::protocol::{GrantEnd, Note};
@@ -21,18 +22,18 @@ fn run(name: &str) -> Run {
     scenario(name).run().expect("a valid scenario")
 }
 
-fn safety(scenario: &Scenario) -> Safety {
+fn safety(scenario: &Scenario) -> Conclusion {
     safety_after(scenario, Options::default(), Stage::Assumptions)
 }
 
-fn assert_has_replayable_harm(safety: &Safety) {
+fn assert_has_replayable_harm(safety: &Conclusion) {
     let example = safety.counterexample.as_ref().expect("a counterexample");
-    assert_eq!(replay(example).verdict, Verdict::Violated, "{}", json!(example));
+    assert_eq!(replay(example).verdict, Verdict::Harmful, "{}", json!(example));
 }
 
 #[test]
 fn a_partition_that_has_ended_does_not_cost_the_session() {
-    assert_eq!(run("ended-partition").report.verdict, Verdict::Safe);
+    assert!(run("ended-partition").report.is_clean());
     let mutex = parse(&job(json!({ "preset": "curator-mutex" }), "none"));
     let outage = Design::of(&mutex).unwrap().figure(AvailabilityMetric::OutageTolerance);
     assert!(outage.value.duration() >= Some(Duration::from_seconds(30)), "{outage:?}");
@@ -40,7 +41,7 @@ fn a_partition_that_has_ended_does_not_cost_the_session() {
 
 #[test]
 fn a_dead_clients_request_opens_no_transaction() {
-    assert_eq!(run("dead-client-transaction").report.verdict, Verdict::Safe);
+    assert!(run("dead-client-transaction").report.is_clean());
 }
 
 #[test]
@@ -79,7 +80,7 @@ fn a_pointer_that_a_task_may_change_must_exist() {
 
 #[test]
 fn a_hold_that_a_failover_revives_does_not_make_the_clients_next_write_stale() {
-    assert_ne!(run("revived-hold").report.verdict, Verdict::Violated);
+    assert_ne!(run("revived-hold").report.verdict, Verdict::Harmful);
 }
 
 #[test]
@@ -94,7 +95,8 @@ fn every_name_that_why_accepts_is_unique() {
 #[test]
 fn harm_after_the_end_of_the_run_still_counts_as_harm_without_a_fault() {
     let safety = safety(&scenario("until-changes-rating"));
-    assert_eq!(safety.rating, Rating::Broken);
+    assert_eq!(safety.rating, Rating::Unprotected);
+    assert!(safety.needs_no_fault);
     assert_has_replayable_harm(&safety);
 }
 
@@ -121,13 +123,13 @@ fn job(service: Value, check: &str) -> Value {
 }
 
 #[test]
-fn redissons_owner_id_and_an_uncommitted_sequence_are_only_lucky() {
+fn redissons_owner_id_and_an_uncommitted_sequence_are_unprotected() {
     for design in [
         job(json!({ "preset": "redisson" }), "lock-key"),
         job(json!({ "preset": "psycopg", "sequence": "yes" }), "token"),
     ] {
         let safety = safety(&parse(&design));
-        assert_eq!(safety.rating, Rating::Lucky, "{design}");
+        assert_eq!(safety.rating, Rating::Unprotected, "{design}");
         assert_has_replayable_harm(&safety);
     }
 }
@@ -139,7 +141,7 @@ fn a_committed_sequence_is_protected_unless_a_lagging_replica_takes_over() {
     let safety = safety(&parse(&job(service, "token")));
     assert_eq!(safety.rating, Rating::Protected);
     let failover = safety.assumes.iter().find(|it| it.id == "replica-failover").unwrap();
-    assert_eq!(replay(failover.counterexample.as_ref().unwrap()).verdict, Verdict::Violated);
+    assert_eq!(replay(failover.counterexample.as_ref().unwrap()).verdict, Verdict::Harmful);
 }
 
 #[test]

@@ -3,13 +3,13 @@
 use std::collections::BTreeSet;
 
 use fastrand::Rng;
-use leaseline::analysis::explore::{Options, Rating, without_faults};
+use leaseline::analysis::explore::{Options, without_faults};
 use leaseline::analysis::guarantee::Breach;
 use leaseline::check::{FindingId, Severity};
 use leaseline::report::table::Status;
 use leaseline::scenario::{Client, Fault, Scenario};
 use leaseline::sim::protocol::Outcome;
-use leaseline::{Answer, Duration, Instant, Run, Verdict};
+use leaseline::{Duration, Instant, Rating, Run, Verdict};
 use leaseline_design::assessment::{Detail, assess};
 use leaseline_verify::cases;
 use leaseline_verify::files::walk;
@@ -43,8 +43,12 @@ fn reported_designs_get_their_verdict_and_their_fix() {
         let report = assess(&scenario, options(), Detail::Brief).unwrap();
         lines.push(format!("{}: {}", scenario.title, run.verdict.title()));
         lines.push(format!("  {}", run.headline));
-        lines.push(format!("  {}: {}", report.safety.rating.title(), report.safety.sentence));
-        for fix in report.advice.iter().flat_map(|advice| &advice.fixes) {
+        lines.push(format!(
+            "  {}: {}",
+            report.conclusion.rating.title(),
+            report.conclusion.sentence
+        ));
+        for fix in report.advice.iter().flat_map(|advice| advice.offered()) {
             let verdict = fix.scenario.run().unwrap().report.verdict.title();
             lines.push(format!("  - {}\n    {} [{verdict}]", fix.title, fix.effect));
         }
@@ -57,10 +61,10 @@ fn the_attack_on_a_fenced_job_comes_between_its_writes() {
     for name in ["worker-lives-on", "two-passengers"] {
         let design = Scenario { faults: Vec::new(), ..example(name) };
         let conclusion = design.explore(options()).unwrap();
-        assert_eq!(conclusion.answer, Answer::Lucky, "{name}");
+        assert_eq!(conclusion.rating, Rating::Unprotected, "{name}");
         assert!(conclusion.sentence.contains("Fencing is not a transaction"), "{name}");
 
-        let attack = conclusion.illustration.unwrap();
+        let attack = conclusion.counterexample.unwrap();
         let [Fault::Crash { at, .. }] = attack.faults[..] else { panic!("{:?}", attack.faults) };
         let writes = design.run().unwrap().report.history.writes;
         assert!(writes[0].sent_at < at && at < writes[1].sent_at, "{name}");
@@ -96,14 +100,17 @@ fn the_story_does_not_give_a_pause_a_length_that_a_crash_cut_short() {
 fn keys_protect_a_job_only_if_someone_reruns_it() {
     let mut transfer = example("idempotent-transfer");
     let conclusion = transfer.explore(options()).unwrap();
-    assert_eq!(conclusion.answer, Answer::Protected);
+    assert_eq!(conclusion.rating, Rating::Protected);
     let assumption = conclusion.assumes.iter().find(|it| it.id == "jobs-finish").unwrap();
     let abandoned = assumption.counterexample.as_ref().unwrap().run().unwrap();
     assert!(abandoned.report.has_finding(FindingId::HalfDone));
 
     transfer.clients.pop();
-    assert_eq!(transfer.explore(options()).unwrap().answer, Answer::Unsafe);
-    assert_eq!(assess(&transfer, options(), Detail::Brief).unwrap().safety.rating, Rating::Lucky);
+    assert_eq!(transfer.explore(options()).unwrap().rating, Rating::Unprotected);
+    assert_eq!(
+        assess(&transfer, options(), Detail::Brief).unwrap().conclusion.rating,
+        Rating::Unprotected
+    );
 }
 
 #[test]
@@ -115,7 +122,7 @@ fn one_decision_to_skip_several_writes_has_one_row() {
 #[test]
 fn the_search_finds_a_restart_that_keeps_its_token() {
     let design = without_faults(&example("harm-not-known"));
-    assert_eq!(design.explore(options()).unwrap().answer, Answer::Lucky);
+    assert_eq!(design.explore(options()).unwrap().rating, Rating::Unprotected);
 }
 
 #[test]
@@ -149,7 +156,7 @@ fn rerunning_each_interrupted_transfer_makes_the_money_add_up() {
         let balance = |account| report.history.balances(account).last().unwrap().actual;
         let balances: Vec<_> = plan.run_info.resources().map(balance).collect();
         assert_eq!(balances, [80, 120], "{}", json!(scenario));
-        assert_ne!(report.verdict, Verdict::Violated, "{}", json!(scenario));
+        assert_ne!(report.verdict, Verdict::Harmful, "{}", json!(scenario));
         rerun_count += 1;
     }
     assert!(rerun_count >= cases(100), "{rerun_count}");
@@ -294,7 +301,7 @@ fn a_run_that_does_not_add_up_is_unsafe() {
             assert_eq!(is_half_done, reference(&run.plan, &run.trace).is_half_done, "{file}");
         }
         if !adds_up(&run, is_sale) {
-            assert_eq!(run.report.verdict, Verdict::Violated, "{file}");
+            assert_eq!(run.report.verdict, Verdict::Harmful, "{file}");
             let mut harms =
                 run.report.findings.iter().filter(|it| it.id.severity() == Severity::Harm);
             half_done_count += u32::from(harms.all(|harm| harm.id == FindingId::HalfDone));

@@ -161,7 +161,7 @@ fn runs_that_were_once_told_wrongly() {
     for NamedDocument { name, document } in documents_in(DIRECTORY) {
         let Run { plan, trace, report, .. } = explain(&document.scenario);
         let run_info = &plan.run_info;
-        writeln!(text, "{name}: {}: {}", report.title(), report.headline).unwrap();
+        writeln!(text, "{name}: {}: {}", report.verdict.title(), report.headline).unwrap();
         for cause in &report.causes {
             writeln!(text, "  cause: {cause}").unwrap();
         }

@@ -22,7 +22,7 @@ const DIRECTORY: &str = "crates/verify/tests/it/writes";
 const COUNTS: [&str; 7] = [
     r"(?:[Oo]f|accepted all|rejected all) (\d+) writes",
     r"rejected (?:all )?(\d+)\b|(\d+) (?:writes |of \d+ writes |late writes by \S+ )?(?:was|were) rejected",
-    r" (\d+) (?:was|were|of \w+'s writes were) lost",
+    r" (\d+) (?:was|were|of \w+'s writes were) dropped",
     r"(\d+) updates were lost",
     r"accepted (\d+) late|(\d+) late writes? \w+ accepted",
     r"(\d+) stale writes",
@@ -155,7 +155,7 @@ impl Reader {
         }
 
         let rows = &run.report.table.rows;
-        let is_unsafe = run.report.verdict == Verdict::Violated;
+        let is_unsafe = run.report.verdict == Verdict::Harmful;
         // The harm of a half-done job is a write that was not accepted.
         let mut findings = run.report.findings.iter().map(|finding| finding.id);
         let has_harmful_write =
@@ -267,7 +267,7 @@ impl Reader {
         let expected = [
             count(&is_sent),
             decided("Rejected"),
-            decided("Lost"),
+            decided("Dropped"),
             missing_count,
             count(&|row| row.decision() == "Accepted" && row.is_late()),
             with_finding("stale-write-accepted"),
@@ -281,7 +281,7 @@ impl Reader {
         }
 
         let is_about_more =
-            run.report.verdict == Verdict::Violated || headline.contains("duplicate");
+            run.report.verdict == Verdict::Harmful || headline.contains("duplicate");
         let is_counted = self.counts[1].is_match(&headline) || headline.contains("did not land.");
         ensure(decided("Rejected") < 2 || is_about_more || is_counted, "rejections are counted")
     }
@@ -309,7 +309,7 @@ fn the_rows_alone_give_each_decision_the_data_and_the_headlines_counts() {
             );
         }
     }
-    let decisions = ["Accepted", "Rejected", "Skipped", "Lost", "Not sent", "Answered"];
+    let decisions = ["Accepted", "Rejected", "Skipped", "Dropped", "Not sent", "Answered"];
     let comparisons = ["<", "≥", "=", "≠", "factor -1", "factor 1"];
     // Few headlines count stale reads.
     let counts = COUNTS.into_iter().filter(|it| !it.contains("reads"));

@@ -45,7 +45,7 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
             { value_field(app, dispatch, message) }
             { time_field(delay, preview, dispatch) }
             <span class="line-break" />
-            { toggle("Lose it", "message-lost", faults.lost, onclick(lose)) }
+            { toggle("Drop it", "message-dropped", faults.lost, onclick(lose)) }
             { toggle("Duplicate it", "message-again", is_duplicated, onclick(duplicate)) }
             if is_duplicated { { time_field(repeat_delay, preview_repeat, dispatch) } }
         </>

@@ -121,8 +121,8 @@ impl Consequence {
         let has_overlap = |outcomes: &Outcomes<'_>| !outcomes.report.overlaps.is_empty();
         match shifts.max_by_key(|(write, by, _)| (affected == Some(write.client), *by)) {
             Some((write, by, is_later)) => Self::Timing { write, by, is_later },
-            None if actual.report.verdict != rerun.report.verdict => {
-                Self::OtherVerdict(rerun.report.verdict)
+            None if actual.report.is_clean() && rerun.report.is_held_up() => {
+                Self::PreventedHindrance
             }
             None if has_overlap(actual) && !has_overlap(rerun) => Self::CausedOverlap,
             None => Self::Nothing,
@@ -148,7 +148,7 @@ impl Consequence {
         if let Some(&write) = changed.min_by_key(|write| (Some(write.client) != affected, **write))
         {
             // News about one write would suggest that the run is safe without the fault.
-            if actual.report.verdict == Verdict::Violated {
+            if actual.report.verdict == Verdict::Harmful {
                 return Some(Self::OtherHarm);
             }
             // The other deliveries may have been in time in this run too.
@@ -160,8 +160,8 @@ impl Consequence {
             }
             return Some(Self::Write { write, actual: actual.status(write), otherwise });
         }
-        if actual.report.verdict == Verdict::Degraded
-            && rerun.report.verdict == Verdict::Safe
+        if actual.report.is_held_up()
+            && rerun.report.is_clean()
             && let Some(finding) = actual.findings(Severity::Hindrance).next()
         {
             return Some(Self::Hindrance(finding));

@@ -151,7 +151,7 @@ fn fault_incident(scenario: &Scenario, run: &Run, index: usize, at: Instant) -> 
         | Fault::Duplicate { message, .. }) => {
             let noun = match fault {
                 Fault::Delay { .. } => "delay",
-                Fault::Drop { .. } => "lost message",
+                Fault::Drop { .. } => "dropped message",
                 _ => "duplicate",
             };
             let name = names.message(message).ok();
@@ -312,7 +312,10 @@ fn clock_suspects(
     let cause = |key: &str, predicate: String| {
         let path = format!("{path}.clock.{key}");
         let subject = format!("{owner}'s clock");
-        Cause::new(CauseKind::Fault, Topic::Clock, path, subject, predicate)
+        Cause {
+            key: Some("clock"),
+            ..Cause::new(CauseKind::Fault, Topic::Clock, path, subject, predicate)
+        }
     };
     let mut suspects = Vec::new();
     if let Some(rate) = clock.rate_ppm.filter(|rate| *rate != 0) {
@@ -411,7 +414,7 @@ fn describe_fault(scenario: &Scenario, run: &Run, fault: &Fault) -> Option<Event
         Fault::Delay { message, by, .. } => {
             message_event(message, format!("was delayed by {}", short_duration(*by)))
         }
-        Fault::Drop { message, .. } => message_event(message, "was lost".to_owned()),
+        Fault::Drop { message, .. } => message_event(message, "was dropped".to_owned()),
         Fault::Duplicate { message, .. } => {
             message_event(message, "was delivered twice".to_owned())
         }

@@ -46,6 +46,12 @@ pub struct BlamedSetting {
 }
 
 impl Run {
+    /// Returns the key of the setting that the headline blames, or `clock` for a wrong clock.
+    #[doc(hidden)]
+    pub fn blamed_key(&self) -> Option<&'static str> {
+        main_causes(&self.report.causes).pop()?.key
+    }
+
     /// Returns the run's main cause, if [`Run::with_causes`] has found that to be a setting.
     #[doc(hidden)]
     pub fn blamed_setting(&self) -> Option<BlamedSetting> {
@@ -250,7 +256,7 @@ impl<'a> Search<'a> {
         let is_other = |other: usize| other != index && faults[other].incident.is_some();
         let is_alone = !(0..faults.len()).any(is_other);
         let alone = || without(scenario, faults, is_other);
-        Some(if self.run.report.verdict == Verdict::Violated {
+        Some(if self.run.report.verdict == Verdict::Harmful {
             !self.does_harm(&rest)? && (is_alone || self.does_harm(&alone())?)
         } else {
             self.is_gone(&rest)? && (is_alone || self.recurs(&alone())?)

@@ -34,9 +34,9 @@ impl Consequence {
                 | FindingId::StuckHolder
                 | FindingId::UnawareHolder,
             ) => "there would have been no long wait",
-            Self::Hindrance(_) => "the run would not be degraded",
+            Self::Hindrance(_) => "the work would not have been held up",
             Self::CausedOverlap => "only one client at a time would have believed it held the lock",
-            Self::OtherVerdict(verdict) => &format!("the verdict would be “{}”", verdict.title()),
+            Self::PreventedHindrance => "the work would have been held up",
             // An earlier attempt may have landed in time in this run too.
             Self::Write {
                 write,

@@ -200,7 +200,7 @@ impl Counterexample {
     pub(super) fn replays(&self, harness: &Harness) -> bool {
         let Ok(run) = self.scenario(harness).run() else { return false };
         // Breaking an assumption can cause a harm that is only a warning in an ordinary run.
-        run.report.verdict == Verdict::Violated
+        run.report.verdict == Verdict::Harmful
             || run.report.findings.iter().any(|finding| finding.id == self.harm.id)
     }
 

@@ -5,7 +5,7 @@ use crate::analysis::explore::{Clocks, FaultBounds};
 use crate::trace::describe;
 
 /// The extent of a search.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[non_exhaustive]
 pub struct Coverage {
     /// The number of schedules checked.
@@ -89,7 +89,7 @@ impl Coverage {
             format!("Replica or client pauses at any event, for up to {max_duration}"),
             format!("Partitions between two replicas or around one, for up to {max_duration}"),
             format!("Replica crashes, permanent or for up to {max_duration}"),
-            format!("Each client message lost, duplicated, or delayed by up to {max_duration}"),
+            format!("Each client message dropped, duplicated, or delayed by up to {max_duration}"),
             "Leader transfers".to_owned(),
             format!("Clock drift of up to {}% between replicas", describe::percent(drift_ppm)),
         ];
@@ -104,7 +104,7 @@ impl Coverage {
 fn lock_lines(max_duration: &str) -> Vec<String> {
     vec![
         format!("Client pauses at any event or between steps, for up to {max_duration}"),
-        format!("Each message lost, duplicated, or delayed by up to {max_duration}"),
+        format!("Each message dropped, duplicated, or delayed by up to {max_duration}"),
         format!("Client crashes, permanent or for up to {max_duration}"),
         "Lock service faults".to_owned(),
     ]

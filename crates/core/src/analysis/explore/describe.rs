@@ -5,7 +5,6 @@
 //! one sentence: "If B starts at 3 s and A's write is delayed by 12 s, A's stale write is
 //! accepted."
 
-use crate::analysis::explore::answer::HarmSource;
 use crate::analysis::explore::counterexample::Counterexample;
 use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::moves::{Move, Start};
@@ -30,24 +29,6 @@ pub(super) struct Describer<'a> {
     plan: &'a Plan,
     /// Whether the times of a schedule are given without rounding.
     is_exact: bool,
-}
-
-/// The words that refer to a scenario's own pauses and faults.
-#[derive(Clone, Copy, Default)]
-struct FaultPhrase {
-    noun: &'static str,
-    verb: &'static str,
-    pronoun: &'static str,
-}
-
-impl FaultPhrase {
-    const fn singular(noun: &'static str) -> Self {
-        Self { noun, verb: "is", pronoun: "it" }
-    }
-
-    const fn plural(noun: &'static str) -> Self {
-        Self { noun, verb: "are", pronoun: "them" }
-    }
 }
 
 impl<'a> Describer<'a> {
@@ -77,60 +58,11 @@ impl<'a> Describer<'a> {
         self.plan.run_info.name(process)
     }
 
-    /// Says whether the scenario's own pauses and faults cause its harm.
-    pub(super) fn harm_source(&self, source: &HarmSource) -> String {
-        match (source, self.fault_phrase()) {
-            // A wrong clock is a fault too, although the scenario does not list it as one.
-            (HarmSource::Design(headline), None) if self.has_wrong_clock() => {
-                format!("This happens without any pause or lost message. {headline}")
-            }
-            (HarmSource::Design(headline), None) => {
-                format!("This happens without any pause or fault. {headline}")
-            }
-            (HarmSource::Design(headline), Some(FaultPhrase { noun, verb, pronoun })) => {
-                let faults = describe::capitalized(noun);
-                format!(
-                    "{faults} {verb} not the cause. It happens without {pronoun}, too. {headline}"
-                )
-            }
-            (HarmSource::OtherHarm(headline), _) => {
-                format!("Even a fault-free run does harm. {headline}")
-            }
-            (HarmSource::Faults(Some(clause)), _) => {
-                format!("This run does harm because {clause}.")
-            }
-            (HarmSource::Faults(None), phrase) => {
-                // Only a scenario that has pauses or faults can have this source.
-                let FaultPhrase { noun, verb, pronoun } = phrase.unwrap_or_default();
-                let faults = describe::capitalized(noun);
-                format!("{faults} {verb} the cause: without {pronoun}, this run does no harm.")
-            }
-        }
-    }
-
     fn has_wrong_clock(&self) -> bool {
         let mut processes = self.plan.kernel.processes.iter();
         processes.any(|process| {
             process.rate_ppm != 0 || process.offset.micros() != 0 || !process.clock_steps.is_empty()
         })
-    }
-
-    /// Returns the words for the scenario's own pauses and faults, if it has any.
-    fn fault_phrase(&self) -> Option<FaultPhrase> {
-        let scenario = self.scenario;
-        let client_pauses = scenario.clients.iter().map(|client| client.pauses.len());
-        let node_pauses = scenario.nodes().iter().map(|node| node.pauses.len());
-        let pause_count: usize = client_pauses.chain(node_pauses).sum();
-        let transfer_count = scenario.group.as_ref().map_or(0, |group| group.transfers.len());
-        let fault_count = scenario.faults.len() + transfer_count;
-        match (pause_count, fault_count) {
-            (0, 0) => None,
-            (1, 0) => Some(FaultPhrase::singular("the pause")),
-            (0, 1) => Some(FaultPhrase::singular("the fault")),
-            (_, 0) => Some(FaultPhrase::plural("the pauses")),
-            (0, _) => Some(FaultPhrase::plural("the faults")),
-            _ => Some(FaultPhrase::plural("the pauses and faults")),
-        }
     }
 
     /// Describes the changes that lead to harm.
@@ -153,11 +85,8 @@ impl<'a> Describer<'a> {
     fn staging_changes(&self) -> Vec<String> {
         let Self { scenario, staged, .. } = *self;
         let mut changes = Vec::new();
-        let is_fault_free = || *staged == without_faults(staged);
-        if let Some(FaultPhrase { noun, verb, .. }) = self.fault_phrase()
-            && is_fault_free()
-        {
-            changes.push(format!("{noun} in this run {verb} removed"));
+        if *scenario != without_faults(scenario) && *staged == without_faults(staged) {
+            changes.push("this run's own pauses and faults are removed".to_owned());
         }
 
         // Skip clients without steps, such as the placeholders that a `fence_out` step needs.
@@ -249,7 +178,7 @@ impl<'a> Describer<'a> {
             Move::Delay { message, .. } => {
                 format!("{} is delayed by {duration}", self.message(message))
             }
-            Move::Drop { message } => format!("{} is lost", self.message(message)),
+            Move::Drop { message } => format!("{} is dropped", self.message(message)),
             Move::Duplicate { message, .. } => {
                 format!("{} is delivered again after {duration}", self.message(message))
             }
@@ -428,7 +357,7 @@ impl<'a> Describer<'a> {
             Move::Delay { message, .. } => {
                 format!("a {} that is delayed by {duration}", message_noun(message))
             }
-            Move::Drop { message } => format!("a lost {}", message_noun(message)),
+            Move::Drop { message } => format!("a dropped {}", message_noun(message)),
             Move::Duplicate { message, .. } => {
                 format!("a {} that is delivered twice", message_noun(message))
             }

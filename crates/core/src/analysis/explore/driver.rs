@@ -8,16 +8,15 @@ use crate::analysis::explore::race::Races;
 use crate::analysis::explore::sampler::Sampler;
 use crate::analysis::explore::search::Search;
 use crate::analysis::explore::trial::design_of;
-use crate::analysis::explore::{
-    Answer, Conclusion, Coverage, Options, Rating, Safety, TestedAssumption,
-};
+use crate::analysis::explore::{Conclusion, Options, TestedAssumption};
+use crate::check::Rating;
 use crate::scenario::{Errors, Scenario};
 
 /// The number of records per step when nothing needs to happen between steps.
 const STEP_RECORDS: u64 = 1_000_000;
 
 impl Scenario {
-    /// Decides whether the scenario is protected or only lucky.
+    /// Rates the scenario's design.
     ///
     /// The result is deterministic.
     ///
@@ -29,7 +28,7 @@ impl Scenario {
     ///
     /// ```
     /// use leaseline::scenario::Check;
-    /// use leaseline::{Answer, Document, Options};
+    /// use leaseline::{Document, Options, Rating};
     ///
     /// let json = std::fs::read_to_string("tests/paused-holder.json")?;
     /// let document = Document::parse(&json)?;
@@ -38,7 +37,7 @@ impl Scenario {
     /// scenario.clients[0].pauses.clear();
     /// scenario.resources[0].check = Some(Check::None.into());
     /// let conclusion = scenario.explore(Options::default().with_moves(1))?;
-    /// assert_eq!(conclusion.answer, Answer::Lucky);
+    /// assert_eq!(conclusion.rating, Rating::Unprotected);
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub fn explore(&self, options: Options) -> Result<Conclusion, Errors> {
@@ -53,8 +52,12 @@ impl Scenario {
 pub struct Explorer {
     options: Options,
     phase: Phase,
-    /// Whether the subject is the design, with any timing, rather than the scenario's own run.
-    rates_design: bool,
+    /// The scenario, until the search for an attack on it has started or turned out not to apply.
+    target: Option<Scenario>,
+    /// Whether the conclusion has an attack, rather than the smallest harmful fault.
+    wants_attack: bool,
+    /// The search around the scenario's own pauses and faults, which the design leaves out.
+    attack_search: Option<Search>,
     /// The races and the single moves. The results of the other searches are merged into it.
     pub(super) search: Search,
     /// The searches for pairs of moves, while they run. Each takes a share of the pairs.
@@ -68,7 +71,7 @@ pub struct Explorer {
 /// The phases of an exploration, in order. Phases that do not apply are skipped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Phase {
-    /// Searching for harm. The answer is final once this phase has ended.
+    /// Searching for harm. The rating is final once this phase has ended.
     Search,
     /// Breaking each assumption of a protected design to find a counterexample.
     Assumptions,
@@ -89,17 +92,24 @@ pub trait SearchTask: Send {
 }
 
 impl Explorer {
-    /// Starts exploring a scenario.
+    /// Starts rating a scenario's design.
     ///
     /// # Errors
     ///
     /// Returns the validation errors of an invalid scenario.
     pub fn new(scenario: &Scenario, options: Options) -> Result<Self, Errors> {
-        let search = Search::new(scenario, options.bounds(scenario)?, options.budget)?;
+        // The design may be valid although one of the faults is not.
+        options.bounds(scenario)?;
+        let design = design_of(scenario);
+        let mut search = Search::new(&design, options.bounds(&design)?, options.budget)?;
+        search.shorten_cross_check();
+        search.witness(scenario);
         Ok(Self {
             options,
             phase: Phase::Search,
-            rates_design: false,
+            target: (design != *scenario).then(|| scenario.clone()),
+            wants_attack: false,
+            attack_search: None,
             search,
             shards: Vec::new(),
             sampler: None,
@@ -107,14 +117,15 @@ impl Explorer {
         })
     }
 
-    /// Starts rating a scenario's design. A protected design leaves part of its budget to the rest
-    /// of the report.
-    pub fn for_design(scenario: &Scenario, options: Options) -> Result<Self, Errors> {
-        let mut explorer = Self::new(&design_of(scenario), options)?;
-        explorer.search.shorten_cross_check();
-        explorer.search.witness(scenario);
-        explorer.rates_design = true;
-        Ok(explorer)
+    /// Looks for the harmful run closest to the scenario's own, instead of the smallest harmful
+    /// fault. The rating is the same.
+    #[must_use]
+    pub fn with_attack(mut self) -> Self {
+        self.wants_attack = true;
+        if self.target.is_some() {
+            self.search.stop_at_first_harm();
+        }
+        self
     }
 
     /// Simulates about `records` more records on this thread. Returns whether work remains.
@@ -147,15 +158,22 @@ impl Explorer {
         self.search.schedules() + pairs + self.sampler.as_ref().map_or(0, SearchTask::schedules)
     }
 
-    /// Returns the answer so far, without the cost of explaining it.
-    pub fn answer(&self) -> Answer {
-        self.search.answer()
+    /// Returns the rating, once the rest of the search can only confirm it.
+    pub fn rating(&self) -> Option<Rating> {
+        let rating = self.search.rating();
+        let is_known =
+            rating == Rating::Unprotected || self.search.is_proven() || self.phase > Phase::Search;
+        is_known.then_some(rating)
     }
 
     /// Returns the results so far. Two-move schedules count only after the search has ended.
     pub fn conclusion(&self) -> Conclusion {
         let mut conclusion = self.search.conclusion();
         self.add_counterexamples(&mut conclusion.assumes);
+        if self.wants_attack && self.phase > Phase::Search {
+            let nearest = self.attack_search.as_ref().and_then(Search::attack);
+            conclusion.attack = nearest.or_else(|| self.search.attack());
+        }
         conclusion
     }
 
@@ -164,26 +182,9 @@ impl Explorer {
         self.search.dropped_writes().is_some()
     }
 
-    /// Returns the rating of the design so far.
-    pub fn rating(&self) -> Rating {
-        self.search.rating()
-    }
-
-    /// Returns the results so far as a judgment of the design.
-    pub fn safety(&self) -> Safety {
-        let mut safety = self.search.safety();
-        self.add_counterexamples(&mut safety.assumes);
-        safety
-    }
-
     /// Returns a sentence about clients that never get the lock, although nobody crashes.
     pub fn starvation(&self) -> Option<String> {
         self.search.starvation()
-    }
-
-    /// Returns the extent of the search so far.
-    pub fn coverage(&self) -> Coverage {
-        self.search.coverage()
     }
 
     /// Adds the counterexamples found so far to the descriptions of the design's assumptions.
@@ -196,7 +197,8 @@ impl Explorer {
     }
 
     fn unfinished_tasks(&mut self) -> Vec<&mut dyn SearchTask> {
-        let searches = [&mut self.search].into_iter().chain(&mut self.shards);
+        let searches =
+            [&mut self.search].into_iter().chain(&mut self.shards).chain(&mut self.attack_search);
         searches
             .map(|search| search as &mut dyn SearchTask)
             .chain(self.sampler.iter_mut().map(|sampler| sampler as &mut dyn SearchTask))
@@ -210,12 +212,14 @@ impl Explorer {
         if self.phase != Phase::Search {
             self.illustrate_assumptions();
             self.phase = Phase::Done;
-        } else if !self.continue_search() {
-            if self.rates_design {
+        } else if self.attack_search.is_some() || !(self.continue_search() || self.start_attack()) {
+            if !self.wants_attack {
                 self.search.find_shortest();
             }
-            let nearest = self.search.stats.nearest.as_ref();
-            self.search.illustration = nearest.map(|it| self.search.illustrate(it, None));
+            for search in [&mut self.search].into_iter().chain(&mut self.attack_search) {
+                let nearest = search.stats.nearest.as_ref();
+                search.illustration = nearest.map(|it| search.illustrate(it, None));
+            }
             self.start_assumption_races();
             self.phase = Phase::Assumptions;
         }
@@ -248,6 +252,17 @@ impl Explorer {
         self.sampler.is_some()
     }
 
+    /// Starts the search for an attack, if a harmless run needs one. Returns whether it has started.
+    fn start_attack(&mut self) -> bool {
+        let is_needed = self.wants_attack
+            && self.search.stats.nearest.is_some()
+            && self.search.incident.is_none();
+        self.attack_search = self.target.take().filter(|_| is_needed).and_then(|scenario| {
+            Search::new(&scenario, self.options.bounds(&scenario).ok()?, self.options.budget).ok()
+        });
+        self.attack_search.is_some()
+    }
+
     fn illustrate_assumptions(&mut self) {
         let assumptions = &self.search.guarantee.assumptions;
         for (assumption, races) in assumptions.iter().zip(&mut self.assumption_races) {
@@ -258,7 +273,7 @@ impl Explorer {
     }
 
     fn start_assumption_races(&mut self) {
-        if self.search.rating() == Rating::Protected {
+        if self.search.data_rating() == Rating::Protected {
             let assumptions = self.search.guarantee.assumptions.iter();
             self.assumption_races = assumptions
                 .map(|assumption| self.search.races_breaking(assumption, self.options.budget))

@@ -1,4 +1,4 @@
-//! Distinguishes a safe design from a lucky run.
+//! Rates a design: can any of its runs do harm?
 //!
 //! Only the [guarantee analysis](crate::analysis::guarantee) can call a design protected. The
 //! search supplies counterexamples for the other designs, and cross-checks the analysis.
@@ -17,8 +17,8 @@
 //! [`Scenario::explore`](crate::Scenario::explore) runs the whole search in one call. Use an
 //! [`Explorer`] to run it in slices or on several threads.
 
-mod answer;
 mod assumption;
+mod conclusion;
 mod counterexample;
 mod coverage;
 mod describe;
@@ -33,7 +33,6 @@ mod points;
 mod progress;
 mod race;
 mod raft;
-mod rating;
 mod runner;
 mod sampler;
 mod search;
@@ -44,13 +43,11 @@ mod sweep;
 mod trial;
 mod waiter;
 
-pub use crate::report::Answer;
-pub use answer::Conclusion;
 pub use assumption::TestedAssumption;
+pub use conclusion::{Attack, Conclusion};
 pub use coverage::{Coverage, format_count};
 pub use driver::{Explorer, Phase, SearchTask};
 pub use options::{Budget, Clocks, FaultBounds, Options};
-pub use rating::{Rating, Safety};
 pub use staging::without_faults;
 pub use trial::{Trial, Writes, covers_each_resource, design_of, finished_work, is_covered};
 pub use waiter::ImpatientWaiter;

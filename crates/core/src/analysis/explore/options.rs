@@ -44,7 +44,7 @@ pub struct Budget {
 }
 
 /// The limits on injected faults.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 #[non_exhaustive]
 pub struct FaultBounds {
     /// The longest pause or delay.
@@ -60,7 +60,7 @@ pub struct FaultBounds {
 }
 
 /// Limits on clock faults, which leader leases depend on.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct Clocks {
     /// The maximum drift between two clocks, in parts per million.
     pub drift_ppm: u32,

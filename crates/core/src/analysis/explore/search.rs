@@ -22,9 +22,9 @@ use crate::analysis::explore::runner::{RunSummary, Runner};
 use crate::analysis::explore::sampler::Sampler;
 use crate::analysis::explore::staging::without_faults;
 use crate::analysis::explore::sweep::{Sweep, SweepPoint};
-use crate::analysis::explore::{Budget, FaultBounds, Rating, SearchTask};
+use crate::analysis::explore::{Budget, FaultBounds, SearchTask};
 use crate::analysis::guarantee::Guarantee;
-use crate::check::Verdict;
+use crate::check::Rating;
 use crate::model::client::OpKind;
 use crate::scenario::{Errors, Scenario};
 use crate::sim::id::ProcessId;
@@ -192,14 +192,13 @@ impl Search {
 
     /// Counts the run of `scenario` against the design, whatever else the search finds.
     pub(super) fn witness(&mut self, scenario: &Scenario) {
-        let does_harm = *scenario != self.original().scenario
-            && scenario.run().is_ok_and(|run| run.report.verdict == Verdict::Violated);
-        self.incident = does_harm.then(|| scenario.clone());
+        let is_incident = *scenario != self.original().scenario && scenario.does_harm();
+        self.incident = is_incident.then(|| scenario.clone());
     }
 
     /// Makes the search stop at its first counterexample instead of looking for the nearest.
-    pub(super) fn until_first_harm(self) -> Self {
-        Self { stops_at_harm: true, ..self }
+    pub(super) fn stop_at_first_harm(&mut self) {
+        self.stops_at_harm = true;
     }
 
     /// Spends only a third of the budget on single moves if the analysis has ruled out harm.
@@ -327,8 +326,9 @@ impl Search {
     pub(super) fn sampler(&self, budget: Budget) -> Option<Sampler> {
         let fault_free = self.harness(Baseline::FaultFree);
         let (uncovered, _gap) = self.guarantee.gaps().next()?;
-        let is_open =
-            self.rating() == Rating::NotKnown && fault_free.plan.coordinator.lock().is_some();
+        let is_open = self.data_rating() == Rating::Unknown
+            && self.dropped_writes().is_none()
+            && fault_free.plan.coordinator.lock().is_some();
         let records = budget.race_records();
         let runner = Runner::new(&self.guarantee, &[]);
         is_open.then(|| Sampler::new(fault_free, uncovered.client, self.bounds, runner, records))

@@ -5,22 +5,45 @@ use std::collections::BTreeSet;
 use crate::analysis::explore::harness::Harness;
 use crate::analysis::explore::progress::find_blocked;
 use crate::analysis::explore::search::{Baseline, Search};
-use crate::analysis::explore::{Explorer, Options, Safety, SearchTask, without_faults};
+use crate::analysis::explore::{Conclusion, Explorer, Options, SearchTask, without_faults};
 use crate::analysis::guarantee::{Gap, Guarantee, store_caveat};
-use crate::scenario::Scenario;
+use crate::check::Verdict;
+use crate::scenario::{Fault, Scenario};
 use crate::sim::protocol::{Note, Outcome};
-use crate::sim::time::{Duration, HORIZON, Instant};
+use crate::sim::time::Duration;
 use crate::trace::describe::capitalized;
 
 /// Returns the scenario to search in order to rate its design.
 ///
 /// That is the scenario without its own faults, unless those contradict an assumption that would
-/// otherwise protect it. A user who enters such a fault says that it can happen.
+/// otherwise protect it. A user who enters such a fault says that it can happen. The pauses and crashes
+/// of clients count only if the run does harm, so that moving one changes nothing else.
 pub fn design_of(scenario: &Scenario) -> Scenario {
     let mut design = without_faults(scenario);
     design.clocks_mut().for_each(|clock| clock.steps.clear());
     let depends_on_faults = design != *scenario && is_covered(&design) && !is_covered(scenario);
-    if depends_on_faults { scenario.clone() } else { design }
+    if !depends_on_faults {
+        return design;
+    }
+    let mut design = scenario.clone();
+    if !scenario.does_harm() {
+        design.clients.iter_mut().for_each(|client| client.pauses.clear());
+        design.faults.retain(|fault| match fault {
+            Fault::Crash { process, .. } | Fault::Shutdown { process, .. } => {
+                scenario.clients.iter().all(|client| client.name != *process)
+            }
+            _ => true,
+        });
+    }
+    design
+}
+
+impl Scenario {
+    /// Returns whether the scenario is valid, and its own run is harmful.
+    #[doc(hidden)]
+    pub fn does_harm(&self) -> bool {
+        self.run().is_ok_and(|run| run.report.verdict == Verdict::Harmful)
+    }
 }
 
 /// Returns the number of writes that succeed without harm when every client has time to finish.
@@ -56,8 +79,7 @@ fn has_only_gaps(scenario: &Scenario, allowed: &[Gap]) -> bool {
 }
 
 fn analyze(scenario: &Scenario) -> Option<Guarantee> {
-    // The analysis ignores the end of the run, and finding the default end takes a simulation.
-    Scenario { until: Some(Instant::ZERO + HORIZON), ..scenario.clone() }.guarantee().ok()
+    scenario.guarantee().ok()
 }
 
 impl Explorer {
@@ -129,23 +151,18 @@ impl Trial {
         };
         let mut search = Search::new(&design, bounds, budget).ok()?;
         search.witness(changed);
-        Some(Self { search: search.until_first_harm() })
+        search.stop_at_first_harm();
+        Some(Self { search })
     }
 
     /// Returns the rating of the changed design.
-    pub fn safety(&self) -> Safety {
-        self.search.safety()
+    pub fn conclusion(&self) -> Conclusion {
+        self.search.conclusion()
     }
 
     /// Names the harmful fault that the trial has found, if any.
     pub fn weakness(&self) -> Option<String> {
         self.search.weakness()
-    }
-
-    /// Returns whether the changed design does no harm, even if only by rejecting every write.
-    pub fn protects(&self) -> bool {
-        let search = &self.search;
-        search.is_proven() && search.guarantee.has_writes() && search.stats.nearest.is_none()
     }
 
     /// Returns a warning if the data would live in a store that can lose it.

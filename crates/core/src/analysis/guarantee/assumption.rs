@@ -5,15 +5,13 @@
 //! would make it false, which the search can inject to show the consequence.
 
 use crate::analysis::guarantee::{Gap, add_distinct};
-use crate::check::{FindingId, Monitors};
+use crate::check::{FindingId, Monitors, Verdict};
 use crate::model::service::{Precondition, System, TokenReset};
 use crate::run::{Plan, Simulator};
 use crate::scenario::{Fault, Scenario};
 use crate::sim::id::{ProcessId, ResourceId};
 use crate::sim::kernel::MessageFault;
 use crate::sim::protocol::{MessageName, RequestKind};
-use crate::sim::time::Instant;
-use crate::trace::Trace;
 use crate::trace::describe::percent;
 
 /// The speed of a correct clock, in parts per million.
@@ -235,32 +233,33 @@ impl Breach {
     }
 }
 
-/// Returns whether one of the scenario's own restarts makes a client rerun an addition. That depends
-/// on how far the client had got, so this simulates the run up to the last restart.
+/// Returns whether the scenario's own run does harm after a restart has made a client rerun an
+/// addition. A restart that does no harm says nothing about the design.
 fn reruns_addition(scenario: &Scenario, plan: &Plan) -> bool {
-    let restarts = scenario.faults.iter().filter_map(|fault| match fault {
-        Fault::Crash { at, restart_after, .. } | Fault::Shutdown { at, restart_after, .. } => {
-            Some(*at + (*restart_after)?)
-        }
-        _ => None,
-    });
-    let Some(last_restart) = restarts.max() else { return false };
-
-    let mut plan = plan.clone();
-    // A shutdown can take any time, and its restart counts from the end of it.
-    let has_shutdown = scenario.faults.iter().any(|it| matches!(it, Fault::Shutdown { .. }));
-    plan.kernel.until =
-        if has_shutdown { Instant::max(plan.until(), last_restart) } else { last_restart };
+    let is_restart = |fault: &Fault| {
+        matches!(
+            fault,
+            Fault::Crash { restart_after: Some(_), .. }
+                | Fault::Shutdown { restart_after: Some(_), .. }
+        )
+    };
+    if !scenario.faults.iter().any(is_restart) {
+        return false;
+    }
     let mut simulator = Simulator::default();
-    simulator.run(&plan, &mut Trace::default());
-    simulator.has_rerun_addition()
+    let monitors = judged(plan, &mut simulator);
+    simulator.has_rerun_addition() && monitors.verdict() == Verdict::Harmful
 }
 
 fn leaves_job_half_done(plan: &Plan) -> bool {
+    judged(plan, &mut Simulator::default()).harms().any(|harm| harm.id == FindingId::HalfDone)
+}
+
+fn judged(plan: &Plan, simulator: &mut Simulator) -> Monitors {
     let mut monitors = Monitors::new(&plan.run_info, &plan.config());
-    Simulator::default().run(plan, &mut monitors);
+    simulator.run(plan, &mut monitors);
     monitors.finish();
-    monitors.harms().any(|harm| harm.id == FindingId::HalfDone)
+    monitors
 }
 
 /// Returns the microseconds that a process's clock advances in one second of true time.

@@ -183,8 +183,8 @@ impl Scenario {
     /// Fails if the scenario is invalid.
     #[doc(hidden)]
     pub fn guarantee(&self) -> Result<Guarantee, Errors> {
-        // The end of the run does not matter, so spare the compiler the work of finding it.
-        let until = self.until.or(Some(Instant::ZERO + HORIZON));
+        // Without faults, the end of the run does not matter, so spare the work of finding it.
+        let until = self.until.or(self.faults.is_empty().then_some(Instant::ZERO + HORIZON));
         let plan = compile(&Self { until, ..self.clone() })?.plan;
         Ok(Guarantee::new(self, &plan))
     }

@@ -189,9 +189,9 @@ fn describe_gap(scenario: &Scenario, plan: &Plan, access: &Access, gap: Gap) -> 
     let check = format!("The check at {resource}");
     match gap {
         Gap::Unchecked if access.pattern == Pattern::ReadModifyWrite => {
-            format!("Nothing guards {write} against changes made since its read.")
+            format!("Nothing checks {write} for changes made since its read.")
         }
-        Gap::Unchecked => format!("Nothing guards {write}."),
+        Gap::Unchecked => format!("Nothing checks {write}."),
         Gap::NoLock => format!("{write} can be sent without the lock."),
         Gap::NoToken => format!("{write} carries no token."),
         Gap::TokenReread => format!("{write} carries the latest token instead of its own."),

@@ -12,14 +12,14 @@ use crate::trace::{Role, describe};
 /// The kind of a run's outcome, from the worst to the best. A run is in the first class that fits.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum OutcomeClass {
-    /// The verdict is Unsafe.
+    /// The run is harmful.
     Harm,
     /// A write was rejected, lost or never sent.
     Stopped,
     /// A write was accepted after its lease had ended, or two clients held the lock.
     Late,
-    /// The verdict is Degraded.
-    Degraded,
+    /// The run is harmless, but makes no progress.
+    NoProgress,
     /// The run ended before the fate of some write was known.
     Unfinished,
     /// None of the above.
@@ -62,7 +62,7 @@ impl RunOutcome {
             )
         };
 
-        if report.verdict == Verdict::Violated {
+        if report.verdict == Verdict::Harmful {
             let harm = report.harms.iter().map(|harm| harm.finding).max();
             // A half-done job is the only harm that no single read or write does.
             let [label, short_label] = harm_labels(run, harm.unwrap_or(FindingId::HalfDone));
@@ -93,7 +93,7 @@ impl RunOutcome {
                 let label = format!("{} never gets the lock", run.name(client));
                 return about(OutcomeClass::Stopped, client, &label, "no lock");
             }
-            let fate = if missing.fate == Fate::Lost { "lost" } else { "never sent" };
+            let fate = if missing.fate == Fate::Lost { "dropped" } else { "never sent" };
             return stopped(missing.client, fate);
         }
         if let Some(write) = writes.iter().find(|write| write.outcome == Outcome::Rejected) {
@@ -112,21 +112,21 @@ impl RunOutcome {
         }
 
         let has = |id| report.has_finding(id);
-        let degraded =
-            |label: &str, short_label| outcome(OutcomeClass::Degraded, label, short_label);
+        let held_up =
+            |label: &str, short_label| outcome(OutcomeClass::NoProgress, label, short_label);
         let is_unfinished = report.cut_off_clause.is_some()
             || report
                 .missing_writes
                 .iter()
                 .any(|it| matches!(it.fate, Fate::InFlight | Fate::NotSentYet));
-        match report.verdict {
-            Verdict::Degraded if has(FindingId::WorkStopped) => degraded("the work stops", "stops"),
-            Verdict::Degraded if has(FindingId::NeedlessStepDown) => {
-                degraded("the holder steps down", "steps down")
+        match report.progress {
+            false if has(FindingId::WorkStopped) => held_up("the work stops", "stops"),
+            false if has(FindingId::NeedlessStepDown) => {
+                held_up("the holder steps down", "steps down")
             }
-            Verdict::Degraded => degraded("no harm, but a long delay", "delay"),
+            false => held_up("no harm, but a long delay", "delay"),
             _ if is_unfinished => {
-                outcome(OutcomeClass::Unfinished, "the run ends too soon to tell", "not known")
+                outcome(OutcomeClass::Unfinished, "the run ends too soon to tell", "unknown")
             }
             _ if let Some(label) = writes_label(run) => outcome(OutcomeClass::Fine, label, "fine"),
             _ if has(FindingId::Overlap) && report.history.group.is_none() => {

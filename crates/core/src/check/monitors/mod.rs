@@ -186,14 +186,14 @@ impl Monitors {
         self.findings.iter().for_each(|finding| self.metrics.increment(finding.id));
     }
 
-    /// Returns the verdict, which follows from the most severe finding.
+    /// Returns whether the run did harm.
     pub fn verdict(&self) -> Verdict {
-        // `Severity` is declared from most to least severe.
-        match self.findings.iter().map(|finding| finding.id.severity()).min() {
-            Some(Severity::Harm) => Verdict::Violated,
-            Some(Severity::Hindrance) => Verdict::Degraded,
-            Some(Severity::Remark) | None => Verdict::Safe,
-        }
+        if self.harms().next().is_some() { Verdict::Harmful } else { Verdict::Harmless }
+    }
+
+    /// Returns whether no finding has [`Severity::Hindrance`].
+    pub fn has_progress(&self) -> bool {
+        self.findings.iter().all(|finding| finding.id.severity() != Severity::Hindrance)
     }
 
     /// Returns the findings with [`Severity::Harm`].

@@ -23,6 +23,8 @@ fn tenths(tenths: u64) -> Duration {
     Duration::from_millis(tenths * 100)
 }
 
+const CLEAN: (Verdict, bool) = (Verdict::Harmless, true);
+const HELD_UP: (Verdict, bool) = (Verdict::Harmless, false);
 const NO_FINDINGS: [&str; 0] = [];
 
 /// Turns `write` into the `n`th write of its client's program.
@@ -31,6 +33,11 @@ fn nth(n: u16, write: Decision) -> Decision {
 }
 
 /// Returns the sorted ids of all findings.
+/// Returns the verdict, and whether the run made progress.
+fn outcome(monitors: &super::Monitors) -> (Verdict, bool) {
+    (monitors.verdict(), monitors.has_progress())
+}
+
 fn ids(builder: &TraceBuilder) -> Vec<&'static str> {
     let mut ids: Vec<FindingId> =
         builder.monitors().findings().iter().map(|finding| finding.id).collect();
@@ -46,7 +53,7 @@ fn metrics(builder: &TraceBuilder) -> Metrics {
 fn the_fence_makes_the_late_write_harmless() {
     let builder = TraceBuilder::paused_holder(rejected(write(A, 1), Reason::StaleToken));
     let monitors = builder.monitors();
-    assert_eq!(monitors.verdict(), Verdict::Safe);
+    assert_eq!(outcome(&monitors), CLEAN);
 
     let expected = Metrics {
         stale_writes_rejected: 1,
@@ -73,7 +80,7 @@ fn the_fence_makes_the_late_write_harmless() {
 #[test]
 fn without_the_fence_the_stale_write_is_accepted() {
     let builder = TraceBuilder::paused_holder(write(A, 1));
-    assert_eq!(builder.monitors().verdict(), Verdict::Violated);
+    assert_eq!(builder.monitors().verdict(), Verdict::Harmful);
     assert_eq!(ids(&builder), ["overlap", "stale-write-accepted", "late-write-accepted"]);
 }
 
@@ -85,7 +92,7 @@ fn late_write_without_a_newer_write_is_safe() {
     builder.grant_to(110, B);
     builder.decide(120, write(A, 1));
     assert_eq!(ids(&builder), ["late-write-accepted"]);
-    assert_eq!(builder.monitors().verdict(), Verdict::Safe);
+    assert_eq!(outcome(&builder.monitors()), CLEAN);
 }
 
 #[test]
@@ -143,7 +150,7 @@ fn denied_client_must_not_write_while_another_holds_the_lock() {
         builder.decide(13, after_denial(old_grant));
         builder.end_grant(14, 2, GrantEnd::Release);
         assert_eq!(metrics(&builder).writes_without_lock, 1);
-        assert_eq!(builder.monitors().verdict(), Verdict::Violated);
+        assert_eq!(builder.monitors().verdict(), Verdict::Harmful);
     }
 }
 
@@ -324,7 +331,7 @@ fn a_write_whose_key_was_used_for_another_value_is_a_key_collision() {
 
     builder.decide(12, deduplicated);
     assert_eq!(ids(&builder), ["key-collision"]);
-    assert_eq!(builder.monitors().verdict(), Verdict::Degraded);
+    assert_eq!(outcome(&builder.monitors()), HELD_UP);
 }
 
 #[test]
@@ -341,7 +348,7 @@ fn a_holders_own_writes_may_overtake_each_other_without_harm() {
             builder.note(11, A, note);
         }
         builder.decide(12, second);
-        assert_ne!(builder.monitors().verdict(), Verdict::Degraded);
+        assert_ne!(outcome(&builder.monitors()), HELD_UP);
         ids(&builder).contains(&"own-writes-reordered")
     };
     let under_old_grant = |n| nth(n, write(A, 1));
@@ -405,7 +412,7 @@ fn rejecting_the_current_holder_is_reported() {
     builder.end_grant(105, 1, GrantEnd::Expiry);
     builder.decide(110, rejected(write(A, 1), Reason::TokenDiffers));
     assert_eq!(ids(&builder), ["valid-write-rejected"]);
-    assert_eq!(builder.monitors().verdict(), Verdict::Degraded);
+    assert_eq!(outcome(&builder.monitors()), HELD_UP);
 }
 
 #[test]
@@ -432,7 +439,7 @@ fn overlaps_are_maximal_and_never_empty() {
     assert_eq!(second.range, range(60, 200));
     assert_eq!(second.clients.len(), 2);
     assert_eq!(monitors.metrics().overlap, tenths(20 + 140));
-    assert_eq!(monitors.verdict(), Verdict::Safe, "overlap alone is not a violation");
+    assert_eq!(outcome(&monitors), CLEAN, "overlap alone is not a violation");
 }
 
 #[test]
@@ -500,7 +507,7 @@ fn revived_grant_is_reported() {
     builder.end_grant(105, 1, GrantEnd::Expiry);
     builder.note(115, SERVICE, Note::GrantRevived { grant: grant(1) });
     assert_eq!(ids(&builder), ["lease-resurrected"]);
-    assert_eq!(builder.monitors().verdict(), Verdict::Safe);
+    assert_eq!(outcome(&builder.monitors()), CLEAN);
 }
 
 /// Builds a run in which A holds the lease from 0.5 s and B waits from 1.0 s to 15.0 s.
@@ -541,7 +548,7 @@ fn waiting_for_a_free_lock_counts_as_unavailable() {
     });
     assert_eq!(metrics(&builder).longest_unavailable, tenths(120));
     assert_eq!(ids(&builder), ["unavailable"]);
-    assert_eq!(builder.monitors().verdict(), Verdict::Degraded);
+    assert_eq!(outcome(&builder.monitors()), HELD_UP);
 }
 
 #[test]
@@ -650,7 +657,7 @@ fn unaware_holder_blocks_other_clients() {
         builder
     };
     assert_eq!(ids(&unaware(5, 105)), ["unaware-holder"], "such a grant lasts one TTL");
-    assert_eq!(unaware(5, 105).monitors().verdict(), Verdict::Degraded);
+    assert_eq!(outcome(&unaware(5, 105).monitors()), HELD_UP);
     assert_eq!(ids(&unaware(5, 104)), NO_FINDINGS);
 
     let gave_up = with_waiter(|builder| {
@@ -715,7 +722,7 @@ fn reset_clears_the_previous_run() {
     monitors.finish();
     assert_eq!(monitors.metrics(), second.monitors().metrics());
     assert_eq!(monitors.findings(), second.monitors().findings());
-    assert_eq!(monitors.verdict(), Verdict::Safe);
+    assert_eq!(outcome(&monitors), CLEAN);
 }
 
 #[test]

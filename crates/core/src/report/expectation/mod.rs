@@ -90,6 +90,9 @@ pub fn compare(expected: &Expectation, report: &Report, run_info: &RunInfo) -> V
     if let Some(verdict) = expected.verdict {
         comparison.check_eq("verdict", verdict.keyword(), report.verdict.keyword());
     }
+    if let Some(progress) = expected.progress {
+        comparison.check_eq("progress", &progress.to_string(), &report.progress.to_string());
+    }
     if let Some(grants) = &expected.grants {
         comparison.check_grants(grants, report);
     }

@@ -21,6 +21,9 @@ pub struct Expectation {
     /// The verdict.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub verdict: Option<Verdict>,
+    /// Whether the clients make progress: no long wait, needless step-down or other hindrance.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub progress: Option<bool>,
     /// All grants, in order.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub grants: Option<Vec<ExpectedGrant>>,

@@ -95,7 +95,7 @@ impl Outcome {
                     Some(stop) => stop.event(name(&writes.client)),
                     None => {
                         return writes_were(run_info, writes.client, &writes.numbers)
-                            + " lost on the way";
+                            + " dropped on the way";
                     }
                 };
                 format!("{event} and {}", omission(run_info, writes, *has_written))
@@ -103,7 +103,9 @@ impl Outcome {
             Self::SeveralMissing { clients, have_written: false, .. } => {
                 format!("{} never wrote", names(run_info, clients))
             }
-            Self::SeveralMissing { count, .. } => format!("{count} writes were lost or never sent"),
+            Self::SeveralMissing { count, .. } => {
+                format!("{count} writes were dropped or never sent")
+            }
             Self::SkippedRuns(1) => "a run was skipped".to_owned(),
             Self::SkippedRuns(count) => format!("{count} runs were skipped"),
             Self::Hindered(hindrance) => hindrance.clause(run_info),
@@ -228,7 +230,7 @@ fn failures(run_info: &RunInfo, sent: Requests, rejected: usize, lost: usize) ->
     let total = sent.count;
     if lost > 0 {
         return format!(
-            "of {total} writes, {rejected} {} rejected and {lost} {} lost",
+            "of {total} writes, {rejected} {} rejected and {lost} {} dropped",
             was(rejected),
             was(lost)
         );

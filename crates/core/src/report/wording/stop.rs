@@ -13,7 +13,7 @@ impl MissingWrites {
     #[doc(hidden)]
     pub fn clause(&self, run_info: &RunInfo) -> String {
         let predicate = match self.fate {
-            Fate::Lost => "lost on the way",
+            Fate::Lost => "dropped on the way",
             Fate::InFlight => "still on the way",
             Fate::NeverSent => "never sent",
             Fate::NotSentYet => "not sent yet",

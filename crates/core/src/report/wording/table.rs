@@ -79,7 +79,7 @@ impl Row {
             Status::Answered => "Answered",
             Status::Unanswered => "No response",
             Status::NotNeeded | Status::Missing(Fate::NeverSent) => "Not sent",
-            Status::Missing(Fate::Lost) => "Lost",
+            Status::Missing(Fate::Lost) => "Dropped",
             Status::Missing(Fate::InFlight) => "Still on its way",
             Status::Missing(Fate::NotSentYet) => "Not sent yet",
             Status::Missing(Fate::NotItsTurn) => "Not its turn",
@@ -235,7 +235,7 @@ impl Row {
             }
             Ground::Redirected(by) => format!("{} did not serve it", run_info.name(by)),
             Ground::MissedResponse(by) => {
-                format!("{}'s response was lost or came too late", run_info.name(by))
+                format!("{}'s response was dropped or came too late", run_info.name(by))
             }
         }
     }

@@ -166,8 +166,7 @@ impl Serialize for Scenario {
 /// Checks only keys and types; [`Scenario::run`] validates the rest.
 impl<'de> Deserialize<'de> for Scenario {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let mut value = Value::deserialize(deserializer)?;
-        super::upgrade::upgrade(&mut value);
+        let value = Value::deserialize(deserializer)?;
         let file = File::from_value(&value).map_err(D::Error::custom)?;
         Ok(file.scenario)
     }

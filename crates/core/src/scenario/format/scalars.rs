@@ -5,12 +5,11 @@ use serde::de::DeserializeSeed as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use serde_json::Value;
 
-use crate::check::{FindingId, Verdict};
+use crate::check::{FindingId, Rating, Verdict};
 use crate::codec::{Parse, describe_value, one_of};
 use crate::model::client::{Condition, Else, TokenChoice, WriteElse};
 use crate::model::resource::{Check, ResourceKind};
 use crate::model::service::System;
-use crate::report::Answer;
 use crate::scenario::patch::PatchOp;
 use crate::scenario::{
     CheckMethod, FenceOn, PauseCause, PictureTheme, ServedBy, Timestamp, ViewMode, duration,
@@ -52,8 +51,8 @@ macro_rules! impl_keywords {
 impl_keywords!(GrantEnd, ReleaseChecks, RenewalMode);
 
 impl_keywords! {
-    Answer, Check, CheckMethod, Else, FenceOn, FindingId, Outcome, PatchOp, PauseCause, PictureTheme,
-    ReadMode, Reason, ResourceKind, SafetyRule, ServedBy, System, Thread, TokenChoice, Verdict,
+    Check, CheckMethod, Else, FenceOn, FindingId, Outcome, PatchOp, PauseCause, PictureTheme,
+    Rating, ReadMode, Reason, ResourceKind, SafetyRule, ServedBy, System, Thread, TokenChoice, Verdict,
     ViewMode, WriteElse, Condition
 }
 

@@ -80,8 +80,8 @@ pub struct Goal {
 pub struct Claim {
     /// The outcome of the run.
     pub run: Option<Expectation>,
-    /// The answer that the playground gives for the design.
-    pub design: Option<crate::report::Answer>,
+    /// The rating of the design.
+    pub design: Option<crate::check::Rating>,
 }
 
 /// A possible answer to a question.

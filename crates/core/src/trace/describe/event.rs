@@ -188,7 +188,7 @@ impl<'a> EventFormatter<'a> {
         }
         match arrives_at {
             Some(at) => text.push_str(&format!(", arrives at {}", self.instant(*at))),
-            None => text.push_str(", lost"),
+            None => text.push_str(", dropped"),
         }
         Some(text)
     }

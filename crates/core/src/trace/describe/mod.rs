@@ -193,7 +193,7 @@ pub fn resource_checks(checks: &[Check], token: &str) -> String {
         Check::TokenOneWriter => format!("fenced by {token}, one writer per {token}"),
         Check::Version => "compare-and-set".to_owned(),
         Check::IdempotencyKey => "idempotency key".to_owned(),
-        Check::LockKey => "guarded by the lock".to_owned(),
+        Check::LockKey => "checks the lock".to_owned(),
         Check::External => "cannot check".to_owned(),
         Check::None => "checks nothing".to_owned(),
     };

@@ -17,7 +17,7 @@ use leaseline::scenario::{Document, Errors, LessonStep, Scenario, Span, Task};
 use leaseline::trace::describe::{capitalized, plain};
 
 use crate::judge::attack::{SearchCache, attack};
-use crate::judge::{SearchResult, check_limits, judge};
+use crate::judge::{check_limits, judge};
 
 /// Grades submissions for one exercise.
 #[derive(Debug)]
@@ -265,14 +265,17 @@ impl Grader {
         // The search is expensive, so it runs only if the task's own schedules decide nothing.
         let result = attack(task, &attempt, None)
             .or_else(|| attack(task, &attempt, self.search(&attempt)))
-            .ok_or("The search cannot run.")?;
+            .ok_or("The attack cannot run.")?;
         if result.passed { Ok(result.next) } else { Err(result.feedback) }
     }
 
     /// Searches a scenario once. Returns `None` if it is invalid.
-    fn search(&mut self, scenario: &Scenario) -> Option<&SearchResult> {
+    fn search(&mut self, scenario: &Scenario) -> Option<&leaseline::Conclusion> {
         if self.searches.get(scenario).is_none() {
-            self.searches.insert(scenario, SearchResult::find(scenario).ok()?);
+            self.searches.insert(
+                scenario,
+                super::attack::search(scenario, leaseline::Options::default()).ok()?,
+            );
         }
         self.searches.get(scenario)
     }

@@ -269,7 +269,7 @@ impl Tuner<'_> {
 
         // A change must not meet the needs at the price of a figure that was fine before.
         let breaks = |figure: &Figure| {
-            matches!(figure.value, FigureValue::Never | FigureValue::Yes | FigureValue::NotKnown)
+            matches!(figure.value, FigureValue::Never | FigureValue::Yes | FigureValue::Unknown)
                 && figure.value != self.figures.value(figure.metric)
         };
         let changes = settings::changes(self.original, &scenario);

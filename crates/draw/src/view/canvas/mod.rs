@@ -649,7 +649,7 @@ impl<'a> Canvas<'a> {
         };
         let time = message.arrives_at.unwrap_or(message.sent_at);
         let title = match message.arrival.and_then(|arrival| arrival.loss) {
-            Some(_) => format!("{subject} is lost"),
+            Some(_) => format!("{subject} is dropped"),
             None => format!("{subject} arrives at {}. Drag to delay it", self.frame.time(time)),
         };
         let test_id = format!("head-{}", name.format(client));

@@ -66,7 +66,7 @@ pub(super) fn append_headline(scene: &mut Scene, run: &Run) {
     let reason = headline.reason.as_deref().unwrap_or_default();
     let lines = wrap(&headline.outcome, Tone::Name).chain(wrap(reason, Tone::Plain));
 
-    let is_harm = run.report.verdict == Verdict::Violated;
+    let is_harm = run.report.verdict == Verdict::Harmful;
     let lines: Vec<_> = lines.zip(baselines(scene.frame.size.y)).collect();
     let labels = lines.iter().map(|((text, tone), baseline)| {
         let class = if is_harm && *tone == Tone::Name { "t-bad" } else { "" };

@@ -134,11 +134,11 @@ fn bars(stretches: &[Stretch], area: impl Fn(TimeRange) -> Area) -> Vec<Bar<'_>>
 impl<'a> Bar<'a> {
     fn new(stretch: &'a Stretch, area: Area) -> Self {
         let texts = match &stretch.outcome {
-            None => texts!["not known", "?"],
+            None => texts!["unknown", "?"],
             Some(RunOutcome { class, label, short_label }) => match class {
                 OutcomeClass::Harm => texts!["{label}", "{short_label}", "!"],
                 OutcomeClass::Stopped => texts!["× {label}", "× {short_label}", "×"],
-                OutcomeClass::Late | OutcomeClass::Degraded => texts!["{label}", "{short_label}"],
+                OutcomeClass::Late | OutcomeClass::NoProgress => texts!["{label}", "{short_label}"],
                 OutcomeClass::Unfinished => texts!["{label}", "{short_label}", "?"],
                 OutcomeClass::Fine => texts!["✓ {label}", "✓ {short_label}", "✓"],
             },
@@ -198,7 +198,7 @@ impl Look {
             OutcomeClass::Harm => Self { class: "harm", text_class: "inverse", inset: Px::ZERO },
             OutcomeClass::Stopped => Self { class: "stopped", text_class: "inverse", inset: px(1) },
             OutcomeClass::Late => Self { class: "late-write", ..light },
-            OutcomeClass::Degraded => Self { class: "stalled", ..light },
+            OutcomeClass::NoProgress => Self { class: "stalled", ..light },
             OutcomeClass::Unfinished => Self { class: "unfinished", ..light },
             OutcomeClass::Fine => light,
         }

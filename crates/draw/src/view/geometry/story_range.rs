@@ -14,7 +14,7 @@ const MARGIN_DIVISOR: u64 = 6;
 pub fn story_range(run: &Run) -> TimeRange {
     // A pause matters only if it outlasts the lease, so there must be room to draw one that does,
     // unless the harm is already there to see.
-    let needs_room = run.report.verdict != Verdict::Violated;
+    let needs_room = run.report.verdict != Verdict::Harmful;
     fit_range(run, needs_room)
 }
 

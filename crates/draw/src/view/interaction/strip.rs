@@ -197,7 +197,7 @@ fn swept_event(sweep: &Sweep, run: &Run) -> String {
 }
 
 pub(crate) fn stretch_clause(stretch: &Stretch, time: TimeFormat) -> String {
-    let label = stretch.outcome.as_ref().map_or("not known", |outcome| &outcome.label);
+    let label = stretch.outcome.as_ref().map_or("unknown", |outcome| &outcome.label);
     format!("from {} to {}, {label}", time.instant(stretch.from), time.instant(stretch.to))
 }
 

@@ -200,7 +200,7 @@ fn a_timed_out_write_may_have_been_applied() {
         "expect": {
             "data": { "storage": ["a", "a"] },
             "duplicate_effects": 1,
-            "verdict": "violated",
+            "verdict": "harmful",
         },
     }));
 }
@@ -552,6 +552,6 @@ fn client_that_never_learns_of_a_loss_ignores_silence() {
             { "name": "Q", "starts": "2s", "steps": [{ "acquire": {} }, { "write": "new" }] },
         ],
         "faults": [{ "at": "1s", "partition": { "between": ["P", "service"] } }],
-        "expect": { "verdict": "violated" },
+        "expect": { "verdict": "harmful" },
     }));
 }

@@ -1,10 +1,10 @@
 //! Retransmission, refused connections and backoff.
 
+use leaseline::Run;
 use leaseline::run::compile;
 use leaseline::sim::protocol::{Note, RequestError};
 use leaseline::sim::time::{Duration, Instant};
 use leaseline::trace::RecordKind;
-use leaseline::{Run, Verdict};
 use leaseline_design::availability::{AvailabilityMetric, Design, FigureValue};
 use leaseline_verify::fixtures::{parse, run};
 use serde_json::{Value, json};
@@ -215,7 +215,7 @@ fn a_client_without_a_request_timeout_can_keep_the_lock_forever() {
     file["faults"] = json!([{ "drop": { "message": "A.acquire#1.reply" } }]);
     let Run { plan, report, .. } = run(&file);
     assert_eq!(report.history.grants.len(), 1);
-    assert_eq!(report.verdict, Verdict::Degraded);
+    assert!(report.is_held_up());
     assert!(plan.until() < Instant::ZERO + Duration::from_seconds(600), "{:?}", plan.until());
 
     // A write does not go through the lock library, so it has a timeout.

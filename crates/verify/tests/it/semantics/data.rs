@@ -31,9 +31,14 @@ fn bank(check: &str, pause: &str, expect: Value) -> Value {
     })
 }
 
-/// Returns an `expect` block with a verdict and the final value of the resource.
-fn ends_with(verdict: &str, value: &str) -> Value {
-    json!({ "verdict": verdict, "data": { "storage": [value] } })
+/// Returns an `expect` block for a harmless run with progress, given the resource's final value.
+fn ends_well(value: &str) -> Value {
+    json!({ "verdict": "harmless", "progress": true, "data": { "storage": [value] } })
+}
+
+/// Returns an `expect` block for a harmful run, given the resource's final value.
+fn ends_badly(value: &str) -> Value {
+    json!({ "verdict": "harmful", "data": { "storage": [value] } })
 }
 
 /// The number in a register, and the number that it should hold.
@@ -84,10 +89,10 @@ fn overtaken(resource: Value, write_of_a: Value, write_of_b: Value, expect: Valu
 
 #[test]
 fn a_lost_update_shows_in_the_balance() {
-    assert_scenario(bank("none", "3s", ends_with("safe", "$170")));
+    assert_scenario(bank("none", "3s", ends_well("$170")));
 
     // A resumes after B has written, and overwrites B's deposit.
-    let report = assert_scenario(bank("none", "13s", ends_with("violated", "$150")));
+    let report = assert_scenario(bank("none", "13s", ends_badly("$150")));
     assert_eq!(
         balances(&report),
         [correct(100), correct(120), Balance { actual: 150, expected: 170 }]
@@ -95,13 +100,13 @@ fn a_lost_update_shows_in_the_balance() {
     assert_eq!(costs(&report), ["", "$20 lost"]);
 
     // A writes between B's read and B's write, so the fence stops neither.
-    let report = assert_scenario(bank("token", "9s", ends_with("violated", "$120")));
+    let report = assert_scenario(bank("token", "9s", ends_badly("$120")));
     assert_eq!(costs(&report), ["", "$50 lost"]);
 }
 
 #[test]
 fn a_rejected_deposit_is_not_expected_in_the_balance() {
-    let report = assert_scenario(bank("token", "13s", ends_with("safe", "$120")));
+    let report = assert_scenario(bank("token", "13s", ends_well("$120")));
     assert_eq!(balances(&report), [correct(100), correct(120)]);
 }
 
@@ -114,9 +119,9 @@ fn a_write_that_arrives_twice_counts_once() {
     };
     // The copy arrives between B's read and B's write, and then after B's write. The first two
     // balances, which are skipped, are the initial one and the one after A's original write.
-    assert_eq!(run("2s", ends_with("safe", "$170"))[2..], [correct(150), correct(170)]);
+    assert_eq!(run("2s", ends_well("$170"))[2..], [correct(150), correct(170)]);
     assert_eq!(
-        run("9s", ends_with("violated", "$150"))[2..],
+        run("9s", ends_badly("$150"))[2..],
         [correct(170), Balance { actual: 150, expected: 170 }]
     );
 }
@@ -139,9 +144,9 @@ fn a_client_can_lose_its_own_deposit() {
             "expect": expect,
         }))
     };
-    run(json!([]), ends_with("safe", "7 seats"));
+    run(json!([]), ends_well("7 seats"));
     let duplicate = json!([{ "duplicate": { "message": "A.write#2", "after": "1s" } }]);
-    run(duplicate, ends_with("violated", "9 seats"));
+    run(duplicate, ends_badly("9 seats"));
 }
 
 #[test]
@@ -152,7 +157,7 @@ fn the_headline_mentions_a_rollback_to_the_holders_own_older_value() {
             { "name": "A", "steps": [{ "acquire": {} }, { "write": "v1" }, { "write": "v2" }] },
         ],
         "faults": [{ "duplicate": { "message": "A.write#1", "after": "1s" } }],
-        "expect": ends_with("safe", "v1"),
+        "expect": ends_well("v1"),
     }));
     assert_eq!(report.headline.outcome, "A's older write landed after its newer one.");
 }
@@ -181,7 +186,7 @@ fn a_write_is_not_sent_if_its_read_failed() {
 
 #[test]
 fn a_restart_takes_precedence_over_retrying_a_rejected_write() {
-    let mut scenario = bank("token", "13s", ends_with("safe", "$170"));
+    let mut scenario = bank("token", "13s", ends_well("$170"));
     scenario["clients"][0]["lease"] = json!({ "on_loss": "restart", "in_flight": "finish" });
     scenario["clients"][0]["steps"][3]["write"]["else"] = json!("again");
     assert_eq!(assert_scenario(scenario).history.grants.len(), 3, "A acquires the lock again");
@@ -189,7 +194,7 @@ fn a_restart_takes_precedence_over_retrying_a_rejected_write() {
 
 #[test]
 fn a_resource_that_forgets_its_fence_accepts_a_stale_write() {
-    let mut scenario = bank("token", "13s", ends_with("violated", "$150"));
+    let mut scenario = bank("token", "13s", ends_badly("$150"));
     scenario["faults"] = json!([{ "at": "16s", "forget_fence": { "resource": "storage" } }]);
     let history = assert_scenario(scenario).history;
     let fence = |micros| history.fence_at(history.writes[0].resource, Instant::from_micros(micros));
@@ -226,14 +231,15 @@ fn the_same_writes_do_the_same_harm_under_every_check() {
 fn tallies_count_effects_rather_than_keys() {
     let tallies = |write_of_a, write_of_b, verdict: &str| -> Vec<u32> {
         let resource = json!({ "name": "api", "kind": "effects", "check": "idempotency-key" });
-        let scenario = overtaken(resource, write_of_a, write_of_b, json!({ "verdict": verdict }));
+        let expect = json!({ "verdict": verdict, "progress": true });
+        let scenario = overtaken(resource, write_of_a, write_of_b, expect);
         let history = assert_scenario(scenario).history;
         let tallies = history.tallies_at(history.writes[0].resource, Instant::MAX);
         tallies.iter().map(|tally| tally.count).collect()
     };
-    assert_eq!(tallies(keyed("invoice 1", "k"), keyed("invoice 1", "k"), "safe"), [1]);
-    assert_eq!(tallies(keyed("invoice 1", "a"), keyed("invoice 1", "b"), "violated"), [2]);
-    assert_eq!(tallies(keyed("sent by A", "k"), keyed("sent by B", "k"), "safe"), [1]);
+    assert_eq!(tallies(keyed("invoice 1", "k"), keyed("invoice 1", "k"), "harmless"), [1]);
+    assert_eq!(tallies(keyed("invoice 1", "a"), keyed("invoice 1", "b"), "harmful"), [2]);
+    assert_eq!(tallies(keyed("sent by A", "k"), keyed("sent by B", "k"), "harmless"), [1]);
 }
 
 /// Parses a scenario with one resource, to which two clients write once each.
@@ -390,10 +396,10 @@ fn writes_with_the_same_key_are_the_same_operation() {
                 expect,
             ))
         };
-        let report = run("external", json!({ "verdict": "violated", "duplicate_effects": 1 }));
+        let report = run("external", json!({ "verdict": "harmful", "duplicate_effects": 1 }));
         assert_eq!(costs(&report), ["", "done twice"]);
         assert_eq!(report.headline.outcome, "“reminder 7” happened twice.");
-        run("idempotency-key", json!({ "verdict": "safe" }));
+        run("idempotency-key", json!({ "verdict": "harmless", "progress": true }));
     }
 }
 
@@ -401,11 +407,11 @@ fn writes_with_the_same_key_are_the_same_operation() {
 fn a_key_that_one_program_uses_for_two_values_does_not_name_an_operation() {
     let write = |value| json!({ "write": { "value": value, "idempotency_key": "bakery" } });
     for kind in ["effects", "log"] {
-        for (check, verdict) in [("none", "safe"), ("idempotency-key", "degraded")] {
+        for (check, progress) in [("none", true), ("idempotency-key", false)] {
             assert_scenario(json!({
                 "resources": [{ "name": "payments", "kind": kind, "check": check }],
                 "clients": [{ "name": "A", "steps": [write("invoice 1"), write("invoice 3")] }],
-                "expect": { "verdict": verdict },
+                "expect": { "verdict": "harmless", "progress": progress },
             }));
         }
     }
@@ -431,7 +437,7 @@ fn unconfirmed_deposit(expect: Value) -> Value {
 
 #[test]
 fn an_addition_that_runs_again_after_it_succeeded_is_counted_twice() {
-    let report = assert_scenario(unconfirmed_deposit(ends_with("violated", "200")));
+    let report = assert_scenario(unconfirmed_deposit(ends_badly("200")));
     assert_eq!(
         balances(&report),
         [correct(100), correct(150), Balance { actual: 200, expected: 150 }]
@@ -446,7 +452,7 @@ fn an_addition_that_runs_again_after_it_succeeded_is_counted_twice() {
 
 #[test]
 fn the_next_round_of_a_loop_is_a_new_addition() {
-    let mut repeated = unconfirmed_deposit(ends_with("safe", "200"));
+    let mut repeated = unconfirmed_deposit(ends_well("200"));
     let round = repeated["clients"][0]["steps"].take();
     repeated["clients"][0]["steps"] = json!([{ "repeat": { "times": 2, "steps": round } }]);
     repeated["faults"] = json!([]);
@@ -462,7 +468,7 @@ fn an_addition_after_a_restart_is_the_same_deposit() {
             { "delay": { "message": "A.write#1", "by": "10s" } },
             { "at": "2s", "crash": { "process": "A", "restart_after": "1s" } },
         ],
-        "expect": ends_with("safe", "150"),
+        "expect": ends_well("150"),
     }));
     assert_eq!(balances(&report), [correct(100), correct(150), correct(150)]);
 }
@@ -476,7 +482,7 @@ fn a_late_copy_of_a_write_that_sets_the_number_erases_an_addition() {
             "steps": [{ "write": "100" }, { "read": {} }, { "write": { "add": 50 } }],
         }],
         "faults": [{ "duplicate": { "message": "A.write#1", "after": "5s" } }],
-        "expect": ends_with("violated", "100"),
+        "expect": ends_badly("100"),
     }));
     assert_eq!(costs(&report), ["", "", "50 lost"]);
 }
@@ -489,7 +495,7 @@ fn one_key_for_every_round_of_a_loop_drops_the_later_additions() {
             { "name": "storage", "initial": 100, "check": ["idempotency-key", "version"] },
         ],
         "clients": [{ "name": "A", "steps": [{ "repeat": { "times": 3, "steps": round } }] }],
-        "expect": ends_with("degraded", "150"),
+        "expect": { "verdict": "harmless", "progress": false, "data": { "storage": ["150"] } },
     }));
 }
 

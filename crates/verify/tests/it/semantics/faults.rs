@@ -229,7 +229,8 @@ fn a_lock_without_a_ttl_stays_held_after_a_crash() {
         "faults": [{ "crash": { "process": "A" }, "at": "2s" }],
         "expect": {
             "grants": [{ "client": "A" }],
-            "verdict": "degraded",
+            "verdict": "harmless",
+            "progress": false,
             "findings": { "has": ["orphaned-lock"] },
         },
     }));

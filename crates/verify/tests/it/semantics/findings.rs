@@ -24,7 +24,8 @@ fn a_late_write_is_safe_before_the_new_holder_writes() {
         "expect": {
             "late_writes_accepted": 1,
             "stale_writes_accepted": 0,
-            "verdict": "safe",
+            "verdict": "harmless",
+            "progress": true,
             "findings": { "has": ["late-write-accepted", "overlap"] },
         },
     }));
@@ -39,8 +40,8 @@ fn a_read_from_a_local_copy_can_be_stale() {
     }
 
     let cases = [
-        Case { served_by: "own-copy", stale_reads: 1, verdict: "violated" },
-        Case { served_by: "resource", stale_reads: 0, verdict: "safe" },
+        Case { served_by: "own-copy", stale_reads: 1, verdict: "harmful" },
+        Case { served_by: "resource", stale_reads: 0, verdict: "harmless" },
     ];
 
     for Case { served_by, stale_reads, verdict } in cases {
@@ -56,7 +57,7 @@ fn a_read_from_a_local_copy_can_be_stale() {
                 },
                 { "name": "B", "starts": "1s", "steps": [{ "write": "b" }] },
             ],
-            "expect": { "stale_reads": stale_reads, "verdict": verdict },
+            "expect": { "stale_reads": stale_reads, "verdict": verdict, "progress": true },
         }));
     }
 }
@@ -75,7 +76,7 @@ fn a_write_based_on_an_outdated_read_loses_an_update() {
             },
             { "name": "B", "starts": "1s", "steps": [{ "write": "b" }] },
         ],
-        "expect": { "lost_updates": 1, "verdict": "violated" },
+        "expect": { "lost_updates": 1, "verdict": "harmful" },
     }));
 }
 
@@ -130,7 +131,7 @@ fn a_late_write_based_on_the_latest_value_is_safe() {
     run(
         "5s",
         json!({
-            "verdict": "violated",
+            "verdict": "harmful",
             "stale_writes_accepted": 1,
             "lost_updates": 1,
             "late_writes_accepted": 1,
@@ -139,7 +140,8 @@ fn a_late_write_based_on_the_latest_value_is_safe() {
     let report = run(
         "12s",
         json!({
-            "verdict": "safe",
+            "verdict": "harmless",
+            "progress": true,
             "stale_writes_accepted": 0,
             "lost_updates": 0,
             "late_writes_accepted": 1,
@@ -159,10 +161,13 @@ fn writing_after_a_denied_lock_request_is_a_violation() {
             "expect": expect,
         }))
     };
-    run(json!({ "work": "1s" }), json!({ "verdict": "safe", "writes_without_lock": 0 }));
+    run(
+        json!({ "work": "1s" }),
+        json!({ "verdict": "harmless", "progress": true, "writes_without_lock": 0 }),
+    );
     let report = run(
         json!({ "try_acquire": { "else": "continue" } }),
-        json!({ "verdict": "violated", "writes_without_lock": 1 }),
+        json!({ "verdict": "harmful", "writes_without_lock": 1 }),
     );
     assert_eq!(
         report.headline.to_string(),
@@ -186,8 +191,9 @@ fn retrying_an_external_call_duplicates_its_effect() {
             "expect": expect,
         }))
     };
-    run("external", json!({ "verdict": "violated", "duplicate_effects": 1 }));
-    let report = run("none", json!({ "verdict": "safe", "duplicate_effects": 0 }));
+    run("external", json!({ "verdict": "harmful", "duplicate_effects": 1 }));
+    let report =
+        run("none", json!({ "verdict": "harmless", "progress": true, "duplicate_effects": 0 }));
     assert_eq!(report.headline.reason.unwrap(), "The same value was written more than once.");
 }
 
@@ -204,7 +210,8 @@ fn reusing_an_idempotency_key_on_a_register_drops_the_second_value() {
             },
         ],
         "expect": {
-            "verdict": "degraded",
+            "verdict": "harmless",
+            "progress": false,
             "data": { "storage": ["a"] },
             "findings": { "has": ["key-collision"] },
         },
@@ -228,7 +235,8 @@ fn overlap_is_the_total_time_with_concurrent_beliefs() {
             "overlap": "14800ms",
             "believed_after_expiry": "19800ms",
             "findings": { "has": ["overlap", "never-stepped-down"] },
-            "verdict": "safe",
+            "verdict": "harmless",
+            "progress": true,
         },
     }));
 }
@@ -249,7 +257,8 @@ fn a_paused_holder_blocks_waiting_clients() {
         ],
         "expect": {
             "longest_unavailable": "20s",
-            "verdict": "degraded",
+            "verdict": "harmless",
+            "progress": false,
             "findings": { "has": ["unavailable", "stuck-holder"], "lacks": ["orphaned-lock"] },
         },
     }));
@@ -257,7 +266,7 @@ fn a_paused_holder_blocks_waiting_clients() {
 
 #[test]
 fn a_renewal_thread_that_outlives_its_program_keeps_the_lock() {
-    let run = |until: &str, verdict: &str| {
+    let run = |until: &str, progress: bool| {
         assert_scenario(json!({
             "until": "30s",
             "clients": [
@@ -268,11 +277,11 @@ fn a_renewal_thread_that_outlives_its_program_keeps_the_lock() {
                 },
                 { "name": "B", "starts": "5s", "steps": [{ "acquire": {} }] },
             ],
-            "expect": { "verdict": verdict },
+            "expect": { "verdict": "harmless", "progress": progress },
         }));
     };
-    run("for-ever", "degraded");
-    run("exit", "safe");
+    run("for-ever", false);
+    run("exit", true);
 }
 
 #[test]
@@ -295,14 +304,15 @@ fn a_lost_grant_response_blocks_other_clients_for_a_ttl() {
         ],
         "faults": [{ "drop": { "message": "A.acquire#1.reply" } }],
         "expect": {
-            "verdict": "degraded",
+            "verdict": "harmless",
+            "progress": false,
             "findings": { "has": ["unaware-holder"], "lacks": ["orphaned-lock"] },
         },
     }));
 }
 
 #[test]
-fn waiting_less_than_one_ttl_does_not_degrade_the_verdict() {
+fn waiting_less_than_one_ttl_still_counts_as_progress() {
     assert_scenario(json!({
         "clients": [
             { "name": "A", "steps": [{ "acquire": {} }, { "work": "20s" }] },
@@ -310,7 +320,8 @@ fn waiting_less_than_one_ttl_does_not_degrade_the_verdict() {
         ],
         "faults": [{ "crash": { "process": "A" }, "at": "1s" }],
         "expect": {
-            "verdict": "safe",
+            "verdict": "harmless",
+            "progress": true,
             "longest_unavailable": { "min": "8s", "max": "8600ms" },
             "findings": { "lacks": ["unavailable", "orphaned-lock"] },
         },

@@ -38,7 +38,8 @@ fn a_fence_rejects_a_stale_token() {
                 { "value": "a2", "outcome": "rejected", "reason": "stale token" },
             ],
             "stale_writes_rejected": 1,
-            "verdict": "safe",
+            "verdict": "harmless",
+            "progress": true,
         }),
     );
 }
@@ -51,7 +52,7 @@ fn an_unchecked_resource_accepts_a_stale_write() {
             json!({
                 "data": { "storage": ["a1", "b", "a2"] },
                 "stale_writes_accepted": 1,
-                "verdict": "violated",
+                "verdict": "harmful",
             }),
         );
     }
@@ -68,7 +69,8 @@ fn token_equality_rejects_the_new_holder() {
                 { "client": "A", "outcome": "accepted" },
             ],
             "valid_writes_rejected": 1,
-            "verdict": "degraded",
+            "verdict": "harmless",
+            "progress": false,
         }),
     );
 }
@@ -187,7 +189,8 @@ fn the_first_failing_check_decides_the_outcome() {
             "expect": {
                 "writes": outcomes.map(|outcome| json!({ "outcome": outcome })),
                 "findings": findings,
-                "verdict": "safe",
+                "verdict": "harmless",
+                "progress": true,
             },
         }))
     };

@@ -1,7 +1,6 @@
 //! Repeats with `every` that take the lock: jobs on a schedule.
 
-use leaseline::analysis::explore::Rating;
-use leaseline::{Answer, Options};
+use leaseline::{Options, Rating};
 use leaseline_design::assessment::Stage;
 use leaseline_verify::fixtures::{explore_until_known, parse, safety_after};
 use serde_json::{Value, json};
@@ -35,23 +34,23 @@ fn assert_writes(mut scenario: Value, verdict: &str, writes: &[(&str, u32)]) {
         json!({ "client": client, "at": at })
     };
     let writes: Value = writes.iter().map(write).collect();
-    scenario["expect"] = json!({ "verdict": verdict, "writes": writes });
+    scenario["expect"] = json!({ "verdict": verdict, "progress": true, "writes": writes });
     assert_scenario(scenario);
 }
 
 #[test]
 fn a_job_that_outlasts_the_other_tick_runs_once_per_round() {
-    assert_writes(cron("5s"), "safe", &[("A", 5), ("A", 65), ("A", 125)]);
+    assert_writes(cron("5s"), "harmless", &[("A", 5), ("A", 65), ("A", 125)]);
 }
 
 #[test]
 fn a_short_job_runs_twice_unless_the_lock_is_kept() {
     let mut scenario = cron("1s");
     let twice = [("A", 1), ("B", 3), ("A", 61), ("B", 63), ("A", 121), ("B", 123)];
-    assert_writes(scenario.clone(), "violated", &twice);
+    assert_writes(scenario.clone(), "harmful", &twice);
 
     scenario["service"]["preset"] = json!({ "name": "shedlock", "lockAtLeastFor": "30s" });
-    assert_writes(scenario, "safe", &[("A", 1), ("A", 61), ("A", 121)]);
+    assert_writes(scenario, "harmless", &[("A", 1), ("A", 61), ("A", 121)]);
 }
 
 #[test]
@@ -60,21 +59,21 @@ fn only_an_idempotency_key_protects_the_job() {
         |file: &Value| safety_after(&parse(file), Options::default(), Stage::Safety).rating;
     let mut scenario = cron("1s");
     scenario["service"]["preset"] = json!({ "name": "shedlock", "lockAtLeastFor": "30s" });
-    assert_eq!(rating(&scenario), Rating::Lucky);
+    assert_eq!(rating(&scenario), Rating::Unprotected);
 
     scenario["resources"][0]["check"] = json!("idempotency-key");
     assert_eq!(rating(&scenario), Rating::Protected);
     let conclusion = explore_until_known(&parse(&scenario), Options::default(), 10_000);
-    assert_eq!(conclusion.answer, Answer::Protected);
+    assert_eq!(conclusion.rating, Rating::Protected);
 }
 
 #[test]
 fn a_missed_tick_uses_up_its_round() {
     let mut scenario = cron("5s");
     scenario["clients"][0]["pauses"] = json!([{ "at": "50s", "for": "11s" }]);
-    assert_writes(scenario, "safe", &[("A", 5), ("B", 67), ("A", 125)]);
+    assert_writes(scenario, "harmless", &[("A", 5), ("B", 67), ("A", 125)]);
 
-    assert_writes(cron("70s"), "safe", &[("A", 70), ("A", 190)]);
+    assert_writes(cron("70s"), "harmless", &[("A", 70), ("A", 190)]);
 }
 
 #[test]
@@ -84,7 +83,7 @@ fn a_missed_first_tick_does_not_move_the_schedule() {
     let mut crashed = cron("5s");
     crashed["faults"] = json!([{ "at": "1s", "crash": { "process": "B", "restart_after": "6s" } }]);
     for scenario in [paused, crashed] {
-        assert_writes(scenario, "safe", &[("A", 5), ("A", 65), ("A", 125)]);
+        assert_writes(scenario, "harmless", &[("A", 5), ("A", 65), ("A", 125)]);
     }
 }
 
@@ -101,7 +100,7 @@ fn a_restarted_node_goes_on_with_the_next_tick() {
     let mut scenario = cron("5s");
     scenario["faults"] =
         json!([{ "at": "30s", "crash": { "process": "A", "restart_after": "40s" } }]);
-    assert_writes(scenario, "safe", &[("A", 5), ("B", 67), ("A", 125)]);
+    assert_writes(scenario, "harmless", &[("A", 5), ("B", 67), ("A", 125)]);
 }
 
 #[test]
@@ -110,7 +109,7 @@ fn an_explicit_else_still_applies() {
     scenario["clients"][0]["pauses"] = json!([{ "at": "50s", "for": "11s" }]);
     scenario["clients"][1]["steps"][0]["repeat"]["steps"][0] =
         json!({ "try_acquire": { "else": "exit" } });
-    assert_writes(scenario, "safe", &[("A", 5), ("A", 125)]);
+    assert_writes(scenario, "harmless", &[("A", 5), ("A", 125)]);
 }
 
 #[test]
@@ -121,7 +120,7 @@ fn a_pause_in_a_skipped_round_does_not_hold_back_later_ones() {
         { "after": "work#2", "for": "1s" },
         { "after": "work#3", "for": "3s" },
     ]);
-    assert_writes(scenario, "safe", &[("A", 5), ("B", 67), ("A", 128)]);
+    assert_writes(scenario, "harmless", &[("A", 5), ("B", 67), ("A", 128)]);
 }
 
 #[test]

@@ -44,7 +44,8 @@ fn a_program_with_a_release_step_releases_at_a_shutdown() {
         "clients": [holder(), successor()],
         "faults": [shutdown("A", "4500ms")],
         "expect": {
-            "verdict": "safe",
+            "verdict": "harmless",
+            "progress": true,
             "writes": [],
             "grants": [{ "client": "A" }, { "client": "B", "at": "5100ms" }],
         },
@@ -178,7 +179,7 @@ fn a_waiter_leaves_the_queue() {
         "service": { "system": "etcd", "ttl": "30s" },
         "clients": [client("A", "0s"), client("B", "1s"), client("C", "2s")],
         "faults": [shutdown("B", "3s")],
-        "expect": { "verdict": "safe", "grants": [{ "client": "A" }, { "client": "C" }] },
+        "expect": { "verdict": "harmless", "progress": true, "grants": [{ "client": "A" }, { "client": "C" }] },
     }));
 }
 

@@ -1,6 +1,5 @@
 //! A lease row that clients acquire in a transaction and check against their own clocks.
 
-use leaseline::Verdict;
 use leaseline_design::availability::{AvailabilityMetric, Design, FigureValue};
 use leaseline_verify::advice::{NO_SEARCH, changes};
 use leaseline_verify::fixtures::parse;
@@ -74,7 +73,7 @@ fn a_transaction_that_never_ends_is_an_outage() {
     // A's request arrives at 1 ms, and A is cut off before it can commit.
     file["faults"] = json!([{ "at": "1500us", "partition": "A" }]);
     let run = parse(&file).run().unwrap();
-    assert_eq!(run.report.verdict, Verdict::Degraded);
+    assert!(run.report.is_held_up());
     assert!(run.story().iter().any(|it| it.text.ends_with("B wait for A's open transaction")));
 }
 

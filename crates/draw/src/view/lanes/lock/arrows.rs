@@ -377,7 +377,7 @@ const fn arrow_mark(Arrow { from, to, .. }: Arrow) -> Mark {
 /// Returns the alternative labels of a series, of which `request` is a member.
 fn band_texts(request: &Message, Band { count, .. }: Band) -> Vec<String> {
     let kind = describe::request(request.name.kind);
-    let fate = if is_lost(request) { " lost" } else { "" };
+    let fate = if is_lost(request) { " dropped" } else { "" };
     texts!["{count} {kind}s{fate}", "×{count}"]
 }
 
@@ -619,10 +619,10 @@ impl Link<'_> {
         let info = canvas.info;
         let kind = describe::request(request.name.kind);
         if is_lost(request) {
-            return texts!["{kind} lost", "lost"];
+            return texts!["{kind} dropped", "dropped"];
         }
         if response.is_some_and(is_lost) {
-            return texts!["reply lost"];
+            return texts!["reply dropped"];
         }
 
         if let Some(response) = response

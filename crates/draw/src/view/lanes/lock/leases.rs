@@ -504,7 +504,7 @@ fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, y: Px) -> Vec<
         let mark = canvas.add_mark(MarkKind::Event, Outline::Disc { center, radius: size::CROSS });
         let mut texts = texts!["{request} lost"];
         if has_retries {
-            texts.insert(0, format!("{request} and retries lost"));
+            texts.insert(0, format!("{request} and retries dropped"));
         }
         canvas.label_mark(
             mark,

@@ -27,7 +27,7 @@ pub(super) fn is_lost(message: &Message) -> bool {
 pub(super) fn fault_text(fault: MessageFault) -> String {
     match fault {
         MessageFault::Delay(by) => format!("delayed by {}", describe::short_duration(by)),
-        MessageFault::Drop => "lost".to_owned(),
+        MessageFault::Drop => "dropped".to_owned(),
         MessageFault::Duplicate(_) => "duplicated".to_owned(),
     }
 }
@@ -188,7 +188,7 @@ fn title(canvas: &Canvas<'_>, message: &Message, end: Instant, delivery: Deliver
     let event = formatter.describe_send(&message, describe::process(info, message.from));
     let fate = match delivery {
         Delivery::Arrived => format!("arrives {}", frame.time(end)),
-        Delivery::Lost => format!("lost {}", frame.time(end)),
+        Delivery::Lost => format!("dropped {}", frame.time(end)),
         Delivery::InFlight => "still in flight".to_owned(),
     };
     format!("{} (sent {}, {fate})", describe::capitalized(&event), frame.time(message.sent_at))

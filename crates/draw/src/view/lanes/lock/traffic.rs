@@ -228,7 +228,7 @@ impl<'a> Exchange<'a> {
             return format!("{request} to {copies} nodes");
         }
         if is_lost(opening) {
-            return format!("{request} lost");
+            return format!("{request} dropped");
         }
 
         let answer = match response.unwrap_or(opening).payload {
@@ -248,7 +248,7 @@ impl<'a> Exchange<'a> {
             _ => request,
         };
         if response.is_some_and(is_lost) {
-            format!("{answer}, reply lost")
+            format!("{answer}, reply dropped")
         } else {
             answer.to_owned()
         }

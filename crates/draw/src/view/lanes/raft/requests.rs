@@ -83,7 +83,7 @@ fn draw_request(
     let is_lost = op.completed_at.is_none() && never_arrives(canvas.history, message);
     let caption = if is_lost {
         let kind = describe::request(message.name.kind);
-        Caption::harmless(texts!["{kind} lost", "lost"], Tone::Bad)
+        Caption::harmless(texts!["{kind} dropped", "dropped"], Tone::Bad)
     } else {
         Caption::new(canvas, group, op, replica)
     };

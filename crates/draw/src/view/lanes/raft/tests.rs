@@ -127,7 +127,7 @@ fn a_lost_write_is_not_drawn_as_delivered() {
     let run = edited_run("fast-follower-clock", |file| {
         file["faults"] = json!([{ "at": "500ms", "partition": { "between": ["writer", "B"] } }]);
     });
-    assert!(has_text(&Scene::new(&run, &layout(868)), "write lost"));
+    assert!(has_text(&Scene::new(&run, &layout(868)), "write dropped"));
 }
 
 #[test]
@@ -149,7 +149,7 @@ fn leases_and_promises_state_their_lengths() {
 fn the_messages_layer_counts_repeated_heartbeats() {
     let run = gallery_run("fast-follower-clock");
     let has_count = |view| {
-        has_text(&Scene::new(&run, &layout(1300).with_view(view)), "heartbeat lost, 5 times")
+        has_text(&Scene::new(&run, &layout(1300).with_view(view)), "heartbeat dropped, 5 times")
     };
     assert!(has_count(ViewMode::Detailed) && !has_count(ViewMode::Simple));
 }

@@ -96,7 +96,7 @@ fn draw_fold(canvas: &mut Canvas<'_>, tracks: &Tracks, fold: &Fold<'_>) {
         Shape::arrow(tail, head, shaft, appearance.arrowhead())
     };
 
-    let fate = if is_lost { " lost" } else { "" };
+    let fate = if is_lost { " dropped" } else { "" };
     let texts = match count {
         1 => texts!["{noun}{fate}"],
         _ => texts!["{noun}{fate}, {count} times", "{noun}{fate} ×{count}"],
