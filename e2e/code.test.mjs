@@ -37,7 +37,7 @@ test("a lecturer makes the classic figure", async (t) => {
   await page.keyboard.type("Figure 8\n");
   await idle(page);
   assert.equal(await text(page, "edit-title"), "Figure 8");
-  assert.match(await text(page, "verdict"), /^Client 1.s late write overwrote newer data/);
+  assert.match(await text(page, "verdict"), /^Harmful: Client 1.s late write overwrote newer data/);
 });
 
 test("a figure with controls shows only the code", async (t) => {

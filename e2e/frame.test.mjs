@@ -123,10 +123,11 @@ test("without workers, the search runs on the main thread and restarts after a c
     const { memory } = await init();
     new Uint8Array(memory.buffer).fill(0xff);
   });
-  // Leaving the report sends a request, which crashes. The next scenario starts a new search.
+  // The first new scenario crashes the search. The next one starts another.
   await press(frame, "playground");
-  await crash;
   await press(frame, "fencing");
+  await crash;
+  await press(frame, "add-client");
   await frame.locator("[data-answer=protected]").first().waitFor();
 });
 

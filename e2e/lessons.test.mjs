@@ -12,20 +12,13 @@ import {
 } from "./support/course.mjs";
 import { clicks, touch, keyboard, mouse } from "./support/input.mjs";
 import { labelDefects, LAPTOP, overflow } from "./support/layout.mjs";
-import { press, verdict } from "./support/leaseline.mjs";
+import { press } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const step = (page) => page.getByTestId("lesson").getAttribute("data-step").then(Number);
 const title = (page) => page.getByRole("heading", { level: 1 }).innerText();
 const lesson = (name, n = 1) => ({ query: `?lesson=${name}&step=${n}`, reducedMotion: "reduce" });
-/** Returns the corners of the drawing and of the Next button, which an answer must not move. */
-const places = (page) =>
-  Promise.all(
-    ["timeline", "lesson-next"].map(async (id) => {
-      const { x, y } = await page.getByTestId(id).boundingBox();
-      return [x, y].map(Math.round);
-    }),
-  );
+const box = (page, id) => page.getByTestId(id).boundingBox();
 
 test("every task of the course can be solved by clicks alone, and fits a laptop", async (t) => {
   const page = await open(t, { ...lesson(COURSE[0].name), viewport: LAPTOP, searches: true });
@@ -46,12 +39,14 @@ test("every task of the course can be solved by clicks alone, and fits a laptop"
       await t.test(`${name}, step ${index + 1}`, async () => {
         await assertFits(current, "at the start");
         if (!current.task) return;
-        const before = await places(page);
+        const drawing = await box(page, "timeline");
+        const skip = await box(page, "lesson-skip");
         await solve(page, clicks, current);
         await assertFits(current, "when solved");
-        // On the very first screen, the buttons are under the text, and make way for the feedback.
-        const count = name === COURSE[0].name && index === 0 ? 1 : 2;
-        assert.deepEqual((await places(page)).slice(0, count), before.slice(0, count));
+        const { x, y } = await box(page, "timeline");
+        assert.deepEqual([x, y], [drawing.x, drawing.y], "an answer does not move the drawing");
+        const next = await box(page, "lesson-next");
+        assert.ok(skip.x + skip.width < next.x, "Skip is not where Next appears");
       });
       await mouse.press(page, page.getByTestId("lesson-next"));
     }
@@ -95,7 +90,7 @@ for (const [method, input, screen] of [
 test("the URL and the browser's history follow the steps and the list of lessons", async (t) => {
   const page = await open(t, lesson("two-holders", 99));
   assert.equal(await step(page), 4, "a link past a lesson's end opens its last step");
-  await press(page, "lesson-next");
+  await press(page, "lesson-skip");
   assert.match((await currentUrl(page)).search, /lesson=crashed-holder&step=1$/);
   await page.goBack();
   await idle(page);
@@ -136,12 +131,12 @@ test("in a short frame, the answers in the drawing shrink with it", async (t) =>
   assert.deepEqual(await answers.boundingBox(), await drawing.boundingBox());
 });
 
-test("the second half of a double-click on Next does not skip the next step", async (t) => {
+test("the second half of a double-click does not press a button that has just appeared", async (t) => {
   const page = await open(t, lesson("crashed-holder", 1));
   await press(page, "show-me");
   await press(page, "lesson-next");
   await page
-    .getByTestId("lesson-next")
+    .getByTestId("lesson-skip")
     .evaluate((button) =>
       button.dispatchEvent(new MouseEvent("click", { bubbles: true, detail: 2 })),
     );

@@ -44,7 +44,7 @@ test("a word lights up its shape, the balance follows a drag, and success waits 
 // Only a browser computes what a screen reader gets, and only the page has the worker's answer.
 test("a screen reader hears each task, each new outcome and a changed rating", async (t) => {
   const page = await open(t, lesson("two-holders-fenced"));
-  await press(page, "lesson-next");
+  await press(page, "lesson-skip");
   assert.equal(await page.title(), "Who can stop a stale write? · Leaseline");
   const description = await page.evaluate(() =>
     document.activeElement.ariaDescribedByElements.map((part) => part.innerText).join(" "),
@@ -121,7 +121,7 @@ for (const [input, skip] of [
 
 test("arrow keys move between steps and answers, and only chosen answers are revealed", async (t) => {
   const page = await open(t, lesson("check-then-write", 3));
-  await page.getByTestId("lesson-next").focus();
+  await page.getByTestId("lesson-skip").focus();
   await key(page, "ArrowRight");
   assert.deepEqual([await step(page), await focused(page)], [4, "lesson-text"]);
   await page.locator(".answer").first().focus();
@@ -175,16 +175,16 @@ test("every step fits the embed snippet's frame, before and after Show me", asyn
     reducedMotion: "reduce",
     viewport: { width: 760, height: 660 },
   });
-  const pressIfPresent = (id) =>
-    page.evaluate((id) => {
-      document.querySelector(`[data-testid=${id}]`)?.click();
+  const pressIfPresent = (selector) =>
+    page.evaluate((selector) => {
+      document.querySelector(selector)?.click();
       return window.leaseline.idle();
-    }, id);
+    }, selector);
   for (const { name, steps } of COURSE) {
     await page.goto(new URL(embedded(name), page.url()).href);
     await ready(page);
     for (let number = 1; number <= steps.length; number++) {
-      for (const button of ["show-me", "lesson-next"]) {
+      for (const button of [".show-me", ".lesson-next, .lesson-skip"]) {
         assert.deepEqual(await overflow(page), { x: 0, y: 0 }, `${name}, step ${number}`);
         await pressIfPresent(button);
       }
@@ -192,18 +192,18 @@ test("every step fits the embed snippet's frame, before and after Show me", asyn
   }
 });
 
-test("on a phone, the feedback appears above Next without scrolling", async (t) => {
+test("on a phone, the feedback appears between the drawing and Next", async (t) => {
   const page = await open(t, {
     ...lesson("two-holders", 2),
     viewport: { ...PHONE, height: 660 },
     hasTouch: true,
   });
   await press(page, "show-me");
-  const [text, next] = await Promise.all(
-    ["result", "lesson-next"].map((id) => page.getByTestId(id).boundingBox()),
+  const [drawing, text, next] = await Promise.all(
+    ["timeline", "result", "lesson-next"].map((id) => page.getByTestId(id).boundingBox()),
   );
-  assert.ok(text.y > 0 && text.y + text.height <= next.y && next.y + next.height <= 660);
-  assert.equal(await page.evaluate(() => scrollY), 0);
+  assert.ok(drawing.y >= 0 && drawing.y + drawing.height <= text.y);
+  assert.ok(text.y + text.height <= next.y && next.y + next.height <= 660);
 });
 
 test("each kind of task passes axe", async (t) => {
@@ -212,7 +212,7 @@ test("each kind of task passes axe", async (t) => {
     ["two-holders-fenced", 1, "answer-1", { viewport: PHONE, hasTouch: true }],
     ["two-holders-fenced", 2, "answer-1", { colorScheme: "dark" }],
     ["challenges", 2, "attack", { viewport: PHONE, colorScheme: "dark" }],
-    ["two-holders-fenced", 5, "lesson-next", {}],
+    ["two-holders-fenced", 5, "lesson-skip", {}],
   ]) {
     await t.test(`${name}, step ${number}`, async (t) => {
       const page = await open(t, { ...lesson(name, number), ...screen });

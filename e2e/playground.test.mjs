@@ -76,7 +76,7 @@ function measureClutter() {
   };
 }
 
-test("the first screen has at most 145 words and 26 controls, and nothing in it scrolls", async (t) => {
+test("the first screen has at most 150 words and 26 controls, and nothing in it scrolls", async (t) => {
   const page = await open(t, {
     query: "?page=playground",
     firstVisit: true,
@@ -85,7 +85,7 @@ test("the first screen has at most 145 words and 26 controls, and nothing in it 
   });
   await page.locator(".strip:not(.is-pending) .harm").waitFor();
   const { words, controls, scrolling } = await page.evaluate(measureClutter);
-  assert.ok(words > 50 && words <= 145, `${words} words`);
+  assert.ok(words > 50 && words <= 150, `${words} words`);
   assert.ok(controls > 10 && controls <= 26, `${controls} controls`);
   assert.deepEqual(scrolling, []);
 });
@@ -436,7 +436,7 @@ test("fencing is switched, a client is added, and lanes are renamed", async (t) 
   }
   assert.match(
     await page.getByTestId("verdict").innerText(),
-    /^File store rejected Client 1’s .*33.*34/,
+    /^Harmless: File store rejected Client 1’s .*33.*34/,
   );
 });
 

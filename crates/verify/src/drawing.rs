@@ -106,7 +106,7 @@ impl<'a> Picture<'a> {
         }
 
         for figure in scene.figures() {
-            if let Subject::Unsent(center) = figure.subject {
+            if let Subject::Unsent(center, _) = figure.subject {
                 symbols.push(Symbol { glyph: Glyph::Unsent, center, radius: px(5) });
             }
         }
@@ -139,7 +139,13 @@ impl<'a> Picture<'a> {
     /// Returns the symbol that a reader takes a label to describe, among those like `glyph`: the
     /// one at the end of its leader line, or else the nearest.
     fn apparent_owner(&self, label: &Label, glyph: Glyph) -> Option<&Symbol> {
-        let area = label.area();
+        // The lines of a wrapped label are read together.
+        let is_same = |other: &&Label| {
+            other.whole_text() == label.whole_text()
+                && other.area().grown(px(4)).overlaps(label.area())
+        };
+        let area =
+            self.scene.labels().filter(is_same).map(Label::area).fold(label.area(), Area::union);
         let touches = |end: Point| area.nearest_point(end).distance(end) < 1.0;
         let leader = self.leaders.iter().find(|(_, end)| touches(*end));
         let origin = leader.map_or(area, |(start, _)| Area::around(*start, Px::ZERO));
@@ -301,11 +307,13 @@ fn described_glyph(text: &str) -> Option<Glyph> {
         text.strip_suffix(" lost").is_some_and(|rest| rest.ends_with(char::is_numeric));
     let is_repeat =
         text == "again" || text.ends_with("done again") || text.ends_with("charged again");
+    // A sentence names its own subject, and stands beside no mark.
+    let is_sentence = [" are ", " was ", " were "].iter().any(|verb| text.contains(verb));
     if text.starts_with("still mine?") {
         Some(Glyph::Diamond)
     } else if text.starts_with("crashes") {
         Some(Glyph::Crash)
-    } else if text.ends_with("rejected") && !text.contains("are now") && !text.contains(" are ") {
+    } else if text.ends_with("rejected") && !is_sentence {
         Some(Glyph::Sign(Sign::Rejected))
     } else if is_lost_amount || is_repeat || HARMS.iter().any(|harm| text.ends_with(harm)) {
         Some(Glyph::Sign(Sign::Harmful))

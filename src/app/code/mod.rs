@@ -16,6 +16,7 @@ pub(crate) use rules::{RuleLine, RuleSetting, reaction_label, rule_lines};
 
 use std::mem::discriminant;
 
+use leaseline::Warning;
 use leaseline::scenario::{Scenario, print};
 use serde_json::Value;
 
@@ -105,6 +106,21 @@ impl Tab {
             Some(describe::problem(warning.path.strip_prefix(&prefix)?, &warning.message))
         });
         texts.collect()
+    }
+}
+
+/// Words a warning for someone who has not seen the file. The name of its tab replaces its path.
+pub(crate) fn warning_text(scenario: &Scenario, warning: &Warning) -> String {
+    let own = |tab: Tab| {
+        let rest = warning.path.strip_prefix(&tab.path(scenario).to_string())?;
+        Some((tab, rest))
+    };
+    // The path of a Raft group is also the start of its replicas' paths, which come first.
+    match Tab::all(scenario).into_iter().find_map(own) {
+        Some((tab, rest)) => {
+            format!("{} · {}", tab.title(scenario), describe::problem(rest, &warning.message))
+        }
+        None => describe::problem(&warning.path, &warning.message),
     }
 }
 

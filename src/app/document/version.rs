@@ -4,6 +4,7 @@
 //! built-in gallery, or else it is *custom*: the user loaded it from a file, a link or the editor.
 
 use crate::app::document::worst_case::WorstCase;
+use crate::app::edit::program::{fault_count, outline};
 use leaseline::scenario::json::pretty_print;
 use leaseline::scenario::{self, Document, Errors, Scenario};
 use leaseline_course::gallery::{self, Entry};
@@ -98,6 +99,26 @@ impl Version {
         let is_ours =
             self.source.name.is_some() && self.source.document.scenario.summary == *summary;
         if is_changed && is_ours { "" } else { summary }
+    }
+
+    /// Removes the gallery's title from `edited` if it may name something that is gone: a pause, a
+    /// fault or a step of the original.
+    pub(in crate::app) fn drop_outdated_title(&self, edited: &mut Scenario) {
+        let document = &self.source.document;
+        let variant = document.variants.iter().find(|it| Some(&it.name) == self.variant.as_ref());
+        let original = variant.map_or(&document.scenario, |variant| &variant.scenario);
+        let is_ours = self.source.name.is_some()
+            && self.source.lesson_name().is_none()
+            && edited.title == original.title;
+        let step_count = |scenario: &Scenario| -> usize {
+            scenario.clients.iter().map(|client| outline(&client.steps).len()).sum()
+        };
+        if is_ours
+            && (fault_count(edited) < fault_count(original)
+                || step_count(edited) < step_count(original))
+        {
+            edited.title.clear();
+        }
     }
 
     /// Returns the scenario as others should get it, without a summary that an edit has outdated.

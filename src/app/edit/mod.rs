@@ -4,6 +4,7 @@
 //! latest edit to the committed scenario.
 
 mod client;
+pub(crate) mod experiment;
 mod fault;
 pub(crate) mod fencing;
 pub(crate) mod group;

@@ -205,18 +205,28 @@ impl Selection {
     /// Returns the owner of the value that a knob edits.
     pub(crate) fn from_knob(shown: &ShownScenario, knob: &Knob) -> Self {
         match knob.slider.target {
-            Target::ClockStep(process, at) => {
-                let client = process.index();
-                let steps = &shown.scenario.clients[client].clock.steps;
-                // The knob was made from one of these steps.
-                let index = steps.iter().position(|step| step.at == at).unwrap_or_default();
-                Self::ClockJump { client, index }
+            Target::ClockStep(client, at)
+                if let Some(jump) = Self::clock_jump(shown, client, at) =>
+            {
+                jump
             }
             Target::Renewal(client) | Target::Margin(client) => {
                 Self::Lane(Tab::Process(client.index()))
             }
             _ => Self::from_lane(shown, knob.process),
         }
+    }
+
+    /// Returns the jump of a client's clock at an instant.
+    pub(crate) fn clock_jump(
+        shown: &ShownScenario,
+        client: ProcessId,
+        at: Instant,
+    ) -> Option<Self> {
+        let client = client.index();
+        let steps = &shown.scenario.clients.get(client)?.clock.steps;
+        let index = steps.iter().position(|step| step.at == at)?;
+        Some(Self::ClockJump { client, index })
     }
 
     /// Returns the selection for a process's lane.

@@ -19,6 +19,8 @@ use crate::app::edit::{EditError, ValueEdit, not_found};
 pub(crate) enum ClientEdit {
     /// Adds a step where it usually belongs.
     Add(NewStep),
+    /// Adds a step right before another.
+    Insert(StepPath, NewStep),
     /// Changes an argument of a step.
     Change(StepPath, StepEdit),
     /// Moves a step by one line.
@@ -27,6 +29,15 @@ pub(crate) enum ClientEdit {
     Remove(StepPath),
     /// Changes the lease setting with this key.
     Lease(&'static str, ValueEdit),
+    /// Sets several lease settings to keywords.
+    Keywords(Vec<LeaseKeyword>),
+}
+
+/// A lease setting with its new value.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) struct LeaseKeyword {
+    pub key: &'static str,
+    pub value: &'static str,
 }
 
 keyword_enums! {
@@ -98,7 +109,11 @@ impl ClientEdit {
 
     fn apply_to(&self, scenario: &mut Scenario, client: usize) -> Result<(), EditError> {
         match self {
-            Self::Add(step) => step.add(scenario, client),
+            Self::Add(step) => {
+                let path = step.position(&outline(&scenario.clients[client].steps));
+                step.insert(scenario, client, &path)
+            }
+            Self::Insert(path, step) => step.insert(scenario, client, path),
             Self::Change(path, edit) => {
                 program::update(scenario, client, path, |action| edit.apply(action))?;
                 if let Some(Action::Write(write)) =
@@ -116,17 +131,21 @@ impl ClientEdit {
                 let path = Tab::Process(client).path(scenario).key("lease").key(key);
                 edit.apply(&path, scenario)
             }
+            Self::Keywords(settings) => settings.iter().try_for_each(|setting| {
+                let edit = ValueEdit::Put(setting.value.into());
+                Self::Lease(setting.key, edit).apply_to(scenario, client)
+            }),
         }
     }
 
     /// Returns the start of a sentence that ends with the client's name.
     pub(super) const fn description(&self) -> &'static str {
         match self {
-            Self::Add(_) => "Added a step to",
+            Self::Add(_) | Self::Insert(..) => "Added a step to",
             Self::Change(..) => "Changed a step of",
             Self::Move(..) => "Moved a step of",
             Self::Remove(_) => "Removed a step from",
-            Self::Lease(..) => "Changed a lease setting of",
+            Self::Lease(..) | Self::Keywords(_) => "Changed a lease setting of",
         }
     }
 
@@ -146,7 +165,17 @@ impl StepEdit {
         match self {
             // Work takes as long as it takes, but a common sleep is part of the design.
             Self::Duration(_) => matches!(own, Some(Action::Wait(_))) && own == peers,
-            Self::Amount(_) | Self::Value(_) | Self::Key(_) => false,
+            Self::Amount(_) => false,
+            // Clients that write the same text do the same work, and a new name must keep it so.
+            Self::Value(_) | Self::Key(_) => match (own, peers) {
+                (Some(Action::Write(own)), Some(Action::Write(peers))) => {
+                    own.value == peers.value
+                        && own.add.is_none()
+                        && (matches!(self, Self::Value(_))
+                            || own.idempotency_key == peers.idempotency_key)
+                }
+                _ => false,
+            },
             _ => true,
         }
     }
@@ -196,7 +225,12 @@ impl NewStep {
         matches!(self, Self::Check | Self::LocalCheck | Self::Acquire | Self::Release)
     }
 
-    fn add(self, scenario: &mut Scenario, client: usize) -> Result<(), EditError> {
+    fn insert(
+        self,
+        scenario: &mut Scenario,
+        client: usize,
+        path: &[usize],
+    ) -> Result<(), EditError> {
         if matches!(self, Self::Read | Self::Write) {
             ensure_resource(scenario);
         }
@@ -217,8 +251,7 @@ impl NewStep {
             Self::Acquire => vec![Action::Acquire { retry_every: None, give_up_after: None }],
             Self::Release => vec![Action::Release],
         };
-        let path = self.position(&outline(&scenario.clients[client].steps));
-        program::insert(scenario, client, &path, actions)
+        program::insert(scenario, client, path, actions)
     }
 
     /// Returns the path that the new step gets among `steps`.

@@ -18,6 +18,7 @@ use leaseline_verify::reasons::crowded_run;
 
 use crate::app::command::Command;
 use crate::app::control;
+use crate::app::edit::selection::Selection;
 use crate::app::edit::tool::Tool;
 use crate::app::edit::{ClientEdit, Edit, NewStep, StepEdit};
 use crate::app::playground::intent::{Intent, Surface};
@@ -238,7 +239,7 @@ fn a_drag_changes_only_what_was_grabbed() {
 }
 
 #[test]
-fn an_arrow_its_token_and_its_label_move_the_write_and_its_mark_delays_it() {
+fn an_arrow_its_token_and_its_label_move_the_write_and_its_head_and_mark_delay_it() {
     let bank = bank();
     let write = MessageName::new(B, RequestKind::Write, 1);
     let arrow = bank.scene.message(write).unwrap();
@@ -253,10 +254,25 @@ fn an_arrow_its_token_and_its_label_move_the_write_and_its_mark_delays_it() {
         assert!(sent_at(&app, write) < sent_at(&bank.app, write), "{from:?}");
     }
 
+    let write = MessageName::new(A, RequestKind::Write, 1);
+    let tip = bank.scene.message(write).unwrap().to;
     let mark = bank.scene.handle(TimelineItem::Message(write)).unwrap().area.middle();
-    let app = bank.drag(&[mark, mark.shifted(px(40), Px::ZERO)]);
-    assert_eq!(sent_at(&app, write), sent_at(&bank.app, write));
-    assert_eq!(app.scenario().faults.len(), 1);
+    for from in [mark, tip, tip.shifted(Px::ZERO, px(-7))] {
+        let app = bank.drag(&[from, from.shifted(px(40), Px::ZERO)]);
+        assert_eq!(sent_at(&app, write), sent_at(&bank.app, write));
+        assert_eq!(app.scenario().faults.len(), 1);
+        assert!(bank.intent(from, Pointer::Mouse).unwrap().hint().unwrap().contains("delay"));
+    }
+}
+
+#[test]
+fn a_click_on_a_clock_jump_opens_it() {
+    let jumped = Playground { tool: Tool::ClockJump, ..bank() };
+    let at = jumped.on_line(B, 18.0);
+    let jumped = Playground::new(jumped.click(at));
+    let app = jumped.click(at);
+    assert_eq!(app.scenario(), jumped.app.scenario());
+    assert_eq!(app.selection(), Some(Selection::ClockJump { client: 1, index: 0 }));
 }
 
 #[test]
@@ -528,7 +544,11 @@ fn a_click_on_the_strip_shows_a_run_with_that_outcome() {
         let stretches = Rc::new(sweep.clone().run());
         let strip = Strip::new(&sweep, stretches.clone(), app.scenario(), app.shown().run());
         let playground = Playground::with_strip(app, Some(Rc::new(strip)));
-        let y = playground.scene.strip_area.unwrap().middle().y;
+        let Some(area) = playground.scene.strip_area else {
+            assert_eq!(stretches.len(), 1, "{parameter:?}");
+            continue;
+        };
+        let y = area.middle().y;
 
         // A narrower stretch has no pixel of its own.
         let visible =

@@ -5,6 +5,7 @@
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::Duration;
+use leaseline::trace::describe::request;
 
 use leaseline_draw::view::interaction::gesture::{
     Grip, Part, Precision, TimelineItem, default_tick,
@@ -49,6 +50,20 @@ pub(crate) struct Intent {
 impl Intent {
     const fn click(target: PointerTarget, command: Command) -> Self {
         Self { target, subject: None, on_click: Some(command) }
+    }
+
+    /// Tells apart the two drags of a read or write, which lie only a few pixels from each other.
+    pub(crate) fn hint(&self) -> Option<String> {
+        self.subject.as_ref()?;
+        match self.target {
+            PointerTarget::Item(TimelineItem::Message(name), _) if !name.reply => {
+                Some(format!("Drag to delay the {} in the network", request(name.kind)))
+            }
+            PointerTarget::Message(name) => {
+                Some(format!("Drag to change when the {} is sent", request(name.kind)))
+            }
+            _ => None,
+        }
     }
 
     /// Returns the CSS cursor that promises what the press does.
@@ -149,6 +164,9 @@ impl Surface<'_> {
                 subject: scene.sending_step(name).and_then(|step| drag(step, Part::End)),
                 on_click: name.is_addressable().then(|| select(Selection::Message(name))),
             }),
+            (PointerTarget::ClockJump(client, at), _) => {
+                Some(Intent::click(target, select(Selection::clock_jump(shown, client, at)?)))
+            }
             // A click on nothing hides the playhead.
             (PointerTarget::Background, _) => Some(Intent::click(target, Command::Rest)),
             (PointerTarget::InitialValue(_), Some(tool)) if tool.works_on_any_lane() => None,

@@ -314,6 +314,8 @@ impl App {
             self.document.restore_token_checks(&mut scenario);
         }
 
+        self.document.version().drop_outdated_title(&mut scenario);
+
         let is_already_on_display = scenario == **self.scenario();
         if is_already_on_display {
             return;

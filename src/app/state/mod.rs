@@ -6,6 +6,8 @@ mod draft;
 mod exercise;
 #[cfg(test)]
 mod exercise_tests;
+#[cfg(test)]
+mod experiment_tests;
 mod lesson;
 mod place;
 mod playback;

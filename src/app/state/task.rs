@@ -87,10 +87,22 @@ impl TaskRunner<'_> {
             }
             TaskCommand::ShowMe => self.demonstrate()?,
             TaskCommand::Hint => self.lesson.progress.shows_hint = true,
-            TaskCommand::ShowAttempt => self.lesson.demo = None,
+            TaskCommand::ShowAttempt => self.show_attempt(),
             TaskCommand::Animate(fraction) => self.show_frame(fraction),
         }
         Ok(())
+    }
+
+    /// Shows the student's own run again. The feedback must then stop describing the attack's.
+    fn show_attempt(&mut self) {
+        let Some(demo) = self.lesson.demo.take() else { return };
+        let has_failed = matches!(self.lesson.progress.status, TaskStatus::Failed(_));
+        if has_failed && self.lesson.is_attack_run(&demo.scenario) {
+            self.set_status(TaskStatus::failed(
+                "This is your own run. The attack found another that does harm, so change the \
+                 design and attack again.",
+            ));
+        }
     }
 
     /// Sets the initial status of the current task.

@@ -21,8 +21,10 @@ fn sentence(run: &Shared<Run>, glyph: Option<Html>) -> Html {
     let outcome = describe::typeset(&report.headline.outcome);
     let reason =
         report.headline.reason.as_ref().map(|text| format!(" {}", describe::typeset(text)));
+    // Three lines on a phone hold about this many characters.
+    let is_long = report.headline.to_string().chars().count() > 125;
     html! {
-        <h2 class={classes!("verdict", report.verdict.keyword())} data-testid="verdict"
+        <h2 class={classes!("verdict", report.verdict.keyword(), is_long.then_some("is-long"))} data-testid="verdict"
             data-verdict={report.verdict.keyword()} data-progress={report.progress.to_string()}>
             { for glyph }
             <span><b>{ format!("{}: {outcome}", report.verdict.title()) }</b>{ for reason }</span>

@@ -100,6 +100,7 @@ impl LessonDrawing {
                 beliefs: marks.contains(&Mark::Beliefs) || ends_with_beliefs,
                 messages: lesson.view() == ViewMode::Detailed,
                 remarks: false,
+                unused_resources: true,
                 folds: Folding::Repeats,
             },
             marks,

@@ -54,8 +54,23 @@ pub(crate) fn use_lesson_focus(app: &App) {
             }
         } else if panel.is_some() {
             recover_focus();
+            if can_scroll {
+                reveal_feedback();
+            }
         }
     });
+}
+
+/// Scrolls the feedback out from under the bar of buttons, or up from below the window.
+fn reveal_feedback() {
+    let Some(feedback) = web::find(".lesson-page .task-feedback") else { return };
+    let Some(last_button) = web::find(".lesson-buttons > :last-child") else { return };
+    let Some(window_height) = web::window_height() else { return };
+    let limit = last_button.get_bounding_client_rect().top().min(window_height);
+    let hidden = feedback.get_bounding_client_rect().bottom() - limit;
+    if hidden > 0.0 {
+        web::scroll_down(hidden);
+    }
 }
 
 /// Focuses the text of the current step, if a lesson is open.

@@ -104,11 +104,8 @@ impl Feedback {
         let first_paragraph = text.next();
         let testid =
             lesson.chosen_answer().map(|answer| if answer.right { "truth" } else { "reply" });
-        // A new text is a new element, which has not been dismissed.
-        let key: String = self.text.iter().map(|paragraph| plain_text(paragraph)).collect();
         html! {
-            <div {key} class={classes!("result", self.class)} data-testid="result">
-                <input type="checkbox" class="dismiss" aria-label="Hide the feedback" />
+            <div class={classes!("result", self.class)} data-testid="result">
                 <p data-testid={testid}><b>{ self.prefix }</b>{ first_paragraph }</p>
                 { for text.map(|paragraph| html! { <p>{ paragraph }</p> }) }
             </div>
@@ -231,7 +228,7 @@ fn main_buttons(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) ->
     if can_go_on(app, lesson) {
         let next = Command::Lesson(LessonCommand::Next);
         if lesson.needs_solution() {
-            row.add("lesson-next", ButtonStyle::Quiet, "Skip", next);
+            row.add("lesson-skip", ButtonStyle::Quiet, "Skip", next);
         } else {
             row.add("lesson-next", ButtonStyle::Next, next_label(lesson), next);
         }

@@ -17,6 +17,7 @@ mod toolbar;
 mod tools;
 mod writes;
 
+use crate::app::code::warning_text;
 use crate::app::command::Command;
 use crate::app::describe::typeset;
 use crate::app::edit::Edit;
@@ -136,10 +137,12 @@ pub(super) fn warnings(app: &App) -> Html {
     let warnings = &app.shown().run().warnings;
     html! {
         if !warnings.is_empty() {
-            // A file's author needs the paths in these messages. After an edit, they can wait.
+            // A file's author needs these notes, and their paths. After an edit, they can wait.
             <details class="warnings" data-testid="warnings" open={!app.document.is_edited()}>
                 <summary>{ format!("Notes on the settings ({})", warnings.len()) }</summary>
-                { for warnings.iter().map(|warning| html! { <p>{ warning.to_string() }</p> }) }
+                for warning in warnings {
+                    <p title={warning.path.clone()}>{ warning_text(app.scenario(), warning) }</p>
+                }
             </details>
         }
     }

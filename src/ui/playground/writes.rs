@@ -92,7 +92,8 @@ fn table_row(props: &RowProps) -> Html {
     let class = sign.map(|sign| match sign {
         Sign::Harmful => "is-harmful",
         Sign::Rejected | Sign::Deduplicated => "is-rejected",
-        _ => "is-accepted",
+        Sign::Late => "is-late",
+        Sign::Accepted | Sign::Read => "is-accepted",
     });
     let command = match props.target {
         Target::Select(selection) => Command::Select(Some(selection)),

@@ -49,7 +49,16 @@ pub(super) fn promise(scene: &Scene, props: &StageProps, intent: &Intent, at: Po
             <g class="knob-tip is-hovered">{ plain(tooltip) }</g>
         </>
     };
-    overlay(scene, "grabbed", "ll ghost-layer", content)
+    html! {
+        <>
+            { overlay(scene, "grabbed", "ll ghost-layer", content) }
+            if let Some(hint) = intent.hint() {
+                <p class="strip-tip is-hint" data-testid="drag-hint" style={position(scene, at)}>
+                    { hint }
+                </p>
+            }
+        </>
+    }
 }
 
 /// Says where the pause that is being dragged has snapped to.

@@ -209,7 +209,12 @@ impl StageProps {
             range: pinned_range.or(self.window).or(unedited_range),
             collapse: self.collapses_gaps,
             steady: self.lesson.is_none(),
-            layers: Layers { tokens: shows_tokens, folds: self.folding, ..Layers::DEFAULT },
+            layers: Layers {
+                tokens: shows_tokens,
+                unused_resources: !self.embedded,
+                folds: self.folding,
+                ..Layers::DEFAULT
+            },
             ..base
         };
         layout.with_view(self.view)

@@ -38,7 +38,7 @@ pub use expectation::{
 };
 pub use finding::Finding;
 pub use json::ReportHeader;
-pub use missing::{Fate, MissingWrites};
+pub use missing::{Fate, MissingWrites, Stop};
 pub(crate) use outcome::Problem;
 pub use raft::LeaderChange;
 pub use run::{Overlap, Report};

@@ -1,8 +1,10 @@
 //! The compiled form of a scenario.
 
 use crate::model::client::ClientSettings;
+use crate::model::client::OpKind;
 use crate::model::resource::ResourceSettings;
 use crate::run::Coordinator;
+use crate::sim::id::ProcessId;
 use crate::sim::kernel;
 use crate::sim::time::{Duration, Instant};
 use crate::trace::{MonitorConfig, RunInfo};
@@ -32,6 +34,17 @@ impl Plan {
     /// Returns the end of the run.
     pub fn until(&self) -> Instant {
         self.kernel.until
+    }
+
+    /// Returns whether some client's program reads or writes a resource.
+    pub fn is_accessed(&self, resource: ProcessId) -> bool {
+        let index = self.run_info.resource_index(resource);
+        let mut ops = self.clients.iter().flat_map(|client| client.program.iter());
+        ops.any(|op| match &op.kind {
+            OpKind::Read { from, .. } => from.index() == index,
+            OpKind::Write(write) => write.store.index() == index,
+            _ => false,
+        })
     }
 
     /// Returns the configuration for the run's monitors.

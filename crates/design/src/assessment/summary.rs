@@ -115,6 +115,10 @@ impl DesignReport {
             };
             return Some(card(title, &pause.sentence));
         }
+        if self.conclusion.rating == Rating::Blocked && self.conclusion.needs_no_fault {
+            let sentence = "Even without a fault, some writes never take effect.";
+            return Some(card("Some work is never done", sentence));
+        }
         for figure in &self.figures {
             if let Some(need) = figure.metric.need(&self.needs)
                 && figure.meets(&self.needs) == Some(false)

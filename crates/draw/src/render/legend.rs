@@ -39,6 +39,14 @@ const MESSAGES: Entry = (
         Path("dot", "m26 4-6 2.4v-4.8zM0 11l6 2.4v-4.8z"),
     ],
 );
+const STRIP: Entry = (
+    "below the axis: the outcome for each position of a handle",
+    &[
+        Path("cell", "M.5 4h8v6h-8z"),
+        Path("no", "M9.5 3h7v8h-7z"),
+        Path("warn", "M18.5 3h6.5v8h-6.5z"),
+    ],
+);
 const FENCE: &[Layer] = &[Hatched(Hatch::Fence, "", "M0 3h26v11H0z"), Path("step", "M0 3h26")];
 
 const LOCK: &[Entry] = &[
@@ -55,6 +63,7 @@ const LOCK: &[Entry] = &[
     ("accepted, but late", &[Symbol(Sign::Late)]),
     ("rejected", &[Symbol(Sign::Rejected)]),
     ("accepted, and it does harm", &[Symbol(Sign::Harmful)]),
+    ("a read is out of date", &[Path("outdated", "M1 3v8M1 7h25")]),
     ("skipped as a duplicate", &[Symbol(Sign::Deduplicated)]),
     ("a series of writes", &[Path("h0-tint band", BAR), Symbol(Sign::Accepted)]),
     FAULT,
@@ -82,7 +91,7 @@ const RAFT: &[Entry] = &[
 
 /// Renders the legend for a run. It reuses the hatches of the drawing whose id prefix is `id`.
 pub fn legend(info: &RunInfo, id: &str) -> Html {
-    let sections = [if info.group.is_some() { RAFT } else { LOCK }, &[MESSAGES]];
+    let sections = [if info.group.is_some() { RAFT } else { LOCK }, &[MESSAGES, STRIP]];
     let layer = |layer: &Layer| match *layer {
         Path(class, d) => html! { <path {class} {d} /> },
         Hatched(hatch, class, d) => html! { <path {class} {d} fill={hatch.fill(id)} /> },

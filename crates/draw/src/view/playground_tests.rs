@@ -16,7 +16,7 @@ use crate::view::geometry::layout::{Folding, Layout};
 use crate::view::geometry::px::{Area, Px, px};
 use crate::view::geometry::shape::{Shape, Subject};
 use crate::view::geometry::story_range::story_range;
-use crate::view::interaction::gesture::TimelineItem;
+use crate::view::interaction::gesture::{Part, TimelineItem};
 use crate::view::scene::{Handle, Lane, Scene};
 use crate::view::tests::{
     gallery_run, gallery_runs, has_text, label_defects, paused_holder, run_json,
@@ -174,7 +174,7 @@ fn the_cause_of_each_story_is_labeled() {
         ("one-identity-two-processes", "has worker-1's identity"),
         ("renewal-thread-lives-on", "worker paused for 30"),
         ("renew-every-third", "renews"),
-        ("job-delivered-twice, lost acknowledgment", "release lost"),
+        ("job-delivered-twice, lost acknowledgment", "release dropped"),
         ("pause-causes, debugger", "(debugger)"),
         ("stop-before-expiry, wall clock set back", "clock jumps back"),
         ("write-in-flight", "delayed by 12"),
@@ -254,7 +254,7 @@ fn nothing_of_another_client_covers_an_arrow_or_a_start() {
 
     let beside_tip = of_e.to.toward(of_e.from, 6.0).shifted(px(-2), px(-5));
     let target = scene.targets_at(beside_tip, Pointer::Mouse)[0];
-    assert_eq!(target, PointerTarget::Message(of_e.name));
+    assert_eq!(target, PointerTarget::Item(TimelineItem::Message(of_e.name), Part::End));
 
     let mut grips = handles(&scene).filter_map(|handle| handle.grip).map(Handle::pill_at);
     assert!(!grips.any(|grip| grip.intersects_line(of_c.from, of_c.to)));

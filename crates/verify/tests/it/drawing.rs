@@ -3,11 +3,10 @@
 use fastrand::Rng;
 use leaseline::Scenario;
 use leaseline::scenario::ViewMode;
-use leaseline_draw::view::Layout;
-use leaseline_draw::view::Scene;
-use leaseline_draw::view::Sign;
+use leaseline::sim::time::Duration;
+use leaseline_draw::view::{Layers, Layout, Scene, SceneOptions, Shape, Sign, Strip, Subject, px};
 use leaseline_verify::drawing::{defects, layouts};
-use leaseline_verify::fixtures::{load, versions};
+use leaseline_verify::fixtures::{load, parse, versions};
 use leaseline_verify::random::{self, Coordinator};
 use leaseline_verify::reasons::crowded_run;
 use leaseline_verify::{cases, files};
@@ -121,8 +120,10 @@ fn the_page_lists_at_most_twenty_incidents() {
 }
 
 #[test]
-fn a_busy_playground_leaves_the_writes_to_their_rows() {
+fn a_busy_playground_labels_only_harmful_and_rejected_writes() {
     let layout = Layout { steady: true, has_table: true, ..Layout::full(1160) };
+    let mut eventful = 0;
+    let mut labeled = 0;
     for seed in 0..leaseline_verify::cases(300) {
         let run = leaseline_verify::reasons::crowded_run(seed).explain().unwrap();
         for write in run.writes() {
@@ -134,10 +135,102 @@ fn a_busy_playground_leaves_the_writes_to_their_rows() {
         }
         let scene = Scene::new(&run, &layout);
         let count = |word| scene.labels().filter(|label| label.text.contains(word)).count();
-        assert_eq!(["accepted", "rejected"].map(count), [0, 0], "seed {seed}");
+        let signs = run.report.table.rows.iter().filter_map(Sign::from_row);
+        let own = signs.filter(|sign| matches!(sign, Sign::Harmful | Sign::Rejected)).count();
+        let is_decision = |text: &str| {
+            text.starts_with("accepted") || text == "rejected" || text.contains(": rejected")
+        };
+        let labels = scene.labels().filter(|label| is_decision(&label.text)).count();
+        assert!(labels <= own, "seed {seed}");
+        eventful += own;
+        labeled += labels;
         assert!(
             ["waiting for", "working", "think"].map(count).iter().all(|n| *n <= 1),
             "seed {seed}"
         );
     }
+    assert!(labeled * 3 >= eventful * 2, "{labeled} of {eventful}");
+}
+
+fn texts(scene: &Scene) -> Vec<String> {
+    scene.labels().map(|label| label.whole_text().to_owned()).collect()
+}
+
+#[test]
+fn the_first_overlap_of_a_figure_always_has_its_label() {
+    for seed in 0..cases(300) {
+        let run = crowded_run(seed).explain().unwrap();
+        let scene = Scene::new(&run, &Layout::full(760));
+        let has_band = scene.figures().any(|it| matches!(it.subject, Subject::Overlap(_)));
+        let has_label = texts(&scene).iter().any(|text| text.contains("think they"));
+        assert_eq!(has_band, has_label, "seed {seed}");
+    }
+}
+
+#[test]
+fn a_figure_leaves_out_a_resource_that_nothing_uses() {
+    let steps = json!([{ "acquire": {} }, { "work": "3s" }, { "release": {} }]);
+    let file = json!({
+        "leaseline": 1,
+        "resources": [{ "name": "storage" }],
+        "clients": [{ "name": "Server 3", "steps": steps }, { "name": "Server 7", "steps": steps }],
+    });
+    let run = parse(&file).explain().unwrap();
+    let has_storage = |layers| {
+        let scene = Scene::new(&run, &Layout { layers, ..Layout::full(760) });
+        scene.lanes.iter().any(|lane| lane.name == "storage")
+    };
+    assert!(has_storage(Layers::DEFAULT));
+    assert!(!has_storage(Layers::of_picture(&run, ViewMode::Simple)));
+}
+
+#[test]
+fn the_default_run_shows_an_outdated_read_and_a_deposit_that_is_still_owed() {
+    let document = load("scenarios/two-deposits.json");
+    let layout = Layout { steady: true, has_table: true, ..Layout::full(1000) };
+    let mut short = document.scenario.clone();
+    short.clients[0].pauses[0].duration = Duration::from_millis(7600);
+    let run = short.explain().unwrap();
+    let is_note = |text: &String| text == "B's read is out of date" || text == "outdated read";
+    assert!(texts(&Scene::new(&run, &layout)).iter().any(is_note));
+    let [late, harmful] = &run.report.table.rows[..] else { panic!("two writes") };
+    assert_eq!(harmful.outdated_by.map(|write| write.at), Some(late.at));
+    assert!(harmful.cells(&run.plan.run_info).remark.contains("out of date after A's write"));
+
+    let fenced = document.variant("fenced").unwrap().scenario.explain().unwrap();
+    assert!(texts(&Scene::new(&fenced, &layout)).contains(&"A’s $50 was rejected".to_owned()));
+}
+
+#[test]
+fn a_strip_has_bars_with_words_or_else_one_sentence() {
+    let layout = Layout { steady: true, has_table: true, ..Layout::full(1000) };
+    let mut sentence_count = 0;
+    for seed in 0..cases(40) {
+        let scenario = crowded_run(seed);
+        let run = scenario.explain().unwrap();
+        let strip = Strip::of_first_pause(&scenario, &run);
+        let draw = |strip| {
+            let options = SceneOptions { strip: Some(strip), ..SceneOptions::default() };
+            Scene::with_options(&run, &layout, options)
+        };
+        let scene = draw(&strip);
+        let empty = Strip::default();
+        assert_eq!(scene.frame.size, draw(&empty).frame.size, "seed {seed}");
+
+        let has_sentence = texts(&scene).iter().any(|text| text.contains(" wherever "));
+        sentence_count += usize::from(has_sentence);
+        let Some(area) = scene.strip_area else { continue };
+        assert!(!has_sentence, "seed {seed}");
+        let labels: Vec<_> = scene.labels().filter(|it| area.covers(it.area())).collect();
+        assert!(labels.iter().all(|it| it.text.contains(char::is_alphabetic)), "seed {seed}");
+        for shape in scene.shapes() {
+            if let Shape::Rect { area: bar, .. } = shape
+                && area.covers(*bar)
+                && bar.w > px(80)
+            {
+                assert!(labels.iter().any(|it| bar.overlaps(it.area())), "seed {seed}");
+            }
+        }
+    }
+    assert!(sentence_count > 0);
 }

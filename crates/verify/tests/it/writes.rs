@@ -118,7 +118,7 @@ impl Reader {
         ]) {
             Ok("Rejected")
         } else if has(&[
-            "nothing is checked",
+            "checks nothing",
             "is the first",
             "is new",
             "has expired",
@@ -360,7 +360,7 @@ fn the_strip_tells_a_clients_own_rejection_from_those_of_others() {
         scenario.clients[3].pauses[0].duration = Duration::from_seconds(pause_seconds);
         RunOutcome::of(&scenario.run().unwrap(), Some(ProcessId(3))).unwrap()
     };
-    assert_eq!(outcome(2).label, "writes by three clients are rejected, but not D's");
+    assert_eq!(outcome(2).label, "writes by three clients are rejected");
     assert_eq!(outcome(2).short_label, "3 others rejected");
     assert_eq!(outcome(11).label, "writes by D and 3 others are rejected");
 

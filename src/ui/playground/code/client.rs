@@ -21,7 +21,7 @@ const MIN_INTERVAL: Duration = Duration::from_millis(1);
 
 /// Makes the edits of one client's tab.
 #[derive(Clone, PartialEq)]
-pub(super) struct ClientEditor {
+pub(in crate::ui::playground) struct ClientEditor {
     pub client: usize,
     /// The other clients to which the edits apply.
     peers: Vec<usize>,
@@ -29,13 +29,17 @@ pub(super) struct ClientEditor {
 }
 
 impl ClientEditor {
-    pub(super) fn new(app: &App, client: usize, dispatch: &Callback<Command>) -> Self {
+    pub(in crate::ui::playground) fn new(
+        app: &App,
+        client: usize,
+        dispatch: &Callback<Command>,
+    ) -> Self {
         let peers =
             if app.panels.layout.shares_edits { peers(app.scenario(), client) } else { Vec::new() };
         Self { client, peers, dispatch: dispatch.clone() }
     }
 
-    pub(super) fn edit(&self, edit: ClientEdit) -> Edit {
+    pub(in crate::ui::playground) fn edit(&self, edit: ClientEdit) -> Edit {
         Edit::Client { client: self.client, peers: self.peers.clone(), edit }
     }
 
@@ -66,6 +70,15 @@ impl ClientEditor {
         let choose =
             self.dispatch.reform(move |new: T| Command::Edit(editor.set(key, new.as_keyword())));
         keyword_menu(label, key, current, |option| name(option).to_owned(), choose)
+    }
+
+    /// Renders the choice of the clock that times the lease.
+    pub(in crate::ui::playground) fn clock_menu(&self, app: &App) -> Html {
+        let current = app.shown().plan().clients[self.client].lease.deadline.deadline_clock;
+        self.menu("Times the lease by", "deadline_clock", current, |clock| match clock {
+            ClockKind::Wall => "time of day",
+            ClockKind::Monotonic => "monotonic clock",
+        })
     }
 
     /// Renders the input within a rule.
@@ -210,15 +223,7 @@ fn lease_fields(app: &App, dispatch: &Callback<Command>, client: usize) -> Field
     };
     let more = [
         editor.duration("retry_every", retry),
-        editor.menu(
-            "Times the lease by",
-            "deadline_clock",
-            lease.deadline.deadline_clock,
-            |clock| match clock {
-                ClockKind::Wall => "time of day",
-                ClockKind::Monotonic => "monotonic clock",
-            },
-        ),
+        editor.clock_menu(app),
         editor.menu("Work after a loss", "in_flight", lease.loss.in_flight, |work| match work {
             InFlight::Finish => "finish it",
             InFlight::Cancel => "cancel it",

@@ -3,7 +3,7 @@
 //! Only the notes beside the code follow a drag. The rest renders from the state before it.
 
 mod card;
-mod client;
+pub(super) mod client;
 pub(super) mod group;
 mod program;
 mod resource;

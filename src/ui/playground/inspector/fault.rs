@@ -7,6 +7,7 @@ use crate::app::edit::selection::Selection;
 use crate::app::edit::{Edit, FaultEdit, Moment, Path, Period, ValueEdit};
 use crate::app::run::ShownScenario;
 use crate::app::state::App;
+use crate::ui::playground::code::client::ClientEditor;
 use crate::ui::playground::fields::{Input, text_field};
 use crate::ui::widgets::{TimeField, click, time_field};
 use leaseline::scenario::{Fault, print};
@@ -132,6 +133,10 @@ pub(super) fn clock_jump_fields(
         <>
             { text_field(app, dispatch, "at", "jump-at", path.key("at"), at) }
             { jump_field(by, path.key("by"), dispatch) }
+            if scenario.group.is_none() {
+                <span class="line-break" />
+                { ClientEditor::new(app, client, dispatch).clock_menu(app) }
+            }
         </>
     };
     Fields { usual, ..Fields::default() }

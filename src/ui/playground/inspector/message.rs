@@ -2,10 +2,12 @@
 
 use super::{Fields, amount_field, text_field, toggle};
 use crate::app::command::Command;
+use crate::app::edit::experiment::Experiment;
 use crate::app::edit::program::{json_path, step_at};
 use crate::app::edit::selection::sending_step;
 use crate::app::edit::{Edit, MessageEdit, message_faults};
 use crate::app::state::App;
+use crate::ui::playground::code::client::ClientEditor;
 use crate::ui::playground::fields::Input;
 use crate::ui::widgets::{TimeField, click, time_field};
 use leaseline::scenario::{Action, step_path};
@@ -45,6 +47,7 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
             { value_field(app, dispatch, message) }
             { time_field(delay, preview, dispatch) }
             <span class="line-break" />
+            { experiments(app, dispatch, message) }
             { toggle("Drop it", "message-dropped", faults.lost, onclick(lose)) }
             { toggle("Duplicate it", "message-again", is_duplicated, onclick(duplicate)) }
             if is_duplicated { { time_field(repeat_delay, preview_repeat, dispatch) } }
@@ -52,6 +55,23 @@ pub(super) fn fields(app: &App, dispatch: &Callback<Command>, message: MessageNa
     };
 
     Fields { usual, ..Fields::default() }
+}
+
+/// Renders the changes to its client's program that a write offers, on a line of their own.
+fn experiments(app: &App, dispatch: &Callback<Command>, message: MessageName) -> Html {
+    let editor = ClientEditor::new(app, message.client.index(), dispatch);
+    let button = |label, testid, Experiment { is_on, toggle: edit }| {
+        toggle(label, testid, is_on, click(dispatch, Command::Edit(editor.edit(edit))))
+    };
+    let check = Experiment::check_first(app.shown(), message);
+    let start_over = Experiment::start_over(app.shown(), message);
+    html! {
+        if check.is_some() || start_over.is_some() {
+            { check.map(|it| button("Check the lease first", "check-first", it)) }
+            { start_over.map(|it| button("Start over", "start-over", it)) }
+            <span class="line-break" />
+        }
+    }
 }
 
 /// Renders the input for what a write stores, or adds to a number. Other messages have none.

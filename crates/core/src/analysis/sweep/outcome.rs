@@ -151,8 +151,8 @@ impl RunOutcome {
                     format!("{name} + {count} rejected"),
                 )
             }
-            Some((name, false)) => (
-                format!("writes by {} are rejected, but not {name}'s", describe::clients(&others)),
+            Some((_, false)) => (
+                format!("writes by {} are rejected", describe::clients(&others)),
                 format!("{count} others rejected"),
             ),
             None => (

@@ -25,7 +25,8 @@ mod row;
 #[doc(hidden)]
 pub use fold::{Length, Line};
 pub use row::{
-    Content, Data, FenceOrigin, Ground, Intent, LeaseState, Row, Status, Table, Update, Updates,
+    Content, Data, FenceOrigin, Ground, Intent, LeaseState, OtherWrite, Row, Status, Table, Update,
+    Updates,
 };
 #[doc(inline)]
 pub use {

@@ -8,7 +8,7 @@ use crate::report::facts::Facts;
 use crate::report::missing::{Fate, Loss};
 use crate::report::table::ledger::{Entry, Ledger};
 use crate::report::table::row::{
-    Content, Data, FenceOrigin, Ground, Intent, LeaseState, Row, Status, Table,
+    Content, Data, FenceOrigin, Ground, Intent, LeaseState, OtherWrite, Row, Status, Table,
 };
 use crate::sim::id::{KeyId, ProcessId, RecordId};
 use crate::sim::protocol::{Note, Outcome, Payload, Reason, WriteRequest};
@@ -85,6 +85,9 @@ impl Table {
             row.lease = lease_state(facts, operation, expiry);
             row.is_duplicate = operation.sent_record.is_some_and(|sent| !delivered.insert(sent));
             row.finding = findings.get(&operation.record).copied();
+            if row.finding == Some(FindingId::LostUpdate) {
+                row.outdated_by = first_unseen_write(facts, operation);
+            }
             if operation.is_write && operation.outcome == Outcome::Accepted {
                 state.apply(facts, operation, row.finding);
             }
@@ -265,6 +268,18 @@ impl<'a> ResourceState<'a> {
         };
         Some(self.ledger.data(content))
     }
+}
+
+/// Returns the first write by another client after the version that `write` was computed from.
+fn first_unseen_write(facts: Facts<'_>, write: &Operation) -> Option<OtherWrite> {
+    let base = facts.decision(write.record)?.computed_from?;
+    let unseen = facts.history.accepted_writes(write.resource).skip(base as usize);
+    let mut earlier = unseen.take_while(|other| other.record < write.record);
+    let other = earlier.find(|other| other.client != write.client)?;
+    // An addition without a read starts from the initial number.
+    let mut reads = facts.history.reads.iter().take_while(|read| read.record < write.record);
+    let has_read = reads.any(|read| read.client == write.client && read.resource == write.resource);
+    has_read.then_some(OtherWrite { client: other.client, at: other.decided_at })
 }
 
 fn kind(facts: Facts<'_>, resource: ProcessId) -> ResourceKind {

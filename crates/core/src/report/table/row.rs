@@ -53,6 +53,18 @@ pub struct Row {
     pub data: Option<Data>,
     /// The most specific finding about the effect on the data, which need not be harm.
     pub finding: Option<FindingId>,
+    /// For a write that lost an update: what had made the read behind it out of date.
+    pub outdated_by: Option<OtherWrite>,
+}
+
+/// The first write by another client that a read did not see.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct OtherWrite {
+    /// The client that wrote.
+    pub client: ProcessId,
+    /// The time at which the resource accepted it.
+    pub at: Instant,
 }
 
 /// What a client asks for.
@@ -322,6 +334,7 @@ impl Row {
             grounds: Vec::new(),
             data: None,
             finding: None,
+            outdated_by: None,
         }
     }
 

@@ -177,7 +177,7 @@ impl Row {
         let key = |id| describe::quoted(run_info.key(id));
         let equality = |is_equal| if is_equal { '=' } else { '≠' };
         match *ground {
-            Ground::Unchecked => "nothing is checked".to_owned(),
+            Ground::Unchecked => format!("{} checks nothing", run_info.name(self.resource)),
             Ground::Fence { token, highest, origin } => {
                 let restart =
                     if origin == FenceOrigin::Restart { " (fence forgotten)" } else { "" };
@@ -288,6 +288,10 @@ impl Row {
             Some(FindingId::StaleWriteAccepted) if data.missing.count == 0 => {
                 Some("a newer holder's write came first".to_owned())
             }
+            _ if let Some(other) = self.outdated_by => Some(format!(
+                "{client}'s read was out of date after {}'s write",
+                run_info.name(other.client)
+            )),
             Some(FindingId::LostUpdate) if data.missing.count == 0 => {
                 Some("it was based on an outdated read".to_owned())
             }

@@ -129,8 +129,8 @@ struct QueuedLabel {
     /// The index of the lane that gets the label, or `None` for the background.
     lane: Option<usize>,
     request: LabelRequest,
-    /// The label to place if there is no room for `request`.
-    fallback: Option<Fallback>,
+    /// The labels to try, in order, if there is no room for `request`.
+    fallbacks: Vec<Fallback>,
     mark: Option<Mark>,
 }
 
@@ -693,23 +693,19 @@ impl<'a> Canvas<'a> {
         self.queue(priority, request, None);
     }
 
-    /// Queues a remark, and another that takes its place if it does not fit.
+    /// Queues a remark, and others that take its place if it does not fit.
     pub(crate) fn queue_remark(
         &mut self,
         remark: Remark,
         request: LabelRequest,
-        fallback: Option<LabelRequest>,
+        fallbacks: Vec<Fallback>,
     ) {
-        let priority = Priority::Remark;
-        // The fallback points at its shape from afar.
-        let fallback =
-            fallback.filter(|_| !self.is_quiet()).map(|request| Fallback { request, mark: None });
-        let lane = self.current_lane;
         self.queued_labels.push(QueuedLabel {
-            priority,
-            lane,
+            priority: Priority::Remark,
+            lane: self.current_lane,
             request,
-            fallback,
+            // A fallback points at its shape from afar.
+            fallbacks: if self.is_quiet() { Vec::new() } else { fallbacks },
             mark: None,
             remark: Some(remark),
         });
@@ -746,7 +742,7 @@ impl<'a> Canvas<'a> {
                 priority,
                 lane: self.current_lane,
                 request,
-                fallback,
+                fallbacks: Vec::from_iter(fallback),
                 remark: None,
                 mark,
             });
@@ -781,23 +777,27 @@ impl<'a> Canvas<'a> {
         let end = frame.size.x - size::GAP_XS;
         let leader_bounds = Area::from_spans(Span::new(frame.scale.start(), end), frame.lanes);
         let mut said = Vec::new();
-        for QueuedLabel { priority, lane, request, fallback, mark, remark } in labels {
+        for QueuedLabel { priority, lane, request, fallbacks, mark, remark } in labels {
             if self.is_quiet() && remark.is_some_and(|remark| said.contains(&remark)) {
                 continue;
             }
             self.current_lane = lane;
-            let leader_rows = if self.is_quiet() { 0 } else { priority.leader_rows() };
+            let leader_rows = match remark {
+                _ if self.is_quiet() => 0,
+                // A remark has a mark only as its last resort.
+                Some(_) => Priority::Headline.leader_rows(),
+                None => priority.leader_rows(),
+            };
             let owner = |mark| Owner { mark, leader_rows, leader_bounds };
-            if self.place_for(request, mark.map(owner)).is_some() {
+            let mut choices = [Fallback { request, mark }].into_iter().chain(fallbacks);
+            if choices.any(|it| self.place_for(it.request, it.mark.map(owner)).is_some()) {
                 said.extend(remark);
-            } else if let Some(Fallback { request, mark }) = fallback {
-                self.place_for(request, mark.map(owner));
             }
         }
         self.current_lane = selected_lane;
     }
 
-    /// Returns whether the drawing is so busy that it leaves the writes to the table beside it.
+    /// Returns whether the drawing is so busy that it leaves the uneventful writes to the table.
     pub(crate) fn is_quiet(&self) -> bool {
         let crowd = if self.frame.is_narrow() { 3 } else { 4 };
         self.layout.has_table && self.info.client_count >= crowd && self.info.group.is_none()
@@ -816,7 +816,7 @@ impl<'a> Canvas<'a> {
         let touches_shading = self.shaded_areas.iter().any(|shaded| shaded.area.overlaps(area));
         let outline_class = match self.shaded_areas.iter().find(|shaded| shaded.area.covers(area)) {
             Some(shaded) => shaded.text_class,
-            None if touches_shading => "",
+            None if touches_shading => "on-mixed",
             None => "halo",
         };
         self.extend(Depth::Guides, placement.connector.map(|line| Shape::lines([line], "lead")));

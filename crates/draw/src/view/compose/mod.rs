@@ -189,7 +189,7 @@ impl Scene {
         let (background, lanes) = canvas.finish();
 
         let mut summary = description(run, &frame, &lanes, notice);
-        if let Some(text) = options.strip.and_then(|strip| strip.description(info.time)) {
+        if let Some(text) = options.strip.and_then(|strip| strip.description(info)) {
             summary = format!("{}. {text}", summary.trim_end_matches('.'));
         }
         let extra_lanes = coordinator
@@ -241,7 +241,10 @@ fn resource_tracks(
     // The clients of a Raft group can also write to a resource themselves.
     let uses_resources = info.group.as_ref().is_none_or(|group| group.writes_externally)
         || complete.report.table.rows.iter().any(|row| row.resource != info.service());
-    let is_hidden = |id: &ProcessId| options.hidden_lanes.contains(id);
+    let is_hidden = |id: &ProcessId| {
+        options.hidden_lanes.contains(id)
+            || (!layout.layers.unused_resources && !run.plan.is_accessed(*id))
+    };
     info.resources()
         .filter(|resource| uses_resources && !is_hidden(resource))
         .map(|resource| ResourceTrack::new(run, complete, resource, layout))

@@ -42,15 +42,20 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) -> Option<Ar
         Area::from_spans(x_span, bar)
     };
     canvas.select_lane(None);
-    canvas
-        .placer
-        .block(Area::between(Point::new(Px::ZERO, top), Point::new(frame.size.x, bar.end)));
+    let space = Area::between(Point::new(Px::ZERO, top), Point::new(frame.size.x, bar.end));
+    canvas.placer.block(space);
     // During playback, the strip would give the ending away.
     if frame.is_in_progress {
         return None;
     }
 
     let class = if strip.is_pending { "strip is-pending" } else { "strip" };
+    if let Some(sentence) = strip.sole_outcome(canvas.info) {
+        let figure = Figure::new(sentence_labels(frame, &sentence, space));
+        canvas.add(Depth::Bars, figure.test_id("strip").class(class));
+        return None;
+    }
+
     let mut figures = vec![Figure::new(heading_labels(canvas, strip, bar)).test_id("strip")];
     for bar in bars(&strip.stretches, area) {
         let clauses = bar.stretches.iter().map(|it| stretch_clause(it, frame.time_format));
@@ -72,6 +77,24 @@ pub(crate) fn draw(canvas: &mut Canvas<'_>, strip: &Strip, top: Px) -> Option<Ar
     Some(Area::from_spans(area(covered).x_span(), bar.inset(-TOP_MARGIN, -BOTTOM_MARGIN)))
 }
 
+/// Lays out a sentence that has the strip's `space` to itself, on one line or two.
+fn sentence_labels(frame: &Frame, sentence: &str, space: Area) -> Vec<Shape> {
+    let x = frame.margin();
+    let width = frame.size.x - x * 2;
+    let baseline = space.middle().y + CENTER_TO_BASELINE;
+    let line = |text: &str, baseline| {
+        Label::truncated(text, Point::new(x, baseline), Tone::Plain, width).into()
+    };
+    let sentence = describe::typeset(sentence);
+    match &Tone::Plain.font().wrap(&sentence, width)[..] {
+        [first, rest @ ..] if !rest.is_empty() => vec![
+            line(first, baseline - LINE_HEIGHT.half()),
+            line(&rest.join(" "), baseline + LINE_HEIGHT.half()),
+        ],
+        _ => vec![line(&sentence, baseline)],
+    }
+}
+
 /// Returns the heading, in the gutter if there is one and otherwise above the bar.
 fn heading_labels(canvas: &Canvas<'_>, strip: &Strip, bar: Span) -> Vec<Shape> {
     let frame = canvas.frame;
@@ -81,10 +104,9 @@ fn heading_labels(canvas: &Canvas<'_>, strip: &Strip, bar: Span) -> Vec<Shape> {
         return Vec::new();
     }
     if !has_gutter(&frame.scale) {
-        let text = heading;
         // The pointer passes between the heading and the bar.
         let at = Point::new(x, bar.start - px(8));
-        return vec![Label::truncated(&text, at, Tone::Strong, frame.size.x - x * 2).into()];
+        return vec![Label::truncated(&heading, at, Tone::Strong, frame.size.x - x * 2).into()];
     }
 
     let width = frame.gutter().length() - px(2);
@@ -109,7 +131,7 @@ struct Bar<'a> {
     area: Area,
     /// `None` if the outcome is not known.
     class: Option<OutcomeClass>,
-    /// The labels that are true of all of the stretches, longest first.
+    /// The labels that are true of all of the stretches, best first.
     texts: Vec<String>,
 }
 
@@ -133,14 +155,18 @@ fn bars(stretches: &[Stretch], area: impl Fn(TimeRange) -> Area) -> Vec<Bar<'_>>
 
 impl<'a> Bar<'a> {
     fn new(stretch: &'a Stretch, area: Area) -> Self {
+        // The last word is true of the whole class, so that bars which are joined still have one.
         let texts = match &stretch.outcome {
-            None => texts!["unknown", "?"],
+            None => texts!["unknown"],
             Some(RunOutcome { class, label, short_label }) => match class {
-                OutcomeClass::Harm => texts!["{label}", "{short_label}", "!"],
-                OutcomeClass::Stopped => texts!["× {label}", "× {short_label}", "×"],
-                OutcomeClass::Late | OutcomeClass::NoProgress => texts!["{label}", "{short_label}"],
-                OutcomeClass::Unfinished => texts!["{label}", "{short_label}", "?"],
-                OutcomeClass::Fine => texts!["✓ {label}", "✓ {short_label}", "✓"],
+                OutcomeClass::Harm => texts!["{label}", "{short_label}", "harm"],
+                OutcomeClass::Stopped => {
+                    texts!["× {label}", "× {short_label}", "{short_label}", "failure"]
+                }
+                OutcomeClass::Late => texts!["{label}", "{short_label}", "no harm"],
+                OutcomeClass::NoProgress => texts!["{label}", "{short_label}", "no progress"],
+                OutcomeClass::Unfinished => texts!["{label}", "{short_label}"],
+                OutcomeClass::Fine => texts!["✓ {label}", "✓ {short_label}", "{short_label}"],
             },
         };
         let class = stretch.outcome.as_ref().map(|outcome| outcome.class);
@@ -260,6 +286,7 @@ mod tests {
             assert!(labels.array_windows().all(|[one, next]| one != next), "{width}: {labels:?}");
         }
         assert_eq!(labels(200).len(), 3);
-        assert_eq!(labels(30), [Some("×".to_owned())]);
+        assert_eq!(labels(20), [Some("failure".to_owned())]);
+        assert_eq!(labels(5), [None]);
     }
 }

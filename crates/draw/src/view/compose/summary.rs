@@ -3,8 +3,6 @@
 //! Each kind of data has its own wording: a balance, effects that should happen once, a register of
 //! text, a log, and the register of a Raft group.
 
-use std::collections::BTreeSet;
-
 use leaseline::Run;
 use leaseline::model::resource::Numeric;
 use leaseline::sim::id::ProcessId;
@@ -20,6 +18,7 @@ use crate::view::geometry::px::{Point, Px};
 
 use crate::view::geometry::size;
 use crate::view::geometry::text::Font;
+use crate::view::lanes::resource::omissions::Omissions;
 use crate::view::lanes::resource::{Effect, has_balance_or_effects, short_name, writes};
 
 /// The maximum number of resources that are summarized.
@@ -126,7 +125,9 @@ impl Resource<'_> {
         };
         let note = match cost {
             Some(_) => Some(format!("should be {}", numeric.format(balance.expected))),
-            None => self.describe_omissions().or_else(|| self.format_sum(numeric, balance.actual)),
+            None => {
+                self.omissions().describe().or_else(|| self.format_sum(numeric, balance.actual))
+            }
         };
         let prefix = self.prefix(numeric.noun());
         let value = numeric.format(balance.actual);
@@ -151,7 +152,7 @@ impl Resource<'_> {
         Some(sum)
     }
 
-    /// Summarizes the first wrong effect or the only one, or else counts the completed effects.
+    /// Summarizes the only effect or the only wrong one, or else counts the completed effects.
     fn effects(&self) -> Summary {
         let verb = self.run.plan.run_info.effect_verb(self.id);
         let effects = Effect::all(self.run, self.id, self.now);
@@ -164,7 +165,8 @@ impl Resource<'_> {
         let cost = cost.or_else(|| self.harm());
 
         let sole_effect = effects.first().filter(|_| effects.len() == 1);
-        if let Some(Effect { name, count, .. }) = wrong_effects.first().copied().or(sole_effect) {
+        let sole_wrong = wrong_effects.first().copied().filter(|_| wrong_effects.len() == 1);
+        if let Some(Effect { name, count, .. }) = sole_wrong.or(sole_effect) {
             let prefix = format!("{}: {verb}", capitalized(&shortened(short_name(name))));
             let note = if wrong_effects.is_empty() { "" } else { "should be once" }.to_owned();
             return Summary { prefix, value: format!("{count}×"), note, cost };
@@ -186,7 +188,7 @@ impl Resource<'_> {
         Summary {
             prefix: self.prefix("value"),
             value: shortened(last.map_or("", |op| &op.value)),
-            note: self.describe_omissions().unwrap_or_default(),
+            note: self.omissions().describe().unwrap_or_default(),
             cost: self.harm(),
         }
     }
@@ -205,8 +207,8 @@ impl Resource<'_> {
             return Summary { prefix: String::new(), value, note, cost: self.harm() };
         }
 
-        let detail = match self.rejections().count() {
-            0 if let Some(missing) = self.describe_missing() => format!("; {missing}"),
+        let detail = match self.omissions().rejections().len() {
+            0 if let Some(missing) = self.omissions().describe_missing() => format!("; {missing}"),
             0 => self.describe_writers().map_or(String::new(), |writers| format!(" {writers}")),
             rejected => format!(", {rejected} rejected"),
         };
@@ -230,52 +232,8 @@ impl Resource<'_> {
         (2..=3).contains(&shares.len()).then(|| format!("({})", describe::list(&shares)))
     }
 
-    /// Returns each rejected write once, unless it succeeded in another attempt.
-    fn rejections(&self) -> impl Iterator<Item = &Operation> {
-        let history = &self.run.report.history;
-        // All attempts at one write have the same client and sequence number.
-        let identity = |op: &Operation| {
-            let request = history.message(op.sent_record?)?;
-            Some((op.client, request.name.n))
-        };
-        // `insert` returns false for a write that was accepted or has been yielded already.
-        let mut seen = BTreeSet::new();
-        seen.extend(self.with_outcome(Outcome::Accepted).map(identity));
-        self.with_outcome(Outcome::Rejected).filter(move |op| seen.insert(identity(op)))
-    }
-
-    /// Names the rejected writes, or else those that were lost or never sent.
-    fn describe_omissions(&self) -> Option<String> {
-        self.describe_rejections().or_else(|| self.describe_missing())
-    }
-
-    fn describe_missing(&self) -> Option<String> {
-        let missing = self.run.report.missing_writes.iter().filter(|writes| {
-            writes.is_failure() && writes.resource == self.id && writes.at <= self.now
-        });
-        match missing.collect::<Vec<_>>()[..] {
-            [] => None,
-            [writes] => Some(describe::typeset(&writes.clause(&self.run.plan.run_info))),
-            ref all => {
-                let count: usize = all.iter().map(|writes| writes.numbers.len()).sum();
-                Some(format!("{count} writes never arrived"))
-            }
-        }
-    }
-
-    /// Names the rejected writes.
-    fn describe_rejections(&self) -> Option<String> {
-        let info = &self.run.plan.run_info;
-        let mut rejected = self.rejections();
-        let first = rejected.next()?;
-        let subject = match info.numeric(self.id).zip(first.addition) {
-            Some((numeric, addition)) if addition.amount > 0 => numeric.format(addition.amount),
-            _ => "write".to_owned(),
-        };
-        Some(match rejected.count() {
-            0 => format!("{}’s {subject} was rejected", info.name(first.client)),
-            others => format!("{} writes were rejected", others + 1),
-        })
+    const fn omissions(&self) -> Omissions<'_> {
+        Omissions { run: self.run, resource: self.id, now: self.now }
     }
 
     /// Returns the cost of the latest harmful write.

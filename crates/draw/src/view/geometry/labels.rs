@@ -231,10 +231,19 @@ pub(crate) struct Placer {
     /// The blocked areas that touch each cell, row by row.
     occupied: Vec<Vec<Area>>,
     /// The lines that pass through each cell, row by row.
-    lines: Vec<Vec<(Point, Point)>>,
+    lines: Vec<Vec<Line>>,
     marks: Vec<Mark>,
     /// The labels placed so far.
     labels: Vec<PlacedLabel>,
+}
+
+/// A line that labels avoid.
+#[derive(Clone, Copy, PartialEq)]
+struct Line {
+    from: Point,
+    to: Point,
+    /// Whether it only makes a position more costly, and never rules one out.
+    is_faint: bool,
 }
 
 struct PlacedLabel {
@@ -305,15 +314,24 @@ impl Placer {
     }
 
     /// Makes labels avoid this line where they can.
-    pub(crate) fn avoid_line(&mut self, a: Point, b: Point) {
-        for cell in self.cells(Area::between(a, b)) {
+    pub(crate) fn avoid_line(&mut self, from: Point, to: Point) {
+        self.add_line(Line { from, to, is_faint: false });
+    }
+
+    /// Like [`Self::avoid_line`], but a label that has no other position stays on the line.
+    pub(crate) fn avoid_faint_line(&mut self, from: Point, to: Point) {
+        self.add_line(Line { from, to, is_faint: true });
+    }
+
+    fn add_line(&mut self, line: Line) {
+        for cell in self.cells(Area::between(line.from, line.to)) {
             let column = cell as i32 % self.columns;
             let row = cell as i32 / self.columns;
             let x = self.bounds.x + CELL * column;
             let y = self.bounds.y + CELL * row;
             let cell_area = Area { x, y, w: CELL, h: CELL };
-            if cell_area.intersects_line(a, b) {
-                self.lines[cell].push((a, b));
+            if cell_area.intersects_line(line.from, line.to) {
+                self.lines[cell].push(line);
             }
         }
     }
@@ -381,8 +399,9 @@ impl Placer {
                     continue;
                 }
 
-                let crossings = self.crossings(area);
-                let cost = base_cost + crossings * CROSSING_COST;
+                let lines = self.lines_through(area);
+                let crossings = lines.iter().filter(|line| !line.is_faint).count();
+                let cost = base_cost + lines.len() * CROSSING_COST;
                 if crossings <= request.max_crossings && best.is_none_or(|best| cost < best.cost) {
                     best = Some(Candidate { cost, text_index, placement, area });
                 }
@@ -426,8 +445,8 @@ impl Placer {
                     }
                     let gap = owner.mark.outline.gap_to(area);
                     let leader = (gap.on_mark, gap.on_label);
-                    let obstacles =
-                        2 * self.crossings(area) + self.leader_obstacles(leader, owner.mark);
+                    let obstacles = 2 * self.lines_through(area).len()
+                        + self.leader_obstacles(leader, owner.mark);
                     let cost = base_cost + obstacles * CROSSING_COST;
                     if best.is_none_or(|best| cost < best.cost) {
                         // Lines of unequal length align toward the leader, so that it touches one.
@@ -498,18 +517,22 @@ impl Placer {
         self.marks.iter().filter(|mark| mark.kind == MarkKind::Request).filter(crosses).count()
     }
 
-    /// Returns the number of lines that cross an area.
+    /// Returns the number of lines that cross an area, apart from faint ones.
     pub(crate) fn crossings(&self, area: Area) -> usize {
+        self.lines_through(area).iter().filter(|line| !line.is_faint).count()
+    }
+
+    fn lines_through(&self, area: Area) -> Vec<Line> {
         // A line is listed in every cell that it passes through, but must count only once.
-        let mut seen: Vec<(Point, Point)> = Vec::new();
+        let mut seen = Vec::new();
         for cell in self.cells(area) {
-            for &(a, b) in &self.lines[cell] {
-                if area.intersects_line(a, b) && !seen.contains(&(a, b)) {
-                    seen.push((a, b));
+            for line in &self.lines[cell] {
+                if area.intersects_line(line.from, line.to) && !seen.contains(line) {
+                    seen.push(*line);
                 }
             }
         }
-        seen.len()
+        seen
     }
 
     /// Returns the indexes of the cells that an area touches. An area outside the drawing maps to

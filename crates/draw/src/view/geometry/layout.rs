@@ -42,6 +42,8 @@ pub struct Layers {
     pub beliefs: bool,
     /// Secondary labels, such as latencies.
     pub remarks: bool,
+    /// The resources that no program reads or writes.
+    pub unused_resources: bool,
     /// The repeated requests to fold.
     pub folds: Folding,
 }
@@ -77,13 +79,16 @@ impl Layers {
         messages: false,
         beliefs: true,
         remarks: true,
+        unused_resources: true,
         folds: Folding::Repeats,
     };
 
-    /// Returns the default content of a picture, which has tokens only if something checks them.
+    /// Returns the default content of a picture. It has tokens only if something checks them, and
+    /// only the resources that the programs use.
     pub fn of_picture(run: &Run, view: ViewMode) -> Self {
         let tokens = run.plan.run_info.uses_tokens();
-        Self { tokens, messages: view == ViewMode::Detailed, ..Self::DEFAULT }
+        let messages = view == ViewMode::Detailed;
+        Self { tokens, messages, unused_resources: false, ..Self::DEFAULT }
     }
 }
 

@@ -243,7 +243,7 @@ impl Area {
     }
 
     /// Returns the smallest rectangle that covers both rectangles.
-    pub(crate) fn union(self, other: Self) -> Self {
+    pub fn union(self, other: Self) -> Self {
         let start = Point::new(self.x.min(other.x), self.y.min(other.y));
         let end = Point::new(self.right().max(other.right()), self.bottom().max(other.bottom()));
         Self::between(start, end)

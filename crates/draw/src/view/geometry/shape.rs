@@ -138,8 +138,17 @@ pub enum Subject {
         /// Whether the client's grant had already ended.
         late: bool,
     },
-    /// The mark of a write that was never sent, with its center.
-    Unsent(Point),
+    /// The mark of a write that was never sent, with its center and the name it would have had.
+    Unsent(Point, MessageName),
+    /// The symbol of a jump of a client's clock.
+    ClockJump {
+        /// The client.
+        client: ProcessId,
+        /// The time of the jump.
+        at: Instant,
+        /// The center of the symbol.
+        center: Point,
+    },
     /// The label of a series of requests, which unfolds them.
     Fold,
     /// An interval in which several clients believe they hold the lease.

@@ -9,6 +9,7 @@ use leaseline::run::Extent;
 use leaseline::scenario::Fault;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::time::{Duration, Instant};
+use leaseline::trace::RunInfo;
 use leaseline::trace::describe::{self, TimeFormat};
 use leaseline::{Run, Scenario};
 
@@ -103,13 +104,31 @@ impl Strip {
         differs.then(|| Stretch { from: at, to: at, outcome: self.actual.clone() })
     }
 
+    /// Returns the sentence that replaces the bars if the handle changes nothing: "Money is lost
+    /// wherever B wakes."
+    pub(crate) fn sole_outcome(&self, info: &RunInfo) -> Option<String> {
+        let (first, rest) = self.stretches.split_first()?;
+        let outcome = first.outcome.as_ref()?;
+        let is_same = |other: &Stretch| other.outcome.as_ref() == Some(outcome);
+        (rest.iter().all(is_same) && self.exception().is_none()).then(|| {
+            describe::sentence(info, &format!("{} wherever {}", outcome.label, self.event))
+        })
+    }
+
     /// Describes the strip for screen readers. Returns `None` if it has nothing current to say.
-    pub(crate) fn description(&self, time: TimeFormat) -> Option<String> {
+    pub(crate) fn description(&self, info: &RunInfo) -> Option<String> {
+        if self.is_pending || self.stretches.is_empty() {
+            return None;
+        }
+        if let Some(sentence) = self.sole_outcome(info) {
+            return Some(sentence);
+        }
+
+        let time = info.time;
         let clauses: Vec<_> = self.stretches.iter().map(|it| stretch_clause(it, time)).collect();
         let now = self.pointer.map_or(String::new(), |at| format!(", now {}", time.instant(at)));
         let event = &self.event;
-        (!self.is_pending && !clauses.is_empty())
-            .then(|| format!("If {event} at another time{now}: {}.", clauses.join("; ")))
+        Some(format!("If {event} at another time{now}: {}.", clauses.join("; ")))
     }
 }
 

@@ -9,7 +9,7 @@ use crate::view::canvas::Canvas;
 use crate::view::geometry::labels::Tone;
 use crate::view::geometry::mark::{MarkKind, Moment, Outline};
 use crate::view::geometry::px::{Area, Px, Span, px};
-use crate::view::geometry::shape::{Depth, Figure, Shape};
+use crate::view::geometry::shape::{Depth, Figure, Shape, Subject};
 use crate::view::geometry::site::Site;
 use crate::view::geometry::size;
 use crate::view::interaction::control::{Emphasis, jump_text};
@@ -55,7 +55,9 @@ pub(crate) fn draw_client_jumps(canvas: &mut Canvas<'_>, client: ProcessId, line
         let center = canvas.place_symbol(jump_foot, size::SIGN, Moment::new(jump.at, jump.record));
         let hands = vec![center.shifted(Px::ZERO, px(-5)), center, center.shifted(px(4), px(2))];
         let face = Shape::circle(center, size::SIGN, "clock-face");
-        canvas.extend(Depth::Marks, [face, Shape::polyline(hands, "clock-face")]);
+        let figure = Figure::new(vec![face, Shape::polyline(hands, "clock-face")]);
+        canvas
+            .add(Depth::Marks, figure.subject(Subject::ClockJump { client, at: jump.at, center }));
         let mark = canvas.add_mark(MarkKind::Event, Outline::Disc { center, radius: size::SIGN });
         let site = Site::Around(mark.outline.bounds().grown(size::GAP_XS));
         let priority = canvas.fault_priority(jump.record);

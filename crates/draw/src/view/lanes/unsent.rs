@@ -3,6 +3,7 @@
 //! The writes that share a reason get one: the dashed stub of an arrow, where their fate was settled.
 //! The mark is gray, because no harm was done.
 
+use leaseline::sim::protocol::{MessageName, RequestKind};
 use leaseline::sim::sort::SortCompact as _;
 use leaseline::{Fate, MissingWrites};
 
@@ -52,8 +53,9 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
     let info = &canvas.run.plan.run_info;
     let reason = writes.stop.map(|stop| stop.reason(info, writes.client)).unwrap_or_default();
     let title = format!("{}: {reason}", writes.clause(info));
+    let name = MessageName::new(writes.client, RequestKind::Write, writes.numbers[0]);
     let figure = Figure::new(vec![stub, Shape::circle(at, size::DOT, "unsent")])
-        .subject(Subject::Unsent(at));
+        .subject(Subject::Unsent(at, name));
     canvas.select_lane(Some(writes.client));
     canvas.add(Depth::Marks, figure.test_id(test_id).title(title).record(writes.record));
 
@@ -64,6 +66,11 @@ fn draw_mark(canvas: &mut Canvas<'_>, writes: &MissingWrites) {
         1 if canvas.info.client_count > 2 => {
             let name = canvas.info.name(writes.client);
             texts!["{name}'s write never sent", "{name}: never sent", "never sent"]
+        }
+        // The client's write to another resource may be right next to the mark.
+        1 if canvas.info.resources().count() > 1 => {
+            let name = canvas.info.name(writes.resource);
+            texts!["write to {name} never sent", "never sent\nto {name}"]
         }
         1 => texts!["write never sent", "never sent"],
         count => texts!["{count} writes never sent", "{count} never sent", "×{count}"],

@@ -146,7 +146,7 @@ impl Scene {
                     arrows.push(arrow)
                 }
                 Subject::Operation { at, .. } if is_own => shapes.push(ring(at)),
-                Subject::Unsent(at) if is_own => shapes.push(ring(at)),
+                Subject::Unsent(at, _) if is_own => shapes.push(ring(at)),
                 _ => {}
             }
         }

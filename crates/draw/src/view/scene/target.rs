@@ -5,6 +5,7 @@
 
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{MessageName, RequestKind};
+use leaseline::sim::time::Instant;
 
 use crate::view::geometry::mark::Outline;
 use crate::view::geometry::px::{Area, Point, Px, Span, px};
@@ -34,7 +35,8 @@ pub enum PointerTarget {
     Knob(usize),
     /// The arrow, the token or a label of a message.
     Message(MessageName),
-
+    /// The symbol of a client's clock jump at an instant.
+    ClockJump(ProcessId, Instant),
     /// The label of a series of requests, which unfolds them.
     Fold,
     /// A lane's name.
@@ -123,8 +125,8 @@ impl Scene {
         let mut targets = vec![
             nearest(self.buttons(), at, Px::ZERO),
             nearest(self.symbols().into_iter().filter(is_available), at, Px::ZERO),
+            nearest(self.arrowheads(slack).filter(|_| !line_wins), at, Px::ZERO),
             nearest(arrows(), at, ARROW_REACH),
-            nearest(self.arrowheads().filter(is_available), at, Px::ZERO),
             nearest(captions(), at, Px::ZERO),
             nearest(self.margins_of_symbols().into_iter().filter(is_available), at, Px::ZERO),
             bodies.min_by_key(|zone| zone.outline.bounds().w).map(|zone| zone.target),
@@ -181,9 +183,11 @@ impl Scene {
             _ => zone.target == target,
         };
         let zones: Vec<_> = match target {
-            PointerTarget::Message(_) => self.arrows().chain(self.captions()).collect(),
+            PointerTarget::Message(_) => {
+                self.arrows().chain(self.captions()).chain(self.symbols()).collect()
+            }
             PointerTarget::Item(_, Part::Body) => self.bodies().collect(),
-            PointerTarget::Item(..) | PointerTarget::Knob(_) => {
+            PointerTarget::Item(..) | PointerTarget::Knob(_) | PointerTarget::ClockJump(..) => {
                 let mut symbols = self.symbols();
                 if !symbols.iter().any(is_same) {
                     symbols = self.margins_of_symbols();
@@ -232,7 +236,7 @@ impl Scene {
         zones
     }
 
-    /// Returns the small things that can be seen: signs, rings, grips, knobs and tokens.
+    /// Returns the small things that can be seen: signs, rings, grips, clocks, knobs and tokens.
     fn symbols(&self) -> Vec<Zone> {
         let tokens = self.lanes.iter().flat_map(|lane| &lane.tokens);
         let mut zones: Vec<_> =
@@ -251,6 +255,21 @@ impl Scene {
                     zones.extend(handle.grip.map(|at| Zone::area(end, Handle::pill_at(at))));
                 }
                 _ => zones.extend(handle.ring.map(|_| Zone::disc(end, middle, size::SIGN))),
+            }
+        }
+        for figure in self.figures() {
+            match figure.subject {
+                Subject::ClockJump { client, at, center } => {
+                    zones.push(Zone::disc(
+                        PointerTarget::ClockJump(client, at),
+                        center,
+                        size::SIGN,
+                    ));
+                }
+                Subject::Unsent(center, name) => {
+                    zones.push(Zone::disc(PointerTarget::Message(name), center, size::SIGN));
+                }
+                _ => {}
             }
         }
         for (index, knob) in self.knobs.iter().enumerate() {
@@ -298,15 +317,18 @@ impl Scene {
         })
     }
 
-    /// Returns the heads of the arrows of writes. They are wider than their shafts, and can lie
-    /// within the margin of another write's sign.
-    fn arrowheads(&self) -> impl Iterator<Item = Zone> {
-        self.figures().filter_map(|figure| match figure.subject {
+    /// Returns the heads of the arrows of writes, which delay a write as its sign does. They can lie
+    /// within the margin of another write's sign. A client's line takes `slack` from each arrow.
+    fn arrowheads(&self, slack: Px) -> impl Iterator<Item = Zone> {
+        self.figures().filter_map(move |figure| match figure.subject {
             Subject::Message(Arrow { name, from, to, delivery: Delivery::Arrived })
                 if name.kind == RequestKind::Write && !name.reply =>
             {
-                let center = to.toward(from, size::DOT.get());
-                Some(Zone::disc(PointerTarget::Message(name), center, size::SMALL_SIGN))
+                // A short arrow keeps a part of its shaft, by which the write is moved.
+                let radius = size::SMALL_SIGN.min((Px::nearest(from.distance(to)) - slack) / 3);
+                let center = to.toward(from, size::DOT.min(radius).get());
+                let tip = PointerTarget::Item(TimelineItem::Message(name), Part::End);
+                Some(Zone::disc(tip, center, radius))
             }
             _ => None,
         })

@@ -882,7 +882,9 @@ impl<'a> ArrowSpec<'a> {
             let [top, bottom] =
                 if from.y < to.y { [arrow.from, arrow.to] } else { [arrow.to, arrow.from] };
             let length = top.distance(bottom).min(size::ROW.get());
-            canvas.placer.avoid_line(top, top.toward(bottom, length));
+            let border = top.toward(bottom, length);
+            canvas.placer.avoid_line(top, border);
+            canvas.placer.avoid_faint_line(border, bottom);
         }
         canvas.set_message(arrow_mark(arrow), name);
         Some(arrow)

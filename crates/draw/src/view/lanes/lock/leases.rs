@@ -12,7 +12,7 @@ use leaseline::trace::history::{Grant, GrantEnding, GrantRenewal, Message};
 
 use crate::view::canvas::anchor::has_unused_ttl;
 use crate::view::canvas::heading::Heading;
-use crate::view::canvas::{Canvas, Priority};
+use crate::view::canvas::{Canvas, Priority, distinctive_ending};
 use crate::view::geometry::labels::{Anchor, CENTER_TO_BASELINE, LabelRequest, Placement, Tone};
 use crate::view::geometry::mark::{MarkKind, Outline};
 use crate::view::geometry::px::{Area, Point, Px, Span, px};
@@ -128,9 +128,12 @@ fn draw_lease(
     let name = canvas.info.name(grant.client);
     let noun = canvas.token_name();
     let mut holder = match grant.token.filter(|_| canvas.layout.layers.tokens) {
-        Some(n) => texts!["held by {name}, {noun} {n}", "{name}, {noun} {n}", "{name}, {n}", "{n}"],
+        Some(n) => {
+            texts!["held by {name}, {noun} {n}", "{name}, {noun} {n}", "{name}, {n}", "{name}"]
+        }
         None => texts!["held by {name}", "{name}"],
     };
+    holder.extend(distinctive_ending(name, &canvas.info.names).map(str::to_owned));
     if let Some(count) = nodes::key_count(canvas.run, grant) {
         let total = canvas.info.node_count;
         holder.splice(
@@ -494,7 +497,7 @@ fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, y: Px) -> Vec<
             Shape::circle(at, size::SMALL_SIGN, "notch"),
             Shape::cross(at, size::CROSS, "lost"),
         ];
-        let figure = Figure::new(shapes).title(format!("{time}: {name}'s {request} is lost"));
+        let figure = Figure::new(shapes).title(format!("{time}: {name}'s {request} is dropped"));
         canvas.add(Depth::Marks, figure.record(message.record));
         canvas.placer.block(Area::around(at, size::GAP_S));
     }
@@ -502,7 +505,7 @@ fn draw_lost_requests(canvas: &mut Canvas<'_>, kind: RequestKind, y: Px) -> Vec<
     if let Some(first) = lost.first() {
         let center = position(first);
         let mark = canvas.add_mark(MarkKind::Event, Outline::Disc { center, radius: size::CROSS });
-        let mut texts = texts!["{request} lost"];
+        let mut texts = texts!["{request} dropped"];
         if has_retries {
             texts.insert(0, format!("{request} and retries dropped"));
         }

@@ -8,6 +8,7 @@ mod arrows;
 mod leases;
 mod message;
 mod nodes;
+mod outdated;
 mod overlap;
 mod program;
 mod service;
@@ -243,6 +244,9 @@ impl CoordinatorLanes for Tracks {
             clock::draw_error(canvas, track.client, track.line);
         }
         arrows::draw(canvas, &self.programs, resources);
+        for track in &self.programs {
+            outdated::draw(canvas, track, track.line < self.resources_start);
+        }
         unsent::draw(canvas);
         if let Some(LockTrack { bar, .. }) = self.lock {
             leases::draw_ttl_note(canvas, bar);

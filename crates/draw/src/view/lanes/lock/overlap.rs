@@ -1,11 +1,13 @@
 //! The band in which several clients think that they hold the lock.
 
 use super::ProgramTrack;
-use crate::view::canvas::Canvas;
-use crate::view::canvas::Remark;
+use crate::view::canvas::{Canvas, Fallback, Remark};
+use crate::view::geometry::frame::Frame;
 use crate::view::geometry::labels::{Anchor, LabelRequest, Placement, Tone};
+use crate::view::geometry::mark::{Mark, MarkKind, Outline};
 use crate::view::geometry::px::{Area, Point, Px, Span};
 use crate::view::geometry::shape::{Depth, Figure, Shape, Subject};
+use crate::view::geometry::site::Site;
 use crate::view::geometry::size;
 use crate::view::lanes::resource::ResourceTrack;
 use leaseline::trace::describe;
@@ -61,15 +63,41 @@ pub(super) fn draw(
         }
         let placements = placements(area).filter(is_clear).collect();
         let inside = LabelRequest::new(texts, Tone::Strong, placements, area).uncrossed();
+
         // If there is no room in the first band, its label points at it.
-        let outside = (run.report.overlaps.first() == Some(overlap)).then(|| {
-            let texts = texts!["{who} think they hold the lock →", "{who} think they hold it →"];
-            let placements =
-                column(area, area.x - size::GAP_L, Anchor::End).filter(is_clear).collect();
-            LabelRequest::new(texts, Tone::Plain, placements, frame.plot()).uncrossed()
-        });
-        canvas.queue_remark(Remark::Overlap, inside, outside);
+        let mut fallbacks = Vec::new();
+        if run.report.overlaps.first() == Some(overlap) {
+            let beside = |texts, x, anchor| {
+                let placements = column(area, x, anchor).filter(is_clear).collect();
+                let request = LabelRequest::new(texts, Tone::Plain, placements, frame.plot());
+                Fallback { request: request.uncrossed(), mark: None }
+            };
+            let before = texts![
+                "{who} think they hold the lock →",
+                "{who} think they hold it →",
+                "{who} think they\nhold the lock →"
+            ];
+            let after = texts![
+                "← {who} think they hold the lock",
+                "← {who} think they hold it",
+                "← {who} think they\nhold the lock"
+            ];
+            fallbacks.push(beside(before, area.x - size::GAP_L, Anchor::End));
+            fallbacks.push(beside(after, area.right() + size::GAP_L, Anchor::Start));
+            fallbacks.push(callout(frame, area, who));
+        }
+        canvas.queue_remark(Remark::Overlap, inside, fallbacks);
     }
+}
+
+/// Returns a label that may stand anywhere, with a line that leads into the band.
+fn callout(frame: &Frame, band: Area, who: &str) -> Fallback {
+    let texts = texts!["{who} think they hold the lock", "{who} think they\nhold the lock"];
+    let request = LabelRequest::new(texts, Tone::Plain, Site::Callout.placements(), frame.plot());
+    // Nearer to the client's line, the leader would seem to point at that.
+    let center = Point::new(band.middle().x, (band.y + size::ROW).min(band.middle().y));
+    let outline = Outline::Disc { center, radius: size::GAP_XS };
+    Fallback { request, mark: Some(Mark { kind: MarkKind::Event, outline }) }
 }
 
 /// Returns positions in the band: first down its middle, then along its sides.

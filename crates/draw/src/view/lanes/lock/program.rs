@@ -231,7 +231,7 @@ fn draw_activity(canvas: &mut Canvas<'_>, track: &ProgramTrack, stretches: &[Str
         let site = Site::Below(area.grown(px(3)));
         let request = canvas.label_request(Priority::Remark, site, Tone::Faint, texts);
         let remark = if phase == Phase::Waiting { Remark::Waiting } else { Remark::Working };
-        canvas.queue_remark(remark, request, None);
+        canvas.queue_remark(remark, request, Vec::new());
     }
 }
 

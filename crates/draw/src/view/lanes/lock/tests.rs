@@ -146,7 +146,7 @@ fn renewals_are_notches() {
     let outage = r#"{"at":"2s","for":"5s","partition":{"between":["A","service"]}}"#;
     assert_has_labels(
         &bank_run(Extras { settings: renews, faults: outage, ..PLAIN }),
-        &["partition", "renewal lost"],
+        &["partition", "renewal dropped"],
     );
 }
 

@@ -178,8 +178,9 @@ fn label(
     let tone = Tone::Holder(Appearance::for_client(program.client).hue);
     let within = canvas.frame.label_bounds(canvas.frame.lanes);
     let request = LabelRequest::new(texts, tone, placements, within);
-    // Without its label, a fold would pass for a single request.
-    let priority = if *count > 1 { Priority::Fault } else { Priority::Repetition };
+    // Without its label, a fold would pass for a single request. A grant is what the others lead to.
+    let is_essential = *count > 1 || fold.first.starts_lease(canvas);
+    let priority = if is_essential { Priority::Fault } else { Priority::Repetition };
     canvas.queue(priority, request.uncrossed(), Some(mark));
 }
 

@@ -9,6 +9,7 @@ use leaseline::sim::protocol::Outcome;
 use leaseline::sim::time::{Instant, TimeRange};
 use leaseline::trace::describe;
 
+use super::omissions::Omissions;
 use super::writes;
 use crate::view::canvas::series::MAX_SPACING;
 use crate::view::canvas::{Canvas, Priority};
@@ -77,10 +78,23 @@ fn versions(canvas: &Canvas<'_>, resource: ProcessId) -> Vec<Cell> {
                     texts!["should be {expected}", "not {expected}"]
                 };
             }
+            // A correct balance would look finished. A lesson says this above its drawing.
+            if version == accepted.len() && canvas.layout.layers.remarks {
+                let owed = Omissions { run, resource, now: frame.until }.notes();
+                match (notes.first(), owed.first()) {
+                    (Some(wrong), Some(owed)) => notes.insert(0, format!("{wrong}; {owed}")),
+                    (Some(_), None) => {}
+                    (None, _) => notes = owed,
+                }
+            }
         }
         let shows_version =
             info.has_check(resource, Check::Version) && canvas.layout.layers.versions;
-        notes.extend(shows_version.then(|| format!("v{version}")));
+        if shows_version {
+            // The version is what a rejected write is compared with, so no remark may replace it.
+            notes.iter_mut().for_each(|note| *note = format!("v{version}, {note}"));
+            notes.push(format!("v{version}"));
+        }
 
         let from = frame.time(range.from);
         let to = frame.time(end);

@@ -5,14 +5,19 @@
 //! token. The area between that line and the *floor* of the chart is hatched.
 
 use leaseline::sim::id::FencingToken;
+use leaseline::sim::protocol::Reason;
 use leaseline::sim::time::{Instant, TimeRange};
+use leaseline::trace::history::Operation;
 
 use super::ResourceTrack;
 use crate::view::canvas::{Canvas, Priority};
 use crate::view::geometry::labels::{Anchor, Label, LabelRequest, Placement, Tone};
-use crate::view::geometry::px::{Area, Point, Span, px};
+use crate::view::geometry::px::{Area, Point, Px, Span, px};
 use crate::view::geometry::shape::{Depth, Hatch, Shape};
 use crate::view::interaction::control::Target;
+
+/// The thickness of the fence below the data.
+pub(super) const LOWER_SIDE: Px = px(6);
 
 /// A step in the chart's line, which lasts until the next one.
 #[derive(Clone, Copy)]
@@ -47,6 +52,34 @@ impl ResourceTrack {
             self.label_each_step(canvas, &steps);
         }
         canvas.add(Depth::Bars, Shape::polyline(line, "step"));
+    }
+
+    /// Repeats below the data each step of the fence that stops one of `ops`, which come from below.
+    pub(super) fn draw_lower_side<'a>(
+        &self,
+        canvas: &mut Canvas<'_>,
+        ops: impl Iterator<Item = &'a Operation> + Clone,
+    ) {
+        let frame = canvas.frame;
+        let steps = self.fence_steps(canvas);
+        let y_span = Span::with_length(self.band.end, LOWER_SIDE);
+        for (index, step) in steps.iter().enumerate() {
+            let end = steps.get(index + 1).map_or(frame.until, |next| next.at);
+            let is_stopped = |op: &Operation| {
+                op.reason == Some(Reason::StaleToken)
+                    && op.highest_before == step.token
+                    && (step.at..=end).contains(&op.decided_at)
+            };
+            let range = TimeRange::new(step.at, end);
+            if ops.clone().any(is_stopped)
+                && let Some(area) = frame.area(range, y_span)
+            {
+                let edge = frame.line(range, y_span.end);
+                canvas.add(Depth::Shading, Shape::hatched(area, Hatch::Fence, ""));
+                canvas.add(Depth::Bars, Shape::lines([edge], "step"));
+                canvas.placer.block(area.grown(px(1)));
+            }
+        }
     }
 
     /// Returns the changes of the fence so far.

@@ -9,6 +9,7 @@ use leaseline::sim::id::ProcessId;
 use leaseline::sim::protocol::{Outcome, Reason};
 use leaseline::trace::history::Operation;
 
+use super::fence::LOWER_SIDE;
 use super::{DataDisplay, ResourceTrack};
 use crate::view::canvas::series::Member;
 use crate::view::canvas::{Canvas, Priority};
@@ -75,12 +76,10 @@ impl ResourceTrack {
     ) {
         let Canvas { run, frame, .. } = *canvas;
         let PlacedSign { op, at, mark } = *sign;
-        if canvas.is_quiet() {
-            return;
-        }
         let (tone, priority) = match Sign::from_operation(&run.report, op) {
             Sign::Harmful => (Tone::BadStrong, Priority::Outcome),
             Sign::Rejected => (Tone::FenceStrong, Priority::Outcome),
+            _ if canvas.is_quiet() => return,
             Sign::Deduplicated => (Tone::Fence, Priority::Outcome),
             _ if op.late => (Tone::Strong, Priority::State),
             _ => (Tone::Plain, Priority::Repetition),
@@ -171,7 +170,7 @@ impl ResourceTrack {
         }
 
         // Start level with the mark, and then move toward the client.
-        let rows = [0, 9, 18].map(|dy| 3 + dy * toward_client);
+        let rows = [0, 9, 18, 24].map(|dy| 3 + dy * toward_client);
         rows.into_iter().flat_map(sides).collect()
     }
 
@@ -190,6 +189,9 @@ impl ResourceTrack {
                 self.levels.y(op.highest_before).min(self.band.start - gap)
             }
             DataDisplay::Dots => self.band.center(),
+            _ if is_below && self.is_fenced && op.reason == Some(Reason::StaleToken) => {
+                self.band.end + LOWER_SIDE + gap / 2
+            }
             _ if is_below => self.band.end + gap,
             _ => self.band.start - gap,
         }
@@ -207,7 +209,7 @@ fn rejection_texts(canvas: &Canvas<'_>, op: &Operation) -> Vec<String> {
     let fence = op.highest_before;
     let mut texts = match (op.reason, token) {
         (Some(Reason::StaleToken), Some(token)) => {
-            texts!["{token} < {fence}: rejected", "rejected"]
+            texts!["{token} < {fence}: rejected", "{token} < {fence}:\nrejected", "rejected"]
         }
         (Some(Reason::VersionChanged), _) if canvas.layout.layers.versions => {
             texts!["old version: rejected", "rejected"]

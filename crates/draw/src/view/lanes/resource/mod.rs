@@ -8,6 +8,7 @@ mod effects;
 mod fence;
 mod levels;
 mod marks;
+pub(crate) mod omissions;
 
 #[cfg(test)]
 mod tests;
@@ -166,6 +167,9 @@ impl ResourceTrack {
         let ops = writes(history, resource).chain(reads).filter(|op| frame.shows(op.decided_at));
         let mut ops: Vec<_> = ops.collect();
         ops.sort_compact_by_key(|op| op.record);
+        if self.is_fenced {
+            self.draw_lower_side(canvas, ops.iter().copied().filter(|op| is_below(op.client)));
+        }
         self.draw_marks(canvas, ops, is_below);
         self.note_missing_check(canvas);
 

@@ -94,7 +94,7 @@ fn every_view_tallies_each_effect() {
     for (keys, retention, tallies, expected) in [
         ("abc", "1h", "1×1×1×", "Charged exactly once|3 of 3||"),
         ("aba", "1h", "1×1×0×", "Invoice 3: charged|0×|should be once|never charged"),
-        ("abc", "5s", "2×2×2×", "Invoice 1: charged|2×|should be once|charged twice"),
+        ("abc", "5s", "2×2×2×", "Charged exactly once|0 of 3||charged twice"),
     ] {
         let run = billing_run(keys, retention);
         assert_eq!(summary(&run, None), expected);

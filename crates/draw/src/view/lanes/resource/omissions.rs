@@ -1,0 +1,86 @@
+//! The writes that a resource's data lacks, because they were rejected or never arrived.
+
+use std::collections::BTreeSet;
+
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::Outcome;
+use leaseline::sim::time::Instant;
+use leaseline::trace::describe;
+use leaseline::trace::history::Operation;
+use leaseline::{MissingWrites, Run};
+
+use super::writes;
+
+/// The omissions of one resource, as they stand at `now`.
+#[derive(Clone, Copy)]
+pub(crate) struct Omissions<'a> {
+    pub run: &'a Run,
+    pub resource: ProcessId,
+    pub now: Instant,
+}
+
+impl<'a> Omissions<'a> {
+    /// Names the rejected writes, or else those that were dropped or never sent.
+    pub(crate) fn describe(self) -> Option<String> {
+        self.describe_rejections().or_else(|| self.describe_missing())
+    }
+
+    /// Returns the ways to say it in a cell, longest first. None leaves out a kind of omission.
+    pub(super) fn notes(self) -> Vec<String> {
+        let clauses = [self.describe_rejections(), self.describe_missing()];
+        let clauses: Vec<_> = clauses.into_iter().flatten().collect();
+        let in_full = clauses.join("; ");
+        let missing = self.run.report.missing_writes.iter().filter(|writes| self.concerns(writes));
+        let count = self.rejections().len() + missing.map(|it| it.numbers.len()).sum::<usize>();
+        match count {
+            0 => Vec::new(),
+            1 => texts!["{in_full}", "1 write missing", "1 missing"],
+            _ => texts!["{in_full}", "{count} writes missing", "{count} missing"],
+        }
+    }
+
+    fn concerns(self, writes: &MissingWrites) -> bool {
+        writes.is_failure() && writes.resource == self.resource && writes.at <= self.now
+    }
+
+    /// Returns each rejected write once, unless it succeeded in another attempt.
+    pub(crate) fn rejections(self) -> Vec<&'a Operation> {
+        let writes = writes(&self.run.report.history, self.resource);
+        let so_far = writes.filter(|op| op.decided_at <= self.now);
+        let (mut rejected, landed): (Vec<_>, Vec<_>) =
+            so_far.partition(|op| op.outcome == Outcome::Rejected);
+        // All attempts at one write have the same client and sequence number.
+        let mut seen = BTreeSet::new();
+        seen.extend(landed.iter().map(|op| (op.client, op.n)));
+        rejected.retain(|op| seen.insert((op.client, op.n)));
+        rejected
+    }
+
+    pub(crate) fn describe_missing(self) -> Option<String> {
+        let missing = self.run.report.missing_writes.iter().filter(|writes| self.concerns(writes));
+        match missing.collect::<Vec<_>>()[..] {
+            [] => None,
+            [writes] => Some(describe::typeset(&writes.clause(&self.run.plan.run_info))),
+            ref all => {
+                let count: usize = all.iter().map(|writes| writes.numbers.len()).sum();
+                Some(format!("{count} writes never arrived"))
+            }
+        }
+    }
+
+    fn describe_rejections(self) -> Option<String> {
+        let info = &self.run.plan.run_info;
+        let name = |op: &Operation| {
+            let noun = match info.numeric(self.resource).zip(op.addition) {
+                Some((numeric, addition)) if addition.amount > 0 => numeric.format(addition.amount),
+                _ => "write".to_owned(),
+            };
+            format!("{}’s {noun}", info.name(op.client))
+        };
+        match self.rejections()[..] {
+            [] => None,
+            [only] => Some(format!("{} was rejected", name(only))),
+            ref all => Some(format!("{} writes were rejected", all.len())),
+        }
+    }
+}

@@ -1,0 +1,146 @@
+//! Tests of the edits that a write's popover offers, and of what else an edit changes.
+
+use crate::app::code::{peers, warning_text};
+use crate::app::command::Command;
+use crate::app::edit::experiment::Experiment;
+use crate::app::edit::{ClientEdit, Edit, NewStep, PauseEdit, PauseRef, StepEdit};
+use crate::app::state::{App, page};
+use leaseline::Verdict;
+use leaseline::model::resource::Check;
+use leaseline::model::service::System;
+use leaseline::scenario::Preset;
+use leaseline::sim::id::ProcessId;
+use leaseline::sim::protocol::{MessageName, Outcome, RequestKind};
+use leaseline::sim::time::Duration;
+use serde_json::json;
+
+const WRITE: MessageName = MessageName::new(ProcessId(0), RequestKind::Write, 1);
+const PAUSE: PauseRef = PauseRef { process: 0, index: 0 };
+
+/// Edits A's program with "Same for B" ticked.
+fn edit_program(app: &mut App, edit: ClientEdit) {
+    let peers = peers(app.scenario(), 0);
+    app.apply(Command::Edit(Edit::Client { client: 0, peers, edit }));
+}
+
+fn balance(app: &App) -> i64 {
+    let run = app.shown().run();
+    let storage = run.plan.run_info.resources().next().unwrap();
+    run.report.history.balances(storage).last().unwrap().actual
+}
+
+#[test]
+fn a_check_from_the_popover_is_the_one_from_the_code_and_can_be_switched_off() {
+    let mut by_code = page("two-deposits");
+    edit_program(&mut by_code, ClientEdit::Add(NewStep::Check));
+
+    let mut app = page("two-deposits");
+    let original = app.scenario().clone();
+    for expected in [by_code.scenario(), &original] {
+        let experiment = Experiment::check_first(app.shown(), WRITE).unwrap();
+        assert_eq!(experiment.is_on, *expected == original);
+        edit_program(&mut app, experiment.toggle);
+        assert_eq!(app.scenario(), expected);
+    }
+}
+
+#[test]
+fn starting_over_lands_a_rejected_deposit_under_every_lock_and_check() {
+    assert!(Experiment::start_over(page("two-deposits").shown(), WRITE).is_none());
+
+    let systems = System::ALL.iter().map(|system| Edit::System(*system));
+    let locks = systems.chain(Preset::all().iter().map(Edit::Preset));
+    let mut offered = 0;
+    let mut failures = Vec::new();
+    for lock in locks {
+        let checks =
+            [Check::Version, Check::LockKey].map(|check| Edit::Check { resource: 0, check });
+        for guard in checks.into_iter().chain([Edit::Fencing(true)]) {
+            let mut app = page("two-deposits");
+            app.apply(Command::Edit(lock.clone()));
+            let outlasting =
+                app.shown().plan().ttl.unwrap_or_default().times(3) + Duration::from_seconds(30);
+            app.apply(Command::Edit(Edit::Pause(PAUSE, PauseEdit::Duration(outlasting))));
+            app.apply(Command::Edit(guard.clone()));
+            let Some(experiment) = Experiment::start_over(app.shown(), WRITE) else { continue };
+            if !experiment.is_on {
+                edit_program(&mut app, experiment.toggle);
+            }
+
+            offered += 1;
+            let mut writes = app.shown().run().report.history.writes.iter();
+            let has_landed =
+                writes.any(|it| it.client == WRITE.client && it.outcome == Outcome::Accepted);
+            if !has_landed {
+                let name = lock.describe(app.scenario());
+                failures.push(format!("{name} {guard:?}: {}", app.shown().run().report.headline));
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{failures:#?}");
+    assert!(offered >= 30, "{offered}");
+}
+
+#[test]
+fn fencing_and_starting_over_end_the_default_run_at_170() {
+    let mut app = page("two-deposits");
+    app.apply(Command::Edit(Edit::Fencing(true)));
+    assert_eq!(balance(&app), 120);
+    let experiment = Experiment::start_over(app.shown(), WRITE).unwrap();
+    edit_program(&mut app, experiment.toggle);
+    assert_eq!(balance(&app), 170);
+    assert!(Experiment::start_over(app.shown(), WRITE).unwrap().is_on);
+}
+
+#[test]
+fn a_client_that_quit_before_its_write_can_start_over() {
+    let mut noticed = page("two-deposits");
+    noticed.apply(Command::Edit(Edit::System(
+        *System::ALL.iter().find(|it| it.name == "etcd").unwrap(),
+    )));
+    let mut checked = page("two-deposits");
+    edit_program(&mut checked, ClientEdit::Add(NewStep::Check));
+    for mut app in [noticed, checked] {
+        assert_eq!(balance(&app), 120);
+        let experiment = Experiment::start_over(app.shown(), WRITE).unwrap();
+        edit_program(&mut app, experiment.toggle);
+        assert_eq!(balance(&app), 170);
+    }
+}
+
+#[test]
+fn a_title_from_the_gallery_goes_when_its_pause_does() {
+    let mut app = page("two-deposits");
+    let title = app.scenario().title.clone();
+    app.apply(Command::Edit(Edit::AddClient));
+    assert_eq!(app.scenario().title, title);
+    app.apply(Command::Edit(Edit::RemovePause(PAUSE)));
+    assert_eq!(app.scenario().title, "");
+    app.apply(Command::Undo);
+    assert_eq!(app.scenario().title, title);
+}
+
+#[test]
+fn a_job_that_two_clients_share_is_renamed_for_both() {
+    let steps = json!([{ "acquire": {} }, { "write": "invoice 1" }, { "release": {} }]);
+    let file = json!({
+        "leaseline": 1,
+        "resources": [{ "name": "jobs", "kind": "effects" }],
+        "clients": [{ "name": "A", "steps": steps }, { "name": "B", "steps": steps }],
+    });
+    let mut app = page("two-deposits");
+    app.apply(Command::Load(file.to_string()));
+    edit_program(&mut app, ClientEdit::Change(vec![1], StepEdit::Value("refund".to_owned())));
+    assert_eq!(app.scenario().clients[0].steps, app.scenario().clients[1].steps);
+    assert_eq!(app.shown().run().report.verdict, Verdict::Harmful);
+}
+
+#[test]
+fn a_note_names_its_client_instead_of_a_path() {
+    let clock = json!({ "steps": [{ "at": "1s", "by": "5s" }] });
+    let client = json!({ "name": "A", "clock": clock, "steps": [{ "acquire": {} }] });
+    let mut app = page("two-deposits");
+    app.apply(Command::Load(json!({ "leaseline": 1, "clients": [client] }).to_string()));
+    let text = warning_text(app.scenario(), &app.shown().run().warnings[0]);
+    assert!(text.starts_with("A · Clock jump: has no effect"), "{text}");
+}
