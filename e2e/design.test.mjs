@@ -44,7 +44,6 @@ test("both answers fit a laptop, a fix links to its code, and a protected design
 
   await page.getByTestId("remedy-token").getByRole("button", { name: "Apply" }).click();
   await waitForAnswer(page, "protected");
-  await press(page, "more");
   await press(page, "to-ci");
   await page.getByTestId("about-check").getByText("must stay protected").waitFor();
   assert.match(

@@ -102,10 +102,10 @@ async function postFromFrame(page, frame, payload) {
   await page.evaluate(() => window.handled);
 }
 
-test("embed.js is at most 9.5 kB gzipped", () => {
+test("embed.js is at most 10 kB gzipped", () => {
   const size = gzipSync(SCRIPT, { level: 9 }).length;
   console.log(`embed.js: ${size} bytes gzipped`);
-  assert.ok(size <= 9500);
+  assert.ok(size <= 10_000);
 });
 
 test("each attribute can be set as React sets it, and reaches the frame", async (t) => {

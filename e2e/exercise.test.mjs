@@ -29,14 +29,14 @@ test("a teacher turns a figure into an exercise, hands it out and grades the sol
   const text = await editor.inputValue();
   await editor.fill(text.replace('"harmful"', '"harmless"'));
   await bar.getByText("does not solve the task").waitFor();
-  await press(teacher, "exercise-link");
+  await press(teacher, "exercise-share");
   await teacher.getByTestId("not-ready").waitFor();
-  assert.equal(await teacher.getByTestId("student-link").count(), 0);
+  assert.equal(await teacher.getByTestId("share-link").count(), 0);
   await teacher.keyboard.press("Escape");
   await editor.fill(text.replace('"lesson": {', '"lesson": { "lang": "en-GB",'));
   await bar.getByText("Your answers solve every task").waitFor();
-  await press(teacher, "exercise-link");
-  const { search, hash } = new URL(await teacher.getByTestId("student-link").inputValue());
+  await press(teacher, "exercise-share");
+  const { search, hash } = new URL(await teacher.getByTestId("share-link").inputValue());
   await teacher.keyboard.press("Escape");
 
   const student = await open(t, {

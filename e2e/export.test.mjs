@@ -1,12 +1,12 @@
-// The Export dialog: scenario files, and images that match the CLI's.
+// Saved files: scenarios, and images that match the CLI's.
 import assert from "node:assert/strict";
 import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import path from "node:path";
 import { test } from "node:test";
 import { inflateRawSync } from "node:zlib";
-import { ready, useBrowser } from "./support/browser.mjs";
-import { choose, press } from "./support/leaseline.mjs";
+import { idle, ready, useBrowser } from "./support/browser.mjs";
+import { choose, press, share } from "./support/leaseline.mjs";
 import { runCli } from "./support/programs.mjs";
 
 const open = useBrowser();
@@ -18,15 +18,20 @@ async function clickAndDownload(page, locator) {
   return { name: download.suggestedFilename(), bytes: await readFile(await download.path()) };
 }
 
+async function downloadImage(page, format) {
+  await choose(page, "image-format", format);
+  return clickAndDownload(page, page.getByTestId("share-download"));
+}
+
 const renderWithCli = (...args) => runCli("svg", "--tokens", ...args);
 
 test("the exported SVG matches the CLI's in every theme", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder&variant=fencing%20off" });
-  await press(page, "export");
-  assert.equal(await page.getByTestId("export-theme").inputValue(), "light", "the default theme");
+  await share(page, "slides");
+  assert.equal(await page.getByTestId("figure-theme").inputValue(), "light", "the default theme");
   for (const theme of ["light", "dark", "print"]) {
-    await choose(page, "export-theme", theme);
-    const { name, bytes } = await clickAndDownload(page, page.locator("[data-picture=svg]"));
+    await choose(page, "figure-theme", theme);
+    const { name, bytes } = await downloadImage(page, "svg");
     assert.equal(name, "paused-holder-fencing-off.leaseline.svg");
     const svg = bytes.toString("utf8");
     assert.match(svg, /^<svg xmlns="http:\/\/www\.w3\.org\/2000\/svg" /);
@@ -38,7 +43,7 @@ test("the exported SVG matches the CLI's in every theme", async (t) => {
       "--theme",
       theme,
       "--width",
-      "12cm",
+      "760px",
     );
     assert.deepEqual(svg, expected, theme);
   }
@@ -46,34 +51,36 @@ test("the exported SVG matches the CLI's in every theme", async (t) => {
 
 test("the PNG is a magnified figure of the chosen width", async (t) => {
   const page = await open(t, { query: "?scenario=tokens-33-34" });
-  await press(page, "export");
-  await page.getByTestId("export-width").fill("wide");
-  assert.match(await page.getByTestId("export-width-problem").innerText(), /such as 12cm/);
-  assert.equal(await page.locator("[data-picture=png]").isDisabled(), true);
-  await page.getByTestId("export-width").fill("6.5 in");
+  await share(page, "slides");
+  await page.getByTestId("figure-width").fill("wide");
+  await idle(page);
+  assert.match(await page.getByTestId("figure-problem").innerText(), /such as 12cm/);
+  assert.equal(await page.getByTestId("share-download").isDisabled(), true);
+  await page.getByTestId("figure-width").fill("6.5 in");
+  await idle(page);
   const size = await page
     .locator(".picture svg")
     .evaluate((svg) => [svg.width.baseVal.value, svg.height.baseVal.value]);
-  const { name, bytes } = await clickAndDownload(page, page.locator("[data-picture=png]"));
+  const { name, bytes } = await downloadImage(page, "png");
   assert.equal(name, "tokens-33-34.png");
   assert.deepEqual([...bytes.subarray(0, 8)], PNG);
   assert.deepEqual([bytes.readUInt32BE(16), bytes.readUInt32BE(20)], [6.5 * 96 * 4, size[1] * 4]);
-  assert.equal(await page.locator(".figure-export [role=status]").innerText(), "Saved.");
+  assert.equal(await page.locator("#save-status").innerText(), "Saved.");
 });
 
 test("a slide is 16:9, and the dialog remembers its settings", async (t) => {
   const page = await open(t, { query: "?scenario=ddia-zombie" });
-  await press(page, "export");
+  await share(page, "slides");
   await page.getByRole("radio", { name: "Slide (16:9)" }).click();
-  await page.getByTestId("export-heading").uncheck();
+  await page.getByTestId("figure-heading").uncheck();
   await page.reload();
   await ready(page);
-  await press(page, "export");
-  const png = await clickAndDownload(page, page.locator("[data-picture=png]"));
+  await share(page, "slides");
+  const png = await downloadImage(page, "png");
   assert.equal(png.name, "ddia-zombie-slide-no-heading.png");
   assert.deepEqual([png.bytes.readUInt32BE(16), png.bytes.readUInt32BE(20)], [2560, 1440]);
-  await page.getByTestId("export-view").selectOption("detailed");
-  const svg = await clickAndDownload(page, page.locator("[data-picture=svg]"));
+  await page.getByTestId("figure-view").selectOption("detailed");
+  const svg = await downloadImage(page, "svg");
   assert.equal(svg.name, "ddia-zombie-detailed-slide-no-heading.leaseline.svg");
   const expected = renderWithCli(
     "ddia-zombie",
@@ -106,11 +113,12 @@ test("the story is a zip file of numbered images that match the CLI's", async (t
   renderWithCli("paused-holder", "--theme", "dark", "--width", "720", "--story", directory);
   const expected = (await readdir(directory)).sort();
   const page = await open(t, { query: "?scenario=paused-holder" });
-  await press(page, "export");
-  await page.getByTestId("export-theme").selectOption("dark");
-  await page.getByTestId("export-width").fill("720");
+  await share(page, "slides");
+  await page.getByTestId("figure-theme").selectOption("dark");
+  await page.getByTestId("figure-width").fill("720");
+  await press(page, "image-story");
 
-  const archive = await clickAndDownload(page, page.locator("[data-story=svg]"));
+  const archive = await downloadImage(page, "svg");
   assert.equal(archive.name, "paused-holder-story-svg.zip");
   const files = unzip(archive.bytes);
   assert.deepEqual(
@@ -122,22 +130,19 @@ test("the story is a zip file of numbered images that match the CLI's", async (t
     assert.deepEqual(files[index].bytes.toString("utf8"), fromCli);
   }
 
-  const pngs = unzip((await clickAndDownload(page, page.locator("[data-story=png]"))).bytes);
+  const pngs = unzip((await downloadImage(page, "png")).bytes);
   assert.equal(pngs.length, files.length);
   assert.deepEqual([...pngs[0].bytes.subarray(0, 8)], PNG);
   const sizes = pngs.map(({ bytes }) => `${bytes.readUInt32BE(16)}x${bytes.readUInt32BE(20)}`);
   assert.equal(new Set(sizes).size, 1);
 });
 
-test("exports the edited scenario as JSON and as a check", async (t) => {
+test("saves the edited scenario as JSON", async (t) => {
   const page = await open(t, { query: "?scenario=paused-holder" });
   await press(page, "fencing");
-  await press(page, "export");
-  const { name, bytes } = await clickAndDownload(page, page.getByTestId("export-json"));
+  await press(page, "more");
+  const { name, bytes } = await clickAndDownload(page, page.getByTestId("save-json"));
   assert.match(name, /\.json$/);
   assert.equal(JSON.parse(bytes.toString("utf8")).leaseline, 1);
-  const check = await clickAndDownload(page, page.getByTestId("export-check"));
-  assert.equal(JSON.parse(check.bytes.toString("utf8")).expect.verdict, "harmful");
-  await page.keyboard.press("Escape");
-  assert.equal(await page.getByTestId("sheet").count(), 0);
+  assert.equal(await page.getByTestId("save-json").isVisible(), false);
 });

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { test } from "node:test";
 import { deflateRawSync } from "node:zlib";
 import { ready, useBrowser } from "./support/browser.mjs";
-import { period, press, setPauseLength } from "./support/leaseline.mjs";
+import { period, press, setPauseLength, share } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 
@@ -41,8 +41,8 @@ test("after an upgrade of the site, the search works and the exports suggest a r
     );
   await press(page, "example-paused-holder");
   await page.locator("[data-testid=answer][data-answer=protected]").waitFor();
-  await press(page, "export");
-  await page.getByTestId("export-html").click();
+  await share(page, "offline");
+  await page.getByTestId("share-html").click();
   await page.getByText(/Could not create the file: .* reload the page/).waitFor();
 });
 
@@ -69,13 +69,10 @@ test("a sandboxed frame does not claim to have copied or saved", async (t) => {
   });
   await press(playground, "fencing");
   assert.ok(await playground.getByTestId("unsaved").isVisible());
-  await press(playground, "export");
+  await share(playground, "slides");
   assert.ok(await playground.getByTestId("download-notice").isVisible());
-  await playground.locator("[data-picture=svg]").click();
-  await playground
-    .locator(".figure-export [role=status]")
-    .getByText("If no file appears")
-    .waitFor();
+  await playground.getByTestId("share-download").click();
+  await playground.locator("#save-status").getByText("If no file appears").waitFor();
 
   const exercise = {
     leaseline: 1,

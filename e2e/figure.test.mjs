@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { readFile } from "node:fs/promises";
 import { test } from "node:test";
-import { idle, ready, useBrowser } from "./support/browser.mjs";
-import { drag, fill, press, verdict } from "./support/leaseline.mjs";
+import { ready, useBrowser } from "./support/browser.mjs";
+import { drag, fill, press, verdict, openFile, share } from "./support/leaseline.mjs";
 import { runCli } from "./support/programs.mjs";
 import { serve } from "./support/server.mjs";
 
@@ -26,15 +26,16 @@ test("a figure is opened, edited, embedded, dragged and printed", async (t) => {
   const page = await open(t);
   const name = "tellers.leaseline.svg";
   const buffer = Buffer.from(runCli("svg", "two-deposits", "--width", "700", "--strip"));
-  await page.getByTestId("open-file").setInputFiles({ name, mimeType: "image/svg+xml", buffer });
-  await idle(page);
+  await openFile(page, { name, mimeType: "image/svg+xml", buffer });
   await fill(page, "ttl", "8");
-  await press(page, "embed");
-  const [saved] = await Promise.all([page.waitForEvent("download"), press(page, "embed-download")]);
+  await share(page, "notes");
+  const [saved] = await Promise.all([page.waitForEvent("download"), press(page, "share-download")]);
   assert.equal(saved.suggestedFilename(), name);
   assert.ok((await page.getByLabel("Markdown").inputValue()).endsWith(`](${name})`));
 
-  const script = await page.getByLabel("Script tag").inputValue();
+  // On loopback, the tag names a folder beside the notes.
+  const tag = await page.getByLabel("Script tag").inputValue();
+  const script = tag.replace('"leaseline/', `"${new URL(".", page.url())}`);
   const body = `${script}<p><a href="#"><img src="${name}?v=2" alt="Tellers"></a>`;
   const { notes } = await openNotes(t, page, body, { [name]: await readFile(await saved.path()) });
   const frame = await (await notes.waitForSelector("[live] iframe")).contentFrame();

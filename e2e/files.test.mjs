@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { test } from "node:test";
-import { idle, useBrowser } from "./support/browser.mjs";
-import { fill, press, reveal, select, verdict } from "./support/leaseline.mjs";
+import { idle, ready, useBrowser } from "./support/browser.mjs";
+import { fill, press, select, verdict, openFile } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const TOKENS = readFileSync("scenarios/tokens-33-34.json", "utf8");
@@ -30,13 +30,12 @@ test("rejects a file that is not UTF-8 and keeps the current scenario", async (t
   const page = await open(t);
   const before = await page.locator("#title").textContent();
   const text = '{ "leaseline": 1, "title": "B\u00f6rse", "clients": [] }';
-  await reveal(page, "open-file");
   const file = {
     name: "latin1.json",
     mimeType: "application/json",
     buffer: Buffer.from(text, "latin1"),
   };
-  await page.getByTestId("open-file").setInputFiles(file);
+  await openFile(page, file);
   await page.getByText("is not UTF-8").waitFor();
   assert.equal(await page.locator("#title").textContent(), before);
 });
@@ -44,8 +43,7 @@ test("rejects a file that is not UTF-8 and keeps the current scenario", async (t
 test("opens a file from the picker, and undo restores the previous scenario", async (t) => {
   const page = await open(t);
   const before = await title(page);
-  await press(page, "more");
-  await page.getByTestId("open-file").setInputFiles("scenarios/tokens-33-34.json");
+  await openFile(page, "scenarios/tokens-33-34.json");
   await page.waitForFunction(
     (previous) => document.querySelector("#title").innerText !== previous,
     before,
@@ -131,4 +129,41 @@ test("an invalid file opens in the editor with its errors, and the drawing is un
   await press(page, "text-show");
   assert.equal(await title(page), JSON.parse(TOKENS).title);
   assert.equal(await page.getByTestId("text").count(), 0);
+});
+
+// Only a browser has tabs that share a storage.
+test("what was edited in two tabs is listed under Open after both are closed", async (t) => {
+  const page = await open(t, { query: "?page=check" });
+  const tabs = [];
+  for (const ttl of ["7", "8"]) {
+    const tab = await page.context().newPage();
+    await tab.goto(new URL("?scenario=paused-holder", page.url()).href);
+    await ready(tab);
+    await fill(tab, "ttl", `1${ttl}`);
+    await fill(tab, "ttl", ttl);
+    tabs.push(tab);
+  }
+  for (const tab of tabs) await tab.close();
+
+  for (const [index, ttl] of ["8", "7"].entries()) {
+    await press(page, "open");
+    assert.equal(await page.getByTestId("saved").count(), 2);
+    await page.getByTestId("saved").nth(index).click();
+    await idle(page);
+    assert.equal(parseFloat(await page.getByTestId("ttl").inputValue()), Number(ttl));
+  }
+  await press(page, "open");
+  await page.getByTestId("delete-saved").first().click();
+  await page.getByTestId("saved").nth(1).waitFor({ state: "detached" });
+
+  await page.keyboard.press("Escape");
+  await page.evaluate(() => {
+    Storage.prototype.setItem = () => {
+      throw new DOMException("full", "QuotaExceededError");
+    };
+  });
+  await fill(page, "ttl", "30");
+  assert.ok(await page.getByTestId("unsaved").isVisible());
+  await press(page, "open");
+  assert.equal(await page.getByTestId("saved").count(), 1, "a full storage loses nothing");
 });

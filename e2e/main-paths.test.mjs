@@ -5,7 +5,7 @@ import { test } from "node:test";
 import { currentUrl, idle, PHONE, ready, useBrowser } from "./support/browser.mjs";
 import { COURSE, solve } from "./support/course.mjs";
 import { mouse } from "./support/input.mjs";
-import { drag, press, select, verdict } from "./support/leaseline.mjs";
+import { drag, press, select, verdict, share } from "./support/leaseline.mjs";
 
 const open = useBrowser();
 const BANK = "?scenario=two-deposits";
@@ -40,10 +40,10 @@ test("a drawn pause loses a deposit, and the exported picture says so", async (t
   await mouse.draw(page, "A", 2, 16);
   assert.equal(await verdict(page), "harmful");
 
-  await press(page, "export");
+  await share(page, "notes");
   const [file] = await Promise.all([
     page.waitForEvent("download"),
-    page.locator("[data-picture=svg]").click(),
+    page.getByTestId("share-download").click(),
   ]);
   assert.match(await readFile(await file.path(), "utf8"), /^<svg.*\$20 lost/s);
 });
@@ -68,7 +68,7 @@ test("Share copies a link that opens", async (t) => {
   const page = await open(t, { permissions: ["clipboard-read", "clipboard-write"] });
   await press(page, "fencing");
   await press(page, "share");
-  await press(page, "share-copy");
+  await press(page, "share-link-copy");
   const link = await page.getByTestId("share-link").inputValue();
   assert.equal(await page.evaluate(() => navigator.clipboard.readText()), link);
   assert.match(await page.getByTestId("copy-result").innerText(), /copied/i);

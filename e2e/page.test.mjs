@@ -81,11 +81,13 @@ test("axe reports no violations in any panel", async (t) => {
     if (!item.startsWith("head")) await press(page, "more-settings");
     await assertAccessible(`${item} is selected`);
   }
-  for (const card of ["share", "embed"]) {
-    await press(page, card);
-    await assertAccessible(card);
-    await page.getByTestId("sheet").getByRole("button", { name: "Close" }).click();
-  }
+  await press(page, "share");
+  await press(page, "tab-notes");
+  await assertAccessible("Share");
+  await page.keyboard.press("Escape");
+  await press(page, "open");
+  await assertAccessible("Open");
+  await page.keyboard.press("Escape");
   await press(page, "present");
   await assertAccessible("presenting");
 

@@ -130,9 +130,12 @@ const playgroundChecks = (driver, url) => ({
     assert.equal(await pauseEnd(), dragged);
   },
   async export() {
-    await press(driver, testId("export"));
-    assert.match(String(await download(driver, "[data-picture=svg]")), /^<svg.*Paused holder/s);
-    assert.equal((await download(driver, "[data-picture=png]")).toString("latin1", 1, 4), "PNG");
+    const button = testId("share-download");
+    await press(driver, testId("share"));
+    await press(driver, testId("tab-notes"));
+    assert.match(String(await download(driver, button)), /^<svg.*Paused holder/s);
+    await press(driver, testId("tab-slides"));
+    assert.equal((await download(driver, button)).toString("latin1", 1, 4), "PNG");
   },
 });
 
@@ -213,8 +216,9 @@ async function testEngine(name, home) {
     await runChecks(driver, `${name}-file`, {
       async download() {
         await open(driver, url);
-        await press(driver, testId("export"));
-        writeFileSync(file, await download(driver, testId("export-html")));
+        await press(driver, testId("share"));
+        await press(driver, testId("tab-offline"));
+        writeFileSync(file, await download(driver, testId("share-html")));
       },
       ...playgroundChecks(driver, pathToFileURL(file).href),
     });

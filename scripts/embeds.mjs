@@ -18,7 +18,7 @@ import path from "node:path";
 import { promisify } from "node:util";
 import { launch, ready } from "../e2e/support/browser.mjs";
 import { center, drag, verdict } from "../e2e/support/leaseline.mjs";
-import { serve } from "../e2e/support/server.mjs";
+import { SITE, serve } from "../e2e/support/server.mjs";
 import { runCli } from "../e2e/support/programs.mjs";
 
 const TOOLS = path.resolve(".tools");
@@ -61,6 +61,21 @@ function write(dir, files) {
 
 // Each builder gets its directory, Leaseline's URL and the directory's URL. It returns the pages to
 // open and the tool's version.
+
+/** Follows the README: the site is a folder in the notes, and nothing else serves it. */
+async function sphinx(dir) {
+  const [, settings] = /```python\n(.*?)```/s.exec(readFileSync("README.md", "utf8"));
+  write(dir, {
+    "conf.py": settings.replace(/^ +/gm, ""),
+    "index.rst": "Notes\n=====\n\n.. toctree::\n\n   week/leases\n",
+    "week/leases.rst": `Leases\n======\n\n.. image:: /${FILE}\n\nAnd this after.\n`,
+    [FILE]: FIGURE,
+  });
+  cpSync(SITE, path.join(dir, "_static/leaseline"), { recursive: true });
+  const command = path.join(TOOLS, "sphinx/bin/sphinx-build");
+  await run(command, ["--quiet", "--fail-on-warning", ".", "_build"], dir);
+  return { pages: ["_build/week/leases.html"], by: await run(command, ["--version"]) };
+}
 
 async function mdbook(dir, home) {
   write(dir, {
@@ -184,7 +199,7 @@ async function docusaurus(dir, home, url) {
   };
 }
 
-const BUILDS = { mdbook, mkdocs, hugo, quarto, reveal, docusaurus };
+const BUILDS = { sphinx, mdbook, mkdocs, hugo, quarto, reveal, docusaurus };
 
 /** Presses Docusaurus's switch until the page is dark, and waits for the figure to follow. */
 async function switchToDark(page) {
@@ -313,10 +328,13 @@ try {
       const folder = path.join(dir, name);
       notes = await serve(folder + path.sep);
       const { pages, chapter, by } = await BUILDS[name](folder, leaseline.url, notes.url);
+      const requestCount = leaseline.requests.length;
       for (const page of pages)
         console.log(
           `${name}, ${page}: ${await testEmbed(browser, notes.url + page, `${name} ${page}`)} (${by.trim()})`,
         );
+      if (name === "sphinx")
+        assert.equal(leaseline.requests.length, requestCount, "the notes use a second host");
       if (chapter)
         console.log(
           `${name}, ${chapter}: ${await testChapter(browser, notes.url + chapter, name)}`,

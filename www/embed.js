@@ -75,6 +75,23 @@
 
   const isLayout = (element) => /flex|grid/.test(getComputedStyle(element).display);
 
+  /** Returns the clip path that an image's ancestors give it, and that an absolute element escapes. */
+  function visiblePart(image) {
+    const own = image.getBoundingClientRect();
+    let insets = [-1, -1, -1, -1];
+    for (
+      let box = image.parentElement;
+      box && box !== image.offsetParent;
+      box = box.parentElement
+    ) {
+      if (getComputedStyle(box).overflow === "visible") continue;
+      const { top, right, bottom, left } = box.getBoundingClientRect();
+      const cuts = [top - own.top, own.right - right, own.bottom - bottom, left - own.left];
+      insets = insets.map((inset, side) => Math.max(inset, cuts[side]));
+    }
+    return `inset(${insets.join("px ")}px)`;
+  }
+
   /** Returns whether a block can go above an element without rearranging its neighbors. */
   function canGrow(element) {
     const parent = element.parentElement;
@@ -158,7 +175,7 @@
     }`);
 
   class LeaseTimeline extends HTMLElement {
-    static observedAttributes = [...SETTINGS, "theme", "src"];
+    static observedAttributes = [...SETTINGS, "theme", "src", "height"];
 
     /** The page's image that this element lies over, if the script has created the element. */
     covered = null;
@@ -216,8 +233,7 @@
       // This is a copy of a covering element, made by the page.
       if (this.hasAttribute("cover") && !this.covered) return void (this.style.display = "none");
       instances.add(this);
-      if (this.hasAttribute("height"))
-        this.style.height = `${parseInt(this.getAttribute("height"), 10)}px`;
+      this.#syncHeight();
       this.#isSized ??= Boolean(this.style.height);
       this.#isCued =
         this.hasAttribute("autoplay") && !matchMedia("(prefers-reduced-motion: reduce)").matches;
@@ -275,6 +291,13 @@
       const scale = to.width / width || 1;
       const down = (to.top - from.top) / scale - growth;
       style.translate = `${(to.left - from.left) / scale}px ${down}px`;
+      style.clipPath = style.position ? visiblePart(covered) : "";
+    }
+
+    #syncHeight() {
+      if (!this.hasAttribute("height")) return;
+      this.style.height = `${parseInt(this.getAttribute("height"), 10)}px`;
+      this.#isSized = true;
     }
 
     /** Shows either the frame or the picture. */
@@ -296,6 +319,7 @@
     attributeChangedCallback(name, before, after) {
       if (before === after || !instances.has(this)) return;
       if (name === "theme") return this.syncTheme();
+      if (name === "height") return this.#syncHeight();
       this.#showPicture();
       if (!this.#frame) return;
       this.#unload();
@@ -311,6 +335,11 @@
     /** React assigns any attribute that is also a property. */
     set theme(theme) {
       this.setAttribute("theme", theme ?? "auto");
+    }
+
+    /** React 19 would drop the attribute for `edit={false}`. */
+    set edit(edit) {
+      this.setAttribute("edit", edit === true ? 1 : (edit ?? 1));
     }
 
     get #hasTarget() {
@@ -346,7 +375,9 @@
       const link = this.getAttribute("src") ?? this.#figureLink;
       const url = new URL(`frame.html${link.replace(/^[^?#]*/, "")}`, BASE_URL);
       for (const name of SETTINGS) {
-        if (this.hasAttribute(name)) url.searchParams.set(name, this.getAttribute(name));
+        // React 18 writes `edit={false}` as "false".
+        const value = this.getAttribute(name)?.replace(/^false$/, "0");
+        if (value !== undefined) url.searchParams.set(name, value);
       }
       if (!url.searchParams.has("ui")) url.searchParams.set("ui", "min");
       if (this.#isCued) url.searchParams.set("t", "0s");

@@ -1,4 +1,4 @@
-// Saves what the Export dialog offers: an image, a story's images as a zip file, and the page as
+// Saves what the Share dialog offers: an image, a story's images as a zip file, and the page as
 // one HTML file.
 (() => {
   // A PNG is magnified to at least this many pixels across, which keeps it sharp in print.
@@ -115,7 +115,7 @@
     link.download = name;
     link.click();
     return mayBlockDownloads
-      ? `Asked the browser to download ${name}. If no file appears, open Leaseline in its own tab and export it there.`
+      ? `Asked the browser to download ${name}. If no file appears, open Leaseline in its own tab and save it there.`
       : success;
   }
 
@@ -150,7 +150,7 @@
   document.addEventListener("click", async (event) => {
     const button = event.target.closest?.("[data-standalone]:not([aria-busy])");
     if (!button) return;
-    const status = button.closest(".standalone").querySelector("[aria-live]");
+    const status = document.getElementById("save-status");
     status.textContent = "Preparing the file…";
     button.setAttribute("aria-busy", "true");
     status.textContent = await saveHtml(button.dataset).catch((error) =>
@@ -164,6 +164,6 @@
     const message = await save(svgFiles, name, kind).catch((error) => explain(failure, error));
     document.getElementById("save-status")?.replaceChildren(message);
   };
-  window.leaselineSaveImage = withStatus(saveImage, "Could not export the image");
-  window.leaselineSaveStory = withStatus(saveStory, "Could not export the story");
+  window.leaselineSaveImage = withStatus(saveImage, "Could not save the image");
+  window.leaselineSaveStory = withStatus(saveStory, "Could not save the images");
 })();

@@ -1,4 +1,4 @@
-// Packs the site into one HTML file that needs no server. The Export dialog and
+// Packs the site into one HTML file that needs no server. The Share dialog and
 // scripts/standalone.mjs both use this module.
 //
 // The file holds an archive: one line of JSON that lists the site's files, followed by their

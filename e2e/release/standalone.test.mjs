@@ -7,18 +7,18 @@ import { test } from "node:test";
 import { pathToFileURL } from "node:url";
 import { idle, ready, useBrowser } from "../support/browser.mjs";
 import { taskState } from "../support/course.mjs";
-import { drag, press } from "../support/leaseline.mjs";
+import { drag, press, openFile, share } from "../support/leaseline.mjs";
 
 const open = useBrowser({ searches: true });
 const TITLE = `</title></script><!-- "Zoë" $& \${x}`;
 
-/** Downloads the file from the open Export dialog and returns its URL. */
+/** Downloads the file from the open Share dialog and returns its URL. */
 async function download(page, directory, contents) {
-  await page.getByTestId("export-contents").selectOption(contents);
+  await page.getByTestId("share-contents").selectOption(contents);
   await idle(page);
   const [saved] = await Promise.all([
     page.waitForEvent("download"),
-    page.getByTestId("export-html").click(),
+    page.getByTestId("share-html").click(),
   ]);
   const file = path.join(directory, `${contents}.html`);
   await saved.saveAs(file);
@@ -33,13 +33,12 @@ test("a downloaded scenario works offline, and its exercise works in a sandbox",
   const guide = await readFile(new URL("../../docs/guides/exercises.md", import.meta.url), "utf8");
   const exercise = { ...JSON.parse(/```json\n(.*?)```/s.exec(guide)[1]), title: TITLE };
   const page = await open(t);
-  await page.getByTestId("open-file").setInputFiles({
+  await openFile(page, {
     name: "a.json",
     mimeType: "application/json",
     buffer: Buffer.from(JSON.stringify(exercise)),
   });
-  await idle(page);
-  await press(page, "export");
+  await share(page, "offline");
   const url = await download(page, directory, "scenario");
 
   await page.context().setOffline(true);
@@ -48,9 +47,13 @@ test("a downloaded scenario works offline, and its exercise works in a sandbox",
   assert.equal(await page.title(), TITLE);
   await page.locator("[data-answer=protected]").first().waitFor();
   assert.equal(page.workers().length, 1, "the search runs in a worker");
-  await press(page, "share");
+  await share(page, "link");
+  await page.getByTestId("share-contents").selectOption("scenario");
+  await idle(page);
   assert.match(await page.getByTestId("share-link").inputValue(), /^scenario\.html#1\./);
-  await press(page, "export");
+  await press(page, "tab-notes");
+  assert.match(await page.getByTestId("notes-steps").innerText(), /only a picture/);
+  await press(page, "tab-offline");
   await download(page, directory, "lesson");
 
   const platform = path.join(directory, "platform.html");

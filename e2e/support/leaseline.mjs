@@ -91,6 +91,19 @@ export async function press(page, testId) {
   await idle(page);
 }
 
+/** Opens a tab of the Share dialog: "link", "notes", "slides" or "offline". */
+export async function share(page, tab) {
+  await press(page, "share");
+  await press(page, `tab-${tab}`);
+}
+
+/** Opens a file as a user would pick it. `file` is a path, or has a name, a MIME type and a buffer. */
+export async function openFile(page, file) {
+  await press(page, "open");
+  await page.getByTestId("open-file").setInputFiles(file);
+  await idle(page);
+}
+
 /** Types a value into a field and confirms it. */
 export async function fill(page, testId, value) {
   await reveal(page, testId);

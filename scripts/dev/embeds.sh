@@ -4,6 +4,7 @@
 MDBOOK_VERSION=0.5.4
 MKDOCS_VERSION=1.6.1
 MKDOCS_MATERIAL_VERSION=9.8.3
+SPHINX_VERSION=8.2.3
 QUARTO_VERSION=1.9.38
 REVEAL_VERSION=6.0.2
 DOCUSAURUS_VERSION=3.10.2
@@ -19,13 +20,14 @@ need_site_generator() {
       fi
       ;;
     mkdocs) pip_tool mkdocs "mkdocs==$MKDOCS_VERSION" "mkdocs-material==$MKDOCS_MATERIAL_VERSION" ;;
+    sphinx) pip_tool sphinx "sphinx==$SPHINX_VERSION" ;;
     quarto) conda_tool quarto "$QUARTO_VERSION" ;;
     reveal) npm_tool reveal reveal.js "$REVEAL_VERSION" ;;
     docusaurus) npm_tool docusaurus @docusaurus/preset-classic "$DOCUSAURUS_VERSION" react@19 react-dom@19 ;;
     hugo)
       on_path hugo || apt_install hugo || fail "Hugo is not installed. Debian, Ubuntu: apt-get install hugo. macOS: brew install hugo."
       ;;
-    *) fail "unknown tool \`$1\`; expected one of mdbook, mkdocs, hugo, quarto, reveal, docusaurus, latex, office." ;;
+    *) fail "unknown tool \`$1\`; expected one of sphinx, mdbook, mkdocs, hugo, quarto, reveal, docusaurus, latex, office." ;;
   esac
 }
 
@@ -52,7 +54,7 @@ test_office() {
 
 test_embeds() {
   local tools=() tool
-  [ $# -gt 0 ] || set -- mdbook mkdocs hugo quarto reveal docusaurus latex office
+  [ $# -gt 0 ] || set -- sphinx mdbook mkdocs hugo quarto reveal docusaurus latex office
   for tool in "$@"; do
     case $tool in
       latex) test_latex ;;

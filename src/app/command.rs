@@ -39,6 +39,8 @@ pub(crate) enum Command {
     New,
     /// Goes to another place of the page.
     GoTo(Place),
+    /// Goes from the report to the playground with the design, even if that is only the sample.
+    EditDesign,
     /// Changes an answer in the form of "Check my design".
     Answer(Rc<DesignForm>),
     /// Opens the current design with other pauses and faults in the playground, as an edit that the
@@ -53,6 +55,8 @@ pub(crate) enum Command {
     OpenLink(String),
     /// Opens a draft from the browser's history.
     OpenDraft(Box<Draft>),
+    /// Opens a scenario from the list under Open.
+    OpenSaved(Box<Draft>),
     /// Applies an edit as one undo step.
     Edit(Edit),
     /// Shows the result of an edit during a gesture. Each preview replaces the previous one.

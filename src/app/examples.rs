@@ -15,13 +15,30 @@ const CHAPTER: &str = include_str!("../../docs/chapter/leases-and-fencing.md");
 /// The comment in the chapter that comes before its review questions and sources.
 const END_OF_BODY: &str = "<!-- The search in Examples stops here. -->";
 
+/// A scenario that the page opens with.
+struct Idea {
+    name: &'static str,
+    /// What happens in its run, in one line.
+    story: &'static str,
+}
+
+/// One scenario for each idea of the course's two source texts, in the order of the course.
+const IDEAS: [Idea; 8] = [
+    Idea { name: "crashed-holder", story: "A crashes, and B waits until the lease expires." },
+    Idea { name: "renew-every-third", story: "A renews a 10 s lease to finish 25 s of work." },
+    Idea { name: "two-deposits", story: "A wakes up late, and erases B’s deposit." },
+    Idea { name: "check-then-write", story: "The answer is yes, and then A pauses." },
+    Idea { name: "write-in-flight", story: "The network holds A’s write until B has written." },
+    Idea { name: "tokens-33-34", story: "The storage has seen 34, so it rejects 33." },
+    Idea { name: "one-invoice", story: "A outlasts its lock, and one invoice is paid twice." },
+    Idea { name: "fast-follower-clock", story: "B is elected while A still serves reads." },
+];
+
 /// The gallery's scenarios that only links and the search open. Each is a lesson's question, or has
 /// nearly the picture of one that is listed.
 const UNLISTED: &[&str] = &[
     "any-ttl",
     "billing-twice",
-    "check-then-write",
-    "crashed-holder",
     "data-outside-etcd",
     "external-api",
     "forgotten-counter",
@@ -30,12 +47,10 @@ const UNLISTED: &[&str] = &[
     "old-leader",
     "pause-causes",
     "plain-file",
-    "renew-every-third",
     "stop-before-expiry",
     "two-holders",
     "two-holders-fenced",
     "where-to-check",
-    "write-in-flight",
 ];
 
 /// A scenario, a lesson or a section of the chapter that can be opened.
@@ -47,7 +62,7 @@ pub(crate) struct Example {
     pub id: String,
     pub title: String,
     pub summary: String,
-    /// The words below the title, which say where it is from.
+    /// The words below the title: its story, or where it is from.
     pub origin: Option<String>,
     /// The run in its picture. A section of the chapter has none.
     pub scenario: Option<Rc<Scenario>>,
@@ -59,16 +74,22 @@ pub(crate) struct Example {
 }
 
 impl Example {
-    /// Returns the gallery's scenarios in their order, and then the lessons.
+    /// Returns the eight [`IDEAS`], the rest of the gallery in its order, and then the lessons.
     ///
     /// Panics if one is invalid. They are compiled into the program, and a test parses them all.
     pub(crate) fn built_in() -> Vec<Rc<Self>> {
         let lessons =
             course().iter().zip(LESSONS).map(|(entry, name)| Self::from_lesson(entry, name));
         let lessons: Vec<_> = lessons.collect();
+        let mut all: Vec<_> = gallery().iter().map(Self::from_gallery).collect();
+        for idea in IDEAS.iter().rev() {
+            let index = all.iter().position(|it| it.id == idea.name).expect("is in the gallery");
+            let example = all.remove(index);
+            let origin = Some(idea.story.to_owned());
+            all.insert(0, Self { group: Some("Start here"), origin, ..example });
+        }
         // The search would otherwise show two cards with one title.
         let is_lesson = |it: &Self| lessons.iter().any(|lesson| lesson.title == it.title);
-        let mut all: Vec<_> = gallery().iter().map(Self::from_gallery).collect();
         all.retain(|example| example.group.is_some() || !is_lesson(example));
         all.into_iter().chain(lessons).map(Rc::new).collect()
     }
@@ -214,13 +235,13 @@ mod tests {
     }
 
     #[test]
-    fn the_page_lists_at_most_fifty_examples() {
+    fn the_page_lists_at_most_fifty_examples_after_the_first_eight() {
         let groups: Value =
             serde_json::from_str(include_str!("../../scripts/incidents.json")).unwrap();
         let incidents = groups.as_object().unwrap().values().flat_map(|it| it.as_array().unwrap());
         let listed_count = Example::built_in().iter().filter(|it| it.group.is_some()).count();
         assert_eq!(listed_count + UNLISTED.len(), gallery().len(), "an unlisted name is unknown");
-        assert!(listed_count + incidents.count() <= 50);
+        assert!(listed_count + incidents.count() <= IDEAS.len() + 50);
     }
 
     #[test]

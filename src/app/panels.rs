@@ -7,9 +7,7 @@ use crate::app::edit::tab::Tab;
 use crate::app::edit::{Edit, Path, ValueEdit};
 use crate::app::explanation::event::{EventKind, Row};
 use crate::app::report::DesignForm;
-use crate::app::route::{Settings, Ui};
-use crate::app::share::snippet::Method;
-use crate::app::share::standalone::FileContents;
+use crate::app::share::options::ShareOptions;
 use leaseline::Scenario;
 use leaseline::sim::id::ProcessId;
 use leaseline::sim::setting::SettingType as _;
@@ -142,12 +140,8 @@ pub(crate) struct PanelState {
     pub filter: Filter,
     /// Whether presentation mode is on, which shows only an enlarged timeline.
     pub presenting: bool,
-    /// The options of the Embed card.
-    pub embed: Embed,
-    /// The contents of a single HTML file. `None` chooses them automatically.
-    pub file_contents: Option<FileContents>,
-    /// Whether a shared link includes a custom lesson. `None` decides automatically.
-    pub share_lesson: Option<bool>,
+    /// The choices in the Share dialog.
+    pub share: ShareOptions,
     /// The most recent attempt to copy text.
     pub copied: Option<CopyAttempt>,
 }
@@ -198,41 +192,20 @@ impl Filter {
 /// A card that overlays the page.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Card {
-    /// A link to the scenario.
+    /// Every way to hand the scenario or lesson to others.
     Share,
-    /// A snippet that embeds the scenario in another page.
-    Embed,
-    /// Image and scenario file downloads.
-    Export,
-    /// The download of a single HTML file.
-    Standalone,
+    /// The file picker and the user's saved scenarios.
+    Open,
     /// The timeline's legend.
     Legend,
     /// The form that turns the scenario into an exercise.
     NewExercise,
-    /// A link to the exercise without its answers.
-    StudentLink,
     /// The grades of students' solutions.
     Grade,
     /// The download of a check for continuous integration.
     CiCheck,
     /// The report as Markdown, for when it cannot be copied to the clipboard.
     Markdown,
-}
-
-/// The options for an embed snippet.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Embed {
-    /// The way to embed.
-    pub method: Method,
-    /// The display options of the embedded frame.
-    pub settings: Settings,
-    /// Whether the frame shows the lesson, if there is one.
-    pub lesson: bool,
-    /// The index of the lesson step at which the frame starts. `None` uses the current step.
-    pub step: Option<usize>,
-    /// Whether the link includes the answers to tasks.
-    pub answers: bool,
 }
 
 impl Default for PanelState {
@@ -249,15 +222,7 @@ impl Default for PanelState {
             search: String::new(),
             filter: Filter::default(),
             presenting: false,
-            embed: Embed {
-                method: Method::Script,
-                settings: Settings { ui: Ui::Minimal, ..Settings::default() },
-                lesson: true,
-                step: None,
-                answers: true,
-            },
-            file_contents: None,
-            share_lesson: None,
+            share: ShareOptions::default(),
             copied: None,
         }
     }

@@ -164,6 +164,11 @@ impl Route {
             || self.ignored.is_some()
     }
 
+    /// Returns `true` if the URL names the playground or the examples, but no scenario.
+    pub(crate) fn needs_document(&self) -> bool {
+        matches!(self.place, Some(Place::Playground | Place::Examples)) && !self.names_document()
+    }
+
     /// Returns `true` if the URL specifies a scenario.
     pub(crate) fn names_document(&self) -> bool {
         [&self.link, &self.document, &self.scenario, &self.variant]

@@ -2,10 +2,17 @@
 
 use crate::app::command::Command;
 use crate::app::state::App;
-use crate::ui::dialogs::ScenarioFile;
 use crate::ui::explorer::ExplorerResults;
 use leaseline_draw::Shared;
 use yew::prelude::*;
+
+/// The scenario as a JSON file to download.
+#[derive(Clone, PartialEq)]
+pub(super) struct ScenarioFile {
+    pub name: AttrValue,
+    /// A `data:` URL with the file's contents.
+    pub url: AttrValue,
+}
 
 /// Derived state and callbacks shared by all layouts.
 pub(super) struct PageContext {

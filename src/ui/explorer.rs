@@ -125,7 +125,7 @@ impl Query {
 
         let is_playground = is_full_page && app.place() == Place::Playground;
         // An exported CI check requires protection only if the answer is Protected.
-        let exports_check = matches!(panels.card, Some(Card::Export | Card::CiCheck));
+        let exports_check = panels.card == Some(Card::CiCheck);
         let is_attacking = app.lesson().is_some_and(OpenLesson::is_searching);
         let wants_answer = is_playground || (wants_report && exports_check) || is_attacking;
         if !wants_answer && !wants_report && sweep.is_none() {

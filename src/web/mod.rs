@@ -5,6 +5,7 @@
 
 mod dom;
 mod panic;
+pub(crate) mod saved;
 pub(crate) mod session;
 mod standalone;
 pub(crate) mod url;
@@ -65,6 +66,11 @@ pub(crate) fn replace_page_label(label: &PageLabel) -> Option<PageLabel> {
 /// `None` if `www/export.js`, which makes this decision and saves most files, has not loaded.
 pub(crate) fn may_block_downloads() -> Option<bool> {
     script_global("leaselineMayBlockDownloads").as_bool()
+}
+
+/// Encodes JSON as a `data:` URL, for a link that downloads it.
+pub(crate) fn json_url(text: &str) -> String {
+    format!("data:application/json,{}", js_sys::encode_uri_component(text))
 }
 
 /// Returns the value to which the visitor has dragged the placeholder's handle, if they have.

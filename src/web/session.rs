@@ -11,8 +11,9 @@
 
 use crate::app::document::draft::Draft;
 use crate::app::lesson::course_progress::CourseProgress;
-use crate::app::state::{App, Navigation};
-use crate::web::{is_standalone, ok_or_log, url};
+use crate::app::share::options::FigureChoices;
+use crate::app::state::{App, Navigation, WorkChange};
+use crate::web::{is_standalone, ok_or_log, saved, url};
 use gloo_timers::callback::Timeout;
 use leaseline_draw::Shared;
 use serde::de::DeserializeOwned;
@@ -27,8 +28,11 @@ const LATEST_DRAFT_KEY: &str = "leaseline.draft.1";
 /// The `localStorage` key of the progress in the course.
 const PROGRESS_KEY: &str = "leaseline.progress.1";
 
-/// The `localStorage` key of the choices in the Export dialog.
-const FIGURE_KEY: &str = "leaseline.figure.2";
+/// The `localStorage` key of the latest draft that was not a lesson or the report's sample.
+const PLAYGROUND_KEY: &str = "leaseline.playground.1";
+
+/// The `localStorage` key of the figure's options in Share.
+const FIGURE_KEY: &str = "leaseline.figure.3";
 
 /// The minimum time between updates of a history entry. Safari allows 100 updates in 10 seconds.
 const THROTTLE_MS: u32 = 200;
@@ -70,8 +74,14 @@ thread_local! {
 
 /// Restores the state for this page load.
 pub(crate) fn open() -> Shared<App> {
-    let latest = read(local_storage(), &latest_draft_key());
-    let mut app = App::from_page_load(&url::parse(), entry_draft().as_ref(), latest.as_ref());
+    let route = url::parse();
+    let latest_key = if route.needs_document() { PLAYGROUND_KEY } else { LATEST_DRAFT_KEY };
+    let latest = read(local_storage(), &own_key(latest_key));
+    let mut app = App::from_page_load(&route, entry_draft().as_ref(), latest.as_ref());
+    app.last_playground = read(local_storage(), &own_key(PLAYGROUND_KEY));
+    if app.document.version().source.document.figure.is_none() {
+        app.panels.layout.share.figure = read(local_storage(), FIGURE_KEY).unwrap_or_default();
+    }
     app.course.merge(stored_progress());
     if let Some(value) = super::previewed_value() {
         app.set_first_handle(value);
@@ -108,8 +118,11 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
     }
 
     let draft = app.draft();
-    let is_stored = write(local_storage(), &latest_draft_key(), &draft);
+    let is_stored = write(local_storage(), &own_key(LATEST_DRAFT_KEY), &draft);
     IS_UNSAVED.set(!is_stored);
+    if let Some(playground) = app.playground_draft() {
+        write(local_storage(), &own_key(PLAYGROUND_KEY), &playground);
+    }
 
     // If the current entry has no draft, the browser has just created it for a link pasted into
     // the address bar. Fill in that entry instead of pushing another.
@@ -122,6 +135,13 @@ pub(crate) fn save(app: &Shared<App>, navigation: Navigation) {
         }
     }
     update_current_entry(app, &draft);
+}
+
+/// Puts a scenario that the user has made into the list under Open. Call it after [`save`].
+pub(crate) fn save_work(change: WorkChange) {
+    if !IS_CLOSED.get() && !saved::store(change) {
+        IS_UNSAVED.set(true);
+    }
 }
 
 /// Logs `draft`, and writes it to the current history entry as soon as the throttle allows.
@@ -153,14 +173,9 @@ pub(crate) fn is_unsaved() -> bool {
     IS_UNSAVED.get()
 }
 
-/// Returns the latest choices in the Export dialog.
-pub(crate) fn figure_preferences<T: DeserializeOwned>() -> Option<T> {
-    read(local_storage(), FIGURE_KEY)
-}
-
-/// Stores the choices in the Export dialog, if the browser allows it.
-pub(crate) fn save_figure_preferences(preferences: &impl Serialize) {
-    write(local_storage(), FIGURE_KEY, preferences);
+/// Stores the figure's options in Share, if the browser allows it.
+pub(crate) fn save_figure_choices(choices: &FigureChoices) {
+    write(local_storage(), FIGURE_KEY, choices);
 }
 
 fn stored_progress() -> CourseProgress {
@@ -177,7 +192,7 @@ pub(super) fn close() -> Option<Shared<App>> {
     if app.document.is_previewing() && !app.settings.is_embedded() {
         PENDING_UPDATE.set(None);
         let draft = app.committed_draft();
-        write(local_storage(), &latest_draft_key(), &draft);
+        write(local_storage(), &own_key(LATEST_DRAFT_KEY), &draft);
         write(session_storage(), &entry_key(), &draft);
     }
     Some(app)
@@ -264,17 +279,13 @@ fn entry_key() -> String {
     entry().map_or_else(|| format!("leaseline.entry.{}", url::href()), |entry| entry.key)
 }
 
-/// Returns the key of the latest draft. Single files can share an origin, so each has its own key.
-fn latest_draft_key() -> String {
-    if is_standalone() {
-        format!("{LATEST_DRAFT_KEY} {}", url::base_url())
-    } else {
-        LATEST_DRAFT_KEY.to_owned()
-    }
+/// Returns this page's key for a draft. Single files can share an origin, so each has its own.
+fn own_key(key: &str) -> String {
+    if is_standalone() { format!("{key} {}", url::base_url()) } else { key.to_owned() }
 }
 
 /// Returns `localStorage`, or `None` if the browser denies access to it.
-fn local_storage() -> Option<Storage> {
+pub(super) fn local_storage() -> Option<Storage> {
     window()?.local_storage().ok()?
 }
 
@@ -284,13 +295,13 @@ fn session_storage() -> Option<Storage> {
 }
 
 /// Reads a JSON value. A value that does not parse, perhaps from another release, counts as absent.
-fn read<T: DeserializeOwned>(storage: Option<Storage>, key: &str) -> Option<T> {
+pub(super) fn read<T: DeserializeOwned>(storage: Option<Storage>, key: &str) -> Option<T> {
     let json = storage?.get_item(key).ok().flatten()?;
     serde_json::from_str(&json).ok()
 }
 
 /// Stores a value as JSON. Returns `false` if the storage is unavailable or full.
-fn write(storage: Option<Storage>, key: &str, value: &impl Serialize) -> bool {
+pub(super) fn write(storage: Option<Storage>, key: &str, value: &impl Serialize) -> bool {
     let Some(storage) = storage else { return false };
     serde_json::to_string(value).is_ok_and(|json| storage.set_item(key, &json).is_ok())
 }

@@ -101,6 +101,12 @@ pub(crate) fn new(arguments: &Arguments) -> Result<Output> {
                 file.display()
             )));
         }
+        Some(file) if file.extension().is_some_and(|ending| ending.eq_ignore_ascii_case("svg")) => {
+            return Err(Error(format!(
+                "{}: `new` writes JSON. Write a .json file, and draw it with `leaseline svg`",
+                file.display()
+            )));
+        }
         Some(file) => write_file(file, FileKind::Scenario, &text)?,
         None => output.stdout = text,
     }

@@ -104,10 +104,17 @@ impl FileKind {
         )))
     }
 
-    /// Fails if `file` exists, and is neither empty nor of this kind.
+    /// Fails if `file` exists, and is read-only or is neither empty nor of this kind.
     pub(crate) fn check_target(self, file: &Path) -> Result<()> {
         if !file.is_file() {
             return Ok(());
+        }
+        // Replacing a file needs only the permission to write to its directory.
+        if file.metadata().is_ok_and(|metadata| metadata.permissions().readonly()) {
+            return Err(Error(format!(
+                "{}: is read-only. It is unchanged; use another file",
+                file.display()
+            )));
         }
         let old = std::fs::read(file).map_err(|error| unwritable(file, &error))?;
         if old.is_empty() {
@@ -146,6 +153,17 @@ fn replace(file: &Path, metadata: &Metadata, text: &str) -> io::Result<()> {
 #[cfg(all(test, unix))]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_read_only_file_is_not_replaced() {
+        let file = NamedTempFile::new().unwrap();
+        let mut permissions = file.as_file().metadata().unwrap().permissions();
+        permissions.set_readonly(true);
+        file.as_file().set_permissions(permissions).unwrap();
+        let Error(message) = write_file(file.path(), FileKind::Picture, "<svg/>").unwrap_err();
+        assert!(message.contains("is read-only"), "{message}");
+        assert_eq!(std::fs::read_to_string(file.path()).unwrap(), "");
+    }
 
     #[test]
     fn a_link_that_was_planted_beside_a_file_is_not_followed() {

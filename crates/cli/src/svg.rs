@@ -120,6 +120,7 @@ pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
         theme: arguments.theme.or(stored.theme),
         view: arguments.view.or(stored.view),
         heading: arguments.no_heading.then_some(false).or(stored.heading),
+        bare: arguments.no_heading.then_some(true).or(stored.bare),
         strip: arguments.strip.then_some(true).or(stored.strip),
         tokens: arguments.tokens.then_some(true).or(stored.tokens),
         at: arguments.at.map(|at| at.resolve(scenario, &run)).transpose()?.or(stored.at),
@@ -135,7 +136,7 @@ pub(crate) fn svg(arguments: &Arguments) -> Result<Output> {
         FileKind::Picture.check_target(file)?;
         if file.extension().is_some_and(|extension| !extension.eq_ignore_ascii_case("svg")) {
             return Err(Error(format!(
-                "{}: must end in .svg. For a PNG, use Export on the page, or convert the figure:\n  \
+                "{}: must end in .svg. For a PNG, use Share on the page, or convert the figure:\n  \
                  rsvg-convert figure.svg -o figure.png",
                 file.display()
             )));

@@ -57,6 +57,11 @@ impl Draft {
         Self { page: page.map(str::to_owned), ..self }
     }
 
+    /// Captures a version as the playground shows it.
+    pub(in crate::app) fn of_playground(version: &Version) -> Self {
+        Self::of_version(version, None, version.edited.then_some(&*version.scenario))
+    }
+
     /// Captures a version. `step` is the one-based step number, if a lesson is open.
     pub(in crate::app) fn of_version(
         version: &Version,
@@ -65,8 +70,7 @@ impl Draft {
     ) -> Self {
         let Version { source, variant, .. } = version;
         let origin = source.worst_case.as_ref().map(|case| {
-            let edits = case.origin.edited.then_some(&*case.origin.scenario);
-            let draft = Self::of_version(&case.origin, None, edits);
+            let draft = Self::of_playground(&case.origin);
             Box::new(Origin { caption: case.caption.clone(), draft })
         });
         // A lesson's step determines its own variant.

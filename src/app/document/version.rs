@@ -80,12 +80,17 @@ impl Version {
         Rc::ptr_eq(&self.source, &other.source) && self.variant == other.variant
     }
 
-    /// Returns the title and variant as a sentence.
-    pub(crate) fn description(&self) -> String {
-        let title = match self.scenario.title.as_str() {
+    /// Returns the title, or words that stand in for it.
+    pub(crate) fn title(&self) -> &str {
+        match self.scenario.title.as_str() {
             "" => "Untitled scenario",
             title => title,
-        };
+        }
+    }
+
+    /// Returns the title and variant as a sentence.
+    pub(crate) fn description(&self) -> String {
+        let title = self.title();
         match &self.variant {
             Some(variant) => format!("{title}, variant {variant}."),
             None => format!("{title}."),

@@ -86,7 +86,7 @@ fn edits_keep_a_custom_lesson_while_it_is_valid() {
     let mut app = custom_lesson();
     app.apply(Command::Edit(pause_for(5)));
     assert_eq!(app.panels.notice, None);
-    let shared = |app: &App| link::decode(&app.shared_link().unwrap()).unwrap();
+    let shared = |app: &App| link::decode(&app.shared_url("").unwrap()).unwrap();
     assert!(shared(&app).lesson.is_some() && shared(&app).scenario == **app.scenario());
 
     app.apply(Command::Edit(Edit::RemovePause(PauseRef { process: 0, index: 0 })));
@@ -101,10 +101,9 @@ fn a_solution_is_shared_without_the_lesson() {
     let mut app = custom_lesson();
     send(&mut app, LessonCommand::START_OWN);
     send(&mut app, LessonCommand::Leave);
-    assert_eq!(app.shares_lesson(), Some(true));
+    assert!(app.shared_lesson().is_some());
     app.apply(Command::Edit(pause_for(5)));
-    assert_eq!(app.shares_lesson(), Some(false));
-    assert!(link::decode(&app.shared_link().unwrap()).unwrap().lesson.is_none());
+    assert!(link::decode(&app.shared_url("").unwrap()).unwrap().lesson.is_none());
 }
 
 #[test]
@@ -171,9 +170,9 @@ fn the_course_ends_in_a_playground_where_fencing_works() {
     let mut app = at_step(LESSONS[COURSE_LENGTH - 1], LAST_STEP);
     send(&mut app, LessonCommand::Next);
     assert!(app.lesson().is_none());
-    assert!(app.shown().run().report.is_clean());
-    app.apply(Command::Edit(Edit::Fencing(false)));
     assert_eq!(app.shown().run().report.verdict, Verdict::Harmful);
+    app.apply(Command::Edit(Edit::Fencing(true)));
+    assert!(app.shown().run().report.is_clean());
 }
 
 /// Visits every step as a student who presses Next.

@@ -16,7 +16,7 @@ impl Version {
     /// [requirements on its design](Self::to_design_check).
     ///
     /// Fails if the result exceeds the size limit of a file.
-    pub(crate) fn to_regression_check(&self, is_protected: bool) -> Result<String, Errors> {
+    fn to_regression_check(&self, is_protected: bool) -> Result<String, Errors> {
         let file = self.with_requirements(self.to_json(), is_protected)?;
         write_outcome(&format!("{file:#}"))
     }

@@ -1,4 +1,4 @@
-//! The figure that Export and Embed save, and the name of its file.
+//! The figure that Share saves, and the name of its file.
 
 use crate::app::document::version::Version;
 use crate::app::edit::fencing::is_fenced;
@@ -81,7 +81,7 @@ mod tests {
     }
 
     fn svg(app: &App) -> String {
-        app.embedded_figure().unwrap().picture(app.shown().run()).unwrap().to_svg()
+        app.shared_figure().unwrap().picture(app.shown().run()).unwrap().to_svg()
     }
 
     fn open(text: &str) -> App {
@@ -106,7 +106,7 @@ mod tests {
     fn a_figure_keeps_its_name_and_options_through_edits_and_a_reload() {
         let mut author = page("two-deposits");
         author.settings.view = ViewMode::Detailed;
-        author.panels.layout.embed.settings.edit = false;
+        author.panels.layout.share.figure.edit = false;
         let mut app = open(&svg(&author));
         assert_eq!(svg(&app), svg(&author));
 
@@ -115,7 +115,7 @@ mod tests {
         app.apply(Command::Load(app.document.version().text()));
         let reloaded = App::from_page_load(&Route::default(), Some(&app.draft()), None);
         assert_eq!(file_name(&reloaded), NAME);
-        let options = |app: &App| app.embedded_figure().unwrap().options;
+        let options = |app: &App| app.shared_figure().unwrap().options;
         assert_eq!(options(&reloaded), options(&author));
     }
 
@@ -135,7 +135,7 @@ mod tests {
     fn a_timeline_alone_is_downloaded_without_its_heading() {
         let mut app = page("two-deposits");
         assert!(svg(&app).contains("picture-title"));
-        app.panels.layout.embed.settings.ui = Ui::Bare;
+        app.panels.layout.share.figure.heading = false;
         assert!(!svg(&app).contains("picture-title") && !svg(&app).contains("picture-footer"));
     }
 
@@ -163,7 +163,7 @@ mod tests {
     #[test]
     fn readers_get_the_summary_that_the_author_sees() {
         let shared =
-            |app: &App| link::decode(&app.shared_link().unwrap()).unwrap().scenario.summary;
+            |app: &App| link::decode(&app.scenario_url("").unwrap()).unwrap().scenario.summary;
         let mut app = page("two-deposits");
         let mut own = open(&svg(&app));
         app.apply(set_ttl(8));

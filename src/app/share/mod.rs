@@ -4,5 +4,6 @@ pub(super) mod check;
 pub(crate) mod figure;
 mod lesson;
 mod link;
+pub(crate) mod options;
 pub(crate) mod snippet;
 pub(crate) mod standalone;

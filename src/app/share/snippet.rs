@@ -4,16 +4,24 @@
 use crate::app::lesson::LessonPosition;
 use crate::app::route::{NO_PLAYGROUND_QUERY, Settings, Theme, Ui};
 use leaseline::Run;
+use leaseline::sim::setting::keyword_enums;
 use leaseline_draw::view::{Layout, Scene, SceneOptions, Strip};
 use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
+use std::net::IpAddr;
 
-/// A way to embed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Method {
-    /// With `embed.js`: a figure for a timeline, and the element for a lesson.
-    Script,
-    /// An iframe, for platforms that remove scripts.
-    Iframe,
+/// The relative URL of a copy of the site that lies beside the notes.
+pub(crate) const SITE_FOLDER: &str = "leaseline/";
+
+keyword_enums! {
+    /// A way to embed.
+    #[derive(Default)]
+    pub enum Method {
+        /// With `embed.js`: a figure for a timeline, and the element for a lesson.
+        #[default]
+        Script = "script",
+        /// An iframe, for platforms that remove scripts.
+        Iframe = "iframe",
+    }
 }
 
 /// The scenario that a link or frame shows.
@@ -113,17 +121,12 @@ impl Snippet {
 
     /// Renders an `<iframe>`.
     pub(crate) fn iframe(&self) -> String {
-        // A frame cannot see its page, and most pages stay white whatever the reader's system prefers.
-        let mut light = self.clone();
-        if light.settings.theme == Theme::Auto {
-            light.settings.theme = Theme::Light;
-        }
         // An exercise has no playground, and needs the clipboard for "Copy my solution".
         let allow = if self.settings.playground { "" } else { "allow=\"clipboard-write\" " };
         format!(
             "<iframe src=\"{}\" title=\"{}\" width=\"100%\" height=\"{}\" loading=\"lazy\" \
              {allow}frameborder=\"0\"></iframe>\n",
-            escape_html(&light.url()),
+            escape_html(&self.url()),
             escape_text(&self.title),
             self.height,
         )
@@ -164,6 +167,20 @@ impl Snippet {
             attributes.push(attribute("workbench", "0"));
         }
         attributes
+    }
+}
+
+/// Returns `true` if only this machine can reach `url`.
+pub(crate) fn is_loopback(url: &str) -> bool {
+    let authority = url.split('/').nth(2).unwrap_or_default();
+    let host = match authority.strip_prefix('[') {
+        Some(bracketed) => bracketed.split(']').next(),
+        None => authority.split(':').next(),
+    };
+    let host = host.unwrap_or_default();
+    match host.parse::<IpAddr>() {
+        Ok(address) => address.is_loopback() || address.is_unspecified(),
+        Err(_) => host.rsplit('.').next() == Some("localhost"),
     }
 }
 
@@ -241,6 +258,16 @@ mod tests {
     }
 
     #[test]
+    fn tells_this_machine_from_a_site() {
+        for host in ["127.0.0.1:8080", "localhost", "a.localhost:1", "[::1]:80", "0.0.0.0"] {
+            assert!(is_loopback(&format!("http://{host}/a/")), "{host}");
+        }
+        for host in ["a.example", "127.a.example", "localhost.example", "10.0.0.1:8080"] {
+            assert!(!is_loopback(&format!("https://{host}/localhost/")), "{host}");
+        }
+    }
+
+    #[test]
     fn url_omits_default_settings() {
         let mut snippet = snippet();
         assert_eq!(
@@ -307,7 +334,9 @@ mod tests {
     #[test]
     fn the_guide_shows_the_generated_snippets() {
         let guide = leaseline_verify::files::read("docs/guides/embedding.md");
-        for text in [snippet().iframe(), snippet().element()] {
+        let mut light = snippet();
+        light.settings.theme = Theme::Light;
+        for text in [light.iframe(), snippet().element()] {
             assert!(guide.contains(&text), "the guide is missing\n{text}");
         }
     }

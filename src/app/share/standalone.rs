@@ -2,19 +2,6 @@
 
 use crate::app::document::version::Source;
 use crate::app::route::NO_PLAYGROUND_QUERY;
-use leaseline::sim::setting::keyword_enums;
-
-keyword_enums! {
-    /// The part of the site that a single file opens.
-    pub enum FileContents {
-        /// The current lesson or exercise, without the playground.
-        Lesson = "lesson",
-        /// The current scenario in the playground.
-        Scenario = "scenario",
-        /// All lessons and the playground.
-        Course = "course",
-    }
-}
 
 /// The state that a single file starts in.
 #[derive(Debug, Default)]
@@ -29,8 +16,7 @@ pub(crate) struct StandaloneFile {
 
 impl StandaloneFile {
     /// Describes a file that opens a lesson and keeps students out of the playground.
-    pub(crate) fn lesson(source: &Source, include_answers: bool) -> Self {
-        let first_step = 0;
+    pub(crate) fn lesson(source: &Source, first_step: usize, include_answers: bool) -> Self {
         Self {
             title: source.document.scenario.title.clone(),
             query: NO_PLAYGROUND_QUERY.to_owned(),
@@ -71,7 +57,7 @@ mod tests {
         let variant = Command::SelectVariant(Some("fencing off".to_owned()));
         for command in [Command::Reset, Command::New, Command::Load(custom), variant] {
             app.apply(command);
-            let file = app.standalone_scenario();
+            let file = app.shared_file();
             assert_eq!(open(&file, Route::default()).scenario(), app.scenario());
             assert_ne!(open(&file, other_scenario()).scenario(), app.scenario());
         }
@@ -80,7 +66,8 @@ mod tests {
     #[test]
     fn lesson_file_never_reaches_the_playground() {
         let include_answers = false;
-        let file = StandaloneFile::lesson(&built_in("course/two-holders").source, include_answers);
+        let file =
+            StandaloneFile::lesson(&built_in("course/two-holders").source, 0, include_answers);
         let mut app = open(&file, other_scenario());
         let source = app.lesson_source().unwrap();
         let other = App::new(&other_scenario());
@@ -92,7 +79,7 @@ mod tests {
             Command::Lesson(LessonCommand::Next),
             Command::Lesson(LessonCommand::start("two-holders")),
             Command::Load(other.document.version().text()),
-            Command::OpenLink(other.shared_link().unwrap()),
+            Command::OpenLink(other.document.version().link().unwrap()),
             Command::OpenDraft(Box::new(other.draft())),
         ] {
             app.apply(command);

@@ -11,8 +11,7 @@ use crate::app::document::version::{Version, built_in};
 use crate::app::document::{Gesture, OpenDocument, RunEnd};
 use crate::app::edit::selection::Selection;
 use crate::app::edit::{Edit, EditError, fencing};
-use crate::app::panels::ColumnTab;
-use crate::app::panels::PanelState;
+use crate::app::panels::{Card, ColumnTab, PanelState};
 use crate::app::place::Place;
 use crate::app::playback::Playback;
 use crate::app::playground::strip::edited_parameter;
@@ -42,9 +41,10 @@ impl App {
                 let name = panels.text_file_name.take().filter(|_| panels.text.is_some());
                 self.load(&text, name.filter(|_| !is_svg(&text)));
             }
-            Command::OpenFile { name, text } => self.load(&text, Some(name)),
+            Command::OpenFile { name, text } => self.open_file(name, &text),
             Command::New => self.load(&new_scenario(), None),
             Command::GoTo(place) => self.follow_link(place),
+            Command::EditDesign => self.edit_design(),
             Command::Answer(form) => self.answer(form),
             Command::ShowSchedule(scenario, description) => {
                 self.show_schedule(scenario, description)
@@ -52,12 +52,10 @@ impl App {
             Command::OpenWorstCase(schedule, caption) => {
                 self.try_open(before.worst_case(&schedule, caption))
             }
-            Command::CloseWorstCase => {
-                self.close_worst_case();
-                self.go_to(Place::Check);
-            }
+            Command::CloseWorstCase => self.return_to_report(),
             Command::OpenLink(link) => self.open_link(&link),
             Command::OpenDraft(draft) => self.open_draft(&draft),
+            Command::OpenSaved(draft) => self.open_saved(&draft),
             Command::Lesson(command) => self.apply_lesson_command(command),
             Command::Task(command) => self.apply_task_command(command),
             Command::Exercise(command) => self.apply_exercise_command(command),
@@ -139,6 +137,10 @@ impl App {
     fn finish_command(&mut self, before: &Version) {
         self.sync_exercise_text(before);
         self.record_progress();
+        let is_same_document = before.has_same_origin(self.document.version());
+        if self.panels.layout.card != Some(Card::Share) || !is_same_document {
+            self.panels.layout.share.forget_lesson();
+        }
     }
 
     fn set_panels(&mut self, layout: PanelState) {
@@ -243,6 +245,17 @@ impl App {
         if let Some(case) = &self.document.version().source.worst_case {
             self.open(case.origin.clone());
         }
+    }
+
+    fn return_to_report(&mut self) {
+        self.close_worst_case();
+        self.go_to(Place::Check);
+    }
+
+    fn open_file(&mut self, name: String, text: &str) {
+        // The dialog for grading picks files too, and stays open.
+        self.panels.layout.card.take_if(|card| *card == Card::Open);
+        self.load(text, Some(name));
     }
 
     fn try_open(&mut self, version: Result<Version, Errors>) {

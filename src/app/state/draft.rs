@@ -48,6 +48,11 @@ impl App {
         }
     }
 
+    pub(super) fn open_saved(&mut self, draft: &Draft) {
+        self.panels.layout.card = None;
+        self.open_draft(draft);
+    }
+
     fn restore_version(&mut self, draft: &Draft, version: Version) {
         match draft.step {
             Some(step) => self.restore_lesson_step(draft, version, step.saturating_sub(1)),
@@ -146,9 +151,7 @@ impl App {
 
         // A URL that names only the playground or the examples gets the document of the last visit,
         // unless that was a lesson.
-        let needs_document = matches!(route.place, Some(Place::Playground | Place::Examples))
-            && !route.names_document();
-        if needs_document
+        if route.needs_document()
             && let Some(latest) = latest
             && latest.step.is_none()
         {

@@ -29,6 +29,15 @@ impl App {
         self.suspended_lesson().map(|lesson| lesson.source.clone()).or_else(|| self.lesson_source())
     }
 
+    /// Returns the version in the playground, or the one that the teacher is trying as a student.
+    /// Returns `None` during any other lesson.
+    pub(super) fn own_version(&self) -> Option<&Version> {
+        match &self.editor {
+            Some(editor) if self.is_trying_exercise() => Some(editor.document.version()),
+            _ => self.lesson().is_none().then(|| self.document.version()),
+        }
+    }
+
     /// Returns `true` if the playground or its text editor holds a lesson of the user's own.
     pub(crate) fn is_writing_exercise(&self) -> bool {
         let Version { source, variant, .. } = self.document.version();
@@ -79,8 +88,6 @@ impl App {
                     self.save_exercise();
                 }
                 self.panels.layout.card = Some(card);
-                // An embedded exercise is for students.
-                self.panels.layout.embed.answers = false;
             }
             // Clearing the field also clears the error about its previous contents.
             ExerciseCommand::OpenLink(text) if text.is_empty() => self.panels.notice = None,

@@ -234,7 +234,7 @@ fn text_is_unsaved_until_it_is_applied() {
         app.apply(Command::CheckText(text));
         assert!(app.has_unsaved_text());
     }
-    app.apply(Command::Exercise(ExerciseCommand::Show(crate::app::panels::Card::Embed)));
+    app.apply(Command::Exercise(ExerciseCommand::Show(crate::app::panels::Card::Share)));
     assert!(!app.has_unsaved_text());
 }
 

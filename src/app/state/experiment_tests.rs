@@ -95,9 +95,9 @@ fn fencing_and_starting_over_end_the_default_run_at_170() {
 #[test]
 fn a_client_that_quit_before_its_write_can_start_over() {
     let mut noticed = page("two-deposits");
-    noticed.apply(Command::Edit(Edit::System(
-        *System::ALL.iter().find(|it| it.name == "etcd").unwrap(),
-    )));
+    let mut file = noticed.document.version().to_json();
+    file["clients"][0]["lease"] = json!({ "local_check": "ttl" });
+    noticed.apply(Command::Load(file.to_string()));
     let mut checked = page("two-deposits");
     edit_program(&mut checked, ClientEdit::Add(NewStep::Check));
     for mut app in [noticed, checked] {

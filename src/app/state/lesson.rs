@@ -122,6 +122,9 @@ impl App {
         }
         match lesson.successor() {
             Some(name) => self.apply_lesson_command(LessonCommand::start(name)),
+            None if lesson.gallery_index().is_some() && !self.settings.is_embedded() => {
+                self.go_to(Place::Playground);
+            }
             None => self.open_in_playground(),
         }
     }

@@ -20,8 +20,10 @@ mod task;
 mod task_tests;
 #[cfg(test)]
 mod tests;
+mod work;
 
 use crate::app::document::OpenDocument;
+use crate::app::document::draft::Draft;
 use crate::app::document::version::{Version, built_in};
 use crate::app::edit::selection::Selection;
 use crate::app::edit::tab::Tab;
@@ -40,6 +42,7 @@ use leaseline_draw::Shared;
 use std::rc::Rc;
 
 pub(crate) use draft::Navigation;
+pub(crate) use work::WorkChange;
 
 /// The state of the page.
 ///
@@ -63,6 +66,8 @@ pub(crate) struct App {
     pub embed_error: Option<String>,
     /// The solved steps of the course.
     pub course: CourseProgress,
+    /// What the playground showed before this page load, in any tab.
+    pub last_playground: Option<Draft>,
     /// The place to show while no lesson is open.
     page: Place,
     /// The latest lesson. It is kept, suspended, while another place is on display.
@@ -101,6 +106,7 @@ impl App {
             picture: None,
             embed_error: None,
             course: CourseProgress::default(),
+            last_playground: None,
             page: Place::Playground,
             lesson: None,
             set_aside: None,
@@ -155,11 +161,7 @@ impl App {
             return;
         }
         match route.place {
-            // With no design to report on, start from the form's default answers.
-            Some(Place::Check) if !route.names_document() => {
-                self.answer(Rc::default());
-                self.document.clear_history();
-            }
+            Some(Place::Check) if !route.names_document() => self.show_sample_design(),
             Some(place) => self.go_to(place),
             None => {}
         }

@@ -15,6 +15,7 @@ use leaseline_design::availability::AvailabilityMetric;
 
 use crate::app::command::Command;
 use crate::app::document::OpenDocument;
+use crate::app::document::draft::Draft;
 use crate::app::document::version::built_in;
 use crate::app::edit::Edit;
 use crate::app::edit::tab::editable_processes;
@@ -36,7 +37,42 @@ impl App {
         if place == Place::Check && !self.document.is_edited() {
             self.close_worst_case();
         }
+        if place != Place::Check && self.shows_sample_design() {
+            self.document = self.last_document().unwrap_or_else(default_document);
+            self.reset_view();
+        }
         self.go_to(place);
+    }
+
+    /// Takes the report's design to the playground, where even the sample then stays.
+    pub(super) fn edit_design(&mut self) {
+        self.go_to(Place::Playground);
+        self.last_playground = self.playground_draft();
+    }
+
+    /// Shows the form's default answers, for a user who has no design to report on.
+    pub(super) fn show_sample_design(&mut self) {
+        self.answer(Rc::default());
+        self.document.clear_history();
+    }
+
+    /// Returns `true` while the report is about the sample, and the user has done nothing with it.
+    fn shows_sample_design(&self) -> bool {
+        self.place() == Place::Check
+            && !self.document.is_edited()
+            && !self.document.can_undo()
+            && DesignForm::default().design().is_ok_and(|sample| sample == **self.scenario())
+    }
+
+    /// Captures the playground's document, unless a lesson or the sample design has displaced it.
+    pub(crate) fn playground_draft(&self) -> Option<Draft> {
+        let version = self.own_version().filter(|_| !self.shows_sample_design());
+        version.map(Draft::of_playground)
+    }
+
+    /// Returns the playground's document from before this page load, if it can still be opened.
+    fn last_document(&self) -> Option<OpenDocument> {
+        OpenDocument::new(self.last_playground.as_ref()?.version().ok()?).ok()
     }
 
     pub(in crate::app) fn go_to(&mut self, place: Place) {
@@ -53,7 +89,7 @@ impl App {
         if self.lesson().is_some() {
             self.leave_lesson_for(place);
         } else if self.page == Place::Examples && place == Place::Check && self.is_untouched() {
-            self.answer(Rc::default());
+            self.show_sample_design();
         }
         self.viewport.rest(self.document.shown().run());
         self.page = place;
@@ -69,28 +105,23 @@ impl App {
     /// default.
     fn leave_lesson_for(&mut self, place: Place) {
         self.finish_interaction();
-        let has_own_document = self.restore_playground();
-        if !has_own_document {
-            let default = OpenDocument::new(built_in(DEFAULT_SCENARIO));
-            self.document = default.expect("gallery scenarios compile");
-        }
+        let own = self.set_aside.take().or_else(|| self.last_document());
+        let has_own_document = own.is_some();
+        self.document = own.unwrap_or_else(default_document);
         self.leave_lesson();
         self.reset_view();
 
-        // With no design to report on, start from the form's default answers.
         if !has_own_document && place == Place::Check {
-            self.answer(Rc::default());
+            self.show_sample_design();
         }
     }
 
-    /// Brings back the document that an open lesson displaced. Returns `false` if there is none.
-    pub(super) fn restore_playground(&mut self) -> bool {
-        match self.set_aside.take() {
-            Some(document) if self.lesson().is_some() => {
-                self.document = document;
-                true
-            }
-            _ => false,
+    /// Brings back the document that an open lesson displaced, if there is one.
+    pub(super) fn restore_playground(&mut self) {
+        if let Some(document) = self.set_aside.take()
+            && self.lesson().is_some()
+        {
+            self.document = document;
         }
     }
 
@@ -143,7 +174,7 @@ impl App {
         let harmful = self.with_own_needs(harmful);
         let is_own_schedule = Scenario { until: own.until, ..Scenario::clone(&harmful) } == **own;
         if is_own_schedule {
-            Command::GoTo(Place::Playground)
+            Command::EditDesign
         } else if self.is_calm() {
             // There are no pauses or faults to lose, so the schedule can be an ordinary edit.
             Command::ShowSchedule(harmful, "A harmful schedule".to_owned())
@@ -183,6 +214,10 @@ impl App {
         let scenario = self.document.version().scenario.clone();
         self.panels.typed_form = Some(TypedForm { form, scenario });
     }
+}
+
+fn default_document() -> OpenDocument {
+    OpenDocument::new(built_in(DEFAULT_SCENARIO)).expect("gallery scenarios compile")
 }
 
 /// Gives a new design the needs of the old one, and its pauses and faults if they still apply.

@@ -238,7 +238,7 @@ fn edits_survive_a_visit_to_every_place() {
 fn an_answer_keeps_the_pause_that_the_user_drew() {
     let mut app = App::new(&Route { place: Some(Place::Check), ..Route::default() });
     let form = app.design_form().expect("the page starts with the questions");
-    app.apply(Command::GoTo(Place::Playground));
+    app.apply(Command::EditDesign);
     draw(&mut app, Tool::Pause, A, 1000, 30_000);
     assert!(app.design_form().is_some(), "a pause is not part of the design");
     app.apply(Command::Answer(Rc::new(DesignForm {

@@ -1,45 +1,129 @@
 //! The links, figures and files that share the state, and the opening of a link.
 
-use crate::app::command::Command;
+use crate::app::command::{Command, ExerciseCommand};
 use crate::app::describe;
 use crate::app::document::version::{Source, Version};
-use crate::app::lesson::LessonCommand;
+use crate::app::lesson::{LessonCommand, OpenLesson};
+use crate::app::panels::Card;
 use crate::app::place::Place;
-use crate::app::route::Ui;
-use crate::app::share::snippet::LinkTarget;
+use crate::app::route::{NO_PLAYGROUND_QUERY, Settings, Theme, Ui};
+use crate::app::share::options::{Contents, FigureChoices, ShareTab};
+use crate::app::share::snippet::{LESSON_HEIGHT, LinkTarget, Method, Snippet, height_for};
 use crate::app::share::standalone::StandaloneFile;
 use crate::app::state::App;
 use leaseline::scenario::link::{self, LinkError};
-use leaseline::scenario::{Document, Errors, FigureOptions, ViewMode};
+use leaseline::scenario::{Document, Errors, ViewMode};
 use leaseline_draw::Placement;
 use leaseline_draw::figure::FigureFile;
 use std::rc::Rc;
 
 impl App {
-    /// Returns whether a shared link includes the custom lesson, or `None` without such a lesson.
-    ///
-    /// If the user has left the lesson and the scenario is edited, the edits are assumed to be
-    /// their solution to a task. By default, a link to a solution omits the lesson.
-    pub(crate) fn shares_lesson(&self) -> Option<bool> {
-        self.document.version().custom_lesson()?;
-        let is_solution = self.document.is_edited() && self.suspended_lesson().is_some();
-        Some(self.panels.layout.share_lesson.unwrap_or(!is_solution))
+    /// Returns the command that opens the Share dialog.
+    pub(crate) fn share_command(&self) -> Command {
+        if self.lesson().is_none() && self.is_writing_exercise() && !self.shows_solution() {
+            Command::Exercise(ExerciseCommand::Show(Card::Share))
+        } else {
+            self.panels.layout.update(|panels| panels.card = Some(Card::Share))
+        }
     }
 
-    /// Returns the query parameters of a shared link.
-    pub(crate) fn shared_query(&self) -> Vec<String> {
+    /// Returns `true` if the user has left a lesson with edits, which may be their solution.
+    fn shows_solution(&self) -> bool {
+        self.document.is_edited() && self.suspended_lesson().is_some()
+    }
+
+    /// Returns what the open tab of Share can hand out. The first is the default.
+    pub(crate) fn offered_contents(&self) -> Vec<Contents> {
+        let tab = self.panels.layout.share.tab;
+        let mut offered = vec![Contents::Scenario];
+        if tab != ShareTab::Slides && self.exercise().is_some() {
+            let is_own = self.document.version().custom_lesson().is_some();
+            let comes_first = self.lesson().is_some() || (is_own && !self.shows_solution());
+            offered.insert(usize::from(!comes_first), Contents::Lesson);
+        }
+        if tab == ShareTab::Offline {
+            offered.push(Contents::Course);
+        }
+        offered
+    }
+
+    /// Returns what Share hands out.
+    pub(crate) fn shared_contents(&self) -> Contents {
+        let offered = self.offered_contents();
+        let chosen = self.panels.layout.share.contents;
+        chosen.filter(|chosen| offered.contains(chosen)).unwrap_or(offered[0])
+    }
+
+    /// Returns the lesson that Share hands out, unless it hands out something else.
+    pub(crate) fn shared_lesson(&self) -> Option<Rc<Source>> {
+        self.exercise().filter(|_| self.shared_contents() == Contents::Lesson)
+    }
+
+    /// Returns whether a shared lesson keeps its answers. By default, an exercise does not.
+    pub(crate) fn shares_answers(&self) -> bool {
+        let is_exercise = self.exercise().is_some_and(|source| source.is_exercise());
+        self.panels.layout.share.answers.unwrap_or(!is_exercise)
+    }
+
+    /// Returns the index of the step at which a shared lesson starts. By default, a file has the
+    /// whole lesson, and everything else starts at the current step.
+    pub(crate) fn first_shared_step(&self) -> usize {
+        let options = &self.panels.layout.share;
+        let current = self.lesson().filter(|_| options.tab != ShareTab::Offline);
+        options.step.or(current.map(OpenLesson::index)).unwrap_or(0)
+    }
+
+    /// Returns the version that Share hands out as a scenario.
+    fn shared_version(&self) -> Version {
+        let mut version = self.document.version().clone();
+        // Outside its lesson, a step's own changes count as edits.
+        version.edited |= self.lesson().is_some();
+        version
+    }
+
+    /// Returns the URL that opens the scenario alone, in the current place and view.
+    pub(crate) fn scenario_url(&self, base_url: &str) -> Result<String, LinkError> {
+        let link = link::encode(&self.shared_version().shared_scenario())?;
         let page =
             (self.place() == Place::Check).then(|| format!("page={}", Place::Check.keyword()));
-        page.into_iter().chain(self.settings.shared_query()).collect()
+        let query: Vec<_> = page.into_iter().chain(self.settings.shared_query()).collect();
+        Ok(LinkTarget::Link(link).url(base_url, &query))
     }
 
-    /// Returns the link for the Share card.
-    pub(crate) fn shared_link(&self) -> Result<String, LinkError> {
-        let version = self.document.version();
-        match (self.shares_lesson(), version.custom_lesson()) {
-            (Some(true), Some(source)) => link::encode_lesson(&source.document),
-            _ => link::encode(&version.shared_scenario()),
+    /// Returns the URL on the tab Link.
+    pub(crate) fn shared_url(&self, base_url: &str) -> Result<String, LinkError> {
+        let Some(source) = self.shared_lesson() else { return self.scenario_url(base_url) };
+        let target = source.lesson_target(self.first_shared_step(), self.shares_answers())?;
+        // The playground would give away the answer.
+        let query = (!self.shares_answers()).then(|| NO_PLAYGROUND_QUERY.to_owned());
+        Ok(target.url(base_url, query.as_slice()))
+    }
+
+    /// Returns the iframe or element on the tab Course notes, for the site at `base_url`.
+    pub(crate) fn shared_snippet(&self, base_url: &str) -> Result<Snippet, LinkError> {
+        let options = &self.panels.layout.share;
+        let base_url = base_url.to_owned();
+        let title = self.scenario().title.clone();
+        if let Some(source) = self.shared_lesson() {
+            let target = source.lesson_target(self.first_shared_step(), self.shares_answers())?;
+            let settings = Settings {
+                ui: Ui::Minimal,
+                // Unlike the element, a frame cannot see its page, and most pages are white.
+                theme: if options.method == Method::Iframe { Theme::Light } else { Theme::Auto },
+                playground: !source.is_exercise(),
+                ..Settings::default()
+            };
+            return Ok(Snippet { base_url, target, title, settings, height: LESSON_HEIGHT });
         }
+
+        let version = self.shared_version();
+        let target = match version.link_target() {
+            Ok(target @ LinkTarget::Gallery { .. }) => target,
+            _ => LinkTarget::Link(link::encode(&version.shared_scenario())?),
+        };
+        let settings = Settings { view: self.settings.view, ..options.figure.frame_settings() };
+        let height = height_for(self.shown().run(), settings);
+        Ok(Snippet { base_url, target, title, settings, height })
     }
 
     /// Returns the link target for the current state. A link to a lesson omits the user's edits.
@@ -73,28 +157,17 @@ impl App {
         }
     }
 
-    /// Returns the figure that the Embed dialog's choices describe.
-    pub(crate) fn embedded_figure(&self) -> Result<FigureFile, Errors> {
-        let version = self.document.version();
-        let settings = self.panels.layout.embed.settings;
-        let mut figure = version.figure()?;
-        if version.source.document.figure.is_none() {
-            // This is a typical column of text.
-            figure.options.width = Some("760px".to_owned());
-        }
-        let is_bare = settings.ui == Ui::Bare;
-        // The picture has what the live figure has, unless the author has chosen otherwise.
-        let is_choice_new = is_bare != (figure.options.bare == Some(true));
-        figure.options = FigureOptions {
-            heading: if is_choice_new { Some(!is_bare) } else { figure.options.heading },
-            view: Some(self.settings.view),
-            strip: Some(settings.strip),
-            tokens: Some(true),
-            bare: Some(is_bare),
-            edit: Some(settings.edit),
-            ..figure.options
-        };
+    /// Returns the figure that the choices in Share describe.
+    pub(crate) fn shared_figure(&self) -> Result<FigureFile, Errors> {
+        let mut figure = self.shared_version().figure()?;
+        figure.options = self.panels.layout.share.figure.apply(figure.options);
+        figure.options.view = Some(self.settings.view);
         Ok(figure)
+    }
+
+    /// Returns the name of the file of [`Self::shared_figure`].
+    pub(crate) fn figure_name(&self, figure: &FigureFile) -> String {
+        self.shared_version().figure_name(&figure.options)
     }
 
     /// Returns the place of the drawing in the picture of `document`, if this page is its live figure.
@@ -106,13 +179,10 @@ impl App {
         FigureFile::new(document).placement(&document.scenario.run().ok()?)
     }
 
-    /// Sets the Messages switch and the Embed dialog to the open figure's options, if it is one.
+    /// Sets the Messages switch and the Share dialog to the open figure's options, if it is one.
     pub(super) fn adopt_figure_options(&mut self) {
         let Some(options) = &self.document.version().source.document.figure else { return };
-        let settings = &mut self.panels.layout.embed.settings;
-        settings.strip = options.strip == Some(true);
-        settings.ui = if options.bare == Some(true) { Ui::Bare } else { Ui::Minimal };
-        settings.edit = options.edit != Some(false);
+        self.panels.layout.share.figure = FigureChoices::of(options);
         // The element's attributes decide what an embed shows.
         if !self.settings.is_embedded() {
             self.settings.view = options.view.unwrap_or(ViewMode::Simple);
@@ -127,9 +197,20 @@ impl App {
         }
     }
 
-    /// Describes a file that opens the current scenario in the current view.
-    pub(crate) fn standalone_scenario(&self) -> StandaloneFile {
-        let version = self.document.version();
+    /// Describes the file on the tab Offline.
+    pub(crate) fn shared_file(&self) -> StandaloneFile {
+        if let Some(source) = self.shared_lesson() {
+            return StandaloneFile::lesson(
+                &source,
+                self.first_shared_step(),
+                self.shares_answers(),
+            );
+        }
+        if self.shared_contents() == Contents::Course {
+            return StandaloneFile::default();
+        }
+
+        let version = self.shared_version();
         let settings = self.settings.shared_query();
         let title = version.scenario.title.clone();
         if let Ok(target @ LinkTarget::Gallery { .. }) = version.link_target() {

@@ -1,4 +1,4 @@
-//! Holds back the link to an exercise until the exercise has passed its check.
+//! Holds back an exercise for students until it has passed its check.
 
 use crate::ui::request::{Reply, use_reply};
 use crate::ui::widgets::RELOAD_ADVICE;
@@ -25,7 +25,7 @@ pub(crate) fn WhenReady(Props { exercise, children }: &Props) -> Html {
                 <div role="alert" class="warnings" data-testid="not-ready">
                     <p>
                         <b>{ "Not ready for students." }</b>
-                        { " Fix these problems to get the link:" }
+                        { " Fix these problems first:" }
                     </p>
                     <ol>{ for items }</ol>
                 </div>

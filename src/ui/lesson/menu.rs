@@ -119,16 +119,12 @@ fn actions(MenuProps { panels, dispatch, .. }: &MenuProps) -> Html {
         }
     };
     let present = panels.update(|panels| panels.presenting = true);
-    let embed = panels.update(|panels| panels.card = Some(Card::Embed));
-    let download = panels.update(|panels| panels.card = Some(Card::Standalone));
     let write = panels.update(|panels| panels.card = Some(Card::NewExercise));
     let grade = Command::Exercise(ExerciseCommand::Show(Card::Grade));
     html! {
         <details class="for-teachers">
             <summary data-testid="for-teachers">{ "For teachers" }</summary>
             { button("present-lesson", Icon::PRESENT, "Present this lesson", present) }
-            { button("embed-lesson", Icon::EMBED, "Embed in course notes", embed) }
-            { button("download-lesson", Icon::EXPORT, "Download as one HTML file", download) }
             { button("write-exercise", Icon::TEXT, "Write an exercise", write) }
             { button("grade-solutions", Icon::CHECK, "Grade solutions", grade) }
         </details>

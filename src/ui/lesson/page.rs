@@ -65,6 +65,10 @@ fn top_bar(app: &App, lesson: &OpenLesson, dispatch: &Callback<Command>) -> Html
             }
             if app.settings.playground { { lesson_menu(app, lesson, dispatch) } }
             <nav class="lesson-steps" aria-label="Steps">{ for steps }</nav>
+            if has_places {
+                <button type="button" class="quiet-button share-lesson" data-testid="share"
+                    onclick={click(dispatch, app.share_command())}>{ "Share" }</button>
+            }
             if app.settings.playground {
                 <button type="button" class="quiet-button leave" data-testid="leave-lesson"
                     onclick={click(dispatch, leave)}>

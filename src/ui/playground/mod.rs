@@ -77,7 +77,7 @@ fn notices(app: &App, dispatch: &Callback<Command>) -> Html {
             if app.document.is_edited() && session::is_unsaved() {
                 <p class="warnings" role="alert" data-testid="unsaved">
                     { "This browser or frame does not let Leaseline store your changes. To keep \
-                       them, copy a link with Share." }
+                       them, choose Save as JSON in the ⋯ menu, or copy a link with Share." }
                 </p>
             }
             { warnings(app) }

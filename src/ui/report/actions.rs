@@ -1,12 +1,11 @@
-//! Hands the report to someone else as Markdown.
+//! Hands the report to someone else as Markdown, or to CI as a check.
 
 use crate::app::command::Command;
 use crate::app::panels::{Card, CopyAttempt, PanelState};
-use crate::app::share::snippet::LinkTarget;
 use crate::app::state::App;
 use crate::ui::context::PageContext;
 use crate::ui::dialogs::{copy, select_on_focus};
-use crate::ui::widgets::{close_dialog, dialog};
+use crate::ui::widgets::{click, close_dialog, dialog};
 use crate::web;
 use yew::prelude::*;
 
@@ -14,12 +13,11 @@ use yew::prelude::*;
 fn markdown(context: &PageContext) -> Option<String> {
     let app = &context.settled;
     let report = context.explorer.reports.finished()?;
-    let link = app.shared_link().ok().filter(|_| !web::is_standalone());
-    let url = link.map(|link| LinkTarget::Link(link).url(&context.base_url, &app.shared_query()));
+    let url = app.scenario_url(&context.base_url).ok().filter(|_| !web::is_standalone());
     Some(report.to_markdown(url.as_deref()))
 }
 
-/// Renders the button "Copy as Markdown".
+/// Renders the buttons "Check it in CI" and "Copy as Markdown".
 pub(crate) fn actions(context: &PageContext) -> Html {
     let panels = &context.settled.panels.layout;
     let text = markdown(context);
@@ -32,13 +30,18 @@ pub(crate) fn actions(context: &PageContext) -> Html {
     // The button says "Copied" until it loses the focus.
     let forget_copy = panels.update(|panels| panels.copied = None);
     let onblur = is_copied.then(|| context.dispatch.reform(move |_| forget_copy.clone()));
+    let open_check = panels.update(|panels| panels.card = Some(Card::CiCheck));
     html! {
-        <button type="button" class="button copy-markdown" data-testid="copy-markdown"
-            disabled={oncopy.is_none()} onclick={oncopy} {onblur}>
-            <span aria-live="polite">
-                { if is_copied { "Copied" } else { "Copy as Markdown" } }
-            </span>
-        </button>
+        <>
+            <button type="button" class="button" data-testid="to-ci"
+                onclick={click(&context.dispatch, open_check)}>{ "Check it in CI" }</button>
+            <button type="button" class="button copy-markdown" data-testid="copy-markdown"
+                disabled={oncopy.is_none()} onclick={oncopy} {onblur}>
+                <span aria-live="polite">
+                    { if is_copied { "Copied" } else { "Copy as Markdown" } }
+                </span>
+            </button>
+        </>
     }
 }
 

@@ -6,7 +6,6 @@
 
 use crate::app::command::Command;
 use crate::app::describe;
-use crate::app::place::Place;
 use crate::app::run::Run;
 use crate::app::state::App;
 use crate::ui::explanation::headline;
@@ -153,7 +152,7 @@ pub(super) fn evidence(app: &App, report: &DesignReport, dispatch: &Callback<Com
         }
     };
     if let Some(incident) = &report.incident {
-        return picture("Your run", None, &incident.scenario, Command::GoTo(Place::Playground));
+        return picture("Your run", None, &incident.scenario, Command::EditDesign);
     }
     let conclusion = &report.conclusion;
     if let Some(scenario) = &conclusion.counterexample {

@@ -3,7 +3,6 @@
 use super::SectionProps;
 use crate::app::command::Command;
 use crate::app::describe;
-use crate::app::place::Place;
 use crate::app::report::checklist::Advice;
 use crate::app::run::ShownScenario;
 use crate::ui::widgets::{rating_icon, show_record};
@@ -30,7 +29,7 @@ fn items(SectionProps { shown, dispatch }: &SectionProps) -> Html {
             // Go to the playground first, and then show the record there.
             let dispatch = dispatch.clone();
             show_record(&dispatch, example.at, Some(example.record)).reform(move |event| {
-                dispatch.emit(Command::GoTo(Place::Playground));
+                dispatch.emit(Command::EditDesign);
                 event
             })
         });

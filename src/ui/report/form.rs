@@ -7,7 +7,6 @@
 
 use crate::app::command::Command;
 use crate::app::describe;
-use crate::app::place::Place;
 use crate::app::report::{Basic, DesignForm, Extras, Lock};
 use crate::app::state::App;
 use crate::ui::dialogs::select_on_focus;
@@ -111,7 +110,7 @@ fn design_summary(app: &App, dispatch: &Callback<Command>) -> Html {
         <>
             { facts(app) }
             <button type="button" class="button" data-testid="show-design"
-                onclick={click(dispatch, Command::GoTo(Place::Playground))}>
+                onclick={click(dispatch, Command::EditDesign)}>
                 { "Edit it in the playground" }
             </button>
             if app.settings.edit {
@@ -153,7 +152,7 @@ fn OpenButton(OpenButtonProps { design, is_calm, dispatch }: &OpenButtonProps) -
             "A schedule that tests the design".to_owned(),
         )),
         // The worker has failed, which the playground reports.
-        _ => Some(Command::GoTo(Place::Playground)),
+        _ => Some(Command::EditDesign),
     };
     let on_ready = dispatch.clone();
     use_effect_with(command, move |command| {
@@ -166,7 +165,7 @@ fn OpenButton(OpenButtonProps { design, is_calm, dispatch }: &OpenButtonProps) -
     let onclick = if *is_calm {
         Callback::from(move |_| requested.set(Some(design.clone())))
     } else {
-        click(dispatch, Command::GoTo(Place::Playground))
+        click(dispatch, Command::EditDesign)
     };
     html! {
         <button type="button" class="button" data-testid="show-design" {onclick}>

@@ -7,7 +7,8 @@ use crate::app::place::Place;
 use crate::app::route::Theme;
 use crate::app::state::App;
 use crate::app::status::announcement;
-use crate::ui::dialogs::{ScenarioFile, TEXT_FIELD_ID};
+use crate::ui::context::ScenarioFile;
+use crate::ui::dialogs::TEXT_FIELD_ID;
 use crate::ui::examples;
 use crate::ui::lesson::task_announcement;
 use crate::ui::widgets::CLOSE_BUTTON_ID;
@@ -235,10 +236,15 @@ pub(super) fn use_media_query(query: &'static str) -> bool {
     *matches
 }
 
-/// Returns the scenario as a file, which is encoded again only when the scenario changes.
+/// Returns the scenario as a file, which is encoded again only when it changes. An open text editor
+/// has the latest state.
 #[hook]
 pub(super) fn use_scenario_file(app: &App) -> ScenarioFile {
-    let file = use_memo(app.document.version().clone(), ScenarioFile::new);
+    let typed = app.panels.text.as_ref().map(|source| source.text.clone());
+    let file = use_memo((app.document.version().clone(), typed), |(version, typed)| ScenarioFile {
+        name: format!("{}.json", version.file_name()).into(),
+        url: web::json_url(&typed.clone().unwrap_or_else(|| version.text())).into(),
+    });
     ScenarioFile::clone(&file)
 }
 

@@ -4,9 +4,9 @@ use crate::app::command::Command;
 use crate::app::panels::Card;
 use crate::app::place::Place;
 use crate::app::state::App;
+use crate::ui::context::ScenarioFile;
 use crate::ui::navigation::places;
 use crate::ui::playground::title_row;
-use crate::ui::shell::files::open_selected_file;
 use crate::ui::widgets::{Icon, click, icon, icon_button, view_controls};
 use crate::web;
 use leaseline_draw::Shared;
@@ -22,12 +22,13 @@ pub(crate) struct HeaderProps {
     pub phone: bool,
     /// Buttons that belong to the current place.
     pub actions: Html,
+    pub file: ScenarioFile,
     pub dispatch: Callback<Command>,
 }
 
 /// Renders the header.
 pub(crate) fn header(props: &HeaderProps) -> Html {
-    let HeaderProps { app, phone, actions, dispatch } = props;
+    let HeaderProps { app, phone, actions, dispatch, .. } = props;
     let has_document = app.place() != Place::Examples;
     let can_edit = has_document && app.settings.edit;
     let undo = app.document.can_undo().then(|| click(dispatch, Command::Undo));
@@ -43,7 +44,7 @@ pub(crate) fn header(props: &HeaderProps) -> Html {
             { actions.clone() }
             if has_document && !phone {
                 <button type="button" class="button" data-testid="share"
-                    onclick={click(dispatch, open_dialog(app, Card::Share))}>{ "Share" }</button>
+                    onclick={click(dispatch, app.share_command())}>{ "Share" }</button>
             }
             <button type="button" class="plain" popovertarget="more-menu" data-testid="more"
                 aria-label="More" title="More">
@@ -59,12 +60,8 @@ pub(crate) fn header(props: &HeaderProps) -> Html {
     }
 }
 
-/// Returns the command that opens a dialog, without the result of an earlier copy.
 fn open_dialog(app: &App, card: Card) -> Command {
-    app.panels.layout.update(|panels| {
-        panels.card = Some(card);
-        panels.copied = None;
-    })
+    app.panels.layout.update(|panels| panels.card = Some(card))
 }
 
 impl HeaderProps {
@@ -78,25 +75,13 @@ impl HeaderProps {
 }
 
 fn document_items(props: &HeaderProps) -> Html {
-    let HeaderProps { app, phone, dispatch, .. } = props;
-    let dispatch = dispatch.clone();
-    let onchange = Callback::from(move |event: Event| {
-        open_selected_file(&event, &dispatch);
-        // Unlike a button, a file input cannot close the menu by itself.
-        if let Some(menu) = web::find_by_id("more-menu") {
-            web::ok_or_log("close the menu", menu.unchecked_into::<HtmlElement>().hide_popover());
-        }
-    });
+    let HeaderProps { app, phone, .. } = props;
     let new_exercise = open_dialog(app, Card::NewExercise);
     html! {
         <>
             { props.item("new", "New scenario", Icon::PLUS, Command::New) }
             { props.item("new-exercise", "New exercise", Icon::PLUS, new_exercise) }
-            <label class="plain" title="You can also drop a file on the page, or paste one.">
-                { icon(Icon::OPEN) }{ "Open a file…" }
-                <input type="file" accept=".json,.svg" data-testid="open-file"
-                    {onchange} />
-            </label>
+            { props.item("open", "Open…", Icon::OPEN, open_dialog(app, Card::Open)) }
             if app.place() == Place::Playground {
                 { props.item("open-text", "Edit as text", Icon::TEXT, Command::OpenText) }
             }
@@ -112,19 +97,20 @@ fn document_items(props: &HeaderProps) -> Html {
 
 fn sharing_items(props: &HeaderProps) -> Html {
     let app = &props.app;
-    let share = open_dialog(app, Card::Share);
-    let embed = open_dialog(app, Card::Embed);
-    let export = open_dialog(app, Card::Export);
-    let ci_check = open_dialog(app, Card::CiCheck);
+    let ScenarioFile { name, url } = &props.file;
+    // Unlike a button, a link cannot close the menu by itself.
+    let onclick = |_| {
+        if let Some(menu) = web::find_by_id("more-menu") {
+            web::ok_or_log("close the menu", menu.unchecked_into::<HtmlElement>().hide_popover());
+        }
+    };
     let present = app.panels.layout.update(|panels| panels.presenting = true);
     html! {
         <>
-            if props.phone { { props.item("share", "Share", Icon::SHARE, share) } }
-            { props.item("embed", "Embed in course notes", Icon::EMBED, embed) }
-            { props.item("export", "Export: image, HTML, JSON, CI check", Icon::EXPORT, export) }
-            if app.place() == Place::Check {
-                { props.item("to-ci", "Check it in CI", Icon::EXPORT, ci_check) }
-            }
+            if props.phone { { props.item("share", "Share", Icon::SHARE, app.share_command()) } }
+            <a class="plain" data-testid="save-json" download={name} href={url} {onclick}>
+                { icon(Icon::EXPORT) }{ "Save as JSON" }
+            </a>
             { props.item("present", "Present", Icon::PRESENT, present) }
         </>
     }

@@ -9,10 +9,7 @@ use crate::app::place::Place;
 use crate::app::route::{NO_PLAYGROUND_QUERY, Ui};
 use crate::app::state::App;
 use crate::ui::context::PageContext;
-use crate::ui::dialogs::{
-    ci_dialog, embed_dialog, export_dialog, help, share_dialog, standalone_dialog,
-    student_link_dialog,
-};
+use crate::ui::dialogs::{OpenDialog, ci_dialog, help, share_dialog};
 use crate::ui::explanation::verdict;
 use crate::ui::playground::{
     cut_off_notice, editor, fencing_control, has_own_error, warnings, with_code_panel,
@@ -26,7 +23,6 @@ use crate::ui::widgets::{
     Icon, caption, click, close_dialog, dialog, icon_button, logo, messages_switch, notice_bar,
     play_button, playback_controls,
 };
-use crate::web;
 use leaseline_draw::part::part;
 use leaseline_draw::render::{legend, summary};
 use yew::prelude::*;
@@ -39,6 +35,7 @@ pub(super) fn full_page(app: &App, context: &PageContext, content: Html) -> Html
         app: context.settled.clone(),
         phone: context.phone,
         actions: if has_actions { actions(context) } else { Html::default() },
+        file: context.scenario_file.clone(),
         dispatch: context.dispatch.clone(),
     };
     html! {
@@ -170,24 +167,15 @@ pub(super) fn dialogs(app: &App, context: &PageContext) -> Html {
     let panels = &app.panels.layout;
     let dispatch = &context.dispatch;
     let answer = context.explorer.design.as_ref().map(|design| design.conclusion.rating);
+    let file_dispatch = dispatch.clone();
+    let onpick = Callback::from(move |event| open_selected_file(&event, &file_dispatch));
     let open_dialog = match panels.card {
         Some(Card::Share) => share_dialog(app, &context.base_url, dispatch),
-        Some(Card::Standalone) => standalone_dialog(app, dispatch),
-        // Snippets and student links need a hosted site, so a single file offers another file.
-        Some(Card::Embed | Card::StudentLink) if web::is_standalone() => {
-            standalone_dialog(app, dispatch)
-        }
-        Some(Card::Embed) => embed_dialog(app, &context.base_url, dispatch),
-        Some(Card::Export) => export_dialog(app, answer, &context.scenario_file, dispatch),
+        Some(Card::Open) => html! { <OpenDialog {onpick} close={close_dialog(app)} {dispatch} /> },
         Some(Card::CiCheck) => ci_dialog(app, answer, dispatch),
         Some(Card::Markdown) => markdown_dialog(app, context),
-        Some(Card::StudentLink) => student_link_dialog(app, &context.base_url, dispatch),
         Some(Card::NewExercise) => exercise_dialog(app, dispatch),
-        Some(Card::Grade) => {
-            let file_dispatch = dispatch.clone();
-            let onpick = Callback::from(move |event| open_selected_file(&event, &file_dispatch));
-            grade_dialog(app, onpick, dispatch)
-        }
+        Some(Card::Grade) => grade_dialog(app, onpick, dispatch),
         Some(Card::Legend) => {
             // The legend reuses the hatch patterns that the timeline defines.
             let marks = legend(&app.shown().plan().run_info, DRAWING_ID);

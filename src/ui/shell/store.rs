@@ -1,7 +1,7 @@
 //! Holds the application state and dispatches commands to it.
 
 use crate::app::command::Command;
-use crate::app::state::{App, Navigation};
+use crate::app::state::{App, Navigation, WorkChange};
 use crate::ui::pending::Pending;
 use crate::web::session;
 use leaseline_draw::Shared;
@@ -41,7 +41,11 @@ fn execute(previous: &App, command: Command) -> Shared<App> {
     let is_back_or_forward = matches!(command, Command::OpenDraft(_));
 
     let mut app = previous.clone();
-    app.apply(command);
+    app.apply(command.clone());
+    let choices = &app.panels.layout.share.figure;
+    if matches!(command, Command::SetPanels(_)) && *choices != previous.panels.layout.share.figure {
+        session::save_figure_choices(choices);
+    }
     if app.course != previous.course {
         session::save_progress(&app);
     }
@@ -54,6 +58,9 @@ fn execute(previous: &App, command: Command) -> Shared<App> {
     };
     if let Some(navigation) = navigation {
         session::save(&app, navigation);
+    }
+    if let Some(change) = WorkChange::between(previous, &command, &app) {
+        session::save_work(change);
     }
     app
 }

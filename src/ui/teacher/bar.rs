@@ -74,7 +74,7 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
         (Reply::Ready(_), Some(document)) => (CheckState::Valid, success(document)),
         (Reply::Failed, _) => (
             CheckState::Failed,
-            "The check could not run. Export the exercise and reload the page.",
+            "The check could not run. Save the exercise as JSON and reload the page.",
         ),
         _ => (CheckState::Busy, "Checking…"),
     };
@@ -85,13 +85,9 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
     });
 
     let button = |testid: &'static str, label: &str, command| {
-        // Only Embed waits for a valid exercise. The dialog with the link for students checks for
-        // itself, and downloads stay available to keep unfinished work.
-        let is_held_back =
-            state == CheckState::Invalid && command == ExerciseCommand::Show(Card::Embed);
         html! {
             <button type="button" class="button" data-testid={testid}
-                disabled={document.is_none() || is_held_back}
+                disabled={document.is_none()}
                 onclick={click(dispatch, Command::Exercise(command))}>
                 { label }
             </button>
@@ -112,9 +108,7 @@ fn ExerciseBar(BarProps { version, text, dispatch }: &BarProps) -> Html {
                         onclick={click(dispatch, Command::OpenText)}>{ "Edit as text" }</button>
                 }
                 { button("exercise-try", "Try it", ExerciseCommand::Try) }
-                { dialog_button("exercise-link", "Link for students", Card::StudentLink) }
-                { dialog_button("exercise-embed", "Embed", Card::Embed) }
-                { dialog_button("exercise-export", "Export", Card::Export) }
+                { dialog_button("exercise-share", "Share", Card::Share) }
                 { dialog_button("exercise-grade", "Grade solutions", Card::Grade) }
             </p>
         </section>

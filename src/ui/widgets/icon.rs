@@ -23,7 +23,6 @@ impl Icon {
         "M7 9.2a2.6 2.6 0 0 0 3.9.2l2-2a2.6 2.6 0 0 0-3.7-3.7l-1 1\
          M9 6.8a2.6 2.6 0 0 0-3.9-.2l-2 2a2.6 2.6 0 0 0 3.7 3.7l1-1",
     );
-    pub(crate) const EMBED: Self = Self::outline("M5.5 4.5 2 8l3.5 3.5M10.5 4.5 14 8l-3.5 3.5");
     pub(crate) const OPEN: Self = Self::outline("M8 9.7v-7M5.2 5.3 8 2.5l2.8 2.8M3 11.5v2h10v-2");
     pub(crate) const PLAY: Self = Self::solid("M5 3.3v9.4L12.5 8z");
     pub(crate) const PAUSE: Self = Self::solid("M4.5 3.5h2.6v9H4.5zM8.9 3.5h2.6v9H8.9z");

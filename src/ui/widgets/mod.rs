@@ -12,6 +12,7 @@ mod playback;
 mod preset;
 mod switch;
 mod table;
+mod tabs;
 
 pub(crate) use announcer::{Announcer, STATUS_ID};
 pub(crate) use button::{click, close_button, icon_button, show_record};
@@ -30,3 +31,4 @@ pub(crate) use playback::{
 pub(crate) use preset::{preset_notes, with_code};
 pub(crate) use switch::{Switch, SwitchButton, fencing_switch, messages_switch, option_switch};
 pub(crate) use table::table_head;
+pub(crate) use tabs::{TabButton, tab_list};

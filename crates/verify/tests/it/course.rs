@@ -78,7 +78,7 @@ fn solves(task: &Task, attempt: &Scenario) -> bool {
     let budget = Budget { singles: 1_000, pairs: 0, shards: 1 };
     let options = Options::default().with_budget(budget);
     let conclusion = attempt.explore(options).expect("a valid attempt");
-    attack(task, attempt, Some(&conclusion.into())).is_some_and(|result| result.passed)
+    attack(task, attempt, Some(&conclusion)).is_some_and(|result| result.passed)
 }
 
 #[test]

@@ -1,13 +1,11 @@
-//! The dialog that exports the scenario as an HTML file, as JSON or as an image.
+//! The dialog that saves a design as a check.
 //!
 //! A *check* is the scenario's JSON together with its expected outcome, for `leaseline check` to
 //! verify in continuous integration.
 
 use crate::app::command::Command;
-use crate::app::document::version::Version;
 use crate::app::state::App;
-use crate::ui::dialogs::figure::FigureExport;
-use crate::ui::dialogs::standalone::standalone_form;
+use crate::ui::dialogs::blocked_download_notice;
 use crate::ui::widgets::{close_dialog, dialog};
 use crate::web;
 use leaseline::Rating;
@@ -20,85 +18,13 @@ use yew::prelude::*;
 /// The repository URL from `Cargo.toml`. May be empty.
 const REPOSITORY: &str = env!("CARGO_PKG_REPOSITORY");
 
-/// The scenario as a JSON file to download.
-#[derive(Clone)]
-pub(crate) struct ScenarioFile {
-    name: AttrValue,
-    /// A `data:` URL with the file's contents.
-    url: AttrValue,
-}
-
-impl ScenarioFile {
-    pub(crate) fn new(version: &Version) -> Self {
-        Self {
-            name: format!("{}.json", version.file_name()).into(),
-            url: data_url(&version.text()).into(),
-        }
-    }
-}
-
-/// Encodes JSON as a `data:` URL.
-fn data_url(text: &str) -> String {
-    format!("data:application/json,{}", js_sys::encode_uri_component(text))
-}
-
-/// Renders advice for a page whose downloads may be discarded without an error.
-pub(crate) fn blocked_download_notice() -> Html {
-    html! {
-        if web::may_block_downloads() == Some(true) {
-            <p class="warnings" data-testid="download-notice">
-                { "This page is in a frame or sandbox, which may block downloads. If no file \
-                   appears, copy a link with Share and open it in a new tab." }
-            </p>
-        }
-    }
-}
-
-/// Renders the Export dialog. `rating` is `None` while the search is still running.
-pub(crate) fn export_dialog(
-    app: &App,
-    rating: Option<Rating>,
-    file: &ScenarioFile,
-    dispatch: &Callback<Command>,
-) -> Html {
-    let version = app.document.version();
-    let is_protected = rating == Some(Rating::Protected);
-    let check = version.to_regression_check(is_protected);
-
-    let figure = match version.figure() {
-        // The key resets the dialog's choices if another file is dropped on the page.
-        Ok(figure) => html! {
-            <FigureExport key={format!("{:p}", version.source)} {figure} version={version.clone()}
-                shown={app.shown().clone()} view={app.settings.view} {dispatch} />
-        },
-        Err(errors) => html! { <p class="warnings">{ errors.to_string() }</p> },
-    };
-    let children = html! {
-        <div>
-            <div>{ figure }</div>
-            <h3 class="other-formats">{ "Other formats" }</h3>
-            { standalone_form(app, dispatch) }
-            <p class="row">
-                <a class="button" data-testid="export-json" download={&file.name} href={&file.url}>
-                    { "Scenario (JSON)" }
-                </a>
-                { check_link(app, check, "As a check (JSON)") }
-            </p>
-            <p class="about-check" data-testid="about-check">
-                <b>{ "As a check: " }</b>{ check_scope(app, rating) }{ " " }{ check_usage(app) }
-            </p>
-        </div>
-    };
-    dialog("Export", "sheet", dispatch, close_dialog(app), children)
-}
-
-/// Renders the dialog that exports only the check.
+/// Renders the dialog. `rating` is `None` while the search is still running.
 pub(crate) fn ci_dialog(app: &App, rating: Option<Rating>, dispatch: &Callback<Command>) -> Html {
     let is_protected = rating == Some(Rating::Protected);
     let check = app.document.version().to_design_check(is_protected);
     let children = html! {
         <div class="about-check" data-testid="about-check">
-            <p class="row">{ check_link(app, check, "Download the check (JSON)") }</p>
+            <p class="row">{ check_link(app, check) }</p>
             { blocked_download_notice() }
             <p>{ check_scope(app, rating) }</p>
             <p>{ check_usage(app) }</p>
@@ -113,7 +39,7 @@ fn check_file_name(app: &App) -> String {
 }
 
 /// Renders the link that downloads `check`, the JSON of a scenario with its expected outcome.
-fn check_link(app: &App, check: Result<String, Errors>, label: &'static str) -> Html {
+fn check_link(app: &App, check: Result<String, Errors>) -> Html {
     let json = match check {
         Ok(json) => json,
         Err(errors) => {
@@ -122,9 +48,9 @@ fn check_link(app: &App, check: Result<String, Errors>, label: &'static str) -> 
         }
     };
     html! {
-        <a class="button" data-testid="export-check" download={check_file_name(app)}
-            href={data_url(&json)}>
-            { label }
+        <a class="button primary" data-testid="export-check" download={check_file_name(app)}
+            href={web::json_url(&json)}>
+            { "Download the check (JSON)" }
         </a>
     }
 }
